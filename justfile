@@ -17,7 +17,7 @@ scenarios *arguments:
 
 # Explore every order of messages on paths, rings and stars of five nodes
 explore:
-    cargo test --release --test explore --workspace -- --ignored --nocapture
+    cargo test --release --workspace --test library -- --ignored --nocapture explore::
 
 # Clippy, with warnings as errors
 lint:
@@ -58,12 +58,12 @@ solvers:
 
 # Compare the default strategy with the exact solver: 10,000 instances of up to 30 nodes and 300 of up to 2,000. Takes
 # hours; HUDDLE_FIRST and HUDDLE_INSTANCES select a part
-optimality size="on_":
-    cargo test --release --workspace --test optimality -- --ignored --nocapture --test-threads 1 {{size}}
+optimality size="":
+    cargo test --release --workspace --test library -- --ignored --nocapture --test-threads 1 --skip one_case_apart optimality::{{size}}
 
 # Compare runs with random faults with brute force: just faults 100000. HUDDLE_FIRST_SCHEDULE selects a part
 faults schedules="10000":
-    HUDDLE_SCHEDULES={{schedules}} cargo test --workspace --test faults -- --nocapture once_faults_stop
+    HUDDLE_SCHEDULES={{schedules}} cargo test --workspace --test library -- --nocapture once_faults_stop
 
 # Look for a job that is lost or runs twice, under random faults: just jobs 1000000. HUDDLE_FIRST_SCHEDULE selects a part
 jobs schedules="100000":
@@ -71,7 +71,7 @@ jobs schedules="100000":
 
 # Compare runs of several processes with those of one: just processes 10000 random runs
 processes schedules="300":
-    HUDDLE_SCHEDULES={{schedules}} cargo test --release --package huddle-sim --test processes
+    HUDDLE_SCHEDULES={{schedules}} cargo test --release --package huddle-sim --test library processes::
 
 # Update docs/placement.md, the study of placement without a scheduler, with the published lists of jobs in a folder
 placement folder *arguments:

@@ -479,7 +479,7 @@ fn real_taxis_are_handed_off_as_an_independent_program_says() {
         println!("skipped: there is no {}", data.display());
         return;
     };
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/mobility/taxis.py");
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/library/mobility/taxis.py");
     let sites = data.join("sites/cell_towers_san_francisco.csv");
     let Ok(output) = Command::new("python3").arg(script).arg(&sites).args(&cabs).output() else {
         println!("skipped: there is no python3");

@@ -1,7 +1,5 @@
 //! Compares the placement of jobs with brute force, on thousands of small random problems.
 
-mod support;
-
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -19,7 +17,7 @@ use huddle_sim::runtime::Control;
 use huddle_sim::workload::outcome::{Auction, AuctionStep, JobRecord, JobState, JobsOutcome};
 use huddle_sim::workload::{Kind, Resource, Rule, Source, Until, WHOLE, Workload};
 
-use support::Dice;
+use crate::support::Dice;
 
 /// A connected random graph; nodes have cores, a zone and a rank, which is what they bid.
 fn container(dice: &mut Dice, nodes: usize) -> Container {

@@ -4,8 +4,6 @@
 //! `HUDDLE_INSTANCES` and `HUDDLE_ORDERS` set the number of instances and of message orders per instance. A failure
 //! names the seed and the order.
 
-mod support;
-
 use std::sync::Arc;
 
 use huddle_sim::agent::strategy::Coalition;
@@ -17,8 +15,8 @@ use huddle_sim::plan::{Auction, Bidding, MILLISECOND, Nanos, Plan, Start};
 use huddle_sim::runtime::{Control, virtual_time};
 use huddle_sim::solver::{Limits, Status, exact, exhaustive};
 
-use support::sketch::{Sketch, nshare, over, share, soft};
-use support::{from_environment, varied_latency};
+use crate::support::sketch::{Sketch, nshare, over, share, soft};
+use crate::support::{from_environment, varied_latency};
 
 /// A plan in which every `order` gives another message order, with different gossip intervals, auctions and starts.
 fn plan(instance: Instance, order: u64) -> Plan {

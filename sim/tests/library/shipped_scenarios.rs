@@ -1,7 +1,5 @@
 //! The shipped scenarios in `scenarios/` meet their expectations and everything that their comments promise.
 
-mod support;
-
 use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
 
@@ -13,7 +11,7 @@ use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
 use huddle_sim::solver::exhaustive;
 
-use support::{
+use crate::support::{
     EventHash, has_entities, has_frameworks, has_workload, outcome, plan_of_text, plan_with, run, shipped,
     shipped_file, stem, stitches, summed_up, with_a_request,
 };

@@ -16,8 +16,8 @@ use huddle_sim::random::{Purpose, stream};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
-use super::support::sketch::{Sketch, soft};
 use super::{from_environment, greedy, outcome_of_seed, plain, plan};
+use crate::support::sketch::{Sketch, soft};
 
 /// A run with more deliveries counts as endless. The longest known run has less than a hundredth of them.
 const MOST_DELIVERIES: usize = 1_000_000;

@@ -2,8 +2,6 @@
 //!
 //! The files are not part of the repository but in `../shared/data` beside it. Without them the tests are skipped with a message.
 
-mod support;
-
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
@@ -11,7 +9,7 @@ use huddle_sim::outcome::Verdict;
 use huddle_sim::plan::Plan;
 use huddle_sim::solver::exhaustive;
 
-use support::{files, outcome, plan_of_text, run, stitches, workspace};
+use crate::support::{files, outcome, plan_of_text, run, stitches, workspace};
 
 /// The most stitchings that brute force tries for one part.
 const MOST_CANDIDATES: u64 = 2_000_000;

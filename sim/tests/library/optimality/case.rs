@@ -118,7 +118,7 @@ impl Case {
     /// Judges the case in a separate process, which is killed after the time of both limits.
     pub fn judge_apart(self, limit: Duration, exact_limit: Duration) -> Judgement {
         let mut process = Command::new(std::env::current_exe().expect("the test knows its own file"))
-            .args(["--ignored", "--exact", "one_case_apart", "--nocapture"])
+            .args(["--ignored", "--exact", "optimality::one_case_apart", "--nocapture"])
             .env(CASE, self.name())
             .stdout(Stdio::piped())
             .stderr(Stdio::null())

@@ -3,18 +3,14 @@
 //! `HUDDLE_FIRST` and `HUDDLE_INSTANCES` choose a range of seeds. `HUDDLE_RUN_SECONDS` and `HUDDLE_EXACT_SECONDS` limit
 //! the time of one run and one proof. Every miss is printed with the seed that reproduces it.
 
-mod support;
-
-mod optimality {
-    pub mod case;
-    pub mod tally;
-}
+mod case;
+mod tally;
 
 use std::time::Duration;
 
-use optimality::case::{Case, Size};
-use optimality::tally::{Judgement, Tally};
-use support::from_environment;
+use crate::support::from_environment;
+use case::{Case, Size};
+use tally::{Judgement, Tally};
 
 fn exact_limit() -> Duration {
     Duration::from_secs(from_environment("HUDDLE_EXACT_SECONDS", 60))

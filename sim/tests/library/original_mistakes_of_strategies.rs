@@ -1,14 +1,12 @@
 //! Runs the cases that the original stitcher got wrong: `coalition` must find the correct outcome. `classic`, which
 //! keeps the published rule, must at least end and respect the conditions on single nodes.
 
-mod support;
-
 use huddle_sim::model::{ContainerId, Instance};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Limits, Plan, SECOND, Start};
 
-use support::mistakes::{Case, cases, long_path};
-use support::outcome_of_seed;
+use crate::support::mistakes::{Case, cases, long_path};
+use crate::support::outcome_of_seed;
 
 fn run(instance: &Instance, strategy: &str, start: Start) -> Outcome {
     let mut plan = Plan::new("case", instance.clone());

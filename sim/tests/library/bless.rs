@@ -1,13 +1,11 @@
 //! Blessing restores expectations: each one in the shipped scenarios is changed, blessed, and compared with the file.
 
-mod support;
-
 use huddle_sim::plan::Plan;
 use huddle_sim::record::Summary;
 use huddle_sim::results::expectation::{Tally, bless};
 use huddle_sim::results::summarise;
 
-use support::{outcome, plan_of_text, stem, with_a_request};
+use crate::support::{outcome, plan_of_text, stem, with_a_request};
 
 /// A line below `expect:` with a wrong value, and whether the right value was exact.
 fn broken(line: &str, nodes: &[String]) -> Option<(String, bool)> {

@@ -1,11 +1,9 @@
 //! Cases that the original stitcher got wrong: the model accepts the correct outcome, and the exhaustive solver finds it.
 
-mod support;
-
 use huddle_sim::model::{Instance, Stitching};
 use huddle_sim::solver::exhaustive;
 
-use support::mistakes::{Case, cases};
+use crate::support::mistakes::{Case, cases};
 
 fn describe(instance: &Instance, stitching: &Stitching) -> String {
     let name =

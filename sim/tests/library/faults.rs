@@ -4,8 +4,6 @@
 //! `HUDDLE_SCHEDULES` sets the number of cases, from `HUDDLE_FIRST_SCHEDULE` on; `just faults 100000` runs many. A
 //! failure names the case.
 
-mod support;
-
 use huddle_sim::Registry;
 use huddle_sim::instances::{self, Mix};
 use huddle_sim::model::{ContainerId, Credits, Stitching};
@@ -16,8 +14,8 @@ use huddle_sim::record::PropertySummary;
 use huddle_sim::results::property::Properties;
 use huddle_sim::solver::exhaustive;
 
-use support::faulty::{Case, case};
-use support::{from_environment, outcome_of_seed};
+use crate::support::faulty::{Case, case};
+use crate::support::{from_environment, outcome_of_seed};
 
 /// Runs a plan and checks all properties that the strategy promises.
 fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
@@ -121,7 +119,7 @@ mapping: {p: n}
 credits: worth
 events: [{at: 1s, crash: A, lasts: 3s}]
 ";
-    let plan = support::plan_of_text("away", text);
+    let plan = crate::support::plan_of_text("away", text);
     let outcome = outcome_of_seed(&plan, 1, None);
     let at = |time: Nanos| {
         outcome.request().course.samples.iter().rfind(|sample| sample.at <= time).expect("it was sampled")

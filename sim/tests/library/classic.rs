@@ -2,8 +2,6 @@
 //!
 //! `HUDDLE_INSTANCES` sets the number of instances. Run with `--nocapture` to see the rates.
 
-mod support;
-
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_sim::event::{Event, EventKind, Observer};
@@ -14,7 +12,7 @@ use huddle_sim::plan::faults::{Fault, FaultEvent};
 use huddle_sim::plan::{Distribution, Latency, Limits, MILLISECOND, Nanos, Plan, SECOND, Start};
 use huddle_sim::solver::exhaustive;
 
-use support::{copy_nodes, from_environment, outcome_of_seed, varied_latency};
+use crate::support::{copy_nodes, from_environment, outcome_of_seed, varied_latency};
 
 const ORDERS: u64 = 5;
 

@@ -1,7 +1,5 @@
 //! Shortcuts in addition to the container's edges: gossip needs fewer hops, and the outcome stays the same.
 
-mod support;
-
 use std::collections::BTreeSet;
 use std::io;
 
@@ -15,7 +13,7 @@ use huddle_sim::runtime::Control;
 use huddle_sim::runtime::explore::{Finding, Settings};
 use huddle_sim::scenario::generate;
 
-use support::{outcome_of_seed, plan_of_text, plan_with, shipped_file, summed_up, varied_latency};
+use crate::support::{outcome_of_seed, plan_of_text, plan_with, shipped_file, summed_up, varied_latency};
 
 fn overlaid(instance: &Instance, degree: u32, seed: u64) -> Instance {
     let container = instance.container.clone();

@@ -1,5 +1,4 @@
 //! Shared by all tests: finding, reading and running scenarios, and changing containers.
-#![allow(dead_code)] // Every test binary uses its own part of this.
 
 pub mod faulty;
 pub mod mistakes;

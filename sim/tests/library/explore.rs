@@ -1,8 +1,6 @@
 //! Explores every message order of small scenarios: which strategies are proven to converge, which are refuted, and
 //! whether counterexamples replay to the same outcome.
 
-mod support;
-
 use std::collections::BTreeSet;
 
 use huddle_sim::Registry;
@@ -15,7 +13,7 @@ use huddle_sim::runtime::explore::{Checked, FaultBudget, Finding, LinkOrder, Set
 use huddle_sim::runtime::schedule::Replay;
 use huddle_sim::solver::exhaustive;
 
-use support::{plan_of_text, plan_with, shipped_file, without};
+use crate::support::{plan_of_text, plan_with, shipped_file, without};
 
 fn check(plan: &Plan, settings: &Settings) -> Checked {
     Registry::default().check(plan, settings, &Control::default()).expect("the strategy is registered")

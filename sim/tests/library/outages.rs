@@ -1,14 +1,12 @@
 //! Jobs without a scheduler, while nodes fail and networks are cut: none is lost, and none runs twice in the end.
 
-mod support;
-
 use huddle_sim::Registry;
 use huddle_sim::record::{Measured, Summary};
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
 use huddle_sim::workload::outcome::{JobState, JobsOutcome};
 
-use support::{plan_of_text, plan_with, shipped_file};
+use crate::support::{plan_of_text, plan_with, shipped_file};
 
 /// Three nodes that are all neighbours.
 const TRIANGLE: &str =

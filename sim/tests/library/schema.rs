@@ -1,13 +1,8 @@
 //! Checks the JSON Schemas of scenarios and studies with an independent validator: against the meta-schema, against all
 //! shipped files and, with thousands of small changes to these, against the readers.
 
-mod support;
-
-#[path = "schema/mutation.rs"]
 mod mutation;
-#[path = "schema/validator.rs"]
 mod validator;
-#[path = "schema/visit.rs"]
 mod visit;
 
 use std::cmp::Reverse;
@@ -23,8 +18,8 @@ use huddle_sim::scenario::format::shape::Section;
 use huddle_sim::scenario::{Overrides, SCENARIO, format, load_text};
 use serde_json::Value;
 
+use crate::support::{files, shipped, stem, workspace};
 use mutation::{Mutation, mutations};
-use support::{files, shipped, stem, workspace};
 use validator::{Validator, validates_against_the_meta_schema};
 use visit::{described, met};
 
@@ -65,7 +60,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
         "filed",
         "walks",
     ]
-    .map(|name| workspace().join(format!("sim/tests/schema/{name}.yaml")));
+    .map(|name| workspace().join(format!("sim/tests/library/schema/{name}.yaml")));
     let mut documents: Vec<(PathBuf, Value)> =
         shipped().into_iter().chain(own.clone()).map(|path| (path.clone(), yaml(&path))).collect();
     for (path, document) in &mut documents {

@@ -1,7 +1,5 @@
 //! Frameworks on small random clusters, with and without faults, whoever places their hosts; and on a real log.
 
-mod support;
-
 use std::collections::BinaryHeap;
 use std::path::Path;
 use std::sync::Arc;
@@ -19,7 +17,7 @@ use huddle_sim::runtime::{Control, Threads};
 use huddle_sim::workload::outcome::{JobState, JobsOutcome};
 use huddle_sim::workload::{Kind, Resource, Until, WHOLE, Workload};
 
-use support::{Dice, plan_of_text};
+use crate::support::{Dice, plan_of_text};
 
 fn container(dice: &mut Dice, nodes: usize) -> Container {
     let mut builder = ContainerBuilder::default();

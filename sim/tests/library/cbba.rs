@@ -3,8 +3,6 @@
 //! `HUDDLE_INSTANCES` and `HUDDLE_ORDERS` set the number of instances and of message orders per instance. A failure
 //! names the seed and the order.
 
-mod support;
-#[path = "cbba/termination.rs"]
 mod termination;
 
 use std::collections::BTreeSet;
@@ -15,7 +13,7 @@ use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Auction, Distribution, Latency, Limits, MILLISECOND, Plan, SECOND, Start};
 use huddle_sim::solver::exhaustive;
 
-use support::{from_environment, outcome_of_seed, varied_latency};
+use crate::support::{from_environment, outcome_of_seed, varied_latency};
 
 /// A plan in which every `order` gives another message order, with different latencies, auctions and starts.
 fn plan(instance: &Instance, order: u64) -> Plan {

@@ -4,8 +4,6 @@
 //! `HUDDLE_SCENARIO` selects shipped scenarios by a part of their name. `HUDDLE_SCHEDULES` sets the number of random runs, from
 //! `HUDDLE_FIRST_SCHEDULE` on.
 
-mod support;
-
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -17,8 +15,8 @@ use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::{Plan, RuntimeKind};
 use huddle_sim::runtime::{Checkpoints, Control, Peers, Saved, Threads};
 
-use support::faulty::{Case, case};
-use support::{EventHash, from_environment, has_workload, plan_with, shipped, shipped_file, stem};
+use crate::support::faulty::{Case, case};
+use crate::support::{EventHash, from_environment, has_workload, plan_with, shipped, shipped_file, stem};
 
 /// For `ten-thousand`: still enough nodes for windows.
 const FEWER_NODES: [(&str, &str); 2] =

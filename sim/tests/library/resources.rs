@@ -2,8 +2,6 @@
 //!
 //! `HUDDLE_INSTANCES` sets the number of instances. A failure names the seed.
 
-mod support;
-
 use std::sync::Arc;
 
 use huddle_sim::agent::strategy::{Cbba, Classic, ClassicSync, Coalition};
@@ -14,7 +12,7 @@ use huddle_sim::plan::{Limits as RunLimits, MILLISECOND, Nanos, Plan, SECOND};
 use huddle_sim::runtime::{Control, virtual_time};
 use huddle_sim::solver::{Limits, Status, exact};
 
-use support::{from_environment, varied_latency};
+use crate::support::{from_environment, varied_latency};
 
 /// Instances in which most nodes hold only one or two request nodes.
 fn scarce() -> Mix {

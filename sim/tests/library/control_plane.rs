@@ -1,7 +1,5 @@
 //! A scheduler that runs on a node, next to the times of Kubernetes, and under random faults.
 
-mod support;
-
 use huddle_sim::Registry;
 use huddle_sim::model::{ContainerBuilder, ContainerId, Instance, Value};
 use huddle_sim::parameter::NEXT_NAME;
@@ -13,7 +11,7 @@ use huddle_sim::runtime::Control;
 use huddle_sim::workload::outcome::{JobState, JobsOutcome};
 use huddle_sim::workload::{Kind, Resource, Until, WHOLE, WhenFull, Workload};
 
-use support::Dice;
+use crate::support::Dice;
 
 /// Six nodes with four cores, all linked, whose scheduler runs on these. A job of three cores arrives every second.
 fn plan(servers: &[&str], jobs: u64) -> Plan {
