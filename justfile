@@ -35,8 +35,8 @@ doc:
 deny:
     cargo deny --workspace check
 
-# Compare the runtimes with bare loops and actors: --quick takes two minutes, --write updates docs/performance.md, --help
-# lists more
+# Compare the runtimes with bare loops and actors: --quick takes two minutes, --goals compares with goals and other
+# simulators, --write updates docs/performance.md, --help lists more
 bench *arguments:
     cargo bench --profile dist --workspace --bench runtimes -- {{arguments}}
 
@@ -47,10 +47,6 @@ parts *arguments:
 # Time an exchange between two processes, compared with bare sockets
 peers:
     cargo bench --package huddle-peers --bench peers
-
-# Compare a run of two processes with one of two threads: just division 1000000
-division nodes="300000":
-    cargo bench --profile release --bench division -- {{nodes}}
 
 # Compare the exact solver with brute force on thousands more instances than `just test`
 solvers:

@@ -35,7 +35,13 @@ pub struct Arguments {
     /// Start no measurement that would probably end later than this [default: 15, quick: 2]
     #[arg(long, value_name = "MINUTES", value_parser = positive)]
     minutes: Option<f64>,
-    /// Write performance.md and its charts
+    /// Measure only the work that has a goal, and the same work by other simulators
+    #[arg(long, conflicts_with = "write")]
+    pub goals: bool,
+    /// A checkout of DSLab with the program target/release/iaas-benchmark, to compare with
+    #[arg(long, value_name = "FOLDER")]
+    pub dslab: Option<PathBuf>,
+    /// Measure the goals, too, and write performance.md and its charts
     #[arg(long)]
     pub write: bool,
     /// Folder for `--write`
@@ -142,8 +148,10 @@ impl Arguments {
 
     /// The command line, for readers of the results.
     pub fn told(&self) -> String {
+        let words = std::env::args().skip(1).filter(|word| word != "--bench");
+        let is_folder = |word: &str| self.dslab.as_deref() == Some(word.as_ref());
         let words: Vec<String> =
-            std::env::args().skip(1).filter(|word| word != "--bench" && word != "--write").collect();
+            words.map(|word| if is_folder(&word) { "FOLDER".to_owned() } else { word }).collect();
         if words.is_empty() { "just bench".to_owned() } else { format!("just bench {}", words.join(" ")) }
     }
 }

@@ -9,6 +9,7 @@
 //!
 //! `just bench` measures the whole grid in about 15 minutes, `just bench --quick` a small one in two. Options such as `--only`,
 //! `--topologies` and `--nodes` select parts of it, and `--write` writes `docs/performance.md`.
+//! `--goals` measures only the work that has a goal, and the same work by other simulators.
 //!
 //! - *virtual*: a strategy in the virtual runtime, compared with a bare event loop (`floor`) that delivers as many events over
 //!   the same graph.
@@ -20,6 +21,7 @@ mod actors;
 mod arguments;
 mod figures;
 mod floor;
+mod goals;
 mod growth;
 mod machine;
 mod measure;
@@ -68,9 +70,13 @@ fn measure_one(arguments: &Arguments) -> Result<(), String> {
 fn measure_all(arguments: &Arguments) -> Result<(), String> {
     refuse_unknown_strategies(arguments)?;
     let (machine, load, begun) = (machine::describe(), machine::load(), Instant::now());
-    let cells = session::measure(arguments);
+    let mut sections = Vec::new();
+    if arguments.goals || arguments.write {
+        sections.extend(goals::measure(arguments)?);
+    }
+    let cells = if arguments.goals { Vec::new() } else { session::measure(arguments) };
     let minutes = begun.elapsed().as_secs_f64() / 60.0;
-    let sections = tables::sections(&cells);
+    sections.extend(tables::sections(&cells));
     for line in &machine {
         println!("{line}");
     }

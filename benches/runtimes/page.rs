@@ -52,9 +52,9 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
 
 /// What other simulators need, as their authors report it.
 const OTHERS: &str = "
-## Other simulators
+## Published times
 
-As their authors report it, on other machines:
+As the authors of other simulators report them, on other machines:
 
 | simulator | what it simulates | time |
 |---|---|---|
