@@ -409,21 +409,8 @@ const LEASE: &str = "lease";
 
 /// A number of hops within which all connected nodes lie: twice as many as from one node to the furthest.
 fn hops_max(container: &Container) -> usize {
-    let mut is_known = vec![false; container.len()];
-    let mut furthest = 0;
-    for part in container.parts() {
-        let mut last = vec![part[0]];
-        is_known[part[0].index()] = true;
-        for hops in 1.. {
-            let next = last.iter().flat_map(|node| container.neighbours(*node)).copied();
-            last = next.filter(|node| !std::mem::replace(&mut is_known[node.index()], true)).collect();
-            if last.is_empty() {
-                break;
-            }
-            furthest = furthest.max(hops);
-        }
-    }
-    (2 * furthest).max(1)
+    let reached = container.parts().iter().flat_map(|part| container.by_hops(part[0], |_| true));
+    reached.map(|(_, hops)| 2 * hops as usize).fold(1, usize::max)
 }
 
 impl ContractNet {

@@ -14,7 +14,6 @@
 mod scheduler;
 mod tracker;
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use huddle_problem::framework::Framework;
@@ -45,8 +44,11 @@ impl Frameworks {
             jobs.map(|job| (job, framework.hosts_for(job.kind as usize))).collect()
         };
         let most = |framework: &Framework| {
-            let near = within(container, framework.entry, reach);
-            near.into_iter().map(|node| hosts_on(framework, container, node)).fold(0, u32::saturating_add)
+            let hosts = |node| hosts_on(framework, container, node);
+            let Some(reach) = reach else { return container.nodes().map(hosts).fold(0, u32::saturating_add) };
+            let near =
+                container.by_hops(framework.entry, |_| true).take_while(|(_, hops)| *hops <= reach.into());
+            near.map(|(node, _)| hosts(node)).fold(0, u32::saturating_add)
         };
         Arc::new(Self {
             queues: plan.frameworks().iter().enumerate().map(queue).collect(),
@@ -81,24 +83,3 @@ fn hosts_on(framework: &Framework, container: &Container, node: ContainerId) -> 
 
 /// Nobody divides a node into more hosts.
 const MOST_HOSTS_ON_NODE: u32 = 100_000;
-
-/// The nodes up to so many hops from one of them; `None` for all nodes.
-fn within(container: &Container, from: ContainerId, reach: Option<u8>) -> Vec<ContainerId> {
-    let Some(reach) = reach else { return container.nodes().collect() };
-    let mut found = vec![from];
-    let mut is_known = vec![false; container.len()];
-    is_known[from.index()] = true;
-    let mut open = VecDeque::from([(from, 0)]);
-    while let Some((node, hops)) = open.pop_front() {
-        if hops == reach {
-            continue;
-        }
-        for next in container.neighbours(node) {
-            if !std::mem::replace(&mut is_known[next.index()], true) {
-                found.push(*next);
-                open.push_back((*next, hops + 1));
-            }
-        }
-    }
-    found
-}

@@ -287,6 +287,22 @@ impl Container {
         self.part_of[node.index()].map(|part| part as usize)
     }
 
+    /// The nodes that can be reached from one over links that are open, each with its number of hops; the nearest first.
+    pub fn by_hops(
+        &self,
+        from: ContainerId,
+        is_open: impl Fn(LinkId) -> bool,
+    ) -> impl Iterator<Item = (ContainerId, u32)> {
+        let mut known = rustc_hash::FxHashSet::from_iter([from]);
+        let mut next = std::collections::VecDeque::from([(from, 0)]);
+        std::iter::from_fn(move || {
+            let (node, hops) = next.pop_front()?;
+            let targets = self.links(node).filter(|link| is_open(*link)).map(|link| self.target(link));
+            next.extend(targets.filter(|target| known.insert(*target)).map(|target| (target, hops + 1)));
+            Some((node, hops))
+        })
+    }
+
     /// Number of incoming edges of a node, without stitches: directed edges that end there, and undirected edges. A self-loop
     /// counts once.
     pub fn incoming(&self, node: ContainerId) -> u32 {

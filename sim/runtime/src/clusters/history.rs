@@ -88,42 +88,19 @@ impl History {
             let to = times.get(position + 1).copied().unwrap_or(ends).min(ends);
             let leads =
                 |node: ContainerId| leader_of[node.index()] == Some(node) && !schedule.is_down(node, *from);
+            let is_open = |link| {
+                !schedule.is_down(container.target(link), *from)
+                    && !schedule.is_cut(container, link, *from, *from)
+            };
             for node in container.nodes().filter(|node| leads(*node)) {
-                if within(container, schedule, (node, hops), *from)
-                    .into_iter()
-                    .any(|other| other != node && leads(other))
-                {
+                let mut near = container.by_hops(node, is_open).take_while(|(_, far)| *far <= hops.into());
+                if near.any(|(other, _)| other != node && leads(other)) {
                     spans[node.index()].push((*from, to));
                 }
             }
         }
         spans
     }
-}
-
-/// The nodes that are at most so many hops away at a moment.
-fn within(
-    container: &Container,
-    schedule: &FaultTimeline,
-    (node, hops): (ContainerId, u8),
-    at: Nanos,
-) -> Vec<ContainerId> {
-    let mut found = vec![node];
-    let mut first = 0;
-    for _ in 0..hops {
-        let last = found.len();
-        for position in first..last {
-            for link in container.links(found[position]) {
-                let target = container.target(link);
-                let is_reached = !schedule.is_down(target, at) && !schedule.is_cut(container, link, at, at);
-                if is_reached && !found.contains(&target) {
-                    found.push(target);
-                }
-            }
-        }
-        first = last;
-    }
-    found
 }
 
 /// Every change of a leader.
