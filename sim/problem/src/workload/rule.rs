@@ -172,15 +172,24 @@ impl Scorer {
             let runs = self.may_run.iter().flatten().flatten().map(|nodes| u64::from(nodes[node]));
             let worth = self.worth.iter().flatten().flatten().map(|nodes| nodes[node].to_bits());
             let others = match &self.workload.rule {
-                // Any attribute may matter, or the node itself.
-                Rule::Formula(_) | Rule::Random => &[node as u64][..],
-                Rule::Spread | Rule::LeastAllocated | Rule::MostAllocated => &self.amounts[node],
-                _ => &[],
+                Rule::Random => vec![node as u64],
+                Rule::Formula(formula) => self.inputs(formula, ContainerId::at(node)),
+                Rule::Spread | Rule::LeastAllocated | Rule::MostAllocated => self.amounts[node].to_vec(),
+                _ => Vec::new(),
             };
-            runs.chain(worth).chain(others.iter().copied()).collect()
+            runs.chain(worth).chain(others).collect()
         };
         let mut keys = IndexSet::new();
         (0..self.amounts.len()).map(|node| keys.insert_full(key(node)).0 as u32).collect()
+    }
+
+    /// The bits of all numbers that a formula can read from a node, apart from what is free.
+    fn inputs(&self, formula: &Expression, node: ContainerId) -> Vec<u64> {
+        let container = &self.instance.container;
+        let attributes = formula.attributes().iter().map(|name| container.attribute(node, name)?.number());
+        let kinds = self.workload.kinds.iter().filter(|kind| !kind.conditions.is_empty());
+        let bases = kinds.flat_map(|kind| kind.request.ids().map(|task| kind.base(container, node, task)));
+        attributes.chain(bases).map(|number| number.map_or(u64::MAX, f64::to_bits)).collect()
     }
 
     /// Whether bids depend on the job, and not only on its kind and on what is free.
