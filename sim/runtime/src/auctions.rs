@@ -5,23 +5,25 @@
 //! The schedulers of frameworks stand at their entries. They take and give back hosts through the node there.
 
 mod journal;
+mod links;
 mod protocol;
 mod seat;
 mod trace;
 
 use std::io;
-use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
+use std::sync::atomic::AtomicU32;
 
 use huddle_agent::contract_net::{ContractNet, JobEvent, JobInput, JobWorld};
 use huddle_agent::control_plane::ControlPlane;
 use huddle_agent::{Decision, Disturbance, Footprint, Input, Insight, Speed, Strategy, Timer, World};
 use huddle_problem::event::{EventKind, JobChange, Observer, Topic};
-use huddle_problem::model::{ContainerId, Stitching};
+use huddle_problem::model::{ContainerId, Instance, Stitching};
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::plan::{Distribution, Nanos, Plan, RuntimeKind, Start};
 use huddle_problem::workload::Job;
-use huddle_problem::workload::outcome::{JobsOutcome, LinkTraffic};
+use huddle_problem::workload::outcome::JobsOutcome;
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::follow::{JobsGlimpse, PausePoint};
 use crate::frameworks::{FrameworkTracker, Frameworks};
@@ -29,6 +31,7 @@ use crate::job_tracker::JobTracker;
 use crate::refusals::refusals;
 use crate::{Control, faults, live, virtual_time};
 use journal::{Dated, Entry};
+use links::LinkCounts;
 use protocol::{Message, Node, Protocol};
 use seat::Seat;
 use trace::AuctionTrace;
@@ -94,7 +97,8 @@ pub fn run(
         has_faults,
         control: control.clone(),
         place,
-        sent: AtomicU64::new(0),
+        instance: Arc::clone(&plan.instance),
+        links: LinkCounts::new(&plan.instance.container),
         taken: AtomicU32::new(0),
         journal: control.peers().map(|_| Mutex::default()),
     });
@@ -108,34 +112,24 @@ pub fn run(
         RuntimeKind::Live => live::run(Arc::clone(&auctions).into(), &plan, seed, observer, &below),
     }?;
     // A framework that waited would have given up after the end of the run. If all is done, no limit was reached.
-    let are_over = || {
-        let framework_tracker = auctions.framework_tracker.lock().unwrap_or_else(PoisonError::into_inner);
-        framework_tracker.are_over() && auctions.job_tracker().load.running == 0
-    };
+    let are_over =
+        || auctions.framework_tracker.lock().are_over() && auctions.job_tracker().load.running == 0;
     let is_complete = !outcome.partial && (outcome.verdict != Verdict::Exhausted || are_over());
     if is_complete {
         auctions.job_tracker().forget();
     }
     control.end_jobs(|| JobsGlimpse { at: outcome.ended_at, ..auctions.glimpse() });
-    let Auctions { job_tracker, trace, framework_tracker, frameworks, .. } =
+    let Auctions { job_tracker, trace, framework_tracker, frameworks, links, .. } =
         Arc::into_inner(auctions).expect("the run is over");
-    let job_tracker = job_tracker.into_inner().unwrap_or_else(PoisonError::into_inner);
-    let framework_tracker = framework_tracker.into_inner().unwrap_or_else(PoisonError::into_inner);
-    let busiest = job_tracker.busiest_link();
-    let found = job_tracker.close(is_complete, outcome.ended_at);
+    let found = job_tracker.into_inner().close(is_complete, outcome.ended_at);
     let mut auctions = trace.close();
     auctions.iter_mut().for_each(|auction| auction.job /= frameworks.numbers());
-    let mut outcomes = framework_tracker.close(found.ended_at);
+    let mut outcomes = framework_tracker.into_inner().close(found.ended_at);
     let stints = outcomes.iter_mut().flat_map(|framework| &mut framework.stints);
     stints.flat_map(|stint| &mut stint.hosts).for_each(|host| *host /= frameworks.numbers());
     let verdict = if is_complete { Verdict::Completed } else { Verdict::Exhausted };
     let refusals = refusals(workload, &plan.instance, schedule.as_ref(), &found);
-    let name = |((from, to), bytes): ((ContainerId, u32), u64)| LinkTraffic {
-        from,
-        to: plan.instance.container.neighbours(from)[to as usize],
-        bytes,
-    };
-    let busiest_link = busiest.map(name);
+    let busiest_link = links.busiest(&plan.instance.container);
     let found = JobsOutcome { auctions, frameworks: outcomes, refusals, busiest_link, ..found };
     Ok(Outcome { verdict, ended_at: found.ended_at, placed: Placed::Jobs(Box::new(found)), ..outcome })
 }
@@ -150,8 +144,8 @@ struct Auctions {
     control: Control,
     /// Where followers are called between two events of jobs.
     place: PausePoint,
-    /// Messages so far.
-    sent: AtomicU64,
+    instance: Arc<Instance>,
+    links: LinkCounts,
     /// How many hosts frameworks have taken so far.
     taken: AtomicU32,
     /// What nodes have reported lately, if other processes must hear of it, too.
@@ -165,11 +159,11 @@ impl Auctions {
     }
 
     fn job_tracker(&self) -> MutexGuard<'_, JobTracker> {
-        self.job_tracker.lock().unwrap_or_else(PoisonError::into_inner)
+        self.job_tracker.lock()
     }
 
     fn glimpse(&self) -> JobsGlimpse {
-        JobsGlimpse { messages: self.sent.load(Ordering::Relaxed), ..self.job_tracker().glimpse() }
+        JobsGlimpse { messages: self.links.messages(), ..self.job_tracker().glimpse() }
     }
 
     /// The state at a moment, with what has happened to nodes until then.
@@ -291,14 +285,14 @@ impl<W> Outside<'_, W> {
 impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
     fn send(&mut self, neighbour: u16, message: M) {
         let (neighbour, message) = (usize::from(neighbour), message.into());
-        self.auctions.sent.fetch_add(1, Ordering::Relaxed);
         if let Some(remark) = self.auctions.trace.remark(self.id, neighbour, &message, false) {
             self.report(Entry::Said(remark));
         }
-        let about = message.topic().about.filter(|_| self.auctions.has_faults);
+        let about = self.auctions.has_faults.then(|| message.topic().about).flatten();
         let about = about.map(|job| self.auctions.position(job));
         let bytes = self.auctions.net.wire_bytes(&message);
-        self.report(Entry::Sent { neighbour: neighbour as u32, bytes, about });
+        let link = self.auctions.instance.container.links(self.id).start + neighbour as u32;
+        self.report(Entry::Sent { link, bytes, about });
         self.world.send(neighbour, message);
     }
 

@@ -1,11 +1,10 @@
 //! Follows the jobs of a run: what became of each, and the load of all nodes over time.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use huddle_agent::contract_net::{JobEvent, Parts};
-use huddle_problem::model::{Container, ContainerId, Instance, LinkId};
+use huddle_problem::model::{Container, ContainerId, Instance};
 use huddle_problem::plan::Nanos;
 use huddle_problem::thinned::Thinned;
 use huddle_problem::workload::outcome::{Awards, JobRecord, JobState, JobsOutcome, Load, Reservation, Stay};
@@ -32,9 +31,6 @@ pub struct JobTracker {
     waiting: BTreeSet<(u32, ContainerId)>,
     /// The jobs in `interrupted`, each with the position of its last stay.
     has_run: FxHashMap<u32, usize>,
-    /// The first link of each node, and for each link, what was sent.
-    links: Vec<LinkId>,
-    bytes: Vec<u64>,
     faults: Option<Faults>,
 }
 
@@ -65,14 +61,7 @@ impl JobTracker {
         Self {
             workload: Arc::clone(workload),
             jobs: jobs.iter().map(waiting).collect(),
-            load: Load {
-                at: 0,
-                arrived: 0,
-                running: 0,
-                waiting: 0,
-                requested: nothing.clone(),
-                allocated: nothing.clone(),
-            },
+            load: Load { requested: nothing.clone(), allocated: nothing.clone(), ..Load::default() },
             course: Thinned::new(JobsOutcome::MOST_LOADS),
             allocated_time: vec![0.0; nothing.len()],
             rooms: empty_rooms(workload, container),
@@ -81,8 +70,6 @@ impl JobTracker {
             interrupted: Vec::new(),
             waiting: BTreeSet::new(),
             has_run: FxHashMap::default(),
-            links: container.nodes().map(|node| container.links(node).start).collect(),
-            bytes: vec![0; container.directed_links()],
             faults: None,
         }
     }
@@ -338,22 +325,12 @@ impl JobTracker {
         (self.jobs[job].state == JobState::Waiting).then(|| &mut self.interrupted[position])
     }
 
-    /// A message is sent from a node to the neighbour at a position. In runs without faults nobody needs to know what it is about.
-    pub fn sent(&mut self, now: Nanos, link: (ContainerId, u32), bytes: u32, about: Option<u32>) {
-        self.bytes[(self.links[link.0.index()] + link.1) as usize] += u64::from(bytes);
-        let Some(job) = about else { return };
+    /// A message about a job is sent. This counts for one that has lost a node.
+    pub fn sent_about(&mut self, now: Nanos, job: usize) {
         self.follow(now);
-        if let Some(stay) = self.last_stay(job as usize) {
+        if let Some(stay) = self.last_stay(job) {
             stay.messages += 1;
         }
-    }
-
-    /// The sender, the position of its neighbour, and the bytes of the link with the most; the lowest of several.
-    pub fn busiest_link(&self) -> Option<((ContainerId, u32), u64)> {
-        let links = self.bytes.iter().enumerate().filter(|(_, bytes)| **bytes > 0);
-        let (link, bytes) = links.max_by_key(|(link, bytes)| (**bytes, Reverse(*link)))?;
-        let node = self.links.partition_point(|first| *first as usize <= link) - 1;
-        Some(((ContainerId::at(node), link as u32 - self.links[node]), *bytes))
     }
 
     pub fn started(&mut self, job: usize, places: Vec<Place>) {
@@ -531,13 +508,8 @@ impl JobTracker {
             rooms: self.rooms,
             mean_allocated: self.allocated_time.into_iter().map(mean).collect(),
             ended_at,
-            searches_cut_short: 0,
             awards: self.awards,
-            mobility: None,
-            frameworks: Vec::new(),
-            auctions: Vec::new(),
-            refusals: Vec::new(),
-            busiest_link: None,
+            ..JobsOutcome::default()
         }
     }
 }

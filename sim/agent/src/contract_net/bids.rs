@@ -7,6 +7,7 @@ use huddle_problem::model::{Composition, Condition, Container, ContainerId, Cred
 use huddle_problem::workload::placement::Shape;
 use huddle_problem::workload::{Kind, Room};
 use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
 
 use super::Route;
 
@@ -48,18 +49,15 @@ pub(super) fn keep_best(bids: &mut Vec<Bid>, kind: &Kind, shape: &Shape, contain
     bids.sort_by_key(|bid| (bid.item, bid.node));
     bids.dedup_by_key(|bid| (bid.item, bid.node));
     bids.sort_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node));
-    let mut kept: Vec<Bid> = Vec::with_capacity(bids.len().min(most * shape.items.len()));
-    // For each value of the present item, how many bids are kept.
-    let mut values: Vec<(Vec<Option<&Value>>, usize)> = Vec::new();
+    // For each value of the present item, how many bids there were.
+    let mut values: SmallVec<[(Vec<Option<&Value>>, usize); 1]> = SmallVec::new();
     let mut item = None;
-    for bid in bids.drain(..) {
-        if item != Some(bid.item) {
-            item = Some(bid.item);
+    bids.retain(|bid| {
+        if item.replace(bid.item) != Some(bid.item) {
             values.clear();
         }
         let Some((attributes, is_apart)) = grouping(kind, &shape.items[usize::from(bid.item)]) else {
-            kept.push(bid);
-            continue;
+            return true;
         };
         let value: Vec<Option<&Value>> =
             attributes.iter().map(|attribute| container.attribute(bid.node, attribute)).collect();
@@ -67,13 +65,9 @@ pub(super) fn keep_best(bids: &mut Vec<Bid>, kind: &Kind, shape: &Shape, contain
             values.push((value, 0));
             values.len() - 1
         });
-        let count = &mut values[position].1;
-        if *count < most && !(is_apart && position >= most) {
-            *count += 1;
-            kept.push(bid);
-        }
-    }
-    *bids = kept;
+        values[position].1 += 1;
+        values[position].1 <= most && !(is_apart && position >= most)
+    });
 }
 
 /// The attributes by which conditions relate an item to others, and whether all of them ask for different values. `None` if it matters which

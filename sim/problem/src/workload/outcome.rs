@@ -108,7 +108,7 @@ pub struct Reservation {
 }
 
 /// The state of all nodes at one moment.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct Load {
     /// When.
     pub at: Nanos,
@@ -188,7 +188,7 @@ impl AuctionStep {
 }
 
 /// What became of all jobs.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct JobsOutcome {
     /// Every job, by time of arrival.
     pub jobs: Vec<JobRecord>,

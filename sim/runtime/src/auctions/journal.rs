@@ -2,11 +2,10 @@
 //!
 //! One process enters everything at once. If several simulate a run, each notes down what its own nodes report, and all enter the same.
 
-use std::sync::PoisonError;
 use std::sync::atomic::Ordering;
 
 use huddle_agent::contract_net::JobEvent;
-use huddle_problem::model::ContainerId;
+use huddle_problem::model::{ContainerId, LinkId};
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
 
@@ -20,8 +19,8 @@ use crate::frameworks::Note;
 pub enum Entry {
     /// What became of a job, as a node knows it.
     Job(u32, JobEvent),
-    /// A message was sent to the neighbour at this position: its size, and the job that it is about.
-    Sent { neighbour: u32, bytes: u32, about: Option<u32> },
+    /// A message was sent on this link: its size, and in runs with faults the job that it is about.
+    Sent { link: LinkId, bytes: u32, about: Option<u32> },
     /// This framework takes another host.
     Taken(u32),
     /// A framework gave back a host.
@@ -41,7 +40,7 @@ impl Auctions {
     /// Enters something, now or when all processes do.
     pub(super) fn report(&self, now: Nanos, node: ContainerId, entry: Entry) {
         match &self.journal {
-            Some(journal) => journal.lock().unwrap_or_else(PoisonError::into_inner).push((now, node, entry)),
+            Some(journal) => journal.lock().push((now, node, entry)),
             None => self.enter(now, node, entry),
         }
     }
@@ -55,8 +54,9 @@ impl Auctions {
                     self.control.pass_jobs(PausePoint::Sample, now, || self.glimpse_at(now));
                 }
             }
-            Entry::Sent { neighbour, bytes, about } => {
-                self.job_tracker().sent(now, (node, neighbour), bytes, about);
+            Entry::Sent { link, bytes, about } => {
+                self.links.add(link, bytes);
+                about.into_iter().for_each(|job| self.job_tracker().sent_about(now, job as usize));
             }
             Entry::Taken(framework) => {
                 let position = self.job_tracker().take(self.frameworks.host(framework as usize), now);
@@ -65,9 +65,7 @@ impl Auctions {
             }
             Entry::Released(job) => self.job_tracker().release(job as usize, now),
             Entry::Noted(framework, note) => {
-                let mut framework_tracker =
-                    self.framework_tracker.lock().unwrap_or_else(PoisonError::into_inner);
-                framework_tracker.enter(framework as usize, now, note);
+                self.framework_tracker.lock().enter(framework as usize, now, note)
             }
             Entry::Said(remark) => self.trace.enter(remark, now),
             Entry::Ended(job) => self.trace.ended(job),
@@ -77,7 +75,7 @@ impl Auctions {
     /// What was noted down since the last call.
     pub(super) fn noted(&self) -> Vec<u8> {
         let Some(journal) = &self.journal else { return Vec::new() };
-        let noted = std::mem::take(&mut *journal.lock().unwrap_or_else(PoisonError::into_inner));
+        let noted = std::mem::take(&mut *journal.lock());
         postcard::to_stdvec(&noted).expect("memory takes every value")
     }
 

@@ -1,12 +1,13 @@
 //! The trace of a few auctions: who told whom what, and when. The page of a run replays them.
 
 use std::hash::{Hash, Hasher};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use huddle_agent::contract_net;
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::{Auction, AuctionStep, JobsOutcome, Said};
+use parking_lot::Mutex;
 use rustc_hash::FxHasher;
 use serde::{Deserialize, Serialize};
 
@@ -86,15 +87,11 @@ impl AuctionTrace {
         })
     }
 
-    fn auctions(&self) -> MutexGuard<'_, Vec<Open>> {
-        self.auctions.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Enters a remark.
     pub fn enter(&self, remark: Remark, now: Nanos) {
         let Remark { job, from, to, step, is_heard, fingerprint } = remark;
         let Some(position) = self.position(job) else { return };
-        let Open { auction, fingerprints, has_ended } = &mut self.auctions()[position];
+        let Open { auction, fingerprints, has_ended } = &mut self.auctions.lock()[position];
         if is_heard {
             let sent = auction.messages.iter_mut().zip(fingerprints).find(|(said, of_sent)| {
                 said.heard.is_none() && (said.from, said.to) == (from, to) && **of_sent == fingerprint
@@ -111,12 +108,12 @@ impl AuctionTrace {
     /// The job runs or is refused. What is on its way will still be heard.
     pub fn ended(&self, job: u32) {
         if let Some(position) = self.position(job) {
-            self.auctions()[position].has_ended = true;
+            self.auctions.lock()[position].has_ended = true;
         }
     }
 
     pub fn close(self) -> Vec<Auction> {
-        let auctions = self.auctions.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let auctions = self.auctions.into_inner();
         auctions.into_iter().map(|open| open.auction).filter(|auction| !auction.messages.is_empty()).collect()
     }
 }

@@ -116,11 +116,12 @@ impl Fragments {
         }
         // The most that one part can get: free units, or else the largest rest.
         let most = if whole > 0 { whole } else { rests.iter().copied().max().unwrap_or(0) };
+        let mut free: Demand = (0..self.per_unit.len()).map(|resource| room.amount(resource)).collect();
+        free[self.resource] = most;
         let mut fragments = class.useless * idle as f64;
         for (demand, share) in &class.popular {
             let wanted = demand[self.resource];
-            let mut others = demand.iter().enumerate().filter(|(other, _)| *other != self.resource);
-            let is_full = wanted > most || others.any(|(other, wanted)| *wanted > room.amount(other));
+            let is_full = demand.iter().zip(&free).any(|(wanted, free)| wanted > free);
             let lost = if is_full { idle } else { rests.iter().filter(|rest| **rest < wanted).sum() };
             fragments += share * lost as f64;
         }
