@@ -20,9 +20,11 @@
 mod render;
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::{Path, PathBuf};
+
+use annotate_snippets::Renderer;
 
 /// The most findings to print; others are only counted.
 pub const PRINTED_MAX: usize = 50;
@@ -55,6 +57,11 @@ pub struct Finding {
 }
 
 impl Finding {
+    /// A finding about a file, at a place in it or as a whole, without a field.
+    pub fn new(file: &Path, place: Option<Place>, message: impl ToString, hint: Option<String>) -> Self {
+        Self { file: file.to_owned(), place, field: String::new(), message: message.to_string(), hint }
+    }
+
     /// Field path and message, without file and place.
     pub fn title(&self) -> String {
         if self.field.is_empty() {
@@ -67,15 +74,9 @@ impl Finding {
 /// One line: `file:line:column: field: message (hint)`.
 impl fmt::Display for Finding {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}", escaped(&self.file.display().to_string()))?;
-        if let Some(place) = self.place {
-            write!(formatter, ":{}:{}", place.line, place.column)?;
-        }
-        write!(formatter, ": {}", self.title())?;
-        match &self.hint {
-            Some(hint) => write!(formatter, " ({})", escaped(hint)),
-            None => Ok(()),
-        }
+        let place = self.place.map_or(String::new(), |Place { line, column }| format!(":{line}:{column}"));
+        let hint = self.hint.as_ref().map_or(String::new(), |hint| format!(" ({})", escaped(hint)));
+        write!(formatter, "{}{place}: {}{hint}", escaped(&self.file.to_string_lossy()), self.title())
     }
 }
 
@@ -98,15 +99,9 @@ impl Diagnostics {
     /// Adds the text of a file, so that [`render`](Self::render) can show the lines of its findings.
     pub fn with_source(mut self, file: &Path, text: &str) -> Self {
         let printed = self.findings.iter().take(PRINTED_MAX).filter(|finding| finding.file == file);
-        let mut wanted: Vec<usize> = printed.filter_map(|finding| Some(finding.place?.line)).collect();
-        wanted.sort_unstable();
-        wanted.dedup();
-        let mut lines = text.lines().enumerate();
-        for number in wanted {
-            if let Some((_, line)) = lines.find(|(position, _)| position + 1 == number) {
-                self.lines.insert((file.to_owned(), number), line.to_owned());
-            }
-        }
+        let wanted: BTreeSet<usize> = printed.filter_map(|finding| Some(finding.place?.line)).collect();
+        let lines = (1..).zip(text.lines()).filter(|(number, _)| wanted.contains(number)).take(wanted.len());
+        self.lines.extend(lines.map(|(number, line)| ((file.to_owned(), number), line.to_owned())));
         self
     }
 
@@ -123,11 +118,12 @@ impl Diagnostics {
 
     /// Every finding with its line in the file and a mark below the place, coloured for a terminal or plain.
     pub fn render(&self, coloured: bool) -> String {
-        render::render(self, coloured)
-    }
-
-    fn line(&self, finding: &Finding) -> Option<&str> {
-        self.lines.get(&(finding.file.clone(), finding.place?.line)).map(String::as_str)
+        let renderer = if coloured { Renderer::styled() } else { Renderer::plain() };
+        let printed = self.findings.iter().take(PRINTED_MAX).map(|finding| {
+            let line = finding.place.and_then(|place| self.lines.get(&(finding.file.clone(), place.line)));
+            render::render(&renderer, finding, line.map(String::as_str))
+        });
+        printed.chain(self.rest()).map(|text| text + "\n").collect::<Vec<_>>().join("\n")
     }
 
     /// The line below the printed findings if there are more.
@@ -158,15 +154,18 @@ pub fn quoted(text: &str) -> String {
 
 /// The text with control characters escaped, so that it is safe to print on a terminal.
 pub fn escaped(text: &str) -> String {
-    let mut shown = String::with_capacity(text.len());
-    for character in text.chars() {
-        if drives_terminals(character) {
-            shown.extend(character.escape_default());
+    replaced(text, drives_terminals, |character| character.escape_default().to_string())
+}
+
+fn replaced(text: &str, is_unsafe: fn(char) -> bool, escape: fn(char) -> String) -> String {
+    text.chars().fold(String::with_capacity(text.len()), |mut shown, character| {
+        if is_unsafe(character) {
+            shown += &escape(character)
         } else {
-            shown.push(character);
+            shown.push(character)
         }
-    }
-    shown
+        shown
+    })
 }
 
 /// Whether a character is not safe to print on a terminal: control characters, bidirectional control characters, and line and
@@ -186,15 +185,8 @@ pub fn escaped_json(json: &str) -> Cow<'_, str> {
     if !json.contains(is_unsafe) {
         return Cow::Borrowed(json);
     }
-    let mut shown = String::with_capacity(json.len() + 16);
-    for character in json.chars() {
-        match is_unsafe(character) {
-            // All of them fit into 16 bits.
-            true => shown.push_str(&format!("\\u{:04x}", u32::from(character))),
-            false => shown.push(character),
-        }
-    }
-    Cow::Owned(shown)
+    // All of them fit into 16 bits.
+    Cow::Owned(replaced(json, is_unsafe, |character| format!("\\u{:04x}", u32::from(character))))
 }
 
 #[cfg(test)]

@@ -116,31 +116,20 @@ pub enum EventKind {
     },
 }
 
-/// What became of a job.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum JobChange {
-    /// It arrived.
-    Arrived,
-    /// It started to run.
-    Started,
-    /// It had to stop, and looks for another place.
-    Interrupted,
-    /// It ran as long as it should.
-    Finished,
-    /// It was refused; `jobs.csv` says why.
-    Refused,
-}
-
-impl JobChange {
-    /// Its name in recordings.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Arrived => "job_arrived",
-            Self::Started => "job_started",
-            Self::Interrupted => "job_interrupted",
-            Self::Finished => "job_finished",
-            Self::Refused => "job_refused",
-        }
+named! {
+    /// What became of a job.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+    pub enum JobChange {
+        /// It arrived.
+        Arrived = "job_arrived",
+        /// It started to run.
+        Started = "job_started",
+        /// It had to stop, and looks for another place.
+        Interrupted = "job_interrupted",
+        /// It ran as long as it should.
+        Finished = "job_finished",
+        /// It was refused; `jobs.csv` says why.
+        Refused = "job_refused",
     }
 }
 
@@ -153,62 +142,44 @@ pub struct Topic {
     pub about: Option<u32>,
 }
 
-macro_rules! message_kinds {
-    ($($(#[$meaning:meta])* $kind:ident $name:literal,)*) => {
-        /// The kind of a message. Protocols share what means the same.
-        #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
-        pub enum MessageKind {
-            $($(#[$meaning])* $kind,)*
-        }
-
-        impl MessageKind {
-            /// All kinds.
-            pub const ALL: &[Self] = &[$(Self::$kind),*];
-
-            /// Its name in recordings.
-            pub fn name(self) -> &'static str {
-                match self {
-                    $(Self::$kind => $name,)*
-                }
-            }
-        }
-    };
-}
-
-message_kinds! {
-    /// Not known: the strategy does not say.
-    #[default]
-    Message "message",
-    /// Bids that the sender knows.
-    Bids "bids",
-    /// Who claims which request node, without new bids.
-    Claims "claims",
-    /// Only confirms what arrived, or asks whether the neighbour is there.
-    Receipt "receipt",
-    /// Asks for bids on a job.
-    Announce "announce",
-    /// Answers an announcement with bids.
-    Answer "answer",
-    /// Asks for room for a job, or renews the lease.
-    Reserve "reserve",
-    /// Gives room to a job.
-    Reserved "reserved",
-    /// Gives no room to a job.
-    Refused "refused",
-    /// Gives back the room of a job.
-    GiveBack "give_back",
-    /// Confirms that the room of a job is free again.
-    Returned "returned",
-    /// Tells a neighbour which jobs the sender looks after.
-    Hello "hello",
-    /// Asks whether a job may run, or permits it.
-    Permit "permit",
-    /// Tells a scheduler what became of jobs at a node.
-    Report "report",
-    /// Tells a node which jobs to run.
-    Orders "orders",
-    /// Keeps the list of jobs the same on several servers.
-    Replicate "replicate",
+named! {
+    /// The kind of a message. Protocols share what means the same.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
+    pub enum MessageKind {
+        /// Not known: the strategy does not say.
+        #[default]
+        Message = "message",
+        /// Bids that the sender knows.
+        Bids = "bids",
+        /// Who claims which request node, without new bids.
+        Claims = "claims",
+        /// Only confirms what arrived, or asks whether the neighbour is there.
+        Receipt = "receipt",
+        /// Asks for bids on a job.
+        Announce = "announce",
+        /// Answers an announcement with bids.
+        Answer = "answer",
+        /// Asks for room for a job, or renews the lease.
+        Reserve = "reserve",
+        /// Gives room to a job.
+        Reserved = "reserved",
+        /// Gives no room to a job.
+        Refused = "refused",
+        /// Gives back the room of a job.
+        GiveBack = "give_back",
+        /// Confirms that the room of a job is free again.
+        Returned = "returned",
+        /// Tells a neighbour which jobs the sender looks after.
+        Hello = "hello",
+        /// Asks whether a job may run, or permits it.
+        Permit = "permit",
+        /// Tells a scheduler what became of jobs at a node.
+        Report = "report",
+        /// Tells a node which jobs to run.
+        Orders = "orders",
+        /// Keeps the list of jobs the same on several servers.
+        Replicate = "replicate",
+    }
 }
 
 impl EventKind {
@@ -254,31 +225,7 @@ pub trait Observer: Send {
     }
 }
 
-/// Ignores all events.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct NoObserver;
-
-impl Observer for NoObserver {
-    fn observe(&mut self, _event: &Event) -> std::io::Result<()> {
-        Ok(())
-    }
-
-    fn wants(&self, _node: ContainerId) -> bool {
-        false
-    }
-}
-
 impl<O: Observer + ?Sized> Observer for &mut O {
-    fn observe(&mut self, event: &Event) -> std::io::Result<()> {
-        (**self).observe(event)
-    }
-
-    fn wants(&self, node: ContainerId) -> bool {
-        (**self).wants(node)
-    }
-}
-
-impl<O: Observer + ?Sized> Observer for Box<O> {
     fn observe(&mut self, event: &Event) -> std::io::Result<()> {
         (**self).observe(event)
     }

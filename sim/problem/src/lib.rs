@@ -18,6 +18,9 @@
 //! - [`wording`]: numbers for people.
 #![forbid(unsafe_code)]
 
+#[macro_use]
+mod named;
+
 pub mod diagnostic;
 pub mod event;
 pub mod framework;

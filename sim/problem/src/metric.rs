@@ -138,26 +138,22 @@ pub type Metrics = IndexMap<String, Option<f64>>;
 use Better::{Less, More, Neither};
 use Unit::{Bytes, Count, Credits, Milliseconds, Number, Seconds, Share, Truth};
 
-/// Metrics whose keys have the same beginning.
-struct Group {
-    /// The beginning; empty for metrics that stand at the top of `summary.json`.
-    key: &'static str,
-    section: Section,
-    /// What they have in common.
-    about: &'static str,
-    metrics: &'static [Metric],
-}
+type Text = &'static str;
+
+/// Metrics whose keys have the same beginning: that beginning, which is empty at the top of `summary.json`, the runs that have them, what
+/// they have in common, and the metrics.
+struct Group(Text, Section, Text, &'static [Metric]);
 
 /// All metrics, in the order in which they are expected, shown and written: key, name, unit, which way is better, meaning.
 #[rustfmt::skip]
 static GROUPS: &[Group] = &[
-    group("", Section::Request, "", &[
+    Group("", Section::Request, "", &[
         main("converged", "converged", Truth, More, "whether all nodes settled on the same stitching").computed(converged),
         main("complete", "complete", Truth, More, "whether every request node is stitched"),
         main("valid", "valid", Truth, More, "whether every hard condition holds"),
         main("optimal", "optimal", Truth, More, "whether no valid stitching is better").or_none("the optimum is not known"),
         metric("welfare", "welfare", Credits, More, "the sum of the credits").if_valid(),
-        main("optimality", "of the optimum", Share, More, "welfare as a share of the proven optimum").or_none("there is no optimum").if_valid().but("gap to the optimum"),
+        main("optimality", "of the optimum", Share, More, "welfare as a share of the proven optimum").or_none("there is no optimum").if_valid().with_gap("gap to the optimum"),
         main("messages", "messages", Count, Less, "messages sent").of_every_run(),
         metric("flips", "flips", Count, Less, "reassignments after the first full placement").or_none("there was none"),
         main("converged_at_ms", "time to converge", Milliseconds, Less, "milliseconds until the run converged").or_none("it did not"),
@@ -167,8 +163,8 @@ static GROUPS: &[Group] = &[
         metric("hops", "hops", Count, Less, "the longest causal chain of messages"),
         metric("retained_max", "bids held by a node", Count, Less, "the most bids that a node held"),
     ]),
-    group("frameworks", Section::Frameworks, "the metrics of each framework, by name", &[]),
-    group("frameworks.*.jobs", Section::Frameworks, "how many of its jobs ended in each state", &[
+    Group("frameworks", Section::Frameworks, "the metrics of each framework, by name", &[]),
+    Group("frameworks.*.jobs", Section::Frameworks, "how many of its jobs ended in each state", &[
         metric("arrived", "jobs", Count, Neither, "all of its jobs"),
         metric("running", "running jobs", Count, Neither, "still running at the end"),
         main("waiting", "waiting jobs", Count, Less, "still waiting at the end"),
@@ -176,12 +172,12 @@ static GROUPS: &[Group] = &[
         metric("refused", "refused jobs", Count, Less, "never ran"),
         metric("lost", "lost jobs", Count, Less, "lost their node, and found no other"),
     ]),
-    group("frameworks.*.wait_s", Section::Frameworks, "seconds from arrival to start, or so far", &[
+    Group("frameworks.*.wait_s", Section::Frameworks, "seconds from arrival to start, or so far", &[
         main("mean", "mean wait", Seconds, Less, "the mean").or_none("there are no jobs"),
         metric("median", "median wait", Seconds, Less, "half of all jobs wait at most this long").or_none("there are no jobs"),
         metric("p99", "wait of 99 %", Seconds, Less, "99 % of all jobs wait at most this long").or_none("there are no jobs"),
     ]),
-    group("frameworks.*.hosts", Section::Frameworks, "its hosts", &[
+    Group("frameworks.*.hosts", Section::Frameworks, "its hosts", &[
         main("mean", "hosts", Number, Less, "how many it holds on average"),
         metric("taken", "hosts taken", Count, Neither, "how many it takes"),
         metric("returned", "hosts given back", Count, Neither, "how many it gives back"),
@@ -189,13 +185,13 @@ static GROUPS: &[Group] = &[
         metric("returned_per_day", "hosts given back per day", Number, Neither, "how many it gives back per day"),
         metric("hours", "hours of hosts", Number, Less, "the time for which it holds hosts, in hours; the sum of all"),
     ]),
-    group("frameworks.*.ratio", Section::Frameworks, "the ratio that its controller looks at, while jobs wait", &[
+    Group("frameworks.*.ratio", Section::Frameworks, "the ratio that its controller looks at, while jobs wait", &[
         metric("mean", "ratio", Number, Neither, "the mean over time").or_none("no job ever waited"),
         metric("overshoot", "overshoot", Share, Less, "how far it goes beyond the target, as a share of the target").or_none("it never reached it"),
         metric("settling_s", "settling time", Seconds, Less, "seconds until it stays within 10 % of the target").or_none("it did not"),
         metric("steady_error", "steady error", Number, Neither, "the target minus the mean in the last quarter of the run").or_none("no job waited then"),
     ]),
-    group("jobs", Section::Jobs, "how many jobs ended in each state", &[
+    Group("jobs", Section::Jobs, "how many jobs ended in each state", &[
         metric("arrived", "jobs", Count, Neither, "all jobs"),
         metric("running", "running jobs", Count, Neither, "still running at the end"),
         metric("waiting", "waiting jobs", Count, Less, "still waiting at the end"),
@@ -203,24 +199,24 @@ static GROUPS: &[Group] = &[
         metric("refused", "refused jobs", Count, Less, "never ran"),
         metric("lost", "lost jobs", Count, Less, "lost their node, and found no other"),
     ]),
-    group("refused", Section::Jobs, "how many jobs were refused for each reason", &[
+    Group("refused", Section::Jobs, "how many jobs were refused for each reason", &[
         metric("no_room", "jobs without room", Count, Less, "no node had room"),
         metric("too_large", "jobs too large", Count, Less, "they would not fit even if nothing else ran"),
         metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down"),
     ]),
-    group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start", &[
+    Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start", &[
         main("median", "time to place", Milliseconds, Less, "of half of the jobs").or_none(NO_JOB),
         main("p99", "time to place 99 %", Milliseconds, Less, "of 99 % of the jobs").or_none(NO_JOB),
     ]),
-    group("kbit_per_s", Section::Jobs, "means over the whole run, in kilobits per second", &[
+    Group("kbit_per_s", Section::Jobs, "means over the whole run, in kilobits per second", &[
         main("per_node", "kbit/s per node", Number, Less, "what a node sends").or_none(SILENT),
         main("busiest_link", "kbit/s on the busiest link", Number, Less, "what is sent on the link with the most, in one direction").or_none(SILENT),
     ]),
-    group("awards", Section::Jobs, "reservations that jobs asked nodes for", &[
+    Group("awards", Section::Jobs, "reservations that jobs asked nodes for", &[
         metric("made", "reservations", Count, Neither, "granted"),
         metric("refused", "refused reservations", Count, Less, "refused, since the room had been given to another job"),
     ]),
-    group("disturbed", Section::Jobs, "what `events` did to jobs; an outage lasts until a job runs again", &[
+    Group("disturbed", Section::Jobs, "what `events` did to jobs; an outage lasts until a job runs again", &[
         metric("interrupted", "interruptions", Count, Less, "how often a job lost its node"),
         metric("resumed", "resumed jobs", Count, Neither, "how often such a job ran again"),
         metric("lost", "jobs lost by events", Count, Less, "how many of them found no other node"),
@@ -232,20 +228,20 @@ static GROUPS: &[Group] = &[
         metric("repeated", "jobs done again", Count, Less, "how many jobs ran again although they had finished, since nobody else had heard of it"),
         metric("messages", "messages in outages", Count, Less, "messages about these jobs during their outages"),
     ]),
-    group("requested", Section::Jobs, "what all jobs asked for of each resource, as a share of what all nodes have", &[
+    Group("requested", Section::Jobs, "what all jobs asked for of each resource, as a share of what all nodes have", &[
         metric("*", "requested", Share, Neither, "of this resource"),
     ]),
-    group("allocated", Section::Jobs, "the share of each resource that jobs hold", &[
-        main("*", "allocated", Share, More, "of this resource").but("not allocated"),
+    Group("allocated", Section::Jobs, "the share of each resource that jobs hold", &[
+        main("*", "allocated", Share, More, "of this resource").with_gap("not allocated"),
     ]),
-    group("", Section::Jobs, "", &[
-        main("earned", "earned", Share, More, "the share of the worth of all jobs that those had which ran").but("not earned"),
+    Group("", Section::Jobs, "", &[
+        main("earned", "earned", Share, More, "the share of the worth of all jobs that those had which ran").with_gap("not earned"),
         main("refused_share", "refused", Share, Less, "refused jobs as a share of all").computed(refused_share),
         main("messages_per_job", "messages per job", Number, Less, "all messages by all jobs"),
         main("bytes", "bytes", Bytes, Less, "bytes sent").of_every_run(),
         metric("ended_at_ms", "time of the last event", Milliseconds, Neither, "milliseconds until the run ended").of_every_run(),
     ]),
-    group("", Section::Clusters, "", &[
+    Group("", Section::Clusters, "", &[
         metric("hand_offs", "hand-offs", Count, Less, "how often entities changed their leader"),
         main("hand_offs_per_km", "hand-offs per km", Number, Less, "the same by kilometre").or_none("nothing moved"),
         main("undone", "undone hand-offs", Share, Less, "the share of hand-offs that are undone within 300 s").or_none("there was none"),
@@ -274,96 +270,56 @@ fn refused_share(summary: &Value) -> Option<Value> {
 
 /// All metrics, in the order in which they are expected, shown and written.
 pub static METRICS: LazyLock<Vec<Metric>> = LazyLock::new(|| {
-    let whole = |group: &Group, metric: &Metric| {
-        let key = match group.key {
-            "" => metric.key,
-            beginning => String::leak(format!("{beginning}.{}", metric.key)),
-        };
-        let section = if metric.section == Section::Run { Section::Run } else { group.section };
-        Metric { key, section, ..*metric }
+    let in_group = |&Group(beginning, section, _, metrics): &Group| {
+        metrics.iter().map(move |metric| {
+            let key = format!("{beginning}.{}", metric.key).leak().trim_start_matches('.');
+            let section = if metric.section == Section::Run { Section::Run } else { section };
+            Metric { key, section, ..*metric }
+        })
     };
-    GROUPS.iter().flat_map(|group| group.metrics.iter().map(move |metric| whole(group, metric))).collect()
+    GROUPS.iter().flat_map(in_group).collect()
 });
 
 /// What all metrics have in common whose keys begin like this, such as `time_to_place_ms`.
 pub fn about_group(key: &str) -> &'static str {
-    GROUPS.iter().find(|group| group.key == key).map_or("", |group| group.about)
+    GROUPS.iter().find(|Group(beginning, ..)| *beginning == key).map_or("", |Group(_, _, about, _)| about)
 }
 
-const fn group(
-    key: &'static str,
-    section: Section,
-    about: &'static str,
-    metrics: &'static [Metric],
-) -> Group {
-    Group { key, section, about, metrics }
-}
-
-const fn metric(
-    key: &'static str,
-    name: &'static str,
-    unit: Unit,
-    better: Better,
-    about: &'static str,
-) -> Metric {
-    let section = Section::Request;
-    Metric {
-        key,
-        name,
-        unit,
-        better,
-        section,
-        about,
-        is_main: false,
-        absent: None,
-        gap: None,
-        is_of_valid: false,
-        computed: None,
-    }
+const fn metric(key: Text, name: Text, unit: Unit, better: Better, about: Text) -> Metric {
+    let (section, is_main, is_of_valid) = (Section::Request, false, false);
+    let (absent, gap, computed) = (None, None, None);
+    Metric { key, name, unit, better, section, about, is_main, absent, gap, is_of_valid, computed }
 }
 
 /// A metric that tables and charts show.
-const fn main(
-    key: &'static str,
-    name: &'static str,
-    unit: Unit,
-    better: Better,
-    about: &'static str,
-) -> Metric {
-    let mut main = metric(key, name, unit, better, about);
-    main.is_main = true;
-    main
+const fn main(key: Text, name: Text, unit: Unit, better: Better, about: Text) -> Metric {
+    Metric { is_main: true, ..metric(key, name, unit, better, about) }
 }
 
 impl Metric {
     /// In the summary of every run, whatever its group says.
-    const fn of_every_run(mut self) -> Self {
-        self.section = Section::Run;
-        self
+    const fn of_every_run(self) -> Self {
+        Self { section: Section::Run, ..self }
     }
 
     /// Some runs do not have it, for this reason.
-    const fn or_none(mut self, why: &'static str) -> Self {
-        self.absent = Some(why);
-        self
+    const fn or_none(self, why: Text) -> Self {
+        Self { absent: Some(why), ..self }
     }
 
     /// Charts show what is missing to 100 %, under this name.
-    const fn but(mut self, gap: &'static str) -> Self {
-        self.gap = Some(gap);
-        self
+    const fn with_gap(self, name: Text) -> Self {
+        Self { gap: Some(name), ..self }
     }
 
     /// It says nothing of an invalid stitching.
-    const fn if_valid(mut self) -> Self {
-        self.is_of_valid = true;
-        self
+    const fn if_valid(self) -> Self {
+        Self { is_of_valid: true, ..self }
     }
 
     /// Computed from other fields of the summary.
-    const fn computed(mut self, from: fn(&Value) -> Option<Value>) -> Self {
-        self.computed = Some(from);
-        self
+    const fn computed(self, from: fn(&Value) -> Option<Value>) -> Self {
+        Self { computed: Some(from), ..self }
     }
 
     /// Whether it can be below 0.
@@ -392,39 +348,22 @@ impl Metric {
             Some(resource) => format!("{resource} {}", self.name),
         }
     }
-
-    /// Adds its value, or one for each name that `*` stands for. A list or a mapping counts as the number of its entries.
-    fn read(&self, summary: &Value, metrics: &mut Metrics) {
-        let mut found = Vec::new();
-        match self.computed {
-            Some(compute) => found.extend(compute(summary).map(|value| (self.key.to_owned(), value))),
-            None => follow(summary, String::new(), self.key, &mut found),
-        }
-        for (key, value) in found {
-            let number = match value {
-                Value::Bool(truth) => Some(f64::from(truth)),
-                Value::Array(entries) => Some(entries.len() as f64),
-                other => other.as_f64(),
-            };
-            metrics.insert(key, number);
-        }
-    }
 }
 
-/// Finds the values at the end of a path. Whatever is below `null` is `null`.
-fn follow(value: &Value, gone: String, path: &str, found: &mut Vec<(String, Value)>) {
-    let (step, rest) = path.split_once('.').map_or((path, None), |(step, rest)| (step, Some(rest)));
-    let join = |step: &str| if gone.is_empty() { step.to_owned() } else { format!("{gone}.{step}") };
-    let next = |step: &str, value: &Value, found: &mut Vec<(String, Value)>| match rest {
-        None => found.push((join(step), value.clone())),
-        Some(rest) => follow(value, join(step), rest, found),
-    };
-    match value {
-        Value::Null if !path.contains('*') => found.push((join(path), Value::Null)),
-        Value::Object(entries) if step == "*" => {
-            entries.iter().for_each(|(name, value)| next(name, value, found));
+/// Adds the numbers at the end of a path below `value`, whose own key is `key`: one for each name that `*` stands for. A list counts as the
+/// number of its entries. Whatever is below `null` is `null`.
+fn follow(value: &Value, key: String, path: &[&str], metrics: &mut Metrics) {
+    let below = |step: &str| if key.is_empty() { step.to_owned() } else { format!("{key}.{step}") };
+    match (value, path) {
+        (Value::Bool(truth), []) => _ = metrics.insert(key, Some(f64::from(*truth))),
+        (Value::Array(entries), []) => _ = metrics.insert(key, Some(entries.len() as f64)),
+        (_, []) => _ = metrics.insert(key, value.as_f64()),
+        (Value::Null, _) if !path.contains(&"*") => _ = metrics.insert(below(&path.join(".")), None),
+        (Value::Object(entries), [step, rest @ ..]) => {
+            for (name, value) in entries.iter().filter(|(name, _)| *step == "*" || name == step) {
+                follow(value, below(name), rest, metrics);
+            }
         }
-        Value::Object(entries) => entries.get(step).into_iter().for_each(|value| next(step, value, found)),
         _ => {}
     }
 }
@@ -432,7 +371,13 @@ fn follow(value: &Value, gone: String, path: &str, found: &mut Vec<(String, Valu
 /// The metrics of a run, from the contents of its `summary.json`.
 pub fn read(summary: &Value) -> Metrics {
     let mut metrics = Metrics::new();
-    METRICS.iter().for_each(|metric| metric.read(summary, &mut metrics));
+    for Metric { key, computed, .. } in METRICS.iter() {
+        match computed.map(|compute| compute(summary)) {
+            None => follow(summary, String::new(), &Vec::from_iter(key.split('.')), &mut metrics),
+            Some(Some(value)) => follow(&value, (*key).to_owned(), &[], &mut metrics),
+            Some(None) => {}
+        }
+    }
     metrics
 }
 

@@ -56,15 +56,13 @@ mod value;
 
 pub use capacity::Capacity;
 pub use column::Column;
-pub use condition::{
-    AttributeCondition, Composition, CompositionCondition, Condition, Enforce, Location, Ordering, Places,
-    Test,
-};
+pub use condition::*;
 pub use container::{Container, ContainerBuilder, Edge, EdgeAttributes, LinkId, TYPE_ATTRIBUTE};
 pub use credits::Credits;
 pub use expression::{Expression, ExpressionError};
 pub use id::{ContainerId, RequestId};
 pub use instance::{Instance, NoBid, Violation};
+pub use names::NodeNames;
 pub use out_of_range::OutOfRange;
 pub use request::{Request, RequestNode};
 pub(crate) use room::amount;

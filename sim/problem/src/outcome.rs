@@ -10,35 +10,20 @@ use crate::model::{ContainerId, Credits, Instance, RequestId, Stitching};
 use crate::plan::Nanos;
 use crate::workload::outcome::JobsOutcome;
 
-/// How a run ended.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Verdict {
-    /// The run is quiescent, and all nodes of each part agree.
-    Converged,
-    /// The run is quiescent, but nodes of a part disagree.
-    Disagreement,
-    /// The run repeats the same states for ever.
-    Oscillating,
-    /// All jobs have arrived, and nothing more will happen. Nodes never fall silent while jobs come, so this is no verdict on agreement.
-    Completed,
-    /// The run was interrupted or reached a limit first.
-    Exhausted,
-}
-
-impl Verdict {
-    /// All verdicts.
-    pub const ALL: [Self; 5] =
-        [Self::Converged, Self::Disagreement, Self::Oscillating, Self::Exhausted, Self::Completed];
-
-    /// Its name in scenarios and summaries.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Converged => "converged",
-            Self::Disagreement => "disagreement",
-            Self::Oscillating => "oscillating",
-            Self::Completed => "completed",
-            Self::Exhausted => "exhausted",
-        }
+named! {
+    /// How a run ended.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+    pub enum Verdict {
+        /// The run is quiescent, and all nodes of each part agree.
+        Converged = "converged",
+        /// The run is quiescent, but nodes of a part disagree.
+        Disagreement = "disagreement",
+        /// The run repeats the same states for ever.
+        Oscillating = "oscillating",
+        /// The run was interrupted or reached a limit first.
+        Exhausted = "exhausted",
+        /// All jobs have arrived, and nothing more will happen. Nodes never fall silent while jobs come, so this is no verdict on agreement.
+        Completed = "completed",
     }
 }
 
@@ -88,18 +73,14 @@ impl Outcome {
     /// # Panics
     /// When the plan had jobs.
     pub fn request(&self) -> &RequestOutcome {
-        match &self.placed {
-            Placed::Request(request) => request,
-            Placed::Jobs(_) => panic!("the plan had jobs, and no request"),
-        }
+        let Placed::Request(request) = &self.placed else { panic!("the plan had jobs, and no request") };
+        request
     }
 
     /// As [`request`](Self::request), to be changed.
     pub fn request_mut(&mut self) -> &mut RequestOutcome {
-        match &mut self.placed {
-            Placed::Request(request) => request,
-            Placed::Jobs(_) => panic!("the plan had jobs, and no request"),
-        }
+        let Placed::Request(request) = &mut self.placed else { panic!("the plan had jobs, and no request") };
+        request
     }
 
     /// What became of the jobs.
@@ -107,18 +88,14 @@ impl Outcome {
     /// # Panics
     /// When the plan had a request.
     pub fn jobs(&self) -> &JobsOutcome {
-        match &self.placed {
-            Placed::Jobs(jobs) => jobs,
-            Placed::Request(_) => panic!("the plan had a request, and no jobs"),
-        }
+        let Placed::Jobs(jobs) = &self.placed else { panic!("the plan had a request, and no jobs") };
+        jobs
     }
 
     /// As [`jobs`](Self::jobs), to be kept.
     pub fn into_jobs(self) -> JobsOutcome {
-        match self.placed {
-            Placed::Jobs(jobs) => *jobs,
-            Placed::Request(_) => panic!("the plan had a request, and no jobs"),
-        }
+        let Placed::Jobs(jobs) = self.placed else { panic!("the plan had a request, and no jobs") };
+        *jobs
     }
 
     /// The best stitching of all parts.

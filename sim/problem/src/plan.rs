@@ -26,9 +26,7 @@ use crate::model::{ContainerId, Instance, LinkId};
 use crate::workload::Workload;
 use faults::{Faults, Impairment};
 
-pub use expect::{
-    Expectations, Expected, ExpectedStitching, ExpectedValidators, Quota, Range, expect_exactly,
-};
+pub use expect::*;
 
 /// Nanoseconds since the start of the run: simulated time, or wall-clock time in the live runtime.
 pub type Nanos = u64;
@@ -40,7 +38,7 @@ pub const MILLISECOND: Nanos = 1_000_000;
 pub const SECOND: Nanos = 1_000_000_000;
 
 /// A checked scenario.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Plan {
     /// The name of the scenario and of its output folder.
     pub name: String,
@@ -73,21 +71,7 @@ pub struct Plan {
 impl Plan {
     /// A plan with default settings.
     pub fn new(name: &str, instance: Instance) -> Self {
-        Self {
-            name: name.to_owned(),
-            description: String::new(),
-            variant: String::new(),
-            source: Arc::from(""),
-            instance: Arc::new(instance),
-            work: Work::default(),
-            bidding: Bidding::default(),
-            solvers: BTreeMap::new(),
-            network: Network::default(),
-            faults: Faults::default(),
-            run: RunSettings::default(),
-            expect: Expectations::default(),
-            notices: Vec::new(),
-        }
+        Self { name: name.to_owned(), instance: Arc::new(instance), ..Self::default() }
     }
 
     /// Jobs that come and go, if there are any.
@@ -108,10 +92,8 @@ impl Plan {
     /// # Panics
     /// When the plan has a request, and no jobs.
     pub fn workload_mut(&mut self) -> &mut Workload {
-        match &mut self.work {
-            Work::Request => panic!("the plan has a request, and no jobs"),
-            Work::Jobs(jobs) => Arc::make_mut(&mut jobs.workload),
-        }
+        let Work::Jobs(jobs) = &mut self.work else { panic!("the plan has a request, and no jobs") };
+        Arc::make_mut(&mut jobs.workload)
     }
 
     /// The frameworks that jobs come from, if there are any.
@@ -131,11 +113,7 @@ impl Plan {
 
     /// Whether runs with different seeds may differ. This includes all live runs, which depend on real time.
     pub fn draws_from_seed(&self) -> bool {
-        let start_is_fixed = match &self.bidding.start {
-            Start::All(distribution) => distribution.is_constant(),
-            Start::Nodes(_) => true,
-        };
-        let is_fixed = start_is_fixed
+        let is_fixed = !matches!(self.bidding.start, Start::All(time) if !time.is_constant())
             && self.network.latency.is_constant()
             && self.network.processing.is_constant()
             && self.network.impairment.is_absent()
@@ -288,6 +266,13 @@ pub enum Distribution {
     },
 }
 
+/// No time at all.
+impl Default for Distribution {
+    fn default() -> Self {
+        Self::Constant(0)
+    }
+}
+
 impl Distribution {
     /// The shortest possible duration.
     pub fn least(&self) -> Nanos {
@@ -323,16 +308,12 @@ impl Distribution {
 
     /// Whether all durations are equal.
     pub fn is_constant(&self) -> bool {
-        match self {
-            Self::Constant(_) => true,
-            Self::Uniform(least, most) => least == most,
-            Self::Normal { .. } | Self::LogNormal { .. } | Self::Exponential { .. } => false,
-        }
+        self.most() == Some(self.least())
     }
 }
 
 /// How messages travel.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Network {
     /// The time from sending to receiving a message.
     pub latency: Latency,
@@ -350,13 +331,6 @@ impl Network {
     pub fn most_latency(&self, link: LinkId) -> Option<Nanos> {
         let differs = self.impairment.links.get(&link).and_then(|differs| differs.latency);
         differs.unwrap_or_else(|| self.latency.on(link)).most()
-    }
-}
-
-impl Default for Network {
-    fn default() -> Self {
-        let (latency, processing) = (Latency::default(), Distribution::Constant(0));
-        Self { latency, processing, injected: false, impairment: Impairment::default() }
     }
 }
 
@@ -405,23 +379,15 @@ impl Latency {
     }
 }
 
-/// The runtime that drives the agents.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum RuntimeKind {
-    /// Discrete-event simulation. Reproducible.
-    #[default]
-    Virtual,
-    /// Actors in wall-clock time.
-    Live,
-}
-
-impl RuntimeKind {
-    /// Its name in the scenario format.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Virtual => "virtual",
-            Self::Live => "live",
-        }
+named! {
+    /// The runtime that drives the agents.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+    pub enum RuntimeKind {
+        /// Discrete-event simulation. Reproducible.
+        #[default]
+        Virtual = "virtual",
+        /// Actors in wall-clock time.
+        Live = "live",
     }
 }
 

@@ -17,18 +17,14 @@ impl<T> Thinned<T> {
 
     /// Adds the next item, and returns whether it is kept for now.
     pub fn push(&mut self, item: T) -> bool {
-        let kept = self.total.is_multiple_of(self.every);
-        self.total += 1;
-        if kept {
-            if self.items.len() == self.most {
-                self.halve();
-                if !(self.total - 1).is_multiple_of(self.every) {
-                    return false;
-                }
-            }
-            self.items.push(item);
+        if self.total.is_multiple_of(self.every) && self.items.len() == self.most {
+            self.items = self.items.drain(..).step_by(2).collect();
+            self.every *= 2;
         }
-        kept
+        let is_kept = self.total.is_multiple_of(self.every);
+        self.items.extend(is_kept.then_some(item));
+        self.total += 1;
+        is_kept
     }
 
     /// The items kept, in order.
@@ -54,14 +50,5 @@ impl<T> Thinned<T> {
     /// How often items were removed. While this does not change, items are only added.
     pub fn thinned(&self) -> u32 {
         self.every.ilog2()
-    }
-
-    fn halve(&mut self) {
-        let mut number = 0_usize;
-        self.items.retain(|_| {
-            number += 1;
-            number % 2 == 1
-        });
-        self.every *= 2;
     }
 }

@@ -1,8 +1,8 @@
 //! Shows findings with their lines in the file.
 
-use annotate_snippets::{Annotation, AnnotationKind, Element, Group, Level, Origin, Renderer, Snippet};
+use annotate_snippets::{AnnotationKind, Group, Level, Origin, Renderer, Snippet};
 
-use crate::diagnostic::{Diagnostics, Finding, PRINTED_MAX, Place, escaped};
+use crate::diagnostic::{Finding, Place, escaped};
 
 /// The number of characters to show before and after the place. Lines of data can be megabytes long.
 const SURROUNDINGS: usize = 60;
@@ -10,73 +10,37 @@ const SURROUNDINGS: usize = 60;
 /// Replaces the start of a shortened line.
 const CUT: &str = "...";
 
-pub(super) fn render(diagnostics: &Diagnostics, coloured: bool) -> String {
-    let renderer = if coloured { Renderer::styled() } else { Renderer::plain() };
-    let mut text = String::new();
-    for finding in diagnostics.findings.iter().take(PRINTED_MAX) {
-        text += &drawn(&renderer, finding, diagnostics.line(finding));
-        text += "\n\n";
-    }
-    match diagnostics.rest() {
-        Some(rest) => text + &rest + "\n",
-        None => {
-            text.pop();
-            text
-        }
-    }
-}
-
-fn drawn(renderer: &Renderer, finding: &Finding, line: Option<&str>) -> String {
-    let Some(place) = finding.place else {
-        let title = format!("{}: {}", file(finding), finding.title());
-        return renderer.render(&[with_hint(Group::with_title(Level::ERROR.primary_title(title)), finding)]);
+/// A finding, with the text around its place if its line is given.
+pub(super) fn render(renderer: &Renderer, finding: &Finding, line: Option<&str>) -> String {
+    let file = escaped(&finding.file.to_string_lossy());
+    let help = finding.hint.as_ref().map(|hint| Level::HELP.message(escaped(hint)));
+    let titled = |title: String| Group::with_title(Level::ERROR.primary_title(title));
+    let Some(Place { line: number, column }) = finding.place else {
+        return renderer.render(&[titled(format!("{file}: {}", finding.title())).elements(help)]);
     };
-    let group = Level::ERROR.primary_title(finding.title());
-    let Some(Excerpt { snippet, column }) = excerpt(place, line) else {
-        return renderer.render(&[with_hint(group.element(origin(finding, place)), finding)]);
+    let group = titled(finding.title());
+    let Some((line, before)) = line.zip(column.checked_sub(1)) else {
+        let origin = Origin::path(&file).line(number).char_column(column);
+        return renderer.render(&[group.element(origin).elements(help)]);
     };
-    let text = renderer.render(&[with_hint(group.element(snippet.path(file(finding))), finding)]);
+    let (shown, at) = excerpt(line, before);
+    let bytes = |to: usize| shown.iter().take(to).map(|character| character.len_utf8()).sum();
+    let marked = AnnotationKind::Primary.span(bytes(at)..bytes(at + token_length(&shown[at..]).max(1)));
+    let snippet =
+        Snippet::source(String::from_iter(&shown)).path(&file).line_start(number).annotation(marked);
     // The renderer counts columns in the excerpt, not in the line.
-    let [counted, right] =
-        [column, place.column].map(|column| format!("{}:{}:{column}", file(finding), place.line));
-    text.replacen(&counted, &right, 1)
+    let [counted, right] = [at + 1, column].map(|column| format!("{file}:{number}:{column}"));
+    renderer.render(&[group.element(snippet).elements(help)]).replacen(&counted, &right, 1)
 }
 
-fn with_hint<'a>(group: Group<'a>, finding: &Finding) -> Group<'a> {
-    match &finding.hint {
-        Some(hint) => group.element(Level::HELP.message(escaped(hint))),
-        None => group,
-    }
-}
-
-fn file(finding: &Finding) -> String {
-    escaped(&finding.file.display().to_string())
-}
-
-fn origin<'a>(finding: &Finding, place: Place) -> Element<'a> {
-    Origin::path(file(finding)).line(place.line).char_column(place.column).into()
-}
-
-/// The text around a place, with the value or key there marked.
-struct Excerpt<'a> {
-    snippet: Snippet<'a, Annotation<'a>>,
-    /// The column of the place in the excerpt, from 1.
-    column: usize,
-}
-
-fn excerpt<'a>(place: Place, line: Option<&str>) -> Option<Excerpt<'a>> {
-    let at = place.column.checked_sub(1)?;
-    let first = at.saturating_sub(SURROUNDINGS);
+/// The characters of a line around the one at a position, and the position of that one among them.
+fn excerpt(line: &str, position: usize) -> (Vec<char>, usize) {
+    let first = position.saturating_sub(SURROUNDINGS);
     let mark = if first > 0 { CUT } else { "" };
-    let kept = line?.chars().skip(first).take(2 * SURROUNDINGS).map(printable);
+    let kept = line.chars().skip(first).take(2 * SURROUNDINGS).map(printable);
     let shown: Vec<char> = mark.chars().chain(kept).collect();
-    let at = (at - first + mark.len()).min(shown.len());
-    let end = at + token_length(&shown[at..]).max(1);
-    let bytes = |to: usize| shown[..to.min(shown.len())].iter().map(|character| character.len_utf8()).sum();
-    let span: std::ops::Range<usize> = bytes(at)..bytes(end);
-    let text: String = shown.iter().collect();
-    let snippet = Snippet::source(text).line_start(place.line).annotation(AnnotationKind::Primary.span(span));
-    Some(Excerpt { snippet, column: at + 1 })
+    let position = (position - first + mark.len()).min(shown.len());
+    (shown, position)
 }
 
 fn printable(character: char) -> char {

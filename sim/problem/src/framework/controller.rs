@@ -72,28 +72,19 @@ pub trait Controller: Debug + Send + Sync {
     }
 }
 
-/// Running jobs compared with those that wait.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Ratio {
-    /// Running / pending.
-    #[default]
-    ToPending,
-    /// Running / (running + pending).
-    ToAll,
+named! {
+    /// Running jobs compared with those that wait.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+    pub enum Ratio {
+        /// Running / pending.
+        #[default]
+        ToPending = "running/pending",
+        /// Running / (running + pending).
+        ToAll = "running/(running+pending)",
+    }
 }
 
 impl Ratio {
-    /// Both.
-    pub const ALL: [Self; 2] = [Self::ToPending, Self::ToAll];
-
-    /// Its name in scenarios.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::ToPending => "running/pending",
-            Self::ToAll => "running/(running+pending)",
-        }
-    }
-
     /// The ratio of a queue; `None` if nothing is pending.
     pub fn of(self, queue: &Queue) -> Option<f64> {
         let (running, pending) = (f64::from(queue.running), f64::from(queue.waiting));
@@ -105,27 +96,16 @@ impl Ratio {
     }
 }
 
-/// When the integral of a [`Pid`] controller stops.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Windup {
-    /// While its output is beyond a limit, and the error would move it further out.
-    #[default]
-    Outward,
-    /// Once the number of hosts has left the range between 0 and the maximum, until it is back, whatever the error is. This is the published
-    /// rule. If the sum is too small by then, no error is large enough to bring it back.
-    Always,
-}
-
-impl Windup {
-    /// Both.
-    pub const ALL: [Self; 2] = [Self::Outward, Self::Always];
-
-    /// Its name in scenarios.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Outward => "outward",
-            Self::Always => "always",
-        }
+named! {
+    /// When the integral of a [`Pid`] controller stops.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+    pub enum Windup {
+        /// While its output is beyond a limit, and the error would move it further out.
+        #[default]
+        Outward = "outward",
+        /// Once the number of hosts has left the range between 0 and the maximum, until it is back, whatever the error is. This is the published
+        /// rule. If the sum is too small by then, no error is large enough to bring it back.
+        Always = "always",
     }
 }
 
@@ -150,14 +130,8 @@ pub struct Pid {
 impl Default for Pid {
     /// The settings of "Controlling a Mesos framework", except that the integral does not stop for ever.
     fn default() -> Self {
-        Self {
-            target: 0.3,
-            ratio: Ratio::default(),
-            interval: SECOND,
-            gains: [1.0, 0.2, 0.01],
-            maximum: 100,
-            windup: Windup::default(),
-        }
+        let (ratio, windup) = Default::default();
+        Self { target: 0.3, ratio, interval: SECOND, gains: [1.0, 0.2, 0.01], maximum: 100, windup }
     }
 }
 

@@ -1,9 +1,6 @@
 //! Capacity: how many request nodes a container node may hold.
 
-use super::column::Column;
-use super::container::Container;
-use super::id::ContainerId;
-use super::value::Value;
+use super::{Container, ContainerId, Value};
 
 /// A hard limit on the number of request nodes that a container node may hold.
 #[derive(Clone, Debug, PartialEq)]
@@ -37,8 +34,7 @@ impl Capacity {
         match self {
             Self::Uniform(most) => is_less(*most),
             Self::Attribute(name) => {
-                let values = container.column(name).into_iter().flat_map(Column::iter);
-                values.flatten().filter_map(Self::read).any(is_less)
+                container.values(name).filter_map(|(_, value)| Self::read(value)).any(is_less)
             }
         }
     }

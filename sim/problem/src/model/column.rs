@@ -2,115 +2,65 @@
 
 use rustc_hash::FxHashMap;
 
-use super::id::ContainerId;
-use super::value::Value;
+use super::{ContainerId, Value};
 
-/// One attribute of all nodes; `None` for a node that lacks it. Values that many nodes share are stored once.
+/// One attribute of all nodes; `None` for a node that lacks it. Values that nodes share are stored once.
 #[derive(Clone, Debug)]
-pub struct Column(Cells);
-
-#[derive(Clone, Debug)]
-enum Cells {
-    /// One value per node.
-    Own(Vec<Option<Value>>),
+pub struct Column {
+    values: Vec<Value>,
     /// For each node, the position of its value, or [`LACKING`].
-    Shared { values: Vec<Value>, positions: Vec<u32> },
+    positions: Vec<u32>,
 }
 
 /// The position of a node without a value.
 const LACKING: u32 = u32::MAX;
 
-/// Values are shared if there are at least this many nodes per value on average.
-const NODES_PER_VALUE: usize = 4;
-
 impl Column {
     /// A column in which all nodes lack the attribute.
     pub(super) fn lacking(nodes: usize) -> Self {
-        Self(Cells::Own(vec![None; nodes]))
-    }
-
-    /// Number of nodes.
-    pub fn len(&self) -> usize {
-        match &self.0 {
-            Cells::Own(values) => values.len(),
-            Cells::Shared { positions, .. } => positions.len(),
-        }
-    }
-
-    /// Whether there are no nodes.
-    pub fn is_empty(&self) -> bool {
-        self.len() == 0
+        Self { values: Vec::new(), positions: vec![LACKING; nodes] }
     }
 
     /// A node's value, if it has one.
     pub fn get(&self, node: ContainerId) -> Option<&Value> {
-        match &self.0 {
-            Cells::Own(values) => values[node.index()].as_ref(),
-            Cells::Shared { values, positions } => values.get(positions[node.index()] as usize),
-        }
+        self.values.get(self.positions[node.index()] as usize)
     }
 
     /// The values by node.
     pub fn iter(&self) -> impl Iterator<Item = Option<&Value>> {
-        (0..self.len()).map(|node| self.get(ContainerId::at(node)))
+        self.positions.iter().map(|position| self.values.get(*position as usize))
     }
 
     /// Sets or removes the value of a node.
     pub(super) fn set(&mut self, node: ContainerId, value: Option<Value>) {
-        if let Cells::Shared { .. } = self.0 {
-            self.0 = Cells::Own(self.iter().map(Option::<&Value>::cloned).collect());
-        }
-        if let Cells::Own(values) = &mut self.0 {
-            values[node.index()] = value;
-        }
+        self.positions[node.index()] = value.as_ref().map_or(LACKING, |_| self.values.len() as u32);
+        self.values.extend(value);
     }
 
     /// Adds a node that lacks the attribute.
     pub(super) fn push_lacking(&mut self) {
-        match &mut self.0 {
-            Cells::Own(values) => values.push(None),
-            Cells::Shared { positions, .. } => positions.push(LACKING),
-        }
+        self.positions.push(LACKING);
     }
 
-    /// The same values in less memory, if possible.
-    pub(super) fn compact(self) -> Self {
-        let Cells::Own(cells) = self.0 else { return self };
-        match shared(&cells) {
-            Some((values, positions)) => Self(Cells::Shared { values, positions }),
-            None => Self(Cells::Own(cells)),
+    /// The same values in less memory. Floats are not shared, because 1 and 1.0 are equal, but must keep their spelling.
+    pub(super) fn compact(&self) -> Self {
+        let mut compact = Self::lacking(self.positions.len());
+        let mut first_with = FxHashMap::default();
+        for (node, value) in self.iter().enumerate() {
+            let shared = value.filter(|value| !matches!(value, Value::Float(_)));
+            match shared.map(|value| *first_with.entry(value).or_insert(node)) {
+                Some(first) if first < node => compact.positions[node] = compact.positions[first],
+                _ => compact.set(ContainerId::at(node), value.cloned()),
+            }
         }
+        compact
     }
 }
 
 impl PartialEq for Column {
     fn eq(&self, other: &Self) -> bool {
-        self.len() == other.len() && self.iter().eq(other.iter())
+        self.iter().eq(other.iter())
     }
-}
-
-/// The different values, and the position of each node's value; `None` if that does not save memory. Floats are not shared,
-/// because 1 and 1.0 are equal, but must keep their spelling.
-fn shared(cells: &[Option<Value>]) -> Option<(Vec<Value>, Vec<u32>)> {
-    let most = cells.len() / NODES_PER_VALUE;
-    let mut numbers: FxHashMap<&Value, u32> = FxHashMap::default();
-    let mut values: Vec<Value> = Vec::new();
-    let mut positions = Vec::with_capacity(cells.len());
-    for cell in cells {
-        let position = match cell {
-            None => LACKING,
-            Some(Value::Float(_)) => return None,
-            Some(value) => *numbers.entry(value).or_insert_with(|| {
-                values.push(value.clone());
-                values.len() as u32 - 1
-            }),
-        };
-        if values.len() > most {
-            return None;
-        }
-        positions.push(position);
-    }
-    Some((values, positions))
 }
 
 #[cfg(test)]
@@ -164,7 +114,6 @@ mod tests {
     fn values_that_many_nodes_share_are_stored_once() {
         let cells: Vec<Option<Value>> =
             (0..100).map(|node| Some(Value::text(["a", "b"][node % 2]))).collect();
-        let Column(Cells::Shared { values, .. }) = of(&cells).compact() else { panic!("they are shared") };
-        assert_eq!(values.len(), 2);
+        assert_eq!(of(&cells).compact().values.len(), 2);
     }
 }

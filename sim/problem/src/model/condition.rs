@@ -9,11 +9,7 @@ use std::sync::Arc;
 use regex::Regex;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::container::Container;
-use super::credits::Credits;
-use super::id::{ContainerId, RequestId};
-use super::stitching::Stitching;
-use super::value::Value;
+use super::{Container, ContainerId, Credits, RequestId, Stitching, Value};
 use crate::plan::Nanos;
 
 /// The operator of an ordered comparison.
@@ -89,10 +85,10 @@ impl AttributeCondition {
     /// value (`lt` and `lte`), other tests nothing; a soft condition that is met also adds its weight.
     pub fn term(&self, value: Option<&Value>) -> f64 {
         let difference = match (&self.test, value.and_then(Value::number)) {
-            (Test::Compare { ordering, threshold }, Some(number)) => match ordering {
-                Ordering::Gt | Ordering::Gte => number - threshold,
-                Ordering::Lt | Ordering::Lte => threshold - number,
-            },
+            (Test::Compare { ordering: Ordering::Gt | Ordering::Gte, threshold }, Some(number)) => {
+                number - threshold
+            }
+            (Test::Compare { threshold, .. }, Some(number)) => threshold - number,
             _ => 0.0,
         };
         match self.enforce {
@@ -175,9 +171,8 @@ impl Test {
 impl fmt::Display for Test {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Eq(value) => write!(formatter, "eq {value}"),
-            Self::Neq(value) => write!(formatter, "neq {value}"),
-            Self::Compare { ordering, threshold } => write!(formatter, "{} {threshold}", ordering.key()),
+            Self::Eq(value) | Self::Neq(value) => write!(formatter, "{} {value}", self.key()),
+            Self::Compare { threshold, .. } => write!(formatter, "{} {threshold}", self.key()),
             Self::Regex(pattern) => write!(formatter, "regex {pattern}"),
             Self::In(values) | Self::NotIn(values) => {
                 let values: Vec<String> = values.iter().map(Value::to_string).collect();
@@ -390,11 +385,8 @@ impl CompositionCondition {
             return None;
         }
         if self.composition.all_or_none() && held.len() < self.nodes.len() {
-            return Some(format!(
-                "{} of {} request nodes are stitched, all or none must be",
-                held.len(),
-                self.nodes.len()
-            ));
+            let (held, all) = (held.len(), self.nodes.len());
+            return Some(format!("{held} of {all} request nodes are stitched, all or none must be"));
         }
         self.composition.check(&held, container).err()
     }

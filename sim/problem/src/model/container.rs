@@ -22,10 +22,7 @@ use std::sync::{Arc, OnceLock};
 use indexmap::IndexMap;
 use petgraph::unionfind::UnionFind;
 
-use super::column::Column;
-use super::id::ContainerId;
-use super::names::Names;
-use super::value::Value;
+use super::{Column, ContainerId, NodeNames, Value};
 use crate::plan::Nanos;
 
 /// The attribute with a node's type.
@@ -77,7 +74,7 @@ impl Deref for EdgeAttributes {
 /// The container graph.
 #[derive(Clone, Debug, Default)]
 pub struct Container {
-    names: Names,
+    names: NodeNames,
     columns: IndexMap<String, Column>,
     edges: Vec<Edge>,
     offsets: Vec<LinkId>,
@@ -117,12 +114,17 @@ impl Container {
 
     /// A node's name.
     pub fn name(&self, node: ContainerId) -> &str {
-        self.names.at(node.index())
+        self.names.of(node)
     }
 
-    /// The first node with this name. Searches all nodes: for many names, build a table.
+    /// The names of all nodes.
+    pub fn names(&self) -> &NodeNames {
+        &self.names
+    }
+
+    /// The first node with this name.
     pub fn find(&self, name: &str) -> Option<ContainerId> {
-        self.names.iter().position(|known| known == name).map(ContainerId::at)
+        self.names.find(name)
     }
 
     /// The value of a node's attribute, if it has one.
@@ -136,8 +138,14 @@ impl Container {
     }
 
     /// The names of all attributes, in order of first appearance.
-    pub fn attributes(&self) -> impl Iterator<Item = &str> {
+    pub fn attributes(&self) -> impl Iterator<Item = &str> + Clone {
         self.columns.keys().map(String::as_str)
+    }
+
+    /// The nodes that have an attribute, each with its value.
+    pub fn values(&self, attribute: &str) -> impl Iterator<Item = (ContainerId, &Value)> + use<'_> {
+        let values = self.column(attribute).into_iter().flat_map(Column::iter);
+        self.nodes().zip(values).filter_map(|(node, value)| Some((node, value?)))
     }
 
     /// A node's type, if it has one.
@@ -147,9 +155,10 @@ impl Container {
 
     /// Sets or removes an attribute of a node.
     pub fn set_attribute(&mut self, node: ContainerId, attribute: &str, value: Option<Value>) {
-        let nodes = self.names.len();
-        let column = self.columns.entry(attribute.to_owned()).or_insert_with(|| Column::lacking(nodes));
-        column.set(node, value);
+        let position = self.columns.get_index_of(attribute).unwrap_or_else(|| {
+            self.columns.insert_full(attribute.to_owned(), Column::lacking(self.names.len())).0
+        });
+        self.columns[position].set(node, value);
     }
 
     /// The edges in the order of the scenario or file.
@@ -202,10 +211,9 @@ impl Container {
 
     /// The shortcuts in ascending order, each once, with the lower node first.
     pub fn shortcuts(&self) -> impl Iterator<Item = (ContainerId, ContainerId)> {
-        let ends = |link| (self.target(self.reverse(link)), self.target(link));
-        (0..self.directed_links() as LinkId)
-            .filter(|link| self.is_shortcut(*link))
-            .map(ends)
+        let shortcuts = (0..self.directed_links() as LinkId).filter(|link| self.is_shortcut(*link));
+        shortcuts
+            .map(|link| (self.target(self.reverse(link)), self.target(link)))
             .filter(|(from, to)| from < to)
     }
 
@@ -215,13 +223,50 @@ impl Container {
     /// # Panics
     /// When a pair belongs to different parts.
     pub fn with_shortcuts(mut self, pairs: impl IntoIterator<Item = (ContainerId, ContainerId)>) -> Self {
-        let mut shortcuts: Vec<(ContainerId, ContainerId)> = self.shortcuts().collect();
-        shortcuts.extend(pairs);
+        let shortcuts: Vec<(ContainerId, ContainerId)> = self.shortcuts().chain(pairs).collect();
         let within = |(from, to): &(ContainerId, ContainerId)| self.part_of(*from) == self.part_of(*to);
         assert!(shortcuts.iter().all(within), "a shortcut joins nodes of one part");
-        (self.offsets, self.neighbours, self.shortcut) = adjacency(self.names.len(), &self.edges, &shortcuts);
-        self.reverse = reverse_links(&self.offsets, &self.neighbours);
+        self.lay_links(shortcuts);
         self
+    }
+
+    /// Makes a link in each direction for the edges and these shortcuts.
+    fn lay_links(&mut self, shortcuts: Vec<(ContainerId, ContainerId)>) {
+        let mut links = Vec::with_capacity(2 * (self.edges.len() + shortcuts.len()));
+        let edges = self.edges.iter().map(|edge| (edge.from, edge.to, false));
+        let shortcuts = shortcuts.into_iter().map(|(from, to)| (from, to, true));
+        for (from, to, is_shortcut) in edges.chain(shortcuts).filter(|(from, to, _)| from != to) {
+            links.extend([(from, to, is_shortcut), (to, from, is_shortcut)]);
+        }
+        // Keeps a shortcut only if there is no edge.
+        links.sort_unstable();
+        links.dedup_by_key(|(from, to, _)| (*from, *to));
+        let first_link = |node| links.partition_point(|(from, ..)| from.index() < node) as LinkId;
+        self.offsets = (0..=self.len()).map(first_link).collect();
+        (self.neighbours, self.shortcut) =
+            links.iter().map(|&(_, to, is_shortcut)| (to, is_shortcut)).unzip();
+        let back = links.iter().map(|&(from, to, _)| self.link(to, from).expect("links are made in pairs"));
+        self.reverse = back.collect();
+    }
+
+    /// Finds the connected components, and counts incoming edges.
+    fn follow_edges(&mut self) {
+        let mut components = UnionFind::<u32>::new(self.len());
+        self.incoming = vec![0; self.len()];
+        for Edge { from, to, directed, .. } in &self.edges {
+            components.union(from.0, to.0);
+            self.incoming[to.index()] += 1;
+            self.incoming[from.index()] += u32::from(!directed && from != to);
+        }
+        let mut number_by_root = vec![None; self.len()];
+        for node in self.nodes() {
+            let number = *number_by_root[components.find_mut(node.0) as usize].get_or_insert_with(|| {
+                self.parts.push(Vec::new());
+                self.parts.len() as u32 - 1
+            });
+            self.part_of.push(Some(number));
+            self.parts[number as usize].push(node);
+        }
     }
 
     /// The same graph without what was lost for good: only these parts are left, and nodes in none of them take nothing.
@@ -296,34 +341,23 @@ impl Container {
 
 /// Collects nodes, attributes and edges for a [`Container`].
 #[derive(Clone, Debug, Default)]
-pub struct ContainerBuilder {
-    names: Names,
-    columns: IndexMap<String, Column>,
-    edges: Vec<Edge>,
-}
+pub struct ContainerBuilder(Container);
 
 impl ContainerBuilder {
     /// Adds a node. Readers of files check that names are unique.
     pub fn node(&mut self, name: impl AsRef<str>) -> ContainerId {
-        self.names.push(name.as_ref());
-        self.columns.values_mut().for_each(Column::push_lacking);
-        ContainerId::at(self.names.len() - 1)
+        self.0.columns.values_mut().for_each(Column::push_lacking);
+        self.0.names.push(name.as_ref())
     }
 
     /// Sets an attribute of a node.
     pub fn attribute(&mut self, node: ContainerId, attribute: &str, value: impl Into<Value>) {
-        if let Some(column) = self.columns.get_mut(attribute) {
-            column.set(node, Some(value.into()));
-            return;
-        }
-        let mut column = Column::lacking(self.names.len());
-        column.set(node, Some(value.into()));
-        self.columns.insert(attribute.to_owned(), column);
+        self.0.set_attribute(node, attribute, Some(value.into()));
     }
 
     /// Adds an edge.
     pub fn edge(&mut self, edge: Edge) {
-        self.edges.push(edge);
+        self.0.edges.push(edge);
     }
 
     /// Adds an undirected edge without attributes.
@@ -331,126 +365,22 @@ impl ContainerBuilder {
         self.edge(Edge { from, to, directed: false, attributes: EdgeAttributes::default() });
     }
 
-    /// Number of nodes added so far.
-    pub fn len(&self) -> usize {
-        self.names.len()
-    }
-
-    /// Whether no node was added.
-    pub fn is_empty(&self) -> bool {
-        self.names.len() == 0
-    }
-
-    /// The name of a node.
-    pub fn name(&self, node: ContainerId) -> &str {
-        self.names.at(node.index())
-    }
-
-    /// The values of an attribute for all nodes added so far; `None` if no node has it.
-    pub fn column(&self, attribute: &str) -> Option<&Column> {
-        self.columns.get(attribute)
-    }
-
-    /// The names of all attributes, in order of first appearance.
-    pub fn attributes(&self) -> impl Iterator<Item = &str> + Clone {
-        self.columns.keys().map(String::as_str)
-    }
-
     /// Builds the container, with its links and connected parts.
-    pub fn build(mut self) -> Container {
-        self.names.shrink();
-        self.edges.shrink_to_fit();
-        let count = self.names.len();
-        let (offsets, neighbours, shortcut) = adjacency(count, &self.edges, &[]);
-        let reverse = reverse_links(&offsets, &neighbours);
-        let (part_of, parts) = parts(count, &self.edges);
-        let incoming = incoming(count, &self.edges);
-        Container {
-            names: self.names,
-            columns: self.columns.into_iter().map(|(name, column)| (name, column.compact())).collect(),
-            edges: self.edges,
-            offsets,
-            neighbours,
-            reverse,
-            shortcut,
-            part_of,
-            parts,
-            incoming,
-            latencies: None,
-        }
+    pub fn build(self) -> Container {
+        let Self(mut container) = self;
+        container.edges.shrink_to_fit();
+        container.columns.values_mut().for_each(|column| *column = column.compact());
+        container.lay_links(Vec::new());
+        container.follow_edges();
+        container
     }
 }
 
-fn adjacency(
-    count: usize,
-    edges: &[Edge],
-    shortcuts: &[(ContainerId, ContainerId)],
-) -> (Vec<LinkId>, Vec<ContainerId>, Vec<bool>) {
-    let mut ends: Vec<(ContainerId, ContainerId, bool)> =
-        Vec::with_capacity((edges.len() + shortcuts.len()) * 2);
-    let edges = edges.iter().map(|edge| (edge.from, edge.to, false));
-    let shortcuts = shortcuts.iter().map(|(from, to)| (*from, *to, true));
-    for (from, to, is_shortcut) in edges.chain(shortcuts).filter(|(from, to, _)| from != to) {
-        ends.push((from, to, is_shortcut));
-        ends.push((to, from, is_shortcut));
-    }
-    // Keeps a shortcut only if there is no edge.
-    ends.sort_unstable();
-    ends.dedup_by_key(|(from, to, _)| (*from, *to));
-    let mut offsets = vec![0; count + 1];
-    for (from, _, _) in &ends {
-        offsets[from.index() + 1] += 1;
-    }
-    for node in 0..count {
-        offsets[node + 1] += offsets[node];
-    }
-    let (neighbours, shortcut) = ends.into_iter().map(|(_, to, is_shortcut)| (to, is_shortcut)).unzip();
-    (offsets, neighbours, shortcut)
-}
+/// The nodes, attributes and edges added so far. There are no links and no parts yet: asking for those of a node panics.
+impl Deref for ContainerBuilder {
+    type Target = Container;
 
-fn reverse_links(offsets: &[LinkId], neighbours: &[ContainerId]) -> Vec<LinkId> {
-    let mut reverse = vec![0; neighbours.len()];
-    for node in 0..offsets.len() - 1 {
-        let links = offsets[node] as usize..offsets[node + 1] as usize;
-        for link in links {
-            let target = neighbours[link].index();
-            let back = offsets[target] as usize..offsets[target + 1] as usize;
-            let slot = neighbours[back.clone()]
-                .binary_search(&ContainerId::at(node))
-                .expect("links are made in pairs");
-            reverse[link] = (back.start + slot) as LinkId;
-        }
+    fn deref(&self) -> &Container {
+        &self.0
     }
-    reverse
-}
-
-fn parts(count: usize, edges: &[Edge]) -> (Vec<Option<u32>>, Vec<Vec<ContainerId>>) {
-    let mut union = UnionFind::<u32>::new(count);
-    for edge in edges {
-        union.union(edge.from.0, edge.to.0);
-    }
-    let mut part_of_root = vec![u32::MAX; count];
-    let mut part_of = Vec::with_capacity(count);
-    let mut parts: Vec<Vec<ContainerId>> = Vec::new();
-    for node in 0..count as u32 {
-        let root = union.find_mut(node) as usize;
-        if part_of_root[root] == u32::MAX {
-            part_of_root[root] = parts.len() as u32;
-            parts.push(Vec::new());
-        }
-        part_of.push(Some(part_of_root[root]));
-        parts[part_of_root[root] as usize].push(ContainerId(node));
-    }
-    (part_of, parts)
-}
-
-fn incoming(count: usize, edges: &[Edge]) -> Vec<u32> {
-    let mut incoming = vec![0; count];
-    for edge in edges {
-        incoming[edge.to.index()] += 1;
-        if !edge.directed && edge.from != edge.to {
-            incoming[edge.from.index()] += 1;
-        }
-    }
-    incoming
 }

@@ -1,23 +1,18 @@
 //! The `credits` expression of a scenario: replaces the base credits of bids by a formula over the node's attributes.
 //!
-//! [`syntax`] checks the text and locates mistakes, [`function`] has the operators and functions, and the exmex crate evaluates
-//! the formula.
+//! [`syntax`] turns the text into instructions and locates mistakes; [`operation`] has the operators and functions.
 
-mod function;
+mod operation;
 mod syntax;
 #[cfg(test)]
 mod tests;
 
 use std::fmt;
 
-use exmex::{Express, FlatEx};
 use smallvec::SmallVec;
 
-use self::function::{Amount, BitsLiteral, Operators};
-use self::syntax::Variable;
-use super::container::Container;
-use super::id::ContainerId;
-use super::value::Value;
+use self::operation::Operation;
+use super::{Container, ContainerId, Value};
 
 /// A parsed credits expression.
 ///
@@ -46,10 +41,19 @@ use super::value::Value;
 #[derive(Clone)]
 pub struct Expression {
     source: String,
-    /// In the order in which `compiled` expects their values.
-    variables: Vec<Variable>,
     attributes: Vec<String>,
-    compiled: FlatEx<Amount, Operators, BitsLiteral>,
+    instructions: Vec<Instruction>,
+}
+
+/// What is put on the stack next.
+#[derive(Clone, Copy)]
+enum Instruction {
+    Number(f64),
+    Base,
+    /// By its position among the attributes of the expression.
+    Attribute(usize),
+    /// The result for so many operands, which are taken from the stack.
+    Apply(Operation, usize),
 }
 
 /// Why an expression is not valid.
@@ -69,15 +73,7 @@ impl Expression {
     /// When the text is not an expression, calls an unknown function, is longer than 4,096 bytes, or has more than 64 nested
     /// parentheses.
     pub fn parse(source: &str) -> Result<Self, ExpressionError> {
-        let checked = syntax::check(source)?;
-        let compiled = FlatEx::parse(&checked.text)
-            .map_err(|error| ExpressionError { message: error.msg().to_owned(), offset: None })?;
-        let attributes = checked.variables.iter().filter_map(|variable| match variable {
-            Variable::Base => None,
-            Variable::Attribute(name) => Some(name.clone()),
-        });
-        let attributes = attributes.collect();
-        Ok(Self { source: source.to_owned(), variables: checked.variables, attributes, compiled })
+        syntax::parse(source)
     }
 
     /// The text of the expression.
@@ -99,18 +95,21 @@ impl Expression {
 
     /// The value of the formula, where `value` says what each name stands for. `None` as in [`evaluate`](Self::evaluate).
     pub fn evaluate_with(&self, base: f64, value: impl Fn(&str) -> Option<f64>) -> Option<f64> {
-        let values: SmallVec<[Amount; 8]> = self
-            .variables
-            .iter()
-            .map(|variable| match variable {
-                Variable::Base => Amount::Number(base),
-                Variable::Attribute(name) => value(name).map_or(Amount::Missing, Amount::Number),
-            })
-            .collect();
-        match self.compiled.eval(&values).expect("there is one value for each variable") {
-            Amount::Number(number) => Some(number),
-            Amount::Missing | Amount::Chosen(_) | Amount::Refused => None,
+        // The values of the attributes stay at the bottom.
+        let mut stack: SmallVec<[Option<f64>; 16]> = self.attributes.iter().map(|name| value(name)).collect();
+        for instruction in &self.instructions {
+            let (result, first) = match *instruction {
+                Instruction::Number(number) => (Some(number), stack.len()),
+                Instruction::Base => (Some(base), stack.len()),
+                Instruction::Attribute(position) => (stack[position], stack.len()),
+                Instruction::Apply(operation, count) => {
+                    (operation.apply(&stack[stack.len() - count..]), stack.len() - count)
+                }
+            };
+            stack.truncate(first);
+            stack.push(result);
         }
+        stack.pop()?
     }
 }
 

@@ -2,16 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use super::capacity::Capacity;
-use super::condition::{AttributeCondition, CompositionCondition, Condition};
-use super::container::Container;
-use super::credits::Credits;
-use super::expression::Expression;
-use super::id::{ContainerId, RequestId};
-use super::request::{Request, RequestNode};
-use super::room::{Demand, Resource, Room, WHOLE, amount};
-use super::stitching::Stitching;
-use super::validator::Validator;
+use super::{
+    AttributeCondition, Capacity, CompositionCondition, Condition, Container, ContainerId, Credits, Demand,
+    Expression, Request, RequestId, RequestNode, Resource, Room, Stitching, Validator, WHOLE, amount,
+};
 
 /// The name of the capacity rule in violations.
 const CAPACITY: &str = "capacity";
@@ -120,13 +114,9 @@ impl Instance {
         if self.promoted_room(node) == Some(0) {
             return Err(NoBid::NoRoom);
         }
-        let credits = match &self.credits {
-            None => base,
-            Some(expression) => {
-                expression.evaluate(&self.container, node, base).ok_or(NoBid::MissingInExpression)?
-            }
-        };
-        Credits::from_f64(credits).ok_or(NoBid::OutOfRange)
+        let credits =
+            self.credits.as_ref().map_or(Some(base), |formula| formula.evaluate(&self.container, node, base));
+        Credits::from_f64(credits.ok_or(NoBid::MissingInExpression)?).ok_or(NoBid::OutOfRange)
     }
 
     /// What a container node has room for: its amount of each resource, and then as many request nodes as its capacity and the
@@ -187,22 +177,16 @@ impl Instance {
 
     /// The rules that a stitching breaks: stitches without a bid, then compositions, then hard limits. Empty if it is valid.
     pub fn violations(&self, stitching: &Stitching) -> Vec<Violation> {
-        let mut violations: Vec<Violation> = stitching
-            .stitches()
-            .filter_map(|(request, node)| {
-                let reason = self.base_credits(node, request).err()?;
-                self.violation_of_stitch(request, node, &reason)
-            })
-            .collect();
-        for (position, condition) in self.composition_conditions() {
-            if let Some(message) = condition.broken_by(stitching, &self.container) {
-                let rule = self.describe_condition(position);
-                let nodes = condition.nodes.clone();
-                violations.push(Violation { condition: Some(position), rule, nodes, message });
-            }
-        }
-        violations.extend(self.overfull_nodes(stitching));
-        violations
+        let without_bid = stitching.stitches().filter_map(|(request, node)| self.missing_bid(request, node));
+        let compositions = self.composition_conditions().filter_map(|(position, condition)| {
+            let message = condition.broken_by(stitching, &self.container)?;
+            let (rule, nodes) = (self.describe_condition(position), condition.nodes.clone());
+            Some(Violation { condition: Some(position), rule, nodes, message })
+        });
+        let mut held: BTreeMap<ContainerId, Vec<RequestId>> = BTreeMap::new();
+        stitching.stitches().for_each(|(request, node)| held.entry(node).or_default().push(request));
+        let limits = held.into_iter().flat_map(|(node, requests)| self.limits_broken(node, &requests));
+        without_bid.chain(compositions).chain(limits).collect()
     }
 
     /// Whether a stitching breaks no rule.
@@ -218,26 +202,20 @@ impl Instance {
         }
     }
 
-    fn violation_of_stitch(
-        &self,
-        request: RequestId,
-        node: ContainerId,
-        reason: &NoBid,
-    ) -> Option<Violation> {
+    /// The violation of a stitch to a container node that makes no bid.
+    fn missing_bid(&self, request: RequestId, node: ContainerId) -> Option<Violation> {
         let name = self.container.name(node);
-        let (condition, rule, message) = match reason {
-            NoBid::Type => (None, "mapping".to_owned(), format!("the type of {name} does not fit")),
+        let (condition, rule, message) = match self.base_credits(node, request).err()? {
+            NoBid::Type => (None, "mapping".into(), format!("the type of {name} does not fit")),
             NoBid::Condition(position) => (
-                Some(*position),
-                self.describe_condition(*position),
+                Some(position),
+                self.describe_condition(position),
                 format!("{name} does not meet the condition"),
             ),
             NoBid::MissingInExpression => {
-                (None, "credits".to_owned(), format!("{name} lacks an attribute that `credits` needs"))
+                (None, "credits".into(), format!("{name} lacks an attribute that `credits` needs"))
             }
-            NoBid::OutOfRange => {
-                (None, "credits".to_owned(), format!("the credits of {name} are out of range"))
-            }
+            NoBid::OutOfRange => (None, "credits".into(), format!("the credits of {name} are out of range")),
             // All that a node holds is judged together.
             NoBid::TooLittle(_) | NoBid::NoCapacity | NoBid::NoRoom => return None,
         };
@@ -245,14 +223,6 @@ impl Instance {
     }
 
     /// A violation for each limit that a container node exceeds.
-    fn overfull_nodes(&self, stitching: &Stitching) -> Vec<Violation> {
-        let mut held: BTreeMap<ContainerId, Vec<RequestId>> = BTreeMap::new();
-        for (request, node) in stitching.stitches() {
-            held.entry(node).or_default().push(request);
-        }
-        held.into_iter().flat_map(|(node, requests)| self.limits_broken(node, &requests)).collect()
-    }
-
     fn limits_broken(&self, node: ContainerId, requests: &[RequestId]) -> Vec<Violation> {
         let name = self.container.name(node);
         let demands: Vec<Demand> = requests.iter().map(|request| self.demand(*request)).collect();

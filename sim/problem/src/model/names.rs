@@ -1,40 +1,50 @@
 //! Stores names of nodes in a single string, which takes less memory than one string each.
 
-/// Names by position.
+use std::sync::OnceLock;
+
+use super::ContainerId;
+
+/// The names of container nodes.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Names {
+pub struct NodeNames {
     text: String,
     /// The end of each name in `text`.
     ends: Vec<usize>,
+    /// All nodes in the order of their names. It is made at the first look-up: scenarios over a million generated nodes seldom name any.
+    sorted: OnceLock<Vec<ContainerId>>,
 }
 
-impl Names {
-    /// Adds a name.
-    pub fn push(&mut self, name: &str) {
+impl NodeNames {
+    pub(super) fn push(&mut self, name: &str) -> ContainerId {
+        self.sorted.take();
         self.text.push_str(name);
         self.ends.push(self.text.len());
+        ContainerId::at(self.len() - 1)
     }
 
-    /// Number of names.
-    pub fn len(&self) -> usize {
+    pub(super) fn len(&self) -> usize {
         self.ends.len()
     }
 
-    /// The name at a position.
-    pub fn at(&self, position: usize) -> &str {
-        let start = position.checked_sub(1).map_or(0, |before| self.ends[before]);
-        &self.text[start..self.ends[position]]
+    pub(super) fn of(&self, node: ContainerId) -> &str {
+        let start = node.index().checked_sub(1).map_or(0, |before| self.ends[before]);
+        &self.text[start..self.ends[node.index()]]
     }
 
     /// All names in order.
-    pub fn iter(&self) -> impl Iterator<Item = &str> {
-        (0..self.len()).map(|position| self.at(position))
+    pub fn iter(&self) -> impl Iterator<Item = &str> + Clone {
+        (0..self.len()).map(|position| self.of(ContainerId::at(position)))
     }
 
-    /// Frees unused memory.
-    pub fn shrink(&mut self) {
-        self.text.shrink_to_fit();
-        self.ends.shrink_to_fit();
+    /// The first node with this name.
+    pub fn find(&self, name: &str) -> Option<ContainerId> {
+        let sorted = self.sorted.get_or_init(|| {
+            let mut nodes: Vec<ContainerId> = (0..self.len()).map(ContainerId::at).collect();
+            nodes.sort_by_key(|node| self.of(*node));
+            nodes
+        });
+        let first = sorted.partition_point(|node| self.of(*node) < name);
+        sorted.get(first).copied().filter(|node| self.of(*node) == name)
     }
 }
 
@@ -45,10 +55,11 @@ mod tests {
     #[test]
     fn names_come_back_as_they_were_given() {
         let given = ["n0", "", "Zürich", "", "n"];
-        let mut names = Names::default();
-        given.iter().for_each(|name| names.push(name));
-        names.shrink();
+        let mut names = NodeNames::default();
+        given.iter().for_each(|name| _ = names.push(name));
         assert_eq!(names.iter().collect::<Vec<_>>(), given);
-        assert_eq!((names.len(), names.at(2)), (5, "Zürich"));
+        assert_eq!((names.len(), names.of(ContainerId(2))), (5, "Zürich"));
+        let found = ["", "n", "m"].map(|name| names.find(name));
+        assert_eq!(found, [Some(ContainerId(1)), Some(ContainerId(4)), None]);
     }
 }

@@ -2,12 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::column::Column;
-use super::condition::{AttributeCondition, Enforce, Test};
-use super::credits::Credits;
-use super::id::{ContainerId, RequestId};
-use super::instance::{Instance, NoBid};
-use super::value::Value;
+use super::{ContainerId, Credits, Enforce, Instance, NoBid, RequestId, Test};
 
 /// The container nodes that do not bid on a request node because of [`NoBid::OutOfRange`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -26,41 +21,26 @@ impl Instance {
     /// Computes bids only for request nodes where that is possible: with a credits expression, or with large numbers in ordered
     /// comparisons.
     pub fn out_of_range(&self, looked_at: usize) -> Vec<OutOfRange> {
-        let mut largest = HashMap::new();
-        let requests: Vec<RequestId> = self
-            .request
-            .requested()
-            .filter(|request| self.can_be_out_of_range(*request, &mut largest))
-            .collect();
+        let (mut magnitudes, mut most) = (HashMap::new(), vec![1.0; self.request.len()]);
+        for (_, condition) in self.attribute_conditions() {
+            if let Enforce::Soft(weight) = condition.enforce {
+                most[condition.node.index()] += weight.to_f64();
+            }
+            if let Test::Compare { threshold, .. } = condition.test {
+                let numbers =
+                    self.container.values(&condition.attribute).filter_map(|(_, value)| value.number());
+                let largest = || numbers.map(f64::abs).fold(0.0, f64::max);
+                most[condition.node.index()] +=
+                    *magnitudes.entry(&condition.attribute).or_insert_with(largest) + threshold.abs();
+            }
+        }
+        let can_be_out =
+            |request: &RequestId| self.credits.is_some() || most[request.index()] > Credits::LIMIT.to_f64();
         let of_request = |request: RequestId| {
             let is_out = |node: &ContainerId| self.base_credits(*node, request) == Err(NoBid::OutOfRange);
             let mut nodes = self.container.nodes().take(looked_at).filter(is_out);
-            let first = nodes.next()?;
-            Some(OutOfRange { request, nodes: 1 + nodes.count(), first })
+            nodes.next().map(|first| OutOfRange { request, nodes: 1 + nodes.count(), first })
         };
-        requests.into_iter().filter_map(of_request).collect()
+        self.request.requested().filter(can_be_out).filter_map(of_request).collect()
     }
-
-    fn can_be_out_of_range<'i>(&'i self, request: RequestId, largest: &mut HashMap<&'i str, f64>) -> bool {
-        let terms = self.attribute_conditions().map(|(_, condition)| condition);
-        let mut most = 1.0;
-        for condition in terms.filter(|condition| condition.node == request) {
-            let AttributeCondition { attribute, test, enforce, .. } = condition;
-            if let Enforce::Soft(weight) = enforce {
-                most += weight.to_f64();
-            }
-            if let Test::Compare { threshold, .. } = test {
-                let largest = largest
-                    .entry(attribute)
-                    .or_insert_with(|| self.container.column(attribute).map_or(0.0, largest_magnitude));
-                most += *largest + threshold.abs();
-            }
-        }
-        self.credits.is_some() || most > Credits::LIMIT.to_f64()
-    }
-}
-
-/// The largest absolute value of all numbers in a column.
-fn largest_magnitude(column: &Column) -> f64 {
-    column.iter().flatten().filter_map(Value::number).map(f64::abs).fold(0.0, f64::max)
 }

@@ -3,13 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::container::Container;
-use super::id::{ContainerId, RequestId};
-use super::room::Demand;
-use super::value::Value;
+use super::{Container, ContainerId, Demand, RequestId, Value};
 
 /// One request node.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct RequestNode {
     /// Its name.
     pub name: Arc<str>,
@@ -22,13 +19,6 @@ pub struct RequestNode {
     /// What it takes of each of [`Instance::resources`](super::Instance::resources). Parts of jobs have theirs in
     /// [`Kind::demands`](crate::workload::Kind::demands).
     pub demand: Demand,
-}
-
-impl Default for RequestNode {
-    fn default() -> Self {
-        let (name, kind) = ("".into(), Value::text(""));
-        Self { name, kind, fits: Vec::new(), scores: BTreeMap::new(), demand: Demand::new() }
-    }
 }
 
 impl RequestNode {

@@ -2,8 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::credits::Credits;
-use super::id::{ContainerId, RequestId};
+use super::{ContainerId, Credits, RequestId};
 
 /// The container node of each request node; `None` if it is unstitched.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize)]

@@ -1,9 +1,6 @@
 //! Validators: limits on incoming edges. They judge the final stitching, or, if promoted, already restrict bids.
 
-use super::container::Container;
-use super::id::ContainerId;
-use super::stitching::Stitching;
-use super::value::Value;
+use super::{Container, ContainerId, Stitching, Value};
 
 /// A limit on incoming edges for container nodes of one type.
 ///
@@ -49,15 +46,11 @@ impl Validator {
         for (_, node) in stitching.stitches() {
             incoming[node.index()] += 1;
         }
-        let over = container
-            .nodes()
-            .find(|node| incoming[node.index()] > self.edges && self.applies_to(container, *node))?;
-        Some(format!(
-            "node {} has {} incoming edges, at most {} are allowed{}",
-            container.name(over),
-            incoming[over.index()],
-            self.edges,
-            self.rank.map_or(String::new(), |rank| format!(" while its rank is at least {rank}")),
-        ))
+        let is_over =
+            |node: &ContainerId| incoming[node.index()] > self.edges && self.applies_to(container, *node);
+        let over = container.nodes().find(is_over)?;
+        let (name, count, most) = (container.name(over), incoming[over.index()], self.edges);
+        let rank = self.rank.map_or(String::new(), |rank| format!(" while its rank is at least {rank}"));
+        Some(format!("node {name} has {count} incoming edges, at most {most} are allowed{rank}"))
     }
 }

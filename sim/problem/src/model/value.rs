@@ -67,6 +67,13 @@ impl Value {
     }
 }
 
+/// The empty string.
+impl Default for Value {
+    fn default() -> Self {
+        Self::text("")
+    }
+}
+
 impl PartialEq for Value {
     fn eq(&self, other: &Self) -> bool {
         match (self, other) {

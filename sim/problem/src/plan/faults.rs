@@ -66,10 +66,7 @@ impl Impairment {
 
     /// Whether messages only have latency.
     pub fn is_absent(&self) -> bool {
-        !self.is_unreliable()
-            && self.reordering.is_none()
-            && self.bandwidth.is_none()
-            && self.links.values().all(|link| link.bandwidth.is_none())
+        !self.is_unreliable() && self.reordering.is_none() && self.least_bandwidth().is_none()
     }
 
     /// Whether a message can be lost or arrive twice, so that gossip needs acknowledgements.

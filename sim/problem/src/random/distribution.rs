@@ -41,86 +41,55 @@ pub fn standard_normal(bits: u64) -> f64 {
 fn normal_quantile(probability: f64) -> f64 {
     let centred = probability - 0.5;
     if centred.abs() <= 0.425 {
-        let square = 0.180625 - centred * centred;
-        return centred * polynomial(&CENTRE_ABOVE, square) / polynomial(&CENTRE_BELOW, square);
+        return fraction(centred, &CENTRE, 0.180625 - centred * centred);
     }
-    let tail = if centred < 0.0 { probability } else { 1.0 - probability };
-    let depth = (-libm::log(tail)).sqrt();
-    let quantile = if depth <= 5.0 {
-        polynomial(&MIDDLE_ABOVE, depth - 1.6) / polynomial(&MIDDLE_BELOW, depth - 1.6)
-    } else {
-        polynomial(&TAIL_ABOVE, depth - 5.0) / polynomial(&TAIL_BELOW, depth - 5.0)
-    };
-    if centred < 0.0 { -quantile } else { quantile }
+    let depth = (-libm::log(probability.min(1.0 - probability))).sqrt();
+    let (coefficients, start) = if depth <= 5.0 { (&MIDDLE, 1.6) } else { (&TAIL, 5.0) };
+    fraction(centred.signum(), coefficients, depth - start)
 }
 
-/// A polynomial by Horner's rule, coefficients from the constant upwards.
-fn polynomial(coefficients: &[f64; 8], variable: f64) -> f64 {
-    coefficients.iter().rev().fold(0.0, |sum, coefficient| sum * variable + coefficient)
+/// The coefficients of a numerator and of a denominator, from the constants upwards.
+type Coefficients = [(f64, f64); 8];
+
+/// A factor times a fraction of two polynomials, by Horner's rule.
+fn fraction(factor: f64, coefficients: &Coefficients, variable: f64) -> f64 {
+    let step = |(above, below), (a, b): &(f64, f64)| (above * variable + a, below * variable + b);
+    let (above, below): (f64, f64) = coefficients.iter().rev().fold((0.0, 0.0), step);
+    factor * above / below
 }
 
-// The coefficients of PPND16: numerator and denominator near the centre (`a`, `b` in the paper), ...
-const CENTRE_ABOVE: [f64; 8] = [
-    3.387_132_872_796_366_5,
-    1.331_416_678_917_843_8e2,
-    1.971_590_950_306_551_3e3,
-    1.373_169_376_550_946e4,
-    4.592_195_393_154_987e4,
-    6.726_577_092_700_87e4,
-    3.343_057_558_358_813e4,
-    2.509_080_928_730_122_7e3,
-];
-const CENTRE_BELOW: [f64; 8] = [
-    1.0,
-    4.231_333_070_160_091e1,
-    6.871_870_074_920_579e2,
-    5.394_196_021_424_751e3,
-    2.121_379_430_158_659_7e4,
-    3.930_789_580_009_271e4,
-    2.872_908_573_572_194_3e4,
-    5.226_495_278_852_854e3,
+// The coefficients of PPND16: near the centre (`a`, `b` in the paper), ...
+const CENTRE: Coefficients = [
+    (3.387_132_872_796_366_5, 1.0),
+    (1.331_416_678_917_843_8e2, 4.231_333_070_160_091e1),
+    (1.971_590_950_306_551_3e3, 6.871_870_074_920_579e2),
+    (1.373_169_376_550_946e4, 5.394_196_021_424_751e3),
+    (4.592_195_393_154_987e4, 2.121_379_430_158_659_7e4),
+    (6.726_577_092_700_87e4, 3.930_789_580_009_271e4),
+    (3.343_057_558_358_813e4, 2.872_908_573_572_194_3e4),
+    (2.509_080_928_730_122_7e3, 5.226_495_278_852_854e3),
 ];
 // ... towards the tails (`c`, `d`), ...
-const MIDDLE_ABOVE: [f64; 8] = [
-    1.423_437_110_749_683_5,
-    4.630_337_846_156_546,
-    5.769_497_221_460_691,
-    3.647_848_324_763_204_5,
-    1.270_458_252_452_368_4,
-    2.417_807_251_774_506e-1,
-    2.272_384_498_926_918_4e-2,
-    7.745_450_142_783_414e-4,
-];
-const MIDDLE_BELOW: [f64; 8] = [
-    1.0,
-    2.053_191_626_637_759,
-    1.676_384_830_183_803_8,
-    6.897_673_349_851e-1,
-    1.481_039_764_274_800_8e-1,
-    1.519_866_656_361_645_7e-2,
-    5.475_938_084_995_345e-4,
-    1.050_750_071_644_416_9e-9,
+const MIDDLE: Coefficients = [
+    (1.423_437_110_749_683_5, 1.0),
+    (4.630_337_846_156_546, 2.053_191_626_637_759),
+    (5.769_497_221_460_691, 1.676_384_830_183_803_8),
+    (3.647_848_324_763_204_5, 6.897_673_349_851e-1),
+    (1.270_458_252_452_368_4, 1.481_039_764_274_800_8e-1),
+    (2.417_807_251_774_506e-1, 1.519_866_656_361_645_7e-2),
+    (2.272_384_498_926_918_4e-2, 5.475_938_084_995_345e-4),
+    (7.745_450_142_783_414e-4, 1.050_750_071_644_416_9e-9),
 ];
 // ... and in the tails (`e`, `f`).
-const TAIL_ABOVE: [f64; 8] = [
-    6.657_904_643_501_103,
-    5.463_784_911_164_114,
-    1.784_826_539_917_291_3,
-    2.965_605_718_285_048_7e-1,
-    2.653_218_952_657_612_4e-2,
-    1.242_660_947_388_078_4e-3,
-    2.711_555_568_743_487_6e-5,
-    2.010_334_399_292_288_1e-7,
-];
-const TAIL_BELOW: [f64; 8] = [
-    1.0,
-    5.998_322_065_558_88e-1,
-    1.369_298_809_227_358e-1,
-    1.487_536_129_085_061_5e-2,
-    7.868_691_311_456_133e-4,
-    1.846_318_317_510_054_8e-5,
-    1.421_511_758_316_446e-7,
-    2.044_263_103_389_939_8e-15,
+const TAIL: Coefficients = [
+    (6.657_904_643_501_103, 1.0),
+    (5.463_784_911_164_114, 5.998_322_065_558_88e-1),
+    (1.784_826_539_917_291_3, 1.369_298_809_227_358e-1),
+    (2.965_605_718_285_048_7e-1, 1.487_536_129_085_061_5e-2),
+    (2.653_218_952_657_612_4e-2, 7.868_691_311_456_133e-4),
+    (1.242_660_947_388_078_4e-3, 1.846_318_317_510_054_8e-5),
+    (2.711_555_568_743_487_6e-5, 1.421_511_758_316_446e-7),
+    (2.010_334_399_292_288_1e-7, 2.044_263_103_389_939_8e-15),
 ];
 
 /// A duration from a distribution, in whole nanoseconds, from 64 random bits. At most about 146 years.

@@ -1,135 +1,210 @@
-//! Checks credits expressions, and rewrites them for the exmex crate.
-//!
-//! exmex evaluates fast, but has limits: its errors have no place, its functions take at most two arguments, its literals have
-//! no exponent, and `min` hides an attribute called `minimum`. So we check the text here, and pass exmex an unambiguous form:
+//! Parses expressions by precedence climbing, into instructions for a stack:
 //!
 //! ```text
-//! minimum + max(1, cpu, 2e3)   ──▶   {0000} + ((#3ff0…) max ({0001}) max (#409f…))
+//! base + max(1, cpu)   ──▶   base  1  cpu  max  +
 //! ```
-//!
-//! Attributes become numbers in braces, literals the bits of the number, and functions of several arguments operators.
 
-use super::ExpressionError;
-use super::function::{
-    COMPARISON, ELSE, FUNCTIONS, Form, Function, INFIXES, Infix, LITERAL_MARK, NEGATION, THEN,
-};
+use super::operation::{COMPARISON, FUNCTIONS, OPERATORS, Operation};
+use super::{Expression, ExpressionError, Instruction};
 
 /// The longest expression, in bytes.
 pub(super) const LENGTH_MAX: usize = 4096;
 /// The deepest nesting of parentheses.
 pub(super) const DEPTH_MAX: usize = 64;
-/// The name of the base credits.
-const BASE: &str = "base";
 
-/// A variable of an expression.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Variable {
-    /// The base credits.
-    Base,
-    /// A container attribute.
-    Attribute(String),
-}
+type Parsed<T> = Result<T, ExpressionError>;
 
-/// A checked expression.
-pub(super) struct Checked {
-    /// The text for exmex. Numbers of variables have four digits, so that exmex sorts them correctly.
-    pub text: String,
-    /// The variables, in order of first use.
-    pub variables: Vec<Variable>,
-}
-
-#[derive(Clone, Copy)]
-enum Token<'a> {
-    Number(f64),
-    Name(&'a str),
-    Quoted(&'a str),
-    Infix(&'static Infix),
-    Open,
-    Close,
-    Comma,
-}
-
-/// Checks an expression and rewrites it for exmex.
-pub(super) fn check(source: &str) -> Result<Checked, ExpressionError> {
-    if source.len() > LENGTH_MAX {
-        let message =
-            format!("the expression is {} bytes long, at most {LENGTH_MAX} are allowed", source.len());
-        return Err(at(0, message));
+/// Parses an expression, up to its first mistake.
+pub(super) fn parse(source: &str) -> Parsed<Expression> {
+    let length = source.len();
+    if length > LENGTH_MAX {
+        return mistake(
+            0,
+            format!("the expression is {length} bytes long, at most {LENGTH_MAX} are allowed"),
+        );
     }
-    let mut writer = Writer::default();
-    let mut rest = source.trim_start();
-    while !rest.is_empty() {
-        let offset = source.len() - rest.len();
-        let (token, length) = token(rest).map_err(|message| at(offset, message))?;
-        let after = rest[length..].trim_start();
-        let call = matches!(token, Token::Name(_)) && after.starts_with('(');
-        writer.take(token, &rest[..length], offset, call)?;
-        rest = after;
+    if source.trim().is_empty() {
+        return mistake(length, "the expression is empty; without one, nodes bid `base`");
     }
-    writer.finish(source)
-}
-
-fn at(offset: usize, message: impl Into<String>) -> ExpressionError {
-    ExpressionError { message: message.into(), offset: Some(offset) }
-}
-
-/// The first token of a text without leading white space, and its length in bytes.
-fn token(text: &str) -> Result<(Token<'_>, usize), String> {
-    let first = text.chars().next().expect("the text is not empty");
-    match first {
-        '(' => return Ok((Token::Open, 1)),
-        ')' => return Ok((Token::Close, 1)),
-        ',' => return Ok((Token::Comma, 1)),
-        '{' => return quoted(text),
-        '0'..='9' | '.' => return number(text),
-        _ if text.starts_with("**") => return Err(unexpected("**")),
-        _ => {}
-    }
-    if first.is_alphabetic() || first == '_' {
-        let length = name_length(text);
-        return Ok((Token::Name(&text[..length]), length));
-    }
-    match INFIXES.iter().find(|infix| text.starts_with(infix.symbol)) {
-        Some(infix) => Ok((Token::Infix(infix), infix.symbol.len())),
-        None => Err(unexpected(&text[..first.len_utf8()])),
+    let parsed = Expression { source: source.to_owned(), attributes: Vec::new(), instructions: Vec::new() };
+    let mut parser = Parser { rest: source.trim_start(), depth: 0, parsed };
+    parser.operations(COMPARISON)?;
+    match parser.token()? {
+        "" => Ok(parser.parsed),
+        ")" => mistake(parser.offset(), "`)` closes nothing"),
+        _ => mistake(parser.offset(), STRAY_COMMA),
     }
 }
 
-/// The length of the name at the start of a text. A point belongs to it if another name follows, as in `free.cpu`.
-fn name_length(text: &str) -> usize {
-    let length = text.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(text.len());
-    match text[length..].strip_prefix('.') {
-        Some(rest) if rest.starts_with(char::is_alphabetic) => length + 1 + name_length(rest),
-        _ => length,
-    }
+const STRAY_COMMA: &str = "`,` is outside a function call; decimals are written with a point";
+
+fn mistake<T>(offset: usize, message: impl Into<String>) -> Parsed<T> {
+    Err(ExpressionError { message: message.into(), offset: Some(offset) })
 }
 
-fn quoted(text: &str) -> Result<(Token<'_>, usize), String> {
-    match text.find('}') {
-        Some(1) => Err("`{}` names no attribute".to_owned()),
-        Some(end) => Ok((Token::Quoted(&text[1..end]), end + 1)),
-        None => Err("`{` starts the name of an attribute, but `}` is missing".to_owned()),
-    }
+struct Parser<'s> {
+    /// The text from the next token on.
+    rest: &'s str,
+    /// How many parentheses are open.
+    depth: usize,
+    parsed: Expression,
 }
 
-fn number(text: &str) -> Result<(Token<'_>, usize), String> {
-    let bytes = text.as_bytes();
-    let digits = |from: usize| bytes[from..].iter().take_while(|byte| byte.is_ascii_digit()).count();
-    let mut length = digits(0);
-    if bytes.get(length) == Some(&b'.') {
-        length += 1 + digits(length + 1);
+impl<'s> Parser<'s> {
+    fn offset(&self) -> usize {
+        self.parsed.source.len() - self.rest.len()
     }
-    if matches!(bytes.get(length), Some(b'e' | b'E')) {
-        let sign = usize::from(matches!(bytes.get(length + 1), Some(b'+' | b'-')));
-        let exponent = if length + 1 + sign < bytes.len() { digits(length + 1 + sign) } else { 0 };
-        if exponent > 0 {
-            length += 1 + sign + exponent;
+
+    /// The next token; empty at the end.
+    fn token(&self) -> Parsed<&'s str> {
+        let rest = self.rest;
+        token_length(rest).map(|length| &rest[..length]).or_else(|message| mistake(self.offset(), message))
+    }
+
+    /// Skips a token if it is next.
+    fn skip(&mut self, token: &str) -> bool {
+        self.rest.strip_prefix(token).inspect(|rest| self.rest = rest.trim_start()).is_some()
+    }
+
+    /// Operands with operators of at least this priority between them. A weaker operator, `,`, `)` or the end follows.
+    fn operations(&mut self, least: u8) -> Parsed<()> {
+        self.operand()?;
+        let mut has_compared = false;
+        loop {
+            let (token, offset) = (self.token()?, self.offset());
+            match OPERATORS.iter().find(|(symbol, ..)| *symbol == token) {
+                Some((_, COMPARISON, _)) if has_compared => {
+                    return mistake(offset, "comparisons do not chain; put parentheses around the first");
+                }
+                Some(&(_, priority, operation)) if priority >= least => {
+                    has_compared = priority == COMPARISON;
+                    self.skip(token);
+                    self.operations(priority + 1)?;
+                    self.parsed.instructions.push(Instruction::Apply(operation, 2));
+                }
+                None if !["", ",", ")"].contains(&token) => {
+                    let hint = if is_name(token) {
+                        "; an attribute with spaces is written `{two words}`"
+                    } else {
+                        ""
+                    };
+                    return mistake(offset, format!("an operator is missing before `{token}`{hint}"));
+                }
+                _ => return Ok(()),
+            }
         }
     }
-    match text[..length].parse::<f64>() {
-        Ok(number) if number.is_finite() => Ok((Token::Number(number), length)),
-        Ok(_) => Err(format!("`{}` is too large", &text[..length])),
-        Err(_) => Err(format!("`{}` is not a number", &text[..length])),
+
+    /// A number, a name, a call, or an expression in parentheses, with the minus signs before it.
+    fn operand(&mut self) -> Parsed<()> {
+        const NEEDED: &str = "where a number, an attribute or `(` is needed";
+        let mut signs = 0;
+        while self.skip("-") {
+            signs += 1;
+        }
+        let (token, offset) = (self.token()?, self.offset());
+        self.skip(token);
+        match token {
+            "" => return mistake(offset, format!("the expression ends {NEEDED}")),
+            "(" => self.enclosed(offset, None)?,
+            _ if is_name(token) && self.rest.starts_with('(') => {
+                let (operation, opening) = (function(token, offset)?, self.offset());
+                self.skip("(");
+                self.enclosed(opening, Some((token, operation)))?;
+            }
+            "base" => self.parsed.instructions.push(Instruction::Base),
+            _ if is_name(token) => self.attribute(token),
+            _ if token.starts_with('{') => self.attribute(&token[1..token.len() - 1]),
+            _ => match token.parse() {
+                Ok(number) => self.parsed.instructions.push(Instruction::Number(number)),
+                Err(_) => return mistake(offset, format!("`{token}` was found {NEEDED}")),
+            },
+        }
+        let negation = Instruction::Apply(Operation::One(|number| -number), 1);
+        self.parsed.instructions.extend(std::iter::repeat_n(negation, signs));
+        Ok(())
+    }
+
+    fn attribute(&mut self, name: &str) {
+        let Expression { attributes, instructions, .. } = &mut self.parsed;
+        let position = attributes.iter().position(|known| known == name).unwrap_or(attributes.len());
+        if position == attributes.len() {
+            attributes.push(name.to_owned());
+        }
+        instructions.push(Instruction::Attribute(position));
+    }
+
+    /// What follows the parenthesis at `opening`: one expression, or the arguments of a function.
+    fn enclosed(&mut self, opening: usize, function: Option<(&str, Operation)>) -> Parsed<()> {
+        if self.depth == DEPTH_MAX {
+            return mistake(opening, format!("parentheses are nested deeper than {DEPTH_MAX}"));
+        }
+        self.depth += 1;
+        self.operations(COMPARISON)?;
+        let mut count = 1;
+        while !self.skip(")") {
+            match self.token()? {
+                "" => return mistake(opening, "`(` is never closed"),
+                _ if function.is_none() => return mistake(self.offset(), STRAY_COMMA),
+                comma => self.skip(comma),
+            };
+            self.operations(COMPARISON)?;
+            count += 1;
+        }
+        self.depth -= 1;
+        let Some((name, operation)) = function else { return Ok(()) };
+        self.parsed.instructions.push(Instruction::Apply(operation, count));
+        let wanted = operation.takes_other_than(count);
+        wanted.map_or(Ok(()), |wanted| mistake(opening, format!("`{name}` takes {wanted}, found {count}")))
+    }
+}
+
+fn is_name(token: &str) -> bool {
+    token.starts_with(|first: char| first.is_alphabetic() || first == '_')
+}
+
+/// The length in bytes of the token at the start of a text, or why there is none.
+fn token_length(text: &str) -> Result<usize, String> {
+    let Some(first) = text.chars().next() else { return Ok(0) };
+    match first {
+        '(' | ')' | ',' => Ok(1),
+        '{' => match text.find('}') {
+            Some(1) => Err("`{}` names no attribute".to_owned()),
+            Some(end) => Ok(end + 1),
+            None => Err("`{` starts the name of an attribute, but `}` is missing".to_owned()),
+        },
+        '0'..='9' | '.' => number_length(text),
+        _ if is_name(text) => Ok(name_length(text)),
+        _ if text.starts_with("**") => Err(unexpected("**")),
+        _ => {
+            let operator = OPERATORS.iter().find(|(symbol, ..)| text.starts_with(symbol));
+            operator.map(|(symbol, ..)| symbol.len()).ok_or_else(|| unexpected(&first.to_string()))
+        }
+    }
+}
+
+/// A point belongs to a name if another name follows, as in `free.cpu`.
+fn name_length(text: &str) -> usize {
+    let ends = |(at, letter): &(usize, char)| match letter {
+        '.' => !text[at + 1..].starts_with(char::is_alphabetic),
+        _ => !letter.is_alphanumeric() && *letter != '_',
+    };
+    text.char_indices().find(ends).map_or(text.len(), |(at, _)| at)
+}
+
+fn number_length(text: &str) -> Result<usize, String> {
+    fn after_digits(text: &str) -> &str {
+        text.trim_start_matches(|digit: char| digit.is_ascii_digit())
+    }
+    let rest = after_digits(text);
+    let rest = rest.strip_prefix('.').map_or(rest, after_digits);
+    let exponent = rest.strip_prefix(['e', 'E']).map(|rest| rest.strip_prefix(['+', '-']).unwrap_or(rest));
+    let rest = exponent.filter(|digits| after_digits(digits) != *digits).map_or(rest, after_digits);
+    let number = &text[..text.len() - rest.len()];
+    match number.parse().map(f64::is_finite) {
+        Ok(true) => Ok(number.len()),
+        Ok(false) => Err(format!("`{number}` is too large")),
+        Err(_) => Err(format!("`{number}` is not a number")),
     }
 }
 
@@ -144,185 +219,13 @@ fn unexpected(found: &str) -> String {
     format!("`{found}` has no meaning here; {hint}")
 }
 
-/// An open parenthesis.
-struct Frame {
-    offset: usize,
-    function: Option<&'static Function>,
-    commas: usize,
-    compared: bool,
-}
-
-#[derive(Default)]
-struct Writer {
-    text: String,
-    variables: Vec<Variable>,
-    frames: Vec<Frame>,
-    /// The function whose parenthesis comes next.
-    call: Option<&'static Function>,
-    /// Whether the text so far ends with an operand.
-    operand: bool,
-    /// Whether there is a comparison outside all parentheses.
-    compared: bool,
-}
-
-impl Writer {
-    fn take(
-        &mut self,
-        token: Token<'_>,
-        found: &str,
-        offset: usize,
-        call: bool,
-    ) -> Result<(), ExpressionError> {
-        let starts_operand =
-            matches!(token, Token::Number(_) | Token::Name(_) | Token::Quoted(_) | Token::Open);
-        if starts_operand && self.operand {
-            let hint = match token {
-                Token::Name(_) => "; an attribute with spaces is written `{two words}`",
-                _ => "",
-            };
-            return Err(at(offset, format!("an operator is missing before `{found}`{hint}")));
-        }
-        if !starts_operand && !self.operand && found != "-" {
-            let message = format!("`{found}` was found where a number, an attribute or `(` is needed");
-            return Err(at(offset, message));
-        }
-        match token {
-            Token::Number(number) => self.operand(&format!("{LITERAL_MARK}{:016x}", number.to_bits())),
-            Token::Name(name) if call => {
-                self.call = Some(function(name).map_err(|message| at(offset, message))?)
-            }
-            Token::Name(BASE) => self.variable(Variable::Base),
-            Token::Name(name) | Token::Quoted(name) => self.variable(Variable::Attribute(name.to_owned())),
-            Token::Infix(infix) => self.infix(infix, offset)?,
-            Token::Open => self.open(offset)?,
-            Token::Close => self.close(offset)?,
-            Token::Comma => self.comma(offset)?,
-        }
-        Ok(())
+fn function(name: &str, offset: usize) -> Parsed<Operation> {
+    if let Some((_, operation)) = FUNCTIONS.iter().find(|(known, _)| *known == name) {
+        return Ok(*operation);
     }
-
-    fn operand(&mut self, text: &str) {
-        self.text.push_str(text);
-        self.operand = true;
-    }
-
-    fn variable(&mut self, variable: Variable) {
-        let known = self.variables.iter().position(|known| *known == variable);
-        let number = known.unwrap_or_else(|| {
-            self.variables.push(variable);
-            self.variables.len() - 1
-        });
-        self.operand(&format!("{{{number:04}}}"));
-    }
-
-    fn operator(&mut self, name: &str) {
-        self.text.push(' ');
-        self.text.push_str(name);
-        self.text.push(' ');
-        self.operand = false;
-    }
-
-    fn infix(&mut self, infix: &Infix, offset: usize) -> Result<(), ExpressionError> {
-        if !self.operand {
-            self.operator(NEGATION);
-            return Ok(());
-        }
-        if infix.priority == COMPARISON {
-            let compared = self.frames.last_mut().map_or(&mut self.compared, |frame| &mut frame.compared);
-            if std::mem::replace(compared, true) {
-                return Err(at(offset, "comparisons do not chain; put parentheses around the first"));
-            }
-        }
-        self.operator(infix.symbol);
-        Ok(())
-    }
-
-    fn open(&mut self, offset: usize) -> Result<(), ExpressionError> {
-        if self.frames.len() == DEPTH_MAX {
-            return Err(at(offset, format!("parentheses are nested deeper than {DEPTH_MAX}")));
-        }
-        let function = self.call.take();
-        match function {
-            Some(Function { name, form: Form::One(_) }) => {
-                self.text.push_str(name);
-                self.text.push('(');
-            }
-            // The outer parentheses enclose the call, the inner ones its first argument.
-            Some(_) => self.text.push_str("(("),
-            None => self.text.push('('),
-        }
-        self.frames.push(Frame { offset, function, commas: 0, compared: false });
-        Ok(())
-    }
-
-    fn comma(&mut self, offset: usize) -> Result<(), ExpressionError> {
-        let Some(Frame { function: Some(function), commas, compared, .. }) = self.frames.last_mut() else {
-            return Err(at(offset, "`,` is outside a function call; decimals are written with a point"));
-        };
-        *commas += 1;
-        *compared = false;
-        let infix = match function.form {
-            Form::Two(_) | Form::Many(_) => function.name,
-            Form::If => [THEN, ELSE][(*commas - 1).min(1)],
-            // One argument too many; the closing parenthesis reports it.
-            Form::One(_) => "+",
-        };
-        self.text.push(')');
-        self.operator(infix);
-        self.text.push('(');
-        Ok(())
-    }
-
-    fn close(&mut self, offset: usize) -> Result<(), ExpressionError> {
-        let Some(frame) = self.frames.pop() else {
-            return Err(at(offset, "`)` closes nothing"));
-        };
-        self.text.push(')');
-        if let Some(function) = frame.function {
-            check_count(function, frame.commas + 1).map_err(|message| at(frame.offset, message))?;
-            if !matches!(function.form, Form::One(_)) {
-                self.text.push(')');
-            }
-        }
-        Ok(())
-    }
-
-    fn finish(self, source: &str) -> Result<Checked, ExpressionError> {
-        if !self.operand {
-            let message = match self.text.is_empty() {
-                true => "the expression is empty; without one, nodes bid `base`",
-                false => "the expression ends where a number, an attribute or `(` is needed",
-            };
-            return Err(at(source.len(), message));
-        }
-        match self.frames.last() {
-            Some(frame) => Err(at(frame.offset, "`(` is never closed")),
-            None => Ok(Checked { text: self.text, variables: self.variables }),
-        }
-    }
-}
-
-fn check_count(function: &Function, found: usize) -> Result<(), String> {
-    let (fits, wanted) = match function.form {
-        Form::One(_) => (found == 1, "1 argument"),
-        Form::Two(_) => (found == 2, "2 arguments"),
-        Form::Many(_) => (found >= 2, "2 or more arguments"),
-        Form::If => (found == 3, "3 arguments"),
-    };
-    if fits { Ok(()) } else { Err(format!("`{}` takes {wanted}, found {found}", function.name)) }
-}
-
-fn function(name: &str) -> Result<&'static Function, String> {
-    if let Some(function) = FUNCTIONS.iter().find(|function| function.name == name) {
-        return Ok(function);
-    }
-    let names: Vec<&str> = FUNCTIONS.iter().map(|function| function.name).collect();
-    let lower = name.to_lowercase();
-    let nearest = names
-        .iter()
-        .map(|known| (strsim::damerau_levenshtein(&lower, known), known))
-        .min()
-        .filter(|(distance, known)| *distance <= 2 && *distance < known.len());
+    let names: Vec<&str> = FUNCTIONS.iter().map(|(known, _)| *known).collect();
+    let edits = names.iter().map(|known| (strsim::damerau_levenshtein(&name.to_lowercase(), known), known));
+    let nearest = edits.min().filter(|(edits, known)| *edits <= 2 && *edits < known.len());
     let hint = nearest.map_or(String::new(), |(_, known)| format!("did you mean `{known}`? "));
-    Err(format!("there is no function `{name}`; {hint}functions are {}", names.join(", ")))
+    mistake(offset, format!("there is no function `{name}`; {hint}functions are {}", names.join(", ")))
 }

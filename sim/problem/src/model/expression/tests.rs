@@ -163,7 +163,7 @@ fn expressions_are_shared_between_threads() {
     shared::<Expression>();
 }
 
-/// An expression that is evaluated without exmex.
+/// An expression that is evaluated without the parser.
 #[derive(Clone, Debug)]
 enum Tree {
     Number(u32),
@@ -267,7 +267,7 @@ proptest! {
     }
 
     #[test]
-    fn exmex_accepts_every_expression_that_passes_the_check(
+    fn an_expression_is_evaluated_or_refused_with_a_place(
         words in prop::collection::vec(
             prop::sample::select(vec![
                 "(", ")", ",", "+", "-", "*", "/", "%", "<", ">=", "cpu", "base", "{a b}", "none", "1", "2.5e3",
@@ -280,14 +280,14 @@ proptest! {
         match Expression::parse(&source) {
             Ok(_) => drop(evaluate(&source)),
             Err(error) => {
-                let offset = error.offset.expect("exmex refuses nothing that the check let pass");
+                let offset = error.offset.expect("every refusal has a place");
                 prop_assert!(source.is_char_boundary(offset));
             }
         }
     }
 
     #[test]
-    fn exmex_evaluates_as_the_tree_does(tree in tree()) {
+    fn a_printed_tree_has_the_value_of_the_tree(tree in tree()) {
         let source = tree.print();
         let found = evaluate(&source).map(|value| if value.is_finite() { value } else { f64::NAN });
         let expected = tree.value();
