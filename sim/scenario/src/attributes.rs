@@ -4,8 +4,6 @@
 //! its own random stream, chosen by a hash of its name, and takes one draw per node in node order. So adding an attribute
 //! changes no other attribute, and adding nodes at the end changes no earlier node.
 
-use std::fmt::Display;
-
 use huddle_problem::model::{ContainerBuilder, ContainerId, Value};
 use huddle_problem::random::{self, Purpose};
 use rand_chacha::rand_core::Rng;
@@ -57,42 +55,38 @@ pub fn lay(
     seed: u64,
 ) -> Result<(), OverlayError> {
     check(overlay).map_err(OverlayError)?;
-    let listed = match overlay {
-        Overlay::ByNode(listed) => Some(listed.clone()),
-        Overlay::Copy(other) => {
-            let values = builder.column(other).into_iter().flat_map(|column| column.iter().enumerate());
-            Some(values.filter_map(|(node, value)| Some((ContainerId::at(node), value?.clone()))).collect())
-        }
-        _ => None,
-    };
-    if let Some(listed) = listed {
-        listed.into_iter().for_each(|(node, value)| builder.attribute(node, attribute, value));
-        return Ok(());
-    }
-    let thresholds = thresholds(overlay);
     let mut stream = random::stream(seed, Purpose::Attributes, name_hash(attribute));
-    for node in 0..builder.len() {
-        let value = value(overlay, &thresholds, node, stream.next_u64());
-        builder.attribute(ContainerId::at(node), attribute, value);
-    }
-    Ok(())
-}
-
-/// The value of a node, from its position and 64 random bits.
-fn value(overlay: &Overlay, thresholds: &[f64], node: usize, bits: u64) -> Value {
-    match overlay {
-        Overlay::Choice(choices) => choices[chosen(thresholds, bits)].0.clone(),
-        Overlay::UniformInt(least, most) => Value::Integer(random::uniform_integer(*least, *most, bits)),
-        Overlay::Uniform(least, most) => {
-            let share = random::unit(bits);
-            Value::Float((least * (1.0 - share) + most * share).clamp(*least, *most))
+    let nodes = builder.nodes();
+    // The value of each node, from its position and 64 random bits.
+    let drawn = |value: &dyn Fn(usize, u64) -> Value| -> Vec<(ContainerId, Value)> {
+        nodes.map(|node| (node, value(node.index(), stream.next_u64()))).collect()
+    };
+    let values = match *overlay {
+        Overlay::Choice(ref choices) => {
+            let mut thresholds: Vec<f64> = choices.iter().map(|(_, weight)| *weight).collect();
+            (1..thresholds.len()).for_each(|position| thresholds[position] += thresholds[position - 1]);
+            drawn(&|_, bits| choices[chosen(&thresholds, bits)].0.clone())
         }
-        Overlay::Normal { mean, deviation } => finite(mean + deviation * random::standard_normal(bits)),
-        Overlay::Exponential { mean } => finite(mean * random::exponential(bits)),
-        Overlay::Cycle(values) => values[node % values.len()].clone(),
-        Overlay::Constant(value) => value.clone(),
-        Overlay::ByNode(_) | Overlay::Copy(_) => unreachable!("listed values are laid without a draw"),
-    }
+        Overlay::UniformInt(least, most) => {
+            drawn(&|_, bits| random::uniform_integer(least, most, bits).into())
+        }
+        Overlay::Uniform(least, most) => drawn(&|_, bits| {
+            let share = random::unit(bits);
+            Value::Float((least * (1.0 - share) + most * share).clamp(least, most))
+        }),
+        Overlay::Normal { mean, deviation } => {
+            drawn(&|_, bits| finite(mean + deviation * random::standard_normal(bits)))
+        }
+        Overlay::Exponential { mean } => drawn(&|_, bits| finite(mean * random::exponential(bits))),
+        Overlay::Cycle(ref values) => drawn(&|node, _| values[node % values.len()].clone()),
+        Overlay::Constant(ref value) => drawn(&|_, _| value.clone()),
+        Overlay::ByNode(ref listed) => listed.clone(),
+        Overlay::Copy(ref other) => {
+            builder.values(other).map(|(node, value)| (node, value.clone())).collect()
+        }
+    };
+    values.into_iter().for_each(|(node, value)| builder.attribute(node, attribute, value));
+    Ok(())
 }
 
 /// Limits the tails of a distribution to the range of floats.
@@ -100,17 +94,7 @@ fn finite(number: f64) -> Value {
     Value::Float(number.clamp(f64::MIN, f64::MAX))
 }
 
-/// For a weighted choice, the cumulative weights; empty for all other overlays.
-fn thresholds(overlay: &Overlay) -> Vec<f64> {
-    let Overlay::Choice(choices) = overlay else { return Vec::new() };
-    let sums = choices.iter().scan(0.0, |sum, (_, weight)| {
-        *sum += weight;
-        Some(*sum)
-    });
-    sums.collect()
-}
-
-/// The first entry whose threshold lies above the draw: entries of weight 0 are never chosen.
+/// The first entry whose cumulative weight lies above the draw: entries of weight 0 are never chosen.
 fn chosen(thresholds: &[f64], bits: u64) -> usize {
     let total = thresholds[thresholds.len() - 1];
     let draw = random::unit(bits) * total;
@@ -128,25 +112,23 @@ fn name_hash(attribute: &str) -> u64 {
 
 /// Checks what concerns several numbers together, or a bound that is itself no value.
 fn check(overlay: &Overlay) -> Result<(), String> {
-    let downwards = |name: &str, least: &dyn Display, most: &dyn Display| {
-        Err(format!("{name} goes from {least} down to {most}; the lower end comes first"))
-    };
-    match overlay {
+    const ORDER: &str = "the lower end comes first";
+    Err(match overlay {
         Overlay::Choice(choices) => match choices.iter().map(|(_, weight)| weight).sum::<f64>() {
-            0.0 => Err("all weights are 0; at least one must be above".to_owned()),
-            total if total.is_finite() => Ok(()),
-            _ => Err("the sum of the weights is too large".to_owned()),
+            0.0 => "all weights are 0; at least one must be above".to_owned(),
+            total if total.is_finite() => return Ok(()),
+            _ => "the sum of the weights is too large".to_owned(),
         },
-        Overlay::UniformInt(least, most) if least > most => downwards("uniform_int", least, most),
-        Overlay::Uniform(least, most) if least > most => downwards("uniform", least, most),
+        Overlay::UniformInt(from, to) if from > to => {
+            format!("uniform_int goes from {from} down to {to}; {ORDER}")
+        }
+        Overlay::Uniform(from, to) if from > to => format!("uniform goes from {from} down to {to}; {ORDER}"),
         Overlay::Normal { deviation, .. } if *deviation < 0.0 => {
-            Err(format!("the deviation is {deviation}; it must be at least 0"))
+            format!("the deviation is {deviation}; it must be at least 0")
         }
-        Overlay::Exponential { mean } if *mean <= 0.0 => {
-            Err(format!("the mean is {mean}; it must be above 0"))
-        }
-        _ => Ok(()),
-    }
+        Overlay::Exponential { mean } if *mean <= 0.0 => format!("the mean is {mean}; it must be above 0"),
+        _ => return Ok(()),
+    })
 }
 
 #[cfg(test)]

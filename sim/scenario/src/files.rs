@@ -1,8 +1,8 @@
 //! Finds scenario files: paths of files are taken as they are, folders are searched for `*.yaml`.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use itertools::Itertools;
 use walkdir::{DirEntry, WalkDir};
 
 /// Why no scenario was found.
@@ -45,11 +45,12 @@ pub fn find(paths: &[PathBuf], filters: &[String]) -> Result<Vec<PathBuf>, FindE
             files.push(path.clone());
         }
     }
-    let mut seen = BTreeSet::new();
-    files.retain(|file| seen.insert(std::fs::canonicalize(file).unwrap_or_else(|_| file.clone())));
+    let mut files = files
+        .into_iter()
+        .unique_by(|file| file.canonicalize().unwrap_or_else(|_| file.clone()))
+        .collect_vec();
     if files.is_empty() {
-        let folders: Vec<String> = paths.iter().map(|path| path.display().to_string()).collect();
-        return Err(FindError::Empty(folders.join(", ")));
+        return Err(FindError::Empty(paths.iter().map(|path| path.display()).join(", ")));
     }
     let searched = files.len();
     let fits = |path: &Path| filters.iter().any(|filter| path.to_string_lossy().contains(filter));

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use huddle_problem::diagnostic::{Finding, Place, quoted};
+use itertools::Itertools;
 
 use super::generate::Limits;
 use super::pattern::Patterns;
@@ -28,7 +29,7 @@ pub struct Spot {
 }
 
 /// What was found so far.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Findings<'t> {
     /// Names of what is read, and whether each is a file in which findings have places.
     origins: Vec<(PathBuf, bool)>,
@@ -48,25 +49,13 @@ impl<'t> Findings<'t> {
     /// wrote it.
     pub fn new(file: &Path, text: &'t str, overrides: impl IntoIterator<Item = String>) -> Self {
         let overrides = overrides.into_iter().map(|label| (PathBuf::from(label), false));
-        Self::of(std::iter::once((file.to_owned(), true)).chain(overrides).collect(), text)
+        let origins = std::iter::once((file.to_owned(), true)).chain(overrides).collect();
+        Self { origins, text, ..Self::default() }
     }
 
     /// No findings yet, in several files.
     pub fn of_files(files: impl IntoIterator<Item = PathBuf>) -> Self {
-        Self::of(files.into_iter().map(|file| (file, true)).collect(), "")
-    }
-
-    fn of(origins: Vec<(PathBuf, bool)>, text: &'t str) -> Self {
-        Self {
-            origins,
-            text,
-            list: RefCell::default(),
-            notices: RefCell::default(),
-            compared: Cell::new(0),
-            defaults: RefCell::default(),
-            limits: Limits::default(),
-            patterns: Patterns::default(),
-        }
+        Self { origins: files.into_iter().map(|file| (file, true)).collect(), ..Self::default() }
     }
 
     /// The folder of the scenario, to which the paths in it are relative.
@@ -83,30 +72,13 @@ impl<'t> Findings<'t> {
     /// Adds a finding at a spot.
     pub fn refuse(&self, spot: &Spot, message: impl Into<String>, hint: Option<String>) {
         let (file, is_file) = &self.origins[spot.mark.origin as usize];
-        self.add(Finding {
-            file: file.clone(),
-            place: (*is_file && spot.mark.line > 0).then(|| spot.mark.place()),
-            field: spot.field.clone(),
-            message: message.into(),
-            hint,
-        });
+        let place = (*is_file && spot.mark.line > 0).then(|| spot.mark.place());
+        self.add(Finding { field: spot.field.clone(), ..Finding::new(file, place, message.into(), hint) });
     }
 
-    /// Adds a finding at a character of a string value, if the string is written on one line without escapes; otherwise
-    /// at its start.
-    pub fn refuse_inside(&self, spot: &Spot, value: &str, offset: Option<usize>, message: impl Into<String>) {
-        let mut spot = spot.clone();
-        if let Some(columns) = offset.and_then(|offset| self.columns_to(spot.mark, value, offset)) {
-            spot.mark.column += columns;
-        }
-        self.refuse(&spot, message, None);
-    }
-
-    fn columns_to(&self, mark: Mark, value: &str, offset: usize) -> Option<u32> {
-        if mark.origin != 0 {
-            return None;
-        }
-        let rest = self.text.get(mark.byte as usize..)?;
+    /// How many columns after its mark a byte of a string stands, if the string is written on one line without escapes.
+    pub fn columns_to(&self, mark: Mark, value: &str, offset: usize) -> Option<u32> {
+        let rest = self.text.get(mark.byte as usize..).filter(|_| mark.origin == 0)?;
         let quotes = usize::from(rest.starts_with(['"', '\'']));
         let before = value.get(..offset)?;
         rest[quotes..].starts_with(value).then(|| (quotes + before.chars().count()) as u32)
@@ -135,7 +107,7 @@ impl<'t> Findings<'t> {
 
     /// Whether nothing is wrong so far.
     pub fn is_empty(&self) -> bool {
-        self.list.borrow().is_empty()
+        self.count() == 0
     }
 
     /// The findings and the notices.
@@ -146,36 +118,28 @@ impl<'t> Findings<'t> {
     /// The hint for an unknown name: the nearest known one, and what fits, unless that is too much to list.
     pub fn hint<'n>(&self, name: &str, known: impl Iterator<Item = &'n str> + Clone) -> Option<String> {
         let nearest = self.nearest(name, known.clone()).map(|near| format!("did you mean {}?", quoted(near)));
-        let mut listed: Vec<String> = known.take(LISTED_MAX + 1).map(quoted).collect();
-        listed.dedup();
+        let listed: Vec<String> = known.take(LISTED_MAX + 1).map(quoted).dedup().collect();
         let fits = match listed.len() {
-            0 => None,
-            count if count > LISTED_MAX => None,
             1 => Some(format!("only {} fits", listed[0])),
-            _ => Some(format!("these fit: {}", listed.join(", "))),
+            2..=LISTED_MAX => Some(format!("these fit: {}", listed.join(", "))),
+            _ => None,
         };
-        match (nearest, fits) {
-            (Some(nearest), Some(fits)) => Some(format!("{nearest} {fits}")),
-            (nearest, fits) => nearest.or(fits),
-        }
+        nearest.into_iter().chain(fits).reduce(|nearest, fits| format!("{nearest} {fits}"))
     }
 
     /// The known name with the fewest edits from `name`, if those are few; the first of equals.
     fn nearest<'n>(&self, name: &str, known: impl Iterator<Item = &'n str>) -> Option<&'n str> {
         let length = name.chars().count();
-        let budget = COMPARED_MAX.saturating_sub(self.compared.get());
-        let mut compared = 0;
-        let near = known
-            .take(budget)
-            .inspect(|_| compared += 1)
+        known
+            .take(COMPARED_MAX.saturating_sub(self.compared.get()))
+            .inspect(|_| self.compared.update(|compared| compared + 1))
             .filter(|other| {
-                other.len().abs_diff(name.len()) <= length.max(3) && other.len() < 200 && length < 200
+                other.len().abs_diff(name.len()) <= length.max(3) && other.len().max(length) < 200
             })
             .map(|other| (strsim::osa_distance(name, other), other))
             .filter(|(edits, other)| is_near(*edits, length.max(other.chars().count())))
-            .min_by_key(|(edits, _)| *edits);
-        self.compared.set(self.compared.get() + compared);
-        near.map(|(_, other)| other)
+            .min_by_key(|(edits, _)| *edits)
+            .map(|(_, other)| other)
     }
 }
 
@@ -191,12 +155,8 @@ mod tests {
 
     fn column_of(text: &str, value: &str, column: u32, offset: usize) -> usize {
         let findings = Findings::new(Path::new("a.yaml"), text, []);
-        let spot = Spot {
-            mark: Mark { line: 1, column, byte: column - 1, ..Mark::default() },
-            field: String::new(),
-        };
-        findings.refuse_inside(&spot, value, Some(offset), "here");
-        findings.finish().0[0].place.unwrap().column
+        let mark = Mark { line: 1, column, byte: column - 1, ..Mark::default() };
+        (column + findings.columns_to(mark, value, offset).unwrap_or(0)) as usize
     }
 
     #[test]

@@ -36,21 +36,20 @@ pub mod writing;
 #[cfg(test)]
 mod tests;
 
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::path::Path;
 
 use huddle_problem::diagnostic::{Diagnostics, Finding};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
+use itertools::Itertools;
 
 pub use differing::{Differing, DifferingField, differing};
 pub use overrides::Overrides;
 pub use schema::SCENARIO;
-pub(crate) use schema::duration::PATTERN as DURATION_PATTERN;
 pub use schema::duration::parse as parse_duration;
 
 use findings::Findings;
-use tree::{Node, SyntaxError};
+use tree::SyntaxError;
 
 /// For reading other YAML files, such as studies, with the same kind of findings.
 pub mod reading {
@@ -88,53 +87,28 @@ pub fn load_text(
     let plan = schema::read(&root, strategies, &findings);
     let folder = findings.folder().to_owned();
     let (found, notices) = findings.finish();
-    match plan {
-        Some(plan) if found.is_empty() => {
-            let plan = Plan { variant: overrides.variant(), ..plan };
-            Ok(complete(plan, text, root, &edits, &folder, notices))
-        }
-        _ => Err(located(found, file, text)),
-    }
+    let plan = plan.ok_or_else(|| located(found, file, text))?;
+    let source = recorded::write(text, root, &edits, &folder, &plan.instance.container).into();
+    Ok(Plan { variant: overrides.variant(), source, notices, ..plan })
 }
 
 /// The hint for an unknown name: the nearest known one, and all known names unless they are many.
 pub fn hint<'n>(name: &str, known: impl Iterator<Item = &'n str> + Clone) -> Option<String> {
-    Findings::new(Path::new(""), "", []).hint(name, known)
-}
-
-fn complete(
-    mut plan: Plan,
-    text: &str,
-    root: Node,
-    edits: &[overrides::Edit],
-    folder: &Path,
-    notices: Vec<String>,
-) -> Plan {
-    plan.source = Arc::from(recorded::write(text, root, edits, folder, &plan.instance.container));
-    plan.notices = notices;
-    plan
+    Findings::default().hint(name, known)
 }
 
 /// The finding for a text that is not YAML.
 pub fn unparsed(file: &Path, text: &str, error: SyntaxError) -> Diagnostics {
-    let SyntaxError { place, message } = error;
-    let finding = Finding { file: file.to_owned(), place, field: String::new(), message, hint: None };
-    Diagnostics::new(vec![finding]).with_source(file, text)
+    Diagnostics::new(vec![Finding::new(file, error.place, error.message, None)]).with_source(file, text)
 }
 
 /// Adds the source lines that the findings point at, from the scenario and from graph files.
 pub fn located(found: Vec<Finding>, file: &Path, text: &str) -> Diagnostics {
-    let mut others: Vec<PathBuf> = found
+    let elsewhere = found.iter().filter(|finding| finding.place.is_some() && finding.file != file);
+    let others = elsewhere.map(|finding| finding.file.clone()).unique().collect_vec();
+    let texts = others
         .iter()
-        .filter(|finding| finding.place.is_some() && finding.file != file)
-        .map(|finding| finding.file.clone())
-        .collect();
-    others.sort();
-    others.dedup();
-    others.iter().fold(Diagnostics::new(found).with_source(file, text), |diagnostics, other| {
-        match source::read_text_up_to(other, import::FILE_BYTES_MAX) {
-            Ok(text) => diagnostics.with_source(other, &text),
-            Err(_) => diagnostics,
-        }
-    })
+        .filter_map(|other| Some((other, source::read_text_up_to(other, import::FILE_BYTES_MAX).ok()?)));
+    let diagnostics = Diagnostics::new(found).with_source(file, text);
+    texts.fold(diagnostics, |diagnostics, (other, text)| diagnostics.with_source(other, &text))
 }

@@ -2,6 +2,7 @@
 
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::{Credits, Instance};
+use itertools::Itertools;
 
 /// The most bids that are computed for it; of larger problems only the first container nodes are checked.
 const BIDS_MAX: usize = 20_000_000;
@@ -14,10 +15,7 @@ pub fn notice(instance: &Instance) -> Option<String> {
     let nodes = instance.container.len();
     let looked_at = nodes.min(BIDS_MAX / instance.request.len().max(1)).max(1);
     let found = instance.out_of_range(looked_at);
-    if found.is_empty() {
-        return None;
-    }
-    let named = found.iter().take(NAMED_MAX).map(|out| {
+    let mut named = found.iter().take(NAMED_MAX).map(|out| {
         let request = quoted(instance.request.name(out.request));
         let first = quoted(instance.container.name(out.first));
         match out.nodes {
@@ -25,12 +23,13 @@ pub fn notice(instance: &Instance) -> Option<String> {
             nodes => format!("for {request} on {nodes} nodes (the first is {first})"),
         }
     });
-    let mut places: Vec<String> = named.collect();
-    if let Some(more) = found.len().checked_sub(NAMED_MAX).filter(|more| *more > 0) {
-        let request_nodes = if more == 1 { "request node" } else { "request nodes" };
-        places.push(format!("and for {more} more {request_nodes}"));
-    }
+    let more = match found.len() {
+        0 => return None,
+        1..=NAMED_MAX => String::new(),
+        count if count == NAMED_MAX + 1 => ", and for 1 more request node".to_owned(),
+        count => format!(", and for {} more request nodes", count - NAMED_MAX),
+    };
     let some = if looked_at < nodes { format!(", of the first {looked_at} nodes") } else { String::new() };
-    let limit = Credits::LIMIT;
-    Some(format!("credits that are not finite or beyond ±{limit} make no bid{some}: {}", places.join(", ")))
+    let (limit, named) = (Credits::LIMIT, named.join(", "));
+    Some(format!("credits that are not finite or beyond ±{limit} make no bid{some}: {named}{more}"))
 }

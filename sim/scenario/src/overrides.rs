@@ -12,14 +12,12 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Bidding, RunSettings};
+use itertools::Itertools;
 
 use super::findings::{Findings, Spot};
 use super::generate::Limits;
-use super::schema::bidding::Declared;
-use super::schema::section::Readable;
-use super::schema::{SCENARIO, duration};
+use super::schema::{FORM, duration};
 use super::tree::{self, Content, Key, Mark, Node};
-use crate::format::shape::Form;
 
 /// What the command line changes about a scenario.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -49,20 +47,10 @@ pub struct Overrides {
 pub struct Edit {
     /// As the user wrote it on the command line.
     pub label: String,
+    /// The option that it comes from.
+    option: &'static str,
     path: String,
     value: String,
-    meaning: Meaning,
-}
-
-/// What an edit means beyond the value that it sets.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Meaning {
-    /// Nothing.
-    Plain,
-    /// It names a strategy, whose parameters in the scenario stay.
-    Strategy,
-    /// The container stays as it was.
-    Seed,
 }
 
 /// The longest name of a variant, in characters.
@@ -75,8 +63,7 @@ impl Overrides {
     /// The settings that `--set` changes, as part of a folder's name: `network.loss=0.3`. A long one ends in a checksum.
     pub fn variant(&self) -> String {
         let changes = self.set.iter().filter(|(path, _)| !NO_VARIANT.contains(&path.as_str()));
-        let all: Vec<String> = changes.map(|(path, value)| format!("{path}={value}")).collect();
-        let all = all.join(",");
+        let all = changes.map(|(path, value)| format!("{path}={value}")).join(",");
         let is_plain = |letter: char| letter.is_alphanumeric() || ".,=+-_[]".contains(letter);
         let name: String = all.chars().map(|letter| if is_plain(letter) { letter } else { '_' }).collect();
         if name == all && name.len() <= VARIANT_MAX {
@@ -90,122 +77,100 @@ impl Overrides {
 
     /// The edits in the order in which they apply: those by option last, since they are the more specific.
     pub fn edits(&self) -> Vec<Edit> {
-        let assigned = |(by, (path, value)): (&str, &(String, String))| Edit {
-            label: format!("{by} {path}={value}"),
-            path: path.clone(),
-            value: value.clone(),
-            meaning: Meaning::Plain,
-        };
         let set = self.set.iter().map(|assignment| ("--set", assignment));
         let varied = self.varied.iter().map(|assignment| (self.varied_by, assignment));
-        let option = |name: &str, path: &str, value: Option<String>, meaning: Meaning| {
-            let value = value?;
-            Some(Edit { label: format!("--{name} {value}"), path: path.to_owned(), value, meaning })
-        };
+        let assigned = set.chain(varied).map(|(option, (path, value))| Edit {
+            label: format!("{option} {path}={value}"),
+            option,
+            path: path.clone(),
+            value: value.clone(),
+        });
         let options = [
-            option("strategy", "bidding.strategy", self.strategy.clone(), Meaning::Strategy),
-            option("runtime", "run.runtime", self.runtime.clone(), Meaning::Plain),
-            option("seed", "run.seed", self.seed.map(|seed| seed.to_string()), Meaning::Seed),
-            option("threads", "run.threads", self.threads.map(|threads| threads.to_string()), Meaning::Plain),
-            option("repeat", "run.repeat", self.repeat.map(|repeat| repeat.to_string()), Meaning::Plain),
+            ("--strategy", "bidding.strategy", self.strategy.clone()),
+            ("--runtime", "run.runtime", self.runtime.clone()),
+            ("--seed", "run.seed", self.seed.map(|seed| seed.to_string())),
+            ("--threads", "run.threads", self.threads.map(|threads| threads.to_string())),
+            ("--repeat", "run.repeat", self.repeat.map(|repeat| repeat.to_string())),
         ];
-        set.chain(varied).map(assigned).chain(options.into_iter().flatten()).collect()
+        let options = options.into_iter().filter_map(|(option, path, value)| {
+            value.map(|value| Edit {
+                label: format!("{option} {value}"),
+                option,
+                path: path.to_owned(),
+                value,
+            })
+        });
+        assigned.chain(options).collect()
     }
 }
 
 /// Applies the edits in order, those of a strategy's parameters last; the n-th, from 1, is the origin of what it sets.
 pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findings: &Findings) {
-    let numbered = edits.iter().enumerate();
-    let (last, first): (Vec<_>, Vec<_>) =
-        numbered.partition(|(_, edit)| parameter(&edit.path, strategies).is_some());
-    for (position, edit) in first.into_iter().chain(last) {
+    let numbered =
+        edits.iter().enumerate().map(|(position, edit)| (position, edit, parameter(&edit.path, strategies)));
+    for (position, edit, parameter) in numbered.sorted_by_key(|(.., parameter)| parameter.is_some()) {
         let mark = Mark { origin: position as u16 + 1, ..Mark::default() };
-        if let Err((message, hint)) = apply_one(root, edit, strategies, mark) {
+        if let Err((message, hint)) = apply_one(root, edit, parameter, mark) {
             findings.refuse(&Spot { mark, field: edit.path.clone() }, message, hint);
         }
     }
 }
 
+/// A message and a hint.
 type Refusal = (String, Option<String>);
 
-fn apply_one(root: &mut Node, edit: &Edit, strategies: &[StrategySpec], mark: Mark) -> Result<(), Refusal> {
+fn apply_one(root: &mut Node, edit: &Edit, parameter: Option<&str>, mark: Mark) -> Result<(), Refusal> {
     let value = tree::parse(&edit.value, mark.origin).map_err(|error| (error.message, None))?;
-    let steps = steps(&edit.path)?;
-    match edit.meaning {
-        Meaning::Strategy if has_parameters(root, &edit.value) => return Ok(()),
-        Meaning::Seed => keep_container(root, mark),
-        _ => {}
+    let hint = "paths look like `run.until.time` or `conditions[0].gt.value`";
+    let mut path = segments(&edit.path).ok_or(("the path is malformed".into(), Some(hint.into())))?;
+    let given = root.get("bidding").and_then(|bidding| bidding.get("strategy"));
+    // The parameters that the scenario gives to the same strategy stay.
+    if edit.option == "--strategy" && given.is_some_and(|given| given.get(&edit.value).is_some()) {
+        return Ok(());
     }
-    let steps = match parameter(&edit.path, strategies) {
-        None => steps,
-        Some(parameter) => {
-            let strategy = strategy(root);
-            ["bidding", "strategy", &strategy, parameter].map(|step| Step::Key(step.to_owned())).into()
-        }
-    };
+    let name = given.and_then(|given| given.text().or(given.entries().first().map(|(name, _)| &*name.text)));
+    let strategy = name.map_or(Bidding::default().strategy, str::to_owned);
+    if let Some(parameter) = parameter {
+        path = ["bidding", "strategy", &strategy, parameter].map(Segment::Key).into();
+    }
+    if edit.option == "--seed" {
+        keep_container(root, mark);
+    }
     let mut target = root;
-    for (position, step) in steps.iter().enumerate() {
-        target = descend(target, step, mark).map_err(|message| (message, bracketed(&steps, position)))?;
+    for (position, segment) in path.iter().enumerate() {
+        target = descend(target, *segment, mark).map_err(|message| (message, bracketed(&path, position)))?;
     }
-    *target = match edit.value.trim_start().starts_with('+') {
-        true => sum(target, value, &steps)?,
-        false => value,
-    };
+    *target = if edit.value.trim_start().starts_with('+') { sum(target, value, &path)? } else { value };
     Ok(())
 }
 
 /// A number or a duration with more added to it. Where none is written, its default counts.
-fn sum(present: &Node, more: Node, steps: &[Step]) -> Result<Node, Refusal> {
-    let default = default(steps).and_then(|default| tree::parse(default, 0).ok());
+fn sum(present: &Node, more: Node, path: &[Segment]) -> Result<Node, Refusal> {
+    let default = default(path).and_then(|default| tree::parse(default, 0).ok());
     let present = default.as_ref().filter(|_| present.content == Content::Null).unwrap_or(present);
-    let duration = |content: &Content| match content {
-        Content::Text(text) => duration::parse(text).ok(),
-        _ => None,
-    };
-    let content = match (&present.content, &more.content) {
-        (Content::Integer(present), Content::Integer(more)) => Some(Content::Integer(present + more)),
-        (present, more) => match (duration(present), duration(more)) {
-            (Some(present), Some(more)) => Some(Content::Text(format!("{}ns", present + more))),
-            _ => present.number().zip(more.number()).map(|(present, more)| Content::Float(present + more)),
-        },
+    let content = match (&present.content, &more.content, duration::of(present).zip(duration::of(&more))) {
+        (Content::Integer(present), Content::Integer(more), _) => Some(Content::Integer(present + more)),
+        (.., Some((present, more))) => Some(Content::Text(format!("{}ns", present + more))),
+        (present, more, _) => present.number().zip(more.number()).map(|(a, b)| Content::Float(a + b)),
     };
     let refusal = || (format!("found {}, to which this cannot be added", present.describe()), None);
     Ok(Node { content: content.ok_or_else(refusal)?, mark: more.mark })
 }
 
 /// The declared default of a field.
-fn default(steps: &[Step]) -> Option<&'static str> {
-    static ROOT: Form = Form::Section(&SCENARIO);
-    let (Step::Key(last), before) = steps.split_last()? else { return None };
-    let section = before.iter().try_fold(&ROOT, |form, step| match step {
-        Step::Key(key) => form.key(key).map(|key| &key.form).or(form.others()),
-        Step::Index(_) => form.entry(),
+fn default(path: &[Segment]) -> Option<&'static str> {
+    let (Segment::Key(last), before) = path.split_last()? else { return None };
+    let section = before.iter().fold(FORM, |form, segment| match segment {
+        Segment::Key(key) => form.under(key),
+        Segment::Index(_) => form.item(),
     });
-    section?.key(last)?.default
+    section.key(last)?.default
 }
 
 /// The parameter of a strategy that a path such as `bidding.assigned_boost` means.
 fn parameter<'p>(path: &'p str, strategies: &[StrategySpec]) -> Option<&'p str> {
-    let name = path.strip_prefix("bidding.")?;
-    let is_key = Declared::FORM.section().names().any(|key| key == name);
-    let is_parameter = strategies.iter().any(|strategy| strategy.parameter(name).is_some());
-    (is_parameter && !is_key).then_some(name)
-}
-
-/// The name of the strategy that the document asks for.
-fn strategy(root: &Node) -> String {
-    let given = root.get("bidding").and_then(|bidding| bidding.get("strategy"));
-    match given.map(|given| &given.content) {
-        Some(Content::Text(name)) => name.clone(),
-        Some(Content::Map(entries)) if !entries.is_empty() => entries[0].0.text.clone(),
-        _ => Bidding::default().strategy,
-    }
-}
-
-/// Whether the scenario gives the strategy parameters.
-fn has_parameters(root: &Node, strategy: &str) -> bool {
-    let given = root.get("bidding").and_then(|bidding| bidding.get("strategy"));
-    given.is_some_and(|given| given.get(strategy).is_some())
+    let name = path.strip_prefix("bidding.").filter(|name| FORM.under("bidding").key(name).is_none())?;
+    strategies.iter().any(|strategy| strategy.parameter(name).is_some()).then_some(name)
 }
 
 /// Writes the old seed into `container`, unless that has a seed or nothing in it is random.
@@ -217,84 +182,65 @@ fn keep_container(root: &mut Node, mark: Mark) {
     let drawn_over = overlay.is_some_and(|overlay| overlay.get("seed").is_none());
     let Some(container) = root.get_mut("container") else { return };
     let drawn = drawn_over || ["generate", "attributes"].iter().any(|key| container.get(key).is_some());
-    if let Content::Map(entries) = &mut container.content
-        && drawn
-        && entries.iter().all(|(key, _)| key.text != "seed")
+    if let (true, Content::Map(entries)) = (drawn && container.get("seed").is_none(), &mut container.content)
     {
-        entries.push((Key { text: "seed".to_owned(), scalar: None, mark }, seed));
+        entries.push((Key { mark, ..Key::new("seed") }, seed));
     }
 }
 
-enum Step {
-    Key(String),
+/// A segment of a dotted path.
+#[derive(Clone, Copy)]
+enum Segment<'p> {
+    Key(&'p str),
     Index(usize),
 }
 
-fn steps(path: &str) -> Result<Vec<Step>, Refusal> {
-    let refusal = || {
-        (
-            "the path is malformed".to_owned(),
-            Some("paths look like `run.until.time` or `conditions[0].gt.value`".to_owned()),
-        )
-    };
-    let mut steps = Vec::new();
-    for part in path.split('.') {
-        let (key, indices) = part.split_at(part.find('[').unwrap_or(part.len()));
-        if key.is_empty() {
-            return Err(refusal());
-        }
-        steps.push(Step::Key(key.to_owned()));
-        for index in indices.split_terminator(']') {
-            let digits = index.strip_prefix('[').ok_or_else(refusal)?;
-            steps.push(Step::Index(digits.parse().map_err(|_| refusal())?));
-        }
-        if !indices.is_empty() && !indices.ends_with(']') {
-            return Err(refusal());
+/// The segments of a path; `None` if it is malformed.
+fn segments(path: &str) -> Option<Vec<Segment<'_>>> {
+    let mut segments = Vec::new();
+    for dotted in path.split('.') {
+        let mut pieces = dotted.split('[');
+        segments.push(Segment::Key(pieces.next().filter(|key| !key.is_empty())?));
+        for index in pieces {
+            segments.push(Segment::Index(index.strip_suffix(']')?.parse().ok()?));
         }
     }
-    Ok(steps)
+    Some(segments)
 }
 
 /// The path with the number at a position in brackets, as list entries are written; `None` where it is not a number.
-fn bracketed(steps: &[Step], position: usize) -> Option<String> {
-    let Step::Key(key) = &steps[position] else { return None };
-    let index: usize = key.parse().ok()?;
-    let mut path = String::new();
-    for (at, step) in steps.iter().enumerate() {
-        match step {
-            Step::Key(_) if at == position => path += &format!("[{index}]"),
-            Step::Key(key) if path.is_empty() => path += key,
-            Step::Key(key) => path += &format!(".{key}"),
-            Step::Index(index) => path += &format!("[{index}]"),
-        }
-    }
-    Some(format!("write list entries as in {}", quoted(&path)))
+fn bracketed(path: &[Segment], position: usize) -> Option<String> {
+    let Segment::Key(key) = path[position] else { return None };
+    let mut path = path.to_vec();
+    path[position] = Segment::Index(key.parse().ok()?);
+    let mut written = path.iter().map(|segment| match segment {
+        Segment::Key(key) => format!(".{key}"),
+        Segment::Index(index) => format!("[{index}]"),
+    });
+    Some(format!("write list entries as in {}", quoted(written.join("").trim_start_matches('.'))))
 }
 
-fn descend<'n>(node: &'n mut Node, step: &Step, mark: Mark) -> Result<&'n mut Node, String> {
+fn descend<'n>(node: &'n mut Node, segment: Segment, mark: Mark) -> Result<&'n mut Node, String> {
     let found = node.describe();
-    match step {
-        Step::Key(key) => {
-            // A name alone, such as `strategy: classic`, means the same as an empty mapping under it.
-            if node.content == Content::Null || node.content == Content::Text(key.clone()) {
-                node.content = Content::Map(Vec::new());
-            }
-            let Content::Map(entries) = &mut node.content else {
-                return Err(format!("found {found} on the way, expected a mapping with `{key}`"));
-            };
-            let position = entries.iter().position(|(known, _)| known.text == *key).unwrap_or_else(|| {
-                let key = Key { text: key.clone(), scalar: None, mark };
-                entries.push((key, Node { content: Content::Null, mark }));
+    // A name alone, such as `strategy: classic`, means the same as an empty mapping under it.
+    if matches!(segment, Segment::Key(key) if node.content == Content::Null || node.text() == Some(key)) {
+        node.content = Content::Map(Vec::new());
+    }
+    match (segment, &mut node.content) {
+        (Segment::Key(key), Content::Map(entries)) => {
+            let position = entries.iter().position(|(known, _)| known.text == key).unwrap_or_else(|| {
+                entries.push((Key { mark, ..Key::new(key) }, Node { content: Content::Null, mark }));
                 entries.len() - 1
             });
             Ok(&mut entries[position].1)
         }
-        Step::Index(index) => match &mut node.content {
-            Content::List(items) => {
-                let count = items.len();
-                items.get_mut(*index).ok_or_else(|| format!("the list has {count} entries, numbered from 0"))
-            }
-            _ => Err(format!("found {found} on the way, expected a list with entry {index}")),
-        },
+        (Segment::Index(index), Content::List(items)) => {
+            let count = items.len();
+            items.get_mut(index).ok_or_else(|| format!("the list has {count} entries, numbered from 0"))
+        }
+        (Segment::Key(key), _) => Err(format!("found {found} on the way, expected a mapping with `{key}`")),
+        (Segment::Index(index), _) => {
+            Err(format!("found {found} on the way, expected a list with entry {index}"))
+        }
     }
 }

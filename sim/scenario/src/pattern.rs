@@ -27,21 +27,20 @@ impl Patterns {
     /// # Errors
     /// Why it is refused, in one sentence.
     pub fn compile(&self, pattern: &str) -> Result<Regex, String> {
-        self.compiled(pattern)
-            .map_err(|reason| format!("the regular expression {} is refused: {reason}", quoted(pattern)))
-    }
-
-    fn compiled(&self, pattern: &str) -> Result<Regex, String> {
+        let refused =
+            |why: &str| Err(format!("the regular expression {} is refused: {why}", quoted(pattern)));
         let length = pattern.chars().count();
         if length > LENGTH_MAX {
-            return Err(format!("it has {length} characters, at most {LENGTH_MAX} fit"));
+            return refused(&format!("it has {length} characters, at most {LENGTH_MAX} fit"));
         }
         let before = self.spent.get();
         for size in SIZES {
             if self.spent.get() + size > TOTAL_MAX {
                 self.spent.set(TOTAL_MAX);
                 let most = TOTAL_MAX >> 20;
-                return Err(format!("with those before it, it takes more than {most} MiB when compiled"));
+                return refused(&format!(
+                    "with those before it, it takes more than {most} MiB when compiled"
+                ));
             }
             self.spent.set(self.spent.get() + size);
             match RegexBuilder::new(pattern).size_limit(size).dfa_size_limit(size).build() {
@@ -50,18 +49,16 @@ impl Patterns {
                     return Ok(regex);
                 }
                 Err(regex::Error::CompiledTooBig(_)) => {}
-                Err(error) => return Err(reason(&error)),
+                // The lines above the last one show the pattern.
+                Err(error) => {
+                    return refused(
+                        error.to_string().lines().last().unwrap_or_default().trim_start_matches("error: "),
+                    );
+                }
             }
         }
-        Err(format!("it takes more than {} MiB when compiled", SIZES[SIZES.len() - 1] >> 20))
+        refused(&format!("it takes more than {} MiB when compiled", SIZES[SIZES.len() - 1] >> 20))
     }
-}
-
-/// The last line of the error; the lines above it show the pattern.
-fn reason(error: &regex::Error) -> String {
-    let text = error.to_string();
-    let last = text.lines().last().unwrap_or_default();
-    last.strip_prefix("error: ").unwrap_or(last).to_owned()
 }
 
 #[cfg(test)]

@@ -8,7 +8,6 @@
 //! checked, so that one reading reports every mistake once.
 
 pub(super) mod bidding;
-mod capacity;
 mod clusters;
 mod comparable;
 mod condition;
@@ -19,20 +18,14 @@ mod entities;
 mod event;
 mod expect;
 mod frameworks;
-pub(super) mod graphs;
 mod latency;
-pub(super) mod names;
+mod lookup;
 mod network;
-mod overlay;
-mod parameter;
-mod percent;
+mod prelude;
 pub(super) mod reader;
 mod request;
 mod resources;
-mod run;
-pub(super) mod section;
-mod shortcuts;
-pub(super) mod solvers;
+mod section;
 pub mod topology;
 mod types;
 mod validate;
@@ -40,143 +33,152 @@ mod workload;
 
 use std::sync::Arc;
 
-use huddle_problem::diagnostic::quoted;
 use huddle_problem::mobility::Mobility;
 use huddle_problem::model::{Capacity, Condition, Instance, Request};
 use huddle_problem::parameter::{StrategySpec, Takes};
 use huddle_problem::plan::faults::RequestChange;
-use huddle_problem::plan::{Bidding, Jobs, Nanos, Plan, RunSettings, Work};
+use huddle_problem::plan::{Bidding, Jobs, Limits, Plan, RunSettings, RuntimeKind, Work};
 
 use super::findings::Findings;
 use super::out_of_range;
-use super::tree::{Content, Node};
-use crate::format::shape::{Form, Rule, Section};
-use clusters::Clusters;
-use entities::Plane;
 use expect::Subject;
-pub use graphs::Built;
-use graphs::Graphs;
-use reader::{At, Fields};
-use section::{Readable, keys};
+pub use lookup::Built;
+use prelude::*;
 
 /// The version of the format that is read.
-const VERSION: i64 = 1;
+const VERSION: i128 = 1;
 
 /// Most characters of a scenario's name.
 const MOST_OF_NAME: usize = 100;
 
 const NAME_IN_WORDS: &str = "letters, digits, `.`, `_` and `-`, at most 100, not starting with `.`";
 
-const NAME: Form = Form::Any(&[
-    Form::Pattern("^[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}$", NAME_IN_WORDS),
-    Form::Whole(i64::MIN as i128, i64::MAX as i128),
-]);
+const NAME: Form =
+    Form::Any(&[Form::Pattern("^[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}$", NAME_IN_WORDS), i64::FORM]);
 
 /// The whole scenario.
-pub static SCENARIO: Section = Section {
-    name: "scenario",
-    about: "The container and the request, the conditions, how to run them, and the expected outcome.",
-    keys: keys! {
+pub static SCENARIO: Section = *FORM.section();
+
+/// What fits as a scenario.
+pub const FORM: Form = declare! {
+    /// The container and the request, the conditions, how to run them, and the expected outcome.
+    ("scenario") {
         /// the version of the format
-        version = Whole(VERSION as i128, VERSION as i128).required(),
+        "version" = Whole(VERSION, VERSION).required(),
         /// the scenario's name, which also names its output folder
-        name = NAME.required().such_as(&["two-groups"]),
+        "name" = NAME.required().such_as(&["two-groups"]),
         /// one line about what it shows
-        description = Text.or("\"\""),
+        "description" = Text.or("\"\""),
         /// the graph whose nodes bid
-        container = container::Source::FORM.required(),
+        "container" = container::Source::FORM.required(),
         /// the graph whose nodes are bid on
-        request = request::Wanted::FORM,
+        "request" = request::REQUEST,
         /// request types, and the container types that fit each
-        mapping = Map(&request::MAPPING).such_as(&["{t1: a, t2: [b, c]}"]),
+        "mapping" = request::MAPPING.such_as(&["{t1: a, t2: [b, c]}"]),
         /// what container nodes have a limited amount of
-        resources = Map(&resources::RESOURCES).such_as(&["{cpu: {}, gpu: {units: true}}"]),
+        "resources" = resources::RESOURCES.such_as(&["{cpu: {}, gpu: {units: true}}"]),
         /// jobs that come and go, in place of `request`
-        workload = workload::Declared::FORM,
+        "workload" = workload::WORKLOAD.form,
         /// what moves among container nodes
-        entities = Map(&entities::ENTITIES).such_as(&["{car: {way: [[0s, 0, 0], [60s, 500, 0]]}}"]),
+        "entities" = entities::ENTITIES.such_as(&["{car: {way: [[0s, 0, 0], [60s, 500, 0]]}}"]),
         /// the clusters of container nodes whose leaders entities obey
-        clusters = Clusters::FORM,
+        "clusters" = clusters::CLUSTERS.form,
         /// queues of jobs that share the container, each with hosts of its own
-        frameworks = Map(&frameworks::FRAMEWORKS),
+        "frameworks" = frameworks::FRAMEWORKS,
         /// what a stitching must meet, and what bids are worth
-        conditions = condition::CONDITIONS,
+        "conditions" = condition::CONDITIONS,
         /// a formula for what a bid is worth, in place of the sum `base`; for jobs also `random`, `best_fit` (the default), `spread` or `fragmentation`, or a learned table
-        credits = Any(&[Text, workload::Table::FORM]).such_as(&["base + 0.1 * cpu + 4 * or(gpu, 0)"]),
+        "credits" = Any(&[Text, workload::LEARNED]).such_as(&["base + 0.1 * cpu + 4 * or(gpu, 0)"]),
         /// how many request nodes a container node takes; any number by default
-        capacity = Capacity::FORM.such_as(&["2", "{attribute: slots}"]),
+        "capacity" = Capacity::FORM.such_as(&["2", "{attribute: slots}"]),
         /// how nodes bid
-        bidding = bidding::Declared::FORM,
+        "bidding" = Bidding::FORM,
         /// parameters of the solvers that `huddle compare` compares with strategies
-        solvers = Solvers.such_as(&["{evolutionary: {population: 50}}"]),
+        "solvers" = Solvers.such_as(&["{evolutionary: {population: 50}}"]),
         /// how messages travel
-        network = network::Travel::FORM,
+        "network" = network::NETWORK.form,
         /// faults and changes during the run
-        events = event::EVENTS,
+        "events" = event::EVENTS,
         /// how it is run
-        run = RunSettings::FORM,
+        "run" = RunSettings::FORM,
         /// validators, which judge the finished stitching
-        validate = validate::Validators::FORM,
+        "validate" = validate::VALIDATE,
         /// what is expected of the outcome; keys that are left out are not checked
-        expect = Listed(expect::section),
-    },
-    others: None,
-    rules: &[
-        Rule::Some(&["request", "workload", "entities", "frameworks"]),
-        Rule::With("request", &["mapping"]),
-        Rule::With("workload", &["resources"]),
-        Rule::With("frameworks", &["resources"]),
-        Rule::With("entities", &["clusters"]),
-        Rule::With("clusters", &["entities"]),
-        Rule::Without("request", &["workload", "entities", "frameworks"]),
-        Rule::Without("frameworks", &["workload", "entities"]),
-        Rule::Without("workload", &OF_REQUESTS),
-        Rule::Without("entities", &OF_REQUESTS),
-        Rule::Without("frameworks", &OF_REQUESTS),
-    ],
+        "expect" = Listed(expect::section),
+    }
+    Some(&["request", "workload", "entities", "frameworks"]);
+    With("request", &["mapping"]);
+    With("workload", &["resources"]);
+    With("frameworks", &["resources"]);
+    With("entities", &["clusters"]);
+    With("clusters", &["entities"]);
+    Without("request", &["workload", "entities", "frameworks"]);
+    Without("frameworks", &["workload", "entities"]);
+    Without("workload", &OF_REQUESTS);
+    Without("entities", &OF_REQUESTS);
+    Without("frameworks", &OF_REQUESTS);
 };
 
 /// The keys that only go with a request.
 const OF_REQUESTS: [&str; 5] = ["mapping", "conditions", "capacity", "solvers", "validate"];
 
+words!(RuntimeKind { Virtual, Live });
+
+section! {
+    /// How the scenario is run.
+    RunSettings("run") {
+        /// `virtual`: a deterministic simulation; `live`: concurrent actors in wall-clock time
+        runtime = RuntimeKind::FORM.or("virtual"),
+        /// the seed of message times and orders, and by default of the container
+        seed = u64::FORM.or("0"),
+        /// this many runs, with the seeds `seed`, `seed` + 1, ... on the same container
+        repeat = Whole(1, 1_000_000).or("1"),
+        /// threads of a virtual run
+        threads = Whole(1, 1_024).or("1"),
+        /// when to give up on a run that does not end by itself
+        until = Limits::FORM,
+    }
+}
+
+section! {
+    /// When to give up.
+    Limits("run.until") {
+        /// simulated time; in the live runtime wall-clock time
+        time = Duration.or("60s"),
+        /// messages delivered
+        messages = Whole(1, u64::MAX as i128).or("100000000"),
+    }
+}
+
 /// Reads a scenario; `None` when there are findings. The plan's `source` and `notices` are left empty.
 pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Option<Plan> {
-    let at = At::root(root, findings);
+    let at = At { strategies, ..At::root(root, findings) };
     at.refuse_duplicate_keys();
-    let fields = at.fields(&SCENARIO)?;
-    fields.required("version", read_version);
-    let name = fields.required("name", read_name);
-    let description: Option<String> = fields.value("description");
-    let run: RunSettings = fields.value("run").unwrap_or_default();
-    let mapping = fields.optional("mapping", request::read_mapping);
-    let built = fields.required("container", |at| container::read(at, run.seed));
-    let overlay = at.entry("network");
-    let built = match (built, overlay.as_ref().and_then(|network| network.entry("overlay"))) {
-        (Some(built), Some(overlay)) => Some(shortcuts::lay(&overlay, built)),
-        (built, _) => built,
-    };
-    let mut graphs = Graphs { strategies, ..Graphs::new(built.as_ref()) };
-    let resources = fields.get("resources").map(|at| resources::read(&at.among(&graphs)));
-    graphs.resources = resources.unwrap_or(Some(Vec::new()));
-    let at = at.among(&graphs).mapped(mapping.as_ref());
-    let fields = fields.within(&at);
+    let at = at.fields(&SCENARIO)?;
+    at.required("version", read_version);
+    let (name, description) = (at.required("name", read_name), at.field("description"));
+    let run: RunSettings = at.field("run").unwrap_or_default();
+    let mapping = at.optional("mapping", request::read_mapping);
+    let built = at.required("container", |at| container::read(at, run.seed));
+    let built = built.map(|built| network::lay_shortcuts(&at, built));
+    let at = At { mapping: mapping.as_ref(), ..at.among(built.as_ref()) };
+    let resources = at.get("resources").map_or(Some(Vec::new()), |at| resources::read(&at));
+    let at = At { resources: resources.as_deref(), ..at };
 
-    let has_jobs = ["workload", "entities", "frameworks"].iter().any(|key| fields.get(key).is_some());
-    let (network, detector) = fields.optional("network", network::read).unwrap_or_default();
-    let plan = Plan { network, run, ..Plan::new("", Instance::default()) };
-    let plan = if has_jobs { read_jobs(&fields, plan) } else { read_request(&fields, plan) };
-    if !findings.is_empty() {
-        return None;
-    }
-    let mut plan = Plan { name: name?, description: description?, ..plan? };
+    let has_jobs = ["workload", "entities", "frameworks"].iter().any(|key| at.has(key));
+    let (network, detector) = at.optional("network", network::read).unwrap_or_default();
+    let plan = Plan { network, run, ..Plan::default() };
+    let plan = if has_jobs { read_jobs(&at, plan) } else { read_request(&at, plan) };
+    let mut plan = Plan { name: name?, description: description?, ..plan.filter(|_| findings.is_empty())? };
     plan.faults.detector = detector;
-    drop(graphs);
-    let of_kinds =
-        plan.workload().into_iter().flat_map(|workload| &workload.kinds).flat_map(|kind| &kind.conditions);
-    let conditions: Vec<Condition> = plan.instance.conditions.iter().chain(of_kinds).cloned().collect();
+    let kinds = plan.workload().into_iter().flat_map(|workload| &workload.kinds);
+    let needs_latencies =
+        kinds.flat_map(|kind| &kind.conditions).chain(&plan.instance.conditions).any(network::is_near);
     let instance = Arc::make_mut(&mut plan.instance);
     instance.container = built?.container;
-    network::set_latencies(&mut instance.container, &plan.network, &conditions);
+    if needs_latencies {
+        instance.container.set_latencies(|link| plan.network.most_latency(link).unwrap_or(Nanos::MAX));
+    }
     if !has_jobs {
         instance.find_places();
         out_of_range::notice(instance).into_iter().for_each(|notice| findings.notice(notice));
@@ -185,53 +187,46 @@ pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Op
 }
 
 /// Reads the sections about a request into a plan; its container stays empty.
-fn read_request(fields: &Fields, plan: Plan) -> Option<Plan> {
-    let (request, parts) = fields.optional("request", request::read).unzip();
-    let (parts, of_request) = parts.unzip();
-    let at = fields.at.naming(parts.as_ref());
-    let fields = fields.within(&at);
-    if let (Some(types), Some(at), Some(request)) = (&at.graphs().types, fields.get("mapping"), &request) {
-        types.check(&at, request);
-    }
-    let bidding = fields.get("bidding").map_or(Some(Bidding::default()), |at| bidding::read(&at, false));
-    let solvers = fields.optional("solvers", |at| Some(solvers::read_all(at)));
-    let mut conditions = fields.optional("conditions", condition::read_all).unwrap_or_default();
-    conditions.extend(of_request.unwrap_or_default());
-    let start = request.clone().map(|request| RequestChange { request, conditions: conditions.clone() });
-    let faults = fields.optional("events", |at| event::read(at, start)).unwrap_or_default();
-    let credits = fields.optional("credits", condition::read_credits);
-    if let (Some(at), Some(Bidding { strategy, .. })) = (fields.get("events"), &bidding)
-        && at.graphs().strategies.iter().any(|spec| spec.name == *strategy && spec.takes == Takes::Both)
+fn read_request(at: &At, plan: Plan) -> Option<Plan> {
+    let (problem, names) = read_conditioned(at);
+    let at = At { requests: names.as_ref(), ..*at };
+    let bidding = at.get("bidding").map_or(Some(Bidding::default()), |at| bidding::read(&at, false));
+    let solvers = at.optional("solvers", bidding::read_solvers).unwrap_or_default();
+    let faults = at
+        .optional("events", |at| event::read(at, names.as_ref().map(|_| problem.clone())))
+        .unwrap_or_default();
+    let credits = at.optional("credits", condition::read_credits);
+    if let (Some(events), Some(Bidding { strategy, .. })) = (at.get("events"), &bidding)
+        && at.strategies.iter().any(|spec| spec.name == *strategy && spec.takes == Takes::Both)
     {
         let message = format!("under {}, a request has no `events`: all nodes must answer", quoted(strategy));
-        at.findings.refuse(&at.key_spot(), message, Some("`coalition` can do this".to_owned()));
+        events.on_key().refuse(message, "`coalition` can do this");
     }
-    let capacity = fields.optional("capacity", Readable::read);
-    if let (Some(at), Some(capacity)) = (fields.get("capacity"), &capacity) {
-        capacity::check(&at, capacity, &faults);
-    }
-    let resources = at.graphs().resources.clone().unwrap_or_default();
-    if let Some(at) = fields.get("resources") {
-        resources::check_changes(&at, &resources, &faults);
-    }
-    let validators = fields.optional("validate", validate::read).unwrap_or_default();
-    let known = at.graphs().types.as_ref().map(|_| validators.as_slice());
-    let expect =
-        fields.optional("expect", |at| expect::read(at, Subject::Request(known))).unwrap_or_default();
-    if let (Some(at), Some(Built { container, .. })) = (fields.get("network"), at.graphs().built) {
-        network::check_latencies(&at, &plan.network, container, &conditions);
-    }
-    let instance = Instance {
-        request: request?,
-        conditions,
-        credits,
-        resources,
-        capacity,
-        validators,
-        ..Instance::default()
-    };
-    let (instance, solvers) = (Arc::new(instance), solvers.unwrap_or_default());
+    let capacity = at.optional("capacity", Readable::read);
+    resources::check(&at, &faults);
+    let validators = at.optional("validate", validate::read).unwrap_or_default();
+    let subject = Subject::Request(at.types().map(|_| validators.as_slice()));
+    let expect = at.optional("expect", |at| expect::read(at, subject)).unwrap_or_default();
+    let RequestChange { request, conditions } = problem;
+    at.optional("network", |at| network::check_latencies(at, &plan.network, &conditions));
+    let (container, resources) = (Container::default(), at.resources?.to_vec());
+    let instance =
+        Arc::new(Instance { container, request, conditions, credits, resources, capacity, validators });
     Some(Plan { instance, bidding: bidding?, solvers, faults, expect, ..plan })
+}
+
+/// Reads the request with all its conditions, and the names of its nodes. Where it has findings, it is empty and has no names.
+fn read_conditioned(at: &At) -> (RequestChange, Option<request::RequestNames>) {
+    let (mut problem, names) = match at.optional("request", request::read) {
+        Some((problem, names)) => (problem, Some(names)),
+        None => (RequestChange { request: Request::default(), conditions: Vec::new() }, None),
+    };
+    let at = At { requests: names.as_ref(), ..*at };
+    if let (Some(types), Some(mapping)) = (at.types(), at.get("mapping").filter(|_| names.is_some())) {
+        types.check(&mapping, &problem.request);
+    }
+    problem.conditions.splice(0..0, at.optional("conditions", condition::read_all).unwrap_or_default());
+    (problem, names)
 }
 
 /// Reads the request of a document and its conditions, on a container that is given.
@@ -240,56 +235,33 @@ pub fn read_problem(
     built: Option<&Built>,
     findings: &Findings,
 ) -> Option<(Request, Vec<Condition>)> {
-    let graphs = Graphs::new(built);
-    let at = At::root(root, findings).among(&graphs);
+    let at = At { form: FORM, ..At::root(root, findings).among(built) };
     at.refuse_duplicate_keys();
-    let fields = Fields { at: &at, section: &SCENARIO };
-    let mapping = fields.optional("mapping", request::read_mapping);
-    let at = at.mapped(mapping.as_ref());
-    let (request, (parts, mut conditions)) = fields.within(&at).optional("request", request::read)?;
-    if let (Some(types), Some(at)) = (&graphs.types, fields.get("mapping")) {
-        types.check(&at, &request);
-    }
-    let at = at.naming(Some(&parts));
-    conditions
-        .splice(0..0, fields.within(&at).optional("conditions", condition::read_all).unwrap_or_default());
-    Some((request, conditions))
+    let mapping = at.optional("mapping", request::read_mapping);
+    let (problem, names) = read_conditioned(&At { mapping: mapping.as_ref(), ..at });
+    names.map(|_| (problem.request, problem.conditions))
 }
 
 /// Reads the sections about jobs and what moves into a plan.
-fn read_jobs(fields: &Fields, mut plan: Plan) -> Option<Plan> {
-    let mobility = fields.optional("entities", |at| read_mobility(at, fields));
-    let frameworks = fields.optional("frameworks", frameworks::read_all).unwrap_or_default();
-    let mut workload = match fields.get("workload") {
-        Some(at) => workload::read(&at),
-        None => {
-            Some(frameworks::hosts(&frameworks, fields.at.graphs().resources.as_deref().unwrap_or_default()))
-        }
-    };
-    if let (Some(at), Some(workload)) = (fields.get("credits"), &mut workload) {
-        if at.is_mapping() && fields.get("workload").is_none() {
-            at.refuse("a learned table is for the jobs of a `workload`", None);
-        }
-        workload.rule = workload::read_rule(&at, workload).unwrap_or_default();
-    }
-    let bidding = fields.get("bidding").map_or(Some(Bidding::of_jobs()), |at| bidding::read(&at, true));
-    let faults = fields.optional("events", |at| event::read(at, None)).unwrap_or_default();
-    let expect =
-        fields.optional("expect", |at| expect::read(at, Subject::Jobs(&frameworks))).unwrap_or_default();
+fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
     // Without a limit, a run goes on until all jobs have ended.
-    let limit =
-        fields.get("run").and_then(|run| run.entry("until")?.entry("time").map(|_| plan.run.until.time));
+    let limit = at.node.get("run").and_then(|run| run.get("until")?.get("time")).map(|_| plan.run.until.time);
     plan.run.until.time = limit.unwrap_or(Nanos::MAX);
-    if let Some(at) = fields.get("frameworks") {
-        frameworks::refuse_endless(&at, &frameworks, limit);
-    }
-    let mobility = mobility.map(|mut mobility| {
-        if let Some(limit) = limit {
-            mobility.entities.retain(|entity| entity.way[0].at < limit);
-            mobility.entities.iter_mut().for_each(|entity| entity.stop(limit));
+    let mobility = at.optional("entities", |at| clusters::read(at, limit)).map(Arc::new);
+    let frameworks = at.optional("frameworks", |at| frameworks::read_all(at, limit)).unwrap_or_default();
+    let mut workload = match at.get("workload") {
+        Some(at) => workload::read(&at),
+        None => Some(frameworks::hosts(&frameworks, at.resources.unwrap_or_default())),
+    };
+    if let (Some(credits), Some(workload)) = (at.get("credits"), &mut workload) {
+        if credits.is_mapping() && !at.has("workload") {
+            credits.refuse("a learned table is for the jobs of a `workload`", None);
         }
-        Arc::new(mobility)
-    });
+        workload.rule = workload::read_rule(&credits, workload).unwrap_or_default();
+    }
+    let bidding = at.get("bidding").map_or(Some(Bidding::of_jobs()), |at| bidding::read(&at, true));
+    let faults = at.optional("events", |at| event::read(at, None)).unwrap_or_default();
+    let expect = at.optional("expect", |at| expect::read(at, Subject::Jobs(&frameworks))).unwrap_or_default();
     if mobility.is_some() {
         Arc::make_mut(&mut plan.instance).request = Mobility::role();
     }
@@ -297,28 +269,12 @@ fn read_jobs(fields: &Fields, mut plan: Plan) -> Option<Plan> {
     Some(Plan { work, bidding: bidding?, faults, expect, ..plan })
 }
 
-/// Reads what moves, and the clusters that it moves among.
-fn read_mobility(at: &At, fields: &Fields) -> Option<Mobility> {
-    let section = fields.get("clusters")?;
-    let clusters = Clusters::read(&section)?;
-    let plane = Plane::of(&at.graphs().built?.container, clusters.scale, at)?;
-    let entities = entities::read(at, &plane)?;
-    Some(Mobility {
-        entities,
-        places: plane.places,
-        leaders: clusters.leaders(),
-        obedience: clusters.obedience(&section),
-        jobs_follow: clusters.jobs_follow(),
-    })
-}
-
-fn read_version(at: &At) -> Option<()> {
-    match &at.node.content {
-        Content::Integer(number) if *number != VERSION.into() => {
-            at.refuse(format!("version {number} of the format is not known"), Some("version: 1".to_owned()));
-            None
+fn read_version(at: &At) -> Option<i64> {
+    match at.node.content {
+        Content::Integer(number) if number != VERSION => {
+            at.fail(format!("version {number} of the format is not known"), "version: 1")
         }
-        _ => at.integer::<i64>().map(|_| ()),
+        _ => at.integer(),
     }
 }
 
@@ -329,6 +285,5 @@ fn read_name(at: &At) -> Option<String> {
     if (1..=MOST_OF_NAME).contains(&name.len()) && !name.starts_with('.') && name.chars().all(is_safe) {
         return Some(name.into_owned());
     }
-    at.refuse("the name cannot name an output folder", Some(format!("it takes {NAME_IN_WORDS}")));
-    None
+    at.fail("the name cannot name an output folder", Some(format!("it takes {NAME_IN_WORDS}")))
 }

@@ -12,10 +12,8 @@ use huddle_problem::parameter::{Parameters, StrategySpec};
 use huddle_problem::plan::Bidding;
 
 use super::findings::{Findings, Spot};
-use super::schema::graphs::Graphs;
-use super::schema::names::Names;
 use super::schema::reader::At;
-use super::schema::{bidding, solvers};
+use super::schema::{FORM, bidding};
 use super::tree::{self, Content, Key, Mark, Node};
 
 /// Keys of `bidding` that settings may change.
@@ -37,42 +35,31 @@ pub fn of_strategy(
     container: &Container,
 ) -> Result<Bidding, Diagnostics> {
     let findings = Findings::new(Path::new(""), "", [label.to_owned()]);
-    let (mut parameters, mut keys) = (Vec::new(), Vec::new());
     let bidding_keys: &[&str] = if has_jobs { &[] } else { &BIDDING_KEYS };
-    for (key, value) in settings {
-        let Some(entry) = entry(key, value, &findings) else { continue };
-        if spec.parameter(key).is_some() {
-            parameters.push(entry);
-        } else if bidding_keys.contains(&key.as_str()) {
-            keys.push(entry);
-        } else {
-            let known =
-                spec.parameters.iter().map(|parameter| parameter.name).chain(bidding_keys.iter().copied());
-            let message = format!("the strategy {} has no setting {}", quoted(&spec.name), quoted(key));
-            findings.refuse(&Spot { mark: MARK, field: key.clone() }, message, findings.hint(key, known));
-        }
+    let (parameters, others): (Vec<_>, Vec<_>) =
+        entries(settings, &findings).into_iter().partition(|(key, _)| spec.parameter(&key.text).is_some());
+    let (mut keys, unknown): (Vec<_>, Vec<_>) =
+        others.into_iter().partition(|(key, _)| bidding_keys.contains(&&*key.text));
+    for (Key { text: field, .. }, _) in unknown {
+        let known = spec.parameters.iter().map(|parameter| parameter.name);
+        let hint = findings.hint(&field, known.chain(bidding_keys.iter().copied()));
+        let message = format!("the strategy {} has no setting {}", quoted(&spec.name), quoted(&field));
+        findings.refuse(&Spot { mark: MARK, field }, message, hint);
     }
-    keys.push((key("strategy"), map(vec![(key(&spec.name), map(parameters))])));
-    let given = |wanted: &str| keys.iter().any(|(key, _)| key.text == wanted);
-    let [has_auction, has_interval, has_start] = BIDDING_KEYS.map(given);
-    let document = map(vec![(key("bidding"), map(keys))]);
-    let (nodes, strategies) = (Names::of_container(container), std::slice::from_ref(spec));
-    let graphs = Graphs { nodes, strategies, ..Graphs::new(None) };
-    let at = At::root(&document, &findings).among(&graphs);
+    keys.push(entry("strategy", vec![entry(&spec.name, parameters)]));
+    let (_, document) = entry("", vec![entry("bidding", keys)]);
+    let (nodes, strategies) = (Some(container.names()), std::slice::from_ref(spec));
+    let at = At { form: FORM, nodes, strategies, ..At::root(&document, &findings) };
     at.refuse_duplicate_keys();
-    let read = at.entry("bidding").and_then(|at| bidding::read(&at, has_jobs)).unwrap_or_default();
-    let mut changed = bidding;
-    changed.parameters.extend(read.parameters);
-    if has_auction {
-        changed.auction = read.auction;
-    }
-    if has_interval {
-        changed.gossip_interval = read.gossip_interval;
-    }
-    if has_start {
-        changed.start = read.start;
-    }
-    finish(findings, changed)
+    let read = at.optional("bidding", |at| bidding::read(at, has_jobs)).unwrap_or_default();
+    let [auction, interval, start] =
+        BIDDING_KEYS.map(|key| match at.get("bidding").is_some_and(|at| at.has(key)) {
+            true => &read,
+            false => &bidding,
+        });
+    let (auction, gossip_interval, start) = (auction.auction, interval.gossip_interval, start.start.clone());
+    let parameters = bidding.parameters.into_iter().chain(read.parameters).collect();
+    finish(findings, Bidding { parameters, auction, gossip_interval, start, ..bidding })
 }
 
 /// The parameters of a solver with these settings applied. `label` is what the user wrote.
@@ -86,12 +73,10 @@ pub fn of_solver(
     mut given: Parameters,
 ) -> Result<Parameters, Diagnostics> {
     let findings = Findings::new(Path::new(""), "", [label.to_owned()]);
-    let parameters = settings.iter().filter_map(|(key, value)| entry(key, value, &findings)).collect();
-    let document = map(vec![(key("solvers"), map(vec![(key(solver), map(parameters))]))]);
+    let (_, document) = entry("", vec![entry("solvers", vec![entry(solver, entries(settings, &findings))])]);
     let at = At::root(&document, &findings);
     at.refuse_duplicate_keys();
-    let read = at.entry("solvers").map(|at| solvers::read_all(&at)).unwrap_or_default();
-    given.extend(read.into_values().flatten());
+    given.extend(at.optional("solvers", bidding::read_solvers).unwrap_or_default().into_values().flatten());
     finish(findings, given)
 }
 
@@ -100,21 +85,18 @@ fn finish<T>(findings: Findings<'_>, value: T) -> Result<T, Diagnostics> {
     if found.is_empty() { Ok(value) } else { Err(Diagnostics::new(found)) }
 }
 
-fn key(text: &str) -> Key {
-    Key { text: text.to_owned(), scalar: None, mark: MARK }
+/// A key with a mapping under it.
+fn entry(key: &str, entries: Vec<(Key, Node)>) -> (Key, Node) {
+    (Key { mark: MARK, ..Key::new(key) }, Node { content: Content::Map(entries), mark: MARK })
 }
 
-fn map(entries: Vec<(Key, Node)>) -> Node {
-    Node { content: Content::Map(entries), mark: MARK }
-}
-
-/// A setting as an entry of the document; its value is YAML.
-fn entry(name: &str, value: &str, findings: &Findings) -> Option<(Key, Node)> {
-    match tree::parse(value, MARK.origin) {
-        Ok(node) => Some((key(name), node)),
-        Err(error) => {
-            findings.refuse(&Spot { mark: MARK, field: name.to_owned() }, error.message, None);
-            None
-        }
-    }
+/// Settings as entries of a mapping; their values are YAML.
+fn entries(settings: &[(String, String)], findings: &Findings) -> Vec<(Key, Node)> {
+    let parsed = settings.iter().filter_map(|(name, value)| {
+        let spot = Spot { mark: MARK, field: name.clone() };
+        let value =
+            tree::parse(value, MARK.origin).map_err(|error| findings.refuse(&spot, error.message, None));
+        Some((Key { mark: MARK, ..Key::new(name) }, value.ok()?))
+    });
+    parsed.collect()
 }

@@ -4,7 +4,7 @@
 //! of Linux's `/proc`, such as `kmsg`, can do the same. So are files beyond a limit
 //! ([`BYTES_MAX`] for scenarios), which would fill the memory.
 
-use std::fs::{self, File, Metadata};
+use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::Path;
 
@@ -30,38 +30,39 @@ pub fn read_text_up_to(path: &Path, most: u64) -> Result<String, Finding> {
     decode(path, read_bytes(path, most)?)
 }
 
-fn check_kind(path: &Path, metadata: &Metadata, most: u64) -> Result<(), Finding> {
-    if metadata.is_dir() {
-        return Err(refuse(path, "this is a directory", Some("name a file in it")));
-    }
-    if !metadata.is_file() {
-        return Err(refuse(path, "this is a device, pipe or socket", Some("only regular files are read")));
-    }
-    match metadata.len() {
-        0 => Err(refuse(path, "the file is empty", None)),
-        length if length > most => Err(too_large(path, length, most)),
-        _ => Ok(()),
-    }
-}
-
 /// The content of a file of at most `most` bytes. What gzip has compressed is unpacked, and its size then counts.
 ///
 /// # Errors
 /// One finding about the file as a whole: missing, not a regular file, too large, empty or damaged.
 pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Finding> {
-    let metadata = fs::metadata(path).map_err(|error| unreadable(path, &error))?;
-    check_kind(path, &metadata, most)?;
+    let unreadable = |error: io::Error| match error.kind() {
+        io::ErrorKind::NotFound => refuse(path, "there is no such file", None),
+        io::ErrorKind::PermissionDenied => refuse(path, "there is no permission to read this file", None),
+        _ => refuse(path, &format!("the file cannot be read: {error}"), None),
+    };
+    let too_large = |length: u64| {
+        let hint = format!("at most {} MiB are read", most >> 20);
+        refuse(path, &format!("the file is too large: {} MiB", length.div_ceil(1 << 20)), Some(&hint))
+    };
     // At most one byte beyond the limit: the file may have grown since its size was looked up.
-    let file = File::open(path).map_err(|error| unreadable(path, &error))?;
-    let mut bytes = Vec::new();
-    file.take(most.saturating_add(1)).read_to_end(&mut bytes).map_err(|error| unreadable(path, &error))?;
+    let read = |source: &mut dyn Read| {
+        let mut bytes = Vec::new();
+        source.take(most.saturating_add(1)).read_to_end(&mut bytes).map(|_| bytes).map_err(unreadable)
+    };
+    let metadata = fs::metadata(path).map_err(unreadable)?;
+    let mut bytes = match metadata.len() {
+        _ if metadata.is_dir() => Err(refuse(path, "this is a directory", Some("name a file in it"))),
+        _ if !metadata.is_file() => {
+            Err(refuse(path, "this is a device, pipe or socket", Some("only regular files are read")))
+        }
+        0 => Err(refuse(path, "the file is empty", None)),
+        length if length > most => Err(too_large(length)),
+        _ => read(&mut File::open(path).map_err(unreadable)?),
+    }?;
     if bytes.starts_with(&[0x1f, 0x8b]) {
-        let mut unpacked = Vec::new();
-        let decoder = MultiGzDecoder::new(&*bytes).take(most.saturating_add(1));
-        { decoder }.read_to_end(&mut unpacked).map_err(|error| unreadable(path, &error))?;
-        bytes = unpacked;
+        bytes = read(&mut MultiGzDecoder::new(&*bytes))?;
     }
-    if bytes.len() as u64 > most { Err(too_large(path, bytes.len() as u64, most)) } else { Ok(bytes) }
+    if bytes.len() as u64 > most { Err(too_large(bytes.len() as u64)) } else { Ok(bytes) }
 }
 
 /// Why a text is not XML: line, column and reason. Of a file that was cut off, the place is its end.
@@ -81,17 +82,14 @@ pub(super) fn decode(path: &Path, bytes: Vec<u8>) -> Result<String, Finding> {
     let text = match *bytes {
         [0xff, 0xfe, ..] => from_utf16(path, &bytes, u16::from_le_bytes)?,
         [0xfe, 0xff, ..] => from_utf16(path, &bytes, u16::from_be_bytes)?,
-        _ => from_utf8(path, bytes)?,
+        _ if bytes.contains(&0) => {
+            return Err(refuse(path, "this is a binary file", Some("expected UTF-8 text")));
+        }
+        _ => String::from_utf8(bytes)
+            .map_err(|error| not_text(path, "UTF-8", error.utf8_error().valid_up_to()))?,
     };
     let text = text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text);
     if text.trim().is_empty() { Err(refuse(path, "the file is empty", None)) } else { Ok(text) }
-}
-
-fn from_utf8(path: &Path, bytes: Vec<u8>) -> Result<String, Finding> {
-    if bytes.contains(&0) {
-        return Err(refuse(path, "this is a binary file", Some("expected UTF-8 text")));
-    }
-    String::from_utf8(bytes).map_err(|error| not_text(path, "UTF-8", error.utf8_error().valid_up_to()))
 }
 
 /// Spreadsheets and the shell of Windows write such files.
@@ -99,10 +97,7 @@ fn from_utf16(path: &Path, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<Str
     let (pairs, rest) = bytes.as_chunks::<2>();
     let mut text = String::with_capacity(pairs.len());
     for character in char::decode_utf16(pairs.iter().map(|pair| unit(*pair))) {
-        match character {
-            Ok(character) => text.push(character),
-            Err(_) => return Err(not_text(path, "UTF-16", 2 * text.encode_utf16().count())),
-        }
+        text.push(character.map_err(|_| not_text(path, "UTF-16", 2 * text.encode_utf16().count()))?);
     }
     if rest.is_empty() { Ok(text) } else { Err(not_text(path, "UTF-16", bytes.len() - 1)) }
 }
@@ -112,29 +107,8 @@ fn not_text(path: &Path, encoding: &str, offset: usize) -> Finding {
     refuse(path, &message, Some("save the file as UTF-8"))
 }
 
-fn too_large(path: &Path, bytes: u64, most: u64) -> Finding {
-    let message = format!("the file is too large: {} MiB", bytes.div_ceil(1 << 20));
-    let hint = format!("at most {} MiB are read", most >> 20);
-    refuse(path, &message, Some(&hint))
-}
-
-fn unreadable(path: &Path, error: &io::Error) -> Finding {
-    let message = match error.kind() {
-        io::ErrorKind::NotFound => "there is no such file".to_owned(),
-        io::ErrorKind::PermissionDenied => "there is no permission to read this file".to_owned(),
-        _ => format!("the file cannot be read: {error}"),
-    };
-    refuse(path, &message, None)
-}
-
 fn refuse(path: &Path, message: &str, hint: Option<&str>) -> Finding {
-    Finding {
-        file: path.to_owned(),
-        place: None,
-        field: String::new(),
-        message: message.to_owned(),
-        hint: hint.map(str::to_owned),
-    }
+    Finding::new(path, None, message, hint.map(str::to_owned))
 }
 
 #[cfg(test)]

@@ -3,12 +3,13 @@
 //! [`parse`] makes it from text, overrides edit it, and `schema` reads it. Duplicate keys are kept, so that all of them can
 //! be reported at once.
 
-use std::fmt;
+use std::{fmt, iter, panic, thread};
 
 use huddle_problem::diagnostic::{Place, quoted};
 use huddle_problem::model::Value;
+use itertools::Itertools;
 use serde::de::{Deserialize, Deserializer, Error as _, MapAccess, SeqAccess, Visitor};
-use serde::ser::{Serialize, SerializeMap, SerializeSeq, Serializer};
+use serde::{Serialize, Serializer};
 use serde_yaml::Spanned;
 use serde_yaml::options::DuplicateKeyPolicy;
 
@@ -22,6 +23,9 @@ const ALIASED_MAX: usize = 50_000;
 
 /// How deep lists and mappings may be nested.
 const DEPTH_MAX: usize = 48;
+
+/// The stack for reading lists and mappings that deep, in bytes. Without optimisation, a level takes much of it.
+const STACK_BYTES: usize = 32 << 20;
 
 /// The most characters of a key, or of a name in a graph file: some tables repeat names in every row.
 pub const NAME_MAX: usize = 1_000;
@@ -49,11 +53,13 @@ impl Mark {
 }
 
 /// One value of a document.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize)]
+#[serde(transparent)]
 pub struct Node {
     /// The value itself.
     pub content: Content,
     /// Where it stands.
+    #[serde(skip)]
     pub mark: Mark,
 }
 
@@ -69,7 +75,8 @@ pub struct Key {
 }
 
 /// What a value is.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize)]
+#[serde(untagged)]
 pub enum Content {
     /// `null`, `~`, or nothing at all.
     Null,
@@ -84,7 +91,7 @@ pub enum Content {
     /// A list.
     List(Vec<Node>),
     /// A mapping in document order, duplicate keys included.
-    Map(Vec<(Key, Node)>),
+    Map(#[serde(serialize_with = "serialize_entries")] Vec<(Key, Node)>),
 }
 
 /// Why a text is not a document.
@@ -101,14 +108,9 @@ pub struct SyntaxError {
 /// # Errors
 /// The first syntax error, or the first limit on size, depth or aliases that the text breaks.
 pub fn parse(text: &str, origin: u16) -> Result<Node, SyntaxError> {
-    let mut node: Node = serde_yaml::from_str_with_options(text, options(1)).map_err(syntax_error)?;
-    if let Some(key) = node.long_key() {
-        let length = key.text.chars().count();
-        let message =
-            format!("the name {} has {length} characters, at most {NAME_MAX} fit", quoted(&key.text));
-        return Err(SyntaxError { place: Some(key.mark.place()), message });
-    }
-    node.settle(text, origin);
+    let mut node: Node =
+        on_enough_stack(text, || serde_yaml::from_str_with_options(text, options(1)).map_err(syntax_error))?;
+    node.settle(text, origin)?;
     Ok(node)
 }
 
@@ -117,7 +119,20 @@ pub fn parse(text: &str, origin: u16) -> Result<Node, SyntaxError> {
 /// # Errors
 /// As for [`parse`]; the limits are on all documents together.
 pub fn parse_all(text: &str) -> Result<Vec<Node>, SyntaxError> {
-    serde_yaml::from_multiple_with_options(text, options(NODES_MAX)).map_err(syntax_error)
+    on_enough_stack(text, || {
+        serde_yaml::from_multiple_with_options(text, options(NODES_MAX)).map_err(syntax_error)
+    })
+}
+
+/// Parses on a thread of its own if the text may be nested deeply: each level takes one of a few characters.
+fn on_enough_stack<T: Send>(text: &str, parse: impl Fn() -> T + Sync) -> T {
+    if text.matches(['[', '{', '-', ':', '?']).nth(8).is_none() {
+        return parse();
+    }
+    thread::scope(|scope| match thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, &parse) {
+        Ok(parser) => parser.join().unwrap_or_else(|cause| panic::resume_unwind(cause)),
+        Err(_) => parse(),
+    })
 }
 
 fn options(documents: usize) -> serde_yaml::Options {
@@ -139,38 +154,33 @@ fn options(documents: usize) -> serde_yaml::Options {
 }
 
 fn syntax_error(error: serde_yaml::Error) -> SyntaxError {
-    let place = error
-        .location()
-        .filter(|location| location.line() > 0)
-        .map(|location| Place { line: location.line() as usize, column: location.column() as usize });
+    let location = error.location().filter(|at| at.line() > 0);
+    let place = location.map(|at| Place { line: at.line() as usize, column: at.column() as usize });
     SyntaxError { place, message: own_words(&error).unwrap_or_else(|| complaint(&error)) }
 }
 
 fn complaint(error: &serde_yaml::Error) -> String {
     let formatter = serde_yaml::UserMessageFormatter;
     let message = serde_yaml::MessageFormatter::format_message(&formatter, error.without_snippet());
-    if message == "recursion limit exceeded" {
-        return "lists and mappings are nested too deep".to_owned();
+    match &*message {
+        "recursion limit exceeded" => "lists and mappings are nested too deep".to_owned(),
+        _ => format!("this is not valid YAML: {message}"),
     }
-    format!("this is not valid YAML: {message}")
 }
 
 fn own_words(error: &serde_yaml::Error) -> Option<String> {
-    use serde_yaml::budget::BudgetBreach;
+    use serde_yaml::Error::{AliasError, AliasReplayLimitExceeded, Budget, UnknownAnchor};
+    use serde_yaml::budget::BudgetBreach::{Depth, Documents, Events, Nodes};
     Some(match error.without_snippet() {
-        serde_yaml::Error::AliasError { error, .. } => return own_words(error),
-        serde_yaml::Error::AliasReplayLimitExceeded { .. } => {
+        AliasError { error, .. } => return own_words(error),
+        AliasReplayLimitExceeded { .. } => {
             format!("aliases stand for more than {ALIASED_MAX} values, as in an alias bomb")
         }
-        serde_yaml::Error::UnknownAnchor { .. } => "there is no anchor of this name above".to_owned(),
-        serde_yaml::Error::Budget { breach, .. } => match breach {
-            BudgetBreach::Depth { .. } => format!("lists and mappings are nested more than {DEPTH_MAX} deep"),
-            BudgetBreach::Documents { .. } => {
-                "a second document starts here; a scenario has only one".to_owned()
-            }
-            BudgetBreach::Nodes { .. } | BudgetBreach::Events { .. } => {
-                format!("the document holds more than {NODES_MAX} values")
-            }
+        UnknownAnchor { .. } => "there is no anchor of this name above".to_owned(),
+        Budget { breach, .. } => match breach {
+            Depth { .. } => format!("lists and mappings are nested more than {DEPTH_MAX} deep"),
+            Documents { .. } => "a second document starts here; a scenario has only one".to_owned(),
+            Nodes { .. } | Events { .. } => format!("the document holds more than {NODES_MAX} values"),
             _ => return None,
         },
         _ => return None,
@@ -207,20 +217,25 @@ impl Node {
         matches!(self.content, Content::List(_) | Content::Map(_))
     }
 
-    /// Marks this value and all inside it as coming from an origin, and names keys as its text spells them.
-    fn settle(&mut self, text: &str, origin: u16) {
+    /// Marks this value and all inside it as coming from an origin, and names keys as its text spells them. Refuses a key that is too long.
+    fn settle(&mut self, text: &str, origin: u16) -> Result<(), SyntaxError> {
         self.mark.origin = origin;
         match &mut self.content {
-            Content::List(items) => items.iter_mut().for_each(|item| item.settle(text, origin)),
+            Content::List(items) => items.iter_mut().try_for_each(|item| item.settle(text, origin))?,
             Content::Map(entries) => {
                 for (key, value) in entries {
-                    key.mark.origin = origin;
-                    if key.scalar.is_some()
-                        && let Some(written) = written(text, key.mark)
-                    {
-                        written.clone_into(&mut key.text);
+                    let length = key.text.chars().count();
+                    if length > NAME_MAX {
+                        let name = quoted(&key.text);
+                        let message =
+                            format!("the name {name} has {length} characters, at most {NAME_MAX} fit");
+                        return Err(SyntaxError { place: Some(key.mark.place()), message });
                     }
-                    value.settle(text, origin);
+                    key.mark.origin = origin;
+                    if let Some(written) = key.scalar.as_ref().and_then(|_| written(text, key.mark)) {
+                        key.text = written.to_owned();
+                    }
+                    value.settle(text, origin)?;
                 }
             }
             Content::Integer(number) => {
@@ -229,25 +244,27 @@ impl Node {
             }
             _ => {}
         }
+        Ok(())
     }
 
-    /// The first key that is too long, here and in all inside it.
-    fn long_key(&self) -> Option<&Key> {
-        match &self.content {
-            Content::List(items) => items.iter().find_map(Node::long_key),
-            Content::Map(entries) => entries.iter().find_map(|(key, value)| {
-                // No text has more characters than bytes.
-                let is_long = key.text.len() > NAME_MAX && key.text.chars().count() > NAME_MAX;
-                if is_long { Some(key) } else { value.long_key() }
-            }),
-            _ => None,
-        }
+    /// The entries of a mapping; none for other values.
+    pub fn entries(&self) -> &[(Key, Node)] {
+        if let Content::Map(entries) = &self.content { entries } else { &[] }
+    }
+
+    /// The entries of a list; none for other values.
+    pub fn items(&self) -> &[Node] {
+        if let Content::List(items) = &self.content { items } else { &[] }
+    }
+
+    /// The value of a string.
+    pub fn text(&self) -> Option<&str> {
+        if let Content::Text(text) = &self.content { Some(text) } else { None }
     }
 
     /// The value of a key of a mapping, the first of duplicates.
     pub fn get(&self, key: &str) -> Option<&Node> {
-        let Content::Map(entries) = &self.content else { return None };
-        entries.iter().find(|(known, _)| known.text == key).map(|(_, value)| value)
+        self.entries().iter().find(|(known, _)| known.text == key).map(|(_, value)| value)
     }
 
     /// As [`Node::get`], to be changed.
@@ -274,31 +291,16 @@ impl fmt::Display for Key {
 /// In flow style, on one line; as `{:#}` without quotes, to be read by people.
 impl fmt::Display for Node {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let separator = |position| if position > 0 { ", " } else { "" };
-        match &self.content {
-            Content::Null => formatter.write_str("null"),
-            Content::Boolean(flag) => write!(formatter, "{flag}"),
-            Content::Integer(number) => write!(formatter, "{number}"),
-            Content::Float(number) => write!(formatter, "{number}"),
-            Content::Text(text) if formatter.alternate() => formatter.write_str(text),
-            Content::Text(text) => formatter.write_str(&writing::text(text)),
-            Content::List(items) => {
-                formatter.write_str("[")?;
-                for (position, item) in items.iter().enumerate() {
-                    formatter.write_str(separator(position))?;
-                    item.fmt(formatter)?;
-                }
-                formatter.write_str("]")
-            }
-            Content::Map(entries) => {
-                formatter.write_str("{")?;
-                for (position, (key, value)) in entries.iter().enumerate() {
-                    write!(formatter, "{}{key}: ", separator(position))?;
-                    value.fmt(formatter)?;
-                }
-                formatter.write_str("}")
-            }
-        }
+        let is_for_people = formatter.alternate();
+        let shown = |node: &Node| if is_for_people { format!("{node:#}") } else { node.to_string() };
+        let entry = |(key, value): &(Key, Node)| format!("{key}: {}", shown(value));
+        formatter.write_str(&match &self.content {
+            Content::Float(number) => number.to_string(),
+            Content::Text(text) if !is_for_people => writing::text(text).to_string(),
+            Content::List(items) => format!("[{}]", items.iter().map(shown).join(", ")),
+            Content::Map(entries) => format!("{{{}}}", entries.iter().map(entry).join(", ")),
+            scalar => scalar.spelled().unwrap_or_default(),
+        })
     }
 }
 
@@ -349,20 +351,21 @@ impl Content {
 
 impl<'de> Deserialize<'de> for Node {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let spanned = Spanned::<Content>::deserialize(deserializer)?;
-        Ok(Self { mark: mark(&spanned), content: spanned.value })
+        // Values behind an alias keep the place where they are written, so that their mistakes are reported once.
+        let Spanned::<Content> { value: content, defined: at, .. } = Spanned::deserialize(deserializer)?;
+        let byte = at.span().byte_offset().unwrap_or(u64::MAX) as u32;
+        let mark = Mark { line: at.line() as u32, column: at.column() as u32, byte, ..Mark::default() };
+        Ok(Self { content, mark })
     }
 }
 
 impl<'de> Deserialize<'de> for Key {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let spanned = Spanned::<Content>::deserialize(deserializer)?;
-        let mark = mark(&spanned);
-        let Some(text) = spanned.value.spelled() else {
-            return Err(D::Error::custom("a key must be a name, not a list or mapping"));
-        };
-        let scalar = Some(spanned.value).filter(|content| !matches!(content, Content::Text(_)));
-        Ok(Self { text, scalar, mark })
+        let Node { content, mark } = Node::deserialize(deserializer)?;
+        let text = content
+            .spelled()
+            .ok_or_else(|| D::Error::custom("a key must be a name, not a list or mapping"))?;
+        Ok(Self { text, scalar: Some(content).filter(|content| !matches!(content, Content::Text(_))), mark })
     }
 }
 
@@ -371,13 +374,6 @@ fn written(text: &str, mark: Mark) -> Option<&str> {
     let rest = text.get(mark.byte as usize..)?;
     let end = rest.find(|character: char| character.is_whitespace() || ",:]}".contains(character));
     Some(&rest[..end.unwrap_or(rest.len())]).filter(|word| !word.is_empty())
-}
-
-/// Values behind an alias keep the place where they are written, so that their mistakes are reported once.
-fn mark<T>(spanned: &Spanned<T>) -> Mark {
-    let at = spanned.defined;
-    let byte = at.span().byte_offset().unwrap_or(u64::MAX) as u32;
-    Mark { line: at.line() as u32, column: at.column() as u32, byte, ..Mark::default() }
 }
 
 impl<'de> Deserialize<'de> for Content {
@@ -423,65 +419,19 @@ impl<'de> Visitor<'de> for ContentVisitor {
         Ok(Content::Text(text.to_owned()))
     }
 
-    fn visit_string<E>(self, text: String) -> Result<Content, E> {
-        Ok(Content::Text(text))
-    }
-
     fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Content, A::Error> {
-        let mut list = Vec::new();
-        while let Some(item) = items.next_element()? {
-            list.push(item);
-        }
-        Ok(Content::List(list))
+        iter::from_fn(|| items.next_element().transpose()).try_collect().map(Content::List)
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Content, A::Error> {
-        let mut map = Vec::new();
-        while let Some(key) = entries.next_key()? {
-            map.push((key, entries.next_value()?));
-        }
-        Ok(Content::Map(map))
+        iter::from_fn(|| entries.next_entry().transpose()).try_collect().map(Content::Map)
     }
 }
 
-impl Serialize for Node {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.content.serialize(serializer)
-    }
-}
-
-impl Serialize for Key {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match &self.scalar {
-            Some(scalar) if scalar.spelled().is_some_and(|text| text == self.text) => {
-                scalar.serialize(serializer)
-            }
-            _ => serializer.serialize_str(&self.text),
-        }
-    }
-}
-
-impl Serialize for Content {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self {
-            Self::Null => serializer.serialize_unit(),
-            Self::Boolean(flag) => serializer.serialize_bool(*flag),
-            Self::Integer(number) => match i64::try_from(*number) {
-                Ok(number) => serializer.serialize_i64(number),
-                Err(_) => serializer.serialize_u64(*number as u64),
-            },
-            Self::Float(number) => serializer.serialize_f64(*number),
-            Self::Text(text) => serializer.serialize_str(text),
-            Self::List(items) => {
-                let mut list = serializer.serialize_seq(Some(items.len()))?;
-                items.iter().try_for_each(|item| list.serialize_element(item))?;
-                list.end()
-            }
-            Self::Map(entries) => {
-                let mut map = serializer.serialize_map(Some(entries.len()))?;
-                entries.iter().try_for_each(|(key, value)| map.serialize_entry(key, value))?;
-                map.end()
-            }
-        }
-    }
+/// Keys that are no strings stay so, unless they are spelled in a way of their own.
+fn serialize_entries<S: Serializer>(entries: &[(Key, Node)], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_map(entries.iter().map(|(key, value)| {
+        let scalar = key.scalar.clone().filter(|scalar| scalar.spelled().as_ref() == Some(&key.text));
+        (scalar.unwrap_or_else(|| Content::Text(key.text.clone())), value)
+    }))
 }

@@ -3,276 +3,194 @@
 //! Every section is one definition under `$defs`, however often it is used. What the schema
 //! refuses, the reader refuses; the reader also checks what no schema can say, such as whether names exist.
 
-use std::collections::BTreeMap;
-
-use huddle_problem::model::Value as Given;
-use huddle_problem::parameter::{ParameterKind, ParameterSpec};
-use serde_json::{Map, Number, Value, json};
+use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec};
+use serde_json::{Value, json};
 
 use super::shape::{Form, Key, Rule, Section};
-use super::{Named, Parameterised, from_yaml};
-use crate::DURATION_PATTERN;
-
-const DRAFT: &str = "https://json-schema.org/draft/2020-12/schema";
+use crate::schema::{bidding::solvers, duration};
+use crate::tree::{self, Content};
 
 /// Renders a format.
-pub fn render(root: &'static Section, named: &Named) -> Value {
-    let mut schema = Renderer { named, definitions: BTreeMap::new() };
-    let mut object = schema.section(root);
-    object.insert("$schema".into(), DRAFT.into());
-    object.insert("$id".into(), format!("urn:huddle:{}:1", root.name).into());
-    object.insert("title".into(), format!("Huddle {}", root.name).into());
-    let definitions: Map<String, Value> = schema.definitions.into_iter().collect();
-    object.insert("$defs".into(), definitions.into());
-    object.into()
+pub fn render(root: &Section, strategies: &[StrategySpec]) -> Value {
+    let mut renderer = Renderer { strategies, definitions: json!({}) };
+    let mut schema = renderer.section(root);
+    schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
+    schema["$id"] = json!(format!("urn:huddle:{}:1", root.name));
+    schema["title"] = json!(format!("Huddle {}", root.name));
+    schema["$defs"] = renderer.definitions;
+    schema
 }
 
-struct Renderer<'n> {
-    named: &'n Named,
-    definitions: BTreeMap<String, Value>,
+struct Renderer<'s> {
+    strategies: &'s [StrategySpec],
+    definitions: Value,
 }
-
-type Object = Map<String, Value>;
 
 impl Renderer<'_> {
     /// A section with all of its keys; what they refer to becomes definitions.
-    fn section(&mut self, section: &'static Section) -> Object {
-        let mut object = Object::new();
-        object.insert("description".into(), section.about.into());
-        object.insert("type".into(), nullable("object", section.may_be_empty()));
-        let properties: Object =
-            section.keys.iter().map(|key| (key.name.to_owned(), self.key(key))).collect();
-        object.insert("properties".into(), properties.into());
-        let others = section.others.map_or(false.into(), |form| self.form(form));
-        object.insert("additionalProperties".into(), others);
-        let required: Vec<&str> =
-            section.keys.iter().filter(|key| key.is_required).map(|key| key.name).collect();
-        if !required.is_empty() {
-            object.insert("required".into(), required.into());
+    fn section(&mut self, section: &Section) -> Value {
+        let properties = section.keys.iter().map(|key| (key.name, self.key(key))).collect();
+        let mut schema = object(section.may_be_empty(), properties);
+        schema["description"] = section.about.into();
+        if let Some(others) = section.others {
+            schema["additionalProperties"] = self.form(others);
         }
-        section.rules.iter().for_each(|rule| apply(rule, &mut object));
-        object
+        for key in section.keys.iter().filter(|key| key.is_required) {
+            push(&mut schema["required"], json!(key.name));
+        }
+        section.rules.iter().for_each(|rule| apply(rule, &mut schema));
+        schema
     }
 
-    fn key(&mut self, key: &'static Key) -> Value {
-        let mut object = self.form(&key.form);
-        if let Some(object) = object.as_object_mut() {
-            object.insert("description".into(), key.about.into());
-            if let Some(default) = key.default {
-                object.insert("default".into(), from_yaml(default));
-            }
-            if !key.examples.is_empty() {
-                let examples: Vec<Value> = key.examples.iter().map(|example| from_yaml(example)).collect();
-                object.insert("examples".into(), examples.into());
-            }
+    fn key(&mut self, key: &Key) -> Value {
+        let from_yaml = |text| json!(tree::parse(text, 0).expect("defaults and examples are YAML"));
+        let mut schema = self.form(&key.form);
+        schema["description"] = key.about.into();
+        if let Some(default) = key.default {
+            schema["default"] = from_yaml(default);
         }
-        object
+        key.examples.iter().for_each(|example| push(&mut schema["examples"], from_yaml(example)));
+        schema
     }
 
-    fn form(&mut self, form: &'static Form) -> Value {
-        match form {
+    fn form(&mut self, form: &Form) -> Value {
+        match *form {
             Form::Nothing => json!({"type": "null"}),
             Form::Anything => json!({}),
             Form::Boolean => json!({"type": "boolean"}),
-            Form::Whole(least, most) if least == most => json!({"const": whole(*least)}),
-            Form::Whole(least, most) => {
-                json!({"type": "integer", "minimum": whole(*least), "maximum": whole(*most)})
-            }
-            Form::Number(least, most) => number(*least, *most),
+            Form::Whole(least, most) if least == most => json!({"const": least}),
+            Form::Whole(least, most) => whole(least, most),
+            Form::Number(least, most) => number(least, most),
             Form::Text => json!({"type": "string"}),
-            Form::Pattern(pattern, words) => {
-                json!({"type": "string", "pattern": pattern, "description": words})
-            }
-            Form::Name(what) => {
-                json!({"type": ["string", "integer"], "description": format!("the name of {what}")})
-            }
+            Form::Pattern(pattern, words) => json!({"type": "string", "pattern": pattern, "description": words}),
+            Form::Name(what) => json!({"type": NAME, "description": format!("the name of {what}")}),
             Form::Word(words) => json!({"type": "string", "enum": words}),
             Form::Duration | Form::DurationFrom(_) => self.defined("duration", |_| {
-                json!({
-                    "type": "string",
-                    "pattern": DURATION_PATTERN,
-                    "description": "a number with a unit: ns, us, ms, s or min",
-                    "examples": ["5ms"],
-                })
+                let about = "a number with a unit: ns, us, ms, s or min";
+                json!({"type": "string", "pattern": duration::PATTERN, "description": about, "examples": ["5ms"]})
             }),
             Form::Value => self.defined("value", |_| {
-                json!({
-                    "type": ["string", "number", "boolean"],
-                    "description": "an integer, float, string or boolean",
-                })
+                json!({"type": ["string", "number", "boolean"], "description": "an integer, float, string or boolean"})
             }),
-            Form::List(entry, least) => {
-                let mut list = json!({"type": "array", "items": self.form(entry)});
-                if *least > 0 {
-                    list["minItems"] = (*least).into();
-                }
-                list
+            Form::List(entry, 0) => json!({"type": "array", "items": self.form(entry)}),
+            Form::List(entry, least) => json!({"type": "array", "items": self.form(entry), "minItems": least}),
+            Form::Pair(entry) => json!({"type": "array", "items": self.form(entry), "minItems": 2, "maxItems": 2}),
+            Form::Map(map) => match (map.least, self.form(&map.to)) {
+                (0, each) => json!({"type": ["object", "null"], "additionalProperties": each}),
+                (least, each) => json!({"type": "object", "additionalProperties": each, "minProperties": least}),
+            },
+            Form::Section(section) => self.defined(section.name, |renderer| renderer.section(section)),
+            Form::Listed(section) => self.form(&Form::Section(section())),
+            Form::Any(forms) => json!({"anyOf": Vec::from_iter(forms.iter().map(|form| self.form(form)))}),
+            Form::Strategy => {
+                let names = self.strategies.iter().map(|spec| json!({"const": spec.name, "description": spec.summary}));
+                let mut one = with_parameters(self.strategies);
+                apply(&Rule::Single, &mut one);
+                json!({"anyOf": Vec::from_iter(names.chain([one]))})
             }
-            Form::Pair(entry) => {
-                json!({"type": "array", "items": self.form(entry), "minItems": 2, "maxItems": 2})
-            }
-            Form::Map(map) => {
-                let mut object = json!({"type": nullable("object", map.least == 0), "additionalProperties": self.form(&map.to)});
-                if map.least > 0 {
-                    object["minProperties"] = map.least.into();
-                }
-                object
-            }
-            Form::Section(section) => self.defined(section.name, |schema| schema.section(section).into()),
-            Form::Listed(section) => self.defined(section().name, |schema| schema.section(section()).into()),
-            Form::Any(forms) => {
-                let forms: Vec<Value> = forms.iter().map(|form| self.form(form)).collect();
-                json!({"anyOf": forms})
-            }
-            Form::Strategy => self.strategy(),
-            Form::Solvers => {
-                let (properties, none) = (parameterised(&self.named.solvers), json!({"type": "null"}));
-                let solvers =
-                    json!({"type": "object", "properties": properties, "additionalProperties": false});
-                json!({"anyOf": [solvers, none]})
-            }
+            Form::Solvers => json!({"anyOf": [with_parameters(&solvers()), {"type": "null"}]}),
         }
-    }
-
-    fn strategy(&self) -> Value {
-        let strategies = &self.named.strategies;
-        let names = strategies
-            .iter()
-            .map(|strategy| json!({"const": strategy.name, "description": &strategy.summary}));
-        let with_parameters = json!({
-            "type": "object",
-            "properties": parameterised(strategies),
-            "additionalProperties": false,
-            "minProperties": 1,
-            "maxProperties": 1,
-        });
-        let alternatives: Vec<Value> = names.chain([with_parameters]).collect();
-        json!({"anyOf": alternatives})
     }
 
     /// A reference to a definition, which is made where it is not there yet.
     fn defined(&mut self, name: &str, make: impl FnOnce(&mut Self) -> Value) -> Value {
         let name = name.replace(' ', "-");
-        if !self.definitions.contains_key(&name) {
-            let definition = make(self);
-            self.definitions.insert(name.clone(), definition);
+        if self.definitions[&name].is_null() {
+            self.definitions[&name] = make(self);
         }
         json!({"$ref": format!("#/$defs/{name}")})
     }
 }
 
-/// What a rule demands beyond keys and forms.
-fn apply(rule: &Rule, object: &mut Object) {
+/// The types of names.
+const NAME: [&str; 2] = ["string", "integer"];
+
+/// An object with these properties and no others.
+fn object(may_be_null: bool, properties: Value) -> Value {
+    let kind = if may_be_null { json!(["object", "null"]) } else { json!("object") };
+    json!({"type": kind, "properties": properties, "additionalProperties": false})
+}
+
+/// Adds an entry to a list that need not exist yet.
+fn push(list: &mut Value, entry: Value) {
+    match list.as_array_mut() {
+        Some(entries) => entries.push(entry),
+        None => *list = json!([entry]),
+    }
+}
+
+/// Adds what a rule demands beyond keys and forms.
+fn apply(rule: &Rule, schema: &mut Value) {
     let required = |keys: &[&str]| -> Value { keys.iter().map(|key| json!({"required": [key]})).collect() };
-    match rule {
-        Rule::Single => {
-            object.insert("minProperties".into(), 1.into());
-            object.insert("maxProperties".into(), 1.into());
-        }
-        Rule::One(keys) => all_of(object, json!({"oneOf": required(keys)})),
-        Rule::Some(keys) => all_of(object, json!({"anyOf": required(keys)})),
-        Rule::With(key, [other]) => {
-            let dependent = object.entry("dependentRequired").or_insert_with(|| json!({}));
-            match dependent.get_mut(key).and_then(Value::as_array_mut) {
-                Some(others) => others.push((*other).into()),
-                None => dependent[*key] = json!([other]),
-            }
-        }
+    match *rule {
+        Rule::Single => (schema["minProperties"], schema["maxProperties"]) = (json!(1), json!(1)),
+        Rule::One(keys) => push(&mut schema["allOf"], json!({"oneOf": required(keys)})),
+        Rule::Some(keys) => push(&mut schema["allOf"], json!({"anyOf": required(keys)})),
+        Rule::With(key, [other]) => push(&mut schema["dependentRequired"][key], json!(other)),
         Rule::With(key, others) => {
-            all_of(object, json!({"dependentSchemas": {*key: {"anyOf": required(others)}}}))
+            push(&mut schema["allOf"], json!({"dependentSchemas": {key: {"anyOf": required(others)}}}));
         }
         Rule::Without(key, others) => {
-            let none: Object = others.iter().map(|other| ((*other).to_owned(), false.into())).collect();
-            all_of(object, json!({"dependentSchemas": {*key: {"properties": none}}}));
+            let none: Value = others.iter().map(|other| (*other, false)).collect();
+            push(&mut schema["allOf"], json!({"dependentSchemas": {key: {"properties": none}}}));
         }
         Rule::ByWord(key, table, optional) => {
-            let mut every: Vec<&str> = table.iter().flat_map(|(_, keys)| keys.iter().copied()).collect();
-            every.sort_unstable();
-            every.dedup();
-            for (word, keys) in *table {
-                let others: Object = every
-                    .iter()
-                    .filter(|other| !keys.contains(other))
-                    .map(|other| ((*other).to_owned(), false.into()))
-                    .collect();
-                let given = json!({"properties": {*key: {"const": word}}, "required": [key]});
+            for (word, keys) in table {
+                let others = table.iter().flat_map(|(_, keys)| *keys).filter(|other| !keys.contains(other));
+                let none: Value = others.map(|other| (*other, false)).collect();
+                let given = json!({"properties": {key: {"const": word}}, "required": [key]});
                 let keys: Vec<&&str> = keys.iter().filter(|key| !optional.contains(key)).collect();
-                all_of(object, json!({"if": given, "then": {"required": keys, "properties": others}}));
+                push(
+                    &mut schema["allOf"],
+                    json!({"if": given, "then": {"required": keys, "properties": none}}),
+                );
             }
         }
     }
 }
 
-fn all_of(object: &mut Object, demand: Value) {
-    if let Some(demands) = object.entry("allOf").or_insert_with(|| json!([])).as_array_mut() {
-        demands.push(demand);
-    }
-}
-
-/// Each with its parameters.
-fn parameterised(named: &[Parameterised]) -> Value {
-    let each = named.iter().map(|Parameterised { name, summary, parameters }| {
-        let properties: Object =
-            parameters.iter().map(|spec| (spec.name.to_owned(), parameter(spec))).collect();
-        let section = json!({
-            "type": nullable("object", true),
-            "description": summary,
-            "properties": properties,
-            "additionalProperties": false,
-        });
-        (name.clone(), section)
+/// Strategies or solvers by name, each with its parameters.
+fn with_parameters(specs: &[StrategySpec]) -> Value {
+    let each = specs.iter().map(|spec| {
+        let mut schema =
+            object(true, spec.parameters.iter().map(|spec| (spec.name, parameter(spec))).collect());
+        schema["description"] = json!(spec.summary);
+        (&spec.name, schema)
     });
-    Value::Object(each.collect())
+    object(false, each.collect())
 }
 
 fn parameter(spec: &ParameterSpec) -> Value {
     let mut schema = match spec.kind {
-        ParameterKind::Integer(least, most) => {
-            json!({"type": "integer", "minimum": least, "maximum": most})
-        }
+        ParameterKind::Integer(least, most) => whole(least.into(), most.into()),
         ParameterKind::IntegerOr(least, most, word) => {
-            json!({"anyOf": [{"type": "integer", "minimum": least, "maximum": most}, {"const": word}]})
+            json!({"anyOf": [whole(least.into(), most.into()), {"const": word}]})
         }
         ParameterKind::Number(least, most) => number(least, most),
         ParameterKind::Boolean => json!({"type": "boolean"}),
-        ParameterKind::ContainerNode => json!({"type": ["string", "integer"]}),
-        ParameterKind::ContainerNodes(most) => json!({"anyOf": [
-            {"type": ["string", "integer"]},
-            {"type": "array", "items": {"type": ["string", "integer"]}, "minItems": 1, "maxItems": most},
-        ]}),
+        ParameterKind::ContainerNode => json!({"type": NAME}),
+        ParameterKind::ContainerNodes(most) => {
+            let list = json!({"type": "array", "items": {"type": NAME}, "minItems": 1, "maxItems": most});
+            json!({"anyOf": [{"type": NAME}, list]})
+        }
     };
     schema["description"] = spec.summary.into();
     if let Some(default) = &spec.default {
-        schema["default"] = match default {
-            Given::Integer(number) => (*number).into(),
-            Given::Float(number) => (*number).into(),
-            Given::Text(text) => text.as_ref().into(),
-            Given::Boolean(flag) => (*flag).into(),
-        };
+        schema["default"] = json!(Content::from(default));
     }
     schema
 }
 
+fn whole(least: i128, most: i128) -> Value {
+    json!({"type": "integer", "minimum": least, "maximum": most})
+}
+
+/// Bounds that are whole have no decimal point.
 fn number(least: f64, most: f64) -> Value {
-    let mut schema = json!({"type": "number"});
-    if least > f64::MIN {
-        schema["minimum"] = bound(least);
-    }
-    if most < f64::MAX {
-        schema["maximum"] = bound(most);
-    }
-    schema
-}
-
-/// A bound without a decimal point where it is whole.
-fn bound(number: f64) -> Value {
-    if number.fract() == 0.0 && number.abs() < 1e15 { (number as i64).into() } else { number.into() }
-}
-
-fn whole(number: i128) -> Value {
-    Number::from_i128(number).map_or(Value::Null, Value::Number)
-}
-
-fn nullable(kind: &str, is_nullable: bool) -> Value {
-    if is_nullable { json!([kind, "null"]) } else { kind.into() }
+    let bounds =
+        [("minimum", least), ("maximum", most)].into_iter().filter(|(_, bound)| bound.abs() < f64::MAX);
+    let is_whole = |bound: f64| bound.fract() == 0.0 && bound.abs() < 1e15;
+    let bounds =
+        bounds.map(|(key, bound)| (key, if is_whole(bound) { json!(bound as i64) } else { json!(bound) }));
+    bounds.chain([("type", json!("number"))]).collect()
 }

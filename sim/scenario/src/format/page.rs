@@ -1,27 +1,24 @@
 //! A format as a reference page in Markdown: a heading and a table for every section, in the order of
 //! their first use.
 
+use huddle_problem::parameter::StrategySpec;
+use itertools::Itertools;
+
 use super::shape::{Form, Key, Rule, Section};
-use super::{Named, Parameterised, words};
+use super::words::{self, listed};
+use crate::schema::bidding::solvers;
 
 /// Renders a format.
-pub fn render(root: &'static Section, named: &Named) -> String {
-    let mut page = Page { text: String::new(), written: Vec::new() };
-    page.text.push_str(&head(root.name));
-    page.section(root);
-    if !named.strategies.is_empty() {
-        page.parameterised(
-            "strategies",
-            "Names for `bidding.strategy`, each with its parameters: `{strategy: {NAME: {PARAMETER: VALUE}}}`.",
-            &named.strategies,
-        );
-        page.parameterised(
-            "solvers",
-            "Solvers that `huddle compare` compares with strategies, each with its parameters.",
-            &named.solvers,
-        );
+pub fn render(root: &'static Section, strategies: &[StrategySpec]) -> String {
+    let sections = sections_in(Form::Section(root)).into_iter().unique_by(|section| section.name);
+    let mut page = head(root.name) + &sections.map(section).join("");
+    if !strategies.is_empty() {
+        page += "\n## strategies\n\nNames for `bidding.strategy`, each with its parameters: `{strategy: {NAME: {PARAMETER: VALUE}}}`.\n";
+        page.extend(strategies.iter().map(with_parameters));
+        page += "\n## solvers\n\nSolvers that `huddle compare` compares with strategies, each with its parameters.\n";
+        page.extend(solvers().iter().map(with_parameters));
     }
-    page.text
+    page
 }
 
 fn head(name: &str) -> String {
@@ -36,100 +33,63 @@ fn head(name: &str) -> String {
     )
 }
 
-struct Page {
-    text: String,
-    /// Sections that have their heading.
-    written: Vec<&'static str>,
-}
-
-impl Page {
-    /// A section, followed by the sections inside it.
-    fn section(&mut self, section: &'static Section) {
-        if self.written.contains(&section.name) {
-            return;
-        }
-        self.written.push(section.name);
-        self.text.push_str(&format!("\n## {}\n\n{}\n\n", section.name, section.about));
-        self.text.push_str("| key | what fits | default | |\n|---|---|---|---|\n");
-        section.keys.iter().for_each(|key| self.text.push_str(&row(key)));
-        if let Some(others) = section.others {
-            self.text.push_str(&format!("| any other | {} | | an attribute |\n", cell(&words::form(others))));
-        }
-        let several = section.rules.iter().filter(|_| section.keys.len() > 1);
-        let rules: Vec<String> = several.flat_map(rule).collect();
-        if !rules.is_empty() {
-            self.text.push_str(&format!("\n{}\n", rules.join("\n")));
-        }
-        section.keys.iter().for_each(|key| self.inner(&key.form));
-    }
-
-    /// The sections inside a form.
-    fn inner(&mut self, form: &'static Form) {
-        match form {
-            Form::Section(section) => self.section(section),
-            Form::Listed(section) => self.section(section()),
-            Form::List(entry, _) | Form::Pair(entry) => self.inner(entry),
-            Form::Map(map) => self.inner(&map.to),
-            Form::Any(forms) => forms.iter().for_each(|form| self.inner(form)),
-            _ => {}
-        }
-    }
-
-    fn parameterised(&mut self, heading: &str, about: &str, named: &[Parameterised]) {
-        self.text.push_str(&format!("\n## {heading}\n\n{about}\n"));
-        for Parameterised { name, summary, parameters } in named {
-            self.text.push_str(&format!("\n**`{name}`**: {summary}\n"));
-            if parameters.is_empty() {
-                continue;
-            }
-            self.text.push_str("\n| parameter | what fits | default | |\n|---|---|---|---|\n");
-            for spec in parameters {
-                let default = spec.default.as_ref().map(|default| format!("`{default}`")).unwrap_or_default();
-                let fits = words::parameter(spec.kind);
-                let line = [format!("`{}`", spec.name), fits, default, spec.summary.to_owned()];
-                self.text.push_str(&table_row(&line));
-            }
-        }
-    }
-}
-
-fn row(key: &'static Key) -> String {
-    let name = if key.is_required { format!("**`{}`**", key.name) } else { format!("`{}`", key.name) };
-    let default = key.default.map(|default| format!("`{default}`")).unwrap_or_default();
-    let examples: Vec<String> = key.examples.iter().map(|example| format!("`{example}`")).collect();
-    let about = match examples.is_empty() {
-        true => key.about.to_owned(),
-        false => format!("{}; such as {}", key.about, examples.join(", ")),
+/// The sections of a form, each followed by those inside it.
+fn sections_in(form: Form) -> Vec<&'static Section> {
+    let inner = match form {
+        Form::List(entry, _) | Form::Pair(entry) => vec![*entry],
+        Form::Map(map) => vec![map.to],
+        Form::Any(forms) => forms.to_vec(),
+        _ => form.mapping().iter().flat_map(|section| section.keys).map(|key| key.form).collect(),
     };
-    table_row(&[name, words::form(&key.form), default, about])
+    form.mapping().into_iter().chain(inner.into_iter().flat_map(sections_in)).collect()
 }
 
-fn table_row(cells: &[String]) -> String {
-    let cells: Vec<String> = cells.iter().map(|text| cell(text)).collect();
-    format!("| {} |\n", cells.join(" | "))
+fn section(Section { name, about, keys, others, rules }: &Section) -> String {
+    let mut text = format!("\n## {name}\n\n{about}\n\n| key | what fits | default | |\n|---|---|---|---|\n");
+    text.extend(keys.iter().map(key));
+    text.extend(others.map(|others| format!("| any other | {} | | an attribute |\n", words::form(others))));
+    if keys.len() > 1 && !rules.is_empty() {
+        text += &format!("\n{}\n", rules.iter().map(rule).join("\n"));
+    }
+    text
 }
 
-/// A cell of a table: a bar would end it.
-fn cell(text: &str) -> String {
-    text.replace('|', "\\|")
+fn key(key: &Key) -> String {
+    let name = if key.is_required { format!("**`{}`**", key.name) } else { format!("`{}`", key.name) };
+    let such_as = if key.examples.is_empty() { "" } else { "; such as " };
+    let about = format!("{}{such_as}{}", key.about, listed(key.examples, ", "));
+    row([&name, &words::form(&key.form), &listed(key.default.as_slice(), ""), &about])
+}
+
+fn with_parameters(StrategySpec { name, summary, parameters, .. }: &StrategySpec) -> String {
+    let mut rows = parameters.iter().map(|spec| {
+        let default = spec.default.as_ref().map(|default| format!("`{default}`")).unwrap_or_default();
+        row([&format!("`{}`", spec.name), &words::parameter(spec.kind), &default, spec.summary])
+    });
+    let head = if parameters.is_empty() {
+        ""
+    } else {
+        "\n| parameter | what fits | default | |\n|---|---|---|---|\n"
+    };
+    format!("\n**`{name}`**: {summary}\n{head}{}", rows.join(""))
+}
+
+/// A row of a table. A bar would end a cell.
+fn row(cells: [&str; 4]) -> String {
+    format!("| {} |\n", cells.map(|cell| cell.replace('|', "\\|")).join(" | "))
 }
 
 /// A rule in sentences, as entries of a list.
-fn rule(rule: &Rule) -> Vec<String> {
-    let named = |keys: &[&str], joined: &str| -> String {
-        let keys: Vec<String> = keys.iter().map(|key| format!("`{key}`")).collect();
-        keys.join(joined)
-    };
+fn rule(rule: &Rule) -> String {
     match rule {
-        Rule::Single => vec!["- One of these keys alone.".to_owned()],
-        Rule::One(keys) => vec![format!("- Exactly one of {}.", named(keys, ", "))],
-        Rule::Some(keys) => vec![format!("- At least one of {}.", named(keys, ", "))],
-        Rule::With(key, others) => vec![format!("- `{key}` needs {}.", named(others, " or "))],
-        Rule::Without(key, others) => vec![format!("- `{key}` does not go with {}.", named(others, ", "))],
-        Rule::ByWord(key, table, _) => {
-            let each =
-                table.iter().map(|(word, keys)| format!("- `{key}: {word}` takes {}.", named(keys, " and ")));
-            each.collect()
-        }
+        Rule::Single => "- One of these keys alone.".to_owned(),
+        Rule::One(keys) => format!("- Exactly one of {}.", listed(keys, ", ")),
+        Rule::Some(keys) => format!("- At least one of {}.", listed(keys, ", ")),
+        Rule::With(key, others) => format!("- `{key}` needs {}.", listed(others, " or ")),
+        Rule::Without(key, others) => format!("- `{key}` does not go with {}.", listed(others, ", ")),
+        Rule::ByWord(key, table, _) => table
+            .iter()
+            .map(|(word, keys)| format!("- `{key}: {word}` takes {}.", listed(keys, " and ")))
+            .join("\n"),
     }
 }

@@ -5,7 +5,9 @@
 //! ```
 //!
 //! Every section is declared once, beside the code that reads it. The reader takes keys, bounds, words and messages from the
-//! declaration, and panics when it reads something else; the JSON Schema and the reference page are rendered from it.
+//! declaration; the JSON Schema and the reference page are rendered from it.
+
+use itertools::Itertools;
 
 /// What fits under a key or as an entry.
 #[derive(Clone, Copy, Debug)]
@@ -63,8 +65,13 @@ pub struct Map {
     pub least: usize,
 }
 
+/// A mapping by keys of the user's own: what these are, what fits under each, and the least number of entries.
+pub const fn by(from: &'static str, to: Form, least: usize) -> Map {
+    Map { from, to, least }
+}
+
 /// A mapping with known keys.
-#[derive(Debug)]
+#[derive(Clone, Copy, Debug)]
 pub struct Section {
     /// Its path, which is its name in the JSON Schema and its heading on the reference page.
     pub name: &'static str,
@@ -142,16 +149,12 @@ impl Form {
     }
 
     /// What fits by itself: each of several, or the form itself.
-    pub fn alternatives(&'static self) -> impl Iterator<Item = &'static Form> {
-        match self {
-            Self::Any(forms) => forms,
-            _ => std::slice::from_ref(self),
-        }
-        .iter()
+    pub fn alternatives(&self) -> impl Iterator<Item = Form> {
+        if let Self::Any(forms) = self { forms } else { std::slice::from_ref(self) }.iter().copied()
     }
 
     /// The section, if this is a mapping with known keys.
-    pub fn mapping(&self) -> Option<&'static Section> {
+    pub fn mapping(self) -> Option<&'static Section> {
         match self {
             Self::Section(section) => Some(section),
             Self::Listed(section) => Some(section()),
@@ -160,75 +163,72 @@ impl Form {
     }
 
     /// Whether durations fit.
-    pub fn is_duration(&self) -> bool {
+    pub fn is_duration(self) -> bool {
         matches!(self, Self::Duration | Self::DurationFrom(_))
     }
 
     /// The declared key of a name, where a section fits that has it.
-    pub fn key(&'static self, name: &str) -> Option<&'static Key> {
-        self.alternatives().find_map(|form| form.mapping()?.key(name))
+    pub fn key(self, name: &str) -> Option<&'static Key> {
+        self.alternatives().find_map(|form| form.mapping()?.keys.iter().find(|key| key.name == name))
     }
 
-    /// What fits under keys of the user's own, where a mapping fits that may have them.
-    pub fn others(&'static self) -> Option<&'static Form> {
-        self.alternatives().find_map(|form| match form {
-            Self::Map(map) => Some(&map.to),
-            form => form.mapping()?.others,
-        })
+    /// What fits under a key, be it a declared one or one of the user's own.
+    pub fn under(self, name: &str) -> Form {
+        let mut others = self.alternatives().filter_map(|form| match form {
+            Self::Map(map) => Some(map.to),
+            form => form.mapping()?.others.copied(),
+        });
+        self.key(name).map(|key| key.form).or_else(|| others.next()).unwrap_or(Self::Anything)
     }
 
-    /// The section that fits.
+    /// What fits as an entry of a list.
+    pub fn item(self) -> Form {
+        let entry = self.alternatives().find_map(|form| match form {
+            Self::List(entry, _) | Self::Pair(entry) => Some(*entry),
+            _ => None,
+        });
+        entry.unwrap_or(Self::Anything)
+    }
+
+    /// The section that fits, alone or as the last of several forms.
     ///
     /// # Panics
     /// When no section does.
     pub const fn section(self) -> &'static Section {
         match self {
-            Self::Section(section) => section,
-            Self::Any(
-                [Self::Section(section), ..]
-                | [_, Self::Section(section), ..]
-                | [_, _, Self::Section(section), ..],
-            ) => section,
+            Self::Section(section) | Self::Any(&[.., Self::Section(section)]) => section,
             _ => panic!("no section fits"),
         }
-    }
-
-    /// What the entries of a list are, where a list fits.
-    pub fn entry(&'static self) -> Option<&'static Form> {
-        self.alternatives().find_map(|form| match form {
-            Self::List(entry, _) | Self::Pair(entry) => Some(*entry),
-            _ => None,
-        })
     }
 }
 
 impl Section {
-    /// The key of that name.
-    pub fn key(&'static self, name: &str) -> Option<&'static Key> {
-        self.keys.iter().find(|key| key.name == name)
+    /// A section without keys of the user's own.
+    pub const fn new(
+        name: &'static str,
+        about: &'static str,
+        keys: &'static [Key],
+        rules: &'static [Rule],
+    ) -> Self {
+        Self { name, about: about.trim_ascii_start(), keys, others: None, rules }
     }
 
     /// The names of its keys.
-    pub fn names(&'static self) -> impl ExactSizeIterator<Item = &'static str> + Clone {
+    pub fn names(&self) -> impl Iterator<Item = &'static str> + Clone + use<> {
         self.keys.iter().map(|key| key.name)
     }
 
     /// A short mapping of this kind, as YAML: its required keys and one key of each choice, or else its first key.
-    pub fn example(&'static self) -> String {
+    pub fn example(&self) -> String {
         let chosen = self.rules.iter().flat_map(|rule| match rule {
             Rule::One(keys) | Rule::Some(keys) => &keys[..1],
             Rule::ByWord(_, words, _) => words[0].1,
             _ => &[],
         });
-        let chosen: Vec<&str> = chosen.copied().collect();
-        let mut keys: Vec<&Key> =
-            self.keys.iter().filter(|key| key.is_required || chosen.contains(&key.name)).collect();
-        if keys.is_empty() {
-            keys.extend(self.keys.first());
-        }
-        let entries: Vec<String> =
-            keys.iter().map(|key| format!("{}: {}", key.name, key.example())).collect();
-        format!("{{{}}}", entries.join(", "))
+        let mut keys =
+            self.keys.iter().filter(|key| key.is_required || chosen.clone().contains(&key.name)).peekable();
+        let first = self.keys.first().filter(|_| keys.peek().is_none());
+        format!("{{{}}}", keys.chain(first).map(|key| format!("{}: {}", key.name, key.example())).join(", "))
     }
 
     /// Whether it may be empty.
@@ -267,7 +267,7 @@ impl Key {
 
     /// The same with a name; without a description it keeps its own.
     pub const fn named(self, name: &'static str, about: &'static str) -> Self {
-        let about = if about.is_empty() { self.about } else { sentence(about) };
+        let about = if about.is_empty() { self.about } else { about.trim_ascii_start() };
         Self { name: plain(name), about, ..self }
     }
 
@@ -292,13 +292,5 @@ pub(crate) const fn plain(name: &'static str) -> &'static str {
     match name.as_bytes() {
         [b'r', b'#', ..] => name.split_at(2).1,
         _ => name,
-    }
-}
-
-/// The text of a doc comment, without the space at its start.
-pub(crate) const fn sentence(text: &'static str) -> &'static str {
-    match text.as_bytes() {
-        [b' ', ..] => text.split_at(1).1,
-        _ => text,
     }
 }

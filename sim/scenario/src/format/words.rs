@@ -1,17 +1,18 @@
 //! Forms in words, for the reference page and for findings.
 
 use huddle_problem::parameter::ParameterKind;
+use itertools::Itertools;
 
 use super::shape::{Form, Section};
 use crate::schema::duration;
 
 /// What fits, in words for the reference page; sections become links.
-pub fn form(form: &'static Form) -> String {
+pub fn form(form: &Form) -> String {
     described(form, link)
 }
 
 /// What fits, in words for a finding; sections become examples.
-pub fn expected(form: &'static Form) -> String {
+pub fn expected(form: &Form) -> String {
     match form {
         Form::Number(f64::MIN, f64::MAX) => "a finite number".to_owned(),
         Form::Word(_) => format!("one of {}", self::form(form)),
@@ -23,9 +24,9 @@ pub fn expected(form: &'static Form) -> String {
     }
 }
 
-fn described(form: &'static Form, section: fn(&'static Section) -> String) -> String {
+fn described(form: &Form, section: fn(&'static Section) -> String) -> String {
     // What fits inside something; in brackets where one of several does.
-    let inner = |form: &'static Form| match form {
+    let inner = |form: &Form| match form {
         Form::Any(_) => format!("({})", described(form, section)),
         _ => described(form, section),
     };
@@ -38,10 +39,7 @@ fn described(form: &'static Form, section: fn(&'static Section) -> String) -> St
         Form::Text => "text".to_owned(),
         Form::Pattern(_, words) => (*words).to_owned(),
         Form::Name(what) => format!("the name of {what}"),
-        Form::Word(words) => {
-            let words: Vec<String> = words.iter().map(|word| format!("`{word}`")).collect();
-            words.join(", ")
-        }
+        Form::Word(words) => listed(words, ", "),
         Form::Duration => "a duration".to_owned(),
         Form::DurationFrom(least) => format!("a duration of at least `{least}`"),
         Form::Value => "a value".to_owned(),
@@ -51,13 +49,15 @@ fn described(form: &'static Form, section: fn(&'static Section) -> String) -> St
         Form::Map(map) => format!("a mapping from {} to {}", map.from, inner(&map.to)),
         Form::Section(inner) => section(inner),
         Form::Listed(inner) => section(inner()),
-        Form::Any(forms) => {
-            let forms: Vec<String> = forms.iter().map(|form| described(form, section)).collect();
-            forms.join(", or ")
-        }
+        Form::Any(forms) => forms.iter().map(|form| described(form, section)).join(", or "),
         Form::Strategy => "the name of [a strategy](#strategies), or `{NAME: {PARAMETER: VALUE}}`".to_owned(),
         Form::Solvers => "a mapping from [solvers](#solvers) to their parameters".to_owned(),
     }
+}
+
+/// Keys or words, each in backquotes.
+pub fn listed(words: &[&str], between: &str) -> String {
+    words.iter().map(|word| format!("`{word}`")).join(between)
 }
 
 /// What fits a parameter, in words.
@@ -65,26 +65,20 @@ pub fn parameter(kind: ParameterKind) -> String {
     match kind {
         ParameterKind::Integer(least, most) => whole(least.into(), most.into()),
         ParameterKind::IntegerOr(least, most, word) => {
-            format!("{}, or `{word}`", whole(least.into(), most.into()))
+            whole(least.into(), most.into()) + &format!(", or `{word}`")
         }
         ParameterKind::Number(least, most) => number(least, most),
         ParameterKind::Boolean => form(&Form::Boolean),
-        ParameterKind::ContainerNode => form(&Form::Name("a container node")),
+        ParameterKind::ContainerNode => "the name of a container node".to_owned(),
         ParameterKind::ContainerNodes(most) => {
-            format!("{}, or a list of up to {most}", form(&Form::Name("a container node")))
+            format!("the name of a container node, or a list of up to {most}")
         }
     }
 }
 
-/// A link to the heading of a section.
-pub fn link(section: &'static Section) -> String {
-    format!("[{}](#{})", section.name, anchor(section.name))
-}
-
-/// The anchor that renderers of Markdown give a heading: in small letters, without punctuation, spaces as hyphens.
-fn anchor(heading: &str) -> String {
-    let kept = heading.chars().filter(|letter| letter.is_alphanumeric() || " -_".contains(*letter));
-    kept.map(|letter| if letter == ' ' { '-' } else { letter.to_ascii_lowercase() }).collect()
+/// A link to the heading of a section. Renderers of Markdown leave the points out of its anchor, and write spaces as hyphens.
+fn link(section: &Section) -> String {
+    format!("[{}](#{})", section.name, section.name.replace('.', "").replace(' ', "-"))
 }
 
 fn whole(least: i128, most: i128) -> String {

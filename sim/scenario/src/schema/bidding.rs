@@ -1,122 +1,167 @@
-//! The section `bidding`: which strategy nodes use, when they start and how they announce bids.
+//! The section `bidding`: which strategy nodes use, when they start and how they announce bids. And the section `solvers`: parameters of
+//! the solvers that strategies are compared with.
 
-use huddle_problem::diagnostic::quoted;
-use huddle_problem::model::ContainerId;
-use huddle_problem::parameter::{Parameters, StrategySpec};
-use huddle_problem::plan::{Auction, Bidding, Distribution, Nanos, Start};
+use std::collections::BTreeMap;
 
-use super::reader::At;
-use super::section::{Readable, choice, later, section};
-use super::{duration, parameter};
-use crate::findings::Spot;
-use crate::format::shape::Form;
-use crate::tree::Content;
+use huddle_problem::parameter::{NEXT_NAME, ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes};
+use huddle_problem::plan::{Auction, Bidding, Start};
+
+use super::lookup::{NODE_LIST, read_listed};
+use super::prelude::*;
+use super::{distribution, duration, resources};
+use crate::format::words;
 
 section! {
     /// How nodes bid.
-    pub struct Declared("bidding") {
+    Bidding("bidding") {
         /// the bidding rule, alone or with its parameters
-        strategy: () = Strategy.or("coalition").such_as(&["{classic: {assigned_boost: 2}}"]) => later,
+        "strategy" = Strategy.or("coalition").such_as(&["{classic: {assigned_boost: 2}}"]),
         /// `english`: bids are announced at once; `dutch`: when a falling clock reaches them
-        auction: Auction = Auction::FORM.or("english").such_as(&["{dutch: {duration: 2s}}"]),
+        auction = Auction::FORM.or("english").such_as(&["{dutch: {duration: 2s}}"]),
         /// changes within this time leave as one message; `0ms`: each at once
-        gossip_interval: Nanos = Duration.or("5ms"),
+        gossip_interval = Duration.or("5ms"),
         /// which nodes start by themselves: one, a list, or all at a time; the others wait for a first message
-        start: Start = Any(&[Duration, DRAWN, ContainerId::FORM, List(&ContainerId::FORM, 1)])
+        start = Any(&[Duration, Section(distribution::DRAWN), ContainerId::FORM, NODE_LIST])
             .or("0ms").such_as(&["A", "{uniform: [0ms, 200ms]}"]) => read_start,
+        ..Bidding::default()
     }
 }
-
-const DRAWN: Form = Form::Section(Distribution::FORM.section());
 
 choice! {
     /// An auction with a falling clock.
-    Auction("bidding.auction") or Form::Word(&["english"]) => read_name;
+    Auction("bidding.auction") or Form::Word(&["english"]) => |at| match at.text()? {
+        "english" => Some(Auction::English),
+        "dutch" => at.fail("a dutch auction needs a duration", Some(Auction::FORM.section().example())),
+        name => at.unknown("unknown auction", name, ["english", "dutch"].into_iter()),
+    };
     /// its clock
-    dutch = Dutch::FORM => |at| {
-        let Dutch { duration, start } = Dutch::read(at)?;
-        Some(Auction::Dutch { duration, start })
-    },
+    "dutch" = DUTCH.form => DUTCH.read,
 }
 
-section! {
+const DUTCH: Reader<Auction> = reader! {
     /// The clock of a Dutch auction.
-    struct Dutch("bidding.auction.dutch") {
+    Auction::Dutch("bidding.auction.dutch") {
         /// how long the clock takes to fall
-        duration: Nanos = DurationFrom("1us").required().such_as(&["2s"]),
+        duration = DurationFrom("1us").required().such_as(&["2s"]),
         /// the credits at which the clock starts; computed when left out
-        start: Option<f64> = f64::FORM,
+        start = f64::FORM,
     }
-}
+};
 
 /// Reads the section for a request, or for the jobs of a workload.
 pub fn read(at: &At, has_jobs: bool) -> Option<Bidding> {
-    let Declared { auction, gossip_interval, start, .. } = Declared::read(at)?;
-    for key in ["auction", "gossip_interval", "start"] {
-        if let Some(other) = at.entry(key).filter(|_| has_jobs) {
-            at.findings.refuse(&other.key_spot(), format!("`{key}` does not go with `workload`"), None);
-        }
+    let bidding = Bidding::read(at)?;
+    for other in at
+        .each_entry()
+        .filter(|entry| has_jobs && entry.key() != "strategy" && at.form.key(entry.key()).is_some())
+    {
+        other.on_key().refuse(format!("`{}` does not go with `workload`", other.key()), None);
     }
-    let default = if has_jobs { Bidding::of_jobs() } else { Bidding::default() };
-    let (strategy, parameters) = match at.entry("strategy") {
+    let (strategy, parameters) = match at.get("strategy") {
         Some(at) => read_strategy(&at, has_jobs)?,
-        None => (default.strategy, default.parameters),
+        None if has_jobs => (Bidding::of_jobs().strategy, Parameters::new()),
+        None => return Some(bidding),
     };
-    Some(Bidding { strategy, parameters, auction, gossip_interval, start })
+    Some(Bidding { strategy, parameters, ..bidding })
+}
+
+/// A string is a duration when it reads as one, and the name of a node otherwise.
+fn read_start(at: &At) -> Option<Start> {
+    let is_time = at.is_mapping() || duration::of(at.node).is_some();
+    if is_time { Distribution::read(at).map(Start::All) } else { read_listed(at).map(Start::Nodes) }
 }
 
 /// A strategy's name, alone or with its parameters. It must be one for jobs, or one for requests.
 fn read_strategy(at: &At, takes_jobs: bool) -> Option<(String, Parameters)> {
     if !at.is_mapping() {
-        let name = at.text()?;
-        find_strategy(name, at, at.spot(), takes_jobs)?;
-        return Some((name.to_owned(), Parameters::new()));
+        return Some((find_strategy(at.text()?, at, takes_jobs)?.name.clone(), Parameters::new()));
     }
-    let mut entries = at.entries()?;
-    let (Some(entry), 0) = (entries.next(), entries.len()) else {
-        at.refuse("expected the name of one strategy with its parameters", None);
-        return None;
+    let Ok(entry) = at.entries()?.exactly_one() else {
+        return at.fail("expected the name of one strategy with its parameters", None);
     };
-    let spec = find_strategy(entry.key(), at, entry.key_spot(), takes_jobs)?;
-    let owner = format!("the strategy {}", quoted(&spec.name));
-    Some((spec.name.clone(), parameter::read_all(&entry, &owner, &spec.parameters)))
+    let spec = find_strategy(entry.key(), &entry.on_key(), takes_jobs)?;
+    Some((spec.name.clone(), read_parameters(&entry, "strategy", spec)?))
 }
 
-fn find_strategy<'a>(name: &str, at: &At<'a>, spot: Spot, takes_jobs: bool) -> Option<&'a StrategySpec> {
-    let (strategies, findings) = (at.graphs().strategies, at.findings);
-    let fitting = strategies.iter().filter(|spec| spec.fits(takes_jobs));
-    let spec = fitting.clone().find(|spec| spec.name == name);
-    if spec.is_none() {
-        let message = match strategies.iter().any(|spec| spec.name == name) {
-            true if takes_jobs => {
-                format!("the strategy {} stitches a request, and takes no jobs", quoted(name))
-            }
-            true => format!("the strategy {} takes the jobs of a `workload`, and no request", quoted(name)),
-            false => format!("unknown strategy {}", quoted(name)),
-        };
-        findings.refuse(&spot, message, findings.hint(name, fitting.map(|spec| spec.name.as_str())));
-    }
-    spec
-}
-
-fn read_name(at: &At) -> Option<Auction> {
-    let name = at.text()?;
-    match name {
-        "english" => return Some(Auction::English),
-        "dutch" => at.refuse("a dutch auction needs a duration", Some(Auction::FORM.section().example())),
-        _ => {
-            let hint = at.findings.hint(name, ["english", "dutch"].into_iter());
-            at.refuse(format!("unknown auction {}", quoted(name)), hint);
+fn find_strategy<'a>(name: &str, at: &At<'a>, takes_jobs: bool) -> Option<&'a StrategySpec> {
+    let message = match at.strategies.iter().find(|spec| spec.name == name) {
+        Some(spec) if spec.fits(takes_jobs) => return Some(spec),
+        Some(_) if takes_jobs => {
+            format!("the strategy {} stitches a request, and takes no jobs", quoted(name))
         }
-    }
-    None
+        Some(_) => format!("the strategy {} takes the jobs of a `workload`, and no request", quoted(name)),
+        None => format!("unknown strategy {}", quoted(name)),
+    };
+    let fitting = at.strategies.iter().filter(|spec| spec.fits(takes_jobs));
+    at.fail(message, at.findings.hint(name, fitting.map(|spec| spec.name.as_str())))
 }
 
-/// A string is a duration when it reads as one, and the name of a node otherwise.
-fn read_start(at: &At) -> Option<Start> {
-    match &at.node.content {
-        Content::Map(_) => Distribution::read(at).map(Start::All),
-        Content::Text(text) if duration::parse(text).is_ok() => Distribution::read(at).map(Start::All),
-        _ => Some(Start::Nodes(at.graphs().nodes.read_some(at))),
+/// All solvers, described as strategies are.
+pub fn solvers() -> Vec<StrategySpec> {
+    let specs = huddle_solver::all().into_iter().map(|solver| {
+        let (name, summary) = (solver.name().to_owned(), solver.summary().to_owned());
+        StrategySpec {
+            name,
+            summary,
+            parameters: solver.parameters(),
+            one_outcome: true,
+            takes: Takes::Request,
+        }
+    });
+    specs.collect()
+}
+
+/// Reads the section `solvers`: parameters by solver.
+pub fn read_solvers(at: &At) -> Option<BTreeMap<String, Parameters>> {
+    let solvers = solvers();
+    at.read_entries(|entry| {
+        let position =
+            entry.on_key().find("unknown solver", entry.key(), solvers.iter().map(|spec| &*spec.name))?;
+        Some((entry.key().to_owned(), read_parameters(entry, "solver", &solvers[position])?))
+    })
+}
+
+/// Reads the parameters of a strategy or a solver, which `what` says, by its own declaration of them.
+fn read_parameters(at: &At, what: &str, spec: &StrategySpec) -> Option<Parameters> {
+    let owner = format!("the {what} {}", quoted(&spec.name));
+    at.read_entries(|entry| {
+        let Some(parameter) = spec.parameter(entry.key()) else {
+            let hint = at.findings.hint(entry.key(), spec.parameters.iter().map(|parameter| parameter.name));
+            let hint = hint.or_else(|| {
+                Some(format!("{owner} takes no parameters")).filter(|_| spec.parameters.is_empty())
+            });
+            return entry.on_key().fail(format!("{owner} has no parameter {}", quoted(entry.key())), hint);
+        };
+        Some((entry.key().to_owned(), read_parameter(entry, parameter)?))
+    })
+}
+
+fn read_parameter(at: &At, spec: &ParameterSpec) -> Option<Value> {
+    use ParameterKind::*;
+    let read_node =
+        |at: &At| at.value().map(|name| name.to_string()).filter(|name| at.node_named(name).is_some());
+    if let (ContainerNodes(most), true) = (spec.kind, at.is_list()) {
+        let names = at.items().filter_map(|item| read_node(&item)).collect_vec();
+        if !(1..=most).contains(&names.len()) {
+            at.refuse(format!("found {} container nodes, expected 1 to {most}", names.len()), None);
+        }
+        if let Some(twice) = names.iter().duplicates().next() {
+            at.refuse(format!("this lists {} twice", quoted(twice)), None);
+        }
+        return Some(Value::text(names.join(&NEXT_NAME.to_string())));
     }
+    let value = at.value()?;
+    let fits = match (spec.kind, &value) {
+        (Integer(least, most) | IntegerOr(least, most, _), Value::Integer(number)) => {
+            (least..=most).contains(number)
+        }
+        (IntegerOr(.., word), _) => value.as_text() == Some(word),
+        (Number(least, most), _) => value.number().is_some_and(|number| (least..=most).contains(&number)),
+        (ContainerNode | ContainerNodes(_), Value::Text(_) | Value::Integer(_)) => {
+            return read_node(at).map(Value::text);
+        }
+        (kind, value) => matches!((kind, value), (Boolean, Value::Boolean(_))),
+    };
+    let message = format!("found {}, expected {}", resources::described(&value), words::parameter(spec.kind));
+    if fits { Some(value) } else { at.fail(message, spec.summary) }
 }

@@ -1,15 +1,10 @@
 //! The section `clusters`: who leads, and how entities choose whom they obey.
 
-use huddle_problem::mobility::{Leaders, Obedience, Preference, Signal};
-use huddle_problem::model::ContainerId;
-use huddle_problem::plan::Nanos;
+use huddle_problem::mobility::{Leaders, Mobility, Obedience, Preference, Signal};
 
-use super::reader::At;
-use super::section::{choice, section};
-use crate::format::shape::Form;
-
-/// The words under `jobs`.
-const JOBS: [&str; 2] = ["stay", "follow"];
+use super::entities::{self, Plane};
+use super::lookup::{NODE_LIST, read_listed};
+use super::prelude::*;
 
 const METRES: Form = Form::Pattern(r"^[0-9]+(\.[0-9]+)?\s*(m|km)$", "a length, such as `400 m` or `1.5 km`");
 
@@ -18,83 +13,81 @@ const LENGTH_OR_LOSS: Form = Form::Pattern(
     "a length or a number of dB, such as `200 m` or `3 dB`",
 );
 
-section! {
+/// The section, and what it says about how entities choose.
+pub const CLUSTERS: Reader<Obedience> = reader! {
     /// Nodes form clusters around leaders. An entity obeys the leader of one cluster.
-    pub struct Clusters("clusters") {
+    Obedience("clusters") {
         /// the nodes that lead; each other node belongs to the nearest one. Without this, they are elected
-        leaders: Option<Leaders> = Any(&[Word(&["all"]), List(&ContainerId::FORM, 1)])
-            .such_as(&["[west, east]"]) => read_leaders,
+        "leaders" = Any(&[Word(&["all"]), NODE_LIST]).such_as(&["[west, east]"]),
         /// how many hops from its leader a node can be, if leaders are elected
-        hops: u8 = Whole(1, 32).or("2") => |at| at.integer(),
+        "hops" = Whole(1, 32).or("2"),
         /// an attribute; nodes with more of it are elected first
-        prefer: Option<String> = Name("an attribute").such_as(&["cpu"]) => |at| at.known_attribute().map(Some),
+        "prefer" = Name("an attribute").such_as(&["cpu"]),
         /// how entities compare nodes: by distance, or by the loss of a signal with this exponent
-        signal: Signal = Signal::FORM.or("distance").such_as(&["{path_loss: 3.76}"]),
+        signal = Signal::FORM.or("distance").such_as(&["{path_loss: 3.76}"]),
         /// how far entities hear nodes; any distance by default
-        range: Option<f64> = METRES.such_as(&["2 km"]) => |at| quantity(at).map(Some),
+        range = METRES.such_as(&["2 km"]) => quantity,
         /// how far entities hear each other; one that hears no cluster obeys the leader of an entity in that range
-        relay: Option<f64> = METRES.such_as(&["200 m"]) => |at| quantity(at).map(Some),
+        relay = METRES.such_as(&["200 m"]) => quantity,
         /// by how much another cluster must be better: a length for `distance`, otherwise dB
-        hysteresis: f64 = LENGTH_OR_LOSS.or("0 m").such_as(&["3 dB"]) => quantity,
+        hysteresis = LENGTH_OR_LOSS.or("0 m").such_as(&["3 dB"]) => quantity,
         /// for how long it must be better
-        time_to_trigger: Nanos = Duration.or("0ms").such_as(&["256ms"]),
+        time_to_trigger = Duration.or("0ms").such_as(&["256ms"]),
         /// for how long an entity keeps a new leader, unless it is lost
-        rest: Nanos = Duration.or("0ms"),
+        rest = Duration.or("0ms"),
         /// what running jobs do when their entity obeys another leader
-        jobs: &'static str = Word(&JOBS).or(JOBS[0]) => |at| at.word(),
+        "jobs" = Word(&["stay", "follow"]).or("stay"),
         /// how many metres one unit of the attributes `x` and `y` is
-        scale: f64 = Number(1e-3, 1e9).or("1"),
+        "scale" = Number(1e-3, 1e9).or("1"),
     }
     Without("leaders", &["hops", "prefer"]);
-}
+};
 
 choice! {
     /// The strength of a signal. All nodes send with the same power.
     Signal("clusters.signal") or Form::Word(&["distance"]) => |at| at.word().map(|_| Signal::Distance);
     /// the exponent: 2 in free space, 3 to 4 in cities
-    path_loss = Number(0.1, 20.0).required().such_as(&["3.76"]) => |at| at.number().map(Signal::PathLoss),
+    "path_loss" = Number(0.1, 20.0).required().such_as(&["3.76"]) => |at| at.number().map(Signal::PathLoss),
 }
 
-impl Clusters {
-    /// Who leads.
-    pub fn leaders(&self) -> Leaders {
-        let preference = Preference { hops: self.hops, attribute: self.prefer.clone() };
-        self.leaders.clone().unwrap_or(Leaders::Elected(preference))
+/// Reads what moves, which stands at `entities`, and the clusters that it moves among. Ways end with the limit on the time of the run.
+pub fn read(entities: &At, limit: Option<Nanos>) -> Option<Mobility> {
+    let at = entities.sibling("clusters")?;
+    let mut obedience = (CLUSTERS.read)(&at)?;
+    if !at.has("range") {
+        obedience.range = f64::INFINITY;
     }
-
-    /// How entities choose; the section is at `at`.
-    pub fn obedience(&self, at: &At) -> Obedience {
-        let (by, units, example): (_, &[&str], _) = match self.signal {
-            Signal::Distance => ("`signal: distance`", &["m", "km"], "200 m"),
-            Signal::PathLoss(_) => ("a path loss", &["dB"], "3 dB"),
-        };
-        if let Some(at) = at.entry("hysteresis").filter(|_| self.hysteresis != 0.0)
-            && !at.text().is_some_and(|text| units.contains(&unit(text)))
-        {
-            at.refuse(format!("this unit does not go with {by}"), Some(format!("hysteresis: {example}")));
-        }
-        Obedience {
-            signal: self.signal,
-            range: self.range.unwrap_or(f64::INFINITY),
-            relay: self.relay,
-            hysteresis: self.hysteresis,
-            time_to_trigger: self.time_to_trigger,
-            rest: self.rest,
-        }
+    check_hysteresis(&at, &obedience);
+    let preference = Preference {
+        hops: at.field::<u32>("hops")? as u8,
+        attribute: at.optional("prefer", At::known_attribute),
+    };
+    let leaders = at.optional("leaders", read_leaders).map_or(Leaders::Elected(preference), Leaders::Given);
+    let jobs_follow = at.field("jobs") == Some("follow");
+    let plane = Plane::of(at.field("scale")?, entities)?;
+    let mut entities = entities.strictly(|at| entities::read(at, &plane))?;
+    if let Some(limit) = limit {
+        entities.retain(|entity| entity.way[0].at < limit);
+        entities.iter_mut().for_each(|entity| entity.stop(limit));
     }
+    Some(Mobility { entities, places: plane.places, leaders, obedience, jobs_follow })
+}
 
-    /// Whether jobs follow their entity.
-    pub fn jobs_follow(&self) -> bool {
-        self.jobs == JOBS[1]
+fn check_hysteresis(at: &At, obedience: &Obedience) -> Option<()> {
+    let at = at.get("hysteresis").filter(|_| obedience.hysteresis != 0.0)?;
+    match (obedience.signal, unit(at.text()?)) {
+        (Signal::Distance, "dB") => {
+            at.fail("this unit does not go with `signal: distance`", "hysteresis: 200 m")
+        }
+        (Signal::PathLoss(_), "m" | "km") => {
+            at.fail("this unit does not go with a path loss", "hysteresis: 3 dB")
+        }
+        _ => Some(()),
     }
 }
 
-fn read_leaders(at: &At) -> Option<Option<Leaders>> {
-    if at.is_list() {
-        return Some(Some(Leaders::Given(at.graphs().nodes.read_some(at))));
-    }
-    at.word()?;
-    Some(Some(Leaders::Given(at.graphs().built?.container.nodes().collect())))
+fn read_leaders(at: &At) -> Option<Vec<ContainerId>> {
+    if at.is_list() { read_listed(at) } else { Some(at.word().and(at.container())?.nodes().collect()) }
 }
 
 fn unit(text: &str) -> &str {
@@ -106,9 +99,10 @@ fn quantity(at: &At) -> Option<f64> {
     let text = at.text()?;
     let unit = unit(text);
     let number = text[..text.len() - unit.len()].trim().parse::<f64>().ok();
-    let takes_loss = at.key() == "hysteresis";
-    match number.filter(|_| ["m", "km"].contains(&unit) || unit == "dB" && takes_loss) {
-        Some(number) => Some(if unit == "km" { number * 1e3 } else { number }),
-        None => at.unfit(),
+    match (number, unit) {
+        (Some(number), "km") => Some(number * 1e3),
+        (Some(_), "m") => number,
+        (Some(_), "dB") if at.key() == "hysteresis" => number,
+        _ => at.unfit(),
     }
 }

@@ -5,88 +5,62 @@
 
 use std::collections::BTreeSet;
 
-use huddle_problem::diagnostic::quoted;
-use huddle_problem::model::{Column, Enforce, Test, Value};
+use huddle_problem::model::{Enforce, Test};
 
-use super::graphs::Built;
-use super::reader::At;
+use super::prelude::*;
 
 /// What booleans are called in YAML 1.1, and strings in YAML 1.2.
 const YES: [&str; 3] = ["yes", "on", "y"];
 const NO: [&str; 3] = ["no", "off", "n"];
 
 /// Adds a notice where no node's value of the attribute is of a kind that the test compares with; `at` is the condition.
-pub fn check(attribute: &str, test: &Test, enforce: Enforce, built: &Built, at: &At) {
-    let column = built.container.column(attribute).filter(|_| !built.doubtful.contains(attribute));
-    let Some(column) = column else { return };
-    let wanted = wanted(test);
-    let values = || column.iter().flatten();
-    if wanted.is_empty() || values().any(|value| wanted.contains(kind(value))) {
-        return;
+pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<()> {
+    let container = &at.built.filter(|built| !built.doubtful.contains(attribute))?.container;
+    let values = || container.values(attribute).map(|(_, value)| value);
+    let (given, of_test): (&[Value], _) = match test {
+        Test::Eq(value) | Test::Neq(value) => (std::slice::from_ref(value), None),
+        Test::In(values) | Test::NotIn(values) => (values, None),
+        Test::Compare { .. } => (&[], Some("numbers")),
+        Test::Regex(_) => (&[], Some("strings")),
+        Test::Exists | Test::NotExists => return None,
+    };
+    let wanted: BTreeSet<&str> = given.iter().map(kind).chain(of_test).collect();
+    if values().next().is_none() || values().any(|value| wanted.contains(kind(value))) {
+        return None;
     }
     let found: BTreeSet<&str> = values().map(kind).collect();
-    if found.is_empty() {
-        return;
-    }
-    let (field, name) = (at.field(), quoted(attribute));
-    let list = |kinds: &BTreeSet<&str>| kinds.iter().copied().collect::<Vec<_>>().join(" and ");
+    // A string on one side that is a boolean in YAML 1.1, where the other side has booleans.
+    let misread = match wanted.contains("booleans") {
+        true => values().find_map(misread),
+        false => given.iter().find_map(misread).filter(|_| found.contains("booleans")),
+    };
     let result = match test {
         Test::Neq(_) | Test::NotIn(_) => "it is true for every container node",
         _ if enforce != Enforce::Hard => "it adds nothing to any bid",
         _ => "it is false for every container node",
     };
-    let misread = misread(test, column).unwrap_or_default();
+    let [wanted, found] = [wanted, found].map(|kinds| kinds.iter().join(" and "));
+    let (path, key, name, misread) = (at.path(), test.key(), quoted(attribute), misread.unwrap_or_default());
     at.findings.notice(format!(
-        "{field}: `{}` compares {name} with {}, but container nodes have only {} there, so that {result}{misread}",
-        test.key(),
-        list(&wanted),
-        list(&found)
+        "{path}: `{key}` compares {name} with {wanted}, but container nodes have only {found} there, so that {result}{misread}"
     ));
+    Some(())
 }
-
-/// The kinds of values that a test compares with; none where it takes any.
-fn wanted(test: &Test) -> BTreeSet<&'static str> {
-    match test {
-        Test::Eq(value) | Test::Neq(value) => BTreeSet::from([kind(value)]),
-        Test::In(values) | Test::NotIn(values) => values.iter().map(kind).collect(),
-        Test::Compare { .. } => BTreeSet::from([NUMBERS]),
-        Test::Regex(_) => BTreeSet::from([STRINGS]),
-        Test::Exists | Test::NotExists => BTreeSet::new(),
-    }
-}
-
-const NUMBERS: &str = "numbers";
-const STRINGS: &str = "strings";
-const BOOLEANS: &str = "booleans";
 
 /// Kinds as far as they can be equal.
 fn kind(value: &Value) -> &'static str {
     match value {
-        Value::Integer(_) | Value::Float(_) => NUMBERS,
-        Value::Text(_) => STRINGS,
-        Value::Boolean(_) => BOOLEANS,
+        Value::Integer(_) | Value::Float(_) => "numbers",
+        Value::Text(_) => "strings",
+        Value::Boolean(_) => "booleans",
     }
 }
 
-/// A string on one side that is a boolean in YAML 1.1, where the other side has booleans.
-fn misread(test: &Test, column: &Column) -> Option<String> {
-    let given: &[Value] = match test {
-        Test::Eq(value) | Test::Neq(value) => std::slice::from_ref(value),
-        Test::In(values) | Test::NotIn(values) => values,
-        _ => return None,
-    };
-    let is_boolean = |value: &Value| matches!(value, Value::Boolean(_));
-    let (text, boolean) = if given.iter().any(is_boolean) {
-        column.iter().flatten().find_map(boolean_of_old)?
-    } else {
-        column.iter().flatten().find(|value| is_boolean(value))?;
-        given.iter().find_map(boolean_of_old)?
-    };
-    Some(format!(" (`{text}` is a string; the boolean is `{boolean}`)"))
-}
-
-fn boolean_of_old(value: &Value) -> Option<(&str, bool)> {
+/// A note on a string that was a boolean in YAML 1.1.
+fn misread(value: &Value) -> Option<String> {
     let text = value.as_text()?;
-    let is_one_of = |words: &[&str]| words.iter().any(|word| text.eq_ignore_ascii_case(word));
-    is_one_of(&YES).then_some((text, true)).or_else(|| is_one_of(&NO).then_some((text, false)))
+    let (boolean, _) = [(true, YES), (false, NO)]
+        .into_iter()
+        .find(|(_, words)| words.contains(&&*text.to_ascii_lowercase()))?;
+    Some(format!(" (`{text}` is a string; the boolean is `{boolean}`)"))
 }

@@ -1,16 +1,13 @@
 //! The section `container`: the graph whose nodes bid, built from what the scenario lists, names or generates.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use huddle_problem::model::{ContainerBuilder, ContainerId, Edge};
+use huddle_problem::model::{ContainerBuilder, Edge};
 
-use super::graphs::{Built, Graphs};
-use super::names::Names;
-use super::reader::At;
-use super::section::{Readable, later, section};
-use super::topology::Generate;
-use super::{overlay, topology};
-use crate::format::shape::{Form, Key, Map, Section};
+use super::lookup::{Built, NO_ATTRIBUTE, VALUES};
+use super::prelude::*;
+use super::topology::{self, Generate};
+use crate::attributes::{self, Overlay};
 use crate::generate::Limits;
 use crate::import::{self, Format};
 
@@ -18,24 +15,25 @@ section! {
     /// The graph whose nodes bid: written here, read from a file, or generated.
     pub struct Source("container") {
         /// the nodes and their attributes
-        nodes: Option<ContainerBuilder> = Map(&NODES).such_as(&["{A: {type: a, rank: 2}}"]) => read_nodes,
+        nodes: Option<ContainerBuilder> = Map(&by("node names", NODE, 1))
+            .such_as(&["{A: {type: a, rank: 2}}"]) => read_nodes,
         /// the links on which gossip travels, both ways whatever their direction
-        edges: () = List(&Any(&[Pair(&ContainerId::FORM), Link::FORM]), 0)
-            .such_as(&["[[A, B], {from: B, to: C, delay: 3ms}]"]) => later,
+        "edges" = List(&Any(&[Pair(&ContainerId::FORM), LINK]), 0)
+            .such_as(&["[[A, B], {from: B, to: C, delay: 3ms}]"]),
         /// a graph file, relative to the scenario
         file: Option<String> = Text.such_as(&["graphs/cities.json"]),
         /// the format of the file, if its extension is not enough
-        format: Option<Format> = Word(Format::NAMES) => |at| Some(Format::from_name(at.word()?)),
+        format: Option<Format> = Word(Format::NAMES) => |at| Format::from_name(at.word()?),
         /// whether edges are directed where the file does not say it
         directed: bool = Boolean.or("false"),
         /// a generated graph
-        generate: () = Generate::FORM.such_as(&["{topology: barabasi_albert, nodes: 100, m: 2}"]) => later,
+        "generate" = Generate::FORM.such_as(&["{topology: barabasi_albert, nodes: 100, m: 2}"]),
         /// so many nodes of each kind, with these attributes; `generate` then makes the links
-        pools: Vec<(String, Pool)> = Map(&POOLS)
+        pools: Vec<Pool> = Map(&by("names of pools", POOL, 1))
             .such_as(&["{small: {count: 20, cpu: 8}, large: {count: 5, cpu: 64}}"]) => read_pools,
         /// attributes for the nodes, drawn or listed
-        attributes: () = Map(&overlay::OVERLAYS)
-            .such_as(&["{type: {choice: [a, b]}, rank: {uniform_int: [0, 9]}}"]) => later,
+        "attributes" = Map(&by("attributes", Overlay::FORM, 0))
+            .such_as(&["{type: {choice: [a, b]}, rank: {uniform_int: [0, 9]}}"]),
         /// the seed of generated graphs and attributes; by default `run.seed`
         seed: Option<u64> = u64::FORM,
     }
@@ -47,42 +45,67 @@ section! {
     With("directed", &["file"]);
 }
 
-const POOLS: Map = Map { from: "names of pools", to: Pool::FORM, least: 1 };
-
-section! {
-    /// Nodes with the same attributes. Those of the pool `a` are called `a-0`, `a-1`, ...
-    pub struct Pool("container.pools") {
-        /// how many nodes
-        count: u32 = Whole(1, Limits::DEFAULT.nodes as i128).required().such_as(&["20"]),
-        ..attributes,
+const NODE: Form = declare! {
+    /// The attributes of a container node.
+    ("container.nodes", others: Value) {
+        /// what the node is: the mapping says which request nodes it may take
+        "type" = Value,
     }
-}
-
-const NODES: Map = Map { from: "node names", to: Form::Section(&NODE), least: 1 };
-
-static NODE: Section = Section {
-    name: "container.nodes",
-    about: "The attributes of a container node.",
-    keys: &[Key::new(
-        "type",
-        "what the node is: the mapping says which request nodes it may take",
-        Form::Value,
-    )],
-    others: Some(&Form::Value),
-    rules: &[],
 };
 
-section! {
+const LINK: Form = declare! {
     /// An edge with attributes.
-    struct Link("container.edges") {
+    ("container.edges", others: Value) {
         /// where it starts
-        from: ContainerId = ContainerId::FORM.required(),
+        "from" = ContainerId::FORM.required(),
         /// where it ends
-        to: ContainerId = ContainerId::FORM.required(),
+        "to" = ContainerId::FORM.required(),
         /// whether validators count it as incoming at its end only
-        directed: bool = Boolean.or("false"),
-        ..attributes,
+        "directed" = Boolean.or("false"),
     }
+};
+
+const POOL: Form = declare! {
+    /// Nodes with the same attributes. Those of the pool `a` are called `a-0`, `a-1`, ...
+    ("container.pools", others: Value) {
+        /// how many nodes
+        "count" = Whole(1, Limits::DEFAULT.nodes as i128).required().such_as(&["20"]),
+    }
+};
+
+/// The name of a pool, the number of its nodes, and their attributes by name.
+type Pool = (String, u64, BTreeMap<String, Value>);
+
+choice! {
+    /// One value of an attribute for each node; it replaces the value in the graph.
+    Overlay("container.attributes");
+    /// one of these, equally likely, or by weight
+    "choice" = Any(&[VALUES, Map(&by("values", Number(0.0, f64::MAX), 1))])
+        .such_as(&["[a, b]", "{a: 3, b: 1}"]) => read_choice,
+    /// a whole number between two, both included
+    "uniform_int" = Pair(&i64::FORM).such_as(&["[0, 9]"]) => |at| {
+        at.both(i64::read).map(|(least, most)| Overlay::UniformInt(least, most))
+    },
+    /// a number between two
+    "uniform" = Pair(&f64::FORM).such_as(&["[0.0, 1.0]"]) => |at| {
+        at.both(f64::read).map(|(least, most)| Overlay::Uniform(least, most))
+    },
+    /// a number of this mean and deviation
+    "normal" = Pair(&f64::FORM).such_as(&["[100, 15]"]) => |at| {
+        at.both(f64::read).map(|(mean, deviation)| Overlay::Normal { mean, deviation })
+    },
+    /// a number of this mean
+    "exponential" = Number(0.0, f64::MAX).such_as(&["3.5"]) => |at| Some(Overlay::Exponential { mean: at.number()? }),
+    /// these values in turn
+    "cycle" = VALUES.such_as(&["[r1, r2, r3]"]) => |at| at.all().map(Overlay::Cycle),
+    /// the same value for all nodes
+    "constant" = Form::Value.such_as(&["berlin"]) => |at| at.value().map(Overlay::Constant),
+    /// a value for each of these nodes; the others keep what they have
+    "by_node" = Map(&by("container nodes", Value, 0)).such_as(&["{n3: 7, n9: 2}"]) => |at| {
+        at.read_entries(|entry| entry.on_key().node_named(entry.key()).zip(entry.value())).map(Overlay::ByNode)
+    },
+    /// the value of this other attribute; nodes without it keep what they have
+    "attribute" = Name("a container attribute").such_as(&["kind"]) => |at| Some(Overlay::Copy(at.name()?.into())),
 }
 
 /// Builds the graph; `None` when it cannot be built. Edges and values that do not fit are left out.
@@ -91,133 +114,106 @@ section! {
 pub fn read(at: &At, run_seed: u64) -> Option<Built> {
     let source = Source::read(at)?;
     let seed = source.seed.unwrap_or(run_seed);
-    let mut builder = read_graph(at, source, seed);
-    if builder.as_ref().is_some_and(ContainerBuilder::is_empty) {
-        at.refuse("the container graph has no nodes", None);
-        builder = None;
-    }
-    let mut doubtful = unfit_attributes(at);
-    for attribute in at.entry("attributes").iter().flat_map(At::entries).flatten() {
-        if overlay::lay(&attribute, builder.as_mut(), seed).is_none() {
+    let mut builder = read_graph(at, source, seed).and_then(|builder| match builder.is_empty() {
+        true => at.fail("the container graph has no nodes", None),
+        false => Some(builder),
+    });
+    let written = ["nodes", "pools"].iter().filter_map(|key| at.node.get(key)).flat_map(Node::entries);
+    let unfit =
+        written.flat_map(|(_, node)| node.entries()).filter(|(_, value)| value.content.value().is_none());
+    let mut doubtful: BTreeSet<String> = unfit.map(|(name, _)| name.text.clone()).collect();
+    for attribute in at.get("attributes").iter().flat_map(At::each_entry) {
+        if attribute.strictly(|at| lay(at, builder.as_mut(), seed)).is_none() {
             doubtful.insert(attribute.key().to_owned());
         }
     }
-    Some(Built { container: builder?.build(), doubtful, seed })
-}
-
-/// Attributes that are written with a value that is none.
-fn unfit_attributes(at: &At) -> BTreeSet<String> {
-    let mut unfit = BTreeSet::new();
-    for section in ["nodes", "pools"].into_iter().filter_map(|key| at.entry(key)) {
-        section.each_entry(&mut |node| {
-            node.each_entry(&mut |attribute| {
-                if attribute.node.content.value().is_none() {
-                    unfit.insert(attribute.key().to_owned());
-                }
-            });
-        });
-    }
-    unfit
+    Some(Built { doubtful, seed, ..builder?.build().into() })
 }
 
 fn read_graph(at: &At, source: Source, seed: u64) -> Option<ContainerBuilder> {
     if let Some(file) = &source.file {
-        return import_file(&at.entry("file")?, file, source.format, source.directed);
+        return import_file(&at.get("file")?, file, source.format, source.directed);
     }
-    if let Some(nodes) = source.nodes {
-        return Some(with_edges(nodes, at.entry("edges")));
+    if let Some(mut builder) = source.nodes {
+        let at = At { nodes: Some(builder.names()), ..*at };
+        let edges =
+            at.get("edges").iter().flat_map(At::items).filter_map(|item| read_edge(&item)).collect_vec();
+        edges.into_iter().for_each(|edge| builder.edge(edge));
+        return Some(builder);
     }
-    if source.pools.is_empty() && at.entry("generate").is_none() {
-        return None;
+    let nodes =
+        || source.pools.iter().flat_map(|pool @ (_, count, _)| (0..*count).map(move |number| (pool, number)));
+    let names = nodes().map(|((name, ..), number)| format!("{name}-{number}")).collect_vec();
+    let mut builder = ContainerBuilder::default();
+    match at.get("generate") {
+        Some(generate) => builder = topology::generate(&generate, names, seed)?,
+        None if names.is_empty() => return None,
+        None => names.into_iter().for_each(|name| _ = builder.node(name)),
     }
-    let names = source
-        .pools
-        .iter()
-        .flat_map(|(name, pool)| (0..pool.count).map(move |node| format!("{name}-{node}")));
-    let names: Vec<String> = names.collect();
-    let mut builder = match at.entry("generate") {
-        Some(generate) => topology::generate(&generate, names, seed)?,
-        None => {
-            let mut builder = ContainerBuilder::default();
-            for name in names {
-                builder.node(name);
-            }
-            builder
+    for (node, ((.., attributes), _)) in builder.nodes().zip(nodes()) {
+        attributes.iter().for_each(|(name, value)| builder.attribute(node, name, value.clone()));
+    }
+    Some(builder)
+}
+
+fn read_pools(at: &At) -> Option<Vec<Pool>> {
+    let pools: Vec<Pool> = at.read_entries(|pool| {
+        let (count, attributes) = (pool.declared_fields()?.field("count"), pool.attributes().collect());
+        Some((pool.key().to_owned(), count?, attributes))
+    })?;
+    match (pools.iter().map(|(_, count, _)| count).sum::<u64>(), at.findings.limits.nodes) {
+        (nodes, most) if nodes > most => {
+            at.fail(format!("{nodes} nodes are too many; at most {most} are generated"), None)
         }
-    };
-    let mut first = 0;
-    for (_, pool) in &source.pools {
-        let nodes = first..first + pool.count as usize;
-        first = nodes.end;
-        for (attribute, value) in &pool.attributes {
-            nodes.clone().for_each(|node| builder.attribute(ContainerId::at(node), attribute, value.clone()));
+        _ => Some(pools),
+    }
+}
+
+/// Findings without a place in the graph file are reported where the scenario names it; the others where they are.
+fn import_file(at: &At, path: &str, format: Option<Format>, directed: bool) -> Option<ContainerBuilder> {
+    let imported = import::read(&at.findings.folder().join(path), format, directed);
+    let imported = imported.map_err(|found| found.into_iter().for_each(|finding| at.report(finding))).ok()?;
+    imported.notices.iter().for_each(|notice| at.findings.notice(format!("{path}: {notice}")));
+    Some(imported.builder)
+}
+
+fn read_nodes(at: &At) -> Option<ContainerBuilder> {
+    let mut builder = ContainerBuilder::default();
+    for entry in at.entries()? {
+        let node = builder.node(entry.key());
+        for attribute in entry.each_entry() {
+            attribute.value().into_iter().for_each(|value| builder.attribute(node, attribute.key(), value));
         }
     }
     Some(builder)
 }
 
-fn read_pools(at: &At) -> Option<Vec<(String, Pool)>> {
-    let pools = at.entries()?.filter_map(|entry| Some((entry.key().to_owned(), Pool::read(&entry)?)));
-    let pools: Vec<(String, Pool)> = pools.collect();
-    let nodes: u64 = pools.iter().map(|(_, pool)| u64::from(pool.count)).sum();
-    let most = at.findings.limits.nodes;
-    if nodes > most {
-        at.refuse(format!("{nodes} nodes are too many; at most {most} are generated"), None);
-        return None;
-    }
-    Some(pools)
-}
-
-/// Findings without a place in the graph file are reported where the scenario names it; the others where they are.
-fn import_file(at: &At, path: &str, format: Option<Format>, directed: bool) -> Option<ContainerBuilder> {
-    match import::read(&at.findings.folder().join(path), format, directed) {
-        Ok(imported) => {
-            imported.notices.iter().for_each(|notice| at.findings.notice(format!("{path}: {notice}")));
-            Some(imported.builder)
-        }
-        Err(found) => {
-            for finding in found {
-                match finding.place {
-                    Some(_) => at.findings.add(finding),
-                    None => {
-                        let message = format!("{}: {}", finding.file.display(), finding.message);
-                        at.refuse(message, finding.hint);
-                    }
-                }
-            }
-            None
-        }
-    }
-}
-
-fn read_nodes(at: &At) -> Option<Option<ContainerBuilder>> {
-    let mut builder = ContainerBuilder::default();
-    for entry in at.entries()? {
-        let node = builder.node(entry.key());
-        for attribute in entry.entries().into_iter().flatten() {
-            if let Some(value) = attribute.value() {
-                builder.attribute(node, attribute.key(), value);
-            }
-        }
-    }
-    Some(Some(builder))
-}
-
-fn with_edges(mut builder: ContainerBuilder, edges: Option<At>) -> ContainerBuilder {
-    let Some(at) = edges else { return builder };
-    let graphs = Graphs { nodes: Names::of_builder(&builder), ..Graphs::new(None) };
-    let at = at.among(&graphs);
-    let edges: Vec<Edge> = at.list().into_iter().flatten().filter_map(|item| read_edge(&item)).collect();
-    drop(graphs);
-    edges.into_iter().for_each(|edge| builder.edge(edge));
-    builder
-}
-
 fn read_edge(at: &At) -> Option<Edge> {
     if at.is_list() {
-        let [from, to] = at.pair()?.map(|end| ContainerId::read(&end));
-        return Some(Edge { from: from?, to: to?, directed: false, attributes: Default::default() });
+        let (from, to) = at.both(ContainerId::read)?;
+        return Some(Edge { from, to, directed: false, attributes: Default::default() });
     }
-    let Link { from, to, directed, attributes } = Link::read(at)?;
-    Some(Edge { from, to, directed, attributes: attributes.into() })
+    let at = at.declared_fields()?;
+    let (from, to, attributes) =
+        (at.field("from"), at.field("to"), BTreeMap::from_iter(at.attributes()).into());
+    Some(Edge { directed: at.field("directed")?, from: from?, to: to?, attributes })
+}
+
+/// Gives an attribute to the nodes. Without a builder its declaration is only checked.
+fn lay(at: &At, builder: Option<&mut ContainerBuilder>, seed: u64) -> Option<()> {
+    let overlay = Overlay::read(&At { nodes: builder.as_ref().map(|builder| builder.names()), ..*at })?;
+    let (builder, value) = (builder?, at.each_entry().next()?);
+    if let Overlay::Copy(name) = &overlay {
+        value.find(NO_ATTRIBUTE, name, builder.attributes())?;
+    }
+    attributes::lay(builder, at.key(), &overlay, seed).map_err(|error| value.refuse(error, None)).ok()
+}
+
+/// Weights by value. Keys are strings, unless they are written as numbers or booleans.
+fn read_choice(at: &At) -> Option<Overlay> {
+    let weights = match at.is_mapping() {
+        true => at.strictly(|at| at.read_entries(|entry| entry.key_value().zip(entry.number())))?,
+        false => at.all()?.into_iter().map(|value| (value, 1.0)).collect(),
+    };
+    Some(Overlay::Choice(weights))
 }

@@ -1,18 +1,17 @@
-//! Durations as the scenario format writes them: a number and a unit, `5ms`.
+//! Durations as the scenario format writes them: a number and a unit, `5ms`. And shares as percentages, such as `95 %`.
 
-use huddle_problem::diagnostic::quoted;
-use huddle_problem::plan::Nanos;
+use super::prelude::*;
 
 /// What a duration looks like, for messages.
 pub const FORM: &str = "a number with a unit (`ns`, `us`, `ms`, `s`, `min`, `h` or `d`), such as `5ms`";
 
-/// The units with their length in nanoseconds.
-pub const UNITS: [(&str, f64); 7] =
-    [("ns", 1.0), ("us", 1e3), ("ms", 1e6), ("s", 1e9), ("min", 60e9), ("h", 3_600e9), ("d", 86_400e9)];
-
 /// The names of the units.
-pub const UNIT_NAMES: [&str; 7] =
-    [UNITS[0].0, UNITS[1].0, UNITS[2].0, UNITS[3].0, UNITS[4].0, UNITS[5].0, UNITS[6].0];
+pub const UNITS: [&str; 7] = ["ns", "us", "ms", "s", "min", "h", "d"];
+
+/// The length of a unit in nanoseconds.
+pub fn nanos_of(unit: &str) -> Option<f64> {
+    Some([1.0, 1e3, 1e6, 1e9, 60e9, 3_600e9, 86_400e9][UNITS.iter().position(|known| *known == unit)?])
+}
 
 /// What [`parse`] takes, as a regular expression; it also takes some durations that are too small or too large.
 pub const PATTERN: &str = r"^\s*(\+?([0-9]+\.?[0-9]*|\.[0-9]+)|-[0.]+)\s*(ns|us|ms|s|min|h|d)\s*$";
@@ -49,12 +48,13 @@ pub fn parse(text: &str) -> Result<Nanos, DurationError> {
     if unit.is_empty() {
         return Err(DurationError::NoUnit(text.to_owned()));
     }
-    match UNITS.iter().find(|(name, _)| *name == unit) {
-        Some((_, nanos)) => {
-            in_nanos(number * nanos).ok_or_else(|| DurationError::OutOfRange(text.to_owned()))
-        }
-        None => Err(DurationError::UnknownUnit(unit.to_owned())),
-    }
+    let nanos = nanos_of(unit).ok_or_else(|| DurationError::UnknownUnit(unit.to_owned()))?;
+    in_nanos(number * nanos).ok_or_else(|| DurationError::OutOfRange(text.to_owned()))
+}
+
+/// The duration that a value is, if it is one.
+pub fn of(node: &Node) -> Option<Nanos> {
+    parse(node.text()?).ok()
 }
 
 /// A number of nanoseconds as a duration; `None` when it is negative, not finite, beyond the longest duration, or
@@ -63,6 +63,19 @@ pub fn in_nanos(nanos: f64) -> Option<Nanos> {
     let rounded = nanos.round();
     let vanishes = nanos > 0.0 && rounded == 0.0;
     ((0.0..=NANOS_MAX).contains(&rounded) && !vanishes).then_some(rounded as Nanos)
+}
+
+/// The regular expression of percentages up to 999 %.
+pub const PERCENT: &str = r"^[0-9]{1,3}(\.[0-9]{1,4})?\s*%$";
+
+/// A percentage with up to six digits and four decimals, in millionths; `None` if the text is something else.
+pub fn millionths(text: &str) -> Option<u64> {
+    let digits = text.strip_suffix('%')?.trim_end();
+    let (whole, decimals) = digits.split_once('.').unwrap_or((digits, "0"));
+    let fits = |digits: &str, most| {
+        (1..=most).contains(&digits.len()) && digits.bytes().all(|digit| digit.is_ascii_digit())
+    };
+    format!("{whole}{decimals:0<4}").parse().ok().filter(|_| fits(whole, 6) && fits(decimals, 4))
 }
 
 #[cfg(test)]
@@ -97,7 +110,7 @@ mod tests {
         for number in
             ["5", "0", "1.5", ".5", "5.", "+5", "-5", "-0", "-0.0", "1e3", "", ".", "+", "-.0", "inf"]
         {
-            for (unit, _) in UNITS {
+            for unit in UNITS {
                 for text in
                     [format!("{number}{unit}"), format!(" {number} {unit} "), format!("{number}{unit}x")]
                 {
@@ -106,5 +119,15 @@ mod tests {
             }
         }
         assert!(!pattern.is_match("5") && !pattern.is_match("-5ms") && !pattern.is_match("5 hours"));
+    }
+
+    #[test]
+    fn percentages_have_up_to_four_decimals() {
+        let read = |text: &str| millionths(text);
+        assert_eq!(
+            ["95 %", "130%", "0.0001 %", "99.95 %"].map(read),
+            [950_000, 1_300_000, 1, 999_500].map(Some)
+        );
+        assert_eq!(["95", "1e2 %", "-5 %", "%", ".5 %", "5. %", "1.23456 %"].map(read), [None; 7]);
     }
 }

@@ -6,13 +6,9 @@ mod trace;
 use std::sync::Arc;
 
 use huddle_problem::mobility::{Entity, Point, WayPoint};
-use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::random::{Purpose, draw, unit};
 
-use super::reader::At;
-use super::section::{Readable, section};
-use crate::format::shape::{Form, Map};
-
+use super::prelude::*;
 pub use plane::Plane;
 use trace::Trace;
 
@@ -23,13 +19,13 @@ const MOST_ENTITIES: usize = 1_000_000;
 const MOST_POINTS: usize = 10_000_000;
 
 /// Entities by name.
-pub const ENTITIES: Map = Map { from: "names of entities", to: Group::FORM, least: 1 };
+pub const ENTITIES: Form = Form::Map(&by("names of entities", Movers::FORM, 1));
 
 section! {
     /// Something that moves. It is there from the first to the last point of its way.
-    struct Group("entities") {
+    struct Movers("entities") {
         /// what it is
-        r#type: Option<String> = Name("a type").such_as(&["car"]),
+        r#type: Option<Arc<str>> = Name("a type").such_as(&["car"]),
         /// a list of time, x and y, in metres; in between it goes straight on at a constant speed. If nodes have latitude and longitude, x
         /// and y count from the middle of all nodes
         way: Vec<WayPoint> = List(&List(&Any(&[Duration, COORDINATE]), 3), 2)
@@ -60,74 +56,62 @@ section! {
     }
 }
 
-/// Reads the section.
+/// Reads the section; what does not fit is left out.
 pub fn read(at: &At, plane: &Plane) -> Option<Vec<Entity>> {
-    let before = at.findings.count();
     let (mut entities, mut points): (Vec<Entity>, usize) = (Vec::new(), 0);
     for (number, entry) in at.entries()?.enumerate() {
-        let Some(group) = Group::read(&entry) else { continue };
-        let kind: Arc<str> = group.r#type.as_deref().unwrap_or_default().into();
-        let gap = group.trace.as_ref().and_then(|trace| trace.gap);
+        let Some(group) = Movers::read(&entry) else { continue };
+        let kind = group.r#type.clone().unwrap_or_default();
+        let longest_leg = group.trace.as_ref().and_then(|trace| trace.gap).unwrap_or(Nanos::MAX);
         let ways = group.ways(&entry, plane, (number as u64) << 32).unwrap_or_default();
         points += ways.iter().map(|(_, way)| way.len()).sum::<usize>();
-        entities.extend(ways.into_iter().map(|(name, way)| {
+        for (name, way) in ways {
             let name =
-                if name.is_empty() { entry.key().into() } else { format!("{}-{name}", entry.key()).into() };
-            Entity { name, kind: Arc::clone(&kind), way, longest_leg: gap.unwrap_or(Nanos::MAX) }
-        }));
+                if name.is_empty() { entry.key().to_owned() } else { format!("{}-{name}", entry.key()) };
+            entities.push(Entity { name: name.into(), kind: Arc::clone(&kind), way, longest_leg });
+        }
         if entities.len() > MOST_ENTITIES || points > MOST_POINTS {
             let message = format!("more than {MOST_ENTITIES} entities or {MOST_POINTS} points are too many");
-            entry.refuse(message, None);
-            return None;
+            return entry.fail(message, None);
         }
     }
-    (at.findings.count() == before).then_some(entities)
+    Some(entities)
 }
 
 /// A way, and what is added to the name of its group.
-type Named = (String, Vec<WayPoint>);
+type NamedWay = (String, Vec<WayPoint>);
 
-impl Group {
+impl Movers {
     /// The ways of its entities; random ones are numbered from `first` on.
-    fn ways(self, at: &At, plane: &Plane, first: u64) -> Option<Vec<Named>> {
+    fn ways(self, at: &At, plane: &Plane, first: u64) -> Option<Vec<NamedWay>> {
         if let Some(trace) = self.trace {
-            return trace.ways(&at.entry("trace")?, plane);
+            return trace.ways(&at.get("trace")?, plane);
         }
         let Some(walk) = self.walk else { return Some(vec![(String::new(), self.way)]) };
         if plane.corners[0] == plane.corners[1] {
-            at.refuse("there is nowhere to go: all container nodes stand at the same place", None);
-            return None;
+            return at.fail("there is nowhere to go: all container nodes stand at the same place", None);
         }
-        let seed = walk.seed.unwrap_or(at.graphs().built?.seed);
-        let Some(count) = self.count else {
-            return Some(vec![(String::new(), walk.way(plane.corners, seed, first))]);
-        };
-        let (mut ways, mut points) = (Vec::new(), 0);
-        for number in 0..count {
-            let way = walk.way(plane.corners, seed, first | number);
+        let seed = walk.seed.unwrap_or(at.built?.seed);
+        let mut points = 0;
+        let ways = (0..self.count.unwrap_or(1)).map_while(|number| {
+            let way = (points <= MOST_POINTS).then(|| walk.way(plane.corners, seed, first | number))?;
             points += way.len();
-            ways.push((number.to_string(), way));
-            if points > MOST_POINTS {
-                break;
-            }
-        }
-        Some(ways)
+            Some((self.count.map_or(String::new(), |_| number.to_string()), way))
+        });
+        Some(ways.collect())
     }
 }
 
 fn read_way(at: &At) -> Option<Vec<WayPoint>> {
     let mut way: Vec<WayPoint> = Vec::new();
     for point in at.list()? {
-        let values: Vec<At> = point.list()?.collect();
-        let [time, x, y] = values.as_slice() else {
-            point.refuse("a point has a time, x and y", Some("[16.667s, 500, 0]".to_owned()));
-            return None;
+        let Some([time, x, y]) = point.list()?.collect_array() else {
+            return point.fail("a point has a time, x and y", "[16.667s, 500, 0]");
         };
         let (time_at, x, y) = (time.duration(), x.number(), y.number());
         let (at, place) = (time_at?, Point { x: x?, y: y? });
         if way.last().is_some_and(|last| last.at >= at) {
-            time.refuse("the times of a way must rise", None);
-            return None;
+            return time.fail("the times of a way must rise", None);
         }
         way.push(WayPoint { at, place });
     }
@@ -135,11 +119,8 @@ fn read_way(at: &At) -> Option<Vec<WayPoint>> {
 }
 
 fn read_speeds(at: &At) -> Option<[f64; 2]> {
-    let [least, most] = at.pair()?.map(|speed| speed.number());
-    if least? > most? {
-        at.refuse("the first speed is the lowest", None);
-    }
-    Some([least?, most?])
+    let (least, most) = at.both(f64::read)?;
+    if least > most { at.fail("the first speed is the lowest", None) } else { Some([least, most]) }
 }
 
 impl Walk {

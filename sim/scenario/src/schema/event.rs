@@ -2,21 +2,129 @@
 //!
 //! Events are read in the order of time, since a change of the request starts from the one before it.
 
-mod sections;
-
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use huddle_problem::model::{Composition, Condition, ContainerId, Request, RequestId};
+use huddle_problem::model::{Composition, Condition, Request, RequestId};
 use huddle_problem::plan::faults::{Churn, ChurnKind, Fault, FaultEvent, Faults, RequestChange};
-use huddle_problem::plan::{Distribution, Nanos, SECOND};
 
-use super::reader::At;
-use super::request::{Copies, Parts};
-use super::section::Readable;
+use super::lookup::{NODE_LIST, NODES, SELECTOR, VALUES, read_any, read_nodes};
+use super::prelude::*;
+use super::request::{self, RequestNames};
 use super::{condition, duration};
-use crate::tree::{Content, Node};
-pub use sections::EVENTS;
-use sections::{ACTIONS, AnyAttribute, Around, Attributes, Event, Upgrade};
+
+/// The section: a list of events, or nothing.
+pub const EVENTS: Form = Form::Any(&[Form::List(&Event::FORM, 0), Form::Nothing]);
+
+const LINK: Form = Form::Pair(&ContainerId::FORM);
+
+section! {
+    /// Something that happens at a time, or at a rate.
+    struct Event("event") {
+        /// when it happens
+        at: Option<Nanos> = Duration.such_as(&["2s"]),
+        /// events per second on average, above 0
+        rate: Option<f64> = Number(0.0, 1e6).such_as(&["0.5"]),
+        /// when events at a rate begin
+        from: Nanos = Duration.or("0s"),
+        /// when events at a rate end
+        until: Option<Nanos> = Duration.such_as(&["10s"]),
+        /// after how long it is undone, unless another outage of the same node or link lasts longer; at a rate it may be drawn
+        lasts: Option<Distribution> = Distribution::FORM.such_as(&["500ms"]),
+        /// whether a restarting node keeps what it knew
+        memory: bool = Boolean.or("false"),
+        /// nodes stop without notice; at a rate, one of these nodes, or of `any`
+        "crash" = NODES.such_as(&["B", "{zone: a}", "any"]),
+        /// nodes start again
+        "restart" = NODES.such_as(&["B"]),
+        /// nodes tell their neighbours and leave; at a rate, one of these nodes, or of `any`
+        "leave" = NODES.such_as(&["D"]),
+        /// nodes join; if this is the first event of a node, it was absent before
+        "join" = NODES.such_as(&["E"]),
+        /// nodes take no jobs any more, and those that run there are placed again
+        "drain" = NODES.such_as(&["B", "{zone: [a, b]}"]),
+        /// nodes are drained, go down and return, some at a time
+        "upgrade" = Upgrade::FORM.such_as(&["{nodes: {zone: a}, takes: 30s}"]),
+        /// the link between two nodes fails, both ways; at a rate one at these nodes, or at `any`
+        "link_down" = Any(&[LINK, ContainerId::FORM, NODE_LIST, SELECTOR]).such_as(&["[A, B]"]),
+        /// the link between two nodes works again
+        "link_up" = LINK.such_as(&["[A, B]"]),
+        /// cuts these nodes off from the others; at a rate, the nodes around a random one
+        "partition" = Any(&[ContainerId::FORM, NODE_LIST, SELECTOR, AROUND.form])
+            .such_as(&["[A, B]", "{zone: a}", "{hops: 1}"]),
+        /// ends all partitions; always `true`
+        "heal" = Boolean,
+        /// attributes of a node change; at a rate, one attribute of some node
+        "attributes" = Any(&[Attributes::FORM, AnyAttribute::FORM])
+            .such_as(&["{node: A, values: {rank: 7, group: null}}"]),
+        /// the request from now on; keys that are left out stay unchanged
+        "request" = REQUEST,
+    }
+    One(&["at", "rate"]);
+    One(&["crash", "restart", "leave", "join", "drain", "upgrade", "link_down", "link_up", "partition", "heal",
+        "attributes", "request"]);
+    With("from", &["rate"]);
+    With("until", &["rate"]);
+    With("rate", &["until"]);
+    With("lasts", &["crash", "leave", "drain", "link_down", "partition"]);
+    With("memory", &["restart", "crash"]);
+    Without("rate", &["restart", "join", "drain", "upgrade", "link_up", "heal", "request"]);
+}
+
+section! {
+    /// Nodes that are replaced, so many at a time. Each takes no jobs any more, so that those that run there move; then it is down for a while, and returns empty. Then the next ones follow.
+    struct Upgrade("event.upgrade") {
+        /// the nodes
+        nodes: Vec<ContainerId> = NODES.required().such_as(&["{zone: a}"]) => read_nodes,
+        /// how many at a time
+        at_once: u32 = Whole(1, u32::MAX as i128).or("1"),
+        /// how long a node takes no jobs before it goes down
+        notice: Nanos = Duration.or("5s"),
+        /// how long a node is down
+        takes: Nanos = Duration.required().such_as(&["30s"]),
+    }
+}
+
+const AROUND: Reader<ChurnKind> = reader! {
+    /// The nodes around a random one.
+    ChurnKind::Partition("event.partition") {
+        /// how far it reaches
+        hops = u32::FORM.required(),
+    }
+};
+
+section! {
+    /// Attributes of a node, or of several, that change.
+    struct Attributes("event.attributes") {
+        /// the container node
+        node: Vec<ContainerId> = NODES.required().such_as(&["A", "{zone: a}"]) => read_nodes,
+        /// its new values; `null` removes an attribute
+        values: BTreeMap<String, Option<Value>> = Map(&by("attributes", Any(&[Value, Nothing]), 1))
+            .required().such_as(&["{rank: 7}"]) => read_changes,
+    }
+}
+
+section! {
+    /// An attribute of a random node that changes to a random value.
+    struct AnyAttribute("event.attributes at a rate") {
+        /// one of these nodes; by default of all
+        nodes: Vec<ContainerId> = NODES => read_any,
+        /// the attribute
+        attribute: String = Name("an attribute").required().such_as(&["rank"]),
+        /// the values that it may change to
+        values: Vec<Value> = VALUES.required().such_as(&["[1, 2, 3]"]) => |at| at.all::<Value>(),
+    }
+}
+
+const REQUEST: Form = declare! {
+    /// The request from now on. Without `conditions`, the old ones stay while enough of their nodes are requested.
+    ("event.request") {
+        "nodes" = request::NODES,
+        /// all conditions
+        "conditions" = condition::LIST,
+    }
+    Some(&["nodes", "conditions"]);
+};
 
 /// Request nodes and conditions that all changes of the request may have together: each is kept whole.
 const CHANGES_MAX: usize = 1_000_000;
@@ -25,10 +133,9 @@ const CHANGES_MAX: usize = 1_000_000;
 const DRAWN_MAX: f64 = 100_000.0;
 
 /// Reads events one after another.
-#[derive(Default)]
 struct Events {
-    /// The request nodes that stand for several copies after the events so far.
-    copies: Copies,
+    /// The names of request nodes after the events so far: the number of copies can change.
+    names: Option<RequestNames>,
     /// The request after the events so far; `None` where it has findings, or where there is none.
     latest: Option<RequestChange>,
     /// Request nodes and conditions of all changes so far.
@@ -38,159 +145,139 @@ struct Events {
 
 /// Reads the section; entries that do not fit are left out. `start` is the request at the start of the run.
 pub fn read(at: &At, start: Option<RequestChange>) -> Option<Faults> {
-    let copies = at.requests.map(|requests| requests.copies.clone()).unwrap_or_default();
-    let mut events = Events { copies, latest: start, ..Events::default() };
-    let mut entries: Vec<At> = at.list()?.collect();
-    entries.sort_by_cached_key(|entry| time_of(entry.node));
-    for entry in entries {
-        events.read_entry(&entry);
-    }
+    let mut events =
+        Events { names: at.requests.cloned(), latest: start, changed: 0, faults: Faults::default() };
+    at.list()?.sorted_by_cached_key(|entry| time_of(entry.node)).for_each(|entry| _ = events.read(&entry));
     Some(events.faults)
 }
 
+/// When an event happens; after all others if it does not say so.
+pub fn time_of(event: &Node) -> Nanos {
+    event.get("at").and_then(duration::of).unwrap_or(Nanos::MAX)
+}
+
 impl Events {
-    fn read_entry(&mut self, at: &At) -> Option<()> {
-        let event = Event::read(at)?;
-        let action = ACTIONS.into_iter().find(|action| at.entry(action).is_some())?;
-        let happening = at.entry(action)?;
-        if let Some(memory) = at.entry("memory").filter(|_| action == "crash" && event.lasts.is_none()) {
+    fn read(&mut self, entry: &At) -> Option<()> {
+        let event = Event::read(entry)?;
+        // The keys from `crash` on say what happens.
+        let at =
+            Event::FORM.section().names().skip_while(|key| *key != "crash").find_map(|key| entry.get(key))?;
+        if let Some(memory) = entry.get("memory").filter(|_| at.key() == "crash" && event.lasts.is_none()) {
             memory.refuse("a crash without `lasts` is for ever, so that no memory is left", None);
         }
-        match event.rate {
-            Some(rate) => {
-                let churn = read_drawn(&event, rate, action, at, &happening)?;
-                self.faults.churn.push(churn);
-                Some(())
-            }
-            None => self.read_timed(&event, action, at, &happening),
+        if event.rate.is_some() {
+            return read_churn(&event, entry, &at).map(|churn| self.faults.churn.push(churn));
         }
-    }
-
-    fn read_timed(&mut self, event: &Event, action: &str, entry: &At, at: &At) -> Option<()> {
-        let some = |at: &At| at.graphs().read_nodes(at).into_iter();
         let lasts = match event.lasts {
             Some(Distribution::Constant(lasts)) => Some(lasts),
             Some(_) => {
-                return entry.entry("lasts")?.unfit_for("a duration: only events at a `rate` draw theirs");
+                return entry.get("lasts")?.unfit_for("a duration: only events at a `rate` draw theirs");
             }
             None => None,
         };
-        let link = || {
-            let [from, to] = at.pair()?.map(|end| ContainerId::read(&end));
-            at.graphs().built?.link([from?, to?], entry)
+        let (memory, has_request) = (event.memory, at.document().has("request"));
+        let each = |fault: &dyn Fn(ContainerId) -> Fault| {
+            Some(read_nodes(&at)?.into_iter().map(fault).collect_vec())
         };
-        let memory = event.memory;
-        let faults = match action {
-            "crash" => some(at).map(if memory { Fault::Pause } else { Fault::Crash }).collect(),
-            "restart" => some(at).map(|node| Fault::Restart { node, memory }).collect(),
-            "leave" => some(at).map(Fault::Leave).collect(),
-            "join" => some(at).map(Fault::Join).collect(),
-            "drain" if has_request(at) => {
-                let hint = "`leave` fits".to_owned();
-                at.findings.refuse(&at.key_spot(), "there are no jobs that could move", Some(hint));
-                return None;
+        let link = || entry.link(at.both(ContainerId::read)?);
+        let faults = match at.key() {
+            "crash" => each(if memory { &Fault::Pause } else { &Fault::Crash })?,
+            "restart" => each(&|node| Fault::Restart { node, memory })?,
+            "leave" => each(&Fault::Leave)?,
+            "join" => each(&Fault::Join)?,
+            "drain" if has_request => {
+                at.on_key().fail("there are no jobs that could move", "`leave` fits")?
             }
-            "drain" => some(at).map(Fault::Drain).collect(),
-            "upgrade" => return self.read_upgrade(at, event.at),
-            "link_down" => link().map(|[from, to]| vec![Fault::LinkDown(from, to)])?,
-            "link_up" => link().map(|[from, to]| vec![Fault::LinkUp(from, to)])?,
-            "partition" => vec![Fault::Partition(some(at).collect())],
-            "heal" => {
-                if !at.boolean()? {
-                    at.refuse("`heal: false` heals nothing", None);
-                }
-                vec![Fault::Heal]
+            "drain" => each(&Fault::Drain)?,
+            "upgrade" => {
+                return Upgrade::read(&at)
+                    .zip(event.at)
+                    .map(|(upgrade, at)| self.upgrade(upgrade, at, has_request));
             }
+            "link_down" => link().map(|(from, to)| vec![Fault::LinkDown(from, to)])?,
+            "link_up" => link().map(|(from, to)| vec![Fault::LinkUp(from, to)])?,
+            "partition" => vec![Fault::Partition(read_nodes(&at)?)],
+            "heal" if at.boolean()? => vec![Fault::Heal],
+            "heal" => at.fail("`heal: false` heals nothing", None)?,
             "attributes" => {
-                let Attributes { node, values } = Attributes::read(at)?;
+                let Attributes { node, values } = Attributes::read(&at)?;
                 node.into_iter().map(|node| Fault::Attributes { node, values: values.clone() }).collect()
             }
-            _ => vec![Fault::Request(Arc::new(self.read_request(entry, at)?))],
+            _ if has_request => vec![Fault::Request(Arc::new(self.read_request(entry, &at)?))],
+            _ => at.on_key().fail("there is no `request` that could change", None)?,
         };
-        let at = event.at?;
-        self.faults.events.extend(faults.into_iter().map(|fault| FaultEvent { at, fault, lasts }));
-        Some(())
+        event.at.map(|at| {
+            self.faults.events.extend(faults.into_iter().map(|fault| FaultEvent { at, fault, lasts }))
+        })
     }
 
-    /// Drains nodes, so many at a time, and takes them down for a while.
-    fn read_upgrade(&mut self, at: &At, begins: Option<Nanos>) -> Option<()> {
-        let Upgrade { nodes, at_once, notice, takes } = Upgrade::read(at)?;
-        let lasts = notice.saturating_add(takes);
-        let mut time = begins?;
+    /// Drains nodes, so many at a time, and takes them down for a while. A request has no jobs that could be drained.
+    fn upgrade(
+        &mut self,
+        Upgrade { nodes, at_once, notice, takes }: Upgrade,
+        mut time: Nanos,
+        has_request: bool,
+    ) {
         for group in nodes.chunks(at_once as usize) {
             let events = |at: Nanos, fault: fn(ContainerId) -> Fault, lasts: Nanos| {
                 group.iter().map(move |node| FaultEvent { at, fault: fault(*node), lasts: Some(lasts) })
             };
-            if !has_request(at) {
-                self.faults.events.extend(events(time, Fault::Drain, lasts));
-            }
+            self.faults.events.extend(events(time, Fault::Drain, notice + takes).filter(|_| !has_request));
             self.faults.events.extend(events(time.saturating_add(notice), Fault::Leave, takes));
-            time = time.saturating_add(lasts);
+            time = time.saturating_add(notice + takes);
         }
-        Some(())
     }
 
     /// The request after a change: nodes that it does not list are absent and fit nothing.
     fn read_request(&mut self, entry: &At, at: &At) -> Option<RequestChange> {
-        if !has_request(at) {
-            at.findings.refuse(&at.key_spot(), "there is no `request` that could change", None);
-            return None;
+        let at = Some(at).filter(|_| self.changed <= CHANGES_MAX)?.declared_fields()?;
+        let (listed, names) = at.optional("nodes", |at| request::read_nodes(at, request::NODE)).unzip();
+        if let Some((known, listed)) = self.names.as_mut().zip(names) {
+            known.copies = listed.copies;
         }
-        if self.changed > CHANGES_MAX {
-            return None;
-        }
-        let listed = sections::Request::read(at)?.nodes.map(|(nodes, copies)| {
-            self.copies = copies;
-            nodes
-        });
-        let names = at.requests.map(|requests| requests.names.clone());
-        let requests = names.map(|names| Parts { names, copies: self.copies.clone() });
         let conditions =
-            at.naming(requests.as_ref()).entry("conditions").and_then(|at| condition::read_all(&at));
+            At { requests: self.names.as_ref(), ..at }.optional("conditions", condition::read_all);
         let latest = self.latest.as_mut()?;
         self.changed += latest.request.nodes.len() + latest.conditions.len();
         if self.changed > CHANGES_MAX {
             let message = format!(
                 "the changes of the request have more than {CHANGES_MAX} nodes and conditions together"
             );
-            entry.refuse(message, None);
-            self.latest = None;
-            return None;
+            return entry.fail(message, None);
         }
         if let Some(listed) = listed {
             latest.request.nodes.iter_mut().for_each(|node| node.fits.clear());
             for node in listed {
-                if let Some(position) = at.requests?.names.get_index_of(&*node.name) {
-                    latest.request.nodes[position] = node;
-                }
+                let position = at.requests?.names.get_index_of(&*node.name)?;
+                latest.request.nodes[position] = node;
             }
         }
-        let mut before = std::mem::take(&mut latest.conditions);
-        if conditions.is_some() {
-            before.retain(is_of_request);
-        }
-        let before = before.into_iter().filter_map(|old| kept(old, &latest.request));
+        let stays = conditions.is_none();
+        let before =
+            std::mem::take(&mut latest.conditions).into_iter().filter(|old| stays || is_of_request(old));
+        let before = before.filter_map(|old| kept(old, &latest.request));
         latest.conditions = conditions.into_iter().flatten().chain(before).collect();
         Some(latest.clone())
     }
 }
 
-/// Whether there is a request that can change, and not jobs.
-fn has_request(at: &At) -> bool {
-    at.document_itself().entry("request").is_some()
+/// New values by attribute; `None` removes one.
+fn read_changes(at: &At) -> Option<BTreeMap<String, Option<Value>>> {
+    at.read_entries(|entry| {
+        Some((entry.key().to_owned(), if entry.is_null() { None } else { Some(entry.value()?) }))
+    })
 }
 
-fn read_drawn(event: &Event, per_second: f64, action: &str, entry: &At, at: &At) -> Option<Churn> {
-    let (kind, nodes) = match action {
-        "crash" => (ChurnKind::Crash { memory: event.memory }, at.any_nodes()?),
-        "leave" => (ChurnKind::Leave, at.any_nodes()?),
-        "link_down" => (ChurnKind::Link, at.any_nodes()?),
-        "partition" if at.entry("hops").is_none() => {
-            let hint = Some("say how far it reaches: `{hops: 1}`".to_owned());
-            at.refuse("a partition at a rate is around a random node", hint);
-            return None;
+/// Reads what happens at a rate, which stands at `at`.
+fn read_churn(event: &Event, entry: &At, at: &At) -> Option<Churn> {
+    let (kind, nodes) = match at.key() {
+        "crash" => (ChurnKind::Crash { memory: event.memory }, read_any(at)?),
+        "leave" => (ChurnKind::Leave, read_any(at)?),
+        "link_down" => (ChurnKind::Link, read_any(at)?),
+        "partition" if at.has("hops") => ((AROUND.read)(at)?, Vec::new()),
+        "partition" => {
+            at.fail("a partition at a rate is around a random node", "say how far it reaches: `{hops: 1}`")?
         }
-        "partition" => (ChurnKind::Partition { hops: Around::read(at)?.hops }, Vec::new()),
         "attributes" => {
             let AnyAttribute { nodes, attribute: name, values } = AnyAttribute::read(at)?;
             (ChurnKind::Attribute { name, values }, nodes)
@@ -198,7 +285,7 @@ fn read_drawn(event: &Event, per_second: f64, action: &str, entry: &At, at: &At)
         // The declaration refuses all others.
         _ => return None,
     };
-    let (from, until, rate) = (event.from, event.until?, entry.entry("rate")?);
+    let (per_second, from, until, rate) = (event.rate?, event.from, event.until?, entry.get("rate")?);
     let expected = per_second * until.saturating_sub(from) as f64 / SECOND as f64;
     if per_second == 0.0 {
         rate.refuse("a rate is above 0", None);
@@ -206,17 +293,9 @@ fn read_drawn(event: &Event, per_second: f64, action: &str, entry: &At, at: &At)
         rate.refuse("`from` is not before `until`", None);
     } else if expected > DRAWN_MAX {
         let message = format!("about {expected:.0} events are too many; at most {DRAWN_MAX} are drawn");
-        rate.refuse(message, Some("a lower `rate` or an earlier `until` fits".to_owned()));
+        rate.refuse(message, "a lower `rate` or an earlier `until` fits");
     }
     Some(Churn { per_second, from, until, kind, lasts: event.lasts, nodes })
-}
-
-/// When an event happens; after all others if it does not say so.
-pub fn time_of(event: &Node) -> Nanos {
-    match event.get("at").map(|time| &time.content) {
-        Some(Content::Text(time)) => duration::parse(time).unwrap_or(Nanos::MAX),
-        _ => Nanos::MAX,
-    }
 }
 
 /// Whether a condition comes from the section `request`, and not from `conditions`.
@@ -225,18 +304,17 @@ fn is_of_request(condition: &Condition) -> bool {
 }
 
 /// What is left of a condition when only some request nodes are there.
-fn kept(condition: Condition, request: &Request) -> Option<Condition> {
+fn kept(mut condition: Condition, request: &Request) -> Option<Condition> {
     let is_there = |node: &RequestId| request.nodes[node.index()].is_requested();
-    match condition {
-        Condition::Attribute(condition) => {
-            is_there(&condition.node).then_some(Condition::Attribute(condition))
-        }
-        Condition::Composition(mut condition) => {
+    let is_left = match &mut condition {
+        Condition::Attribute(condition) => is_there(&condition.node),
+        Condition::Composition(condition) => {
             match condition.composition {
                 Composition::Together => condition.nodes = request.requested().collect(),
                 _ => condition.nodes.retain(is_there),
             }
-            (condition.nodes.len() >= 2).then_some(Condition::Composition(condition))
+            condition.nodes.len() >= 2
         }
-    }
+    };
+    is_left.then_some(condition)
 }

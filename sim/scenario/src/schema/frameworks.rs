@@ -2,17 +2,12 @@
 
 use std::sync::Arc;
 
-use huddle_problem::framework::{
-    Backlog, Controller, Fixed, Framework, Greedy, Pid, Proportional, Ratio, Windup,
-};
-use huddle_problem::model::{ContainerId, Demand};
-use huddle_problem::plan::{Distribution, Nanos};
+use huddle_problem::framework::*;
+use huddle_problem::model::Demand;
 use huddle_problem::workload::{Kind, Resource, Room, Source, Until, Workload};
 
-use super::reader::At;
-use super::section::{Readable, choice, section, words};
+use super::prelude::*;
 use super::workload;
-use crate::format::shape::{Form, Map};
 
 /// The most hosts that a controller can ask for.
 const MOST_HOSTS: i128 = 10_000_000;
@@ -20,19 +15,17 @@ const MOST_HOSTS: i128 = 10_000_000;
 /// The most steps of a controller.
 const MOST_STEPS: Nanos = 1_000_000_000;
 
-const GREEDY: &str = "greedy";
-
 words!(Ratio { ToPending, ToAll });
 words!(Windup { Outward, Always });
 
 /// Frameworks by name.
-pub const FRAMEWORKS: Map = Map { from: "names of frameworks", to: Queue::FORM, least: 1 };
+pub const FRAMEWORKS: Form = Form::Map(&by("names of frameworks", Settings::FORM, 1));
 
 section! {
     /// A queue of jobs that takes hosts from the container, and gives them back. Jobs run first come, first served.
-    struct Queue("frameworks") {
+    struct Settings("frameworks") {
         /// its jobs; each needs as many hosts as its demand fills, and must end
-        workload: Workload = workload::Declared::FORM.required().such_as(&[
+        workload: Workload = workload::WORKLOAD.form.required().such_as(&[
             "{jobs: {web: {demand: {cpu: 2}, lifetime: 1min}}, arrivals: {rate: 1}, until: {jobs: 100}}",
         ]) => read_workload,
         /// what it takes from an offer of a node
@@ -44,7 +37,7 @@ section! {
         /// the time from taking a host until jobs can run on it
         startup: Distribution = Distribution::FORM.or("0s").such_as(&["{uniform: [60s, 3min]}"]),
         /// how many hosts it holds; `greedy`: every offer while jobs wait
-        control: AnyController = AnyController::FORM.or(GREEDY).such_as(&["{fixed: 40}"]),
+        control: AnyController = AnyController::FORM.or("greedy").such_as(&["{fixed: 40}"]),
     }
 }
 
@@ -52,15 +45,15 @@ type AnyController = Arc<dyn Controller>;
 
 choice! {
     /// What says how many hosts a framework holds.
-    AnyController("frameworks.control") or Form::Word(&[GREEDY]) => |at| at.word().map(|_| Arc::new(Greedy) as _);
+    AnyController("frameworks.control") or Form::Word(&["greedy"]) => |at| at.word().map(|_| Arc::new(Greedy) as _);
     /// brings the ratio of running to pending jobs to a target
-    pid = Pid::FORM => |at| Some(Arc::new(Pid::read(at)?)),
+    "pid" = Pid::FORM => |at| Some(Arc::new(Pid::read(at)?)),
     /// takes hosts for a share of what waiting jobs need
-    proportional = Proportional::FORM => |at| Some(Arc::new(Proportional::read(at)?)),
+    "proportional" = Proportional::FORM => |at| Some(Arc::new(Proportional::read(at)?)),
     /// takes hosts for all waiting jobs, up to a maximum
-    backlog = Backlog::FORM => |at| Some(Arc::new(Backlog::read(at)?)),
+    "backlog" = Backlog::FORM => |at| Some(Arc::new(Backlog::read(at)?)),
     /// always holds so many hosts
-    fixed = Whole(0, MOST_HOSTS).such_as(&["40"]) => |at| Some(Arc::new(Fixed(at.integer()?))),
+    "fixed" = Whole(0, MOST_HOSTS).such_as(&["40"]) => |at| Some(Arc::new(Fixed(at.integer()?))),
 }
 
 section! {
@@ -99,50 +92,29 @@ section! {
 }
 
 fn read_gains(at: &At) -> Option<[f64; 3]> {
-    let gains: Vec<f64> = Readable::read(at)?;
-    <[f64; 3]>::try_from(gains)
-        .map_err(|_| at.refuse("there are three gains", Some("gains: [1.0, 0.2, 0.01]".to_owned())))
-        .ok()
+    let gains = at.list()?.filter_map(|gain| gain.number()).collect_array();
+    gains.or_else(|| at.fail("there are three gains", "gains: [1.0, 0.2, 0.01]"))
 }
 
-/// Reads all frameworks.
-pub fn read_all(at: &At) -> Option<Vec<Framework>> {
-    let container = &at.graphs().built?.container;
-    let read = |(number, entry): (usize, At)| {
-        let queue = Queue::read(&entry)?;
-        let has_room = |node| Room::of(&queue.workload.resources, container, node).fits(&queue.host);
-        if queue.host.iter().all(|amount| *amount == 0) {
-            let host = entry.entry("host")?;
-            host.refuse("a host needs some of a resource", Some("host: {cpu: 1}".to_owned()));
-        } else if !container.nodes().any(has_room) {
-            entry.entry("host")?.refuse("no node has room for such a host", None);
-        } else {
-            check_hosts(&entry, &queue);
-        }
-        Some(Framework {
-            name: entry.key().into(),
-            entry: queue.entry.unwrap_or(ContainerId::at(number % container.len())),
-            idle: queue.idle,
-            startup: queue.startup,
-            controller: queue.control,
-            host: queue.host,
-            workload: Arc::new(queue.workload),
-        })
-    };
-    let all: Vec<Option<Framework>> = at.entries()?.enumerate().map(read).collect();
-    all.into_iter().collect()
-}
-
-/// Refuses controllers that would take years: with so many steps until the limit of the run, or else until the last job arrives.
-pub fn refuse_endless(at: &At, frameworks: &[Framework], limit: Option<Nanos>) {
-    for (entry, framework) in at.entries().into_iter().flatten().zip(frameworks) {
-        let (time, interval) = (limit.or(framework.workload.until.time), framework.controller.interval());
-        let steps = time.zip(interval).map_or(0, |(time, interval)| time / interval.max(1));
-        if let Some(control) = entry.entry("control").filter(|_| steps > MOST_STEPS) {
+/// Reads all frameworks, for a run with this limit on its time.
+pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
+    let container = at.container()?;
+    let read = |(number, at): (usize, At)| {
+        let Settings { workload, host, entry, idle, startup, control: controller } = Settings::read(&at)?;
+        check_host(&at.get("host")?, &host, &workload, container);
+        // A controller could take years: until the limit of the run, or else until the last job arrives.
+        let steps = limit
+            .or(workload.until.time)
+            .zip(controller.interval())
+            .map_or(0, |(time, step)| time / step.max(1));
+        if steps > MOST_STEPS {
             let message = format!("it would take {steps} steps; at most {MOST_STEPS} fit");
-            control.refuse(message, Some("a longer `interval`, or an earlier end of the run".to_owned()));
+            at.get("control")?.refuse(message, "a longer `interval`, or an earlier end of the run");
         }
-    }
+        let (name, entry) = (at.key().into(), entry.unwrap_or(ContainerId::at(number % container.len())));
+        Some(Framework { name, workload: Arc::new(workload), entry, host, idle, startup, controller })
+    };
+    at.entries()?.enumerate().map(read).collect_vec().into_iter().collect()
 }
 
 /// Reads the jobs of a framework. They need an end, since hosts come back only then.
@@ -154,13 +126,10 @@ fn read_workload(at: &At) -> Option<Workload> {
     };
     let ends = listed || workload.kinds.iter().all(|kind| kind.lifetime.is_some());
     if !ends && workload.lifetime.is_none() {
-        at.refuse(
-            "nothing says how long jobs run",
-            Some("lifetime: {exponential: {mean: 10min}}".to_owned()),
-        );
+        at.refuse("nothing says how long jobs run", "lifetime: {exponential: {mean: 10min}}");
     }
-    if let Some(other) = at.entry("when_full") {
-        other.findings.refuse(&other.key_spot(), "jobs of a framework always wait for hosts", None);
+    if let Some(other) = at.get("when_full") {
+        other.on_key().refuse("jobs of a framework always wait for hosts", None);
     }
     let is_bound =
         |kind: &Kind| !kind.conditions.is_empty() || !kind.relations.is_empty() || !kind.running.is_empty();
@@ -172,12 +141,16 @@ fn read_workload(at: &At) -> Option<Workload> {
     Some(workload)
 }
 
-/// Refuses jobs that need a resource of which hosts have nothing.
-fn check_hosts(at: &At, queue: &Queue) {
-    let Queue { workload, host, .. } = queue;
-    for (resource, _) in host.iter().enumerate().filter(|(_, amount)| **amount == 0) {
-        let kind = workload.kinds.iter().find(|kind| kind.total(resource) > 0);
-        if let (Some(at), Some(kind)) = (at.entry("host"), kind) {
+/// Refuses a host for which no node has room, or which has nothing of a resource that jobs need.
+fn check_host(at: &At, host: &Demand, workload: &Workload, container: &Container) {
+    if host.iter().all(|amount| *amount == 0) {
+        return at.refuse("a host needs some of a resource", "host: {cpu: 1}");
+    }
+    if !container.nodes().any(|node| Room::of(&workload.resources, container, node).fits(host)) {
+        return at.refuse("no node has room for such a host", None);
+    }
+    for resource in host.iter().positions(|amount| *amount == 0) {
+        if let Some(kind) = workload.kinds.iter().find(|kind| kind.total(resource) > 0) {
             let name = &workload.resources[resource].name;
             at.refuse(format!("`{}` needs `{name}`, of which a host has nothing", kind.name), None);
         }

@@ -2,45 +2,37 @@
 //! Shortcuts may have their own latency.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::fmt::Display;
 
-use huddle_problem::diagnostic::quoted;
-use huddle_problem::model::{Container, ContainerId, Edge, LinkId, Value};
-use huddle_problem::plan::{Distribution, Latency, Nanos};
+use huddle_problem::model::LinkId;
+use huddle_problem::plan::Latency;
 use huddle_problem::random::sample_distribution;
 
-use super::distribution::LEAST;
-use super::duration::{self, UNIT_NAMES, UNITS};
-use super::reader::At;
-use super::section::{Readable, section};
-use crate::format::shape::{Form, Key, Rule, Section};
+use super::distribution::{DRAWN, LEAST};
+use super::duration;
+use super::prelude::*;
 
 /// The mean radius of the earth in kilometres (IUGG: (2a + b) / 3 of the GRS 80 ellipsoid).
 const EARTH_RADIUS_KM: f64 = 6_371.008_8;
 
 /// What fits under the key.
-pub const LATENCIES: Form = Form::Any(&[Form::Duration, Form::Section(&LATENCY), ByAttribute::FORM]);
-
-const DRAWN: &[Key] = Distribution::FORM.section().keys;
+pub const LATENCIES: Form = Form::Any(&[Form::Duration, LATENCY, ByAttribute::FORM]);
 
 const ATTRIBUTE: Key = Form::Name("an edge attribute")
     .named("attribute", "the edge attribute that holds the latency: a duration, or a number in `unit`");
 
-static LATENCY: Section = Section {
-    name: "network.latency",
-    about: "A latency that is drawn for every message, or that depends on the edge.",
-    keys: &[
-        DRAWN[0],
-        DRAWN[1],
-        DRAWN[2],
-        DRAWN[3],
-        ATTRIBUTE,
-        Geographic::FORM
-            .such_as(&["{latitude: Latitude, longitude: Longitude, per_km: 5us}"])
-            .named("geographic", "for each edge from the great-circle distance of its ends"),
-    ],
-    others: None,
-    rules: &[Rule::Single],
+const LATENCY: Form = declare! {
+    /// A latency that is drawn for every message, or that depends on the edge.
+    ("network.latency") {
+        "uniform" = DRAWN.keys[0],
+        "normal" = DRAWN.keys[1],
+        "log_normal" = DRAWN.keys[2],
+        "exponential" = DRAWN.keys[3],
+        "attribute" = ATTRIBUTE,
+        /// for each edge from the great-circle distance of its ends
+        "geographic" = Geographic::FORM.such_as(&["{latitude: Latitude, longitude: Longitude, per_km: 5us}"]),
+    }
+    Single;
 };
 
 section! {
@@ -49,7 +41,7 @@ section! {
     struct ByAttribute("network.latency.attribute") {
         attribute: String = ATTRIBUTE.required(),
         /// of values that are numbers
-        unit: Option<&'static str> = Word(&UNIT_NAMES) => |at| at.word().map(Some),
+        unit: Option<&'static str> = Word(&duration::UNITS),
         /// for edges without the attribute
         default: Option<Nanos> = Duration,
     }
@@ -73,114 +65,64 @@ section! {
 const NODE_ATTRIBUTE: Key = Form::Name("a node attribute").required();
 
 /// Reads the key. Shortcuts may have a latency of their own.
-pub fn read(at: &At) -> Option<Latency> {
-    if !at.is_mapping() {
-        return Distribution::read(at).map(Latency::Drawn);
-    }
-    let overlay = at.sibling("overlay");
-    let shortcuts = overlay.and_then(|overlay| Distribution::read(&overlay.entry("latency")?));
-    if at.entry("attribute").is_some() {
+pub fn read(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
+    if at.has("attribute") {
         return from_attribute(at, shortcuts);
     }
-    match at.choice(&LATENCY)? {
-        ("geographic", at) => from_distance(&at, shortcuts),
-        _ => Distribution::read(at).map(Latency::Drawn),
+    if at.is_mapping()
+        && let ("geographic", at) = at.choice(LATENCY.section())?
+    {
+        return from_distance(&at, shortcuts);
     }
+    Distribution::read(at).map(Latency::Drawn)
 }
 
 fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
-    let before = at.findings.count();
-    let ByAttribute { attribute, unit, default } = ByAttribute::read(at)?;
-    if at.findings.count() > before {
-        return None;
-    }
-    if let (Some(overlay), None) = (at.sibling("overlay"), shortcuts.or(default.map(Distribution::Constant)))
-    {
+    let ByAttribute { attribute, unit, default } = at.strictly(ByAttribute::read)?;
+    let name = quoted(&attribute);
+    if let (Some(overlay), None, None) = (at.sibling("overlay"), shortcuts, default) {
         let hint = "give `overlay` a `latency`, or `network.latency` a `default`";
-        overlay.refuse(format!("shortcuts have no attribute {}", quoted(&attribute)), Some(hint.to_owned()));
-        return None;
+        return overlay.fail(format!("shortcuts have no attribute {name}"), hint);
     }
-    let unit = UNITS.iter().find(|(name, _)| Some(*name) == unit).map(|(_, nanos)| *nanos);
-    let container = &at.graphs().built?.container;
-    let at = &at.entry("attribute")?;
-    let edges = container.edges();
-    if !edges.iter().any(|edge| edge.attributes.contains_key(&attribute)) {
-        let known: BTreeSet<&str> =
-            edges.iter().flat_map(|edge| edge.attributes.keys().map(String::as_str)).collect();
-        let hint = at.findings.hint(&attribute, known.iter().copied());
-        at.refuse(format!("no edge has the attribute {}", quoted(&attribute)), hint);
-        return None;
-    }
-    let fastest = fastest_edges(container, at, |edge| match edge.attributes.get(&attribute) {
-        Some(value) => as_duration(value, unit).map(Some),
-        None => Ok(default),
-    })?;
-    per_link(container, at, shortcuts, |link| match fastest[link as usize] {
-        (_, UNKNOWN) => {
-            default.ok_or_else(|| format!("lacks {}, and there is no `default`", quoted(&attribute)))
-        }
-        (_, nanos) => Ok(nanos),
-    })
-}
-
-/// The latency of a link without an edge that has one.
-const UNKNOWN: Nanos = Nanos::MAX;
-
-/// For each link the latency of the fastest edge that leads its way, or else of the fastest that only leads back, which the
-/// flag tells.
-fn fastest_edges(
-    container: &Container,
-    at: &At,
-    latency: impl Fn(&Edge) -> Result<Option<Nanos>, String>,
-) -> Option<Vec<(bool, Nanos)>> {
-    let mut fastest = vec![(true, UNKNOWN); container.directed_links()];
-    let mut refused = Refused::default();
+    let (container, at) = (at.container()?, at.get("attribute")?);
+    let known: BTreeSet<&String> = container.edges().iter().flat_map(|edge| edge.attributes.keys()).collect();
+    at.find("no edge has the attribute", &attribute, known.iter().map(|name| name.as_str()))?;
+    // For each link the fastest edge that leads its way, or else the fastest that only leads back, which the flag tells.
+    let mut fastest: Vec<Option<(bool, Nanos)>> = vec![None; container.directed_links()];
+    let mut unusable = Vec::new();
     for edge in container.edges() {
-        let nanos = match latency(edge) {
-            Ok(nanos) => nanos.unwrap_or(UNKNOWN),
-            Err(message) => {
-                refused.add(container, "edge", [edge.from, edge.to], message);
-                continue;
-            }
-        };
+        let nanos = edge
+            .attributes
+            .get(&attribute)
+            .map(|value| as_duration(value, unit.and_then(duration::nanos_of)));
+        let nanos = nanos.transpose().map_err(|why| unusable.push(("edge", [edge.from, edge.to], why)));
         for (from, to, leads_back) in [(edge.from, edge.to, false), (edge.to, edge.from, edge.directed)] {
-            if let Some(link) = container.link(from, to).filter(|_| nanos != UNKNOWN) {
+            if let (Some(link), Some(nanos)) =
+                (container.link(from, to), nanos.unwrap_or_default().or(default))
+            {
                 let known = &mut fastest[link as usize];
-                *known = (leads_back, nanos).min(*known);
+                *known = known.iter().copied().chain([(leads_back, nanos)]).min();
             }
         }
     }
-    refused.found_none(at).then_some(fastest)
+    refuse_unusable(&at, &unusable)?;
+    let lacking = format!("lacks {name}, and there is no `default`");
+    per_link(&at, shortcuts, &lacking, |link| fastest[link as usize].map(|(_, nanos)| nanos).or(default))
 }
 
-/// Edges without a usable latency: one finding names the first and counts the others.
-#[derive(Default)]
-struct Refused {
-    first: Option<String>,
-    others: usize,
-}
-
-impl Refused {
-    fn add(&mut self, container: &Container, kind: &str, ends: [ContainerId; 2], message: String) {
-        if self.first.is_some() {
-            self.others += 1;
-            return;
-        }
-        let [from, to] = ends.map(|node| quoted(container.name(node)));
-        self.first = Some(format!("the {kind} {from} - {to} {message}"));
-    }
-
-    /// Adds the finding, if there is one.
-    fn found_none(self, at: &At) -> bool {
-        let Some(first) = self.first else { return true };
-        let others = match self.others {
-            0 => String::new(),
-            1 => " (and so does 1 other)".to_owned(),
-            others => format!(" (and so do {others} others)"),
-        };
-        at.refuse(first + &others, None);
-        false
-    }
+/// Refuses edges and shortcuts without a usable latency, each given with its ends and the reason. One finding names the first and counts
+/// the others.
+fn refuse_unusable(at: &At, unusable: &[(&str, [ContainerId; 2], impl Display)]) -> Option<()> {
+    let (Some(container), [(kind, ends, why), others @ ..]) = (at.container(), unusable) else {
+        return Some(());
+    };
+    let [from, to] = ends.map(|node| quoted(container.name(node)));
+    let others = match others.len() {
+        0 => String::new(),
+        1 => " (and so does 1 other)".to_owned(),
+        others => format!(" (and so do {others} others)"),
+    };
+    at.fail(format!("the {kind} {from} - {to} {why}{others}"), None)
 }
 
 fn as_duration(value: &Value, unit: Option<f64>) -> Result<Nanos, String> {
@@ -195,47 +137,38 @@ fn as_duration(value: &Value, unit: Option<f64>) -> Result<Nanos, String> {
 
 fn from_distance(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
     let Geographic { latitude, longitude, per_km, least, default } = Geographic::read(at)?;
-    let container = &at.graphs().built?.container;
-    let position = |node: ContainerId| {
-        let degrees = |name: &str| container.attribute(node, name).and_then(Value::number);
-        Some((degrees(&latitude)?, degrees(&longitude)?))
+    let container = at.container()?;
+    let position = |link: LinkId| {
+        let degrees = |name: &str| container.attribute(container.target(link), name)?.number();
+        degrees(&latitude).zip(degrees(&longitude))
     };
-    per_link(container, at, shortcuts, |link| {
-        let ends = position(container.target(container.reverse(link))).zip(position(container.target(link)));
-        let Some((from, to)) = ends else {
-            let lacking = || "has an end without a position, and there is no `default`".to_owned();
-            return default.ok_or_else(lacking);
-        };
-        let nanos = (distance_km(from, to) * per_km as f64).round();
-        Ok((nanos as Nanos).max(least))
+    per_link(at, shortcuts, "has an end without a position, and there is no `default`", |link| {
+        let distance =
+            position(container.reverse(link)).zip(position(link)).map(|(from, to)| distance_km(from, to));
+        distance.map(|km| ((km * per_km as f64).round() as Nanos).max(least)).or(default)
     })
 }
 
-/// One latency per link. Shortcuts with their own latency get its median.
+/// One latency per link; `lacking` says what is wrong with a link that has none. Shortcuts with their own latency get its median.
 fn per_link(
-    container: &Container,
     at: &At,
     shortcuts: Option<Distribution>,
-    latency: impl Fn(LinkId) -> Result<Nanos, String>,
+    lacking: &str,
+    latency: impl Fn(LinkId) -> Option<Nanos>,
 ) -> Option<Latency> {
-    let median = shortcuts.map(|latency| sample_distribution(&latency, 1 << 63));
-    let mut latencies: Vec<Nanos> = Vec::with_capacity(container.directed_links());
-    let mut refused = Refused::default();
-    for node in container.nodes() {
-        for link in container.links(node) {
-            let own = median.filter(|_| container.is_shortcut(link));
-            match own.map_or_else(|| latency(link), Ok) {
-                Ok(nanos) => latencies.push(nanos),
-                // Each pair of nodes is seen from both ends, but reported once.
-                Err(_) if container.target(link) < node => {}
-                Err(message) => {
-                    let kind = if container.is_shortcut(link) { "shortcut" } else { "edge" };
-                    refused.add(container, kind, [node, container.target(link)], message);
-                }
-            }
+    let (container, median) =
+        (at.container()?, shortcuts.map(|latency| sample_distribution(&latency, 1 << 63)));
+    let (mut latencies, mut unusable) = (Vec::new(), Vec::new());
+    for link in 0..container.directed_links() as LinkId {
+        let (kind, own) = if container.is_shortcut(link) { ("shortcut", median) } else { ("edge", None) };
+        let ends = [container.reverse(link), link].map(|link| container.target(link));
+        match own.or_else(|| latency(link)) {
+            Some(nanos) => latencies.push(nanos),
+            // Each pair of nodes is seen from both ends, but reported once.
+            None => unusable.extend(ends.is_sorted().then_some((kind, ends, lacking))),
         }
     }
-    refused.found_none(at).then(|| Latency::PerLink(Arc::from(latencies)))
+    refuse_unusable(at, &unusable).map(|()| Latency::PerLink(latencies.into()))
 }
 
 /// Great-circle distance of two positions in degrees, by the haversine formula; `libm` gives the same bits on

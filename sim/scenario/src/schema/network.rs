@@ -3,50 +3,46 @@
 
 use std::collections::BTreeMap;
 
-use huddle_problem::model::{Composition, Condition, Container, ContainerId, LinkId};
+use huddle_problem::model::{Composition, Condition, LinkId};
 use huddle_problem::plan::faults::{Detector, Impairment, LinkImpairment, Reordering};
-use huddle_problem::plan::{Distribution, Latency, Nanos, Network};
+use huddle_problem::plan::{Latency, Network};
 
-use super::graphs::{NODES, read_nodes};
 use super::latency::{self, LATENCIES};
-use super::reader::At;
-use super::section::{Readable, section};
-use super::shortcuts::Shortcuts;
-use crate::format::shape::Form;
+use super::lookup::{Built, NODES, read_nodes};
+use super::prelude::*;
+use crate::generate::{self, MOST_SHORTCUTS};
 
-section! {
+/// The section.
+pub const NETWORK: Reader<Impairment> = reader! {
     /// How messages travel.
-    pub struct Travel("network") {
+    Impairment("network") {
         /// how long a message takes; the live runtime delays messages only where it is given
-        latency: Latency = LATENCIES.or("1ms")
-            .such_as(&["{uniform: [1ms, 10ms]}", "{attribute: delay, unit: ms, default: 5ms}"]) => latency::read,
+        "latency" = LATENCIES.or("1ms")
+            .such_as(&["{uniform: [1ms, 10ms]}", "{attribute: delay, unit: ms, default: 5ms}"]),
         /// shortcuts beside the edges
-        overlay: Option<Shortcuts> = Shortcuts::FORM.such_as(&["{topology: random_regular, degree: 2}"]),
+        "overlay" = Shortcuts::FORM.such_as(&["{topology: random_regular, degree: 2}"]),
         /// how long a node takes for a message
-        processing: Distribution = Distribution::FORM.or("0ms"),
+        "processing" = Distribution::FORM.or("0ms"),
         /// the chance that a message is lost
-        loss: f64 = LOSS.or("0"),
+        loss = LOSS.or("0"),
         /// the chance that a message arrives twice
-        duplication: f64 = SHARE.or("0"),
+        duplication = SHARE.or("0"),
         /// messages that are held back
-        reordering: Option<Reordering> = Reordering::FORM,
+        reordering = Reordering::FORM,
         /// the bytes per second of every directed link, for which messages queue; unlimited by default
-        bandwidth: Option<u64> = BANDWIDTH.such_as(&["100kB/s"]) => read_bandwidth,
+        bandwidth = BANDWIDTH.such_as(&["100kB/s"]) => read_bandwidth,
         /// links with settings of their own; where several entries are about one, the last one counts
-        links: BTreeMap<LinkId, LinkImpairment> = List(&Links::FORM, 0) => read_links,
+        links = List(&LINKS.form, 0) => read_links,
         /// how nodes detect that a neighbour is gone
-        detector: Detector = Detector::FORM => read_detector,
+        "detector" = Detector::FORM,
     }
-}
-
-/// The highest chance of loss; some messages must get through.
-const MOST_LOSS: f64 = 0.99;
+};
 
 /// Units of bandwidth and their bytes per second; longer names first, so that `B/s` does not match `kB/s`.
 const BANDWIDTHS: [(&str, f64); 4] = [("GB/s", 1e9), ("MB/s", 1e6), ("kB/s", 1e3), ("B/s", 1.0)];
 
-/// A chance of loss.
-const LOSS: Form = Form::Number(0.0, MOST_LOSS);
+/// A chance of loss; some messages must get through.
+const LOSS: Form = Form::Number(0.0, 0.99);
 
 /// A share or a chance.
 const SHARE: Form = Form::Number(0.0, 1.0);
@@ -57,21 +53,21 @@ const BANDWIDTH: Form = Form::Pattern(
     "bytes per second with a unit, such as `100kB/s`: B/s, kB/s, MB/s or GB/s",
 );
 
-section! {
+const LINKS: Reader<LinkImpairment> = reader! {
     /// Links with settings of their own: all from some nodes to some others, in this direction.
-    struct Links("network.links") {
+    LinkImpairment("network.links") {
         /// where they start
-        from: Vec<ContainerId> = NODES.required().such_as(&["{site: factory}"]) => read_nodes,
+        "from" = NODES.required().such_as(&["{site: factory}"]),
         /// where they end
-        to: Vec<ContainerId> = NODES.required().such_as(&["{site: cloud}"]) => read_nodes,
+        "to" = NODES.required().such_as(&["{site: cloud}"]),
         /// how long a message takes on them
-        latency: Option<Distribution> = Distribution::FORM,
+        latency = Distribution::FORM,
         /// the chance that a message on them is lost
-        loss: Option<f64> = LOSS,
+        loss = LOSS,
         /// the bytes per second of each
-        bandwidth: Option<u64> = BANDWIDTH => read_bandwidth,
+        bandwidth = BANDWIDTH => read_bandwidth,
     }
-}
+};
 
 section! {
     /// Messages that are held back, so that later ones overtake them.
@@ -93,86 +89,94 @@ section! {
     }
 }
 
+section! {
+    /// Shortcuts: drawn links that carry gossip beside the container's edges, inside each of its connected parts, so that news needs few hops
+    /// on graphs of large diameter. They are no edges: validators do not count them.
+    struct Shortcuts("network.overlay") {
+        /// the kind of graph that they form
+        topology: &'static str = Word(&["random_regular"]).or("random_regular"),
+        /// how many shortcuts each node has; those that coincide with an edge or with each other are one link
+        degree: u32 = Whole(0, MOST_SHORTCUTS as i128).required().such_as(&["2"]),
+        /// their seed; by default `container.seed`, or else `run.seed`
+        seed: Option<u64> = u64::FORM,
+        /// how long a message takes on a shortcut; by default as `network.latency` says, where that needs no edge
+        latency: Option<Distribution> = Distribution::FORM,
+    }
+}
+
+/// Adds the shortcuts of a scenario to its container, drawn from their own seed or else from the container's.
+pub fn lay_shortcuts(scenario: &At, built: Built) -> Built {
+    let pairs = scenario.optional("network", |network| {
+        let at = network.get("overlay")?;
+        let Shortcuts { degree, seed, .. } = Shortcuts::read(&at)?;
+        let (count, most) = (built.container.len() as u64 * u64::from(degree) / 2, at.findings.limits.edges);
+        if count > most {
+            return at.fail(format!("{count} shortcuts are too many; at most {most} are drawn"), None);
+        }
+        Some(generate::shortcuts(&built.container, degree, seed.unwrap_or(built.seed)))
+    });
+    let Some(pairs) = pairs else { return built };
+    Built { container: built.container.with_shortcuts(pairs), ..built }
+}
+
 /// Reads the section; the shortcuts have been laid before. Nodes find out by the detector that a neighbour is gone.
 pub fn read(at: &At) -> Option<(Network, Detector)> {
-    let travel = Travel::read(at)?;
-    let impairment = Impairment {
-        loss: travel.loss,
-        duplication: travel.duplication,
-        reordering: travel.reordering,
-        bandwidth: travel.bandwidth,
-        links: travel.links,
-    };
-    let latency = match at.graphs().built.zip(travel.overlay.and_then(|shortcuts| shortcuts.latency)) {
-        Some((built, shortcuts)) => overlaid(travel.latency, shortcuts, &built.container),
-        None => travel.latency,
-    };
-    let injected = at.entry("latency").is_some();
-    Some((Network { latency, processing: travel.processing, injected, impairment }, travel.detector))
+    let impairment = (NETWORK.read)(at)?;
+    let shortcuts = at.optional("overlay", Shortcuts::read).and_then(|shortcuts| shortcuts.latency);
+    let latency =
+        match (at.field_by("latency", |at| latency::read(at, shortcuts))?, shortcuts.zip(at.container())) {
+            // Latencies per link already include constant ones of shortcuts.
+            (edges @ Latency::PerLink(_), Some((Distribution::Constant(_), _))) | (edges, None) => edges,
+            (edges, Some((shortcuts, container))) => {
+                let is_shortcut = links(container).map(|link| container.is_shortcut(link)).collect();
+                Latency::Overlaid { edges: Box::new(edges), shortcuts, is_shortcut }
+            }
+        };
+    let network =
+        Network { latency, processing: at.field("processing")?, injected: at.has("latency"), impairment };
+    Some((network, at.field_by("detector", read_detector)?))
+}
+
+fn links(container: &Container) -> std::ops::Range<LinkId> {
+    0..container.directed_links() as LinkId
 }
 
 /// Whether a condition limits the latency between container nodes.
-fn is_near(condition: &Condition) -> bool {
+pub fn is_near(condition: &Condition) -> bool {
     matches!(condition, Condition::Composition(condition) if matches!(condition.composition, Composition::Near(_)))
 }
 
 /// Refuses latencies without a largest value, if a condition needs one.
-pub fn check_latencies(at: &At, network: &Network, container: &Container, conditions: &[Condition]) {
-    let mut links = 0..container.directed_links() as LinkId;
-    if conditions.iter().any(is_near) && links.any(|link| network.most_latency(link).is_none()) {
-        let message = "an edge of the request limits the latency, but here it has no largest value";
-        at.refuse(message, Some("such as `5ms` or `{uniform: [1ms, 10ms]}`".to_owned()));
-    }
+pub fn check_latencies(at: &At, network: &Network, conditions: &[Condition]) -> Option<()> {
+    links(at.container().filter(|_| conditions.iter().any(is_near))?)
+        .find(|link| network.most_latency(*link).is_none())?;
+    let message = "an edge of the request limits the latency, but here it has no largest value";
+    at.fail(message, "such as `5ms` or `{uniform: [1ms, 10ms]}`")
 }
 
-/// Tells a container how long its links take, if a condition needs that.
-pub fn set_latencies<'c>(
-    container: &mut Container,
-    network: &Network,
-    conditions: impl IntoIterator<Item = &'c Condition>,
-) {
-    if conditions.into_iter().any(is_near) {
-        container.set_latencies(|link| network.most_latency(link).unwrap_or(Nanos::MAX));
-    }
-}
-
-/// The latency of edges together with that of shortcuts.
-fn overlaid(edges: Latency, shortcuts: Distribution, container: &Container) -> Latency {
-    match (edges, shortcuts) {
-        // Latencies per link already include the shortcuts.
-        (edges @ Latency::PerLink(_), Distribution::Constant(_)) => edges,
-        (edges, shortcuts) => {
-            let links = 0..container.directed_links() as LinkId;
-            let is_shortcut = links.map(|link| container.is_shortcut(link)).collect();
-            Latency::Overlaid { edges: Box::new(edges), shortcuts, is_shortcut }
-        }
-    }
-}
-
-fn read_bandwidth(at: &At) -> Option<Option<u64>> {
+fn read_bandwidth(at: &At) -> Option<u64> {
     let text = at.text()?;
-    let parsed = BANDWIDTHS.iter().find_map(|(unit, bytes)| {
-        let number: f64 = text.strip_suffix(unit)?.trim().parse().ok()?;
-        Some(number * bytes)
-    });
-    match parsed {
-        Some(bytes) if (1.0..1e18).contains(&bytes) => Some(Some(bytes as u64)),
-        _ => at.unfit(),
-    }
+    let bytes = BANDWIDTHS
+        .iter()
+        .find_map(|(unit, bytes)| Some(text.strip_suffix(unit)?.trim().parse::<f64>().ok()? * bytes));
+    bytes.filter(|bytes| (1.0..1e18).contains(bytes)).map(|bytes| bytes as u64).or_else(|| at.unfit())
 }
 
 /// Directed links that differ, by the position of the link.
 fn read_links(at: &At) -> Option<BTreeMap<LinkId, LinkImpairment>> {
     let mut links = BTreeMap::new();
     for entry in at.list()? {
-        let Some(Links { from, to, latency, loss, bandwidth }) = Links::read(&entry) else { continue };
-        let Some(built) = at.graphs().built else { continue };
-        let differs = LinkImpairment { latency, loss, bandwidth };
+        let Some(differs) = (LINKS.read)(&entry) else { continue };
+        let ends = ["from", "to"].map(|key| entry.required(key, read_nodes));
+        let ([Some(from), Some(to)], Some(container)) = (ends, at.container()) else { continue };
         if let ([from], [to]) = (&from[..], &to[..]) {
-            built.link([*from, *to], &entry)?;
+            entry.link((*from, *to))?;
         }
-        let between = from.iter().flat_map(|from| to.iter().map(|to| (*from, *to)));
-        let found: Vec<LinkId> = between.filter_map(|(from, to)| built.container.link(from, to)).collect();
+        let found = from
+            .iter()
+            .cartesian_product(&to)
+            .filter_map(|(from, to)| container.link(*from, *to))
+            .collect_vec();
         if found.is_empty() && !from.is_empty() && !to.is_empty() {
             entry.refuse("there is no link from any of these nodes to any of those", None);
         }
@@ -183,12 +187,12 @@ fn read_links(at: &At) -> Option<BTreeMap<LinkId, LinkImpairment>> {
 
 fn read_detector(at: &At) -> Option<Detector> {
     let detector = Detector::read(at)?;
-    if let (Some(interval), Some(lost_after)) = (detector.interval, at.entry("lost_after"))
-        && detector.lost_after < Some(2 * interval)
+    if detector.interval.is_some_and(|interval| detector.lost_after < Some(2 * interval))
+        && at.has("lost_after")
     {
         let message =
             "`lost_after` is below two times `interval`: neighbours would be lost between two probes";
-        lost_after.refuse(message, None);
+        return at.get("lost_after")?.fail(message, None);
     }
     Some(detector)
 }

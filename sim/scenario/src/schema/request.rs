@@ -2,102 +2,81 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use huddle_problem::diagnostic::quoted;
-use huddle_problem::model::{
-    Composition, CompositionCondition, Condition, ContainerId, Demand, Enforce, Request, RequestId,
-    RequestNode, Value,
-};
-use huddle_problem::plan::Nanos;
+use huddle_problem::model::{Composition, CompositionCondition, Condition, Demand, Enforce};
+use huddle_problem::model::{Request, RequestId, RequestNode};
+use huddle_problem::plan::faults::RequestChange;
 use indexmap::{IndexMap, IndexSet};
 
 use super::event::time_of;
-use super::overlay::VALUES;
-use super::reader::At;
-use super::section::{Readable, later, section};
+use super::lookup::VALUES;
+use super::prelude::*;
 use crate::findings::Spot;
-use crate::format::shape::{Form, Key, Map};
-use crate::tree::{Content, Mark, Node};
 
 /// The container types that fit each request type, which is found by its text.
 pub type Mapping = IndexMap<String, Vec<Value>>;
 
-section! {
+/// The section `mapping`.
+pub const MAPPING: Form = Form::Map(&by("request types", Form::Any(&[Form::Value, VALUES]), 0));
+
+/// The section `request`.
+pub const REQUEST: Form = declare! {
     /// The graph whose nodes are bid on.
-    pub struct Wanted("request") {
-        nodes: (Vec<RequestNode>, Copies) = NODES_KEY.required() => read_nodes,
-        edges: () = EDGES_KEY => later,
-        together: bool = TOGETHER_KEY,
+    ("request") {
+        "nodes" = NODES.required(),
+        "edges" = EDGES,
+        /// whether either all nodes are stitched or none
+        "together" = Boolean.or("false"),
     }
+};
+
+shared_keys! {
+    /// the request nodes and their types
+    pub NODES: "nodes" = Form::Map(&by("node names", NODE.form, 1)).such_as(&["{x: {type: t1}, y: {type: t2}}"]),
+    /// shown in charts; only a `latency` constrains anything
+    pub EDGES: "edges" = Form::List(&Form::Any(&[Form::Pair(&NODE_NAME), RequestEdge::FORM]), 0)
+        .such_as(&["[[x, y], {from: y, to: z, latency: {at_most: 10ms}}]"]),
+    /// so many copies in place of the node: `web` becomes `web-1`, `web-2` and so on, and stands for all of them elsewhere
+    pub REPLICAS: "replicas" = Form::Whole(1, MOST_REQUEST_NODES as i128).such_as(&["3"]),
 }
 
-/// The nodes of a request.
-pub const NODES_KEY: Key = Key::new("nodes", "the request nodes and their types", Form::Map(&NODES))
-    .such_as(&["{x: {type: t1}, y: {type: t2}}"]);
-
-/// The edges of a request.
-pub const EDGES_KEY: Key =
-    Key::new("edges", "shown in charts; only a `latency` constrains anything", Form::List(&EDGE, 0))
-        .such_as(&["[[x, y], {from: y, to: z, latency: {at_most: 10ms}}]"]);
-
-/// Whether a request is stitched all or not at all.
-pub const TOGETHER_KEY: Key =
-    Key::new("together", "whether either all nodes are stitched or none", Form::Boolean).or("false");
-
-/// How many copies of a request node there are.
-pub const REPLICAS_KEY: Key = Key::new(
-    "replicas",
-    "so many copies in place of the node: `web` becomes `web-1`, `web-2` and so on, and stands for all of them elsewhere",
-    Form::Whole(1, MOST_REQUEST_NODES as i128),
-)
-.such_as(&["3"]);
-
-const EDGE: Form = Form::Any(&[Form::Pair(&NODE_NAME), Edge::FORM]);
+/// A request node without its name and type.
+pub const NODE: Reader<RequestNode> = reader! {
+    /// A request node.
+    RequestNode("request.nodes") {
+        /// a key of the mapping
+        "type" = Value.required(),
+        // The largest score is `Credits::LIMIT`.
+        /// what it is worth to single container nodes, in credits; 1 to all others that fit
+        scores = Map(&by("container nodes", Number(-1e9, 1e9), 0)).such_as(&["{A: 5, B: 2.5}"]) => read_scores,
+        /// what it needs of each of the `resources`
+        demand = Demand::FORM.such_as(&["{cpu: 2, gpu: 0.5}"]) => Demand::read,
+        "replicas" = REPLICAS,
+        ..RequestNode::default()
+    }
+};
 
 section! {
     /// An edge with a limit.
-    struct Edge("request.edges") {
+    struct RequestEdge("request.edges") {
         /// one request node
         from: Vec<RequestId> = NODE_NAME.required() => read_named,
         /// the other
         to: Vec<RequestId> = NODE_NAME.required() => read_named,
         /// the limit on the fastest way through the network between their container nodes; of a latency that is drawn, the largest value counts
-        latency: Option<Limit> = Limit::FORM,
+        latency: Option<Nanos> = LIMIT => |at| at.declared_fields()?.field::<Nanos>("at_most"),
     }
 }
 
-section! {
+const LIMIT: Form = declare! {
     /// A limit on a latency.
-    struct Limit("request.edges.latency") {
+    ("request.edges.latency") {
         /// the largest latency
-        at_most: Nanos = Duration.required().such_as(&["10ms"]),
+        "at_most" = Duration.required().such_as(&["10ms"]),
     }
-}
+};
 
 /// A name of a request node.
 pub const NODE_NAME: Form = Form::Name("a request node");
-
-const NODES: Map = Map { from: "node names", to: Part::FORM, least: 1 };
-
-section! {
-    /// A request node.
-    struct Part("request.nodes") {
-        /// a key of the mapping
-        r#type: Option<(Value, Vec<Value>)> = Form::Value.required() => |at| read_type(at).map(Some),
-        /// what it is worth to single container nodes, in credits; 1 to all others that fit
-        scores: BTreeMap<ContainerId, f64> = Map(&SCORES).such_as(&["{A: 5, B: 2.5}"]) => read_scores,
-        /// what it needs of each of the `resources`
-        demand: Option<Demand> = Demand::FORM.such_as(&["{cpu: 2, gpu: 0.5}"]),
-        replicas: Option<u32> = REPLICAS_KEY,
-    }
-}
-
-const SCORES: Map = Map { from: "container nodes", to: Form::Number(-SCORE_MAX, SCORE_MAX), least: 0 };
-
-/// The largest score: [`huddle_problem::model::Credits::LIMIT`].
-const SCORE_MAX: f64 = 1e9;
-
-/// The section `mapping`.
-pub const MAPPING: Map = Map { from: "request types", to: Form::Any(&[Form::Value, VALUES]), least: 0 };
 
 /// The most request nodes of a scenario: bids number them in 16 bits.
 pub const MOST_REQUEST_NODES: usize = u16::MAX as usize;
@@ -110,121 +89,85 @@ pub const MOST_RELATED: usize = 5_000_000;
 
 /// The names of request nodes.
 #[derive(Clone, Default)]
-pub struct Parts {
+pub struct RequestNames {
     /// By position.
     pub names: IndexSet<String>,
     /// Names that stand for several copies, with their number.
-    pub copies: Copies,
+    pub copies: BTreeMap<String, u32>,
 }
-
-/// The number of copies by name.
-pub type Copies = BTreeMap<String, u32>;
 
 /// The request nodes that a value names, or a finding.
 pub fn read_named(at: &At) -> Option<Vec<RequestId>> {
-    Some(resolve(&at.name()?, at, || at.spot()))
+    Some(resolve(&at.name()?, at))
 }
 
-/// The request nodes of that name, or a finding at the spot. Nothing is reported when there are no names: the request then has findings
-/// itself.
-pub fn resolve(name: &str, at: &At, spot: impl FnOnce() -> Spot) -> Vec<RequestId> {
-    let Some(Parts { names, copies }) = at.requests else { return Vec::new() };
+/// The request nodes of that name; none after a finding.
+pub fn resolve(name: &str, at: &At) -> Vec<RequestId> {
+    let Some(RequestNames { names, copies }) = at.requests else { return Vec::new() };
     let position = |name: &str| names.get_index_of(name).map(RequestId::at);
-    if let Some(node) = position(name) {
-        return vec![node];
-    }
-    if let Some(count) = copies.get(name) {
-        return copies_of(name, Some(*count)).filter_map(|copy| position(&copy)).collect();
-    }
-    let hint = at.findings.hint(name, names.iter().chain(copies.keys()).map(String::as_str));
-    at.findings.refuse(&spot(), format!("unknown request node {}", quoted(name)), hint);
-    Vec::new()
-}
-
-/// The names in a list of request nodes, while it is read.
-#[derive(Default)]
-pub struct PartNames {
-    /// Each with whether it is that of a copy.
-    names: HashMap<String, bool>,
-    /// The nodes that stand for several.
-    pub copies: Copies,
-}
-
-impl PartNames {
-    /// The name of an entry, or those of its copies. `None` after a finding: there are too many, or one is there twice.
-    pub fn enter(&mut self, entry: &At, replicas: Option<u32>) -> Option<Vec<String>> {
-        let names: Vec<String> = copies_of(entry.key(), replicas).collect();
-        if self.names.len() + names.len() > MOST_REQUEST_NODES {
-            let message = format!("with its copies there are more than {MOST_REQUEST_NODES} request nodes");
-            entry.findings.refuse(&entry.key_spot(), message, None);
-            return None;
-        }
-        for name in &names {
-            let known = self.names.insert(name.clone(), replicas.is_some());
-            // Two equal keys have a finding already.
-            if known.is_some_and(|is_copy| is_copy || replicas.is_some()) {
-                let message = format!("the request node {} is there twice, once as a copy", quoted(name));
-                entry.findings.refuse(&entry.key_spot(), message, None);
-                return None;
-            }
-        }
-        self.copies.extend(replicas.map(|count| (entry.key().to_owned(), count)));
-        Some(names)
-    }
+    let of_copies =
+        || Some(copies_of(name, Some(*copies.get(name)?)).filter_map(|copy| position(&copy)).collect());
+    let unknown =
+        || at.unknown("unknown request node", name, names.iter().chain(copies.keys()).map(String::as_str));
+    position(name).map(|node| vec![node]).or_else(of_copies).or_else(unknown).unwrap_or_default()
 }
 
 /// The names of the copies of a node; its own if there is no number.
 fn copies_of(name: &str, replicas: Option<u32>) -> impl Iterator<Item = String> {
-    (1..=replicas.unwrap_or(1)).map(move |copy| match replicas {
-        None => name.to_owned(),
-        Some(_) => format!("{name}-{copy}"),
-    })
+    (1..=replicas.unwrap_or(1))
+        .map(move |copy| replicas.map_or(name.to_owned(), |_| format!("{name}-{copy}")))
 }
 
-/// Reads `request`, and returns the names of its nodes and the conditions that it contains, too. It includes the nodes that `events` add
-/// later; nothing fits them until then.
-pub fn read(at: &At) -> Option<(Request, (Parts, Vec<Condition>))> {
-    let Wanted { nodes: (mut nodes, copies), together, .. } = Wanted::read(at)?;
-    let mut names: IndexSet<String> = nodes.iter().map(|node| node.name.to_string()).collect();
-    let first = (0..nodes.len()).collect();
-    let changes = listed_by(at.sibling("events").map(|events| events.node));
-    for (name, mark, node) in changes.iter().flatten() {
-        if !names.insert(name.clone()) {
-            continue;
+/// Reads `request` with the conditions that it contains, and the names of its nodes. It includes the nodes that `events` add later;
+/// nothing fits them until then.
+pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
+    let together = at.declared_fields()?.field("together")?;
+    let (mut nodes, RequestNames { mut names, copies }) = at.required("nodes", |at| read_nodes(at, NODE))?;
+    let mut lists = vec![(0..names.len()).collect_vec()];
+    let mut left = MOST_RELATED;
+    // Whether the nodes of events fit is checked when those are read.
+    let events = at.document().node.get("events").map(Node::items).unwrap_or_default();
+    for listed in events
+        .iter()
+        .sorted_by_cached_key(|event| time_of(event))
+        .filter_map(|event| event.get("request")?.get("nodes"))
+    {
+        let mut list = Vec::new();
+        for (key, node) in listed.entries() {
+            let replicas = node.get("replicas").and_then(|count| count.content.number());
+            let replicas = replicas.map(|count| count.min(MOST_REQUEST_NODES as f64) as u32);
+            for name in copies_of(&key.text, replicas).take(left - list.len()) {
+                if !names.contains(&name) {
+                    let kind = node.get("type").and_then(|kind| kind.content.value()).unwrap_or_default();
+                    nodes.push(RequestNode { name: name.as_str().into(), kind, ..RequestNode::default() });
+                }
+                list.push(names.insert_full(name).0);
+            }
+            if names.len() > MOST_REQUEST_NODES {
+                let message = format!("with this one there are more than {MOST_REQUEST_NODES} request nodes");
+                at.findings.refuse(&Spot { mark: key.mark, field: "events".to_owned() }, message, None);
+                return None;
+            }
         }
-        if nodes.len() == MOST_REQUEST_NODES {
-            let message = format!("with this one there are more than {MOST_REQUEST_NODES} request nodes");
-            at.findings.refuse(&Spot { mark: *mark, field: "events".to_owned() }, message, None);
-            return None;
-        }
-        let kind = node.get("type").and_then(|kind| kind.content.value()).unwrap_or_else(|| Value::text(""));
-        nodes.push(RequestNode {
-            name: name.as_str().into(),
-            kind,
-            fits: Vec::new(),
-            ..RequestNode::default()
-        });
+        left -= list.len();
+        lists.push(list);
     }
-    let position = |(name, ..): &(String, Mark, &Node)| names.get_index_of(name);
-    let listed = changes.iter().map(|nodes| nodes.iter().filter_map(position).collect());
-    let order = order(names.len(), std::iter::once(first).chain(listed).collect());
-    nodes = order.iter().map(|node| nodes[*node].clone()).collect();
-    names = order.iter().map(|node| names[*node].clone()).collect();
-    let mut request = Request { nodes, edges: Vec::new() };
-    let mut parts = Parts { names, copies };
-    let first = parts.copies.clone();
+    let order = order(names.len(), lists);
+    let mut request =
+        Request { nodes: order.iter().map(|node| nodes[*node].clone()).collect(), edges: Vec::new() };
+    let names = RequestNames { names: order.iter().map(|node| names[*node].clone()).collect(), copies };
     // Edges are also those of copies that events add.
-    for (name, count) in &mut parts.copies {
-        while parts.names.contains(&format!("{name}-{}", *count + 1)) {
+    let mut all = names.clone();
+    for (name, count) in &mut all.copies {
+        while all.names.contains(&format!("{name}-{}", *count + 1)) {
             *count += 1;
         }
     }
-    let mut conditions = read_edges(at, &mut request, &parts);
-    parts.copies = first;
+    let mut conditions = read_edges(at, &mut request, &all);
     if together {
         conditions.push(composed(request.requested().collect(), Composition::Together));
     }
-    Some((request, (parts, conditions)))
+    Some((RequestChange { request, conditions }, names))
 }
 
 fn composed(nodes: Vec<RequestId>, composition: Composition) -> Condition {
@@ -234,136 +177,102 @@ fn composed(nodes: Vec<RequestId>, composition: Composition) -> Condition {
 /// The order of all request nodes, which decides ties: that of the latest list, because the end of a run is judged by it. Nodes
 /// that are gone by then stay before those that followed them.
 fn order(end: usize, lists: Vec<Vec<usize>>) -> Vec<usize> {
-    // A ring of the nodes placed so far, closed by `end`: the one before and the one after each.
-    let mut ring: Vec<Option<(usize, usize)>> = vec![None; end + 1];
-    ring[end] = Some((end, end));
+    // The node before each one that is placed so far. The first one follows `end`.
+    let mut before: Vec<Option<usize>> = vec![None; end + 1];
+    before[end] = Some(end);
     for list in lists.into_iter().rev() {
         let mut next = end;
         for node in list.into_iter().rev() {
-            if ring[node].is_none()
-                && let Some((before, after)) = ring[next]
-            {
-                ring[node] = Some((before, next));
-                ring[next] = Some((node, after));
-                if let Some((_, after)) = &mut ring[before] {
-                    *after = node;
-                }
+            if before[node].is_none() {
+                before[node] = before[next].replace(node);
             }
             next = node;
         }
     }
-    let after = |node: usize| ring[node].map(|(_, after)| after).filter(|after| *after != end);
-    std::iter::successors(after(end), |node| after(*node)).collect()
+    let backwards = std::iter::successors(before[end], |node| before[*node]).take_while(|node| *node != end);
+    backwards.collect_vec().into_iter().rev().collect()
 }
 
-/// The request nodes that each event lists, in the order of time. Whether they fit is checked when the events are read.
-fn listed_by<'e>(events: Option<&'e Node>) -> Vec<Vec<(String, Mark, &'e Node)>> {
-    let mut events: Vec<&Node> = match events.map(|events| &events.content) {
-        Some(Content::List(events)) => events.iter().collect(),
-        _ => Vec::new(),
-    };
-    events.sort_by_cached_key(|event| time_of(event));
-    let mut left = MOST_RELATED;
-    let listed = events.into_iter().filter_map(|event| match &event.get("request")?.get("nodes")?.content {
-        Content::Map(nodes) => Some(nodes.iter().flat_map(|(name, node)| {
-            let replicas = match node.get("replicas").map(|replicas| &replicas.content) {
-                Some(Content::Integer(count)) => Some((*count).clamp(0, MOST_REQUEST_NODES as i128) as u32),
-                _ => None,
-            };
-            copies_of(&name.text, replicas).map(|copy| (copy, name.mark, node)).collect::<Vec<_>>()
-        })),
-        _ => None,
-    });
-    let mut within = |nodes: &mut dyn Iterator<Item = (String, Mark, &'e Node)>| {
-        let nodes: Vec<_> = nodes.take(left).collect();
-        left -= nodes.len();
-        nodes
-    };
-    listed.map(|mut nodes| within(&mut nodes)).collect()
-}
-
-/// Reads request nodes with the container types that fit them. Nothing fits a node that has findings; it keeps its position.
-pub fn read_nodes(at: &At) -> Option<(Vec<RequestNode>, Copies)> {
+/// Reads request nodes or the tasks of a job, with the container types that fit them. Nothing fits a node that has findings; it keeps its
+/// position.
+pub fn read_nodes(at: &At, reader: Reader<RequestNode>) -> Option<(Vec<RequestNode>, RequestNames)> {
     let entries = at.entries()?;
     if entries.len() > MOST_REQUEST_NODES {
-        let message = format!("found {} request nodes, at most {MOST_REQUEST_NODES} fit", entries.len());
-        at.refuse(message, None);
-        return None;
+        return at
+            .fail(format!("found {} request nodes, at most {MOST_REQUEST_NODES} fit", entries.len()), None);
     }
-    let mut total = 0;
-    let mut parts = PartNames::default();
-    let mut nodes = Vec::with_capacity(entries.len());
+    let (mut nodes, mut names, mut total) = (Vec::new(), RequestNames::default(), 0);
+    let mut is_copy = HashMap::new();
     for entry in entries {
-        let (node, replicas) = match Part::read(&entry) {
-            Some(Part { r#type: Some((kind, fits)), scores, demand, replicas }) => {
-                let demand = demand.unwrap_or_default();
-                (RequestNode { name: "".into(), kind, fits, scores, demand }, replicas)
-            }
-            _ => (RequestNode::default(), entry.entry("replicas").and_then(|at| at.integer())),
-        };
+        let typed =
+            |node| entry.field_by("type", read_type).map(|(kind, fits)| RequestNode { kind, fits, ..node });
+        let node = (reader.read)(&entry).and_then(typed).unwrap_or_default();
+        let (replicas, key) = (entry.optional("replicas", At::integer), entry.on_key());
         total += node.fits.len();
         if total > MOST_FITS {
-            let message = format!("up to here more than {MOST_FITS} container types fit request nodes");
-            at.findings.refuse(&entry.key_spot(), message, None);
-            return None;
+            return key
+                .fail(format!("up to here more than {MOST_FITS} container types fit request nodes"), None);
         }
-        let names = parts.enter(&entry, replicas)?;
-        nodes
-            .extend(names.into_iter().map(|name| RequestNode { name: name.as_str().into(), ..node.clone() }));
+        if nodes.len() + replicas.unwrap_or(1) as usize > MOST_REQUEST_NODES {
+            return key.fail(
+                format!("with its copies there are more than {MOST_REQUEST_NODES} request nodes"),
+                None,
+            );
+        }
+        for name in copies_of(entry.key(), replicas) {
+            match is_copy.insert(name.clone(), replicas.is_some()) {
+                None => nodes.push(RequestNode { name: name.as_str().into(), ..node.clone() }),
+                // Two equal keys have a finding already.
+                Some(false) if replicas.is_none() => {}
+                Some(_) => {
+                    return key.fail(
+                        format!("the request node {} is there twice, once as a copy", quoted(&name)),
+                        None,
+                    );
+                }
+            }
+            names.names.insert(name);
+        }
+        names.copies.extend(replicas.map(|count| (entry.key().to_owned(), count)));
     }
-    Some((nodes, parts.copies))
+    Some((nodes, names))
 }
 
 fn read_scores(at: &At) -> Option<BTreeMap<ContainerId, f64>> {
-    let scores = at.entries()?.filter_map(|entry| {
-        let node = at.graphs().nodes.resolve(entry.key(), at.findings, || entry.key_spot());
-        node.zip(entry.number())
-    });
-    Some(scores.collect())
+    at.read_entries(|entry| entry.on_key().node_named(entry.key()).zip(entry.number()))
 }
 
 /// A request type, and the container types that fit it; a finding if the mapping lacks it.
-pub fn read_type(at: &At) -> Option<(Value, Vec<Value>)> {
+fn read_type(at: &At) -> Option<(Value, Vec<Value>)> {
     let kind = at.value()?;
-    let text = kind.to_string();
-    let Some(mapping) = at.mapping else { return Some((kind, Vec::new())) };
-    let fits = mapping.get(&text).cloned().unwrap_or_else(|| {
-        let hint = at.findings.hint(&text, mapping.keys().map(String::as_str));
-        at.refuse(format!("the mapping lacks the request type {}", quoted(&text)), hint);
-        Vec::new()
+    let fits = at.mapping.and_then(|mapping| {
+        let (text, known) = (kind.to_string(), mapping.keys().map(String::as_str));
+        mapping.get(&text).cloned().or_else(|| at.unknown("the mapping lacks the request type", &text, known))
     });
-    Some((kind, fits))
+    Some((kind, fits.unwrap_or_default()))
 }
 
-/// Reads the `edges` at `at` into a request of these parts, and returns the conditions that they contain.
-pub fn read_edges(at: &At, request: &mut Request, parts: &Parts) -> Vec<Condition> {
-    let at = at.naming(Some(parts));
-    let mut conditions = Vec::new();
-    for edge in at.entry("edges").iter().flat_map(At::list).flatten() {
-        let Some(Edge { from, to, latency }) = read_edge(&edge) else { continue };
+/// Reads the `edges` at `at` into a request with these names, and returns the conditions that they contain.
+pub fn read_edges(at: &At, request: &mut Request, names: &RequestNames) -> Vec<Condition> {
+    let (at, mut conditions) = (At { requests: Some(names), ..*at }, Vec::new());
+    for item in at.get("edges").iter().flat_map(At::items) {
+        let of_pair = || item.both(read_named).map(|(from, to)| RequestEdge { from, to, latency: None });
+        let edge = if item.is_mapping() { RequestEdge::read(&item) } else { of_pair() };
+        let Some(RequestEdge { from, to, latency }) = edge else { continue };
         if request.edges.len() + from.len() * to.len() > MOST_RELATED {
-            edge.refuse(format!("with its copies there are more than {MOST_RELATED} edges"), None);
+            item.refuse(format!("with its copies there are more than {MOST_RELATED} edges"), None);
             break;
         }
-        for (from, to) in from.iter().flat_map(|from| to.iter().map(move |to| (*from, *to))) {
+        for (from, to) in from.into_iter().cartesian_product(to) {
             request.edges.push((from, to));
-            if let Some(Limit { at_most }) = latency.as_ref().filter(|_| from != to) {
-                conditions.push(composed(vec![from, to], Composition::Near(*at_most)));
-            }
+            let near = latency.filter(|_| from != to).map(Composition::Near);
+            conditions.extend(near.map(|near| composed(vec![from, to], near)));
         }
     }
     conditions
 }
 
-fn read_edge(at: &At) -> Option<Edge> {
-    if at.is_mapping() {
-        return Edge::read(at);
-    }
-    let [from, to] = at.pair()?.map(|end| read_named(&end));
-    Some(Edge { from: from?, to: to?, latency: None })
-}
-
 /// Reads `mapping`.
 pub fn read_mapping(at: &At) -> Option<Mapping> {
-    Some(at.entries()?.map(|entry| (entry.key_of_value().into_owned(), entry.one_or_more_values())).collect())
+    at.read_entries(|entry| Some((entry.key_of_value(), entry.one_or_more_values())))
 }

@@ -1,114 +1,156 @@
-//! The section `resources`: what container nodes have a limited amount of. And the key `demand`: what a request node or a job needs of
-//! it.
+//! What container nodes have room for: the section `resources`, the key `demand` of request nodes and jobs, and the key `capacity`.
 
-use huddle_problem::diagnostic::quoted;
-use huddle_problem::model::{Column, Demand, Value};
+use huddle_problem::model::{Capacity, Demand, Resource, Room, WHOLE};
 use huddle_problem::plan::faults::Faults;
-use huddle_problem::workload::{Resource, Room, WHOLE};
 
-use super::graphs::Graphs;
-use super::reader::At;
-use super::section::{Readable, section};
-use crate::format::shape::{Form, Map};
+use super::prelude::*;
 
 /// The section.
-pub const RESOURCES: Map = Map { from: "attributes of container nodes", to: Declared::FORM, least: 1 };
+pub const RESOURCES: Form = Form::Map(&by("attributes of container nodes", RESOURCE, 1));
 
-section! {
+const RESOURCE: Form = declare! {
     /// A resource. What a container node has of it is the attribute of that name; without the attribute it has none.
-    struct Declared("resources") {
+    ("resources") {
         /// whether it comes in units, as GPUs do: a demand is then a part of one unit, or a number of free units
-        units: bool = Boolean.or("false"),
+        "units" = Boolean.or("false"),
     }
-}
+};
 
-const DEMAND: Map = Map { from: "resources", to: Form::Number(0.0, MOST_NEEDED), least: 1 };
+const BY_ATTRIBUTE: Form = declare! {
+    /// Each container node takes as many request nodes as an attribute of its own says.
+    ("capacity") {
+        /// the attribute that holds each node's capacity
+        "attribute" = Text.required(),
+    }
+};
+
+readable! {
+    Capacity: Form::Any(&[u32::FORM, BY_ATTRIBUTE]) => |at| match at.node.content {
+        Content::Map(_) => at.declared_fields()?.field("attribute").map(Capacity::Attribute),
+        Content::Integer(_) => at.integer().map(Capacity::Uniform),
+        _ => at.unfit(),
+    },
+    Demand: Form::Map(&by("resources", Form::Number(0.0, MOST_NEEDED), 1)) => read_demand,
+}
 
 const MOST_NEEDED: f64 = 1e9;
 
 /// The most that all nodes may have of a resource, so that sums in millionths fit into 64 bits.
 const MOST: f64 = 1e12;
 
+/// Values that are no capacities or amounts are reported up to this number.
+const UNFIT_MAX: usize = 50;
+
 /// Reads the section, and checks what nodes have.
 pub fn read(at: &At) -> Option<Vec<Resource>> {
-    let resources = at.entries()?.map(|entry| {
-        let in_units = Declared::read(&entry).is_some_and(|declared| declared.units);
-        let graphs = at.graphs();
-        graphs.check_attribute(entry.key(), "resources", false, &entry);
-        graphs.check_values(entry.key(), |value| is_amount(value, in_units), &expected(in_units), &entry);
-        let column = graphs.built.and_then(|built| built.container.column(entry.key()));
-        let total: f64 = column.into_iter().flat_map(Column::iter).flatten().filter_map(Value::number).sum();
+    at.read_entries(|entry| {
+        let (name, in_units) =
+            (entry.key(), entry.declared_fields().and_then(|at| at.field("units")) == Some(true));
+        check_values(entry, name, &amounts(in_units));
+        let values = at.container().into_iter().flat_map(|container| container.values(name));
+        let total: f64 = values.filter_map(|(_, value)| value.number()).sum();
         if total > MOST {
-            let name = quoted(entry.key());
-            let message = format!("all nodes together have {total:e} of {name}, more than {MOST:e}");
-            let hint = "use a larger unit, such as GiB for bytes".to_owned();
-            at.findings.refuse(&entry.key_spot(), message, Some(hint));
+            let message =
+                format!("all nodes together have {total:e} of {}, more than {MOST:e}", quoted(name));
+            entry.on_key().refuse(message, "use a larger unit, such as GiB for bytes");
         }
-        Resource { name: entry.key().into(), in_units }
-    });
-    Some(resources.collect())
+        Some(Resource { name: name.into(), in_units })
+    })
 }
 
-fn is_amount(value: &Value, in_units: bool) -> bool {
-    let is_whole = |number: f64| number.fract() == 0.0 && number <= Room::MOST_UNITS as f64;
-    value.number().is_some_and(|number| (0.0..=MOST).contains(&number) && (!in_units || is_whole(number)))
-}
+/// Which values fit, and the same in words.
+type Fitting = (fn(f64) -> bool, String);
 
-fn expected(in_units: bool) -> String {
+fn amounts(in_units: bool) -> Fitting {
+    const UNITS: f64 = Room::MOST_UNITS as f64;
     match in_units {
-        true => format!("a whole number of units from 0 to {}", Room::MOST_UNITS),
-        false => "a number that is not negative".to_owned(),
+        true => (
+            |number| (0.0..=UNITS).contains(&number) && number.fract() == 0.0,
+            format!("a whole number of units from 0 to {UNITS}"),
+        ),
+        false => (|number| (0.0..=MOST).contains(&number), "a number that is not negative".to_owned()),
     }
 }
 
-/// Refuses the first value of each resource that an event sets and that is no amount.
-pub fn check_changes(at: &At, resources: &[Resource], faults: &Faults) {
-    for (Resource { name, in_units }, entry) in resources.iter().zip(at.entries().into_iter().flatten()) {
-        let fits = |value: &Value| is_amount(value, *in_units);
-        Graphs::check_changes(name, fits, &expected(*in_units), faults, &entry);
-    }
-}
-
-impl Readable for Demand {
-    const FORM: Form = Form::Map(&DEMAND);
-
-    fn read(at: &At) -> Option<Self> {
-        let resources = at.graphs().resources.as_deref()?;
-        let mut all = Demand::from_elem(0, resources.len());
-        for entry in at.entries()? {
-            let position = find_resource(&entry, resources);
-            let Some((position, amount)) = position.zip(entry.number()) else { continue };
-            match demand(amount, &resources[position]) {
-                Ok(amount) => all[position] = amount,
-                Err(message) => {
-                    let found = entry.node.describe();
-                    entry.refuse(format!("found {found} of {}; {message}", quoted(entry.key())), None);
-                }
-            }
+/// Checks the capacities that nodes have, and the capacities and amounts that the events of a scenario give them.
+pub fn check(scenario: &At, faults: &Faults) {
+    let check_changes = |at: &At, name: &str, (fits, expected): &Fitting| {
+        if let Some(value) = faults.values_set(name).find(|value| !value.number().is_some_and(fits)) {
+            let message =
+                format!("an event changes {} to {}, expected {expected}", quoted(name), described(value));
+            at.on_key().refuse(message, None);
         }
-        Some(all)
+    };
+    let (resources, capacity) = (scenario.get("resources"), scenario.get("capacity"));
+    for (resource, entry) in
+        scenario.resources.unwrap_or_default().iter().zip(resources.iter().flat_map(At::each_entry))
+    {
+        check_changes(&entry, &resource.name, &amounts(resource.in_units));
     }
+    if let Some(at) = capacity.as_ref().and_then(|capacity| capacity.get("attribute"))
+        && let Some(name) = at.node.text()
+    {
+        let expected = "a whole number of request nodes, 0 or more".to_owned();
+        let capacities: Fitting =
+            (|number| (0.0..=i64::MAX as f64).contains(&number) && number.fract() == 0.0, expected);
+        check_values(&at, name, &capacities);
+        check_changes(&at, name, &capacities);
+    }
+}
 
-    /// Nothing of any resource.
-    fn absent(at: &At) -> Option<Self> {
-        Some(Demand::from_elem(0, at.graphs().resources.as_ref().map_or(0, Vec::len)))
+/// A value with its kind, for messages.
+pub fn described(value: &Value) -> String {
+    format!("the {} {}", value.kind(), quoted(&value.to_string()))
+}
+
+/// Refuses an attribute that no node has, and values of it that do not fit: where they are written, or at `at`.
+fn check_values(at: &At, name: &str, (fits, expected): &Fitting) -> Option<()> {
+    at.check_attribute(name);
+    let (container, document) = (at.container()?, at.document());
+    let section = document.get("container")?;
+    let nodes = section.get("nodes");
+    for (node, value) in
+        container.values(name).filter(|(_, value)| !value.number().is_some_and(fits)).take(UNFIT_MAX)
+    {
+        let node = container.name(node);
+        let written = nodes.as_ref().and_then(|nodes| nodes.get(node));
+        let written = written.as_ref().and_then(|node| node.get(name));
+        let Some(written) = written.filter(|at| at.node.content.value().as_ref() == Some(value)) else {
+            let (name, node, value) = (quoted(name), quoted(node), described(value));
+            return at
+                .on_key()
+                .fail(format!("{name} of the container node {node} is {value}, expected {expected}"), None);
+        };
+        written.unfit_for::<()>(expected);
     }
+    Some(())
+}
+
+fn read_demand(at: &At) -> Option<Demand> {
+    let resources = at.resources?;
+    let mut all = Demand::from_elem(0, resources.len());
+    for entry in at.entries()? {
+        let Some((position, amount)) = find_resource(&entry).zip(entry.number()) else { continue };
+        match demand(amount, &resources[position]) {
+            Ok(amount) => all[position] = amount,
+            Err(why) => entry
+                .refuse(format!("found {} of {}; {why}", entry.node.describe(), quoted(entry.key())), None),
+        }
+    }
+    Some(all)
 }
 
 /// The position of the resource that a key names, or a finding.
-pub fn find_resource(at: &At, resources: &[Resource]) -> Option<usize> {
-    let position = resources.iter().position(|resource| *resource.name == *at.key());
-    if position.is_none() {
-        let hint = match resources {
-            [] => Some(format!("declare it: `resources: {{{}: {{}}}}`", at.key())),
-            _ => at.findings.hint(at.key(), resources.iter().map(|resource| &*resource.name)),
-        };
-        at.findings.refuse(&at.key_spot(), format!("unknown resource {}", quoted(at.key())), hint);
+pub fn find_resource(at: &At) -> Option<usize> {
+    let (name, resources) = (at.key(), at.resources?);
+    if resources.is_empty() {
+        let hint = format!("declare it: `resources: {{{name}: {{}}}}`");
+        return at.on_key().fail(format!("unknown resource {}", quoted(name)), Some(hint));
     }
-    position
+    at.on_key().find("unknown resource", name, resources.iter().map(|resource| &*resource.name))
 }
 
-/// An amount in millionths, or why a part cannot need that.
+/// An amount in millionths, or why a task cannot need that.
 pub fn demand(amount: f64, resource: &Resource) -> Result<u64, String> {
     if !(0.0..=MOST_NEEDED).contains(&amount) {
         return Err(format!("a demand is a number from 0 to {MOST_NEEDED:e}"));

@@ -12,15 +12,14 @@
 //! }
 //! ```
 //!
-//! Here `Limits` is a struct of the plan. A struct that only exists while a scenario is read is declared in the same way, with
-//! `struct` before its name and a type behind each key. The reader, the JSON Schema, the reference page and the hints all follow from this.
-//! [`choice!`] declares a mapping of which one key is given, each with what it is read into.
+//! Here `Limits` is a struct of the plan, and each key is read into the field of its name: by the [`Readable`] type of that field, or by
+//! the function behind `=>`. A key in quotes has no such field; the code below the declaration reads it. `..` gives the other fields, and
+//! rules may follow the braces. A struct that only exists while a scenario is read is declared in the same way, with `struct` before its
+//! name and a type behind each key. The reader, the JSON Schema, the reference page and the hints all follow from this.
 
-use huddle_problem::model::{ContainerId, Value};
-use huddle_problem::plan::Nanos;
+use std::sync::Arc;
 
-use super::reader::At;
-use crate::format::shape::Form;
+use super::prelude::*;
 
 /// What can be read at a place of a document.
 pub trait Readable: Sized {
@@ -32,223 +31,160 @@ pub trait Readable: Sized {
 
     /// What it is where a key without a default is left out: what an empty mapping would be.
     fn absent(at: &At) -> Option<Self> {
-        Self::read(&at.nothing())
+        Self::read(&At { node: &Node::new(Content::Null), form: Form::Anything, ..*at })
     }
 }
 
-/// Declares a section whose keys become the fields of a struct.
-macro_rules! section {
-    (
-        $(#[doc = $about:literal])+
-        $visible:vis struct $name:ident($path:literal) {
-            $($(#[doc = $key_about:literal])* $key:ident: $type:ty = $fits:expr $(=> $read:expr)?,)+
-            $(..$others:ident,)?
-        }
-        $($rule:expr;)*
-    ) => {
-        $(#[doc = $about])+
-        #[allow(dead_code, reason = "some keys are only checked")]
-        $visible struct $name {
-            $($(#[doc = $key_about])* pub $key: $type,)+
-            $(
-                /// What stands under all other keys.
-                pub $others: std::collections::BTreeMap<String, huddle_problem::model::Value>,
-            )?
-        }
-        $crate::schema::section::section! {
-            $(#[doc = $about])+
-            $name($path) { $($(#[doc = $key_about])* $key = $fits $(=> $read)?,)+ $(..$others,)? }
-            $($rule;)*
-        }
-    };
-    (
-        $(#[doc = $about:literal])+
-        $name:ident($path:literal) {
-            $($(#[doc = $key_about:literal])* $key:ident = $fits:expr $(=> $read:expr)?,)+
-            $(..$others:ident,)?
-        }
-        $($rule:expr;)*
-    ) => {
-        impl $crate::schema::section::Readable for $name {
-            const FORM: $crate::format::shape::Form = $crate::schema::section::declared! {
-                $path, [$($about)+], [$($(#[doc = $key_about])* $key = $fits,)+], [$($rule)*] $($others)?
-            };
+/// A section and how it is read, for a type that can be written in more than one way.
+pub struct Reader<T> {
+    /// The section.
+    pub form: Form,
+    /// The value, or a finding.
+    pub read: fn(&At) -> Option<T>,
+}
 
-            fn read(at: &$crate::schema::reader::At) -> Option<Self> {
-                let fields = at.fields(Self::FORM.section())?;
-                $(let $key = $crate::schema::section::value!(fields, $key $(, $read)?);)+
-                Some(Self { $($key: $key?,)+ $($others: fields.others(),)? })
-            }
-        }
+/// The [`Form`] of a section, for keys that are all read by hand. `others` says what fits under keys of the user's own.
+macro_rules! declare {
+    ($(#[doc = $about:literal])+ ($path:literal $(, others: $others:expr)?) {
+        $($(#[doc = $key_about:literal])* $($quoted:literal)? $($key:ident)? = $fits:expr,)+
+    } $($rule:expr;)*) => {{
+        #[allow(unused_imports)]
+        use $crate::format::shape::{self, Form::*, Rule::*};
+        const KEYS: &[Key] = &[$($fits.named(concat!($($quoted)? $(stringify!($key))?), concat!($($key_about),*))),+];
+        const SECTION: shape::Section = shape::Section::new($path, concat!($($about),+), KEYS, &[$($rule),*]);
+        Form::Section(&shape::Section { $(others: Option::Some(&$others),)? ..SECTION })
+    }};
+}
+
+/// The [`Reader`] of a section whose keys become the fields of a struct or of a variant.
+macro_rules! reader {
+    ($(#[doc = $about:literal])+ $($name:ident)::+ ($($head:tt)+) {
+        $($(#[doc = $key_about:literal])* $($quoted:literal)? $($key:ident)? = $fits:expr $(=> $read:expr)?,)+
+        $(..$rest:expr)?
+    } $($rule:expr;)*) => {{
+        const FORM: Form = declare! {
+            $(#[doc = $about])+ ($($head)+) { $($(#[doc = $key_about])* $($quoted)? $($key)? = $fits,)+ } $($rule;)*
+        };
+        let read = |at: &At| {
+            let fields = at.fields(FORM.section())?;
+            $($(let $key =)? field!(fields $(, $key)? $(, $read)?);)+
+            Some($($name)::+ { $($($key: $key?,)?)+ $(..$rest)? })
+        };
+        Reader { form: FORM, read }
+    }};
+}
+
+/// What is read under a key: nothing, its type, or what a function makes of it.
+macro_rules! field {
+    ($fields:ident) => {};
+    ($fields:ident, $key:ident) => {
+        $fields.field($crate::format::shape::plain(stringify!($key)))
+    };
+    ($fields:ident, $key:ident, $read:expr) => {
+        $fields.field_by($crate::format::shape::plain(stringify!($key)), $read)
     };
 }
 
-/// Declares a mapping with a single key, each with the function that reads what stands under it; with a short form before it, if there is one.
-macro_rules! choice {
-    (
-        $(#[doc = $about:literal])+
-        $name:ident($path:literal) $(or $short:expr => $read_short:expr)? ;
-        $($(#[doc = $key_about:literal])* $key:ident = $fits:expr => $read:expr,)+
-    ) => {
-        impl $crate::schema::section::Readable for $name {
-            const FORM: $crate::format::shape::Form = {
-                #[allow(unused_imports)]
-                use $crate::format::shape::Form::*;
-                const CHOICE: $crate::format::shape::Form = $crate::schema::section::declared! {
-                    $path, [$($about)+], [$($(#[doc = $key_about])* $key = $fits,)+], [$crate::format::shape::Rule::Single]
-                };
-                $crate::format::shape::Form::any(&[$($short,)? CHOICE])
-            };
+/// Makes a struct [`Readable`] as a section, and declares it first if `struct` stands before its name.
+macro_rules! section {
+    ($(#[doc = $about:literal])+ $visible:vis struct $name:ident $head:tt {
+        $($(#[doc = $key_about:literal])* $($quoted:literal)? $($key:ident: $type:ty)? = $fits:expr $(=> $read:expr)?,)+
+    } $($rules:tt)*) => {
+        $(#[doc = $about])+
+        #[allow(dead_code, reason = "some keys are only checked")]
+        $visible struct $name { $($(pub $key: $type,)?)+ }
+        section! {
+            $(#[doc = $about])+
+            $name $head { $($(#[doc = $key_about])* $($quoted)? $($key)? = $fits $(=> $read)?,)+ } $($rules)*
+        }
+    };
+    ($(#[doc = $about:literal])+ $name:ident $($rest:tt)+) => {
+        const _: () = {
+            const READER: Reader<$name> = reader! { $(#[doc = $about])+ $name $($rest)+ };
+            readable! { $name: READER.form => READER.read, }
+        };
+    };
+}
 
-            fn read(at: &$crate::schema::reader::At) -> Option<Self> {
+/// Makes a type [`Readable`] as a mapping with a single key, each with the function that reads what stands under it; with a short form
+/// before it, if there is one.
+macro_rules! choice {
+    ($(#[doc = $about:literal])+ $name:ident $head:tt $(or $short:expr => $read_short:expr)?;
+        $($(#[doc = $key_about:literal])* $key:literal = $fits:expr => $read:expr,)+
+    ) => {
+        impl Readable for $name {
+            const FORM: Form = Form::any(&[
+                $($short,)?
+                declare! { $(#[doc = $about])+ $head { $($(#[doc = $key_about])* $key = $fits,)+ } Single; },
+            ]);
+
+            fn read(at: &At) -> Option<Self> {
                 $(if !at.is_mapping() {
-                    let read: fn(&$crate::schema::reader::At) -> Option<Self> = $read_short;
+                    let read: fn(&At) -> Option<Self> = $read_short;
                     return read(at);
                 })?
                 let (key, at) = at.choice(Self::FORM.section())?;
-                $(if key == $crate::format::shape::plain(stringify!($key)) {
-                    let read: fn(&$crate::schema::reader::At) -> Option<Self> = $read;
-                    return read(&at);
-                })+
-                unreachable!("`{key}` is declared above")
+                let read: fn(&At) -> Option<Self> = match key {
+                    $($key => $read,)+
+                    _ => unreachable!("`{key}` is declared above"),
+                };
+                read(&at)
             }
         }
     };
 }
 
-/// Declares that the variants of an enum are words, by their `name`.
+/// Keys that several sections have.
+macro_rules! shared_keys {
+    ($($(#[doc = $about:literal])+ $visible:vis $name:ident: $key:literal = $fits:expr,)+) => {$(
+        $(#[doc = $about])+
+        $visible const $name: Key = $fits.named($key, concat!($($about),+));
+    )+};
+}
+
+/// Makes the variants of an enum [`Readable`] as words, by their `name`.
 macro_rules! words {
-    ($type:ident { $($variant:ident),+ $(,)? }) => {
-        impl $crate::schema::section::Readable for $type {
-            const FORM: $crate::format::shape::Form =
-                $crate::format::shape::Form::Word(&[$($type::$variant.name()),+]);
+    ($type:ident { $($variant:ident),+ }) => {
+        readable! {
+            $type: Form::Word(&[$($type::$variant.name()),+]) => |at| {
+                at.word().and_then(|word| [$($type::$variant),+].into_iter().find(|known| known.name() == word))
+            },
+        }
+    };
+}
 
-            fn read(at: &$crate::schema::reader::At) -> Option<Self> {
-                let word = at.word()?;
-                [$($type::$variant),+].into_iter().find(|known| known.name() == word)
+/// Makes types [`Readable`], each with what fits and a function that reads it.
+macro_rules! readable {
+    ($($type:ty: $form:expr => $read:expr,)+) => {$(
+        impl Readable for $type {
+            const FORM: Form = $form;
+
+            fn read<'a>(at: &At<'a>) -> Option<Self> {
+                let read: fn(&At<'a>) -> Option<Self> = $read;
+                read(at)
             }
         }
-    };
+    )+};
 }
 
-/// Keys, each with its description.
-macro_rules! keys {
-    ($($(#[doc = $about:literal])* $key:ident = $fits:expr,)+) => {{
-        #[allow(unused_imports)]
-        use $crate::format::shape::Form::*;
-        &[$($fits.named(stringify!($key), concat!($($about),*))),+]
-    }};
-}
+pub(crate) use {choice, declare, field, readable, reader, section, shared_keys, words};
 
-/// The form of a section.
-macro_rules! declared {
-    ($path:literal, [$($about:literal)+], [$($keys:tt)+], [$($rule:expr)*] $($others:ident)?) => {{
-        #[allow(unused_imports)]
-        use $crate::format::shape::Rule::*;
-        $crate::format::shape::Form::Section(&$crate::format::shape::Section {
-            name: $path,
-            about: $crate::format::shape::sentence(concat!($($about),+)),
-            keys: $crate::schema::section::keys! { $($keys)+ },
-            others: $crate::schema::section::others!($($others)?),
-            rules: &[$($rule),*],
-        })
-    }};
-}
-
-/// What fits under keys of the user's own: attributes, if there may be any.
-macro_rules! others {
-    () => {
-        Option::None
-    };
-    ($others:ident) => {
-        Option::Some(&$crate::format::shape::Form::Value)
-    };
-}
-
-/// What is read under a key: by its type, or by a function.
-macro_rules! value {
-    ($fields:ident, $key:ident) => {
-        $fields.value($crate::format::shape::plain(stringify!($key)))
-    };
-    ($fields:ident, $key:ident, $read:expr) => {
-        $fields.value_by($crate::format::shape::plain(stringify!($key)), $read)
-    };
-}
-
-pub(crate) use {choice, declared, keys, others, section, value, words};
-
-/// Leaves a value for later, when what it refers to is known.
-pub fn later(_: &At) -> Option<()> {
-    Some(())
-}
-
-impl Readable for bool {
-    const FORM: Form = Form::Boolean;
-
-    fn read(at: &At) -> Option<Self> {
-        at.boolean()
-    }
-}
-
-impl Readable for f64 {
-    const FORM: Form = Form::Number(f64::MIN, f64::MAX);
-
-    fn read(at: &At) -> Option<Self> {
-        at.number()
-    }
-}
-
-impl Readable for u32 {
-    const FORM: Form = Form::Whole(0, u32::MAX as i128);
-
-    fn read(at: &At) -> Option<Self> {
-        at.integer()
-    }
-}
-
-impl Readable for i64 {
-    const FORM: Form = Form::Whole(i64::MIN as i128, i64::MAX as i128);
-
-    fn read(at: &At) -> Option<Self> {
-        at.integer()
-    }
-}
-
-/// A whole number, or a duration in nanoseconds.
-impl Readable for u64 {
-    const FORM: Form = Form::Whole(0, u64::MAX as i128);
-
-    fn read(at: &At) -> Option<Nanos> {
-        if at.takes(Form::is_duration) { at.duration() } else { at.integer() }
-    }
-}
-
-impl Readable for String {
-    const FORM: Form = Form::Text;
-
-    fn read(at: &At) -> Option<Self> {
-        match at.takes(|form| matches!(form, Form::Name(_))) {
-            true => at.name().map(String::from),
-            false => at.text().map(str::to_owned),
-        }
-    }
-}
-
-impl Readable for Value {
-    const FORM: Form = Form::Value;
-
-    fn read(at: &At) -> Option<Self> {
-        at.value()
-    }
-}
-
-/// A container node by its name.
-impl Readable for ContainerId {
-    const FORM: Form = Form::Name("a container node");
-
-    fn read(at: &At) -> Option<Self> {
-        at.graphs().nodes.read(at)
-    }
+readable! {
+    bool: Form::Boolean => At::boolean,
+    f64: Form::Number(f64::MIN, f64::MAX) => At::number,
+    u32: Form::Whole(0, u32::MAX as i128) => At::integer,
+    i64: Form::Whole(i64::MIN as i128, i64::MAX as i128) => At::integer,
+    // A whole number, or a duration in nanoseconds.
+    u64: Form::Whole(0, u64::MAX as i128) => |at| if at.form.is_duration() { at.duration() } else { at.integer() },
+    String: Form::Text => |at| match at.form {
+        Form::Name(_) => at.name().map(String::from),
+        _ => at.text().map(String::from),
+    },
+    Arc<str>: Form::Text => |at| String::read(at).map(Arc::from),
+    // The key says which words fit.
+    &'static str: Form::Text => At::word,
+    Value: Form::Value => At::value,
+    ContainerId: Form::Name("a container node") => |at| at.node_named(&at.name()?),
 }
 
 impl<T: Readable> Readable for Option<T> {
@@ -260,18 +196,5 @@ impl<T: Readable> Readable for Option<T> {
 
     fn absent(_: &At) -> Option<Self> {
         Some(None)
-    }
-}
-
-/// Entries that do not fit are left out: they have findings.
-impl<T: Readable> Readable for Vec<T> {
-    const FORM: Form = Form::List(&T::FORM, 0);
-
-    fn read(at: &At) -> Option<Self> {
-        Some(at.list()?.filter_map(|entry| T::read(&entry)).collect())
-    }
-
-    fn absent(_: &At) -> Option<Self> {
-        Some(Vec::new())
     }
 }

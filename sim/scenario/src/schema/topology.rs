@@ -2,9 +2,7 @@
 
 use huddle_problem::model::ContainerBuilder;
 
-use super::reader::At;
-use super::section::{Readable, section};
-use crate::format::shape::Form;
+use super::prelude::*;
 use crate::generate::{self, Limits, Topology};
 
 /// The most nodes, rows, columns or neighbours that can be asked for.
@@ -17,7 +15,7 @@ section! {
     /// `agg0_1`, `edge0_1`, `host0_1_2`.
     pub struct Generate("container.generate") {
         /// the kind of graph
-        topology: &'static str = Word(&NAMES).required() => |at| at.word(),
+        topology: &'static str = Word(&NAMES).required(),
         /// whether the parts of a random graph are joined by extra edges
         connected: bool = Boolean.or("false"),
         /// how many nodes, unless `container.pools` says so
@@ -60,31 +58,22 @@ pub fn names() -> impl Iterator<Item = &'static str> + Clone {
 /// Generates the graph that `container.generate` asks for. `names` are those of its nodes; without any, it says itself how many nodes
 /// there are.
 pub fn generate(at: &At, names: Vec<String>, seed: u64) -> Option<ContainerBuilder> {
-    let before = at.findings.count();
-    let Generate { topology, connected, nodes, .. } = Generate::read(at)?;
-    if at.findings.count() > before {
-        return None;
-    }
+    let Generate { topology, connected, nodes, .. } = at.strictly(Generate::read)?;
     let given = names.len();
     let takes_nodes = Topology::ALL.iter().any(|(name, keys)| *name == topology && keys.contains(&"nodes"));
-    if let Some(nodes) = at.entry("nodes").filter(|_| given > 0) {
-        nodes.refuse("`container.pools` says how many nodes there are", None);
-        return None;
+    if let Some(nodes) = at.get("nodes").filter(|_| given > 0) {
+        return nodes.fail("`container.pools` says how many nodes there are", None);
     }
     // All numbers that the topology needs are there, except perhaps for the nodes.
-    let number = |key: &str| at.entry(key).and_then(|at| at.node.content.number()).unwrap_or(given as f64);
+    let number = |key: &str| at.get(key).and_then(|at| at.node.content.number()).unwrap_or(given as f64);
     let topology = Topology::named(topology, number)?;
     if given > 0 && topology.nodes() != given as u64 {
-        at.refuse(format!("this graph has {} nodes, but the pools have {given}", topology.nodes()), None);
-        return None;
+        return at
+            .fail(format!("this graph has {} nodes, but the pools have {given}", topology.nodes()), None);
     }
     if given == 0 && nodes.is_none() && takes_nodes {
-        at.refuse("nothing says how many nodes there are", Some("nodes: 100".to_owned()));
-        return None;
+        return at.fail("nothing says how many nodes there are", "nodes: 100");
     }
-    if let Err(error) = topology.check_within(at.findings.limits) {
-        at.refuse(error.to_string(), None);
-        return None;
-    }
+    topology.check_within(at.findings.limits).map_err(|error| at.refuse(error, None)).ok()?;
     Some(generate::generate_named(&topology, names, connected, seed))
 }

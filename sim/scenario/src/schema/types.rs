@@ -1,123 +1,90 @@
 //! The types of container nodes, against which the mapping and the validators are checked.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, HashSet};
 
-use huddle_problem::diagnostic::quoted;
-use huddle_problem::model::{Column, Container, Request, TYPE_ATTRIBUTE, Value};
+use huddle_problem::model::{Request, TYPE_ATTRIBUTE};
 
-use super::graphs::Built;
-use super::reader::At;
-use crate::findings::Findings;
+use super::prelude::*;
 
-/// The container's types.
-pub struct Types<'c> {
-    container: &'c Container,
-    known: HashSet<&'c Value>,
-    texts: BTreeSet<String>,
-}
+/// The container's types by their text: `1` and `"1"` are two types with one text.
+pub struct Types(BTreeMap<String, Vec<Value>>);
 
-impl<'c> Types<'c> {
-    /// All types of a container; `None` when the type of some node has findings.
-    pub fn of(built: &'c Built) -> Option<Self> {
-        let Built { container, doubtful, .. } = built;
-        if doubtful.contains(TYPE_ATTRIBUTE) {
-            return None;
+impl Types {
+    /// All types of a container.
+    pub fn of(container: &Container) -> Self {
+        let mut types: BTreeMap<String, Vec<Value>> = BTreeMap::new();
+        let all = container.values(TYPE_ATTRIBUTE).map(|(_, value)| value);
+        for value in all.unique().sorted_by_key(|value| value.kind()) {
+            types.entry(value.to_string()).or_default().push(value.clone());
         }
-        let values = container.column(TYPE_ATTRIBUTE).into_iter().flat_map(Column::iter);
-        let known: HashSet<&Value> = values.flatten().collect();
-        Some(Self { container, texts: known.iter().map(|kind| kind.to_string()).collect(), known })
+        Self(types)
     }
 
     /// The types whose text is the key of `at`, or a finding.
-    pub fn named(&self, at: &At) -> Vec<Value> {
+    pub fn named(&self, at: &At) -> Option<&Vec<Value>> {
         let key = at.key_of_value();
-        let mut named: Vec<&Value> =
-            self.known.iter().copied().filter(|kind| kind.to_string() == key).collect();
-        named.sort_by_key(|kind| kind.kind());
-        if named.is_empty() {
-            let message = format!("unknown container type {}", quoted(&key));
-            at.findings.refuse(&at.key_spot(), message, self.hint(&key, at.findings));
-        }
-        named.into_iter().cloned().collect()
+        let unknown =
+            || at.on_key().fail(format!("unknown container type {}", quoted(&key)), self.hint(&key, at));
+        self.0.get(&key).or_else(unknown)
     }
 
-    fn hint(&self, name: &str, findings: &Findings) -> Option<String> {
-        if self.known.is_empty() {
-            let has_it = |attribute: &&str| {
-                let values = self.container.column(attribute).into_iter().flat_map(Column::iter);
-                values.flatten().any(|value| value.to_string() == name)
-            };
-            let other = self.container.attributes().find(has_it);
-            return Some(match other {
-                Some(other) => format!(
-                    "container nodes have it as {}, but no `type`; `attributes: {{type: {{attribute: {other}}}}}` under \
-                     `container` makes it their type",
-                    quoted(other)
-                ),
-                None => "no container node has a `type`; `container.attributes` can give them one".to_owned(),
-            });
+    fn hint(&self, name: &str, at: &At) -> Option<String> {
+        if !self.0.is_empty() {
+            return at.findings.hint(name, self.0.keys().map(String::as_str));
         }
-        findings.hint(name, self.texts.iter().map(String::as_str))
+        let container = at.container()?;
+        let has_it =
+            |attribute: &&str| container.values(attribute).any(|(_, value)| value.to_string() == name);
+        Some(match container.attributes().find(has_it) {
+            Some(other) => format!(
+                "container nodes have it as {}, but no `type`; `attributes: {{type: {{attribute: {other}}}}}` under \
+                 `container` makes it their type",
+                quoted(other)
+            ),
+            None => "no container node has a `type`; `container.attributes` can give them one".to_owned(),
+        })
     }
 
     /// Refuses requested types that no container node can take, and container types that do not exist. A type
     /// that nobody requests is only a notice.
     pub fn check(&self, mapping: &At, request: &Request) {
         let requested: HashSet<String> = request.nodes.iter().map(|node| node.kind.to_string()).collect();
-        mapping.each_entry(&mut |entry| {
-            let is_requested = requested.contains(&*entry.key_of_value());
-            if !entry.is_list() {
-                return self.check_entry(entry, std::slice::from_ref(entry), is_requested);
-            }
-            let fits: Vec<At> = entry.list().into_iter().flatten().collect();
-            self.check_entry(entry, &fits, is_requested);
-        });
-    }
-
-    fn check_entry(&self, entry: &At, fits: &[At], is_requested: bool) {
-        let values = fits.iter().filter_map(|at| Some((at, at.node.content.value()?)));
-        let (known, unknown): (Vec<_>, Vec<_>) = values.partition(|(_, value)| self.known.contains(value));
-        let kind = quoted(&entry.key_of_value());
-        let name = |value: &Value| format!("{}{}", quoted(&value.to_string()), self.kind_note(value));
-        if !is_requested {
+        for entry in mapping.each_entry() {
+            let fits = entry.one_or_more().into_iter().filter_map(|at| Some((at, at.node.content.value()?)));
+            let is_known =
+                |value: &Value| self.0.get(&value.to_string()).is_some_and(|types| types.contains(value));
+            let (known, unknown): (Vec<_>, Vec<_>) = fits.partition(|(_, value)| is_known(value));
+            let kind = quoted(&entry.key_of_value());
             for (at, value) in &unknown {
-                let fit = quoted(&value.to_string());
-                at.findings.notice(format!(
-                    "mapping: no container node has the type {fit} that request type {kind} maps to"
-                ));
-            }
-        } else if let [(first, value), ..] = unknown.as_slice()
-            && known.is_empty()
-        {
-            let names: Vec<String> = unknown.iter().map(|(_, value)| name(value)).collect();
-            let message = format!(
-                "no container node can take the request type {kind}: none has the type {}",
-                names.join(" or ")
-            );
-            first.refuse(message, self.hint(&value.to_string(), entry.findings));
-        } else {
-            for (at, value) in &unknown {
-                let hint = self.hint(&value.to_string(), at.findings);
-                at.refuse(format!("unknown container type {}", name(value)), hint);
+                let fit = value.to_string();
+                if !requested.contains(&entry.key_of_value()) {
+                    let fit = quoted(&fit);
+                    at.findings.notice(format!(
+                        "mapping: no container node has the type {fit} that request type {kind} maps to"
+                    ));
+                } else if known.is_empty() {
+                    let names = unknown.iter().map(|(_, value)| self.described(value)).join(" or ");
+                    let message = format!(
+                        "no container node can take the request type {kind}: none has the type {names}"
+                    );
+                    at.refuse(message, self.hint(&fit, at));
+                    break;
+                } else {
+                    at.refuse(
+                        format!("unknown container type {}", self.described(value)),
+                        self.hint(&fit, at),
+                    );
+                }
             }
         }
     }
 
-    /// A note for values whose text also exists as another kind: `1` is not `"1"`.
-    fn kind_note(&self, value: &Value) -> String {
-        if self.texts.contains(&value.to_string()) {
-            format!(" as {}, which is no {}", article(value.kind()), self.other_kind(value))
-        } else {
-            String::new()
-        }
+    /// An unknown type, with a note if its text exists as another kind of value.
+    fn described(&self, value: &Value) -> String {
+        let (text, kind) = (value.to_string(), value.kind());
+        let article = if kind == "integer" { "an" } else { "a" };
+        let note =
+            self.0.get(&text).map(|others| format!(" as {article} {kind}, which is no {}", others[0].kind()));
+        quoted(&text) + &note.unwrap_or_default()
     }
-
-    fn other_kind(&self, value: &Value) -> &'static str {
-        let text = value.to_string();
-        self.known.iter().find(|kind| kind.to_string() == text).map_or("other", |kind| kind.kind())
-    }
-}
-
-fn article(kind: &str) -> String {
-    if kind == "integer" { format!("an {kind}") } else { format!("a {kind}") }
 }

@@ -2,70 +2,70 @@
 
 use huddle_problem::model::Validator;
 
-use super::reader::At;
-use super::section::{Readable, section};
-use crate::format::shape::{Form, Key, Map};
+use super::prelude::*;
 
-section! {
+/// The section.
+pub const VALIDATE: Form = declare! {
     /// Validators: limits on the incoming edges of container nodes, by their type. Incoming edges of a node are its stitches, the edges
     /// directed at it and its undirected edges.
-    pub struct Validators("validate") {
+    ("validate") {
         /// the most incoming edges, by container type
-        max_incoming_edges: Vec<Validator> = Map(&EDGES).such_as(&["{b: 5}"]) => read_limits,
+        "max_incoming_edges" = Map(&by("container types", Any(&[u32::FORM, BY_EDGES.form]), 0)).such_as(&["{b: 5}"]),
         /// the same for nodes from a `rank` on, by container type
-        max_incoming_rank: Vec<Validator> = Map(&RANKS).such_as(&["{b: {edges: 1, rank: 7}}"]) => read_limits,
+        "max_incoming_rank" = Map(&by("container types", BY_RANK.form, 0)).such_as(&["{b: {edges: 1, rank: 7}}"]),
     }
-}
+};
 
 const PROMOTE: Key =
     Form::Boolean.or("false").named("promote", "whether it is a hard limit that bidding respects");
 
-const EDGES: Map = Map { from: "container types", to: Form::Any(&[u32::FORM, EdgeLimit::FORM]), least: 0 };
-
-section! {
+const BY_EDGES: Reader<Validator> = reader! {
     /// A limit on incoming edges.
-    struct EdgeLimit("validate.max_incoming_edges") {
+    Validator("validate.max_incoming_edges") {
         /// the most incoming edges
-        edges: u32 = u32::FORM.required(),
-        promote: bool = PROMOTE,
+        edges = u32::FORM.required(),
+        promote = PROMOTE,
+        ..ANY
     }
-}
+};
 
-const RANKS: Map = Map { from: "container types", to: RankLimit::FORM, least: 0 };
-
-section! {
+const BY_RANK: Reader<Validator> = reader! {
     /// A limit on incoming edges of nodes with a high `rank`.
-    struct RankLimit("validate.max_incoming_rank") {
+    Validator("validate.max_incoming_rank") {
         /// the most incoming edges
-        edges: u32 = u32::FORM.required(),
+        edges = u32::FORM.required(),
         /// the least value of the attribute `rank` that is limited
-        rank: f64 = f64::FORM.required(),
-        promote: bool = PROMOTE,
+        rank = f64::FORM.required(),
+        promote = PROMOTE,
+        ..ANY
     }
-}
+};
 
-/// Reads the section.
+/// What a limit is before its keys and its type are known.
+const ANY: Validator = Validator { kind: Value::Boolean(false), edges: 0, rank: None, promote: false };
+
+/// Reads the section; entries that do not fit are left out.
 pub fn read(at: &At) -> Option<Vec<Validator>> {
-    let Validators { mut max_incoming_edges, max_incoming_rank } = Validators::read(at)?;
-    max_incoming_edges.extend(max_incoming_rank);
-    Some(max_incoming_edges)
-}
-
-/// Reads limits by container type; entries that do not fit are left out.
-fn read_limits(at: &At) -> Option<Vec<Validator>> {
-    let limits = at.entries()?.filter_map(|entry| {
-        let (edges, rank, promote) = if at.key() == "max_incoming_rank" {
-            at.graphs().check_attribute("rank", at.key(), false, &entry);
-            let RankLimit { edges, rank, promote } = RankLimit::read(&entry)?;
-            (edges, Some(rank), promote)
-        } else if entry.is_mapping() {
-            let EdgeLimit { edges, promote } = EdgeLimit::read(&entry)?;
-            (edges, None, promote)
-        } else {
-            (entry.integer()?, None, false)
-        };
-        let kinds = at.graphs().types.as_ref().map_or_else(Vec::new, |types| types.named(&entry));
-        Some(kinds.into_iter().map(move |kind| Validator { kind, edges, rank, promote }))
-    });
-    Some(limits.flatten().collect())
+    let (at, mut validators) = (at.declared_fields()?, Vec::new());
+    for limits in VALIDATE.section().names().filter_map(|key| at.get(key)) {
+        for entry in limits.each_entry() {
+            let limit = if limits.key() == "max_incoming_rank" {
+                entry.check_attribute("rank");
+                (BY_RANK.read)(&entry)
+            } else if entry.is_mapping() {
+                (BY_EDGES.read)(&entry)
+            } else {
+                entry.integer().map(|edges| Validator { edges, ..ANY })
+            };
+            let Some((limit, types)) = limit.zip(at.types()) else { continue };
+            validators.extend(
+                types
+                    .named(&entry)
+                    .into_iter()
+                    .flatten()
+                    .map(|kind| Validator { kind: kind.clone(), ..limit }),
+            );
+        }
+    }
+    Some(validators)
 }

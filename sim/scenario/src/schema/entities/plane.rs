@@ -1,9 +1,8 @@
 //! Where container nodes stand: in metres, or by latitude and longitude.
 
 use huddle_problem::mobility::Point;
-use huddle_problem::model::{Container, ContainerId, Value};
 
-use super::super::reader::At;
+use crate::schema::prelude::*;
 
 /// The mean radius of the Earth, in metres.
 const EARTH_RADIUS: f64 = 6_371_008.8;
@@ -21,40 +20,28 @@ pub struct Plane {
 impl Plane {
     /// The places of all nodes, by their attributes `x` and `y` in units of `scale` metres, or by `latitude` and `longitude` in degrees.
     /// Adds a finding to `at` if no node has a place.
-    pub fn of(container: &Container, scale: f64, at: &At) -> Option<Self> {
-        let pair = |node: ContainerId, names: [&str; 2]| {
-            let [one, other] = names.map(|name| container.attribute(node, name).and_then(Value::number));
-            Some([one?, other?])
-        };
-        let has = |names| container.nodes().any(|node| pair(node, names).is_some());
-        let mut plane = Self { places: Vec::new(), corners: [Point::default(); 2], middle: None };
-        if has(["x", "y"]) {
-            let place = |[x, y]: [f64; 2]| Point { x: x * scale, y: y * scale };
-            plane.places = container.nodes().map(|node| pair(node, ["x", "y"]).map(place)).collect();
-        } else if has(["latitude", "longitude"]) {
-            let degrees: Vec<Option<[f64; 2]>> =
-                container.nodes().map(|node| pair(node, ["latitude", "longitude"])).collect();
-            let middle = |axis: usize| {
-                let values = || degrees.iter().flatten().map(|degrees| degrees[axis]);
-                (values().fold(f64::MAX, f64::min) + values().fold(f64::MIN, f64::max)) / 2.0
+    pub fn of(scale: f64, at: &At) -> Option<Self> {
+        let container = at.container()?;
+        let pairs = |[one, other]: [&str; 2]| {
+            let pair = |node| {
+                Some([container.attribute(node, one)?.number()?, container.attribute(node, other)?.number()?])
             };
-            plane.middle = Some([middle(0), middle(1)]);
+            Some(container.nodes().map(pair).collect_vec()).filter(|pairs| pairs.iter().any(Option::is_some))
+        };
+        let mut plane = Self { places: Vec::new(), corners: [Point::default(); 2], middle: None };
+        if let Some(pairs) = pairs(["x", "y"]) {
+            plane.places =
+                pairs.iter().map(|pair| pair.map(|[x, y]| Point { x: x * scale, y: y * scale })).collect();
+        } else if let Some(degrees) = pairs(["latitude", "longitude"]) {
+            let [low, high] = corners(degrees.iter().flatten().copied());
+            plane.middle = Some([0, 1].map(|axis| (low[axis] + high[axis]) / 2.0));
             plane.places = degrees.iter().map(|degrees| plane.project((*degrees)?)).collect();
         } else {
-            at.refuse(
-                "no container node has a place, so that entities cannot hear any",
-                Some("give nodes `x` and `y` in metres, or `latitude` and `longitude`".to_owned()),
-            );
-            return None;
+            let hint = "give nodes `x` and `y` in metres, or `latitude` and `longitude`";
+            return at.fail("no container node has a place, so that entities cannot hear any", hint);
         }
-        let corner = |pick: fn(f64, f64) -> f64, start: f64| {
-            let places = plane.places.iter().flatten();
-            places.fold(Point { x: start, y: start }, |corner, place| Point {
-                x: pick(corner.x, place.x),
-                y: pick(corner.y, place.y),
-            })
-        };
-        plane.corners = [corner(f64::min, f64::MAX), corner(f64::max, f64::MIN)];
+        let places = plane.places.iter().flatten().map(|place| [place.x, place.y]);
+        plane.corners = corners(places).map(|[x, y]| Point { x, y });
         Some(plane)
     }
 
@@ -64,14 +51,19 @@ impl Plane {
     pub fn project(&self, [latitude, longitude]: [f64; 2]) -> Option<Point> {
         let [north, east] = self.middle?;
         let metres = |degrees: f64| degrees.to_radians() * EARTH_RADIUS;
-        Some(Point {
-            x: metres(longitude - east) * libm::cos(north.to_radians()),
-            y: metres(latitude - north),
-        })
+        let x = metres(longitude - east) * libm::cos(north.to_radians());
+        Some(Point { x, y: metres(latitude - north) })
     }
 
     /// Whether places are given by latitude and longitude.
     pub fn is_on_earth(&self) -> bool {
         self.middle.is_some()
     }
+}
+
+/// The lowest and the highest coordinates of some places.
+fn corners(places: impl Iterator<Item = [f64; 2]>) -> [[f64; 2]; 2] {
+    places.fold([[f64::MAX; 2], [f64::MIN; 2]], |[low, high], [one, other]| {
+        [[low[0].min(one), low[1].min(other)], [high[0].max(one), high[1].max(other)]]
+    })
 }

@@ -2,16 +2,16 @@
 //!
 //! Times count from the first one in the file.
 
+use std::path::Path;
+
 use csv::{ReaderBuilder, Trim};
-use huddle_problem::diagnostic::{Finding, Place, quoted};
+use huddle_problem::diagnostic::{Finding, Place};
 use huddle_problem::mobility::{Point, WayPoint};
-use huddle_problem::plan::{Nanos, SECOND};
 use indexmap::IndexMap;
 
-use super::Plane;
+use super::{NamedWay, Plane};
 use crate::schema::duration::in_nanos;
-use crate::schema::reader::At;
-use crate::schema::section::section;
+use crate::schema::prelude::*;
 use crate::source;
 
 section! {
@@ -54,173 +54,145 @@ const COORDINATES: Range = (-2e9, 2e9);
 /// Seconds in a hundred years: no point may be farther from the first one in the file.
 const CENTURY: f64 = 3_155_760_000.0;
 
+/// What SUMO writes for both coordinates of something that is nowhere, such as a person who has not set out yet.
+const NOWHERE: f64 = -1_073_741_824.0;
+
+impl Trace {
+    /// The way of each entity in the file; one without a name has an empty one.
+    pub fn ways(&self, at: &At, plane: &Plane) -> Option<Vec<NamedWay>> {
+        let (path, file) = (at.findings.folder().join(&self.file), at.get("file")?);
+        let is_fcd = self.file.to_lowercase().trim_end_matches(".gz").ends_with(".xml");
+        let mut stops = Stops { path: &path, plane, first: None, by_entity: IndexMap::new() };
+        let text = source::read_text_up_to(&path, BYTES_MAX);
+        let read = text.and_then(|text| {
+            if is_fcd { stops.read_fcd(&text) } else { stops.read_table(&text, &self.columns) }
+        });
+        read.map(|()| stops.ways()).map_err(|finding| file.report(finding)).ok()
+    }
+}
+
 /// The lowest and the highest number that fits.
 type Range = (f64, f64);
-
-/// The times that fit after the first one.
-fn times(first: Option<f64>) -> Range {
-    first.map_or((-1e12, 1e12), |first| (first - CENTURY, first + CENTURY))
-}
 
 fn parse(text: &str, (least, most): Range) -> Result<f64, String> {
     let number = text.parse::<f64>().ok().filter(|number| (least..=most).contains(number));
     number.ok_or_else(|| format!("expected a number from {least} to {most}"))
 }
 
-/// A point of a file: seconds, and the place.
-type Stop = (f64, Point);
+/// The points of a file, while it is read.
+struct Stops<'a> {
+    path: &'a Path,
+    plane: &'a Plane,
+    /// The first time in the file.
+    first: Option<f64>,
+    /// Seconds and places.
+    by_entity: IndexMap<String, Vec<(f64, Point)>>,
+}
 
-/// The stops of each entity.
-type Stops = IndexMap<String, Vec<Stop>>;
+impl Stops<'_> {
+    /// The times that fit.
+    fn times(&self) -> Range {
+        self.first.map_or((-1e12, 1e12), |first| (first - CENTURY, first + CENTURY))
+    }
 
-impl Trace {
-    /// The way of each entity in the file; one without a name has an empty one.
-    pub fn ways(&self, at: &At, plane: &Plane) -> Option<Vec<(String, Vec<WayPoint>)>> {
-        let path = at.findings.folder().join(&self.file);
-        let text = match source::read_text_up_to(&path, BYTES_MAX) {
-            Ok(text) => text,
-            Err(finding) => {
-                at.entry("file")?.refuse(format!("{}: {}", path.display(), finding.message), None);
-                return None;
-            }
-        };
-        let is_fcd = self.file.to_lowercase().trim_end_matches(".gz").ends_with(".xml");
-        let stops = if is_fcd { fcd(&text, plane) } else { table(&text, plane, &self.columns) };
-        match stops {
-            Ok(stops) => Some(ways(stops)),
-            Err(Wrong { line, column, message, hint }) => {
-                let place = Some(Place { line, column });
-                at.findings.add(Finding { file: path, place, field: String::new(), message, hint });
-                None
-            }
+    /// Adds a point by its coordinates, in the order of the columns, unless it is nowhere.
+    fn add(&mut self, entity: Option<&str>, time: f64, [x, y]: [f64; 2]) {
+        if x != NOWHERE && y != NOWHERE {
+            let place = self.plane.project([x, y]).unwrap_or(Point { x, y });
+            self.by_entity.entry(entity.unwrap_or_default().to_owned()).or_default().push((time, place));
         }
     }
-}
 
-/// What is wrong in a file, and where.
-struct Wrong {
-    line: usize,
-    column: usize,
-    message: String,
-    hint: Option<String>,
-}
+    fn read_table(&mut self, text: &str, columns: &Columns) -> Result<(), Finding> {
+        let path = self.path;
+        let mistake = |position: Option<&csv::Position>, column: usize, message: String, hint| {
+            let line = position.map_or(1, |position| position.line() as usize);
+            Finding::new(path, Some(Place { line, column }), message, hint)
+        };
+        let malformed = |error: csv::Error| mistake(error.position(), 1, error.to_string(), None);
+        let mut reader = ReaderBuilder::new().trim(Trim::All).from_reader(text.as_bytes());
+        let heading = reader.headers().map_err(malformed)?.clone();
+        let find = |name: &String| {
+            let hint = Some(format!("it has {}", heading.iter().map(quoted).join(", ")));
+            let unknown = || mistake(None, 1, format!("the table has no column {}", quoted(name)), hint);
+            heading.iter().position(|known| known == name).ok_or_else(unknown)
+        };
+        let (time, entity) = (find(&columns.time)?, find(&columns.entity).ok());
+        let [one, other] = match self.plane.is_on_earth() {
+            true => [find(&columns.latitude)?, find(&columns.longitude)?],
+            false => [find(&columns.x)?, find(&columns.y)?],
+        };
+        for row in reader.records() {
+            let row = row.map_err(malformed)?;
+            let number = |column: usize, range: Range| {
+                parse(&row[column], range).map_err(|expected| {
+                    let before: usize = row.iter().take(column).map(|cell| cell.chars().count() + 1).sum();
+                    let [cell, name] = [&row[column], &heading[column]].map(quoted);
+                    mistake(
+                        row.position(),
+                        1 + before,
+                        format!("found {cell} in the column {name}, {expected}"),
+                        None,
+                    )
+                })
+            };
+            let time = number(time, self.times())?;
+            self.first.get_or_insert(time);
+            self.add(
+                entity.map(|entity| &row[entity]),
+                time,
+                [number(one, COORDINATES)?, number(other, COORDINATES)?],
+            );
+        }
+        Ok(())
+    }
 
-fn table(text: &str, plane: &Plane, columns: &Columns) -> Result<Stops, Wrong> {
-    let mut reader = ReaderBuilder::new().trim(Trim::All).from_reader(text.as_bytes());
-    let wrong = |error: csv::Error| {
-        let line = error.position().map_or(1, |position| position.line() as usize);
-        Wrong { line, column: 1, message: error.to_string(), hint: None }
-    };
-    let heading = reader.headers().map_err(wrong)?.clone();
-    let find = |name: &str| {
-        let position = heading.iter().position(|known| known == name);
-        position.ok_or_else(|| Wrong {
-            line: 1,
-            column: 1,
-            message: format!("the table has no column {}", quoted(name)),
-            hint: Some(format!("it has {}", heading.iter().map(quoted).collect::<Vec<_>>().join(", "))),
-        })
-    };
-    let time = find(&columns.time)?;
-    let entity = find(&columns.entity).ok();
-    let place = match plane.is_on_earth() {
-        true => [find(&columns.latitude)?, find(&columns.longitude)?],
-        false => [find(&columns.x)?, find(&columns.y)?],
-    };
-    let (mut stops, mut first) = (Stops::new(), None);
-    for row in reader.records() {
-        let row = row.map_err(wrong)?;
-        let number = |column: usize, range: Range| {
-            let cell = row.get(column).unwrap_or_default();
-            parse(cell, range).map_err(|expected| Wrong {
-                line: row.position().map_or(1, |position| position.line() as usize),
-                column: 1 + row.iter().take(column).map(|cell| cell.chars().count() + 1).sum::<usize>(),
-                message: format!(
-                    "found {} in the column {}, {expected}",
-                    quoted(cell),
-                    quoted(&heading[column])
-                ),
-                hint: None,
+    fn read_fcd(&mut self, text: &str) -> Result<(), Finding> {
+        let path = self.path;
+        let mistake = |(line, column, message): (usize, usize, String)| {
+            Finding::new(path, Some(Place { line, column }), message, None)
+        };
+        let document =
+            roxmltree::Document::parse(text).map_err(|error| mistake(source::xml_mistake(text, &error)))?;
+        let number = |node: roxmltree::Node, name: &str, range: Range| {
+            let value = node.attribute(name).unwrap_or_default();
+            parse(value, range).map_err(|expected| {
+                let (place, tag) = (document.text_pos_at(node.range().start), node.tag_name().name());
+                let message = format!("`{name}` of <{tag}> is {}, {expected}", quoted(value));
+                mistake((place.row as usize, place.col as usize, message))
             })
         };
-        let time = number(time, times(first))?;
-        first.get_or_insert(time);
-        let [one, other] = place;
-        let Some(place) = locate(plane, [number(one, COORDINATES)?, number(other, COORDINATES)?]) else {
-            continue;
-        };
-        let name = entity.and_then(|entity| row.get(entity)).unwrap_or_default();
-        match stops.get_mut(name) {
-            Some(stops) => stops.push((time, place)),
-            None => drop(stops.insert(name.to_owned(), vec![(time, place)])),
-        }
-    }
-    Ok(stops)
-}
-
-/// What SUMO writes for both coordinates of something that is nowhere, such as a person who has not set out yet.
-const NOWHERE: f64 = -1_073_741_824.0;
-
-/// A place by its coordinates, in the order of the columns; `None` if there is no place.
-fn locate(plane: &Plane, [one, other]: [f64; 2]) -> Option<Point> {
-    let is_somewhere = one != NOWHERE && other != NOWHERE;
-    is_somewhere.then(|| plane.project([one, other]).unwrap_or(Point { x: one, y: other }))
-}
-
-fn fcd(text: &str, plane: &Plane) -> Result<Stops, Wrong> {
-    let document = roxmltree::Document::parse(text).map_err(|error| {
-        let (line, column, message) = source::xml_mistake(text, &error);
-        Wrong { line, column, message, hint: None }
-    })?;
-    let number = |node: &roxmltree::Node, name: &str, range: Range| {
-        let value = node.attribute(name).unwrap_or_default();
-        parse(value, range).map_err(|expected| {
-            let place = document.text_pos_at(node.range().start);
-            Wrong {
-                line: place.row as usize,
-                column: place.col as usize,
-                message: format!(
-                    "{} of <{}> is {}, {expected}",
-                    quoted(name),
-                    node.tag_name().name(),
-                    quoted(value)
-                ),
-                hint: None,
+        for step in document.root_element().children().filter(|node| node.has_tag_name("timestep")) {
+            let time = number(step, "time", self.times())?;
+            self.first.get_or_insert(time);
+            for entity in step.children().filter(|node| node.is_element()) {
+                let (x, y) = (number(entity, "x", COORDINATES)?, number(entity, "y", COORDINATES)?);
+                // With `--fcd-output.geo`, x is the longitude.
+                self.add(
+                    entity.attribute("id"),
+                    time,
+                    if self.plane.is_on_earth() { [y, x] } else { [x, y] },
+                );
             }
-        })
-    };
-    let (mut stops, mut first) = (Stops::new(), None);
-    for step in document.root_element().children().filter(|node| node.has_tag_name("timestep")) {
-        let time = number(&step, "time", times(first))?;
-        first.get_or_insert(time);
-        for entity in step.children().filter(|node| node.is_element()) {
-            let (x, y) = (number(&entity, "x", COORDINATES)?, number(&entity, "y", COORDINATES)?);
-            // With `--fcd-output.geo`, x is the longitude.
-            let Some(place) = locate(plane, if plane.is_on_earth() { [y, x] } else { [x, y] }) else {
-                continue;
-            };
-            let name = entity.attribute("id").unwrap_or_default();
-            stops.entry(name.to_owned()).or_default().push((time, place));
         }
+        if self.by_entity.is_empty() {
+            let hint = Some("SUMO writes it with `--fcd-output FILE`".to_owned());
+            return Err(Finding { hint, ..mistake((1, 1, "no <timestep> has a vehicle".to_owned())) });
+        }
+        Ok(())
     }
-    if stops.is_empty() {
-        let hint = Some("SUMO writes it with `--fcd-output FILE`".to_owned());
-        return Err(Wrong { line: 1, column: 1, message: "no <timestep> has a vehicle".to_owned(), hint });
-    }
-    Ok(stops)
-}
 
-/// Orders the stops of each entity. Of several at one time, the first in the file counts.
-fn ways(stops: Stops) -> Vec<(String, Vec<WayPoint>)> {
-    let first = stops.values().flatten().map(|(time, _)| *time).fold(f64::MAX, f64::min);
-    let way = |(name, mut stops): (String, Vec<Stop>)| {
-        stops.sort_by(|one, other| one.0.total_cmp(&other.0));
-        let points = stops.into_iter().filter_map(|(time, place)| {
+    /// Orders the stops of each entity. Of several at one time, the first in the file counts.
+    fn ways(self) -> Vec<NamedWay> {
+        let first = self.by_entity.values().flatten().map(|(time, _)| *time).fold(f64::MAX, f64::min);
+        let point = |(time, place): (f64, Point)| {
             Some(WayPoint { at: in_nanos((time - first) * SECOND as f64)?, place })
+        };
+        let ways = self.by_entity.into_iter().map(|(name, stops)| {
+            let points =
+                stops.into_iter().sorted_by(|one, other| one.0.total_cmp(&other.0)).filter_map(point);
+            (name, points.dedup_by(|one, other| one.at == other.at).collect())
         });
-        let mut way: Vec<WayPoint> = points.collect();
-        way.dedup_by_key(|point| point.at);
-        (name, way)
-    };
-    stops.into_iter().map(way).collect()
+        ways.collect()
+    }
 }

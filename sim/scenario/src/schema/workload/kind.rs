@@ -1,62 +1,55 @@
-//! Kinds of jobs: what their parts need, and where these may run.
+//! Kinds of jobs: what their tasks need, and where these may run.
 
-use huddle_problem::model::{
-    AttributeCondition, Composition, CompositionCondition, Condition, ContainerId, Demand, Enforce, Request,
-    RequestId, RequestNode, Test, Value,
-};
-use huddle_problem::plan::Distribution;
+use huddle_problem::model::{AttributeCondition, Composition, CompositionCondition, Condition, Demand};
+use huddle_problem::model::{Enforce, Request, RequestId, RequestNode, Test};
 use huddle_problem::workload::{Kind, Relation};
 use indexmap::IndexSet;
 
-use super::condition as job;
-use crate::format::shape::{Form, Map};
 use crate::schema::condition::{self, CONDITIONS};
-use crate::schema::graphs::{Built, SELECTOR};
-use crate::schema::reader::At;
-use crate::schema::request::{self, Copies, MAPPING, Mapping, PartNames, Parts, read_mapping};
-use crate::schema::section::{Readable, later, section};
+use crate::schema::lookup::{NODE_LIST, SELECTOR, read_listed};
+use crate::schema::prelude::*;
+use crate::schema::request::{self, MAPPING, read_mapping};
 
-/// Kinds by name.
-pub const KINDS: Map = Map { from: "names of kinds", to: Declared::FORM, least: 1 };
-
-section! {
+/// A kind without its tasks and conditions.
+pub const KIND: Reader<Kind> = reader! {
     /// A kind of job: one part with a `demand`, or a `request` with several.
-    struct Declared("workload.jobs") {
+    Kind("workload.jobs") {
         /// how often it is drawn, relative to other kinds; with `running`, 0 means that only its first jobs come
-        weight: f64 = Number(0.0, 1e9).or("1"),
+        weight = Number(0.0, 1e9).or("1"),
         /// what it is worth that a job runs, relative to other kinds; nodes that have learned to can keep room for better jobs
-        worth: f64 = Number(0.0, WORTH_MAX).or("1"),
+        worth = Number(0.0, WORTH_MAX).or("1"),
         /// what a job needs of each resource
-        demand: Option<Demand> = Demand::FORM.such_as(&["{cpu: 4, gpu: 0.5}"]),
+        "demand" = Demand::FORM.such_as(&["{cpu: 4, gpu: 0.5}"]),
         /// the nodes that may run a job: attributes, each with the values that fit, or a list of conditions
-        r#where: () = Any(&[Map(&SELECTOR), job::CONDITIONS])
-            .such_as(&["{model: [V100, A10]}", "[{spread: {attribute: zone, skew: 1}}]"]) => later,
+        "where" = Any(&[SELECTOR, condition::OF_JOB])
+            .such_as(&["{model: [V100, A10]}", "[{spread: {attribute: zone, skew: 1}}]"]),
         /// the parts of a job
-        request: () = Composed::FORM => later,
+        "request" = TASKS,
         /// types of parts, and the container types that fit each
-        mapping: Mapping = Map(&MAPPING) => read_mapping,
+        "mapping" = MAPPING,
         /// what the nodes of the parts must meet
-        conditions: () = CONDITIONS => later,
+        "conditions" = CONDITIONS,
         /// how many jobs arrive at once each time that the kind is drawn
-        replicas: u32 = Whole(1, request::MOST_REQUEST_NODES as i128).or("1"),
+        replicas = Whole(1, request::MOST_REQUEST_NODES as i128).or("1"),
         /// whether the replicas are the parts of one job: all start, or none
-        together: bool = Boolean.or("false"),
+        "together" = Boolean.or("false"),
         /// nodes that run one of the replicas each when the run starts; the kind arrives then, whatever `arrivals` says
-        running: Vec<ContainerId> = List(&ContainerId::FORM, 1),
+        running = NODE_LIST => |at| at.list().and_then(|_| read_listed(at)),
         /// whether a job may never run twice at the same time; while the network is cut, it then stands still on the smaller side
-        at_most_once: bool = Boolean.or("false"),
+        at_most_once = Boolean.or("false"),
         /// how long a job runs
-        lifetime: Option<Distribution> = Distribution::FORM,
+        lifetime = Distribution::FORM,
         /// why its jobs cannot be placed; those that do not run from the start are refused, or wait
-        held: Option<String> = Text.such_as(&["\"waits for the gate example.com/quota\""]),
+        held = Text.such_as(&["\"waits for the gate example.com/quota\""]),
         /// under `central`, jobs of a higher priority are placed first, and take the room of others if there is none
-        priority: i64 = Whole(-PRIORITY_MAX, PRIORITY_MAX).or("0"),
+        priority = Whole(-PRIORITY_MAX, PRIORITY_MAX).or("0"),
         /// whether its jobs may take the room of others
-        preempts: bool = Boolean.or("true"),
+        preempts = Boolean.or("true"),
         /// so many of its jobs should keep running if others need their room
-        available: u32 = Whole(0, request::MOST_REQUEST_NODES as i128).or("0"),
+        available = Whole(0, request::MOST_REQUEST_NODES as i128).or("0"),
         /// what a job counts as under `least_allocated` and `most_allocated`, if that is not its demand
-        counts_as: Option<Demand> = Demand::FORM.such_as(&["{cpu: 0.1, memory: 200}"]),
+        counts_as = Demand::FORM.such_as(&["{cpu: 0.1, memory: 200}"]),
+        ..Kind::single("", [])
     }
     One(&["demand", "request"]);
     With("where", &["demand"]);
@@ -66,7 +59,7 @@ section! {
     With("together", &["demand"]);
     With("running", &["demand"]);
     Without("running", &["together"]);
-}
+};
 
 /// The most that a job is worth.
 pub const WORTH_MAX: f64 = 1e9;
@@ -74,35 +67,32 @@ pub const WORTH_MAX: f64 = 1e9;
 /// The highest priority; the lowest is its negative.
 const PRIORITY_MAX: i128 = 1 << 31;
 
-section! {
+const TASKS: Form = declare! {
     /// The parts of a job.
-    struct Composed("workload.jobs.request") {
+    ("workload.jobs.request") {
         /// the parts
-        nodes: (Vec<(RequestNode, Demand)>, Copies) = Map(&PARTS).required()
-            .such_as(&["{web: {demand: {cpu: 2}}, db: {demand: {cpu: 4}}}"]) => read_parts,
-        edges: () = request::EDGES_KEY => later,
+        "nodes" = Map(&by("part names", TASK.form, 1)).required()
+            .such_as(&["{web: {demand: {cpu: 2}}, db: {demand: {cpu: 4}}}"]),
+        "edges" = request::EDGES,
     }
-}
+};
 
-const PARTS: Map = Map { from: "part names", to: Part::FORM, least: 1 };
-
-section! {
+const TASK: Reader<RequestNode> = reader! {
     /// A part of a job.
-    struct Part("workload.jobs.request.nodes") {
+    RequestNode("workload.jobs.request.nodes") {
         /// a key of the mapping; without a type, the part may run on nodes of any type
-        r#type: Option<(Value, Vec<Value>)> = Form::Value => |at| request::read_type(at).map(Some),
+        "type" = Value,
         /// what it needs of each resource
-        demand: Demand = Demand::FORM,
-        replicas: Option<u32> = request::REPLICAS_KEY,
+        demand = Demand::FORM => Demand::read,
+        "replicas" = request::REPLICAS,
+        ..RequestNode::default()
     }
-}
+};
 
 /// Reads all kinds; those with findings are left out.
 pub fn read_all(at: &At) -> Option<Vec<Kind>> {
-    let names: IndexSet<String> = at.entries()?.map(|entry| entry.key().to_owned()).collect();
-    let entries = at.entries()?.enumerate();
-    let mut kinds: Vec<Kind> =
-        entries.filter_map(|(position, entry)| read(&entry, position, &names)).collect();
+    let names: IndexSet<&str> = at.entries()?.map(|entry| entry.key()).collect();
+    let mut kinds: Vec<Kind> = at.read_entries(|entry| read(entry, &names))?;
     if kinds.len() == names.len() {
         hold_both_ways(&mut kinds);
     }
@@ -111,144 +101,104 @@ pub fn read_all(at: &At) -> Option<Vec<Kind>> {
 
 /// A job that may not run beside others keeps those away, too.
 fn hold_both_ways(kinds: &mut [Kind]) {
-    let mut mirrored: Vec<(u32, Relation)> = Vec::new();
-    for (number, kind) in kinds.iter().enumerate() {
-        let number = number as u32;
-        for relation in kind.relations.iter().filter(|relation| relation.enforce == Enforce::Hard) {
-            if matches!(relation.composition, Composition::Diff | Composition::Nshare(_)) {
-                let others = relation.kinds.iter().filter(|other| **other != number);
-                mirrored.extend(
-                    others.map(|other| (*other, Relation { kinds: vec![number], ..relation.clone() })),
-                );
+    let own = kinds.iter().map(|kind| kind.relations.clone()).collect_vec();
+    for (number, relations) in (0..).zip(own) {
+        let keeps_away =
+            |relation: &Relation| matches!(relation.composition, Composition::Diff | Composition::Nshare(_));
+        for relation in
+            relations.iter().filter(|relation| relation.enforce == Enforce::Hard && keeps_away(relation))
+        {
+            for other in relation.kinds.iter().filter(|other| **other != number) {
+                kinds[*other as usize].relations.push(Relation { kinds: vec![number], ..relation.clone() });
             }
         }
     }
-    mirrored.into_iter().for_each(|(kind, relation)| kinds[kind as usize].relations.push(relation));
 }
 
-fn read(at: &At, position: usize, names: &IndexSet<String>) -> Option<Kind> {
-    let declared = Declared::read(at)?;
-    let held = declared.held.map(Into::into);
-    let Declared { at_most_once, priority, preempts, available, counts_as, .. } = declared;
-    let Declared { weight, worth, demand, mapping, replicas, together, running, lifetime, .. } = declared;
-    if weight == 0.0 && running.is_empty() {
+fn read(at: &At, names: &IndexSet<&str>) -> Option<Kind> {
+    let mut kind = Kind { name: at.key().into(), ..(KIND.read)(at)? };
+    if kind.weight == 0.0 && kind.running.is_empty() {
         let hint = "give it a `weight` above 0, or say where its jobs are `running` when the run starts";
-        at.refuse("no job of this kind would ever arrive", Some(hint.to_owned()));
+        at.refuse("no job of this kind would ever arrive", hint);
     }
-    let mut kind = match demand {
-        Some(demand) => read_single(at, demand, names, position),
-        None => read_composed(&at.mapped(Some(&mapping)))?,
-    };
-    kind = Kind {
-        at_most_once,
-        weight,
-        worth,
-        replicas,
-        running,
-        lifetime,
-        held,
-        priority,
-        preempts,
-        available,
-        counts_as,
-        ..kind
-    };
+    let (mapping, together) = (at.field_by("mapping", read_mapping)?, at.field("together")?);
+    match at.optional("demand", Demand::read) {
+        Some(demand) => read_single(at, demand, names, &mut kind),
+        None => read_tasks(&At { mapping: Some(&mapping), ..*at }, &mut kind)?,
+    }
     if together {
-        kind = join(at, position as u32, kind)?;
+        join(at, names.get_index_of(at.key())? as u32, &mut kind)?;
     }
-    if let Some(Built { container, .. }) = at.graphs().built {
-        let parts = &kind.request.nodes;
-        let fits = |node, part: RequestId| {
-            let fits = &parts[part.index()].fits;
-            fits.is_empty() || container.kind(node).is_some_and(|kind| fits.contains(kind))
+    if let Some(container) = at.container() {
+        let request = &kind.request;
+        let fits = |node, task: RequestId| {
+            request.nodes[task.index()].fits.is_empty() || request.fits(container, node, task)
         };
         Condition::find_places(&mut kind.conditions, container, fits);
     }
     Some(kind)
 }
 
-/// Makes the replicas of a kind the parts of one job.
-fn join(at: &At, position: u32, single: Kind) -> Option<Kind> {
-    let parts = || (0..single.replicas).map(RequestId);
-    let name = |part: RequestId| format!("{}-{}", single.name, part.0 + 1).into();
-    let part = |part| RequestNode { name: name(part), ..single.request.nodes[0].clone() };
-    let on_each = |condition: &Condition| {
-        let Condition::Attribute(condition) = condition else { return Vec::new() };
-        parts().map(|node| Condition::Attribute(AttributeCondition { node, ..condition.clone() })).collect()
+/// Makes the replicas of a kind the tasks of one job.
+fn join(at: &At, position: u32, kind: &mut Kind) -> Option<()> {
+    let tasks = (0..std::mem::replace(&mut kind.replicas, 1)).map(RequestId).collect_vec();
+    repeat(kind, tasks.len(), &format!("{}-", kind.name));
+    let on_each = |(condition, &node): (Condition, &RequestId)| match condition {
+        Condition::Attribute(condition) => {
+            Some(Condition::Attribute(AttributeCondition { node, ..condition }))
+        }
+        Condition::Composition(_) => None,
     };
-    let mut conditions: Vec<Condition> = single.conditions.iter().flat_map(on_each).collect();
-    for Relation { kinds, composition, enforce } in &single.relations {
-        if kinds[..] != [position] {
-            at.refuse(
-                "the parts of one job cannot depend on other jobs",
-                Some("leave out `together`".to_owned()),
-            );
-            return None;
+    kind.conditions = kind.conditions.drain(..).cartesian_product(&tasks).filter_map(on_each).collect();
+    for Relation { kinds, composition, enforce } in kind.relations.drain(..) {
+        if kinds != [position] {
+            return at.fail("the parts of one job cannot depend on other jobs", "leave out `together`");
         }
-        let (nodes, composition, enforce) = (parts().collect(), composition.clone(), *enforce);
-        conditions.push(Condition::Composition(CompositionCondition { nodes, composition, enforce }));
+        kind.conditions.push(Condition::Composition(CompositionCondition {
+            nodes: tasks.clone(),
+            composition,
+            enforce,
+        }));
     }
-    Some(Kind {
-        request: Request { nodes: parts().map(part).collect(), edges: Vec::new() },
-        demands: parts().map(|_| single.demands[0].clone()).collect(),
-        conditions,
-        relations: Vec::new(),
-        replicas: 1,
-        ..single
-    })
+    Some(())
 }
 
-fn read_single(at: &At, demand: Demand, names: &IndexSet<String>, position: usize) -> Kind {
-    let mut kind = Kind::single(at.key(), demand);
-    match at.entry("where") {
-        Some(conditions) if conditions.is_list() => {
-            let conditions = job::read_all(&conditions, names, position);
-            (kind.conditions, kind.relations) = (conditions.own, conditions.relations);
-        }
-        attributes => {
-            for entry in attributes.iter().flat_map(At::entries).flatten() {
-                at.graphs().check_attribute(entry.key(), "where", false, &entry);
-                kind.conditions.push(fits(entry.key(), entry.one_or_more_values()));
-            }
-        }
-    }
-    kind
+/// Gives a kind so many tasks like its first one, whose names are numbers behind a prefix.
+pub fn repeat(kind: &mut Kind, tasks: usize, prefix: &str) {
+    let task =
+        |number| RequestNode { name: format!("{prefix}{number}").into(), ..kind.request.nodes[0].clone() };
+    kind.request = Request { nodes: (1..=tasks).map(task).collect(), edges: Vec::new() };
+    kind.demands = vec![kind.demands[0].clone(); tasks];
 }
 
-/// The condition that an attribute of the node of the only part has one of these values.
+/// Reads the only task of a kind, and where it may run.
+fn read_single(at: &At, demand: Demand, names: &IndexSet<&str>, kind: &mut Kind) {
+    Kind { request: kind.request, demands: kind.demands, .. } = Kind::single(at.key(), demand);
+    let Some(at) = at.get("where") else { return };
+    if at.is_list() {
+        return at.items().for_each(|item| _ = condition::read_of_job(&item, names, kind));
+    }
+    for entry in at.each_entry() {
+        entry.check_attribute(entry.key());
+        kind.conditions.push(fits(entry.key(), entry.one_or_more_values()));
+    }
+}
+
+/// The condition that an attribute of the node of the only task has one of these values.
 pub fn fits(attribute: &str, values: Vec<Value>) -> Condition {
-    let (node, attribute) = (RequestId(0), attribute.to_owned());
-    Condition::Attribute(AttributeCondition {
-        node,
-        attribute,
-        test: Test::In(values),
-        enforce: Enforce::Hard,
-    })
+    let (node, attribute, test) = (RequestId(0), attribute.to_owned(), Test::In(values));
+    Condition::Attribute(AttributeCondition { node, attribute, test, enforce: Enforce::Hard })
 }
 
-fn read_composed(at: &At) -> Option<Kind> {
-    let inner = at.entry("request")?;
-    let Composed { nodes: (nodes, copies), .. } = Composed::read(&inner)?;
-    let (nodes, demands): (Vec<RequestNode>, _) = nodes.into_iter().unzip();
-    let parts = Parts { names: nodes.iter().map(|node| node.name.to_string()).collect(), copies };
-    let mut request = Request { nodes, edges: Vec::new() };
-    let of_edges = request::read_edges(&inner, &mut request, &parts);
-    let at = at.naming(Some(&parts));
-    let mut conditions = at.entry("conditions").and_then(|at| condition::read_all(&at)).unwrap_or_default();
-    conditions.extend(of_edges);
-    Some(Kind { request, demands, conditions, ..Kind::single(at.key(), []) })
-}
-
-/// The parts, each with what it needs.
-fn read_parts(at: &At) -> Option<(Vec<(RequestNode, Demand)>, Copies)> {
-    let (mut parts, mut names) = (Vec::new(), PartNames::default());
-    for entry in at.entries()? {
-        let Part { r#type, demand, replicas } = Part::read(&entry)?;
-        let (kind, fits) = r#type.unwrap_or_else(|| (Value::text(""), Vec::new()));
-        let node = RequestNode { kind, fits, ..RequestNode::default() };
-        for name in names.enter(&entry, replicas)? {
-            parts.push((RequestNode { name: name.as_str().into(), ..node.clone() }, demand.clone()));
-        }
-    }
-    Some((parts, names.copies))
+/// Reads the tasks of a kind, each with what it needs, and their conditions.
+fn read_tasks(at: &At, kind: &mut Kind) -> Option<()> {
+    let inner = at.get("request")?.declared_fields()?;
+    let (mut nodes, names) = inner.required("nodes", |at| request::read_nodes(at, TASK))?;
+    kind.demands = nodes.iter_mut().map(|node| std::mem::take(&mut node.demand)).collect();
+    kind.demands.iter_mut().for_each(|demand| demand.resize(at.resources.map_or(0, <[_]>::len), 0));
+    kind.request = Request { nodes, edges: Vec::new() };
+    let at = At { requests: Some(&names), ..*at };
+    kind.conditions = at.optional("conditions", condition::read_all).unwrap_or_default();
+    kind.conditions.extend(request::read_edges(&inner, &mut kind.request, &names));
+    Some(())
 }

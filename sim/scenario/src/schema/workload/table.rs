@@ -1,61 +1,54 @@
 //! Lists of jobs: CSV tables, tables as `sacct -P` of Slurm prints them, and logs in the Standard Workload Format.
 //!
 //! The format of logs is that of the Parallel Workloads Archive (D. Feitelson, <https://www.cs.huji.ac.il/labs/parallel/workload/swf.html>).
-//! A job on p processors has p parts that each need 1 of `cpu`. Times count from the first job.
+//! A job on p processors has p tasks that each need 1 of `cpu`. Times count from the first job.
 
 use std::collections::HashMap;
 
 use chrono::NaiveDateTime;
 use csv::{ReaderBuilder, StringRecord, Trim};
-use huddle_problem::diagnostic::quoted;
-use huddle_problem::model::{Expression, RequestNode, Value};
-use huddle_problem::plan::{Nanos, SECOND};
-use huddle_problem::workload::{Demand, Kind, Listed, WHOLE, Workload};
+use huddle_problem::model::Expression;
+use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
 
-use super::kind;
-use crate::format::shape::{Form, Map};
+use super::kind::{self, WORTH_MAX};
 use crate::schema::duration::in_nanos;
-use crate::schema::reader::At;
+use crate::schema::prelude::*;
 use crate::schema::resources::{demand, find_resource};
-use crate::schema::section::{Readable, section};
 use crate::source;
 
 section! {
     /// What the columns of a table mean. Formulas use the names of columns. Cells are numbers, or times and sizes as Slurm writes them, which count in seconds and bytes.
     pub struct Columns("workload.columns") {
         /// what a job needs of each resource, each as a formula
-        demand: Vec<(usize, Expression)> = Map(&DEMAND).required()
+        demand: Vec<(usize, Expression)> = Map(&by("resources", Text, 1)).required()
             .such_as(&["{cpu: millicores / 1000}"]) => read_demands,
         /// attributes that a node must have, each with the column of the values that fit, separated by `|`; an empty cell allows all nodes
-        r#where: Vec<(String, String)> = Map(&WHERE).such_as(&["{model: gpu_spec}"]) => read_restrictions,
+        r#where: Vec<(String, usize)> = Map(&by("attributes", Text, 0))
+            .such_as(&["{model: gpu_spec}"]) => read_restrictions,
         /// a formula: rows are kinds of jobs, drawn by this weight
-        weight: Option<Expression> = Text.such_as(&["count"]) => |at| at.formula().map(Some),
+        weight: Option<Expression> = Text.such_as(&["count"]) => read_formula,
         /// a formula: what it is worth that a job runs
-        worth: Option<Expression> = Text.such_as(&["priority"]) => |at| at.formula().map(Some),
+        worth: Option<Expression> = Text.such_as(&["priority"]) => read_formula,
         /// a formula: when a job arrives, in seconds
-        arrival: Option<Expression> = Text.such_as(&["start"]) => |at| at.formula().map(Some),
+        arrival: Option<Expression> = Text.such_as(&["start"]) => read_formula,
         /// a formula: how long a job runs, in seconds
-        lifetime: Option<Expression> = Text.such_as(&["end - start"]) => |at| at.formula().map(Some),
+        lifetime: Option<Expression> = Text.such_as(&["end - start"]) => read_formula,
         /// a formula: how long its user expects a job to run, in seconds; `when_full: backfill` plans with it
-        estimate: Option<Expression> = Text.such_as(&["Timelimit"]) => |at| at.formula().map(Some),
+        estimate: Option<Expression> = Text.such_as(&["Timelimit"]) => read_formula,
         /// a formula: the number of equal parts of a job, each with this demand
-        parts: Option<Expression> = Text.such_as(&["NNodes"]) => |at| at.formula().map(Some),
+        parts: Option<Expression> = Text.such_as(&["NNodes"]) => read_formula,
     }
 }
-
-const DEMAND: Map = Map { from: "resources", to: Form::Text, least: 1 };
-
-const WHERE: Map = Map { from: "attributes", to: Form::Text, least: 0 };
 
 /// The largest list that is read, in bytes; for compressed ones after decompression.
 const BYTES_MAX: u64 = 1 << 30;
 
 /// The jobs of a file.
 #[derive(Default)]
-pub struct List {
+pub struct JobList {
     /// The kinds that occur.
     pub kinds: Vec<Kind>,
-    /// The jobs; empty for a table of kinds with weights.
+    /// The jobs, by time of arrival.
     pub jobs: Vec<Listed>,
     /// Whether the rows are kinds to be drawn by weight.
     pub is_weighted: bool,
@@ -64,8 +57,8 @@ pub struct List {
 }
 
 /// Reads the file that a workload names.
-pub fn read(workload_at: &At, name: &str, workload: &Workload) -> Option<List> {
-    let (at, columns) = (&workload_at.entry("file")?, workload_at.entry("columns"));
+pub fn read(workload: &At, name: &str) -> Option<JobList> {
+    let (at, columns) = (workload.get("file")?, workload.get("columns"));
     let path = at.findings.folder().join(name);
     let is_log = [".swf", ".swf.gz"].iter().any(|end| name.to_lowercase().ends_with(end));
     let text = source::read_bytes(&path, BYTES_MAX).and_then(|bytes| match is_log {
@@ -73,336 +66,211 @@ pub fn read(workload_at: &At, name: &str, workload: &Workload) -> Option<List> {
         true => Ok(String::from_utf8_lossy(&bytes).into_owned()),
         false => source::decode(&path, bytes),
     });
-    let text = match text {
-        Ok(text) => text,
-        Err(finding) => {
-            at.refuse(format!("{}: {}", path.display(), finding.message), None);
-            return None;
-        }
-    };
+    let text = text.map_err(|finding| at.report(finding)).ok()?;
     if is_log {
-        if let Some(columns) = columns {
-            columns.refuse("`columns` goes with a CSV table", None);
-        }
-        return log(at, &text, workload);
+        columns.inspect(|columns| columns.refuse("`columns` goes with a CSV table", None));
+        return read_log(&at, &text);
     }
     let Some(columns) = columns else {
-        at.refuse(
+        return at.fail(
             "`columns` must say what the columns of this table mean",
             Some(Columns::FORM.section().example()),
         );
-        return None;
     };
-    Table::new(at, &columns, &text, workload)?.list()
+    let names = rows(&text).next()?.1.iter().map(str::to_owned).collect_vec();
+    let columns = At { columns: &names, ..columns }.strictly(Columns::read)?;
+    Table { at, names: &names, resources: at.resources?, columns }.read(&text)
 }
 
 /// Reads a log in the Standard Workload Format.
-fn log(at: &At, text: &str, workload: &Workload) -> Option<List> {
-    let Some(cpu) = workload.resources.iter().position(|resource| &*resource.name == "cpu") else {
-        at.refuse("a log of this format needs the resource `cpu`", Some("resources: {cpu: {}}".to_owned()));
-        return None;
-    };
-    let (mut list, mut sizes) = (List { has_times: true, ..List::default() }, HashMap::new());
+fn read_log(at: &At, text: &str) -> Option<JobList> {
+    let resources = at.resources?;
+    let needs: Demand =
+        resources.iter().map(|resource| if &*resource.name == "cpu" { WHOLE } else { 0 }).collect();
+    if !needs.contains(&WHOLE) {
+        return at.fail("a log of this format needs the resource `cpu`", "resources: {cpu: {}}");
+    }
+    let (mut list, mut sizes) = (JobList { has_times: true, ..JobList::default() }, HashMap::new());
     let (mut first, mut unknown) = (None, Vec::new());
-    for (line, content) in text.lines().enumerate() {
-        let content = content.trim();
-        if content.is_empty() || content.starts_with(';') {
-            continue;
-        }
-        let fields: Vec<Option<f64>> = content.split_whitespace().map(|field| field.parse().ok()).collect();
-        let (Some(submitted), Some(ran), Some(allocated)) =
-            (field(&fields, 1), field(&fields, 3), field(&fields, 4))
-        else {
-            let message = format!("line {} is no job of a log: {}", line + 1, quoted(content));
-            at.refuse(message, Some("lines have 18 numbers; comments start with `;`".to_owned()));
-            return None;
+    let lines = (1..).zip(text.lines().map(str::trim));
+    for (number, line) in lines.filter(|(_, line)| !line.is_empty() && !line.starts_with(';')) {
+        let fields = line.split_whitespace().collect_vec();
+        let field = |position: usize| fields.get(position)?.parse::<f64>().ok();
+        let [Some(submitted), Some(ran), Some(allocated)] = [1, 3, 4].map(field) else {
+            let message = format!("line {number} is no job of a log: {}", quoted(line));
+            return at.fail(message, "lines have 18 numbers; comments start with `;`");
         };
-        // These are parts of a job that was interrupted. It has a line for the whole, too.
-        if field(&fields, 10).is_some_and(|status| (2.0..=4.0).contains(&status)) {
+        // These are pieces of a job that was interrupted. It has a line for the whole, too.
+        if field(10).is_some_and(|status| (2.0..=4.0).contains(&status)) {
             continue;
         }
-        let processors = if allocated > 0.0 { allocated } else { field(&fields, 7).unwrap_or(-1.0) };
-        if ran < 0.0 || processors < 1.0 || processors > f64::from(u16::MAX) {
-            unknown.push(content.split_whitespace().next().unwrap_or_default());
+        let processors = if allocated > 0.0 { allocated } else { field(7).unwrap_or(-1.0) };
+        if ran < 0.0 || !(1.0..=f64::from(u16::MAX)).contains(&processors) {
+            unknown.push(fields[0].to_owned());
             continue;
         }
-        let processors = processors as usize;
-        let kind = *sizes.entry(processors).or_insert_with(|| {
-            let mut demand = Demand::from_elem(0, workload.resources.len());
-            demand[cpu] = WHOLE;
-            list.kinds.push(in_parts(Kind::single(&format!("{processors} cpu"), demand), processors));
+        let kind = *sizes.entry(processors as usize).or_insert_with_key(|processors| {
+            let mut kind = Kind::single(&format!("{processors} cpu"), needs.clone());
+            kind::repeat(&mut kind, *processors, "");
+            list.kinds.push(kind);
             list.kinds.len() as u32 - 1
         });
-        let start = *first.get_or_insert(submitted);
-        let estimate = field(&fields, 8).filter(|estimate| *estimate >= 0.0).and_then(seconds);
-        list.jobs.push(Listed { kind, arrives: seconds(submitted - start)?, runs: seconds(ran), estimate });
+        let seconds = |seconds: f64| in_nanos((seconds * SECOND as f64).max(0.0));
+        let arrives = seconds(submitted - *first.get_or_insert(submitted))?;
+        let estimate = field(8).filter(|estimate| *estimate >= 0.0).and_then(seconds);
+        list.jobs.push(Listed { kind, arrives, runs: seconds(ran), estimate });
     }
-    tell_unknown(at, &unknown);
-    list.jobs.sort_by_key(|job| job.arrives);
-    if list.jobs.is_empty() {
-        at.refuse("the log has no jobs", None);
-        return None;
-    }
-    Some(list)
+    finish(at, list, "log", &unknown)
 }
 
-fn field(fields: &[Option<f64>], position: usize) -> Option<f64> {
-    fields.get(position).copied().flatten()
-}
-
-/// Says which jobs are left out because nobody knows how long they ran, or on how many processors.
-fn tell_unknown(at: &At, jobs: &[&str]) {
+/// Orders the jobs of a log or table, and says which are left out because nobody knows how long they ran, or on how many processors.
+fn finish(at: &At, mut list: JobList, what: &str, unknown: &[String]) -> Option<JobList> {
     const NAMED_MAX: usize = 5;
-    if jobs.is_empty() {
-        return;
+    if !unknown.is_empty() {
+        let more = unknown.get(NAMED_MAX).map(|_| "...".to_owned());
+        let named = unknown.iter().take(NAMED_MAX).map(|job| quoted(job)).chain(more).join(", ");
+        let (path, count) = (at.path(), unknown.len());
+        at.findings
+            .notice(format!("{path}: jobs of unknown run time or size are left out: {count} ({named})"));
     }
-    let named: Vec<String> = jobs.iter().take(NAMED_MAX).map(|job| quoted(job)).collect();
-    let more = if jobs.len() > NAMED_MAX { ", ..." } else { "" };
-    let (count, named) = (jobs.len(), named.join(", "));
-    at.findings.notice(format!(
-        "{}: jobs of unknown run time or size are left out: {count} ({named}{more})",
-        at.field()
-    ));
-}
-
-/// A job with so many parts like the one that it has.
-fn in_parts(mut kind: Kind, parts: usize) -> Kind {
-    kind.demands = vec![kind.demands[0].clone(); parts];
-    kind.request.nodes = (1..=parts)
-        .map(|number| RequestNode { name: number.to_string().into(), ..kind.request.nodes[0].clone() })
-        .collect();
-    kind
-}
-
-fn seconds(seconds: f64) -> Option<Nanos> {
-    in_nanos((seconds * SECOND as f64).max(0.0))
+    list.jobs.sort_by_key(|job| job.arrives);
+    if list.kinds.is_empty() { at.fail(format!("the {what} has no jobs"), None) } else { Some(list) }
 }
 
 /// A CSV table of jobs.
 struct Table<'a> {
-    at: &'a At<'a>,
-    text: &'a str,
-    names: Vec<String>,
-    workload: &'a Workload,
-    demands: Vec<(usize, Expression)>,
-    /// Attributes, with the positions of their columns.
-    restrictions: Vec<(String, usize)>,
-    weight: Option<Expression>,
-    worth: Option<Expression>,
-    arrival: Option<Expression>,
-    lifetime: Option<Expression>,
-    estimate: Option<Expression>,
-    parts: Option<Expression>,
+    at: At<'a>,
+    names: &'a [String],
+    resources: &'a [Resource],
+    columns: Columns,
 }
 
 /// Why a row gives no job.
 enum Unfit {
-    /// There is a finding about it.
-    Refused,
+    /// It has this mistake.
+    Wrong(String),
     /// Nobody knows how long the job ran.
     Unknown,
 }
 
-impl<'a> Table<'a> {
-    fn new(at: &'a At, columns: &At, text: &'a str, workload: &'a Workload) -> Option<Self> {
-        let names: Vec<String> = rows(text).next()?.1.iter().map(str::to_owned).collect();
-        let before = at.findings.count();
-        let Columns { demand: demands, r#where, weight, worth, arrival, lifetime, estimate, parts } =
-            Columns::read(columns)?;
-        let check = |at: &At, formula: &Expression| {
-            for name in formula.attributes() {
-                column(at, &names, name);
-            }
-        };
-        for (entry, (_, formula)) in columns.entry("demand")?.entries()?.zip(&demands) {
-            check(&entry, formula);
-        }
-        let given = [
-            ("weight", &weight),
-            ("worth", &worth),
-            ("arrival", &arrival),
-            ("lifetime", &lifetime),
-            ("estimate", &estimate),
-            ("parts", &parts),
-        ];
-        for (key, formula) in given {
-            if let (Some(at), Some(formula)) = (columns.entry(key), formula) {
-                check(&at, formula);
-            }
-        }
-        let restrictions = r#where.into_iter().filter_map(|(attribute, name)| {
-            let position = column(&columns.entry("where")?.entry(&attribute)?, &names, &name)?;
-            Some((attribute, position))
-        });
-        let restrictions = restrictions.collect();
-        (at.findings.count() == before).then_some(Self {
-            at,
-            text,
-            names,
-            workload,
-            demands,
-            restrictions,
-            weight,
-            worth,
-            arrival,
-            lifetime,
-            estimate,
-            parts,
-        })
-    }
+/// What tells kinds apart: the demand, the cells that restrict nodes, the bits of the worth, and the number of tasks.
+type KindKey = (Demand, Vec<String>, Option<u64>, usize);
 
-    fn list(&self) -> Option<List> {
-        let mut list =
-            List { is_weighted: self.weight.is_some(), has_times: self.arrival.is_some(), ..List::default() };
-        let (mut known, mut unknown, before) = (HashMap::new(), Vec::new(), self.at.findings.count());
-        // When each job arrives, with the line that says so.
-        let mut arrivals = Vec::new();
-        // Slurm lists the steps of a job below it, as `123.batch`.
+impl Table<'_> {
+    fn read(&self, text: &str) -> Option<JobList> {
+        let (is_weighted, has_times) = (self.columns.weight.is_some(), self.columns.arrival.is_some());
+        let mut list = JobList { is_weighted, has_times, ..JobList::default() };
+        let (mut known, mut unknown, mut wrong) = (HashMap::new(), Vec::new(), Vec::new());
+        // Each job with the time of its arrival, and its line.
+        let mut jobs = Vec::new();
         let id = self.names.iter().position(|name| name.starts_with("JobID"));
-        for (line, row) in rows(self.text).skip(1) {
+        for (line, row) in rows(text).skip(1) {
+            // Slurm lists the steps of a job below it, as `123.batch`.
             let id = id.and_then(|column| row.get(column)).unwrap_or_default();
-            if id.contains('.') {
-                continue;
-            }
-            match self.job(line, &row, &mut list.kinds, &mut known) {
-                Ok((arrives, job)) => {
-                    arrivals.push((arrives, line));
-                    list.jobs.push(job);
+            match (!id.contains('.')).then(|| self.job(&row, &mut list.kinds, &mut known)) {
+                Some(Ok((job, arrives))) => jobs.push((job, arrives, line)),
+                Some(Err(Unfit::Unknown)) => {
+                    unknown.push(if id.is_empty() { format!("line {line}") } else { id.into() })
                 }
-                Err(Unfit::Unknown) => {
-                    unknown.push(if id.is_empty() { format!("line {line}") } else { id.to_owned() })
-                }
-                Err(Unfit::Refused) if self.at.findings.count() - before >= REFUSED_MAX => return None,
-                Err(Unfit::Refused) => {}
+                Some(Err(Unfit::Wrong(why))) if wrong.len() < REFUSED_MAX => wrong.push((line, why)),
+                _ => {}
             }
         }
-        let first = arrivals.iter().map(|(arrives, _)| *arrives).fold(f64::INFINITY, f64::min);
-        for (job, (arrives, line)) in list.jobs.iter_mut().zip(arrivals) {
-            job.arrives = self.time(arrives - first, "arrives", line).unwrap_or_default();
+        let first = jobs.iter().map(|(_, arrives, _)| *arrives).fold(f64::INFINITY, f64::min);
+        for (job, arrives, line) in jobs {
+            match time(arrives - first, "arrives") {
+                Err(Unfit::Wrong(why)) => wrong.push((line, why)),
+                arrives => list.jobs.extend(arrives.map(|arrives| Listed { arrives, ..job })),
+            }
         }
-        if self.at.findings.count() > before {
-            return None;
-        }
-        tell_unknown(self.at, &unknown.iter().map(String::as_str).collect::<Vec<_>>());
-        if list.is_weighted {
-            list.jobs.clear();
-            list.kinds.retain(|kind| kind.weight > 0.0);
-        }
-        if list.kinds.is_empty() {
-            self.at.refuse("the table has no jobs", None);
-            return None;
-        }
-        if list.has_times {
-            list.jobs.sort_by_key(|job| job.arrives);
-        }
-        Some(list)
+        wrong.iter().for_each(|(line, why)| self.at.refuse(format!("line {line} of the table: {why}"), None));
+        list.kinds.retain(|kind| kind.weight > 0.0);
+        finish(&self.at, Some(list).filter(|_| wrong.is_empty())?, "table", &unknown)
     }
 
     /// Reads a row: a job, and when it arrives in seconds. A kind that is not `known` is added.
     fn job(
         &self,
-        line: u64,
         row: &StringRecord,
         kinds: &mut Vec<Kind>,
-        known: &mut HashMap<(Demand, String, Option<u64>, usize), u32>,
-    ) -> Result<(f64, Listed), Unfit> {
-        let value = |formula: &Expression| self.value(formula, row, line);
-        let optional = |formula: &Option<Expression>| formula.as_ref().map(value).transpose();
-        let mut needs = Demand::from_elem(0, self.workload.resources.len());
-        for (resource, formula) in &self.demands {
-            let amount = demand(value(formula)?, &self.workload.resources[*resource]);
-            needs[*resource] = amount.map_err(|message| self.refuse(line, &message))?;
-        }
-        let restrictions: Vec<&str> =
-            self.restrictions.iter().map(|(_, column)| row.get(*column).unwrap_or_default()).collect();
-        let worth = optional(&self.worth)?.map(|worth| self.worth(worth, line)).transpose()?;
-        let parts = optional(&self.parts)?.unwrap_or(1.0);
-        if !(1.0..=f64::from(u16::MAX)).contains(&parts) {
-            return Err(self.refuse(line, &format!("the job has {parts} parts, expected 1 to {}", u16::MAX)));
-        }
-        let key = (needs.clone(), restrictions.join("\n"), worth.map(f64::to_bits), parts as usize);
-        let kind = *known.entry(key).or_insert_with(|| {
-            kinds.push(self.kind(needs, &restrictions, worth, parts as usize));
-            kinds.len() as u32 - 1
-        });
-        kinds[kind as usize].weight += optional(&self.weight)?.unwrap_or(0.0).max(0.0);
-        let runs = optional(&self.lifetime)?.map(|runs| self.time(runs, "runs", line)).transpose()?;
-        // A job without a limit may run for ever.
-        let estimate = match optional(&self.estimate) {
-            Err(Unfit::Unknown) => Some(Nanos::MAX),
-            estimate => estimate?.map(|estimate| self.time(estimate, "should run", line)).transpose()?,
+        known: &mut HashMap<KindKey, u32>,
+    ) -> Result<(Listed, f64), Unfit> {
+        let columns = &self.columns;
+        let optional = |formula: &Option<Expression>| {
+            formula.as_ref().map(|formula| self.value(formula, row)).transpose()
         };
-        Ok((optional(&self.arrival)?.unwrap_or(0.0), Listed { kind, arrives: 0, runs, estimate }))
+        let mut needs = Demand::from_elem(0, self.resources.len());
+        for (resource, formula) in &columns.demand {
+            needs[*resource] =
+                demand(self.value(formula, row)?, &self.resources[*resource]).map_err(Unfit::Wrong)?;
+        }
+        let cells = columns.r#where.iter().map(|(_, column)| row.get(*column).unwrap_or_default().to_owned());
+        let worth = optional(&columns.worth)?;
+        if let Some(worth) = worth.filter(|worth| !(0.0..=WORTH_MAX).contains(worth)) {
+            return Err(Unfit::Wrong(format!(
+                "the job is worth {worth}, expected a number from 0 to {WORTH_MAX:e}"
+            )));
+        }
+        let tasks = optional(&columns.parts)?.unwrap_or(1.0);
+        if !(1.0..=f64::from(u16::MAX)).contains(&tasks) {
+            return Err(Unfit::Wrong(format!("the job has {tasks} parts, expected 1 to {}", u16::MAX)));
+        }
+        let kind = *known
+            .entry((needs, cells.collect(), worth.map(f64::to_bits), tasks as usize))
+            .or_insert_with_key(|key| {
+                kinds.push(self.kind(key));
+                kinds.len() as u32 - 1
+            });
+        kinds[kind as usize].weight += optional(&columns.weight)?.unwrap_or(0.0).max(0.0);
+        let runs = optional(&columns.lifetime)?.map(|runs| time(runs, "runs")).transpose()?;
+        // A job without a limit may run for ever.
+        let estimate = match optional(&columns.estimate) {
+            Err(Unfit::Unknown) => Some(Nanos::MAX),
+            estimate => estimate?.map(|estimate| time(estimate, "should run")).transpose()?,
+        };
+        Ok((Listed { kind, arrives: 0, runs, estimate }, optional(&columns.arrival)?.unwrap_or(0.0)))
     }
 
-    /// A time of a job in nanoseconds.
-    fn time(&self, time: f64, verb: &str, line: u64) -> Result<Nanos, Unfit> {
-        in_nanos(time * SECOND as f64).ok_or_else(|| {
-            self.refuse(
-                line,
-                &format!("the job {verb} {time:?} s, expected 0 to 100 years, from the first job on"),
-            )
+    fn kind(&self, (needs, cells, worth, tasks): &KindKey) -> Kind {
+        let needed = self.resources.iter().zip(needs).filter(|(_, amount)| **amount > 0);
+        let given = self.columns.r#where.iter().zip(cells).filter(|(_, cell)| !cell.is_empty());
+        let worth = worth.map(f64::from_bits);
+        let name = needed
+            .map(|(resource, amount)| format!("{} {}", *amount as f64 / WHOLE as f64, resource.name))
+            .chain(given.clone().map(|(_, cell)| cell.clone()))
+            .chain(worth.map(|worth| format!("worth {worth}")))
+            .chain((*tasks > 1).then(|| format!("{tasks} parts")))
+            .join(", ");
+        let conditions = given
+            .map(|((attribute, _), cell)| kind::fits(attribute, cell.split('|').map(cell_value).collect()));
+        let (weight, worth) = (if self.columns.weight.is_some() { 0.0 } else { 1.0 }, worth.unwrap_or(1.0));
+        let mut kind =
+            Kind { weight, worth, conditions: conditions.collect(), ..Kind::single(&name, needs.clone()) };
+        kind::repeat(&mut kind, *tasks, "");
+        kind
+    }
+
+    fn value(&self, formula: &Expression, row: &StringRecord) -> Result<f64, Unfit> {
+        let column = |name: &str| self.names.iter().position(|known| known == name);
+        let cell = |name: &str| column(name).and_then(|column| row.get(column)).unwrap_or_default();
+        let names = formula.attributes();
+        let value =
+            formula.evaluate_with(0.0, |name| cell_number(cell(name))).filter(|value| value.is_finite());
+        value.ok_or_else(|| match names.iter().find(|name| cell_number(cell(name)).is_none()) {
+            _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
+            Some(name) if cell(name).is_empty() => Unfit::Wrong(format!("{} is empty", quoted(name))),
+            Some(name) => {
+                Unfit::Wrong(format!("{} is {}, expected a number", quoted(name), quoted(cell(name))))
+            }
+            None => Unfit::Wrong(format!("`{}` gives no number", formula.source())),
         })
     }
+}
 
-    fn worth(&self, worth: f64, line: u64) -> Result<f64, Unfit> {
-        if (0.0..=kind::WORTH_MAX).contains(&worth) {
-            return Ok(worth);
-        }
-        let message = format!("the job is worth {worth}, expected a number from 0 to {:e}", kind::WORTH_MAX);
-        Err(self.refuse(line, &message))
-    }
-
-    fn kind(&self, needs: Demand, restrictions: &[&str], worth: Option<f64>, parts: usize) -> Kind {
-        let resources = self.workload.resources.iter().zip(&needs).filter(|(_, amount)| **amount > 0);
-        let mut words: Vec<String> = resources
-            .map(|(resource, amount)| format!("{} {}", *amount as f64 / WHOLE as f64, resource.name))
-            .collect();
-        words.extend(
-            restrictions.iter().filter(|values| !values.is_empty()).map(|values| (*values).to_owned()),
-        );
-        words.extend(worth.map(|worth| format!("worth {worth}")));
-        words.extend((parts > 1).then(|| format!("{parts} parts")));
-        let mut kind = Kind::single(&words.join(", "), needs);
-        kind.worth = worth.unwrap_or(1.0);
-        kind.weight = if self.weight.is_some() { 0.0 } else { 1.0 };
-        let given = self.restrictions.iter().zip(restrictions).filter(|(_, values)| !values.is_empty());
-        kind.conditions = given
-            .map(|((attribute, _), values)| {
-                kind::fits(attribute, values.split('|').map(|value| cell_value(value.trim())).collect())
-            })
-            .collect();
-        in_parts(kind, parts)
-    }
-
-    fn value(&self, formula: &Expression, row: &StringRecord, line: u64) -> Result<f64, Unfit> {
-        let cell = |name: &str| {
-            let column = self.names.iter().position(|known| known == name);
-            column.and_then(|column| row.get(column)).unwrap_or_default()
-        };
-        let value = formula.evaluate_with(0.0, |name| cell_number(cell(name)));
-        if let Some(value) = value.filter(|value| value.is_finite()) {
-            return Ok(value);
-        }
-        let names = formula.attributes();
-        if names.iter().any(|name| UNKNOWN.contains(&cell(name))) {
-            return Err(Unfit::Unknown);
-        }
-        let wrong = names.iter().find(|name| cell_number(cell(name)).is_none());
-        Err(self.refuse(
-            line,
-            &match wrong {
-                Some(name) if cell(name).is_empty() => format!("{} is empty", quoted(name)),
-                Some(name) => format!("{} is {}, expected a number", quoted(name), quoted(cell(name))),
-                None => format!("`{}` gives no number", formula.source()),
-            },
-        ))
-    }
-
-    fn refuse(&self, line: u64, message: &str) -> Unfit {
-        self.at.refuse(format!("line {line} of the table: {message}"), None);
-        Unfit::Refused
-    }
+/// A time of a job in nanoseconds.
+fn time(seconds: f64, verb: &str) -> Result<Nanos, Unfit> {
+    let why = || format!("the job {verb} {seconds:?} s, expected 0 to 100 years, from the first job on");
+    in_nanos(seconds * SECOND as f64).ok_or_else(|| Unfit::Wrong(why()))
 }
 
 /// What Slurm writes for times that are not known yet, and for limits that do not exist.
@@ -434,7 +302,7 @@ fn rows(text: &str) -> impl Iterator<Item = (u64, StringRecord)> {
     let head = text.lines().next().unwrap_or_default();
     let delimiter =
         b";|\t,".iter().copied().max_by_key(|one| head.bytes().filter(|byte| byte == one).count());
-    let mut reader = ReaderBuilder::new()
+    let reader = ReaderBuilder::new()
         .has_headers(false)
         .flexible(true)
         .trim(Trim::All)
@@ -442,40 +310,37 @@ fn rows(text: &str) -> impl Iterator<Item = (u64, StringRecord)> {
         // Slurm quotes nothing, and names of jobs can hold anything.
         .quoting(delimiter != Some(b'|'))
         .from_reader(text.as_bytes());
-    std::iter::from_fn(move || {
-        let mut record = StringRecord::new();
-        let has_more = reader.read_record(&mut record).unwrap_or(false);
-        has_more.then(|| (record.position().map_or(0, csv::Position::line), record))
-    })
+    reader
+        .into_records()
+        .map_while(Result::ok)
+        .map(|row| (row.position().map_or(0, csv::Position::line), row))
+}
+
+/// The position of a column, or a finding.
+fn find_column(at: &At, name: &str) -> Option<usize> {
+    at.find("the table has no column", name, at.columns.iter().map(String::as_str))
+}
+
+/// A formula over columns.
+fn read_formula(at: &At) -> Option<Expression> {
+    at.formula().inspect(|formula| formula.attributes().iter().for_each(|name| _ = find_column(at, name)))
 }
 
 /// Resources by position, each with the formula of its amount.
 fn read_demands(at: &At) -> Option<Vec<(usize, Expression)>> {
-    let resources = at.graphs().resources.as_deref()?;
-    Some(at.entries()?.filter_map(|entry| find_resource(&entry, resources).zip(entry.formula())).collect())
+    at.read_entries(|entry| find_resource(entry).zip(read_formula(entry)))
 }
 
-/// Attributes, each with the name of its column.
-fn read_restrictions(at: &At) -> Option<Vec<(String, String)>> {
-    let restrictions = at.entries()?.filter_map(|entry| {
-        at.graphs().check_attribute(entry.key(), "where", false, &entry);
-        Some((entry.key().to_owned(), entry.text()?.to_owned()))
-    });
-    Some(restrictions.collect())
-}
-
-/// The position of a column, or a finding.
-fn column(at: &At, names: &[String], name: &str) -> Option<usize> {
-    let position = names.iter().position(|known| known == name);
-    if position.is_none() {
-        let hint = at.findings.hint(name, names.iter().map(String::as_str));
-        at.refuse(format!("the table has no column {}", quoted(name)), hint);
-    }
-    position
+/// Attributes, each with the position of its column.
+fn read_restrictions(at: &At) -> Option<Vec<(String, usize)>> {
+    at.read_entries(|entry| {
+        entry.check_attribute(entry.key());
+        Some((entry.key().to_owned(), find_column(entry, entry.text()?)?))
+    })
 }
 
 /// The attribute value that a cell stands for: a number where it reads as one.
 fn cell_value(text: &str) -> Value {
-    let whole = text.parse().map(Value::Integer);
-    whole.or_else(|_| text.parse().map(Value::Float)).unwrap_or_else(|_| Value::text(text))
+    let text = text.trim();
+    text.parse().map(Value::Integer).or(text.parse().map(Value::Float)).unwrap_or_else(|_| Value::text(text))
 }

@@ -1,0 +1,146 @@
+//! What values can refer to in the container: nodes, links and attributes.
+
+use std::collections::BTreeSet;
+
+use super::prelude::*;
+use super::types::Types;
+use crate::labels;
+
+/// One container node or several.
+pub const NODES: Form = Form::Any(&[ContainerId::FORM, NODE_LIST, SELECTOR]);
+
+/// A list of container nodes.
+pub const NODE_LIST: Form = Form::List(&ContainerId::FORM, 1);
+
+/// One value or more.
+pub const VALUES: Form = Form::List(&Form::Value, 1);
+
+/// All nodes with certain attributes.
+pub const SELECTOR: Form = Form::Map(&by("attributes", Form::Any(&[Form::Value, VALUES]), 1));
+
+/// A container, and what is not known of it.
+pub struct Built {
+    /// The graph.
+    pub container: Container,
+    /// The types of its nodes.
+    pub types: Types,
+    /// Attributes with a value that has a finding; checks leave them out.
+    pub doubtful: BTreeSet<String>,
+    /// What generated parts are drawn from.
+    pub seed: u64,
+}
+
+impl From<Container> for Built {
+    fn from(container: Container) -> Self {
+        Self { types: Types::of(&container), container, doubtful: BTreeSet::new(), seed: 0 }
+    }
+}
+
+impl<'a> At<'a> {
+    /// The same value, where all inside it can refer to this container.
+    pub(super) fn among(self, built: Option<&'a Built>) -> Self {
+        Self { built, nodes: built.map(|built| built.container.names()), ..self }
+    }
+
+    /// The container, where it could be built.
+    pub(super) fn container(&self) -> Option<&'a Container> {
+        Some(&self.built?.container)
+    }
+
+    /// The types of container nodes, unless some have findings.
+    pub(super) fn types(&self) -> Option<&'a Types> {
+        self.built.filter(|built| !built.doubtful.contains("type")).map(|built| &built.types)
+    }
+
+    /// The container node of that name, of several the first.
+    pub(super) fn node_named(&self, name: &str) -> Option<ContainerId> {
+        let nodes = self.nodes?;
+        nodes.find(name).or_else(|| self.unknown("unknown container node", name, nodes.iter()))
+    }
+
+    /// Two neighbours, or a finding.
+    pub(super) fn link(&self, (from, to): (ContainerId, ContainerId)) -> Option<(ContainerId, ContainerId)> {
+        let container = self.container()?;
+        if container.link(from, to).is_some() {
+            return Some((from, to));
+        }
+        let neighbours = container.neighbours(from).iter().map(|node| container.name(*node));
+        let message = format!("there is no link between {} and", quoted(container.name(from)));
+        self.unknown(&message, container.name(to), neighbours)
+    }
+
+    /// The name of an attribute that some container node has.
+    pub(super) fn known_attribute(&self) -> Option<String> {
+        let name = self.name()?;
+        self.check_attribute(&name).map(|()| name.into())
+    }
+
+    /// Whether it is certain that no container node has an attribute.
+    fn lacks(&self, attribute: &str) -> bool {
+        self.built.is_some_and(|built| {
+            built.container.values(attribute).next().is_none() && !built.doubtful.contains(attribute)
+        })
+    }
+
+    /// Refuses an attribute that no container node has.
+    pub(super) fn check_attribute(&self, name: &str) -> Option<()> {
+        if self.lacks(name) {
+            self.unknown(NO_ATTRIBUTE, name, self.container()?.attributes())
+        } else {
+            Some(())
+        }
+    }
+
+    /// Adds a notice if no container node has an attribute, for a `user` to which its absence is an answer.
+    pub(super) fn notice_attribute(&self, name: &str, user: &str) {
+        if self.lacks(name) {
+            self.findings.notice(format!("{}: {NO_ATTRIBUTE} {} of `{user}`", self.path(), quoted(name)));
+        }
+    }
+}
+
+/// What is said of an unknown attribute, before its name.
+pub const NO_ATTRIBUTE: &str = "no container node has the attribute";
+
+/// The nodes that a list names, or a single name; unknown ones are left out.
+pub fn read_listed(at: &At) -> Option<Vec<ContainerId>> {
+    Some(at.one_or_more().iter().filter_map(ContainerId::read).collect())
+}
+
+/// As [`read_nodes`], or none for `any` of all.
+pub fn read_any(at: &At) -> Option<Vec<ContainerId>> {
+    if at.node.text() == Some("any") { Some(Vec::new()) } else { read_nodes(at) }
+}
+
+/// The nodes that a value names: one, a list, or all whose attributes have the given values.
+pub fn read_nodes(at: &At) -> Option<Vec<ContainerId>> {
+    if !at.is_mapping() {
+        return read_listed(at);
+    }
+    let (Some(container), before) = (at.container(), at.findings.count()) else { return Some(Vec::new()) };
+    let mut found = container.nodes().collect_vec();
+    for entry in at.each_entry() {
+        let values = entry.one_or_more_values();
+        let name = match labels::meant(entry.key(), container.attributes())[..] {
+            [] => entry.key(),
+            [name] => name,
+            [one, other, ..] => {
+                entry.refuse(format!("{} can be {one} or {other}", quoted(entry.key())), None);
+                continue;
+            }
+        };
+        entry.check_attribute(name);
+        if at.findings.count() == before && !container.values(name).any(|(_, value)| values.contains(value)) {
+            let known: BTreeSet<String> =
+                container.values(name).map(|(_, value)| value.to_string()).collect();
+            let wanted = values.first().map_or(String::new(), Value::to_string);
+            let hint = at.findings.hint(&wanted, known.iter().map(String::as_str));
+            entry.refuse(format!("no container node has this {}", quoted(name)), hint);
+        }
+        found.retain(|node| container.attribute(*node, name).is_some_and(|value| values.contains(value)));
+    }
+    if found.is_empty() && at.findings.count() == before {
+        at.refuse("no container node has all of these attributes", None);
+    }
+    Some(found)
+}
