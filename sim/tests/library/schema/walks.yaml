@@ -2,7 +2,7 @@
 version: 1
 name: walks
 container:
-  file: ../../../scenarios/graphs/european-cities.json
+  file: ../../../../scenarios/graphs/european-cities.json
   format: node_link
   attributes: {type: {constant: a}}
 request: {nodes: {x: {type: t1}, y: {type: t1}}}
