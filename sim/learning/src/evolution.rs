@@ -30,14 +30,8 @@ pub struct Evolution {
 impl Evolution {
     /// Tries so many pairs of settings in each round; at least 2.
     pub fn new(settings: usize, pairs: usize, seed: u64) -> Self {
-        Self {
-            seed,
-            round: 0,
-            pairs: pairs.max(2),
-            centre: vec![0.0; settings],
-            deviations: vec![1.0; settings],
-            tries: Vec::new(),
-        }
+        let (centre, deviations) = (vec![0.0; settings], vec![1.0; settings]);
+        Self { seed, round: 0, pairs: pairs.max(2), centre, deviations, tries: Vec::new() }
     }
 }
 
@@ -51,9 +45,8 @@ impl Learner for Evolution {
             };
             let steps: Vec<f64> = self.deviations.iter().enumerate().map(step).collect();
             for side in [1.0, -1.0] {
-                self.tries.push(
-                    self.centre.iter().zip(&steps).map(|(centre, step)| centre + side * step).collect(),
-                );
+                let tried = self.centre.iter().zip(&steps).map(|(centre, step)| centre + side * step);
+                self.tries.push(tried.collect());
             }
         }
         self.round += 1;

@@ -20,13 +20,11 @@ pub struct Training {
     traits: Vec<Vec<f64>>,
 }
 
-/// How far a step of 1 changes a setting.
-mod step {
-    /// Added to the exponent of the number of jobs that fit.
-    pub const EXPONENT: f64 = 0.15;
-    /// Added to the exponent of a trait.
-    pub const TRAIT: f64 = 0.5;
-}
+/// What a step of 1 adds to the exponent of the number of jobs that fit.
+const EXPONENT_STEP: f64 = 0.15;
+
+/// What a step of 1 adds to the exponent of a trait.
+const TRAIT_STEP: f64 = 0.5;
 
 /// The least multiple of the mean, so that jobs that need nothing of a resource count, too.
 const TRAIT_LEAST: f64 = 0.1;
@@ -68,11 +66,11 @@ impl Training {
         let (exponent, settings) = settings.split_at(1);
         let (traits, settings) = settings.split_at(self.traits.first().map_or(0, Vec::len));
         let mut table = self.base.clone();
-        table.exponent = (table.exponent + step::EXPONENT * exponent[0]).clamp(0.0, 2.0);
+        table.exponent = (table.exponent + EXPONENT_STEP * exponent[0]).clamp(0.0, 2.0);
         for (row, of_row) in table.rows.iter_mut().zip(&self.traits) {
             let factors = of_row.iter().zip(traits);
             row.worth *=
-                factors.map(|(of_row, setting)| libm::pow(*of_row, step::TRAIT * setting)).product::<f64>();
+                factors.map(|(of_row, setting)| libm::pow(*of_row, TRAIT_STEP * setting)).product::<f64>();
         }
         let others = table.together.iter_mut().flatten().chain(&mut table.price);
         others.zip(settings).for_each(|(number, setting)| *number *= libm::exp(*setting));
@@ -103,10 +101,7 @@ pub fn reward(plan: &Plan, outcome: &JobsOutcome) -> f64 {
     let Some(last) = outcome.course.last() else { return 0.0 };
     let resource = scarcest(plan);
     let total = workload.total(resource, &plan.instance.container).max(1) as f64;
-    let runs_on = |job: &huddle_problem::workload::outcome::JobRecord| {
-        job.state == JobState::Running && job.job.runs.is_none()
-    };
-    match outcome.jobs.iter().any(runs_on) {
+    match outcome.jobs.iter().any(|job| job.state == JobState::Running && job.job.runs.is_none()) {
         true => last.allocated[resource] as f64 / total,
         false => outcome.mean_allocated[resource] / total,
     }

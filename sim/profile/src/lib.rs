@@ -20,7 +20,6 @@
 pub mod perf;
 
 use std::collections::{BTreeMap, HashMap};
-use std::fmt::Write;
 
 use huddle_problem::diagnostic::escaped;
 use huddle_problem::plan::{MILLISECOND, Nanos, SECOND};
@@ -128,11 +127,6 @@ impl Profile {
         self.start
     }
 
-    /// Says that nobody knows when samples were taken.
-    pub fn drop_times(&mut self) {
-        self.is_timeless = true;
-    }
-
     /// Whether samples have times, so that there is a heat map.
     pub fn has_times(&self) -> bool {
         !self.is_timeless
@@ -162,10 +156,7 @@ impl Profile {
         let taken = weights.iter().enumerate().filter(|(_, weight)| **weight > 0);
         let lines: BTreeMap<String, u128> =
             taken.map(|(stack, weight)| (self.frames(position(stack)).join(";"), *weight)).collect();
-        lines.iter().fold(String::new(), |mut text, (stack, weight)| {
-            writeln!(text, "{stack} {weight}").expect("a text can be written to");
-            text
-        })
+        lines.iter().map(|(stack, weight)| format!("{stack} {weight}\n")).collect()
     }
 
     /// The frames of a stack, from the bottom.
@@ -185,11 +176,8 @@ impl Profile {
             *counts.entry(sample.at.saturating_sub(self.start) / CELL).or_default() += 1;
         }
         let rows = u64::from(ROWS);
-        let cell = |(number, samples)| Cell {
-            second: number / rows,
-            row: ROWS - 1 - (number % rows) as u32,
-            samples,
-        };
+        let row = |number| ROWS - 1 - (number % rows) as u32;
+        let cell = |(number, samples)| Cell { second: number / rows, row: row(number), samples };
         counts.into_iter().map(cell).collect()
     }
 }

@@ -116,37 +116,15 @@ pub struct Trace {
 /// When a line is neither part of an event nor a comment, or the time of an event is impossible; when there are no events (of this kind), or
 /// too many, or one has too many frames; and when the system refuses to read on.
 pub fn read(file: &Path, source: impl BufRead, event: Option<&str>) -> Result<Trace, Diagnostics> {
-    let mut reader =
-        Reader { kind: event.map(str::to_owned), first: Nanos::MAX, has_times: true, ..Reader::default() };
-    let (mut text, mut line, mut size) = (Vec::new(), 0, 0);
-    let failed = |mistake: Mistake, line: usize, text: &str| {
-        let Mistake { column, message, hint } = mistake;
+    let mut reader = Reader { kind: event.map(str::to_owned), first: Some(Nanos::MAX), ..Reader::default() };
+    let mut text = Vec::new();
+    reader.read(source, &mut text).map_err(|Mistake { column, message, hint }| {
+        let (line, field) = (reader.lines, String::new());
         let place = column.map(|column| Place { line, column });
-        let finding =
-            Finding { file: file.to_owned(), place, field: String::new(), message, hint: Some(hint) };
-        Diagnostics::new(vec![finding]).with_line(file, line, text)
-    };
-    let refused = |error: io::Error| {
-        let hint = "read a copy of the file".to_owned();
-        failed(Mistake { column: None, message: format!("the trace cannot be read: {error}"), hint }, 0, "")
-    };
-    let mut source = unpacked(source).map_err(refused)?;
-    loop {
-        let bytes = read_line(&mut source, &mut text).map_err(refused)?;
-        if bytes == 0 {
-            return reader.finish(line).map_err(|mistake| failed(mistake, 0, ""));
-        }
-        (line, size) = (line + 1, size + bytes as u64);
-        let text = String::from_utf8_lossy(&text);
-        let taken = if size > TRACE_BYTES_MAX { Err(too_large()) } else { reader.take(&text) };
-        taken.map_err(|mistake| failed(mistake, line, &text))?;
-    }
-}
-
-/// The text of a trace that may be compressed.
-fn unpacked<'a>(mut source: impl BufRead + 'a) -> io::Result<Box<dyn BufRead + 'a>> {
-    let is_compressed = source.fill_buf()?.starts_with(&GZIP);
-    Ok(if is_compressed { Box::new(BufReader::new(MultiGzDecoder::new(source))) } else { Box::new(source) })
+        let finding = Finding { file: file.to_owned(), place, field, message, hint: Some(hint) };
+        Diagnostics::new(vec![finding]).with_line(file, line, &String::from_utf8_lossy(&text))
+    })?;
+    Ok(reader.trace)
 }
 
 /// Reads a line without its end. Returns the number of bytes: 0 at the end of the file.
@@ -169,13 +147,30 @@ struct Mistake {
     hint: String,
 }
 
+impl Mistake {
+    fn of_line(message: impl Into<String>, hint: &str) -> Self {
+        Self { column: Some(1), message: message.into(), hint: hint.to_owned() }
+    }
+
+    fn of_file(message: impl Into<String>, hint: &str) -> Self {
+        Self { column: None, ..Self::of_line(message, hint) }
+    }
+}
+
 #[derive(Default)]
 struct Reader {
-    profile: Profile,
+    trace: Trace,
     /// The kind of events that is shown.
     kind: Option<String>,
-    /// Whether the frames that come now belong to an event that is shown.
-    is_open: bool,
+    /// The event to which the next frames belong, if it is shown.
+    open: Option<OpenEvent>,
+    /// The time of the earliest event; `None` if some event has none.
+    first: Option<Nanos>,
+    lines: usize,
+    events: u64,
+}
+
+struct OpenEvent {
     process: String,
     /// Whether this is the process of an idle CPU.
     may_idle: bool,
@@ -183,16 +178,31 @@ struct Reader {
     period: u64,
     /// Names of functions, the innermost first.
     frames: Vec<String>,
-    /// Whether all events have times.
-    has_times: bool,
-    /// The time of the earliest event.
-    first: Nanos,
-    events: u64,
-    idle: u64,
-    others: IndexMap<String, u64>,
 }
 
 impl Reader {
+    /// Reads all lines. After a mistake, `line` is the last one that was read.
+    fn read(&mut self, mut source: impl BufRead, line: &mut Vec<u8>) -> Result<(), Mistake> {
+        let refused =
+            |error| Mistake::of_file(format!("the trace cannot be read: {error}"), "read a copy of the file");
+        let mut source: Box<dyn BufRead> = match source.fill_buf().map_err(refused)?.starts_with(&GZIP) {
+            true => Box::new(BufReader::new(MultiGzDecoder::new(source))),
+            false => Box::new(source),
+        };
+        let mut size = 0;
+        while let bytes @ 1.. = read_line(&mut source, line).map_err(refused)? {
+            (self.lines, size) = (self.lines + 1, size + bytes as u64);
+            if size > TRACE_BYTES_MAX {
+                return Err(Mistake::of_line(
+                    format!("the trace has more than {TRACE_BYTES_MAX} bytes"),
+                    SHORTER,
+                ));
+            }
+            self.take(&String::from_utf8_lossy(line))?;
+        }
+        self.finish()
+    }
+
     fn take(&mut self, line: &str) -> Result<(), Mistake> {
         // Records of processes and memory say nothing about where time goes.
         if line.trim_end().is_empty() || line.starts_with('#') || line.contains(RECORD) {
@@ -201,102 +211,85 @@ impl Reader {
         }
         if let Some(header) = Header::parse(line)? {
             self.close();
-            return self.open(&header);
+            return self.open(header);
         }
         let frame = Frame::parse(line);
         if !line.starts_with([' ', '\t']) && frame.is_none_or(|frame| frame.file.is_empty()) {
             return Err(not_an_event(line));
         }
-        if self.is_open {
-            self.frames.extend(frame.into_iter().flat_map(Frame::names));
-        }
-        if self.frames.len() > FRAMES_MAX {
-            let message = format!("the event has more than {FRAMES_MAX} frames");
+        let Some(OpenEvent { frames, .. }) = &mut self.open else { return Ok(()) };
+        frames.extend(frame.into_iter().flat_map(Frame::names));
+        if frames.len() > FRAMES_MAX {
             let hint = format!("print fewer: `perf script --max-stack {FRAMES_MAX}`");
-            return Err(Mistake { column: Some(1), message, hint });
+            return Err(Mistake::of_line(format!("the event has more than {FRAMES_MAX} frames"), &hint));
         }
         Ok(())
     }
 
-    fn open(&mut self, header: &Header<'_>) -> Result<(), Mistake> {
+    fn open(&mut self, Header { process, thread, at, period, event, rest }: Header) -> Result<(), Mistake> {
         self.events += 1;
-        if self.profile.samples().len() > SAMPLES_MAX || self.profile.stacks().len() > STACKS_MAX {
-            let message =
-                format!("the trace has more than {SAMPLES_MAX} events, or {STACKS_MAX} different stacks");
-            let hint = SHORTER.to_owned();
-            return Err(Mistake { column: Some(1), message, hint });
+        let Trace { profile, others, .. } = &mut self.trace;
+        if profile.samples().len() > SAMPLES_MAX || profile.stacks().len() > STACKS_MAX {
+            let limits = format!("{SAMPLES_MAX} events, or {STACKS_MAX} different stacks");
+            return Err(Mistake::of_line(format!("the trace has more than {limits}"), SHORTER));
         }
-        if header.rest.split('\t').skip(1).any(|part| Frame::parse(part).is_some()) {
-            let message = "this line holds a whole event: line breaks are missing".to_owned();
-            return Err(Mistake { column: Some(1), message, hint: KEEP_LINES.to_owned() });
+        if rest.split('\t').skip(1).any(|piece| Frame::parse(piece).is_some()) {
+            return Err(Mistake::of_line(
+                "this line holds a whole event: line breaks are missing",
+                KEEP_LINES,
+            ));
         }
-        self.has_times &= header.at.is_some();
-        self.first = self.first.min(header.at.unwrap_or(0));
-        let kind = self.kind.get_or_insert_with(|| header.event.to_owned());
-        if kind != header.event {
-            *self.others.entry(header.event.to_owned()).or_default() += 1;
-        } else {
-            self.is_open = true;
-            (self.at, self.period) = (header.at.unwrap_or(0), header.period);
-            self.process = header.process.replace(' ', "_");
-            self.may_idle = header.process == IDLE_PROCESS && matches!(header.thread, "" | "0");
-            self.frames.extend(Frame::parse(header.rest).into_iter().flat_map(Frame::names));
+        // `None` is less than any time.
+        self.first = self.first.min(at);
+        if self.kind.get_or_insert_with(|| event.to_owned()) != event {
+            *others.entry(event.to_owned()).or_default() += 1;
+            return Ok(());
         }
+        let may_idle = process == IDLE_PROCESS && matches!(thread, "" | "0");
+        let (process, frames) =
+            (process.replace(' ', "_"), Frame::parse(rest).map_or(Vec::new(), Frame::names));
+        self.open = Some(OpenEvent { process, may_idle, at: at.unwrap_or(0), period, frames });
         Ok(())
     }
 
     /// Ends the event that is open.
     fn close(&mut self) {
-        if !std::mem::take(&mut self.is_open) {
-            return;
-        }
-        if self.may_idle && is_idle(&self.frames) {
-            self.idle += 1;
+        let Some(OpenEvent { process, may_idle, at, period, frames }) = self.open.take() else { return };
+        if may_idle && is_idle(&frames) {
+            self.trace.idle += 1;
         } else {
-            let frames = self.frames.iter().rev().map(String::as_str);
-            self.profile.add(self.at, std::iter::once(&*self.process).chain(frames), self.period);
+            let stack = std::iter::once(&process).chain(frames.iter().rev());
+            self.trace.profile.add(at, stack.map(String::as_str), period);
         }
-        self.frames.clear();
     }
 
-    fn finish(mut self, lines: usize) -> Result<Trace, Mistake> {
+    fn finish(&mut self) -> Result<(), Mistake> {
         self.close();
-        let Self { mut profile, kind, first, has_times, events, idle, others, .. } = self;
-        let event = kind.unwrap_or_default();
-        if events == 0 {
-            let message = "there are no events in this trace".to_owned();
-            let hint = if lines == 1 { KEEP_LINES } else { EXPECTED };
-            return Err(Mistake { column: None, message, hint: hint.to_owned() });
+        let Trace { profile, event, others, .. } = &mut self.trace;
+        *event = self.kind.take().unwrap_or_default();
+        if self.events == 0 {
+            let hint = if self.lines == 1 { KEEP_LINES } else { EXPECTED };
+            return Err(Mistake::of_file("there are no events in this trace", hint));
         }
-        if others.values().sum::<u64>() == events {
-            let message = format!("the trace has no events {}", quoted(&event));
+        if others.values().sum::<u64>() == self.events {
             let kinds: Vec<String> = others.keys().take(KINDS_LISTED_MAX).map(|kind| quoted(kind)).collect();
-            return Err(Mistake { column: None, message, hint: format!("it has {}", kinds.join(", ")) });
+            let hint = format!("it has {}", kinds.join(", "));
+            return Err(Mistake::of_file(format!("the trace has no events {}", quoted(event)), &hint));
         }
-        match has_times {
-            true => profile.start_at(first),
-            false => profile.drop_times(),
-        }
-        Ok(Trace { profile, event, idle, others })
+        profile.is_timeless = self.first.is_none();
+        profile.start_at(self.first.unwrap_or(0));
+        Ok(())
     }
-}
-
-fn too_large() -> Mistake {
-    let message = format!("the trace has more than {TRACE_BYTES_MAX} bytes");
-    Mistake { column: Some(1), message, hint: SHORTER.to_owned() }
 }
 
 fn not_an_event(line: &str) -> Mistake {
     let is_binary = line.contains(|character: char| character.is_control() && character != '\t');
-    let (message, hint) = match line.starts_with("PERFILE") {
-        true => (
-            "this was written by `perf record`, and is not a text",
-            "print it: `perf script -i FILE > trace.txt`",
-        ),
-        false if is_binary => ("this is not a text", EXPECTED),
-        false => ("this line is no event", EXPECTED),
-    };
-    Mistake { column: (!is_binary).then_some(1), message: message.to_owned(), hint: hint.to_owned() }
+    let mistake = if is_binary { Mistake::of_file } else { Mistake::of_line };
+    if line.starts_with("PERFILE") {
+        let hint = "print it: `perf script -i FILE > trace.txt`";
+        return mistake("this was written by `perf record`, and is not a text", hint);
+    }
+    mistake(if is_binary { "this is not a text" } else { "this line is no event" }, EXPECTED)
 }
 
 /// Whether a CPU has nothing to do in these frames of the idle process, the innermost first. Interrupts that come meanwhile run on top of its
@@ -326,12 +319,8 @@ impl<'a> Header<'a> {
     /// Reads the first line of an event; `None` if the line is none.
     fn parse(line: &'a str) -> Result<Option<Self>, Mistake> {
         // Most lines are frames.
-        let found = if line.starts_with('\t') {
-            None
-        } else {
-            HEADERS.iter().find_map(|header| header.captures(line))
-        };
-        let Some(found) = found else { return Ok(None) };
+        let headers = if line.starts_with('\t') { &[][..] } else { &*HEADERS };
+        let Some(found) = headers.iter().find_map(|header| header.captures(line)) else { return Ok(None) };
         let part = |name| found.name(name).map_or("", |part| part.as_str());
         let at = found.name("time").map(|time| {
             nanos(time.as_str()).ok_or_else(|| Mistake {
@@ -385,7 +374,7 @@ impl<'a> Frame<'a> {
     }
 
     /// The name of the function; with others if a compiler put them into it, the innermost first.
-    fn names(self) -> impl Iterator<Item = String> {
+    fn names(self) -> Vec<String> {
         let Self { function, file } = self;
         // Files of this kind are written for `perf` by compilers at run time, such as that of Java. In C++, `->` is part of a name.
         let is_map = file.ends_with(".map");
@@ -399,20 +388,18 @@ impl<'a> Frame<'a> {
             };
             name + if depth > 0 { "_[i]" } else { mark }
         });
-        names.collect::<Vec<_>>().into_iter().rev()
+        names.collect::<Vec<_>>().into_iter().rev().collect()
     }
 }
 
 /// Parts `main (/usr/bin/app (deleted))` before its last group in parentheses, which may hold others.
 fn without_file(named: &str) -> (&str, &str) {
     let mut depth = 0;
-    let start = named.ends_with(')').then(|| {
-        named.bytes().rposition(|byte| {
-            depth += i32::from(byte == b')') - i32::from(byte == b'(');
-            depth == 0
-        })
+    let start = named.bytes().rposition(|byte| {
+        depth += i32::from(byte == b')') - i32::from(byte == b'(');
+        depth == 0
     });
-    match start.flatten() {
+    match start.filter(|_| named.ends_with(')')) {
         Some(start) => (named[..start].trim_end(), &named[start + 1..named.len() - 1]),
         None => (named, ""),
     }
@@ -427,17 +414,12 @@ fn java_name(function: &str) -> Option<&str> {
 /// A function without its arguments, which only tell apart what is one function to a reader: `f(int)`, `Lorg/Context;.call(Lorg/Scope;)V`.
 fn tidied(function: &str) -> String {
     let mut depth = 0;
-    let mut begins_arguments = |(at, character): (usize, char)| {
+    let arguments = function.char_indices().find(|&(at, character)| {
         depth += i32::from(matches!(character, '<' | '{')) - i32::from(matches!(character, '>' | '}'));
         character == '(' && depth <= 0 && !function[at..].starts_with("(anonymous namespace)")
-    };
+    });
     // Methods of Go are like `net/http.(*Client).Do`.
-    let end = if function.contains(".(") {
-        None
-    } else {
-        function.char_indices().find(|one| begins_arguments(*one))
-    };
-    let name = end.map_or(function, |(end, _)| &function[..end]);
+    let name = arguments.filter(|_| !function.contains(".(")).map_or(function, |(end, _)| &function[..end]);
     name.replace(['"', '\''], "")
 }
 
