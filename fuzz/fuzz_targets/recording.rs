@@ -11,8 +11,8 @@ use huddle_fuzz::{seed, shipped};
 use huddle_sim::Registry;
 use huddle_sim::plan::{Plan, RecordLevel};
 use huddle_sim::record::{EventFormat, Measured, Recording, RunFolder};
-use huddle_sim::results::RunWriter;
 use huddle_sim::results::explanation::{Explainer, Settings};
+use huddle_sim::results::{RunWriter, summarise};
 use huddle_sim::runtime::Control;
 use libfuzzer_sys::fuzz_target;
 
@@ -78,11 +78,12 @@ fn record() -> [PathBuf; 5] {
 fn record_as(format: EventFormat, place: &Path) -> PathBuf {
     let plan = &*PLAN;
     let folder = RunFolder::create(place, "recorded", format.file_name()).expect("folders can be made");
-    let mut writer = RunWriter::begin(&folder, RecordLevel::Events, format).expect("files can be made");
+    let mut writer = RunWriter::begin(folder.path(), RecordLevel::Events, format).expect("files can be made");
     let outcome = Registry::default()
         .run(plan, plan.run.seed, Some(&mut writer), &Control::default())
         .expect("shipped scenarios run");
-    writer.finish(plan, plan.run.seed, &outcome, Measured::default()).expect("files can be written");
+    let summary = summarise(plan, plan.run.seed, &outcome, Measured::default());
+    writer.finish(plan, &outcome, summary).expect("files can be written");
     folder.commit().expect("folders can be moved")
 }
 

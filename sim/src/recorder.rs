@@ -21,7 +21,7 @@ use crate::record::{EventFormat, Measured, Recording, RunFolder, Summary};
 use crate::report::{charts::draw_all, page};
 use crate::results::expectation::Judge;
 use crate::results::property::Properties;
-use crate::results::{RunWriter, Scope};
+use crate::results::{RunWriter, Scope, summarise_by};
 use crate::runtime::Control;
 use crate::runtime::schedule::Replay;
 
@@ -59,6 +59,7 @@ pub struct FinishedRun {
     /// The result of the run.
     pub outcome: Outcome,
     measured: Measured,
+    judge: Arc<Judge>,
     /// Whether to draw charts and write the page; `huddle report` can do that later.
     pub charts: bool,
 }
@@ -85,18 +86,14 @@ impl Recorder<'_> {
     pub fn run(self, plan: &Plan, seed: u64, judge: &Arc<Judge>) -> io::Result<FinishedRun> {
         let name = self.schedule.as_ref().map_or_else(|| run_name(plan, seed), |(_, name)| name.clone());
         let folder = RunFolder::create(self.output, &plan.name, &name)?;
-        let mut writer = RunWriter::begin(&folder, self.level, self.events)?;
-        writer.judge_by(judge);
-        if let Some(scope) = self.scope {
-            // Properties are not checked here: they need the events of all nodes.
-            writer.record_only(scope);
-        } else if self.level == RecordLevel::Events
-            && plan.jobs().is_none()
-            && let Some(spec) = self.registry.spec(&plan.bidding.strategy)
-        {
-            writer.watch(Properties::new(plan, seed, spec)?);
-        }
-        let observer = (self.level == RecordLevel::Events).then_some(&mut writer as &mut dyn Observer);
+        let mut writer = RunWriter::begin(folder.path(), self.level, self.events)?;
+        let has_events = self.level == RecordLevel::Events;
+        // Properties need the events of all nodes.
+        let is_checked = has_events && self.scope.is_none() && plan.jobs().is_none();
+        let spec = self.registry.spec(&plan.bidding.strategy).filter(|_| is_checked);
+        writer.properties = spec.map(|spec| Properties::new(plan, seed, spec)).transpose()?;
+        writer.scope = self.scope;
+        let observer = has_events.then_some(&mut writer as &mut dyn Observer);
         let started = Instant::now();
         tracing::info!(scenario = plan.name, seed, "run begins");
         let outcome = match self.schedule {
@@ -110,7 +107,7 @@ impl Recorder<'_> {
             measured.more.insert("bytes_per_node".to_owned(), outcome.bytes_per_node.into());
         }
         tracing::info!(scenario = plan.name, seed, took = ?started.elapsed(), "run ended");
-        Ok(FinishedRun { folder, writer, outcome, measured, charts: self.charts })
+        Ok(FinishedRun { folder, writer, outcome, measured, judge: Arc::clone(judge), charts: self.charts })
     }
 }
 
@@ -120,16 +117,13 @@ fn end_together(control: &Control, found: Option<&dyn Debug>) -> io::Result<()> 
     let Some(peers) = control.peers() else { return Ok(()) };
     let own = found.map_or_else(Vec::new, |found| format!("{found:?}").into_bytes());
     let all = peers.exchange(vec![own.clone(); peers.count()])?;
-    match all.iter().position(|other| !own.is_empty() && !other.is_empty() && *other != own) {
-        Some(number) => {
-            let texts = [&own, &all[number]].map(|text| String::from_utf8_lossy(text).into_owned());
-            let [own, other] = texts;
-            Err(io::Error::other(format!(
-                "this process and process {number} have come to different results, which is a bug: {own} and {other}"
-            )))
-        }
-        None => Ok(()),
-    }
+    let differs = |other: &Vec<u8>| !own.is_empty() && !other.is_empty() && *other != own;
+    let Some(number) = all.iter().position(differs) else { return Ok(()) };
+    let [own, other] = [&own, &all[number]].map(|text| String::from_utf8_lossy(text));
+    let message = format!(
+        "this process and process {number} have come to different results, which is a bug: {own} and {other}"
+    );
+    Err(io::Error::other(message))
 }
 
 impl FinishedRun {
@@ -138,17 +132,14 @@ impl FinishedRun {
     /// # Errors
     /// What the system refused; an earlier folder then stays.
     pub fn save(self, plan: &Plan, seed: u64) -> io::Result<SavedRun> {
-        let Self { folder, writer, outcome, measured, charts } = self;
-        let summary = writer.finish(plan, seed, &outcome, measured)?;
+        let Self { folder, writer, outcome, measured, judge, charts } = self;
+        let summary = writer.finish(plan, &outcome, summarise_by(&judge, plan, seed, &outcome, measured))?;
         if charts {
             draw(folder.path())?;
         }
-        let (problem, lowest) = match outcome.placed {
-            Placed::Request(request) => {
-                let lowest = request.headline_part().map(|part| part.lowest);
-                (request.problem, lowest)
-            }
-            Placed::Jobs(_) => (Arc::clone(&plan.instance), None),
+        let (lowest, problem) = match outcome.placed {
+            Placed::Request(request) => (request.headline_part().map(|part| part.lowest), request.problem),
+            Placed::Jobs(_) => (None, Arc::clone(&plan.instance)),
         };
         let has_replaced = folder.target().exists();
         Ok(SavedRun { summary, problem, lowest, folder: folder.commit()?, has_replaced })

@@ -4,169 +4,137 @@
 //! many, request nodes take turns: each keeps every bidder's highest bid first, then a random sample of the rest. So the
 //! sample covers the whole run, and no bidder crowds out another. A withdrawal is kept with the bid that it ends.
 
+use std::cmp::Reverse;
+
 use huddle_problem::model::Credits;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw};
+use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::read_error::Damage;
-use super::recording::{BidRecord, GraphRecord, RecordedBid};
+use crate::events::EventRow;
+use crate::file::Damage;
+use crate::recording::{BidRecord, GraphRecord, RecordedBid};
 
 /// A bid or a withdrawal in the table of events.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct BidRow {
-    pub(super) at: Nanos,
-    pub(super) node: u32,
-    pub(super) request: u32,
+struct BidRow {
+    at: Nanos,
+    node: u32,
+    request: u32,
     /// `None` for a withdrawal.
-    pub(super) credits: Option<Credits>,
-}
-
-/// Selects the bids to keep.
-pub(super) struct BidSelection {
-    most: usize,
-    nodes: usize,
-    requests: usize,
-    /// A random sample of all rows, in the order of [`Ranked::chance`].
-    sample: Vec<Ranked>,
-    /// The highest bid of each bidder on each request node, and the withdrawal that ended it.
-    highest: FxHashMap<(u32, u32), (Ranked, Option<Ranked>)>,
-    standing: FxHashMap<(u32, u32), Ranked>,
-    total: u64,
+    credits: Option<Credits>,
 }
 
 #[derive(Clone, Copy)]
 struct Ranked {
     row: BidRow,
-    /// Position of the row in the file.
+    /// Position of the row among all bids and withdrawals.
     number: u64,
     /// Position of the bid; for a withdrawal, of the bid that it ends.
     bid: u64,
 }
 
-impl Ranked {
-    /// A random number, the same for a bid and its withdrawal, and independent of the run.
-    fn chance(&self) -> u64 {
-        draw(0, Purpose::Sampling, self.bid, 0)
-    }
+/// Selects the bids to keep.
+#[derive(Default)]
+pub struct BidSelection {
+    most: usize,
+    nodes: usize,
+    requests: usize,
+    /// A random sample of all rows.
+    sample: Vec<Ranked>,
+    /// The highest bid of each bidder on each request node, and the withdrawal that ended it.
+    highest: FxHashMap<(u32, u32), (Ranked, Option<Ranked>)>,
+    /// The position of each bid that is not withdrawn.
+    standing: FxHashMap<(u32, u32), u64>,
+    total: u64,
 }
 
 impl BidSelection {
-    /// An empty selection for a run with these numbers of container and request nodes.
-    pub(super) fn new(nodes: usize, requests: usize) -> Self {
-        Self::with_most(BidRecord::MOST_BIDS, nodes, requests)
+    /// An empty selection of at most `most` rows, for a run with these numbers of container and request nodes.
+    pub fn new(nodes: usize, requests: usize, most: usize) -> Self {
+        Self { most, nodes, requests, ..Self::default() }
     }
 
-    fn with_most(most: usize, nodes: usize, requests: usize) -> Self {
-        let (highest, standing) = (FxHashMap::default(), FxHashMap::default());
-        Self { most, nodes, requests, sample: Vec::new(), highest, standing, total: 0 }
-    }
-
-    /// Adds the next row.
+    /// Adds the next row; ignores rows of other kinds.
     ///
     /// # Errors
-    /// When the run has no such node: the file is damaged, or belongs to another run.
-    pub(super) fn take(&mut self, row: BidRow) -> Result<(), Damage> {
-        if row.node as usize >= self.nodes || row.request as usize >= self.requests {
-            let (node, request) = (row.node, row.request);
+    /// When a column is empty, or the run has no such node: the file is damaged, or belongs to another run.
+    pub fn take_event(&mut self, row: &EventRow) -> Result<(), Damage> {
+        let credits = match row.kind {
+            "bid" => Some(row.credits.ok_or("a bid without credits")?),
+            "bid_withdrawn" => None,
+            _ => return Ok(()),
+        };
+        let request = row.request.ok_or("a bid without its request node")?;
+        self.take(BidRow { at: row.at, node: row.node, request, credits })
+    }
+
+    fn take(&mut self, row: BidRow) -> Result<(), Damage> {
+        let pair @ (node, request) = (row.node, row.request);
+        if node as usize >= self.nodes || request as usize >= self.requests {
             return Err(format!("a bid of node {node} on request node {request}: no such node").into());
         }
-        let pair = (row.node, row.request);
         let mut ranked = Ranked { row, number: self.total, bid: self.total };
         if row.credits.is_some() {
-            self.standing.insert(pair, ranked);
+            self.standing.insert(pair, ranked.bid);
             if self.highest.get(&pair).is_none_or(|(highest, _)| highest.row.credits < row.credits) {
                 self.highest.insert(pair, (ranked, None));
             }
         } else if let Some(ended) = self.standing.remove(&pair) {
-            ranked.bid = ended.bid;
-            if let Some((_, end)) =
-                self.highest.get_mut(&pair).filter(|(highest, _)| highest.bid == ended.bid)
-            {
+            ranked.bid = ended;
+            if let Some((_, end)) = self.highest.get_mut(&pair).filter(|(bid, _)| bid.number == ended) {
                 *end = Some(ranked);
             }
         }
         self.sample.push(ranked);
         self.total += 1;
-        self.prune();
+        // Drop rows that `finish` would drop too: later rows can only push them further back.
+        if self.sample.len() >= 2 * self.most {
+            self.sample = first_in_turn(self.by_chance(), self.most).collect();
+        }
+        if self.highest.len() >= 2 * self.most {
+            let kept = first_in_turn(self.by_height().map(|(bid, _)| bid), self.most);
+            let kept: FxHashSet<u64> = kept.map(|bid| bid.number).collect();
+            self.highest.retain(|_, (bid, _)| kept.contains(&bid.number));
+        }
         Ok(())
     }
 
     /// The selected bids in time order. Without a graph, bidders are named `#<position>`.
-    pub(super) fn finish(mut self, graph: Option<&GraphRecord>) -> BidRecord {
-        let mut highest: Vec<Ranked> = Vec::with_capacity(self.highest.len());
-        for (bid, withdrawal) in self.highest.values() {
-            highest.push(*bid);
-            highest.extend(withdrawal);
-        }
-        sort_by_height(&mut highest);
-        let numbers: FxHashSet<u64> = highest.iter().map(|ranked| ranked.number).collect();
-        self.sample.retain(|ranked| !numbers.contains(&ranked.number));
-        sort_by_chance(&mut self.sample);
-        highest.append(&mut self.sample);
-        highest.sort_by_key(|ranked| ranked.row.request);
-        let mut kept = first_in_turn(highest, self.most);
-        kept.sort_unstable_by_key(|ranked| (ranked.row.at, ranked.number));
-        let bids = kept.iter().map(|ranked| recorded(&ranked.row, graph)).collect();
-        BidRecord { bids, total: self.total }
-    }
-
-    /// Drops rows that [`Self::finish`] would drop too: later rows can only push them further back.
-    fn prune(&mut self) {
-        if self.sample.len() >= 2 * self.most {
-            sort_by_chance(&mut self.sample);
-            self.sample = first_in_turn(std::mem::take(&mut self.sample), self.most);
-        }
-        if self.highest.len() >= 2 * self.most {
-            let mut bids: Vec<Ranked> = self.highest.values().map(|(bid, _)| *bid).collect();
-            sort_by_height(&mut bids);
-            let kept = first_in_turn(bids, self.most).into_iter().map(|bid| (bid.row.node, bid.row.request));
-            let kept: FxHashSet<(u32, u32)> = kept.collect();
-            self.highest.retain(|pair, _| kept.contains(pair));
-        }
-    }
-}
-
-/// By request node, then chance.
-fn sort_by_chance(rows: &mut [Ranked]) {
-    rows.sort_by_cached_key(|ranked| (ranked.row.request, ranked.chance(), ranked.number));
-}
-
-/// By request node, then by falling credits, each bid followed by its withdrawal.
-fn sort_by_height(rows: &mut [Ranked]) {
-    let heights: FxHashMap<u64, Option<Credits>> = rows
-        .iter()
-        .filter(|ranked| ranked.row.credits.is_some())
-        .map(|ranked| (ranked.bid, ranked.row.credits))
-        .collect();
-    rows.sort_by_cached_key(|ranked| {
-        let height = heights.get(&ranked.bid).copied().flatten();
-        (ranked.row.request, std::cmp::Reverse(height), ranked.bid, ranked.number)
-    });
-}
-
-/// Takes at most `most` rows, which are sorted by request node: the first of each request node, then the second of each, ...
-fn first_in_turn(rows: Vec<Ranked>, most: usize) -> Vec<Ranked> {
-    let mut placed: Vec<(u64, Ranked)> = Vec::with_capacity(rows.len());
-    for ranked in rows {
-        let place = match placed.last() {
-            Some((place, before)) if before.row.request == ranked.row.request => place + 1,
-            _ => 0,
+    pub fn finish(self, graph: Option<&GraphRecord>) -> BidRecord {
+        let highest = self.by_height().flat_map(|(bid, withdrawal)| [Some(bid), withdrawal]).flatten();
+        let all = highest.chain(self.by_chance()).unique_by(|ranked| ranked.number);
+        let kept = first_in_turn(all, self.most).sorted_by_key(|ranked| (ranked.row.at, ranked.number));
+        let recorded = |Ranked { row: BidRow { at, node, request, credits }, .. }| {
+            let named = graph.and_then(|graph| graph.container.get(node as usize));
+            let bidder = named.map_or_else(|| format!("#{node}"), |node| node.name.clone());
+            RecordedBid { at, bidder, request, credits: credits.map(Credits::to_f64) }
         };
-        placed.push((place, ranked));
+        BidRecord { bids: kept.map(recorded).collect(), total: self.total }
     }
-    placed.sort_by_key(|(place, ranked)| (*place, ranked.row.request));
-    placed.into_iter().take(most).map(|(_, ranked)| ranked).collect()
+
+    /// The sample in a random order that does not depend on the run. A withdrawal follows its bid.
+    fn by_chance(&self) -> impl Iterator<Item = Ranked> + use<> {
+        let chance = |ranked: &Ranked| (draw(0, Purpose::Sampling, ranked.bid, 0), ranked.number);
+        self.sample.iter().copied().sorted_by_cached_key(chance)
+    }
+
+    /// The highest bids by falling credits.
+    fn by_height(&self) -> impl Iterator<Item = (Ranked, Option<Ranked>)> + use<> {
+        self.highest.values().copied().sorted_by_key(|(bid, _)| (Reverse(bid.row.credits), bid.number))
+    }
 }
 
-fn recorded(row: &BidRow, graph: Option<&GraphRecord>) -> RecordedBid {
-    let named = graph.and_then(|graph| graph.container.get(row.node as usize));
-    RecordedBid {
-        at: row.at,
-        bidder: named.map_or_else(|| format!("#{}", row.node), |node| node.name.clone()),
-        request: row.request,
-        credits: row.credits.map(Credits::to_f64),
-    }
+/// Takes at most `most` rows: the first of each request node, then the second of each, ...
+fn first_in_turn(rows: impl Iterator<Item = Ranked>, most: usize) -> impl Iterator<Item = Ranked> {
+    let mut turns: FxHashMap<u32, u64> = FxHashMap::default();
+    let with_turn = |ranked: Ranked| {
+        let turn = turns.entry(ranked.row.request).or_default();
+        *turn += 1;
+        ((*turn, ranked.row.request), ranked)
+    };
+    rows.map(with_turn).sorted_unstable_by_key(|(turn, _)| *turn).take(most).map(|(_, ranked)| ranked)
 }
 
 #[cfg(test)]
@@ -190,7 +158,7 @@ mod tests {
     }
 
     fn select(most: usize, rows: &[BidRow]) -> BidRecord {
-        let mut selection = BidSelection::with_most(most, 6, 3);
+        let mut selection = BidSelection::new(6, 3, most);
         rows.iter().for_each(|row| selection.take(*row).unwrap());
         selection.finish(None)
     }
@@ -251,7 +219,7 @@ mod tests {
 
     #[test]
     fn a_bid_of_an_unknown_node_is_refused() {
-        let mut selection = BidSelection::new(2, 1);
+        let mut selection = BidSelection::new(2, 1, 10);
         let row = BidRow { at: 0, node: 2, request: 0, credits: None };
         let error = selection.take(row).unwrap_err().to_string();
         assert_eq!(error, "a bid of node 2 on request node 0: no such node");
@@ -260,7 +228,7 @@ mod tests {
     proptest! {
         #[test]
         fn pruning_on_the_way_keeps_what_pruning_once_at_the_end_would(rows in rows(), most in 1_usize..20) {
-            let mut once = BidSelection::with_most(usize::MAX / 2, 6, 3);
+            let mut once = BidSelection::new(6, 3, usize::MAX / 2);
             rows.iter().for_each(|row| once.take(*row).unwrap());
             once.most = most;
             prop_assert_eq!(once.finish(None), select(most, &rows));

@@ -19,12 +19,7 @@
 //! Nodes are given by position, not by name: that takes four bytes, and needs no quotes. The same events give the same bytes.
 //! Memory is bounded, as rows are written in groups.
 
-mod csv;
-mod parquet;
-mod parquet_reader;
 mod reader;
-mod row;
-mod seal;
 #[cfg(test)]
 mod tests;
 
@@ -32,13 +27,36 @@ use std::fs::File;
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
-use huddle_problem::event::{Event, Observer};
+use huddle_problem::event::{Event, EventKind, Observer};
+use parquet::basic::Encoding;
+use parquet::file::properties::{EnabledStatistics, WriterProperties};
+use parquet::schema::parser::parse_message_type;
 
-use self::parquet::ParquetTable;
-use self::row::Row;
-use super::file::located;
+use crate::file::{create, located};
+use crate::parquet::ParquetWriter;
+use crate::table::Cell;
 
-pub(super) use self::reader::read_events;
+pub(crate) use reader::{EventRow, read_events};
+
+/// Rows of one Parquet group, and the most that are held in memory.
+const GROUP_ROWS: usize = 1 << 16;
+
+/// The first line of the CSV file.
+const HEADER: &str = "time_ns,node,kind,peer,request,credits,version,bytes,hops,fingerprint,message";
+
+const SCHEMA: &str = "message events {
+    REQUIRED INT64 time_ns (INTEGER(64, false));
+    REQUIRED INT32 node (INTEGER(32, false));
+    REQUIRED BYTE_ARRAY kind (STRING);
+    OPTIONAL INT32 peer (INTEGER(32, false));
+    OPTIONAL INT32 request (INTEGER(32, false));
+    OPTIONAL INT64 credits (DECIMAL(18, 6));
+    OPTIONAL INT32 version (INTEGER(32, false));
+    OPTIONAL INT32 bytes (INTEGER(32, false));
+    OPTIONAL INT32 hops (INTEGER(32, false));
+    OPTIONAL INT64 fingerprint (INTEGER(64, false));
+    OPTIONAL BYTE_ARRAY message (STRING);
+}";
 
 /// How events are stored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -74,11 +92,11 @@ impl EventFormat {
 /// Writes every observed event to a file.
 pub struct EventLog {
     path: PathBuf,
-    table: Table,
+    writer: Writer,
 }
 
-enum Table {
-    Parquet(Box<ParquetTable<File>>),
+enum Writer {
+    Parquet(Box<ParquetWriter>),
     Csv(BufWriter<File>),
 }
 
@@ -89,15 +107,8 @@ impl EventLog {
     /// When it cannot be created or written; the error names the file.
     pub fn create(folder: &Path, format: EventFormat) -> io::Result<Self> {
         let path = folder.join(format.file_name());
-        let file = File::create(&path).map_err(|error| located("create", &path, error))?;
-        let table = match format {
-            EventFormat::Parquet => ParquetTable::new(file).map(|table| Table::Parquet(Box::new(table))),
-            EventFormat::Csv => csv::begin(BufWriter::new(file)).map(Table::Csv),
-        };
-        match table {
-            Ok(table) => Ok(Self { path, table }),
-            Err(error) => Err(located("write", &path, error)),
-        }
+        let writer = Writer::new(create(&path)?, format).map_err(|error| located("write", &path, error))?;
+        Ok(Self { path, writer })
     }
 
     /// Writes the remaining rows and closes the file, which is incomplete without this call.
@@ -105,9 +116,9 @@ impl EventLog {
     /// # Errors
     /// When the file cannot be written; the error names it.
     pub fn finish(self) -> io::Result<()> {
-        let finished = match self.table {
-            Table::Parquet(table) => table.finish(),
-            Table::Csv(mut writer) => writer.flush(),
+        let finished = match self.writer {
+            Writer::Parquet(writer) => writer.finish(true),
+            Writer::Csv(mut writer) => writer.flush(),
         };
         finished.map_err(|error| located("write", &self.path, error))
     }
@@ -115,11 +126,76 @@ impl EventLog {
 
 impl Observer for EventLog {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
-        let row = Row::of(event);
-        let written = match &mut self.table {
-            Table::Parquet(table) => table.push(&row),
-            Table::Csv(writer) => csv::push(writer, &row),
+        let cells = cells(event);
+        let written = match &mut self.writer {
+            Writer::Parquet(writer) => writer.push(&cells),
+            Writer::Csv(writer) => write_line(writer, &cells),
         };
         written.map_err(|error| located("write", &self.path, error))
     }
+}
+
+impl Writer {
+    fn new(mut file: File, format: EventFormat) -> io::Result<Self> {
+        if format == EventFormat::Csv {
+            writeln!(file, "{HEADER}")?;
+            return Ok(Self::Csv(BufWriter::new(file)));
+        }
+        // Cheap encodings: dictionaries only for the few kinds, and differences for the rising times. The least and the greatest time of
+        // each group let data tools skip groups.
+        let options = WriterProperties::builder()
+            .set_dictionary_enabled(false)
+            .set_statistics_enabled(EnabledStatistics::None)
+            .set_offset_index_disabled(true)
+            .set_data_page_row_count_limit(GROUP_ROWS)
+            .set_write_batch_size(GROUP_ROWS)
+            .set_column_encoding("time_ns".into(), Encoding::DELTA_BINARY_PACKED)
+            .set_column_statistics_enabled("time_ns".into(), EnabledStatistics::Chunk)
+            .set_column_dictionary_enabled("kind".into(), true)
+            .set_column_dictionary_enabled("message".into(), true);
+        let writer = ParquetWriter::new(file, parse_message_type(SCHEMA)?, options, GROUP_ROWS as u64)?;
+        Ok(Self::Parquet(Box::new(writer)))
+    }
+}
+
+/// Writes a line of CSV. There are only numbers and fixed words, so no cell needs quotes.
+fn write_line(writer: &mut impl Write, cells: &[Cell; 11]) -> io::Result<()> {
+    let [at, node, kind, peer, request, credits, version, bytes, hops, state, message] = cells;
+    writeln!(
+        writer,
+        "{at},{node},{kind},{peer},{request},{credits},{version},{bytes},{hops},{state},{message}"
+    )
+}
+
+/// An event as a row. All kinds share the same columns, most of which are empty.
+fn cells(Event { at, node, kind }: &Event) -> [Cell; 11] {
+    use EventKind::*;
+    let whole = |number: u32| Cell::Whole(number as u64);
+    let (peer, bytes) = match *kind {
+        Sent { to, bytes } | Doubled { to, bytes } | Lost { to, bytes } => (whole(to.0), whole(bytes)),
+        Delivered { from, bytes, .. } => (whole(from.0), whole(bytes)),
+        Assigned { holder: Some(holder), .. } => (whole(holder.0), Cell::Empty),
+        _ => (Cell::Empty, Cell::Empty),
+    };
+    let (request, credits) = match *kind {
+        Bid { request, credits, .. } | Assigned { request, credits, .. } => {
+            (whole(request.0), Cell::Credits(credits))
+        }
+        BidWithdrawn { request, .. } => (whole(request.0), Cell::Empty),
+        Delivered { topic, .. } => (topic.about.map_or(Cell::Empty, whole), Cell::Empty),
+        Job { job, .. } => (whole(job), Cell::Empty),
+        _ => (Cell::Empty, Cell::Empty),
+    };
+    let [mut version, mut hops, mut fingerprint, mut message] = [const { Cell::Empty }; 4];
+    match *kind {
+        Bid { version: number, .. } | BidWithdrawn { version: number, .. } => version = whole(number),
+        Restarted { incarnation } => version = whole(incarnation.into()),
+        Delivered { hops: count, topic, .. } => {
+            (hops, message) = (whole(count), Cell::Word(topic.kind.name()))
+        }
+        StateChanged { fingerprint: state } => fingerprint = Cell::Whole(state),
+        _ => {}
+    }
+    let (at, node, kind) = (Cell::Whole(*at), whole(node.0), Cell::Word(kind.name()));
+    [at, node, kind, peer, request, credits, version, bytes, hops, fingerprint, message]
 }

@@ -1,12 +1,22 @@
 //! Reads and writes single files of a run's folder, with errors that name the file.
 
+use std::error::Error;
 use std::fs::File;
-use std::io::{self, BufWriter, Write};
-use std::path::Path;
+use std::io::{self, BufReader, BufWriter, Read, Seek, SeekFrom, Write};
+use std::path::{Path, PathBuf};
+use std::str::FromStr;
+
+use csv::StringRecord;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 /// Adds to an error what failed and the path: `cannot create PATH: ...`.
 pub fn located(doing: &str, path: &Path, error: io::Error) -> io::Error {
     io::Error::new(error.kind(), format!("cannot {doing} {}: {error}", path.display()))
+}
+
+pub(crate) fn create(path: &Path) -> io::Result<File> {
+    File::create(path).map_err(|error| located("create", path, error))
 }
 
 /// Creates a file and fills it through a buffer.
@@ -14,13 +24,23 @@ pub fn located(doing: &str, path: &Path, error: io::Error) -> io::Error {
 /// # Errors
 /// When the file cannot be created or filled; the error names it.
 pub fn write_file(path: &Path, fill: impl FnOnce(&mut BufWriter<File>) -> io::Result<()>) -> io::Result<()> {
-    let file = File::create(path).map_err(|error| located("create", path, error))?;
-    let mut writer = BufWriter::new(file);
+    let mut writer = BufWriter::new(create(path)?);
     fill(&mut writer).and_then(|()| writer.flush()).map_err(|error| located("write", path, error))
 }
 
-/// The largest file that is read into memory as a whole, in bytes.
-pub(super) const WHOLE_BYTES_MAX: u64 = 1 << 30;
+/// Writes indented JSON and a final line break. Errors are those of [`write_file`].
+pub fn write_json(path: &Path, value: &impl Serialize) -> io::Result<()> {
+    write_file(path, |file| writeln!(file, "{}", serde_json::to_string_pretty(value)?))
+}
+
+/// Writes CSV: the names of the fields, then one line per row. Errors are those of [`write_file`].
+pub fn write_rows(path: &Path, mut rows: impl Iterator<Item = impl Serialize>) -> io::Result<()> {
+    write_file(path, |file| {
+        let mut table = csv::Writer::from_writer(file);
+        rows.try_for_each(|row| table.serialize(row))?;
+        table.flush()
+    })
+}
 
 /// Opens a file of at most `most` bytes for reading.
 ///
@@ -37,6 +57,127 @@ pub fn open_regular(path: &Path, most: u64) -> io::Result<File> {
         return refuse(format!("it is too large: {found} MiB, at most {most} MiB are read"));
     }
     File::open(path)
+}
+
+/// What is wrong with a file: an error of the system or of a parser, or a sentence that says where the file is damaged.
+pub(crate) type Damage = Box<dyn Error + Send + Sync>;
+
+/// A file of a run's folder that cannot be read.
+#[derive(Debug, thiserror::Error)]
+#[error("cannot read {}: {reason}", path.display())]
+pub struct ReadError {
+    /// The file.
+    pub path: PathBuf,
+    /// What is wrong with it.
+    #[source]
+    pub reason: Damage,
+}
+
+/// The largest file that is read into memory as a whole, in bytes.
+pub(crate) const WHOLE_BYTES_MAX: u64 = 1 << 30;
+
+/// Opens a file of at most `most` bytes and reads it. Adds the path to every error.
+pub(crate) fn read_file<T>(
+    path: &Path,
+    most: u64,
+    read: impl FnOnce(File) -> Result<T, Damage>,
+) -> Result<T, ReadError> {
+    let file = open_regular(path, most).map_err(Damage::from);
+    file.and_then(read).map_err(|reason| ReadError { path: path.to_owned(), reason })
+}
+
+pub(crate) fn read_json<T: DeserializeOwned>(path: &Path) -> Result<T, ReadError> {
+    read_file(path, WHOLE_BYTES_MAX, |file| Ok(serde_json::from_reader(BufReader::new(file))?))
+}
+
+/// Reads all rows of a CSV file with a header.
+pub(crate) fn read_rows<T: DeserializeOwned>(path: &Path) -> Result<Vec<T>, ReadError> {
+    let rows = |file| csv::Reader::from_reader(file).into_deserialize().collect::<csv::Result<_>>();
+    read_file(path, WHOLE_BYTES_MAX, |file| Ok(rows(file)?))
+}
+
+/// Passes on each row of a CSV file whose columns depend on the run.
+pub(crate) fn read_csv(
+    path: &Path,
+    take: impl FnMut(&CsvReader) -> Result<(), Damage>,
+) -> Result<(), ReadError> {
+    read_file(path, WHOLE_BYTES_MAX, |file| CsvReader::new(file)?.for_each(take))
+}
+
+/// Reads a file that not every run has; `None` if it is not there.
+pub(crate) fn if_present<T>(
+    path: &Path,
+    read: impl FnOnce(&Path) -> Result<T, ReadError>,
+) -> Result<Option<T>, ReadError> {
+    let is_absent = path.symlink_metadata().is_err_and(|error| error.kind() == io::ErrorKind::NotFound);
+    (!is_absent).then(|| read(path)).transpose()
+}
+
+/// Reads a CSV file cell by cell. Errors name the line and the column.
+pub(crate) struct CsvReader {
+    table: csv::Reader<File>,
+    pub header: StringRecord,
+    row: StringRecord,
+}
+
+impl CsvReader {
+    /// Reads the header, and refuses a file that does not end with a whole line.
+    pub fn new(mut file: File) -> Result<Self, Damage> {
+        let mut last = [0];
+        if file.metadata()?.len() > 0 {
+            file.seek(SeekFrom::End(-1))?;
+            file.read_exact(&mut last)?;
+            file.rewind()?;
+        }
+        if last != *b"\n" {
+            return Err("its last line is cut off".into());
+        }
+        let mut table = csv::Reader::from_reader(file);
+        Ok(Self { header: table.headers()?.clone(), table, row: StringRecord::new() })
+    }
+
+    /// Moves to each row in turn.
+    pub fn for_each(mut self, mut take: impl FnMut(&Self) -> Result<(), Damage>) -> Result<(), Damage> {
+        while self.table.read_record(&mut self.row)? {
+            let line = self.row.position().map_or(0, csv::Position::line);
+            take(&self).map_err(|reason| format!("line {line}: {reason}"))?;
+        }
+        Ok(())
+    }
+
+    /// A cell of the current row; `None` if it is empty.
+    pub fn text(&self, column: usize) -> Option<&str> {
+        self.row.get(column).filter(|cell| !cell.is_empty())
+    }
+
+    pub fn number<T: FromStr>(&self, column: usize) -> Result<T, Damage> {
+        self.optional(column)?.ok_or_else(|| self.no_number(column))
+    }
+
+    /// A number; `None` if the cell is empty.
+    pub fn optional<T: FromStr>(&self, column: usize) -> Result<Option<T>, Damage> {
+        match self.row.get(column) {
+            None | Some("") => Ok(None),
+            Some(cell) => cell.parse().map(Some).map_err(|_| self.no_number(column)),
+        }
+    }
+
+    /// The numbers in `count` columns, from the column `first` on.
+    pub fn numbers(&self, first: usize, count: usize) -> Result<Vec<f64>, Damage> {
+        (first..first + count).map(|column| self.number(column)).collect()
+    }
+
+    pub fn finite(&self, column: usize) -> Result<f64, Damage> {
+        Some(self.number::<f64>(column)?)
+            .filter(|number| number.is_finite())
+            .ok_or_else(|| self.no_number(column))
+    }
+
+    fn no_number(&self, column: usize) -> Damage {
+        let Some(name) = self.header.get(column) else { return "columns are missing".into() };
+        format!("column `{}` holds `{}`, not a number", name.escape_debug(), self.row[column].escape_debug())
+            .into()
+    }
 }
 
 #[cfg(test)]

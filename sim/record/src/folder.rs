@@ -13,13 +13,14 @@
 //! That run also removes the temporary directories of dead processes, whose locks are free. Files are not forced to disk, so
 //! a power failure may damage them.
 
-use std::fs::{self, File, TryLockError};
+use std::ffi::OsString;
+use std::fs::{self, File};
 use std::io;
 use std::path::{Component, Path, PathBuf};
 
 use tempfile::TempDir;
 
-use super::file::located;
+use crate::file::{create, located};
 
 const TEMPORARY_PREFIX: &str = ".writing-";
 const LOCK: &str = "lock";
@@ -108,7 +109,7 @@ fn lock_scenario(scenario: &Path) -> io::Result<Option<File>> {
 
 /// Creates and locks a file; `None` if the file system has no locks.
 fn lock_file(path: &Path) -> io::Result<Option<File>> {
-    let file = File::create(path).map_err(|error| located("create", path, error))?;
+    let file = create(path)?;
     match file.lock() {
         Ok(()) => Ok(Some(file)),
         Err(error) if error.kind() == io::ErrorKind::Unsupported => Ok(None),
@@ -118,10 +119,9 @@ fn lock_file(path: &Path) -> io::Result<Option<File>> {
 
 /// Removes the temporary directories of dead processes, and restores the old folder that one had moved aside.
 fn clean_up(scenario: &Path) -> io::Result<()> {
-    let entries = fs::read_dir(scenario).map_err(|error| located("read", scenario, error))?;
-    for entry in entries {
-        let path = entry.map_err(|error| located("read", scenario, error))?.path();
-        if path.is_dir() && is_temporary(&path) && is_dead(&path) {
+    for name in names_in(scenario)? {
+        let path = scenario.join(&name);
+        if name.to_string_lossy().starts_with(TEMPORARY_PREFIX) && path.is_dir() && is_dead(&path) {
             put_back(&path, scenario)?;
             // Directories of other users may remain; they do no harm.
             let _ = fs::remove_dir_all(&path);
@@ -130,15 +130,17 @@ fn clean_up(scenario: &Path) -> io::Result<()> {
     Ok(())
 }
 
-fn is_temporary(path: &Path) -> bool {
-    path.file_name().and_then(|name| name.to_str()).is_some_and(|name| name.starts_with(TEMPORARY_PREFIX))
+fn names_in(folder: &Path) -> io::Result<Vec<OsString>> {
+    let names =
+        fs::read_dir(folder).and_then(|entries| entries.map(|entry| Ok(entry?.file_name())).collect());
+    names.map_err(|error| located("read", folder, error))
 }
 
 /// Whether the process that created a temporary directory is dead: its lock is free or missing. The lock is created under the
 /// scenario's lock, which the caller holds, so a living process always has one. In case of doubt the process is alive.
 fn is_dead(temporary: &Path) -> bool {
     match File::open(temporary.join(LOCK)) {
-        Ok(file) => !matches!(file.try_lock(), Err(TryLockError::WouldBlock | TryLockError::Error(_))),
+        Ok(file) => file.try_lock().is_ok(),
         Err(error) => error.kind() == io::ErrorKind::NotFound,
     }
 }
@@ -149,14 +151,9 @@ fn put_back(temporary: &Path, scenario: &Path) -> io::Result<()> {
     if !old.is_dir() {
         return Ok(());
     }
-    let entries = fs::read_dir(temporary).map_err(|error| located("read", temporary, error))?;
-    for name in entries.flatten().map(|entry| entry.file_name()) {
-        let target = scenario.join(&name);
-        if name != LOCK && name != OLD && !target.exists() {
-            return fs::rename(&old, &target).map_err(|error| located("restore", &target, error));
-        }
-    }
-    Ok(())
+    let runs = names_in(temporary)?.into_iter().filter(|name| name != LOCK && name != OLD);
+    let Some(target) = runs.map(|name| scenario.join(name)).find(|run| !run.exists()) else { return Ok(()) };
+    fs::rename(&old, &target).map_err(|error| located("restore", &target, error))
 }
 
 /// Moves `content` to `target`, and an earlier `target` into the temporary directory.
@@ -164,30 +161,20 @@ fn swap_in(content: &Path, target: &Path, old: &Path) -> io::Result<()> {
     if fs::symlink_metadata(target).is_err() {
         return fs::rename(content, target).map_err(|error| located("create", target, error));
     }
-    if exchange(content, target).is_ok() {
-        return Ok(());
+    // Two directories are exchanged in one step where the system can.
+    #[cfg(any(target_os = "linux", target_vendor = "apple"))]
+    {
+        use rustix::fs::{CWD, RenameFlags, renameat_with};
+        if renameat_with(CWD, content, CWD, target, RenameFlags::EXCHANGE).is_ok() {
+            return Ok(());
+        }
     }
     move_aside_and_replace(content, target, old).map_err(|error| located("replace", target, error))
 }
 
 fn move_aside_and_replace(content: &Path, target: &Path, old: &Path) -> io::Result<()> {
     fs::rename(target, old)?;
-    fs::rename(content, target).inspect_err(|_| {
-        let _ = fs::rename(old, target);
-    })
-}
-
-/// Exchanges two directories in one step.
-#[cfg(any(target_os = "linux", target_vendor = "apple"))]
-fn exchange(left: &Path, right: &Path) -> io::Result<()> {
-    use rustix::fs::{CWD, RenameFlags, renameat_with};
-    Ok(renameat_with(CWD, left, CWD, right, RenameFlags::EXCHANGE)?)
-}
-
-/// Not supported on this system.
-#[cfg(not(any(target_os = "linux", target_vendor = "apple")))]
-fn exchange(_left: &Path, _right: &Path) -> io::Result<()> {
-    Err(io::ErrorKind::Unsupported.into())
+    fs::rename(content, target).inspect_err(|_| _ = fs::rename(old, target))
 }
 
 #[cfg(test)]

@@ -8,14 +8,9 @@
 //!
 //! In such a run the other files are about hosts: each is a job that runs until its framework gives it back.
 
-use std::path::Path;
-
-use indexmap::IndexMap;
 use serde::{Deserialize, Serialize};
 
-use crate::file::open_regular;
-use crate::jobs::{BYTES_MAX, JobCounts, JobsSummary};
-use crate::read_error::ReadError;
+use crate::jobs::JobCounts;
 
 /// The figures of a framework.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -117,22 +112,3 @@ pub struct QueuedRecord {
 pub const QUEUE_FILE_NAME: &str = "queue.csv";
 /// The name of the table of moments.
 pub const COURSE_FILE_NAME: &str = "frameworks.csv";
-
-/// Reads the course of each framework from the folder of a run.
-pub(super) fn read(
-    folder: &Path,
-    summary: &JobsSummary,
-) -> Result<IndexMap<String, Vec<MomentRecord>>, ReadError> {
-    let mut courses: IndexMap<String, Vec<MomentRecord>> =
-        summary.frameworks.keys().map(|name| (name.clone(), Vec::new())).collect();
-    if courses.is_empty() {
-        return Ok(courses);
-    }
-    let path = folder.join(COURSE_FILE_NAME);
-    let file = open_regular(&path, BYTES_MAX).map_err(ReadError::of(&path))?;
-    for moment in csv::Reader::from_reader(file).into_deserialize::<MomentRecord>() {
-        let moment = moment.map_err(ReadError::of(&path))?;
-        courses.entry(moment.framework.clone()).or_default().push(moment);
-    }
-    Ok(courses)
-}

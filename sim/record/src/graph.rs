@@ -5,8 +5,9 @@ use std::path::Path;
 
 use huddle_problem::model::{ContainerId, Instance, RequestNode, Resource, TYPE_ATTRIBUTE, Value, WHOLE};
 
-use super::file::write_file;
-use super::recording::{GraphNode, GraphRecord};
+use crate::file::{ReadError, read_json, write_file};
+use crate::recording::{GraphNode, GraphRecord};
+use crate::summary::Summary;
 
 impl GraphRecord {
     /// Name of the file in the run's folder.
@@ -28,17 +29,27 @@ impl GraphRecord {
 
     /// The notice to the user if the graph is too large to be recorded.
     pub fn notice(nodes: usize) -> Option<String> {
-        (nodes > Self::MOST_NODES).then(|| {
-            format!(
-                "{} is left out: the container has {nodes} nodes, at most {} are recorded",
-                Self::FILE_NAME,
-                Self::MOST_NODES
-            )
+        let (file, most) = (Self::FILE_NAME, Self::MOST_NODES);
+        (nodes > most).then(|| {
+            format!("{file} is left out: the container has {nodes} nodes, at most {most} are recorded")
         })
     }
 
-    /// Describes the first edge that names a missing node.
-    pub(super) fn dangling_edge(&self) -> Option<String> {
+    /// Reads the graphs of the run with this summary.
+    pub(crate) fn read(path: &Path, summary: &Summary) -> Result<Self, ReadError> {
+        let graph: Self = read_json(path)?;
+        let damage = graph.damage(summary.nodes, summary.request_nodes_named());
+        damage.map_or(Ok(graph), |reason| Err(ReadError { path: path.to_owned(), reason: reason.into() }))
+    }
+
+    /// Why these are not the graphs of a run with so many nodes, or the first edge that names a missing node.
+    fn damage(&self, nodes: usize, requests: usize) -> Option<String> {
+        let (container, request) = (self.container.len(), self.request.len());
+        if (container, request) != (nodes, requests) {
+            return Some(format!(
+                "it has {container} container and {request} request nodes, the run had {nodes} and {requests}"
+            ));
+        }
         let graphs = [
             ("container edge", &self.container, &self.container_edges),
             ("shortcut", &self.container, &self.container_shortcuts),
@@ -57,9 +68,8 @@ impl GraphRecord {
 /// When the file cannot be written; the error names it.
 pub fn write_graph(folder: &Path, instance: &Instance) -> io::Result<()> {
     let Some(graph) = GraphRecord::of(instance) else { return Ok(()) };
-    write_file(&folder.join(GraphRecord::FILE_NAME), |writer| {
-        serde_json::to_writer(&mut *writer, &graph)?;
-        writer.write_all(b"\n")
+    write_file(&folder.join(GraphRecord::FILE_NAME), |file| {
+        writeln!(file, "{}", serde_json::to_string(&graph)?)
     })
 }
 
@@ -91,12 +101,8 @@ fn request_node(instance: &Instance, node: &RequestNode) -> GraphNode {
     let demand = |(resource, wanted): (&Resource, &u64)| {
         (resource.name.to_string(), (*wanted as f64 / WHOLE as f64).into())
     };
-    GraphNode {
-        name: node.name.to_string(),
-        kind: node.kind.to_string(),
-        attributes: demands.map(demand).collect(),
-        ..GraphNode::default()
-    }
+    let attributes = demands.map(demand).collect();
+    GraphNode { name: node.name.to_string(), kind: node.kind.to_string(), rank: None, attributes }
 }
 
 #[cfg(test)]

@@ -14,23 +14,19 @@ mod auction;
 mod disturbance;
 mod replay;
 
-use std::fs::File;
 use std::path::Path;
 
 use indexmap::IndexMap;
+use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
-use crate::file::open_regular;
-use crate::frameworks::{self, FrameworkSummary, MomentRecord};
+use crate::file::{ReadError, if_present, read_csv, read_json, read_rows};
+use crate::frameworks::{COURSE_FILE_NAME, FrameworkSummary, MomentRecord};
 use crate::mobility::{MobilityRecording, MobilitySummary};
-use crate::read_error::ReadError;
 
 pub use auction::{AuctionRecord, SaidRecord};
 pub use disturbance::{DisturbanceSummary, Disturbed, MoveRecord, Unplaced};
 pub use replay::{Attribute, JobLine, News, Replay, Stage, StayLine};
-
-/// The largest file that is read back, in bytes.
-pub(super) const BYTES_MAX: u64 = 1 << 30;
 
 /// What became of the jobs of a run: a part of its [`Summary`](crate::Summary).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -147,11 +143,9 @@ impl JobsSummary {
         Some(match self.counts.waiting {
             0 => format!("half of the {noun}s start within {median}, 99 % within {p99}"),
             // Nobody knows how long these will have waited in the end.
-            waiting => {
-                format!(
-                    "half of the {noun}s wait at least {median}, and 1 % at least {p99}; {waiting} still wait"
-                )
-            }
+            count => format!(
+                "half of the {noun}s wait at least {median}, and 1 % at least {p99}; {count} still wait"
+            ),
         })
     }
 
@@ -231,68 +225,70 @@ impl JobsRecording {
     /// # Errors
     /// When a file is missing or damaged; the error names it.
     pub(super) fn read(folder: &Path, summary: &JobsSummary) -> Result<Self, ReadError> {
-        if !folder.join(LOAD_FILE_NAME).exists() {
-            return Ok(Self::default());
+        let (mut recording, path) = (Self::default(), folder.join(LOAD_FILE_NAME));
+        if !path.exists() {
+            return Ok(recording);
         }
         let resources = summary.allocated.len();
-        let course = rows(&folder.join(LOAD_FILE_NAME), |cells| {
-            let [at_ms, arrived, running, waiting, rest @ ..] = cells else { return None };
-            let (requested, allocated) = (rest.get(..resources)?.to_vec(), rest.get(resources..)?.to_vec());
-            Some(LoadRecord {
-                at_ms: *at_ms,
-                arrived: *arrived,
-                running: *running,
-                waiting: *waiting,
-                requested,
-                allocated,
-            })
+        read_csv(&path, |row| {
+            let (at_ms, arrived) = (row.number(0)?, row.number(1)?);
+            let (running, waiting) = (row.number(2)?, row.number(3)?);
+            let (requested, allocated) = (row.numbers(4, resources)?, row.numbers(4 + resources, resources)?);
+            recording.course.push(LoadRecord { at_ms, arrived, running, waiting, requested, allocated });
+            Ok(())
         })?;
-        let (mut nodes, mut waits_ms) = (Vec::new(), Vec::new());
-        let path = folder.join(NODES_FILE_NAME);
-        each_row(&path, |row| {
-            let numbers: Option<Vec<f64>> = row.iter().skip(1).map(|cell| cell.parse().ok()).collect();
-            let mut amounts = numbers?;
-            let free = amounts.split_off(resources.min(amounts.len()));
-            nodes.push(NodeRecord { name: row.get(0)?.to_owned(), amounts, free });
-            Some(())
+        read_csv(&folder.join(NODES_FILE_NAME), |row| {
+            let (amounts, free) = (row.numbers(1, resources)?, row.numbers(1 + resources, resources)?);
+            recording.nodes.push(NodeRecord {
+                name: row.text(0).unwrap_or_default().to_owned(),
+                amounts,
+                free,
+            });
+            Ok(())
         })?;
-        each_row(&folder.join(format!("{JOBS}.csv")), |row| {
-            let [arrives, started] = [row.get(3)?, row.get(4)?];
-            if !started.is_empty() {
-                waits_ms.push(started.parse::<f64>().ok()? - arrives.parse::<f64>().ok()?);
+        let jobs: Vec<([IgnoredAny; 3], f64, Option<f64>)> = read_rows(&folder.join(format!("{JOBS}.csv")))?;
+        recording
+            .waits_ms
+            .extend(jobs.iter().filter_map(|(_, arrives, started)| Some((*started)? - arrives)));
+        recording.waits_ms.sort_by(f64::total_cmp);
+        recording.replay = read_json(&folder.join(Replay::FILE_NAME))?;
+        recording.auctions =
+            if_present(&folder.join(AuctionRecord::FILE_NAME), read_json)?.unwrap_or_default();
+        let moves = folder.join(MoveRecord::FILE_NAME).with_extension("csv");
+        recording.moves = if_present(&moves, read_rows)?.unwrap_or_default();
+        recording.frameworks = summary.frameworks.keys().map(|name| (name.clone(), Vec::new())).collect();
+        if !summary.frameworks.is_empty() {
+            for moment in read_rows::<MomentRecord>(&folder.join(COURSE_FILE_NAME))? {
+                recording.frameworks.entry(moment.framework.clone()).or_default().push(moment);
             }
-            Some(())
-        })?;
-        waits_ms.sort_by(f64::total_cmp);
-        Ok(Self {
-            course,
-            nodes,
-            waits_ms,
-            replay: Replay::read(folder)?,
-            auctions: AuctionRecord::read_all(folder)?,
-            moves: MoveRecord::read_all(folder)?,
-            frameworks: frameworks::read(folder, summary)?,
-            mobility: summary.mobility.as_ref().map(|_| MobilityRecording::read(folder)).transpose()?,
-        })
+        }
+        if summary.mobility.is_some() {
+            let map = read_json(&folder.join(MobilityRecording::MAP_FILE_NAME))?;
+            let terms = read_rows(&folder.join(MobilityRecording::TERMS_FILE_NAME))?;
+            recording.mobility = Some(MobilityRecording { terms, map });
+        }
+        Ok(recording)
     }
 }
 
-fn rows<T>(path: &Path, read: impl Fn(&[f64]) -> Option<T>) -> Result<Vec<T>, ReadError> {
-    let mut rows = Vec::new();
-    each_row(path, |row| {
-        let cells: Option<Vec<f64>> = row.iter().map(|cell| cell.parse().ok()).collect();
-        rows.push(read(&cells?)?);
-        Some(())
-    })?;
-    Ok(rows)
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-fn each_row(path: &Path, mut read: impl FnMut(&csv::StringRecord) -> Option<()>) -> Result<(), ReadError> {
-    let file: File = open_regular(path, BYTES_MAX).map_err(ReadError::of(path))?;
-    for row in csv::Reader::from_reader(file).records() {
-        let row = row.map_err(ReadError::of(path))?;
-        let line = row.position().map_or(0, csv::Position::line);
-        read(&row).ok_or_else(|| ReadError::new(path, format!("line {line} cannot be read")))?;
+    #[test]
+    fn a_run_without_resources_reads_back() {
+        let folder = tempfile::tempdir().unwrap();
+        let replay = serde_json::to_string(&Replay::default()).unwrap();
+        let load = "time_ms,arrived,running,waiting\n0,1,2,3\n";
+        for (name, text) in [
+            (LOAD_FILE_NAME, load),
+            (NODES_FILE_NAME, "node\na\n"),
+            ("jobs.csv", ""),
+            (Replay::FILE_NAME, &replay),
+        ] {
+            std::fs::write(folder.path().join(name), text).unwrap();
+        }
+        let recording = JobsRecording::read(folder.path(), &JobsSummary::default()).unwrap();
+        assert_eq!((recording.course[0].waiting, &*recording.nodes[0].name), (3.0, "a"));
     }
-    Ok(())
 }

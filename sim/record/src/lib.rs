@@ -21,25 +21,18 @@ pub mod frameworks;
 mod graph;
 pub mod jobs;
 pub mod mobility;
-mod read_error;
+mod parquet;
 mod reader;
 mod recording;
-mod selection;
 mod summary;
 pub mod table;
 mod timeline;
 mod traffic;
 
 pub use events::{EventFormat, EventLog};
+pub use file::ReadError;
 pub use folder::RunFolder;
 pub use graph::write_graph;
-pub use read_error::ReadError;
-pub use recording::{
-    BidRecord, CourseRecord, Flight, FlightEnd, GraphNode, GraphRecord, Reasons, RecordedBid, Recording,
-    RequestCourse, StateChange, StatusChange, TrafficRecord,
-};
-pub use summary::{
-    Change, ConditionSummary, CycleChange, CycleSummary, Disturbance, ExpectationSummary, Measured,
-    PartSummary, PlacedSummary, PropertySummary, RequestSummary, Summary, ValidatorSummary, ViolationSummary,
-};
+pub use recording::*;
+pub use summary::*;
 pub use timeline::write_timeline;

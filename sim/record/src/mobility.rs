@@ -6,13 +6,7 @@
 //! map.json       all nodes and entities at one moment, and how they move
 //! ```
 
-use std::path::Path;
-
 use serde::{Deserialize, Serialize};
-
-use crate::file::open_regular;
-use crate::jobs::BYTES_MAX;
-use crate::read_error::ReadError;
 
 /// Figures of entities in a summary.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -136,15 +130,4 @@ impl MobilityRecording {
     pub const TERMS_FILE_NAME: &str = "terms.csv";
     /// The name of the map.
     pub const MAP_FILE_NAME: &str = "map.json";
-
-    pub(super) fn read(folder: &Path) -> Result<Self, ReadError> {
-        let path = folder.join(Self::MAP_FILE_NAME);
-        let file = open_regular(&path, BYTES_MAX).map_err(ReadError::of(&path))?;
-        let map = serde_json::from_reader(file).map_err(ReadError::of(&path))?;
-        let path = folder.join(Self::TERMS_FILE_NAME);
-        let file = open_regular(&path, BYTES_MAX).map_err(ReadError::of(&path))?;
-        let terms: Result<Vec<TermRecord>, csv::Error> =
-            csv::Reader::from_reader(file).into_deserialize().collect();
-        Ok(Self { terms: terms.map_err(ReadError::of(&path))?, map })
-    }
 }

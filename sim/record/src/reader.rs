@@ -1,19 +1,15 @@
 //! Reads the files of a run back as a [`Recording`].
 
-use std::io::{BufReader, ErrorKind};
 use std::path::Path;
 
-use serde::de::DeserializeOwned;
-
-use super::deliveries::read_deliveries;
-use super::events::read_events;
-use super::file::{WHOLE_BYTES_MAX, open_regular};
-use super::jobs::JobsRecording;
-use super::read_error::ReadError;
-use super::recording::{CourseRecord, GraphRecord, Reasons, Recording};
-use super::selection::EventSelection;
-use super::summary::{PlacedSummary, Summary};
-use super::timeline::{self, read_timeline};
+use crate::bids::BidSelection;
+use crate::deliveries::Deliveries;
+use crate::events::read_events;
+use crate::file::{ReadError, if_present, read_json};
+use crate::jobs::JobsRecording;
+use crate::recording::{BidRecord, CourseRecord, GraphRecord, Recording, TrafficRecord};
+use crate::summary::{PlacedSummary, Summary};
+use crate::traffic::TrafficSelection;
 
 impl Recording {
     /// Reads a run's folder. Only `summary.json` is required. All files must be undamaged and belong to the same run.
@@ -21,32 +17,24 @@ impl Recording {
     /// # Errors
     /// The first file that cannot be read, is damaged, or belongs to another run.
     pub fn read(folder: &Path) -> Result<Self, ReadError> {
-        let summary = Summary::read(folder)?;
-        let graph = read_graph(folder, &summary)?;
-        if let PlacedSummary::Jobs(found) = &summary.placed {
-            let (jobs, deliveries) =
-                (JobsRecording::read(folder, found)?, read_deliveries(folder, graph.as_ref())?);
-            let reasons = Reasons::default();
-            return Ok(Self {
-                summary,
-                graph,
-                course: None,
-                bids: None,
-                traffic: None,
-                deliveries,
-                jobs,
-                reasons,
-            });
+        let mut recording = Self::read_outline(folder)?;
+        let (summary, graph) = (&recording.summary, recording.graph.as_ref());
+        let has_request = !summary.has_jobs();
+        let mut bids = BidSelection::new(summary.nodes, summary.request_nodes_named(), BidRecord::MOST_BIDS);
+        let mut traffic =
+            TrafficSelection::new(summary.nodes, TrafficRecord::MOST_MESSAGES, TrafficRecord::MOST_CHANGES);
+        let mut deliveries = Deliveries::new(graph);
+        let has_events = read_events(folder, &mut |row| {
+            deliveries.take(row);
+            if has_request { bids.take_event(row).and_then(|()| traffic.take(row)) } else { Ok(()) }
+        })?;
+        if has_events {
+            recording.deliveries = deliveries.profile;
+            recording.bids = has_request.then(|| bids.finish(graph));
+            recording.traffic = has_request.then(|| traffic.finish());
         }
-        let course = read_course(folder, &summary)?;
-        let mut selection = EventSelection::new(summary.nodes, summary.request_nodes_named(), graph.as_ref());
-        let (mut bids, mut traffic, mut deliveries) = (None, None, None);
-        if read_events(folder, &mut selection)? {
-            let found = selection.finish();
-            (bids, traffic, deliveries) = (Some(found.0), Some(found.1), found.2);
-        }
-        let (reasons, jobs) = (read_reasons(folder)?, JobsRecording::default());
-        Ok(Self { summary, graph, course, bids, traffic, deliveries, jobs, reasons })
+        recording.reasons = if_present(&folder.join(Self::REASONS_FILE_NAME), read_json)?.unwrap_or_default();
+        Ok(recording)
     }
 
     /// Reads a run's folder without its events, which take longest to read.
@@ -55,91 +43,13 @@ impl Recording {
     /// As [`Recording::read`], apart from the events.
     pub fn read_outline(folder: &Path) -> Result<Self, ReadError> {
         let summary = Summary::read(folder)?;
-        let graph = read_graph(folder, &summary)?;
-        let course = read_course(folder, &summary)?;
+        let graph =
+            if_present(&folder.join(GraphRecord::FILE_NAME), |path| GraphRecord::read(path, &summary))?;
+        let course = CourseRecord::read(folder, &summary)?;
         let jobs = match &summary.placed {
             PlacedSummary::Jobs(found) => JobsRecording::read(folder, found)?,
             PlacedSummary::Request(_) => JobsRecording::default(),
         };
-        Ok(Self {
-            summary,
-            graph,
-            course,
-            bids: None,
-            traffic: None,
-            deliveries: None,
-            jobs,
-            reasons: Reasons::default(),
-        })
+        Ok(Self { summary, graph, course, jobs, ..Self::default() })
     }
-}
-
-/// The reasons for bids that did not win; none if the run has no such file.
-fn read_reasons(folder: &Path) -> Result<Reasons, ReadError> {
-    let path = folder.join(Recording::REASONS_FILE_NAME);
-    if !path.exists() {
-        return Ok(Reasons::default());
-    }
-    let file = open_regular(&path, WHOLE_BYTES_MAX).map_err(ReadError::of(&path))?;
-    serde_json::from_reader(BufReader::new(file)).map_err(ReadError::of(&path))
-}
-
-impl CourseRecord {
-    /// Reads the samples from the folder of the run with this summary; `None` if they were not recorded.
-    ///
-    /// # Errors
-    /// When the file is damaged or belongs to another run.
-    pub fn read(folder: &Path, summary: &Summary) -> Result<Option<Self>, ReadError> {
-        read_course(folder, summary)
-    }
-}
-
-impl Summary {
-    /// Name of the file in the run's folder.
-    pub const FILE_NAME: &str = "summary.json";
-
-    /// Reads `summary.json` from a run's folder.
-    ///
-    /// # Errors
-    /// When it is missing or damaged.
-    pub fn read(folder: &Path) -> Result<Self, ReadError> {
-        read_json(&folder.join(Self::FILE_NAME))
-    }
-}
-
-pub(super) fn read_json<T: DeserializeOwned>(path: &Path) -> Result<T, ReadError> {
-    let file = open_regular(path, WHOLE_BYTES_MAX).map_err(ReadError::of(path))?;
-    serde_json::from_reader(BufReader::new(file)).map_err(ReadError::of(path))
-}
-
-fn is_absent(path: &Path) -> bool {
-    matches!(path.symlink_metadata(), Err(error) if error.kind() == ErrorKind::NotFound)
-}
-
-fn read_graph(folder: &Path, summary: &Summary) -> Result<Option<GraphRecord>, ReadError> {
-    let path = folder.join(GraphRecord::FILE_NAME);
-    if is_absent(&path) {
-        return Ok(None);
-    }
-    let graph: GraphRecord = read_json(&path)?;
-    let found = (graph.container.len(), graph.request.len());
-    let named = (summary.nodes, summary.request_nodes_named());
-    if found != named {
-        let reason = format!(
-            "it has {} container and {} request nodes, the run had {} and {}",
-            found.0, found.1, named.0, named.1
-        );
-        return Err(ReadError::new(&path, reason));
-    }
-    match graph.dangling_edge() {
-        Some(reason) => Err(ReadError::new(&path, reason)),
-        None => Ok(Some(graph)),
-    }
-}
-
-fn read_course(folder: &Path, summary: &Summary) -> Result<Option<CourseRecord>, ReadError> {
-    if is_absent(&folder.join(timeline::FILE_NAME)) {
-        return Ok(None);
-    }
-    read_timeline(folder, summary.request_nodes_named()).map(Some)
 }

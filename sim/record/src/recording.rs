@@ -9,7 +9,7 @@ use super::jobs::JobsRecording;
 use super::summary::Summary;
 
 /// A run read back from its folder.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Recording {
     /// `summary.json`.
     pub summary: Summary,

@@ -3,16 +3,18 @@
 //! In the virtual runtime everything outside `measured` depends only on the scenario and the seed.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::time::Duration;
 
 use huddle_problem::outcome::Course;
 use huddle_problem::plan::RuntimeKind;
 use serde::{Deserialize, Serialize};
 
+use crate::file::{ReadError, read_json};
 use crate::jobs::JobsSummary;
 
 /// The summary of one run.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Summary {
     /// Name of the scenario.
     pub scenario: String,
@@ -79,6 +81,12 @@ pub enum PlacedSummary {
     Request(Box<RequestSummary>),
     /// Of jobs.
     Jobs(Box<JobsSummary>),
+}
+
+impl Default for PlacedSummary {
+    fn default() -> Self {
+        Self::Request(Box::default())
+    }
 }
 
 /// What became of a request.
@@ -152,45 +160,44 @@ impl RequestSummary {
 
     /// What the limits of searches have changed in the result, one sentence for each limit that was reached.
     pub fn limits_reached(&self) -> Vec<String> {
-        let told = [
-            (
-                self.decision_budget_exhausted,
-                "The search for the best stitching reached its limit (decision_budget): there may be a better one",
-            ),
-            (
-                self.retention_capped,
-                "Nodes dropped bids that may count (retention_cap): there may be a better stitching",
-            ),
-            (
-                self.ceiling_budget_exhausted,
-                "The search for useless bids reached its limit (ceiling_budget): nodes sent more than necessary",
-            ),
-        ];
-        told.into_iter().filter(|(reached, _)| *reached).map(|(_, text)| text.to_owned()).collect()
+        let decision = "The search for the best stitching reached its limit (decision_budget): there may be a better one";
+        let retention = "Nodes dropped bids that may count (retention_cap): there may be a better stitching";
+        let ceiling =
+            "The search for useless bids reached its limit (ceiling_budget): nodes sent more than necessary";
+        let reached = [self.decision_budget_exhausted, self.retention_capped, self.ceiling_budget_exhausted];
+        let all = [decision, retention, ceiling].into_iter().zip(reached);
+        all.filter(|(_, is_reached)| *is_reached).map(|(text, _)| text.to_owned()).collect()
     }
 }
 
 impl Summary {
+    /// Name of the file in the run's folder.
+    pub const FILE_NAME: &str = "summary.json";
+
     /// Maximum number of disturbances listed.
     pub const MOST_DISTURBANCES: usize = 1_000;
+
+    /// Reads `summary.json` from a run's folder.
+    ///
+    /// # Errors
+    /// When it is missing or damaged.
+    pub fn read(folder: &Path) -> Result<Self, ReadError> {
+        read_json(&folder.join(Self::FILE_NAME))
+    }
 
     /// What became of the request.
     ///
     /// # Panics
     /// When the run had jobs.
     pub fn request(&self) -> &RequestSummary {
-        match &self.placed {
-            PlacedSummary::Request(request) => request,
-            PlacedSummary::Jobs(_) => panic!("the run had jobs, and no request"),
-        }
+        let PlacedSummary::Request(request) = &self.placed else { panic!("the run has no request") };
+        request
     }
 
     /// As [`request`](Self::request), to be changed.
     pub fn request_mut(&mut self) -> &mut RequestSummary {
-        match &mut self.placed {
-            PlacedSummary::Request(request) => request,
-            PlacedSummary::Jobs(_) => panic!("the run had jobs, and no request"),
-        }
+        let PlacedSummary::Request(request) = &mut self.placed else { panic!("the run has no request") };
+        request
     }
 
     /// What became of the jobs.
@@ -198,10 +205,8 @@ impl Summary {
     /// # Panics
     /// When the run had a request.
     pub fn jobs(&self) -> &JobsSummary {
-        match &self.placed {
-            PlacedSummary::Jobs(jobs) => jobs,
-            PlacedSummary::Request(_) => panic!("the run had a request, and no jobs"),
-        }
+        let PlacedSummary::Jobs(jobs) = &self.placed else { panic!("the run has no jobs") };
+        jobs
     }
 
     /// Whether the run had jobs, and not a request.
@@ -278,17 +283,17 @@ impl Change {
 
 impl std::fmt::Display for Disturbance {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let links = if self.links == 1 { "1 link".to_owned() } else { format!("{} links", self.links) };
-        let who = self.node.as_ref().unwrap_or(&links);
-        let (one, many) = match self.what {
-            Change::Crashes => ("crashes", ""),
-            Change::Leaves => ("leaves", ""),
-            Change::Starts => ("starts", ""),
-            Change::Continues => ("continues", ""),
-            Change::Fail => ("fails", "fail"),
-            Change::Work => ("works again", "work again"),
-        };
-        write!(formatter, "{who} {}", if self.links > 1 { many } else { one })
+        let (who, links) = (self.node.as_deref().unwrap_or_default(), self.links);
+        match self.what {
+            Change::Crashes => write!(formatter, "{who} crashes"),
+            Change::Leaves => write!(formatter, "{who} leaves"),
+            Change::Starts => write!(formatter, "{who} starts"),
+            Change::Continues => write!(formatter, "{who} continues"),
+            Change::Fail if links == 1 => write!(formatter, "1 link fails"),
+            Change::Fail => write!(formatter, "{links} links fail"),
+            Change::Work if links == 1 => write!(formatter, "1 link works again"),
+            Change::Work => write!(formatter, "{links} links work again"),
+        }
     }
 }
 
@@ -382,6 +387,13 @@ pub struct PropertySummary {
     pub message: String,
 }
 
+impl PropertySummary {
+    /// The verdict on a property: `Err` says what is wrong.
+    pub fn new(name: &str, verdict: Result<(), String>) -> Self {
+        Self { name: name.to_owned(), ok: verdict.is_ok(), message: verdict.err().unwrap_or_default() }
+    }
+}
+
 /// One connected part.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PartSummary {
@@ -415,13 +427,8 @@ impl Measured {
     /// The figures of a run that took this wall-clock time and delivered this many messages.
     pub fn of(wall: Duration, delivered: u64) -> Self {
         let wall_seconds = wall.as_secs_f64();
-        let rate = delivered as f64 / wall_seconds;
-        Self {
-            wall_seconds,
-            peak_memory_bytes: peak_memory_bytes(),
-            messages_per_second: if rate.is_finite() { rate } else { 0.0 },
-            more: Default::default(),
-        }
+        let messages_per_second = if wall.is_zero() { 0.0 } else { delivered as f64 / wall_seconds };
+        Self { wall_seconds, peak_memory_bytes: peak_memory_bytes(), messages_per_second, ..Self::default() }
     }
 }
 

@@ -1,241 +1,175 @@
-//! Writes a table as CSV and as Parquet, row by row. Memory does not grow with the number of rows.
+//! Writes a table as CSV and, if wanted, as Parquet. Each column is declared once, with its name, its type and how to find its value.
+//! Memory does not grow with the number of rows.
 //!
 //! ```
-//! use huddle_record::table::{Cell, Column, Table};
+//! use huddle_record::table::Columns;
 //!
 //! let folder = tempfile::tempdir()?;
-//! let columns = [("seed", Column::whole()), ("verdict", Column::text())];
-//! let mut table = Table::create(folder.path(), "runs", columns)?;
-//! table.push([Cell::Whole(Some(42)), Cell::Text("converged".to_owned())])?;
-//! table.finish()?;
+//! let mut columns = Columns::<(u64, &str)>::new();
+//! columns.whole("seed", |(seed, _)| *seed);
+//! columns.text("verdict", |(_, verdict)| *verdict);
+//! columns.csv_and_parquet(folder.path(), "runs")?.write([(42, "converged")])?;
 //! assert_eq!(std::fs::read_to_string(folder.path().join("runs.csv"))?, "seed,verdict\n42,converged\n");
 //! # Ok::<(), std::io::Error>(())
 //! ```
 
+use std::borrow::Borrow;
+use std::fmt::{self, Display};
 use std::fs::File;
-use std::io::{self, BufWriter, Write};
-use std::path::Path;
-use std::sync::Arc;
+use std::io;
+use std::path::{Path, PathBuf};
 
-use parquet::basic::{Compression, IntType, LogicalType, Repetition, Type as Physical};
-use parquet::data_type::{BoolType, ByteArray, ByteArrayType, DataType, DoubleType, Int64Type};
-use parquet::errors::ParquetError;
+use huddle_problem::model::Credits;
+use itertools::Itertools;
+use parquet::basic::{IntType, LogicalType, Type as Physical};
 use parquet::file::properties::WriterProperties;
-use parquet::file::writer::{SerializedFileWriter, SerializedRowGroupWriter};
-use parquet::schema::types::Type;
+use parquet::schema::types::{Type, TypePtr};
 
-use crate::file::located;
+use crate::file::{create, located};
+use crate::parquet::ParquetWriter;
 
 /// Number of rows per Parquet row group.
-const GROUP_ROWS: usize = 1 << 14;
-
-/// The author of Parquet files. Without it, their bytes would change with the version of the library.
-const CREATED_BY: &str = "huddle";
-
-/// A table in both formats.
-pub struct Table {
-    text: csv::Writer<File>,
-    typed: SerializedFileWriter<BufWriter<File>>,
-    columns: Vec<Column>,
-    rows: usize,
-}
-
-/// A column, with the values of the current row group.
-pub struct Column(Values);
-
-/// `None` stands for missing values.
-enum Values {
-    Whole(Vec<Option<i64>>),
-    Number(Vec<Option<f64>>),
-    Truth(Vec<Option<bool>>),
-    Text(Vec<Option<ByteArray>>),
-}
+const GROUP_ROWS: u64 = 1 << 14;
 
 /// One value of a row.
-pub enum Cell {
-    /// A number without sign.
-    Whole(Option<u64>),
-    /// A floating-point number.
-    Number(Option<f64>),
-    /// `true` or `false`.
-    Truth(Option<bool>),
-    /// Text; in a column of numbers, the number that it shows.
+pub(crate) enum Cell {
+    Empty,
+    Whole(u64),
+    Number(f64),
+    /// A number, and how the user wrote it.
+    Literal(f64, String),
+    Truth(bool),
+    Credits(Credits),
+    /// A text that needs no memory of its own.
+    Word(&'static str),
     Text(String),
 }
 
-impl Table {
+impl Display for Cell {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Empty => Ok(()),
+            Self::Whole(number) => number.fmt(formatter),
+            Self::Number(number) => number.fmt(formatter),
+            Self::Truth(truth) => truth.fmt(formatter),
+            Self::Credits(credits) => credits.fmt(formatter),
+            Self::Word(word) => word.fmt(formatter),
+            Self::Literal(_, text) | Self::Text(text) => text.fmt(formatter),
+        }
+    }
+}
+
+/// The columns of a table whose rows are made from values of type `R`. A value of `None` gives an empty cell.
+pub struct Columns<'a, R>(Vec<(TypePtr, CellOf<'a, R>)>);
+
+type CellOf<'a, R> = Box<dyn Fn(&R) -> Cell + 'a>;
+
+impl<'a, R> Columns<'a, R> {
+    /// No columns yet.
+    #[expect(clippy::new_without_default, reason = "a table without columns is of no use")]
+    pub fn new() -> Self {
+        Self(Vec::new())
+    }
+
+    /// Adds a column of whole numbers without sign.
+    pub fn whole<V: Into<Option<u64>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
+        self.add(name, Physical::INT64, move |row| of(row).into().map_or(Cell::Empty, Cell::Whole));
+    }
+
+    /// Adds a column of floating-point numbers.
+    pub fn number<V: Into<Option<f64>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
+        self.add(name, Physical::DOUBLE, move |row| of(row).into().map_or(Cell::Empty, Cell::Number));
+    }
+
+    /// Adds a column of numbers that the CSV file shows as they are written here.
+    pub fn literal(&mut self, name: &str, of: impl Fn(&R) -> String + 'a) {
+        let cell = |text: String| text.parse().map_or(Cell::Empty, |number| Cell::Literal(number, text));
+        self.add(name, Physical::DOUBLE, move |row| cell(of(row)));
+    }
+
+    /// Adds a column of `true` and `false`.
+    pub fn truth<V: Into<Option<bool>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
+        self.add(name, Physical::BOOLEAN, move |row| of(row).into().map_or(Cell::Empty, Cell::Truth));
+    }
+
+    /// Adds a column of text.
+    pub fn text<V: ToString>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
+        self.add(name, Physical::BYTE_ARRAY, move |row| Cell::Text(of(row).to_string()));
+    }
+
+    fn add(&mut self, name: &str, physical: Physical, of: impl Fn(&R) -> Cell + 'a) {
+        let logical = match physical {
+            // Unsigned, because seeds use all 64 bits.
+            Physical::INT64 => Some(LogicalType::Integer(IntType { bit_width: 64, is_signed: false })),
+            Physical::BYTE_ARRAY => Some(LogicalType::String),
+            _ => None,
+        };
+        let field = Type::primitive_type_builder(name, physical).with_logical_type(logical).build();
+        self.0.push((field.expect("these types go together").into(), Box::new(of)));
+    }
+
+    /// Creates a CSV file.
+    ///
+    /// # Errors
+    /// When it cannot be created. This and all errors of the table name the file.
+    pub fn csv(self, path: PathBuf) -> io::Result<Table<'a, R>> {
+        let mut text = csv::Writer::from_writer(create(&path)?);
+        text.write_record(self.0.iter().map(|(field, _)| field.name()))?;
+        Ok(Table { columns: self, text, typed: None, path })
+    }
+
     /// Creates `<name>.csv` and `<name>.parquet` in a folder.
     ///
     /// # Errors
-    /// When a file cannot be created; the error names it.
-    pub fn create<'n>(
-        folder: &Path,
-        name: &str,
-        columns: impl IntoIterator<Item = (&'n str, Column)>,
-    ) -> io::Result<Self> {
-        let [text, typed] = ["csv", "parquet"].map(|extension| folder.join(format!("{name}.{extension}")));
-        let create = |path: &Path| File::create(path).map_err(|error| located("create", path, error));
-        let mut text = csv::Writer::from_writer(create(&text)?);
-        let (names, columns): (Vec<&str>, Vec<Column>) = columns.into_iter().unzip();
-        text.write_record(&names).map_err(io::Error::other)?;
-        let schema = names.iter().zip(&columns).map(|(name, column)| column.schema(name).map(Arc::new));
-        let schema = schema
-            .collect::<Result<Vec<_>, _>>()
-            .and_then(|fields| Type::group_type_builder(name).with_fields(fields).build());
-        let properties = WriterProperties::builder()
-            .set_created_by(CREATED_BY.to_owned())
-            .set_compression(Compression::SNAPPY)
-            .build();
-        let output = BufWriter::new(create(&typed)?);
-        let typed =
-            SerializedFileWriter::new(output, Arc::new(schema.map_err(into_io)?), Arc::new(properties));
-        Ok(Self { text, typed: typed.map_err(into_io)?, columns, rows: 0 })
+    /// When a file cannot be created.
+    pub fn csv_and_parquet(self, folder: &Path, name: &str) -> io::Result<Table<'a, R>> {
+        let fields = self.0.iter().map(|(field, _)| field.clone()).collect();
+        let schema = Type::group_type_builder(name).with_fields(fields).build()?;
+        let table = self.csv(folder.join(format!("{name}.csv")))?;
+        let file = create(&table.path.with_extension("parquet"))?;
+        let typed = ParquetWriter::new(file, schema, WriterProperties::builder(), GROUP_ROWS)?;
+        Ok(Table { typed: Some(typed), ..table })
     }
+}
 
-    /// Adds a row, with one cell per column.
+/// A table that is being written.
+pub struct Table<'a, R> {
+    columns: Columns<'a, R>,
+    text: csv::Writer<File>,
+    typed: Option<ParquetWriter>,
+    /// The CSV file.
+    path: PathBuf,
+}
+
+impl<R> Table<'_, R> {
+    /// Adds a row.
     ///
     /// # Errors
     /// When a file cannot be written.
-    pub fn push(&mut self, cells: impl IntoIterator<Item = Cell>) -> io::Result<()> {
-        for (column, cell) in self.columns.iter_mut().zip(cells) {
-            self.text.write_field(cell.written()).map_err(io::Error::other)?;
-            column.push(cell);
-        }
-        self.text.write_record(None::<&[u8]>).map_err(io::Error::other)?;
-        self.rows += 1;
-        if self.rows == GROUP_ROWS { self.flush() } else { Ok(()) }
+    pub fn push(&mut self, row: &R) -> io::Result<()> {
+        let cells = self.columns.0.iter().map(|(_, of)| of(row)).collect_vec();
+        let written = self.text.write_record(cells.iter().map(Cell::to_string));
+        written.map_err(|error| located("write", &self.path, error.into()))?;
+        let written = self.typed.as_mut().map_or(Ok(()), |typed| typed.push(&cells));
+        written.map_err(|error| located("write", &self.path.with_extension("parquet"), error))
     }
 
-    /// Completes both files.
+    /// Adds rows, and completes the files.
+    ///
+    /// # Errors
+    /// When a file cannot be written.
+    pub fn write(mut self, rows: impl IntoIterator<Item = impl Borrow<R>>) -> io::Result<()> {
+        rows.into_iter().try_for_each(|row| self.push(row.borrow()))?;
+        self.finish()
+    }
+
+    /// Completes the files.
     ///
     /// # Errors
     /// When a file cannot be written.
     pub fn finish(mut self) -> io::Result<()> {
-        self.flush()?;
-        self.text.flush()?;
-        let mut output = self.typed.into_inner().map_err(into_io)?;
-        output.flush()
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        if self.rows > 0 {
-            let mut group = self.typed.next_row_group().map_err(into_io)?;
-            self.columns.iter().try_for_each(|column| column.write(&mut group)).map_err(into_io)?;
-            group.close().map_err(into_io)?;
-            self.columns.iter_mut().for_each(Column::clear);
-            self.rows = 0;
-        }
-        Ok(())
-    }
-}
-
-impl Cell {
-    /// An empty column for such cells.
-    pub fn column(&self) -> Column {
-        match self {
-            Self::Whole(_) => Column::whole(),
-            Self::Number(_) => Column::number(),
-            Self::Truth(_) => Column(Values::Truth(Vec::new())),
-            Self::Text(_) => Column::text(),
-        }
-    }
-
-    fn written(&self) -> String {
-        match self {
-            Self::Whole(value) => value.map_or(String::new(), |value| value.to_string()),
-            Self::Number(value) => value.map_or(String::new(), |value| value.to_string()),
-            Self::Truth(value) => value.map_or(String::new(), |value| value.to_string()),
-            Self::Text(text) => text.clone(),
-        }
-    }
-}
-
-impl Column {
-    /// A column of numbers without sign.
-    pub fn whole() -> Self {
-        Self(Values::Whole(Vec::new()))
-    }
-
-    /// A column of floating-point numbers.
-    pub fn number() -> Self {
-        Self(Values::Number(Vec::new()))
-    }
-
-    /// A column of text.
-    pub fn text() -> Self {
-        Self(Values::Text(Vec::new()))
-    }
-
-    fn schema(&self, name: &str) -> Result<Type, ParquetError> {
-        let physical = match &self.0 {
-            Values::Whole(_) => Physical::INT64,
-            Values::Number(_) => Physical::DOUBLE,
-            Values::Truth(_) => Physical::BOOLEAN,
-            Values::Text(_) => Physical::BYTE_ARRAY,
-        };
-        let builder = Type::primitive_type_builder(name, physical).with_repetition(Repetition::OPTIONAL);
-        match &self.0 {
-            Values::Text(_) => builder.with_logical_type(Some(LogicalType::String)).build(),
-            // Unsigned, because seeds use all 64 bits.
-            Values::Whole(_) => {
-                let unsigned = LogicalType::Integer(IntType { bit_width: 64, is_signed: false });
-                builder.with_logical_type(Some(unsigned)).build()
-            }
-            _ => builder.build(),
-        }
-    }
-
-    fn push(&mut self, cell: Cell) {
-        match (&mut self.0, cell) {
-            (Values::Whole(column), Cell::Whole(value)) => column.push(value.map(|value| value as i64)),
-            (Values::Number(column), Cell::Number(value)) => column.push(value),
-            (Values::Number(column), Cell::Text(text)) => column.push(text.parse().ok()),
-            (Values::Truth(column), Cell::Truth(value)) => column.push(value),
-            (Values::Text(column), Cell::Text(text)) => column.push(Some(ByteArray::from(text.into_bytes()))),
-            _ => unreachable!("columns have the types of their cells"),
-        }
-    }
-
-    fn clear(&mut self) {
-        match &mut self.0 {
-            Values::Whole(column) => column.clear(),
-            Values::Number(column) => column.clear(),
-            Values::Truth(column) => column.clear(),
-            Values::Text(column) => column.clear(),
-        }
-    }
-
-    fn write<W: Write + Send>(
-        &self,
-        group: &mut SerializedRowGroupWriter<'_, W>,
-    ) -> Result<(), ParquetError> {
-        match &self.0 {
-            Values::Whole(column) => write_column::<Int64Type, W>(group, column),
-            Values::Number(column) => write_column::<DoubleType, W>(group, column),
-            Values::Truth(column) => write_column::<BoolType, W>(group, column),
-            Values::Text(column) => write_column::<ByteArrayType, W>(group, column),
-        }
-    }
-}
-
-fn write_column<T: DataType, W: Write + Send>(
-    group: &mut SerializedRowGroupWriter<'_, W>,
-    column: &[Option<T::T>],
-) -> Result<(), ParquetError> {
-    let levels: Vec<i16> = column.iter().map(|value| i16::from(value.is_some())).collect();
-    let values: Vec<T::T> = column.iter().flatten().cloned().collect();
-    let missing = || ParquetError::General("column missing".to_owned());
-    let mut writer = group.next_column()?.ok_or_else(missing)?;
-    writer.typed::<T>().write_batch(&values, Some(&levels), None)?;
-    writer.close()
-}
-
-fn into_io(error: ParquetError) -> io::Error {
-    match error {
-        ParquetError::External(inner) => match inner.downcast::<io::Error>() {
-            Ok(inner) => *inner,
-            Err(inner) => io::Error::other(inner),
-        },
-        other => io::Error::other(other),
+        self.text.flush().map_err(|error| located("write", &self.path, error))?;
+        let finished = self.typed.map_or(Ok(()), |typed| typed.finish(false));
+        finished.map_err(|error| located("write", &self.path.with_extension("parquet"), error))
     }
 }

@@ -4,22 +4,23 @@
 //! request node, `holder[<name>]` (the holder's name, or empty) and `flips[<name>]`. Names are quoted by RFC 4180. A
 //! holder whose name is empty reads back as none.
 
-use std::io::{self, Read, Write};
+use std::io;
 use std::path::Path;
-use std::str::FromStr;
 
-use csv::{ReaderBuilder, StringRecord, WriterBuilder};
-use huddle_problem::model::{ContainerId, Instance, RequestId};
+use huddle_problem::model::Instance;
 use huddle_problem::outcome::{Course, Sample};
 use huddle_problem::plan::MILLISECOND;
+use itertools::Itertools;
 
-use super::file::{WHOLE_BYTES_MAX, open_regular, write_file};
-use super::read_error::{Damage, ReadError};
-use super::recording::{CourseRecord, RequestCourse};
+use crate::file::{CsvReader, Damage, ReadError, WHOLE_BYTES_MAX, if_present, read_file};
+use crate::recording::{CourseRecord, RequestCourse};
+use crate::summary::Summary;
+use crate::table::Columns;
 
 /// Name of the file in the run's folder.
-pub(super) const FILE_NAME: &str = "timeline.csv";
+const FILE_NAME: &str = "timeline.csv";
 
+/// The columns before those of request nodes.
 const COLUMNS: [&str; 8] =
     ["time_ms", "agreement", "views", "welfare", "stitched", "messages", "bytes", "in_flight_max"];
 
@@ -28,124 +29,74 @@ const COLUMNS: [&str; 8] =
 /// # Errors
 /// When the file cannot be written; the error names it.
 pub fn write_timeline(folder: &Path, instance: &Instance, course: &Course) -> io::Result<()> {
-    write_file(&folder.join(FILE_NAME), |writer| write_table(writer, instance, course))
-}
-
-fn write_table(output: impl Write, instance: &Instance, course: &Course) -> io::Result<()> {
-    let mut table = WriterBuilder::new().from_writer(output);
-    let requests = || instance.request.ids().map(|request| instance.request.name(request));
-    let named = requests().flat_map(|name| [format!("holder[{name}]"), format!("flips[{name}]")]);
-    table.write_record(COLUMNS.map(str::to_owned).into_iter().chain(named))?;
-    for sample in &course.samples {
-        table.write_record(row(instance, sample))?;
-    }
-    table.flush()
-}
-
-fn row(instance: &Instance, sample: &Sample) -> Vec<String> {
-    let mut cells = vec![
-        (sample.at as f64 / MILLISECOND as f64).to_string(),
-        sample.agreement.to_string(),
-        sample.views.to_string(),
-        sample.welfare.to_string(),
-        sample.stitched.to_string(),
-        sample.messages.to_string(),
-        sample.bytes.to_string(),
-        sample.in_flight.to_string(),
-    ];
+    let mut columns = Columns::<Sample>::new();
+    columns.number("time_ms", |sample| sample.at as f64 / MILLISECOND as f64);
+    columns.number("agreement", |sample| sample.agreement);
+    columns.whole("views", |sample| sample.views as u64);
+    columns.text("welfare", |sample| sample.welfare);
+    columns.whole("stitched", |sample| sample.stitched as u64);
+    columns.whole("messages", |sample| sample.messages);
+    columns.whole("bytes", |sample| sample.bytes);
+    columns.whole("in_flight_max", |sample| sample.in_flight);
     for request in instance.request.ids() {
-        let (holder, flips) = at_request(sample, request);
-        cells.push(holder.map(|node| instance.container.name(node).to_owned()).unwrap_or_default());
-        cells.push(flips.to_string());
+        let (name, position) = (instance.request.name(request), request.index());
+        columns.text(&format!("holder[{name}]"), move |sample| {
+            sample.holders.get(position).copied().flatten().map_or("", |node| instance.container.name(node))
+        });
+        columns.whole(&format!("flips[{name}]"), move |sample| *sample.flips.get(position).unwrap_or(&0));
     }
-    cells
+    columns.csv(folder.join(FILE_NAME))?.write(&course.samples)
 }
 
-fn at_request(sample: &Sample, request: RequestId) -> (Option<ContainerId>, u64) {
-    let holder = sample.holders.get(request.index()).copied().flatten();
-    (holder, sample.flips.get(request.index()).copied().unwrap_or(0))
+impl CourseRecord {
+    /// Reads the samples from the folder of the run with this summary; `None` if they were not recorded.
+    ///
+    /// # Errors
+    /// When the file is damaged or belongs to another run; the error says in which line.
+    pub fn read(folder: &Path, summary: &Summary) -> Result<Option<Self>, ReadError> {
+        if_present(&folder.join(FILE_NAME), |path| read_timeline(path, summary.request_nodes_named()))
+    }
 }
 
 /// Reads the samples of a run with this number of request nodes.
-///
-/// # Errors
-/// When the file is missing or damaged; the error says in which line.
-pub(super) fn read_timeline(folder: &Path, requests: usize) -> Result<CourseRecord, ReadError> {
-    let path = folder.join(FILE_NAME);
-    let mut text = Vec::new();
-    open_regular(&path, WHOLE_BYTES_MAX)
-        .and_then(|mut file| file.read_to_end(&mut text))
-        .map_err(ReadError::of(&path))?;
-    if !text.ends_with(b"\n") {
-        return Err(ReadError::new(&path, "its last line is cut off"));
-    }
-    read_table(&text[..], requests).map_err(ReadError::of(&path))
+fn read_timeline(path: &Path, requests: usize) -> Result<CourseRecord, ReadError> {
+    read_file(path, WHOLE_BYTES_MAX, |file| {
+        let table = CsvReader::new(file)?;
+        let mut course = CourseRecord { requests: request_columns(&table, requests)?, ..Default::default() };
+        table.for_each(|row| {
+            course.time_ms.push(row.finite(0)?);
+            course.agreement.push(row.finite(1)?);
+            course.views.push(row.number(2)?);
+            course.welfare.push(row.finite(3)?);
+            course.stitched.push(row.number(4)?);
+            course.messages.push(row.number(5)?);
+            course.bytes.push(row.number(6)?);
+            course.in_flight.push(row.number(7)?);
+            for (request, column) in course.requests.iter_mut().zip((COLUMNS.len()..).step_by(2)) {
+                request.holder.push(row.text(column).map(str::to_owned));
+                request.flips.push(row.number(column + 1)?);
+            }
+            Ok(())
+        })?;
+        Ok(course)
+    })
 }
 
-fn read_table(input: impl io::Read, requests: usize) -> Result<CourseRecord, Damage> {
-    let mut table = ReaderBuilder::new().from_reader(input);
-    let mut course = empty_course(table.headers()?, requests)?;
-    for row in table.records() {
-        let row = row?;
-        let line = row.position().map_or(0, csv::Position::line);
-        take_row(&mut course, &row).map_err(|reason| format!("line {line}: {reason}"))?;
-    }
-    Ok(course)
-}
-
-fn empty_course(header: &StringRecord, requests: usize) -> Result<CourseRecord, Damage> {
-    if !header.iter().take(COLUMNS.len()).eq(COLUMNS) {
+/// Checks the header, and finds the request nodes in it.
+fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestCourse>, Damage> {
+    if !table.header.iter().take(COLUMNS.len()).eq(COLUMNS) {
         return Err(format!("its first columns are not {}", COLUMNS.join(", ")).into());
     }
-    let named: Vec<&str> = header.iter().skip(COLUMNS.len()).collect();
-    if requests.checked_mul(2) != Some(named.len()) {
-        return Err(format!("it has {} columns of request nodes, not {}", named.len(), 2 * requests).into());
+    let (found, wanted) = (table.header.len() - COLUMNS.len(), requests.saturating_mul(2));
+    if found != wanted {
+        return Err(format!("it has {found} columns of request nodes, not {wanted}").into());
     }
-    let courses = named.chunks(2).map(|pair| {
-        let name = bracketed("holder", pair[0])?;
-        (bracketed("flips", pair[1])? == name)
-            .then(|| RequestCourse { name: name.to_owned(), ..RequestCourse::default() })
+    let courses = table.header.iter().skip(COLUMNS.len()).tuples().map(|(holder, flips)| {
+        let name = holder.strip_prefix("holder[")?.strip_suffix(']')?.to_owned();
+        (flips == format!("flips[{name}]")).then(|| RequestCourse { name, ..RequestCourse::default() })
     });
-    let requests: Option<Vec<RequestCourse>> = courses.collect();
-    let requests =
-        requests.ok_or("its columns of request nodes are not pairs of `holder[..]` and `flips[..]`")?;
-    Ok(CourseRecord { requests, ..CourseRecord::default() })
-}
-
-fn bracketed<'a>(column: &str, header: &'a str) -> Option<&'a str> {
-    header.strip_prefix(column)?.strip_prefix('[')?.strip_suffix(']')
-}
-
-fn take_row(course: &mut CourseRecord, row: &StringRecord) -> Result<(), Damage> {
-    course.time_ms.push(finite(row, 0)?);
-    course.agreement.push(finite(row, 1)?);
-    course.views.push(number(row, 2)?);
-    course.welfare.push(finite(row, 3)?);
-    course.stitched.push(number(row, 4)?);
-    course.messages.push(number(row, 5)?);
-    course.bytes.push(number(row, 6)?);
-    course.in_flight.push(number(row, 7)?);
-    for (position, request) in course.requests.iter_mut().enumerate() {
-        let column = COLUMNS.len() + 2 * position;
-        let holder = row.get(column).unwrap_or_default();
-        request.holder.push((!holder.is_empty()).then(|| holder.to_owned()));
-        request.flips.push(number(row, column + 1)?);
-    }
-    Ok(())
-}
-
-fn finite(row: &StringRecord, column: usize) -> Result<f64, Damage> {
-    let value: f64 = number(row, column)?;
-    if value.is_finite() { Ok(value) } else { Err(no_number(row, column)) }
-}
-
-fn number<T: FromStr>(row: &StringRecord, column: usize) -> Result<T, Damage> {
-    row.get(column).and_then(|cell| cell.parse().ok()).ok_or_else(|| no_number(row, column))
-}
-
-fn no_number(row: &StringRecord, column: usize) -> Damage {
-    let cell = row.get(column).unwrap_or_default().escape_debug();
-    format!("column {} holds `{cell}`, not a number", column + 1).into()
+    let courses: Option<Vec<RequestCourse>> = courses.collect();
+    Ok(courses.ok_or("its columns of request nodes are not pairs of `holder[..]` and `flips[..]`")?)
 }
 
 #[cfg(test)]
@@ -153,13 +104,13 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use huddle_problem::model::Credits;
+    use huddle_problem::model::{ContainerId, Credits};
     use huddle_samples as samples;
 
     fn round_trip(instance: &Instance, course: &Course) -> CourseRecord {
         let folder = tempfile::tempdir().unwrap();
         write_timeline(folder.path(), instance, course).unwrap();
-        read_timeline(folder.path(), instance.request.len()).unwrap()
+        read_timeline(&folder.path().join(FILE_NAME), instance.request.len()).unwrap()
     }
 
     fn sample(at: u64, holders: Vec<Option<ContainerId>>) -> Sample {
@@ -180,8 +131,9 @@ mod tests {
 
     #[test]
     fn the_table_of_a_small_course_is_as_documented() {
-        let mut table = Vec::new();
-        write_table(&mut table, &samples::instance(), &samples::outcome().request().course).unwrap();
+        let folder = tempfile::tempdir().unwrap();
+        write_timeline(folder.path(), &samples::instance(), &samples::outcome().request().course).unwrap();
+        let table = std::fs::read(folder.path().join(FILE_NAME)).unwrap();
         insta::assert_snapshot!(String::from_utf8(table).unwrap());
     }
 
@@ -201,15 +153,21 @@ mod tests {
             ("", "its last line is cut off"),
             ("a,b\n", "its first columns are not time_ms"),
             (&format!("{header}0,1,1,1,1,1,1,1,A,"), "its last line is cut off"),
-            (&format!("{header}0,1,1,1,1,1,1,1,A,one\n"), "line 2: column 10 holds `one`, not a number"),
-            (&format!("{header}0,NaN,1,1,1,1,1,1,A,1\n"), "line 2: column 2 holds `NaN`, not a number"),
+            (
+                &format!("{header}0,1,1,1,1,1,1,1,A,one\n"),
+                "line 2: column `flips[x]` holds `one`, not a number",
+            ),
+            (
+                &format!("{header}0,NaN,1,1,1,1,1,1,A,1\n"),
+                "line 2: column `agreement` holds `NaN`, not a number",
+            ),
             (&format!("{header}0,1,1\n"), "found record with 3 fields"),
             (&header.replace("flips[x]", "flips[y]"), "not pairs of `holder[..]` and `flips[..]`"),
             (&header.replace(",flips[x]", ""), "it has 1 columns of request nodes, not 2"),
         ];
         for (text, reason) in cases {
             std::fs::write(folder.path().join(FILE_NAME), text).unwrap();
-            let error = read_timeline(folder.path(), 1).unwrap_err().to_string();
+            let error = read_timeline(&folder.path().join(FILE_NAME), 1).unwrap_err().to_string();
             assert!(error.contains(reason) && error.contains("timeline.csv"), "{error}");
         }
     }

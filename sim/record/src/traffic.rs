@@ -9,125 +9,80 @@
 use std::collections::VecDeque;
 use std::collections::hash_map::Entry;
 
-use huddle_problem::plan::Nanos;
 use huddle_problem::thinned::Thinned;
 use rustc_hash::FxHashMap;
 
-use super::read_error::Damage;
-use super::recording::{Flight, FlightEnd, StateChange, StatusChange, TrafficRecord};
-use super::selection::ReadRow;
+use crate::events::EventRow;
+use crate::file::Damage;
+use crate::recording::{Flight, FlightEnd, StateChange, StatusChange, TrafficRecord};
 
-/// Messages of one size in flight over one link, the earliest sent first: the number of each, or `None` if it is not
-/// shown. Usually there is only one, which needs no allocation.
-struct Waiting {
-    first: Option<u64>,
-    more: VecDeque<Option<u64>>,
-}
-
-/// Messages in flight by sender, receiver and size.
-#[derive(Default)]
-struct Outstanding(FxHashMap<(u32, u32, u32), Waiting>);
-
-impl Outstanding {
-    fn push(&mut self, link: (u32, u32, u32), number: Option<u64>) {
-        match self.0.entry(link) {
-            Entry::Occupied(mut waiting) => waiting.get_mut().more.push_back(number),
-            Entry::Vacant(vacant) => {
-                vacant.insert(Waiting { first: number, more: VecDeque::new() });
-            }
-        }
-    }
-
-    /// Removes the earliest message; `None` if there is none, or it is not shown.
-    fn pop(&mut self, link: (u32, u32, u32)) -> Option<u64> {
-        let Entry::Occupied(mut waiting) = self.0.entry(link) else { return None };
-        match waiting.get_mut().more.pop_front() {
-            Some(next) => std::mem::replace(&mut waiting.get_mut().first, next),
-            None => waiting.remove().first,
-        }
-    }
-}
+/// Sender, receiver and size of a message.
+type Route = (u32, u32, Option<u32>);
 
 /// Selects the messages and changes to keep.
-pub(super) struct TrafficSelection {
+pub struct TrafficSelection {
     nodes: usize,
     flights: Thinned<(u64, Flight)>,
-    outstanding: Outstanding,
+    /// Messages in flight, the earliest sent first: the number of each, or `None` if it is not shown.
+    outstanding: FxHashMap<Route, VecDeque<Option<u64>>>,
     states: Thinned<StateChange>,
     statuses: Thinned<StatusChange>,
 }
 
 impl TrafficSelection {
-    /// An empty selection for a run with this number of container nodes.
-    pub(super) fn new(nodes: usize) -> Self {
-        Self::with_most(nodes, TrafficRecord::MOST_MESSAGES, TrafficRecord::MOST_CHANGES)
-    }
-
-    fn with_most(nodes: usize, messages: usize, changes: usize) -> Self {
-        Self {
-            nodes,
-            flights: Thinned::new(messages),
-            outstanding: Outstanding::default(),
-            states: Thinned::new(changes),
-            statuses: Thinned::new(changes),
-        }
+    /// An empty selection of at most so many messages and changes, for a run with this number of container nodes.
+    pub fn new(nodes: usize, messages: usize, changes: usize) -> Self {
+        let (flights, states, statuses) =
+            (Thinned::new(messages), Thinned::new(changes), Thinned::new(changes));
+        Self { nodes, flights, outstanding: FxHashMap::default(), states, statuses }
     }
 
     /// Adds the next row; ignores rows of other kinds.
     ///
     /// # Errors
     /// When the run has no such node, or a message has no sender or receiver.
-    pub(super) fn take(&mut self, row: &ReadRow) -> Result<(), Damage> {
-        let (at, node) = (row.at, self.known(row.node)?);
+    pub fn take(&mut self, row: &EventRow) -> Result<(), Damage> {
+        let nodes = self.nodes;
+        let known = |node: u32| {
+            if (node as usize) < nodes { Ok(node) } else { Err(format!("node {node}: no such node")) }
+        };
+        let peer = || known(row.peer.ok_or("a message without sender or receiver")?);
+        let (at, node, bytes) = (row.at, known(row.node)?, row.bytes);
         match row.kind {
-            "sent" => self.sent(at, (node, self.peer(row)?, row.bytes.unwrap_or(0))),
-            "doubled" => self.outstanding.push((node, self.peer(row)?, row.bytes.unwrap_or(0)), None),
-            "delivered" => {
-                let from = self.peer(row)?;
-                self.ended((from, node, row.bytes.unwrap_or(0)), FlightEnd::Processed(at));
+            "sent" => {
+                let (number, to) = (self.flights.total(), peer()?);
+                let kept =
+                    self.flights.push((number, Flight { sent: at, from: node, to, end: FlightEnd::Unknown }));
+                self.outstanding.entry((node, to, bytes)).or_default().push_back(kept.then_some(number));
             }
-            "lost" => {
-                let link = (node, self.peer(row)?, row.bytes.unwrap_or(0));
-                self.ended(link, FlightEnd::Lost(at));
-            }
-            "state_changed" => {
-                self.states.push(StateChange { at, node });
-            }
-            "started" | "restarted" => {
-                self.statuses.push(StatusChange { at, node, up: true });
-            }
-            "stopped" => {
-                self.statuses.push(StatusChange { at, node, up: false });
-            }
+            "doubled" => self.outstanding.entry((node, peer()?, bytes)).or_default().push_back(None),
+            "delivered" => self.end((peer()?, node, bytes), FlightEnd::Processed(at)),
+            "lost" => self.end((node, peer()?, bytes), FlightEnd::Lost(at)),
+            "state_changed" => _ = self.states.push(StateChange { at, node }),
+            "started" | "restarted" => _ = self.statuses.push(StatusChange { at, node, up: true }),
+            "stopped" => _ = self.statuses.push(StatusChange { at, node, up: false }),
             _ => {}
         }
         Ok(())
     }
 
-    fn known(&self, node: u32) -> Result<u32, Damage> {
-        if (node as usize) < self.nodes { Ok(node) } else { Err(format!("node {node}: no such node").into()) }
-    }
-
-    fn peer(&self, row: &ReadRow) -> Result<u32, Damage> {
-        self.known(row.peer.ok_or("a message without sender or receiver")?)
-    }
-
-    fn sent(&mut self, at: Nanos, (from, to, bytes): (u32, u32, u32)) {
-        let number = self.flights.total();
-        let kept = self.flights.push((number, Flight { sent: at, from, to, end: FlightEnd::Unknown }));
-        self.outstanding.push((from, to, bytes), kept.then_some(number));
-    }
-
-    fn ended(&mut self, link: (u32, u32, u32), end: FlightEnd) {
-        let Some(number) = self.outstanding.pop(link) else { return };
+    /// Ends the earliest message on a route.
+    fn end(&mut self, route: Route, end: FlightEnd) {
+        let Entry::Occupied(mut waiting) = self.outstanding.entry(route) else { return };
+        let number = waiting.get_mut().pop_front().flatten();
+        if waiting.get().is_empty() {
+            waiting.remove();
+        }
         // The message may have been thinned out since it was sent.
-        if let Ok(position) = self.flights.items().binary_search_by_key(&number, |(number, _)| *number) {
-            self.flights.items_mut()[position].1.end = end;
+        let flights = self.flights.items_mut();
+        if let Some(Ok(position)) = number.map(|number| flights.binary_search_by_key(&number, |kept| kept.0))
+        {
+            flights[position].1.end = end;
         }
     }
 
     /// The selected messages and changes in time order.
-    pub(super) fn finish(self) -> TrafficRecord {
+    pub fn finish(self) -> TrafficRecord {
         let (flights, messages) = self.flights.into_parts();
         let mut flights: Vec<Flight> = flights.into_iter().map(|(_, flight)| flight).collect();
         let (mut states, states_total) = self.states.into_parts();
@@ -144,13 +99,13 @@ impl TrafficSelection {
 mod tests {
     use super::*;
 
-    fn row(at: Nanos, node: u32, kind: &'static str, peer: u32, bytes: u32) -> ReadRow {
+    fn row(at: u64, node: u32, kind: &'static str, peer: u32, bytes: u32) -> EventRow {
         let (peer, bytes) = (Some(peer), Some(bytes));
-        ReadRow { at, node, kind, peer, request: None, credits: None, bytes, message: None }
+        EventRow { at, node, kind, peer, request: None, credits: None, bytes, message: None }
     }
 
-    fn read(rows: &[ReadRow], most: usize) -> TrafficRecord {
-        let mut selection = TrafficSelection::with_most(3, most, most);
+    fn read(rows: &[EventRow], most: usize) -> TrafficRecord {
+        let mut selection = TrafficSelection::new(3, most, most);
         rows.iter().for_each(|row| selection.take(row).unwrap());
         selection.finish()
     }
@@ -175,7 +130,7 @@ mod tests {
         let sent = (0..4).map(|at| row(at, 0, "sent", 1, 60));
         let ends =
             [row(10, 1, "delivered", 0, 60), row(11, 0, "lost", 1, 60), row(12, 1, "delivered", 0, 60)];
-        let rows: Vec<ReadRow> = sent.chain(ends).collect();
+        let rows: Vec<EventRow> = sent.chain(ends).collect();
         let ends: Vec<FlightEnd> = read(&rows, 10).flights.iter().map(|flight| flight.end).collect();
         let expected =
             [FlightEnd::Processed(10), FlightEnd::Lost(11), FlightEnd::Processed(12), FlightEnd::Unknown];
@@ -198,7 +153,7 @@ mod tests {
 
     #[test]
     fn an_even_sample_of_many_messages_is_kept_with_their_ends() {
-        let rows: Vec<ReadRow> = (0..1_000_u64)
+        let rows: Vec<EventRow> = (0..1_000_u64)
             .flat_map(|at| [row(at * 10, 0, "sent", 1, 60), row(at * 10 + 7, 1, "delivered", 0, 60)])
             .collect();
         let record = read(&rows, 100);
@@ -211,7 +166,7 @@ mod tests {
 
     #[test]
     fn an_unknown_node_is_refused() {
-        let mut selection = TrafficSelection::new(2);
+        let mut selection = TrafficSelection::new(2, 10, 10);
         let mut error = |row| selection.take(&row).unwrap_err().to_string();
         assert_eq!(error(row(0, 0, "sent", 2, 1)), "node 2: no such node");
         assert_eq!(error(row(0, 5, "started", 0, 1)), "node 5: no such node");

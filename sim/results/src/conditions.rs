@@ -4,32 +4,29 @@ use huddle_problem::model::{
     AttributeCondition, CompositionCondition, Condition, Credits, Enforce, Instance, Stitching,
 };
 use huddle_record::{ConditionSummary, RequestSummary};
+use itertools::Itertools;
+
+use crate::summarise::names;
+
+/// Whether a condition is met (`None` if it does not apply), and the facts behind that.
+type Verdict = (Option<bool>, String);
 
 /// One verdict per condition, in the order of the scenario; at most [`RequestSummary::MOST_CONDITIONS`].
 pub fn judge_conditions(instance: &Instance, stitching: &Stitching) -> Vec<ConditionSummary> {
-    let conditions = instance.conditions.iter().enumerate().take(RequestSummary::MOST_CONDITIONS);
-    conditions
-        .map(|(position, condition)| {
-            let (nodes, (ok, message)) = match condition {
-                Condition::Attribute(condition) => {
-                    (vec![condition.node], attribute(instance, condition, stitching))
-                }
-                Condition::Composition(condition) => {
-                    (condition.nodes.clone(), composition(instance, condition, stitching))
-                }
-            };
-            let nodes = nodes.into_iter().map(|node| instance.request.name(node).to_owned()).collect();
-            ConditionSummary { condition: instance.describe_condition(position), nodes, ok, message }
-        })
-        .collect()
+    let verdicts = instance.conditions.iter().enumerate().map(|(position, condition)| {
+        let (nodes, (ok, message)) = match condition {
+            Condition::Attribute(one) => (names(instance, [one.node]), attribute(instance, one, stitching)),
+            Condition::Composition(many) => {
+                (names(instance, many.nodes.clone()), composition(instance, many, stitching))
+            }
+        };
+        ConditionSummary { condition: instance.describe_condition(position), nodes, ok, message }
+    });
+    verdicts.take(RequestSummary::MOST_CONDITIONS).collect()
 }
 
 /// Whether a condition on one request node is met, and the value that decides.
-fn attribute(
-    instance: &Instance,
-    condition: &AttributeCondition,
-    stitching: &Stitching,
-) -> (Option<bool>, String) {
+fn attribute(instance: &Instance, condition: &AttributeCondition, stitching: &Stitching) -> Verdict {
     let Some(holder) = stitching.get(condition.node) else { return (None, "it is not stitched".to_owned()) };
     let (name, attribute) = (instance.container.name(holder), &condition.attribute);
     let value = instance.container.attribute(holder, attribute);
@@ -41,41 +38,28 @@ fn attribute(
         && weight != Credits::ZERO
     {
         let adds = if condition.test.passes(value) { weight } else { Credits::ZERO };
-        message += &format!("; {}", credits("adds", adds));
+        message += &credits("adds", adds);
     }
     (Some(condition.admits(value)), message)
 }
 
 fn credits(verb: &str, amount: Credits) -> String {
-    format!("it {verb} {amount} credit{}", if amount == Credits::ONE { "" } else { "s" })
+    format!("; it {verb} {amount} credit{}", if amount == Credits::ONE { "" } else { "s" })
 }
 
 /// Whether a condition over several request nodes is met, why not, and which container nodes hold them.
-fn composition(
-    instance: &Instance,
-    condition: &CompositionCondition,
-    stitching: &Stitching,
-) -> (Option<bool>, String) {
-    let held: Vec<String> = condition
-        .nodes
-        .iter()
-        .filter_map(|node| {
-            let holder = instance.container.name(stitching.get(*node)?);
-            Some(format!("{} to {holder}", instance.request.name(*node)))
-        })
-        .collect();
+fn composition(instance: &Instance, condition: &CompositionCondition, stitching: &Stitching) -> Verdict {
+    let Instance { request, container, .. } = instance;
+    let holder = |node| Some(format!("{} to {}", request.name(node), container.name(stitching.get(node)?)));
+    let held = condition.nodes.iter().copied().filter_map(holder).join(", ");
     if held.is_empty() {
         return (None, "none of them is stitched".to_owned());
     }
-    match condition.broken_by(stitching, &instance.container) {
-        Some(reason) => (Some(false), format!("{reason}: {}", held.join(", "))),
-        None => {
-            let cost = condition.cost(stitching, &instance.container);
-            let cost =
-                if cost == Credits::ZERO { String::new() } else { format!("; {}", credits("costs", cost)) };
-            (Some(true), held.join(", ") + &cost)
-        }
+    if let Some(reason) = condition.broken_by(stitching, container) {
+        return (Some(false), format!("{reason}: {held}"));
     }
+    let cost = condition.cost(stitching, container);
+    (Some(true), if cost == Credits::ZERO { held } else { held + &credits("costs", cost) })
 }
 
 #[cfg(test)]

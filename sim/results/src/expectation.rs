@@ -42,10 +42,10 @@
 //! ```
 
 mod judge;
-mod optimum;
 mod revise;
 mod tally;
 
 pub use judge::Judge;
+pub(crate) use judge::OF_OPTIMUM;
 pub use revise::{BlessError, bless};
 pub use tally::Tally;

@@ -18,13 +18,10 @@ mod design;
 mod factor;
 mod file;
 mod journal;
-mod recent;
-mod referee;
 mod repetition;
 mod results;
 mod run;
 mod runner;
-mod splitting;
 mod statistics;
 mod study;
 mod table;
@@ -32,18 +29,15 @@ mod table;
 mod tests;
 
 pub use candidates::{CandidateSummary, CandidatesSummary};
-pub use contender::{Contender, ContenderError, ContenderKind};
+pub use contender::Contender;
 pub use contrast::{Contrast, MetricContrast, change};
 pub use design::Design;
 pub use factor::{Factor, Levels, StudyError};
 pub use file::{STUDY, parse_study, read_study};
 pub use journal::{Heading, InOrder, Journal, Shard, Todo};
 pub use repetition::{OutcomeCount, Repetition};
-pub use results::{
-    About, ConflictSummary, MetricSummary, OptimumSummary, ProblemSummary, Results, StudySummary,
-    VariantSummary,
-};
+pub use results::*;
 pub use run::Run;
 pub use runner::{CONTENDER, RunError, Runner, summary};
 pub use statistics::{CONFIDENCE, Difference, Estimate, SIGNIFICANCE, Spread, Test, holm};
-pub use study::{CONTAINER_SEED, Place, Study};
+pub use study::{CONTAINER_SEED, RunIndex, Study};

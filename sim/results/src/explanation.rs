@@ -22,6 +22,7 @@ mod swap;
 mod tests;
 mod why;
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 use std::io;
 use std::time::Duration;
@@ -31,9 +32,9 @@ use huddle_problem::plan::Plan;
 use huddle_record::{Reasons, Recording, Summary, ViolationSummary};
 use huddle_runtime::faults::FaultTimeline;
 use huddle_solver::{Limits, Status, exact};
+use itertools::Itertools;
 use serde::Serialize;
 
-use auction::Boosts;
 pub use auction::{Bid, Reassignment};
 pub use shortfall::Shortfall;
 
@@ -160,9 +161,7 @@ pub fn rule_out(
         nodes: nodes.len(),
         names: nodes.iter().take(RuledOut::MOST_NAMES).map(name).collect(),
     });
-    let mut ruled_out: Vec<RuledOut> = ruled_out.collect();
-    ruled_out.sort_by_key(|ruled_out| std::cmp::Reverse(ruled_out.nodes));
-    (bidders, ruled_out)
+    (bidders, ruled_out.sorted_by_key(|ruled_out| Reverse(ruled_out.nodes)).collect())
 }
 
 /// The value of another stitching.
@@ -199,15 +198,26 @@ pub enum ExplainError {
 }
 
 /// Why bids did not win in a run of a request, for its page. Nothing for large problems, where it would take long.
-pub fn reasons(plan: &Plan, seed: u64, summary: &Summary) -> Reasons {
+pub(crate) fn reasons(plan: &Plan, summary: &Summary) -> Reasons {
     if plan.instance.container.len() * plan.instance.request.len() > MOST_PAIRS {
         return Reasons::default();
     }
-    let recording = Recording { summary: summary.clone(), ..crate::begun(plan, seed) };
-    let settings = Settings { rivals: 40, alternatives: 0, time: Duration::ZERO };
-    Explainer::new(plan, &recording, settings)
-        .map_or_else(|_| Reasons::default(), |explainer| explainer.reasons())
+    let recording = Recording { summary: summary.clone(), ..Recording::default() };
+    let Ok(explainer) = Explainer::new(plan, &recording, Settings::default()) else {
+        return Reasons::default();
+    };
+    let Explainer { instance, stitching, .. } = &explainer;
+    let of = |request: RequestId| {
+        let why = |node| explainer.why(request, node, &swap::of(instance, stitching, request, node), None);
+        let rivals = explainer.rivals(request).0.into_iter().take(MOST_RIVALS);
+        let named = rivals.map(|node| (instance.container.name(node).to_owned(), why(node)));
+        (instance.request.name(request).to_owned(), named.collect())
+    };
+    explainer.requests().map(of).collect()
 }
+
+/// The most rivals of each request node on a page.
+const MOST_RIVALS: usize = 40;
 
 /// The most pairs of a container node and a request node for which a page says why they are not stitched.
 const MOST_PAIRS: usize = 20_000;
@@ -218,9 +228,9 @@ pub struct Explainer<'a> {
     instance: std::sync::Arc<Instance>,
     stitching: Stitching,
     is_valid: bool,
-    /// The part of the container that the stitching belongs to.
-    part: usize,
-    boosts: Boosts,
+    /// The component of the container that the stitching belongs to.
+    component: usize,
+    boosts: Vec<(&'static str, f64)>,
     settings: Settings,
 }
 
@@ -230,44 +240,27 @@ impl<'a> Explainer<'a> {
     /// # Errors
     /// When the recording does not belong to the plan, or the plan's events cannot be carried out.
     pub fn new(plan: &Plan, recording: &'a Recording, settings: Settings) -> Result<Self, ExplainError> {
-        let summary = &recording.summary;
-        let schedule = FaultTimeline::new(plan, summary.seed)?;
-        let instance = schedule.final_problem().clone();
-        let container = &instance.container;
-        if container.len() != summary.nodes {
-            let (found, ran) = (container.len(), summary.nodes);
-            return Err(ExplainError::OtherPlan(format!(
-                "it has {found} container nodes, the run had {ran}"
-            )));
+        let instance = FaultTimeline::new(plan, recording.summary.seed)?.final_problem().clone();
+        let (container, found) = (&instance.container, recording.summary.request());
+        let other_plan = |what: String| ExplainError::OtherPlan(format!("it has {what}"));
+        let (nodes, ran) = (container.len(), recording.summary.nodes);
+        if nodes != ran {
+            return Err(other_plan(format!("{nodes} container nodes, the run had {ran}")));
         }
-        let ids: HashMap<&str, ContainerId> =
-            container.nodes().map(|node| (container.name(node), node)).collect();
-        let node_of = |name: &String| {
-            let node = ids.get(name.as_str()).copied();
-            node.ok_or_else(|| ExplainError::OtherPlan(format!("it has no container node {name:?}")))
-        };
+        let ids: HashMap<_, _> = container.nodes().map(|node| (container.name(node), node)).collect();
+        let node_of =
+            |name: &str| ids.get(name).ok_or_else(|| other_plan(format!("no container node {name:?}")));
         let mut stitching = Stitching::empty(instance.request.len());
-        for (request, node) in &summary.request().stitching {
-            let request = instance.request.find(request);
-            let missing = || ExplainError::OtherPlan("it has other request nodes".to_owned());
-            stitching.set(request.ok_or_else(missing)?, Some(node_of(node)?));
+        for (request, node) in &found.stitching {
+            let request =
+                instance.request.find(request).ok_or_else(|| other_plan("other request nodes".into()))?;
+            stitching.set(request, Some(*node_of(node)?));
         }
-        let headline =
-            summary.request().parts.iter().find(|part| part.stitching == summary.request().stitching);
-        let part = match headline {
-            Some(part) => container.part_of(node_of(&part.lowest)?).unwrap_or(0),
-            None => 0,
-        };
-        let boosts = Boosts::of(plan);
-        Ok(Self {
-            recording,
-            is_valid: instance.is_valid(&stitching),
-            stitching,
-            part,
-            boosts,
-            settings,
-            instance,
-        })
+        let headline = found.parts.iter().find(|component| component.stitching == found.stitching);
+        let lowest = headline.map(|component| node_of(&component.lowest)).transpose()?;
+        let component = lowest.and_then(|lowest| container.part_of(*lowest)).unwrap_or(0);
+        let (is_valid, boosts) = (instance.is_valid(&stitching), auction::boosts(plan));
+        Ok(Self { recording, instance, stitching, is_valid, component, boosts, settings })
     }
 
     /// The request nodes at the end of the run, in order.
@@ -280,27 +273,24 @@ impl<'a> Explainer<'a> {
     /// # Errors
     /// When no request node has it.
     pub fn find(&self, name: &str) -> Result<RequestId, ExplainError> {
+        let names = || self.requests().map(|request| self.instance.request.name(request));
         let found = self.requests().find(|request| self.instance.request.name(*request) == name);
-        found.ok_or_else(|| {
-            let known: Vec<&str> =
-                self.requests().map(|request| self.instance.request.name(request)).collect();
-            ExplainError::UnknownRequest { name: name.to_owned(), known: known.join(", ") }
-        })
+        found.ok_or_else(|| ExplainError::UnknownRequest { name: name.to_owned(), known: names().join(", ") })
     }
 
     /// Explains one request node.
     pub fn explain(&self, request: RequestId) -> Explanation {
         let instance = &*self.instance;
         let name = instance.request.name(request).to_owned();
-        let part = self.part();
-        let (bidders, mut ruled_out) = self.bidders(request);
-        let elsewhere = instance.container.len() - part.len();
+        let (rivals, bidders, mut ruled_out) = self.rivals(request);
+        let nodes = bidders + ruled_out.iter().map(|ruled_out| ruled_out.nodes).sum::<usize>();
+        let elsewhere = instance.container.len() - nodes;
         if elsewhere > 0 {
             let reason = "gone at the end of the run, or in another part of the container".to_owned();
             ruled_out.push(RuledOut { reason, nodes: elsewhere, names: Vec::new() });
         }
         let holder = self.stitching.get(request);
-        let rivals: Vec<ContainerId> = bidders.iter().copied().filter(|node| Some(*node) != holder).collect();
+        let shortfall = || Shortfall::of(instance, &self.stitching, request, self.settings.time);
         let (listed, more) = rivals.split_at(rivals.len().min(self.settings.rivals));
         let last = listed.last().map(|node| self.credits(*node, request));
         let is_equal = |node: &&ContainerId| Some(self.credits(**node, request)) == last;
@@ -309,44 +299,26 @@ impl<'a> Explainer<'a> {
             valid: self.is_valid,
             violations: violations.filter(|violation| violation.nodes.contains(&name)).cloned().collect(),
             holder: holder.map(|node| self.holder(request, node)),
-            nodes: part.len(),
-            bidders: bidders.len(),
+            nodes,
+            bidders,
             ruled_out,
             rivals: listed.iter().enumerate().map(|(rank, node)| self.rival(request, *node, rank)).collect(),
             rivals_more: more.len(),
             rivals_more_equal: more.iter().take_while(is_equal).count(),
             hands: auction::reassignments(self.recording, &name),
-            shortfall: holder
-                .is_none()
-                .then(|| Shortfall::of(instance, &self.stitching, request, self.settings.time)),
+            shortfall: holder.is_none().then(shortfall),
             request: name,
         }
     }
 
-    /// The nodes of the part of the container that the stitching belongs to.
-    fn part(&self) -> &[ContainerId] {
-        self.instance.container.parts().get(self.part).map_or(&[][..], Vec::as_slice)
-    }
-
-    /// The nodes that could take a request node if nothing else were stitched, those with the most credits first; and why others cannot.
-    fn bidders(&self, request: RequestId) -> (Vec<ContainerId>, Vec<RuledOut>) {
-        let (mut bidders, ruled_out) = rule_out(&self.instance, self.part().iter().copied(), request);
-        bidders.sort_by_cached_key(|node| (std::cmp::Reverse(self.credits(*node, request)), *node));
-        (bidders, ruled_out)
-    }
-
-    /// Why other nodes do not hold the request nodes, without looking for better stitchings, which would take long.
-    fn reasons(&self) -> Reasons {
-        let of = |request: RequestId| {
-            let (holder, bidders) = (self.stitching.get(request), self.bidders(request).0);
-            let rivals = bidders.into_iter().filter(|node| Some(*node) != holder).take(self.settings.rivals);
-            let why = |node| {
-                self.why(request, node, &swap::of(&self.instance, &self.stitching, request, node), None)
-            };
-            let named = rivals.map(|node| (self.instance.container.name(node).to_owned(), why(node)));
-            (self.instance.request.name(request).to_owned(), named.collect())
-        };
-        self.requests().map(of).collect()
+    /// The nodes that do not hold a request node, but could take it if nothing else were stitched, those with the most credits first.
+    /// Also how many could with the holder, and why the others of the component cannot.
+    fn rivals(&self, request: RequestId) -> (Vec<ContainerId>, usize, Vec<RuledOut>) {
+        let nodes = self.instance.container.parts().get(self.component).into_iter().flatten();
+        let (bidders, ruled_out) = rule_out(&self.instance, nodes.copied(), request);
+        let rivals = bidders.iter().copied().filter(|node| Some(*node) != self.stitching.get(request));
+        let rivals = rivals.sorted_by_cached_key(|node| (Reverse(self.credits(*node, request)), *node));
+        (rivals.collect(), bidders.len(), ruled_out)
     }
 
     fn credits(&self, node: ContainerId, request: RequestId) -> Credits {
@@ -357,38 +329,26 @@ impl<'a> Explainer<'a> {
         let name = self.instance.container.name(node);
         let credits = self.credits(node, request).to_f64();
         let bids = auction::bids(self.recording, request, name);
-        let boost = self.boosts.describe(credits, &bids);
+        let boost = auction::boost(&self.boosts, credits, &bids);
         Holder { node: name.to_owned(), credits, bids, boost }
     }
 
     fn rival(&self, request: RequestId, node: ContainerId, rank: usize) -> Rival {
-        let Holder { node: name, credits, bids, boost } = self.holder(request, node);
         let swap = swap::of(&self.instance, &self.stitching, request, node);
-        let asked = rank < self.settings.alternatives;
-        let alternative = asked.then(|| self.best_with(request, node)).flatten();
-        let gain = swap.gain.map(Credits::to_f64);
-        let why = self.why(request, node, &swap, alternative.as_ref());
-        let (bids_recorded, valid) = (auction::are_recorded(self.recording, &name), swap.is_valid());
-        Rival {
-            node: name,
-            credits,
-            bids,
-            bids_recorded,
-            boost,
-            breaks: swap.breaks,
-            mends: swap.mends,
-            valid,
-            gain,
-            alternative,
-            why,
-        }
+        let alternative =
+            (rank < self.settings.alternatives).then(|| self.best_with(request, node)).flatten();
+        let (why, valid) = (self.why(request, node, &swap, alternative), swap.is_valid());
+        let Holder { node, credits, bids, boost } = self.holder(request, node);
+        let bids_recorded = auction::are_recorded(self.recording, &node);
+        let (breaks, mends, gain) = (swap.breaks, swap.mends, swap.gain.map(Credits::to_f64));
+        Rival { node, credits, bids, bids_recorded, boost, breaks, mends, valid, gain, alternative, why }
     }
 
     /// The best stitching of the part in which only this container node may hold the request node.
     fn best_with(&self, request: RequestId, node: ContainerId) -> Option<Alternative> {
         let pinned = swap::pinned(&self.instance, request, node);
         let solved = exact::solve(&pinned, Limits::time(self.settings.time));
-        let solved = solved.parts.get(self.part)?;
+        let solved = solved.parts.get(self.component)?;
         solved.violations.is_empty().then(|| Alternative {
             stitched: solved.stitching.stitched(),
             welfare: solved.welfare.to_f64(),

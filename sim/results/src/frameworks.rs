@@ -7,14 +7,13 @@ use std::path::Path;
 use huddle_problem::framework::{Framework, FrameworkOutcome, Moment, QueuedJob, RatioCourse, Stint};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
-use huddle_record::frameworks::{
-    FrameworkSummary, HostFigures, MomentRecord, QueuedRecord, RatioFigures, Waits,
-};
-use huddle_record::jobs::JobCounts;
+use huddle_record::file::write_rows;
+use huddle_record::frameworks::*;
 use indexmap::IndexMap;
+use itertools::{Itertools, izip};
 
-use crate::files::write_table;
-use crate::jobs::{milliseconds, stays};
+use crate::jobs::{counts, stays};
+use crate::{milliseconds, percentile};
 
 const DAY: f64 = 86_400.0;
 
@@ -24,36 +23,13 @@ pub fn summarise(frameworks: &[Framework], outcome: &JobsOutcome) -> IndexMap<St
         return IndexMap::new();
     }
     let hosts = hosts(frameworks.len(), outcome);
-    let found = frameworks.iter().zip(&outcome.frameworks).zip(hosts);
-    let summary = |((framework, found), hosts): ((&Framework, &FrameworkOutcome), HostFigures)| {
-        let counted = |is: fn(JobState) -> bool| found.jobs.iter().filter(|job| is(job.state)).count() as u64;
-        let jobs = JobCounts {
-            arrived: found.jobs.len() as u64,
-            running: counted(|state| state == JobState::Running),
-            waiting: counted(|state| state == JobState::Waiting),
-            finished: counted(|state| state == JobState::Finished),
-            refused: counted(JobState::is_refused),
-            lost: counted(|state| state == JobState::Lost),
-        };
+    let summaries = izip!(frameworks, &outcome.frameworks, hosts).map(|(framework, found, hosts)| {
+        let jobs = counts(found.jobs.iter().map(|job| job.state));
         let ratio = ratio(framework.controller.target(), found, outcome.ended_at);
-        (
-            framework.name.to_string(),
-            FrameworkSummary { jobs, wait_s: waits(found, outcome.ended_at), hosts, ratio },
-        )
-    };
-    found.map(summary).collect()
-}
-
-/// A notice for each framework whose jobs would wait for ever.
-pub fn stuck(frameworks: &[Framework], outcome: &JobsOutcome) -> Vec<String> {
-    let notice = |(framework, found): (&Framework, &FrameworkOutcome)| {
-        let waiting = found.jobs.iter().filter(|job| job.state == JobState::Waiting).count();
-        let name = &framework.name;
-        (waiting > 0).then(|| {
-            format!("{waiting} jobs of {name} would wait for ever: it takes no hosts for them any more.")
-        })
-    };
-    frameworks.iter().zip(&outcome.frameworks).filter_map(notice).collect()
+        let summary = FrameworkSummary { jobs, wait_s: waits(found, outcome.ended_at), hosts, ratio };
+        (framework.name.to_string(), summary)
+    });
+    summaries.collect()
 }
 
 fn seconds(nanos: Nanos) -> f64 {
@@ -64,21 +40,16 @@ fn waits(found: &FrameworkOutcome, now: Nanos) -> Option<Waits> {
     // Without those that still wait, a queue that grows without end would look short.
     let until = |job: &QueuedJob| job.started.or_else(|| (job.state == JobState::Waiting).then_some(now));
     let waited = found.jobs.iter().filter_map(|job| Some(until(job)?.saturating_sub(job.job.arrives)));
-    let mut waited: Vec<Nanos> = waited.collect();
-    waited.sort_unstable();
-    let last = waited.len().checked_sub(1)?;
-    // The smallest wait that so many jobs do not exceed.
-    let quantile = |percent: usize| seconds(waited[(waited.len() * percent).div_ceil(100).max(1) - 1]);
-    let mean = waited.iter().map(|wait| seconds(*wait)).sum::<f64>() / (last + 1) as f64;
-    Some(Waits { mean, median: quantile(50), p99: quantile(99) })
+    let waited = waited.sorted_unstable().map(seconds).collect_vec();
+    let mean = waited.iter().sum::<f64>() / waited.len() as f64;
+    Some(Waits { mean, median: percentile(&waited, 50)?, p99: percentile(&waited, 99)? })
 }
 
 /// The figures of hosts, as the cluster reports them: each is a job whose kind is the position of its framework.
 fn hosts(frameworks: usize, outcome: &JobsOutcome) -> Vec<HostFigures> {
     let mut all = vec![HostFigures::default(); frameworks];
-    let of = |job: u32| outcome.jobs[job as usize].job.kind as usize;
     for stay in stays(outcome) {
-        let hosts = &mut all[of(stay.job)];
+        let hosts = &mut all[outcome.jobs[stay.job as usize].job.kind as usize];
         hosts.taken += 1;
         hosts.returned += u64::from(stay.ended < Nanos::MAX);
         hosts.hours += seconds(stay.ended.min(outcome.ended_at) - stay.started) / 3_600.0;
@@ -137,7 +108,7 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
             state: job.state.name().to_owned(),
         })
     });
-    write_table(&folder.join(huddle_record::frameworks::QUEUE_FILE_NAME), jobs)?;
+    write_rows(&folder.join(QUEUE_FILE_NAME), jobs)?;
     let moments = all().flat_map(|(framework, found)| {
         found.course.iter().map(|moment| MomentRecord {
             framework: framework.name.to_string(),
@@ -149,20 +120,17 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
             ratio: moment.ratio,
         })
     });
-    write_table(&folder.join(huddle_record::frameworks::COURSE_FILE_NAME), moments)
+    write_rows(&folder.join(COURSE_FILE_NAME), moments)
 }
 
 /// Whether jobs ran only on hosts of their own framework, with as many as they need, and never two at once on a host. `patience` is the time
 /// within which an entry notices that a host is gone.
-pub(crate) fn jobs_on_own_hosts(
+pub fn jobs_on_own_hosts(
     frameworks: &[Framework],
     outcome: &JobsOutcome,
     patience: Nanos,
 ) -> Result<(), String> {
-    let mut held: HashMap<u32, Vec<(Nanos, Nanos)>> = HashMap::new();
-    for stay in stays(outcome) {
-        held.entry(stay.job).or_default().push((stay.started, stay.ended));
-    }
+    let held = stays(outcome).map(|stay| (stay.job, (stay.started, stay.ended))).into_group_map();
     let mut used: HashMap<u32, Vec<(Nanos, Nanos)>> = HashMap::new();
     for (number, (framework, found)) in frameworks.iter().zip(&outcome.frameworks).enumerate() {
         let name = &framework.name;
@@ -174,9 +142,8 @@ pub(crate) fn jobs_on_own_hosts(
             }
             for host in hosts {
                 let is_own = outcome.jobs[*host as usize].job.kind as usize == number;
-                let lasts =
-                    |(start, end): &(Nanos, Nanos)| start <= from && to <= end.saturating_add(patience);
-                if !is_own || !held.get(host).is_some_and(|held| held.iter().any(lasts)) {
+                let mut times = held.get(host).into_iter().flatten();
+                if !is_own || !times.any(|(start, end)| start <= from && to <= end.saturating_add(patience)) {
                     return Err(format!(
                         "job {job} of {name} runs on host {host}, which {name} does not hold"
                     ));
@@ -185,9 +152,8 @@ pub(crate) fn jobs_on_own_hosts(
             }
         }
     }
-    for (host, mut spans) in used {
-        spans.sort_unstable();
-        if spans.windows(2).any(|pair| pair[1].0 < pair[0].1) {
+    for (host, spans) in used {
+        if spans.iter().sorted_unstable().tuple_windows().any(|((_, end), (next, _))| next < end) {
             return Err(format!("two jobs run on host {host} at once"));
         }
     }

@@ -21,12 +21,10 @@
 //! ```
 #![forbid(unsafe_code)]
 
-mod begun;
 mod conditions;
 pub mod expectation;
 pub mod experiment;
 pub mod explanation;
-mod files;
 mod frameworks;
 mod jobs;
 mod mobility;
@@ -37,8 +35,24 @@ mod scope;
 mod summarise;
 mod writer;
 
-pub use begun::begun;
+use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
+use huddle_runtime::faults::FaultTimeline;
+
 pub use jobs::auctions;
 pub use scope::{Scope, UnknownNode};
-pub use summarise::{summarise, summarise_by};
+pub use summarise::{begun, summarise, summarise_by};
 pub use writer::RunWriter;
+
+fn milliseconds(time: Nanos) -> f64 {
+    time as f64 / MILLISECOND as f64
+}
+
+/// The smallest of some sorted values that so many percent of them do not exceed; `None` if there are none.
+fn percentile<T: Copy>(sorted: &[T], percent: usize) -> Option<T> {
+    sorted.get((sorted.len() * percent).div_ceil(100).max(1) - 1).copied()
+}
+
+/// What fails when in a run; `None` if the plan has no faults, or they cannot be carried out.
+fn fault_timeline(plan: &Plan, seed: u64) -> Option<FaultTimeline> {
+    (!plan.faults.is_empty()).then(|| FaultTimeline::new(plan, seed).ok()).flatten()
+}

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-use huddle_problem::mobility::{Clusters, Entity, HandOff, Mobility, MobilityOutcome, Signal, Term};
+use huddle_problem::mobility::{Clusters, Entity, HandOff, Mobility, MobilityOutcome, Signal};
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::plan::{MILLISECOND, Nanos};
-use huddle_record::mobility::{
-    HandOffRecord, MapRecord, MobilityRecording, MobilitySummary, Spot, TermRecord, Way,
-};
+use huddle_problem::plan::Nanos;
+use huddle_record::file::{write_json, write_rows};
+use huddle_record::mobility::*;
+use itertools::Itertools;
 
-use crate::files::{write_json, write_table};
+use crate::milliseconds;
 
 /// Clusters that an entity hears less strongly than this, compared with the best, are left out of the map: with few entities, and with
 /// more than [`FEW`], whose lines would hide each other.
@@ -25,10 +25,18 @@ pub fn summarise(container: &Container, mobility: &Mobility, outcome: &MobilityO
     let obeyed: Nanos = outcome.terms.iter().flatten().map(|term| term.to - term.from).sum();
     let on_the_way: Nanos = mobility.entities.iter().map(|entity| entity.takes()).sum();
     let undone = hand_offs.windows(2).filter(|pair| is_undone(&pair[0], &pair[1])).count();
-    let name = |node: ContainerId| container.name(node).to_owned();
+    let leader_of = container.nodes().zip(outcome.clusters[0].leader_of.iter());
+    let record = |hand_off: &HandOff| HandOffRecord {
+        entity: mobility.entities[hand_off.entity].name.to_string(),
+        from: container.name(hand_off.from).to_owned(),
+        to: container.name(hand_off.to).to_owned(),
+        at_ms: milliseconds(hand_off.at),
+        x: hand_off.place.x,
+        y: hand_off.place.y,
+    };
     MobilitySummary {
         entities: mobility.entities.len(),
-        leaders: leaders(&outcome.clusters[0]),
+        leaders: leader_of.filter(|(node, leader)| **leader == Some(*node)).count(),
         km,
         hand_offs_per_km: (km > 0.0).then_some(hand_offs.len() as f64 / km),
         undone: (!hand_offs.is_empty()).then_some(undone as f64 / hand_offs.len() as f64),
@@ -36,32 +44,13 @@ pub fn summarise(container: &Container, mobility: &Mobility, outcome: &MobilityO
         two_leaders_ms: milliseconds(outcome.under_two_leaders),
         no_leader_ms: milliseconds(on_the_way - obeyed),
         election_messages: outcome.messages,
-        hand_offs: hand_offs
-            .iter()
-            .map(|hand_off| HandOffRecord {
-                entity: mobility.entities[hand_off.entity].name.to_string(),
-                from: name(hand_off.from),
-                to: name(hand_off.to),
-                at_ms: milliseconds(hand_off.at),
-                x: hand_off.place.x,
-                y: hand_off.place.y,
-            })
-            .collect(),
+        hand_offs: hand_offs.iter().map(record).collect(),
     }
 }
 
 fn is_undone(one: &HandOff, next: &HandOff) -> bool {
     let is_soon = next.at.saturating_sub(one.at) <= MobilityOutcome::UNDONE_WITHIN;
     one.entity == next.entity && next.to == one.from && is_soon
-}
-
-fn leaders(clusters: &Clusters) -> usize {
-    let leads = |(node, leader): &(usize, &Option<ContainerId>)| **leader == Some(ContainerId::at(*node));
-    clusters.leader_of.iter().enumerate().filter(leads).count()
-}
-
-fn milliseconds(nanos: Nanos) -> f64 {
-    nanos as f64 / MILLISECOND as f64
 }
 
 /// Writes the files of entities into the folder of a run.
@@ -82,51 +71,40 @@ pub fn write(
             to_ms: milliseconds(term.to),
         })
     });
-    write_table(&folder.join(MobilityRecording::TERMS_FILE_NAME), terms)?;
+    write_rows(&folder.join(MobilityRecording::TERMS_FILE_NAME), terms)?;
     write_json(&folder.join(MobilityRecording::MAP_FILE_NAME), &map(container, mobility, outcome))
 }
 
 /// The moment of the map: the hand-off in the middle of all, or half of the time without any.
 fn moment(mobility: &Mobility, outcome: &MobilityOutcome) -> Nanos {
-    let mut times: Vec<Nanos> =
-        outcome.hand_offs(&mobility.entities).iter().map(|hand_off| hand_off.at).collect();
-    let middle = times.len() / 2;
-    match times.is_empty() {
-        true => mobility.ends() / 2,
-        false => *times.select_nth_unstable(middle).1,
-    }
+    let times = outcome.hand_offs(&mobility.entities).into_iter().map(|hand_off| hand_off.at);
+    let (middle, mut times) = (times.len() / 2, times.sorted_unstable());
+    times.nth(middle).unwrap_or(mobility.ends() / 2)
 }
 
 fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) -> MapRecord {
     let at = moment(mobility, outcome);
     let clusters = outcome.clusters.partition_point(|clusters| clusters.from <= at);
     let leader_of = &outcome.clusters[clusters.max(1) - 1].leader_of;
-    let leader_name = |leader: Option<ContainerId>| leader.map(|leader| container.name(leader).to_owned());
+    let spot = |name: &str, (x, y), leader: Option<ContainerId>| {
+        let leader = leader.map(|leader| container.name(leader).to_owned());
+        Spot { name: name.to_owned(), x, y, leader }
+    };
     let placed = container.nodes().zip(&mobility.places);
     let placed: Vec<_> = placed.filter_map(|(node, place)| Some((node, (*place)?))).collect();
     let mut position = vec![None; container.len()];
     placed.iter().enumerate().for_each(|(number, (node, _))| position[node.index()] = Some(number));
     let mut map = MapRecord { at_ms: milliseconds(at), ..MapRecord::default() };
-    map.nodes = placed
-        .iter()
-        .map(|(node, place)| Spot {
-            name: container.name(*node).to_owned(),
-            x: place.x,
-            y: place.y,
-            leader: leader_name(leader_of[node.index()]),
-        })
-        .collect();
+    for (node, place) in &placed {
+        map.nodes.push(spot(container.name(*node), (place.x, place.y), leader_of[node.index()]));
+    }
     map.ways = ways(&mobility.entities);
     map.leaders = leaders_over_time(outcome, &position);
     let ends = container.edges().iter().map(|edge| (position[edge.from.index()], position[edge.to.index()]));
     map.links = ends.filter_map(|(from, to)| Some((from?, to?))).collect();
     let faint = FAINT[usize::from(mobility.entities.len() > FEW)];
-    for (entity, terms) in mobility.entities.iter().zip(&outcome.terms) {
-        if !entity.is_there(at) {
-            continue;
-        }
+    for (entity, terms) in mobility.entities.iter().zip(&outcome.terms).filter(|(it, _)| it.is_there(at)) {
         let place = entity.place(at);
-        let obeyed = |term: &&Term| term.from <= at && at < term.to;
         let heard = placed.iter().enumerate().filter_map(|(number, (node, mast))| {
             let distance = place.distance(*mast);
             (distance <= mobility.obedience.range).then_some(())?;
@@ -147,12 +125,8 @@ fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) ->
         }
         let lines = best.into_values().map(|(node, strength)| (map.entities.len(), node, strength));
         map.affinities.extend(lines);
-        map.entities.push(Spot {
-            name: entity.name.to_string(),
-            x: place.x,
-            y: place.y,
-            leader: leader_name(terms.iter().find(obeyed).map(|term| term.leader)),
-        });
+        let leader = terms.iter().find(|term| (term.from..term.to).contains(&at)).map(|term| term.leader);
+        map.entities.push(spot(&entity.name, (place.x, place.y), leader));
     }
     map
 }

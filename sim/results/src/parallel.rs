@@ -1,10 +1,9 @@
 //! Runs a function for many numbers on several threads, and takes the results in order.
 
-use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::mpsc;
 
-use parking_lot::{Condvar, Mutex};
+use parking_lot::Mutex;
 
 /// How far work may run ahead of the results taken, per thread. Early results wait in memory.
 const AHEAD_PER_THREAD: u64 = 64;
@@ -25,93 +24,25 @@ pub fn in_order<T: Send>(
         let _ = (0..count).take_while(|_| !stopped()).try_for_each(|number| take(work(number)));
         return;
     }
-    let queue = Queue::new(count, AHEAD_PER_THREAD * threads as u64);
-    let (sender, results) = mpsc::channel();
+    // Each piece of work has a channel for its result. These channels wait in a queue of limited length, in the order of the numbers.
+    let (queue, pending) = mpsc::sync_channel(AHEAD_PER_THREAD as usize * threads - 1);
+    let numbers = Mutex::new(0..count);
     std::thread::scope(|scope| {
-        // If this thread panics, the others must not wait for their results to be taken.
-        let _closing = CloseOnPanic(&queue);
-        for _ in 0..threads {
-            let (sender, queue, stopped, work) = (sender.clone(), &queue, &stopped, &work);
+        for queue in std::iter::repeat_n(queue, threads) {
+            let (numbers, stopped, work) = (&numbers, &stopped, &work);
+            let next = move || {
+                let (mut numbers, (sender, result)) = (numbers.lock(), mpsc::sync_channel(1));
+                let number = numbers.next()?;
+                (queue.send(result).is_ok() && !stopped()).then_some((number, sender))
+            };
+            // Sending fails only if no more results are taken.
             scope.spawn(move || {
-                let _closing = CloseOnPanic(queue);
-                while let Some(number) = queue.next(stopped) {
-                    // The receiver is only gone if the calling thread has panicked.
-                    let _ = sender.send((number, work(number)));
-                }
+                std::iter::from_fn(next).try_for_each(|(number, sender)| sender.send(work(number)).ok())
             });
         }
-        drop(sender);
-        let mut early = BTreeMap::new();
-        let mut wanted = 0;
-        let mut is_broken = false;
-        for (number, result) in results {
-            early.insert(number, result);
-            while let Some(result) = early.remove(&wanted) {
-                wanted += 1;
-                if !is_broken && take(result).is_break() {
-                    is_broken = true;
-                    queue.close();
-                }
-                queue.taken(wanted);
-            }
-        }
+        // A result is missing if its work has not begun or has panicked. When the queue is dropped, all threads end.
+        let _ = pending.into_iter().map_while(|result| result.recv().ok()).try_for_each(take);
     });
-}
-
-/// The numbers that are still to be worked on.
-struct Queue {
-    state: Mutex<State>,
-    moved: Condvar,
-    count: u64,
-    ahead: u64,
-}
-
-#[derive(Default)]
-struct State {
-    next: u64,
-    taken: u64,
-    closed: bool,
-}
-
-impl Queue {
-    fn new(count: u64, ahead: u64) -> Self {
-        Self { state: Mutex::default(), moved: Condvar::new(), count, ahead }
-    }
-
-    /// The next number, once enough results have been taken; `None` if no more work begins.
-    fn next(&self, stopped: impl Fn() -> bool) -> Option<u64> {
-        let mut state = self.state.lock();
-        while !state.closed && !stopped() && state.next < self.count && state.next >= state.taken + self.ahead
-        {
-            self.moved.wait(&mut state);
-        }
-        let goes_on = !state.closed && !stopped() && state.next < self.count;
-        goes_on.then(|| {
-            state.next += 1;
-            state.next - 1
-        })
-    }
-
-    fn taken(&self, taken: u64) {
-        self.state.lock().taken = taken;
-        self.moved.notify_all();
-    }
-
-    fn close(&self) {
-        self.state.lock().closed = true;
-        self.moved.notify_all();
-    }
-}
-
-/// Lets the other threads end when one panics, because its result will never come.
-struct CloseOnPanic<'a>(&'a Queue);
-
-impl Drop for CloseOnPanic<'_> {
-    fn drop(&mut self) {
-        if std::thread::panicking() {
-            self.0.close();
-        }
-    }
 }
 
 #[cfg(test)]

@@ -14,36 +14,43 @@
 //!
 //! The first two imply that only its bidder changes a bid: another node that changed it would claim credits that nobody bid.
 
-mod bids;
-mod claims;
-mod silence;
-mod states;
 #[cfg(test)]
 mod tests;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use huddle_problem::event::{Event, EventKind, Observer};
+use huddle_problem::model::{ContainerId, Credits, RequestId};
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::StrategySpec;
-use huddle_problem::plan::Plan;
+use huddle_problem::plan::{Nanos, Plan};
 use huddle_record::PropertySummary;
 use huddle_runtime::faults::{FaultTimeline, Judged};
 
-use self::bids::Bids;
-use self::claims::Claims;
-use self::silence::Silence;
-use self::states::States;
+/// A bidder, a request node, and the credits.
+type Bid = (ContainerId, RequestId, Credits);
 
-/// Observes a run with one checker per invariant.
-#[derive(Debug)]
+/// Observes a run, and checks each invariant with one function.
+#[derive(Debug, Default)]
 pub struct Properties {
-    bids: Bids,
-    claims: Claims,
-    silence: Silence,
-    states: States,
-    judged: Judged,
-    one_outcome: bool,
+    /// The nodes that must agree at the end, if the strategy promises that.
+    must_agree: Option<Judged>,
+    incarnations: BTreeMap<ContainerId, u16>,
+    /// The newest incarnation and version of every bid.
+    versions: BTreeMap<(ContainerId, RequestId), (u16, u32)>,
+    /// The first version or incarnation that did not rise.
+    fallen: Option<String>,
+    announced: BTreeSet<Bid>,
+    /// Claims without a bid so far, with the node that first made each. A live run may report a claim before its bid if both happen at
+    /// the same time on two cores.
+    unfounded: BTreeMap<Bid, ContainerId>,
+    /// The number of messages in flight on each directed link.
+    in_flight: BTreeMap<(ContainerId, ContainerId), i64>,
+    sent: u64,
+    latest: Nanos,
+    /// The last fingerprint of every node's shared state; `None` until it first changes.
+    fingerprints: Vec<Option<u64>>,
 }
 
 impl Properties {
@@ -57,58 +64,100 @@ impl Properties {
             true => Judged::all(container),
             false => FaultTimeline::new(plan, seed)?.judged().clone(),
         };
-        Ok(Self {
-            bids: Bids::default(),
-            claims: Claims::default(),
-            silence: Silence::default(),
-            states: States::new(container.len()),
-            judged,
-            one_outcome: spec.one_outcome,
-        })
+        let fingerprints = vec![None; container.len()];
+        Ok(Self { must_agree: spec.one_outcome.then_some(judged), fingerprints, ..Self::default() })
     }
 
     /// The verdicts in the order of the table above, without properties that do not apply.
     pub fn verdicts(&self, outcome: &Outcome) -> Vec<PropertySummary> {
-        let is_silent = matches!(outcome.verdict, Verdict::Converged | Verdict::Disagreement);
-        let verdict = |name: &str, broken: Option<String>| PropertySummary {
-            name: name.to_owned(),
-            ok: broken.is_none(),
-            message: broken.unwrap_or_default(),
-        };
-        let mut verdicts = vec![
-            verdict("versions_rise", self.bids.broken()),
-            verdict("claims_are_bid", self.claims.broken()),
-        ];
-        if is_silent {
-            verdicts.push(verdict("silence_is_real", self.silence.broken(outcome)));
+        let mut broken =
+            vec![("versions_rise", self.fallen.clone()), ("claims_are_bid", self.claim_without_bid())];
+        if matches!(outcome.verdict, Verdict::Converged | Verdict::Disagreement) {
+            broken.push(("silence_is_real", self.false_silence(outcome)));
+            if let Some(judged) = &self.must_agree {
+                let views = "nodes of one part end with different views".to_owned();
+                broken.push(("one_outcome", (outcome.verdict == Verdict::Disagreement).then_some(views)));
+                broken.push(("shared_state_is_equal", self.different_states(judged)));
+            }
         }
-        if is_silent && self.one_outcome {
-            let disagrees = (outcome.verdict == Verdict::Disagreement)
-                .then(|| "nodes of one part end with different views".to_owned());
-            verdicts.push(verdict("one_outcome", disagrees));
-            verdicts.push(verdict("shared_state_is_equal", self.states.broken(&self.judged)));
+        broken.into_iter().map(|(name, why)| PropertySummary::new(name, why.map_or(Ok(()), Err))).collect()
+    }
+
+    fn claim_without_bid(&self) -> Option<String> {
+        let ((holder, request, credits), node) = self.unfounded.first_key_value()?;
+        Some(format!(
+            "node {node} names {holder} for {request} with {credits} credits, which {holder} never bid"
+        ))
+    }
+
+    /// What contradicts the end of the run.
+    fn false_silence(&self, outcome: &Outcome) -> Option<String> {
+        if let Some(((from, to), count)) = self.in_flight.iter().find(|(_, count)| **count != 0) {
+            return Some(format!(
+                "from node {from} to {to}, {count} more messages were sent than arrived or were lost"
+            ));
         }
-        verdicts
+        if self.sent != outcome.messages {
+            return Some(format!("{} messages were observed, {} were counted", self.sent, outcome.messages));
+        }
+        let (latest, end) = (self.latest, outcome.request().quiescent_at?);
+        (latest > end)
+            .then(|| format!("something happened at {latest} ns, but the run was quiescent at {end} ns"))
+    }
+
+    /// Two nodes of one component whose shared states differ. Events only tell a state when it changes. Nodes whose state never changed
+    /// are left out: others may have returned to that same state after a fault. Their views are still compared, in `one_outcome`.
+    fn different_states(&self, judged: &Judged) -> Option<String> {
+        judged.parts().iter().find_map(|nodes| {
+            let mut states = nodes.iter().filter_map(|node| Some((node, self.fingerprints[node.index()]?)));
+            let (first, state) = states.next()?;
+            let (other, _) = states.find(|(_, other)| *other != state)?;
+            Some(format!("nodes {first} and {other} of one part have different shared states"))
+        })
+    }
+
+    fn change_bid(&mut self, node: ContainerId, request: RequestId, version: u32) {
+        let version = (self.incarnations.get(&node).copied().unwrap_or(0), version);
+        if let Some(before) = self.versions.insert((node, request), version).filter(|old| *old >= version) {
+            self.fallen.get_or_insert(format!(
+                "node {node} bids on {request} with version {version:?} after {before:?}"
+            ));
+        }
+    }
+
+    fn restart(&mut self, node: ContainerId, now: u16) {
+        let before = self.incarnations.insert(node, now).unwrap_or(0);
+        if now < before {
+            self.fallen.get_or_insert(format!("the incarnation of node {node} falls from {before} to {now}"));
+        }
+        // A new incarnation starts with an empty state.
+        self.fingerprints[node.index()].take_if(|_| now != before);
     }
 }
 
 impl Observer for Properties {
-    fn observe(&mut self, event: &Event) -> io::Result<()> {
-        self.silence.observe(event);
-        match event.kind {
+    fn observe(&mut self, &Event { at, node, kind }: &Event) -> io::Result<()> {
+        self.latest = self.latest.max(at);
+        match kind {
             EventKind::Bid { request, credits, version } => {
-                self.bids.raise(event.node, request, version);
-                self.claims.bid(event.node, request, credits);
+                self.change_bid(node, request, version);
+                self.announced.insert((node, request, credits));
+                self.unfounded.remove(&(node, request, credits));
             }
-            EventKind::BidWithdrawn { request, version } => self.bids.raise(event.node, request, version),
-            EventKind::Assigned { request, holder: Some(holder), credits } => {
-                self.claims.claim(event.node, request, holder, credits);
+            EventKind::BidWithdrawn { request, version } => self.change_bid(node, request, version),
+            EventKind::Assigned { request, holder: Some(holder), credits }
+                if !self.announced.contains(&(holder, request, credits)) =>
+            {
+                self.unfounded.entry((holder, request, credits)).or_insert(node);
             }
-            EventKind::StateChanged { fingerprint } => self.states.change(event.node, fingerprint),
-            EventKind::Restarted { incarnation } => {
-                self.bids.restart(event.node, incarnation);
-                self.states.restart(event.node, incarnation);
+            EventKind::Sent { to, .. } | EventKind::Doubled { to, .. } => {
+                self.sent += u64::from(matches!(kind, EventKind::Sent { .. }));
+                *self.in_flight.entry((node, to)).or_default() += 1;
             }
+            EventKind::Lost { to, .. } => *self.in_flight.entry((node, to)).or_default() -= 1,
+            EventKind::Delivered { from, .. } => *self.in_flight.entry((from, node)).or_default() -= 1,
+            EventKind::StateChanged { fingerprint } => self.fingerprints[node.index()] = Some(fingerprint),
+            EventKind::Restarted { incarnation } => self.restart(node, incarnation),
             _ => {}
         }
         Ok(())

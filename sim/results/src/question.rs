@@ -47,7 +47,7 @@ mod shrink;
 mod upgrade;
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::io;
 use std::ops::ControlFlow;
 
@@ -60,6 +60,7 @@ use huddle_problem::workload::{Job, WhenFull, Workload};
 use huddle_runtime::{Control, Registry};
 use huddle_scenario::directory::{Directory, Owner};
 use indexmap::IndexMap;
+use itertools::Itertools;
 
 use crate::parallel::in_order;
 
@@ -111,7 +112,7 @@ impl<'a> Cluster<'a> {
     /// # Errors
     /// [`io::ErrorKind::InvalidInput`] if the plan has no jobs of its own.
     pub fn new(
-        plan: Plan,
+        mut plan: Plan,
         directory: Directory,
         registry: &'a Registry,
         control: &'a Control,
@@ -124,12 +125,8 @@ impl<'a> Cluster<'a> {
         };
         let jobs = workload.jobs(&plan.instance.container, plan.run.seed).into_iter();
         let jobs = jobs.map(|job| Job { arrives: 0, runs: None, ..job }).collect();
-        let mut plan = Plan {
-            bidding: Bidding::of_jobs(),
-            network: Network::default(),
-            faults: Faults::default(),
-            ..plan
-        };
+        (plan.bidding, plan.network, plan.faults) =
+            (Bidding::of_jobs(), Network::default(), Faults::default());
         plan.run.runtime = RuntimeKind::Virtual;
         plan.run.until = Limits { time: Nanos::MAX, ..Limits::default() };
         let workload = plan.workload_mut();
@@ -162,12 +159,6 @@ impl<'a> Cluster<'a> {
         (0..self.workload().kinds.len()).find(|kind| kinds.contains(self.kind(*kind)))
     }
 
-    /// Kinds of objects that could change an answer, but of which there are none. Disruption budgets only matter to upgrades.
-    fn missing(&self) -> Vec<String> {
-        let kinds = self.directory.missing.iter();
-        kinds.filter(|kind| *kind != "PodDisruptionBudget").cloned().collect()
-    }
-
     fn workload(&self) -> &Workload {
         self.plan.workload().expect("a cluster has jobs")
     }
@@ -175,14 +166,13 @@ impl<'a> Cluster<'a> {
     fn plan(&self, variant: &Variant) -> Plan {
         let mut plan = self.plan.clone();
         plan.faults.events.clone_from(&variant.events);
-        let mut jobs: Vec<(usize, Job)> = self.jobs.iter().copied().enumerate().collect();
         let workload = plan.workload_mut();
-        jobs.sort_by_cached_key(|(number, job)| {
-            let drawn = || draw(variant.order, Purpose::JobOrder, *number as u64, 0);
-            let place = if variant.order == 0 { 0 } else { drawn() };
-            (Reverse(workload.kinds[job.kind as usize].priority), place, *number)
+        let jobs = self.jobs.iter().zip(0..).sorted_by_cached_key(|(job, number)| {
+            let turn =
+                if variant.order == 0 { 0 } else { draw(variant.order, Purpose::JobOrder, *number, 0) };
+            (Reverse(workload.kinds[job.kind as usize].priority), turn, *number)
         });
-        let mut jobs: Vec<Job> = jobs.into_iter().map(|(_, job)| job).collect();
+        let mut jobs = jobs.map(|(job, _)| *job).collect_vec();
         if let Some((kind, copies)) = variant.more {
             workload.kinds[kind].preempts = false;
             let entry = ContainerId(0);
@@ -208,46 +198,46 @@ impl<'a> Cluster<'a> {
         if running == settled && before.interrupted.is_empty() { 1 } else { ORDERS }
     }
 
-    /// Runs a variant in several orders at once. `take` gets what was seen in each, first that in order 0, and may end the search.
-    fn try_orders<T: Send>(
-        &self,
-        orders: u64,
-        variant: impl Fn(u64) -> Variant + Sync,
-        see: impl Fn(&JobsOutcome) -> T + Sync,
-        mut take: impl FnMut(T) -> ControlFlow<()>,
-    ) -> io::Result<()> {
-        let threads = std::thread::available_parallelism().map_or(1, usize::from);
-        let work = |order| self.run(&Variant { order, ..variant(order) }).map(|outcome| see(&outcome));
-        let mut ended = Ok(());
-        in_order(
-            orders,
-            threads,
-            || false,
-            work,
-            |seen| match seen {
-                Ok(seen) => take(seen),
-                Err(error) => {
-                    ended = Err(error);
-                    ControlFlow::Break(())
-                }
-            },
-        );
-        ended
-    }
-
-    /// What was seen in each order.
+    /// Runs a variant in several orders at once, and returns what was seen in each. Nothing more is tried after an order in which `see`
+    /// gives `None`.
     fn in_orders<T: Send>(
         &self,
         orders: u64,
         variant: impl Fn(u64) -> Variant + Sync,
-        see: impl Fn(&JobsOutcome) -> T + Sync,
+        see: impl Fn(&JobsOutcome) -> Option<T> + Sync,
     ) -> io::Result<Vec<T>> {
+        let threads = std::thread::available_parallelism().map_or(1, usize::from);
+        let work = |order| self.run(&Variant { order, ..variant(order) }).map(|outcome| see(&outcome));
         let mut all = Vec::new();
-        self.try_orders(orders, variant, see, |seen| {
-            all.push(seen);
-            ControlFlow::Continue(())
-        })?;
-        Ok(all)
+        let take = |seen: io::Result<Option<T>>| {
+            let goes_on = matches!(seen, Ok(Some(_)));
+            all.extend(seen.transpose());
+            if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        };
+        in_order(orders, threads, || false, work, take);
+        all.into_iter().collect()
+    }
+
+    /// The answer in words with its cases. `alike` tells for each order whether it ends as the answer says.
+    fn answer(
+        &self,
+        [question, counted]: [&str; 2],
+        answer: String,
+        cases: Vec<Case>,
+        alike: &[bool],
+    ) -> Answer {
+        // Of the kinds of objects that the cluster has none of, disruption budgets only matter to upgrades.
+        let matters = |kind: &&String| question == "upgrade" || *kind != "PodDisruptionBudget";
+        Answer {
+            question: question.to_owned(),
+            yes: cases.iter().all(|case| case.yes),
+            answer,
+            counted: counted.to_owned(),
+            cases,
+            orders: alike.len() as u64,
+            alike: alike.iter().filter(|is_alike| **is_alike).count() as u64,
+            missing: self.directory.missing.iter().filter(matters).cloned().collect(),
+        }
     }
 
     /// Puts jobs into groups that belong together and have the same trouble, the largest first.
@@ -259,12 +249,9 @@ impl<'a> Cluster<'a> {
             numbers.push(*copies);
             *copies += 1;
         }
-        let mut by_kind: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
-        for job in jobs {
-            by_kind.entry(outcome.jobs[job].job.kind as usize).or_default().push(job);
-        }
+        let by_kind = jobs.into_iter().into_group_map_by(|job| outcome.jobs[*job].job.kind as usize);
         let mut groups: IndexMap<(String, String), Group> = IndexMap::new();
-        for (kind, jobs) in by_kind {
+        for (kind, jobs) in by_kind.into_iter().sorted() {
             // All jobs of a kind have the same trouble.
             let (owner, refusal) = (self.owner(kind), outcome.refusal(jobs[0]));
             let why = refusal.map_or_else(String::new, ToString::to_string);
@@ -279,16 +266,14 @@ impl<'a> Cluster<'a> {
             group.count += jobs.len() as u64;
             group.names.extend(jobs.iter().filter_map(|job| owner.pods.get(numbers[*job])).cloned());
         }
-        let mut groups: Vec<Group> = groups.into_values().collect();
-        groups.iter_mut().for_each(|group| group.names.sort());
-        groups.sort_by(|one, other| other.count.cmp(&one.count).then_with(|| one.of.cmp(&other.of)));
-        groups
+        groups.values_mut().for_each(|group| group.names.sort());
+        groups.into_values().sorted_by_key(|group| (Reverse(group.count), group.of.clone())).collect()
     }
 }
 
-/// The first order in which most is wrong.
-fn worst<T>(seen: &[T], wrong: impl Fn(&T) -> usize) -> usize {
-    (0..seen.len()).rev().max_by_key(|order| wrong(&seen[*order])).unwrap_or(0)
+/// The first order in which most is wrong, and what was seen in it.
+fn worst<T>(seen: &[T], wrong: impl Fn(&T) -> usize) -> (u64, &T) {
+    (0..).zip(seen).min_by_key(|(_, seen)| Reverse(wrong(seen))).expect("some order was tried")
 }
 
 /// These nodes stop, and come back after a while if they do.

@@ -1,13 +1,14 @@
 //! Which nodes' events to record. The events of every node of a large container take gigabytes; a sample is often enough.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use fixedbitset::FixedBitSet;
 use huddle_problem::diagnostic::escaped;
 use huddle_problem::event::Event;
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::random::{self, Purpose};
+use huddle_problem::random::{Purpose, draw};
 use huddle_scenario::hint;
+use itertools::Itertools;
 
 /// Some nodes of a container.
 #[derive(Clone, Debug)]
@@ -31,12 +32,9 @@ pub struct UnknownNode {
 impl Scope {
     /// These nodes, which may repeat.
     pub fn of(container: &Container, nodes: impl IntoIterator<Item = ContainerId>) -> Self {
-        let mut nodes: Vec<ContainerId> = nodes.into_iter().collect();
-        nodes.sort_unstable();
-        nodes.dedup();
         let mut members = FixedBitSet::with_capacity(container.len());
-        members.extend(nodes.iter().map(|node| node.index()));
-        Self { nodes, members }
+        members.extend(nodes.into_iter().map(ContainerId::index));
+        Self { nodes: members.ones().map(ContainerId::at).collect(), members }
     }
 
     /// The nodes with these names; if several nodes share a name, the first.
@@ -44,34 +42,24 @@ impl Scope {
     /// # Errors
     /// When no node has one of the names.
     pub fn named(container: &Container, names: &[String]) -> Result<Self, UnknownNode> {
-        let mut missing: HashMap<&str, Option<ContainerId>> =
-            names.iter().map(|name| (name.as_str(), None)).collect();
-        for node in container.nodes().filter(|_| !names.is_empty()) {
-            if let Some(found) = missing.get_mut(container.name(node)) {
-                found.get_or_insert(node);
+        let wanted: HashSet<&str> = names.iter().map(String::as_str).collect();
+        let named = container.nodes().map(|node| (container.name(node), node));
+        let ids: HashMap<_, _> = named.filter(|(name, _)| wanted.contains(name)).into_grouping_map().min();
+        let unknown = |name: &String| {
+            let hint = hint(name, (0..container.len()).map(|node| container.name(ContainerId::at(node))));
+            UnknownNode {
+                name: name.clone(),
+                hint: hint.map_or_else(String::new, |hint| format!("; {hint}")),
             }
-        }
-        let found = names.iter().map(|name| {
-            missing[name.as_str()].ok_or_else(|| {
-                let hint = hint(name, (0..container.len()).map(|node| container.name(ContainerId::at(node))));
-                let hint = hint.map_or_else(String::new, |hint| format!("; {hint}"));
-                UnknownNode { name: name.clone(), hint }
-            })
-        });
-        Ok(Self::of(container, found.collect::<Result<Vec<_>, _>>()?))
+        };
+        let nodes = names.iter().map(|name| ids.get(&**name).copied().ok_or_else(|| unknown(name)));
+        nodes.process_results(|nodes| Self::of(container, nodes))
     }
 
     /// `count` nodes drawn at random, all equally likely, or every node if there are no more.
     pub fn drawn(container: &Container, count: usize, seed: u64) -> Self {
-        let mut drawn: Vec<(u64, ContainerId)> = container
-            .nodes()
-            .map(|node| (random::draw(seed, Purpose::Recording, u64::from(node.0), 0), node))
-            .collect();
-        if count < drawn.len() {
-            drawn.select_nth_unstable(count);
-            drawn.truncate(count);
-        }
-        Self::of(container, drawn.into_iter().map(|(_, node)| node))
+        let chance = |node: &ContainerId| (draw(seed, Purpose::Recording, u64::from(node.0), 0), *node);
+        Self::of(container, container.nodes().k_smallest_by_key(count.min(container.len()), chance))
     }
 
     /// The nodes in order.
@@ -121,9 +109,8 @@ mod tests {
 
     #[test]
     fn events_at_a_node_and_messages_to_and_from_it_are_covered() {
-        let container = container(70);
         let [one, other, third] = [ContainerId(69), ContainerId(0), ContainerId(5)];
-        let scope = Scope::of(&container, [one, one]);
+        let scope = Scope::of(&container(70), [one, one]);
         assert_eq!(scope.nodes(), [one]);
         let covers = |node, kind| scope.covers(&Event { at: 0, node, kind });
         assert!(covers(one, EventKind::Started));

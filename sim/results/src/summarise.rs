@@ -1,24 +1,22 @@
 //! Turns the outcome of a run into the [`Summary`] that users read: names instead of positions, and a verdict on every
 //! condition, validator and expectation.
 
-use std::collections::BTreeSet;
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use huddle_agent::strategy::QRouting;
-use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching};
+use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Violation};
 use huddle_problem::outcome::{Cycle, Outcome, PartOutcome, Placed, RequestOutcome};
-use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
-use huddle_record::{
-    Change, CycleChange, CycleSummary, Disturbance, Measured, PartSummary, PlacedSummary, RequestSummary,
-    Summary, ValidatorSummary, ViolationSummary,
-};
-use huddle_runtime::faults::{FaultTimeline, Step};
+use huddle_problem::plan::{Nanos, Plan};
+use huddle_record::*;
+use huddle_runtime::faults::Step;
 use huddle_scenario::out_of_range;
 use indexmap::IndexMap;
+use itertools::{Itertools, chain};
 
 use crate::conditions::judge_conditions;
 use crate::expectation::Judge;
-use crate::{begun, jobs};
+use crate::{fault_timeline, jobs, milliseconds};
 
 /// Summarises one run of a plan, with verdicts on the headline stitching and on every expectation.
 ///
@@ -30,27 +28,18 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &Outcome, measured: Measured) 
 
 /// As [`summarise`], with a judge that other runs of the plan share.
 pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, measured: Measured) -> Summary {
-    let mut summary = summarise_unjudged(plan, seed, outcome, measured);
-    summary.expectations = judge.judge(plan, outcome, &summary);
-    summary
-}
-
-/// As [`summarise`], without expectations.
-pub fn summarise_unjudged(plan: &Plan, seed: u64, outcome: &Outcome, measured: Measured) -> Summary {
     let (placed, properties, notices) = match &outcome.placed {
         Placed::Request(request) => {
             let section = summarise_request(plan, request, outcome.messages);
             (PlacedSummary::Request(Box::new(section)), Vec::new(), notices_of(request, plan))
         }
         Placed::Jobs(found) => {
-            let section = jobs::summarise(plan, seed, found, (outcome.messages, outcome.bytes));
+            let section = jobs::summarise(plan, seed, found, outcome.messages, outcome.bytes);
             let notices = jobs::notices(plan, outcome.verdict, found);
             (PlacedSummary::Jobs(Box::new(section)), jobs::properties(plan, seed, found), notices)
         }
     };
-    let mut seen = BTreeSet::new();
-    let notices = plan.notices.iter().chain(&outcome.notices).chain(&notices);
-    Summary {
+    let mut summary = Summary {
         verdict: outcome.verdict.name().to_owned(),
         partial: outcome.partial,
         placed,
@@ -59,28 +48,60 @@ pub fn summarise_unjudged(plan: &Plan, seed: u64, outcome: &Outcome, measured: M
         messages_doubled: outcome.doubled,
         bytes: outcome.bytes,
         ended_at_ms: milliseconds(outcome.ended_at),
-        disturbances: disturbances(plan, seed, outcome.ended_at),
         properties,
-        notices: notices.filter(|notice| seen.insert(notice.as_str())).cloned().collect(),
+        notices: chain!(&plan.notices, &outcome.notices, &notices).unique().cloned().collect(),
         measured,
-        ..begun::summary(plan, seed)
+        ..planned(plan, seed, outcome.ended_at)
+    };
+    summary.expectations = judge.judge(plan, outcome, &summary);
+    summary
+}
+
+/// The recording of a run that has not begun: its page can show this, and grow from there. All that the run will find out is 0 or empty.
+pub fn begun(plan: &Plan, seed: u64) -> Recording {
+    let mut recording = Recording { summary: planned(plan, seed, Nanos::MAX), ..Recording::default() };
+    if let Some(workload) = plan.workload() {
+        recording.summary.placed = PlacedSummary::Jobs(Box::new(jobs::planned(workload)));
+        recording.jobs.replay.stage = jobs::stage(plan, seed);
+        return recording;
+    }
+    let (request, section) = (&plan.instance.request, recording.summary.request_mut());
+    section.auction = plan.bidding.auction.name().to_owned();
+    section.request_nodes = request.requested().count();
+    let course = |id| RequestCourse { name: request.name(id).to_owned(), ..RequestCourse::default() };
+    let course = CourseRecord { requests: request.ids().map(course).collect(), ..CourseRecord::default() };
+    Recording { course: Some(course), graph: GraphRecord::of(&plan.instance), ..recording }
+}
+
+/// What follows from the plan and the seed alone, up to a time.
+fn planned(plan: &Plan, seed: u64, until: Nanos) -> Summary {
+    let container = &plan.instance.container;
+    Summary {
+        scenario: plan.name.clone(),
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+        seed,
+        runtime: plan.run.runtime.name().to_owned(),
+        strategy: plan.bidding.strategy.clone(),
+        nodes: container.len(),
+        edges: container.edges().len(),
+        shortcuts: container.shortcuts().count(),
+        components: container.parts().len(),
+        disturbances: disturbances(plan, seed, until),
+        notices: plan.notices.clone(),
+        ..Summary::default()
     }
 }
 
 fn summarise_request(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> RequestSummary {
-    let instance = &*outcome.problem;
-    let container = &instance.container;
-    let headline = outcome.headline_part();
-    let stitching =
-        headline.map_or_else(|| Stitching::empty(instance.request.len()), |part| part.stitching.clone());
+    let (instance, links) = (&*outcome.problem, outcome.problem.container.link_pairs());
+    let headline = outcome.headline_part().map(|part| part.stitching.clone());
+    let stitching = headline.unwrap_or_else(|| Stitching::empty(instance.request.len()));
     let violations = violations(instance, &stitching);
     let is_needed = |request: &RequestId| {
         plan.bidding.strategy != QRouting::NAME || QRouting::needs(instance, &plan.bidding, *request)
     };
     let unstitched = instance.request.requested().filter(|request| stitching.get(*request).is_none());
-    let unstitched = unstitched.filter(is_needed);
-    let unstitched: Vec<String> =
-        unstitched.map(|request| instance.request.name(request).to_owned()).collect();
+    let unstitched = names(instance, unstitched.filter(is_needed));
     let request_nodes = instance.request.requested().count();
     RequestSummary {
         auction: plan.bidding.auction.name().to_owned(),
@@ -94,8 +115,7 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> Re
         conditions: judge_conditions(instance, &stitching),
         violations,
         validators: validators(instance, &stitching),
-        messages_per_edge: (container.link_pairs() > 0)
-            .then(|| messages as f64 / container.link_pairs() as f64),
+        messages_per_edge: (links > 0).then(|| messages as f64 / links as f64),
         hops: outcome.hops,
         flips: outcome.flips,
         agreement: outcome.agreement,
@@ -113,11 +133,8 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> Re
 }
 
 /// What happened to nodes and links until the end of the run.
-pub(crate) fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disturbance> {
-    let Some(schedule) = (!plan.faults.is_empty()).then(|| FaultTimeline::new(plan, seed).ok()).flatten()
-    else {
-        return Vec::new();
-    };
+fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disturbance> {
+    let Some(schedule) = fault_timeline(plan, seed) else { return Vec::new() };
     let nodes = schedule.steps().iter().filter_map(|step| {
         let what = match step.step {
             Step::Down { leaves: false } => Change::Crashes,
@@ -131,19 +148,11 @@ pub(crate) fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Distu
     let links = schedule.link_changes().into_iter().flat_map(|(at, (failed, mended))| {
         [(at, Change::Fail, None, failed), (at, Change::Work, None, mended)]
     });
-    let mut all: Vec<_> = nodes.chain(links.filter(|(.., links)| *links > 0)).collect();
-    all.retain(|(at, ..)| *at <= ended_at);
-    all.sort_by_key(|(at, ..)| *at);
-    let name = |node: ContainerId| plan.instance.container.name(node).to_owned();
-    all.into_iter()
-        .take(Summary::MOST_DISTURBANCES)
-        .map(|(at, what, node, links)| Disturbance {
-            at_ms: milliseconds(at),
-            what,
-            node: node.map(name),
-            links,
-        })
-        .collect()
+    let all = nodes.chain(links.filter(|(.., links)| *links > 0)).filter(|(at, ..)| *at <= ended_at);
+    let name = |node: Option<ContainerId>| node.map(|node| plan.instance.container.name(node).to_owned());
+    let named =
+        |(at, what, node, links)| Disturbance { at_ms: milliseconds(at), what, node: name(node), links };
+    all.sorted_by_key(|(at, ..)| *at).take(Summary::MOST_DISTURBANCES).map(named).collect()
 }
 
 fn cycle_summary(instance: &Instance, cycle: &Cycle) -> CycleSummary {
@@ -162,49 +171,39 @@ fn cycle_summary(instance: &Instance, cycle: &Cycle) -> CycleSummary {
     }
 }
 
-fn milliseconds(time: Nanos) -> f64 {
-    time as f64 / MILLISECOND as f64
+/// The names of request nodes.
+pub fn names(instance: &Instance, nodes: impl IntoIterator<Item = RequestId>) -> Vec<String> {
+    nodes.into_iter().map(|node| instance.request.name(node).to_owned()).collect()
 }
 
 /// The container node of each stitched request node, by name.
 pub fn by_name(instance: &Instance, stitching: &Stitching) -> IndexMap<String, String> {
-    let stitches = stitching.stitches();
-    stitches
-        .map(|(request, node)| {
-            (instance.request.name(request).to_owned(), instance.container.name(node).to_owned())
-        })
-        .collect()
+    let Instance { request, container, .. } = instance;
+    stitching.stitches().map(|(id, node)| (request.name(id).into(), container.name(node).into())).collect()
 }
 
 /// The rules that a stitching breaks, with the names of request nodes.
 pub fn violations(instance: &Instance, stitching: &Stitching) -> Vec<ViolationSummary> {
-    let broken = instance.violations(stitching).into_iter();
-    broken
-        .map(|violation| ViolationSummary {
-            condition: violation.rule,
-            nodes: violation.nodes.iter().map(|node| instance.request.name(*node).to_owned()).collect(),
-            message: violation.message,
-        })
-        .collect()
+    let named = |Violation { rule, nodes, message, .. }| ViolationSummary {
+        condition: rule,
+        nodes: names(instance, nodes),
+        message,
+    };
+    instance.violations(stitching).into_iter().map(named).collect()
 }
 
 /// The verdict of each validator on a stitching.
 pub fn validators(instance: &Instance, stitching: &Stitching) -> Vec<ValidatorSummary> {
-    let validators = instance.validators.iter();
-    validators
-        .map(|validator| {
-            let broken = validator.broken_by(stitching, &instance.container);
-            let ok = broken.is_none();
-            ValidatorSummary { name: validator.name(), ok, message: broken.unwrap_or_default() }
-        })
-        .collect()
+    let verdicts = instance.validators.iter().map(|validator| {
+        let broken = validator.broken_by(stitching, &instance.container);
+        ValidatorSummary { name: validator.name(), ok: broken.is_none(), message: broken.unwrap_or_default() }
+    });
+    verdicts.collect()
 }
 
 /// The largest parts; of equal size, those with the lower lowest node first.
 fn parts(instance: &Instance, parts: &[PartOutcome]) -> Vec<PartSummary> {
-    let mut order: Vec<&PartOutcome> = parts.iter().collect();
-    order.sort_by_key(|part| (std::cmp::Reverse(part.nodes), part.lowest));
-    order.truncate(RequestSummary::MOST_PARTS);
+    let order = parts.iter().sorted_by_key(|part| (Reverse(part.nodes), part.lowest));
     let summary = |part: &PartOutcome| PartSummary {
         lowest: instance.container.name(part.lowest).to_owned(),
         nodes: part.nodes,
@@ -212,7 +211,7 @@ fn parts(instance: &Instance, parts: &[PartOutcome]) -> Vec<PartSummary> {
         welfare: part.welfare.to_f64(),
         agreement: part.agreement,
     };
-    order.into_iter().map(summary).collect()
+    order.take(RequestSummary::MOST_PARTS).map(summary).collect()
 }
 
 /// What the user should know about the result of a request.
@@ -229,7 +228,7 @@ fn notices_of(outcome: &RequestOutcome, plan: &Plan) -> Vec<String> {
     let conditions = outcome.problem.conditions.len();
     let few = (conditions > most_conditions)
         .then(|| format!("`conditions` lists the first {most_conditions} of {conditions} conditions"));
-    out_of_range.into_iter().chain(cut).chain(few).collect()
+    chain!(out_of_range, cut, few).collect()
 }
 
 #[cfg(test)]
@@ -238,7 +237,6 @@ mod tests {
 
     use super::*;
     use huddle_problem::model::{ContainerId, Credits};
-    use huddle_record::ExpectationSummary;
     use huddle_samples as samples;
 
     fn expectation(summary: &Summary, name: &str) -> ExpectationSummary {

@@ -5,15 +5,15 @@
 //! # use huddle_record::{EventFormat, Measured, RunFolder};
 //! # use huddle_problem::event::Observer;
 //! # use huddle_problem::outcome::Outcome;
-//! # use huddle_results::RunWriter;
+//! # use huddle_results::{RunWriter, summarise};
 //! # fn record(
 //! #     plan: Plan,
 //! #     run: impl FnOnce(&Plan, &mut dyn Observer) -> std::io::Result<Outcome>,
 //! # ) -> std::io::Result<()> {
 //! let folder = RunFolder::create("output".as_ref(), &plan.name, "seed42-coalition-virtual")?;
-//! let mut writer = RunWriter::begin(&folder, RecordLevel::Events, EventFormat::Parquet)?;
+//! let mut writer = RunWriter::begin(folder.path(), RecordLevel::Events, EventFormat::Parquet)?;
 //! let outcome = run(&plan, &mut writer)?;
-//! let summary = writer.finish(&plan, 42, &outcome, Measured::default())?;
+//! let summary = writer.finish(&plan, &outcome, summarise(&plan, 42, &outcome, Measured::default()))?;
 //! // Charts can be drawn into folder.path() here. The folder appears under its final name only now:
 //! folder.commit()?;
 //! # Ok(())
@@ -23,33 +23,27 @@
 use std::borrow::Cow;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use huddle_problem::event::{Event, Observer};
 use huddle_problem::model::{ContainerId, Request};
 use huddle_problem::outcome::{Outcome, Placed};
 use huddle_problem::plan::{Plan, RecordLevel};
-use huddle_record::file::write_file;
-use huddle_record::{
-    EventFormat, EventLog, GraphRecord, Measured, Recording, RunFolder, Summary, write_graph, write_timeline,
-};
+use huddle_record::file::{write_file, write_json};
+use huddle_record::{EventFormat, EventLog, GraphRecord, Recording, Summary, write_graph, write_timeline};
 
-use crate::expectation::Judge;
 use crate::explanation::reasons;
-use crate::files::write_json;
-use crate::jobs;
 use crate::property::Properties;
-use crate::scope::Scope;
-use crate::summarise::summarise_by;
+use crate::{Scope, jobs};
 
 /// Writes the files of one run.
 pub struct RunWriter {
     folder: PathBuf,
     level: RecordLevel,
     events: Option<EventLog>,
-    scope: Option<Scope>,
-    properties: Option<Properties>,
-    judge: Option<Arc<Judge>>,
+    /// If given, only events at these nodes are recorded, and messages from and to them. The summary names the nodes.
+    pub scope: Option<Scope>,
+    /// If given, invariants are checked; the verdicts become part of the summary.
+    pub properties: Option<Properties>,
 }
 
 impl RunWriter {
@@ -60,58 +54,27 @@ impl RunWriter {
     ///
     /// # Errors
     /// When that file cannot be created; the error names it.
-    pub fn begin(folder: &RunFolder, level: RecordLevel, format: EventFormat) -> io::Result<Self> {
-        Self::begin_in(folder.path(), level, format)
-    }
-
-    fn begin_in(folder: &Path, level: RecordLevel, format: EventFormat) -> io::Result<Self> {
-        let recorded = level >= RecordLevel::Events;
-        let events = recorded.then(|| EventLog::create(folder, format)).transpose()?;
-        Ok(Self { folder: folder.to_owned(), level, events, scope: None, properties: None, judge: None })
-    }
-
-    /// Also checks invariants; the verdicts are part of the summary.
-    pub fn watch(&mut self, properties: Properties) {
-        self.properties = Some(properties);
-    }
-
-    /// Records only events at these nodes, and messages from and to them. The summary names the nodes.
-    pub fn record_only(&mut self, scope: Scope) {
-        self.scope = Some(scope);
-    }
-
-    /// Shares a judge with other runs of the plan, so that the optimum is solved only once.
-    pub fn judge_by(&mut self, judge: &Arc<Judge>) {
-        self.judge = Some(Arc::clone(judge));
+    pub fn begin(folder: &Path, level: RecordLevel, format: EventFormat) -> io::Result<Self> {
+        let events = (level >= RecordLevel::Events).then(|| EventLog::create(folder, format)).transpose()?;
+        Ok(Self { folder: folder.to_owned(), level, events, scope: None, properties: None })
     }
 
     /// Completes the events, and writes `scenario.yaml`, `graph.json`, `summary.json` and, from [`RecordLevel::Metrics`]
-    /// on, `timeline.csv`. Interrupted runs are written too.
+    /// on, `timeline.csv`. Interrupted runs are written too. Returns the summary with what the recording adds to it.
     ///
     /// # Errors
     /// When a file cannot be written; the error names it. The folder must not be committed then.
-    pub fn finish(
-        self,
-        plan: &Plan,
-        seed: u64,
-        outcome: &Outcome,
-        measured: Measured,
-    ) -> io::Result<Summary> {
-        let recorded = self.events.is_some();
-        if let Some(events) = self.events {
-            events.finish()?;
-        }
-        let folder = &self.folder;
-        let judge = self.judge.unwrap_or_else(|| Arc::new(Judge::new(plan)));
-        let mut summary = summarise_by(&judge, plan, seed, outcome, measured);
+    pub fn finish(self, plan: &Plan, outcome: &Outcome, mut summary: Summary) -> io::Result<Summary> {
+        let (folder, container) = (&self.folder, &plan.instance.container);
+        self.events.map(EventLog::finish).transpose()?;
         if let Some(properties) = self.properties {
             summary.properties = properties.verdicts(outcome);
         }
-        summary.notices.extend(GraphRecord::notice(plan.instance.container.len()));
+        summary.notices.extend(GraphRecord::notice(container.len()));
         if let Some(scope) = &self.scope {
-            let name = |node: &ContainerId| plan.instance.container.name(*node).to_owned();
-            let names: Vec<String> = scope.nodes().iter().map(name).collect();
-            summary.notices.push(notice_of_scope(&names, plan.instance.container.len()));
+            let names: Vec<String> =
+                scope.nodes().iter().map(|node| container.name(*node).to_owned()).collect();
+            summary.notices.push(notice_of_scope(&names, container.len()));
             summary.event_nodes = Some(names);
         }
         write_file(&folder.join(Self::SCENARIO_FILE_NAME), |file| file.write_all(plan.source.as_bytes()))?;
@@ -121,8 +84,8 @@ impl RunWriter {
                 if self.level >= RecordLevel::Metrics {
                     write_timeline(folder, &request.problem, &request.course)?;
                 }
-                if recorded {
-                    write_json(&folder.join(Recording::REASONS_FILE_NAME), &reasons(plan, seed, &summary))?;
+                if self.level >= RecordLevel::Events {
+                    write_json(&folder.join(Recording::REASONS_FILE_NAME), &reasons(plan, &summary))?;
                 }
             }
             Placed::Jobs(found) => {
@@ -133,7 +96,7 @@ impl RunWriter {
                 }
                 write_graph(folder, &instance)?;
                 if self.level >= RecordLevel::Metrics {
-                    jobs::write(folder, plan, seed, found, summary.jobs().disturbed.is_some())?;
+                    jobs::write(folder, plan, found, &summary)?;
                 }
             }
         }
@@ -144,13 +107,9 @@ impl RunWriter {
 
 impl Observer for RunWriter {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
-        if let Some(properties) = &mut self.properties {
-            properties.observe(event)?;
-        }
-        if self.scope.as_ref().is_some_and(|scope| !scope.covers(event)) {
-            return Ok(());
-        }
-        self.events.as_mut().map_or(Ok(()), |events| events.observe(event))
+        self.properties.observe(event)?;
+        let is_recorded = self.scope.as_ref().is_none_or(|scope| scope.covers(event));
+        if is_recorded { self.events.observe(event) } else { Ok(()) }
     }
 
     fn wants(&self, node: ContainerId) -> bool {
@@ -161,14 +120,10 @@ impl Observer for RunWriter {
 
 /// Says which nodes' events were recorded; names up to five of them.
 fn notice_of_scope(names: &[String], nodes: usize) -> String {
-    const NAMED: usize = 5;
-    let listed = match names.len() {
-        1..=NAMED => format!(": {}", names.join(", ")),
-        _ => String::new(),
-    };
+    let count = names.len();
+    let listed = if (1..=5).contains(&count) { format!(": {}", names.join(", ")) } else { String::new() };
     format!(
-        "Events were recorded for {} of {nodes} container nodes, with messages from and to them{listed}.",
-        names.len()
+        "Events were recorded for {count} of {nodes} container nodes, with messages from and to them{listed}."
     )
 }
 

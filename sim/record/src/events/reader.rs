@@ -1,119 +1,242 @@
-//! Reads the events of a run back, a batch of rows at a time.
+//! Reads the events of a run back, row by row.
+//!
+//! A damaged Parquet file may claim anything. So columns are found by name and their types are checked, counts in the file only limit
+//! loops, and a page that claims too many values is refused before it is decoded.
 
 use std::fs::File;
-use std::io::{self, Read, Seek, SeekFrom};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
+use std::vec::IntoIter;
 
-use csv::{ByteRecord, Reader};
 use huddle_problem::event::MessageKind;
 use huddle_problem::model::Credits;
+use huddle_problem::plan::Nanos;
+use itertools::Itertools;
+use parquet::column::page::{Page, PageMetadata, PageReader};
+use parquet::column::reader::ColumnReaderImpl;
+use parquet::data_type::{ByteArrayType, DataType, Int32Type, Int64Type};
+use parquet::errors::{ParquetError, Result};
+use parquet::file::reader::{FileReader, RowGroupReader, SerializedFileReader};
 
-use super::EventFormat;
-use super::parquet_reader::read_parquet;
-use super::row::{COLUMNS, KINDS};
-use crate::file::open_regular;
-use crate::read_error::{Damage, ReadError};
-use crate::selection::{ReadRow, Rows};
+use super::{EventFormat, HEADER};
+use crate::file::{CsvReader, Damage, ReadError, if_present, read_file};
+use crate::parquet::check_seal;
+
+/// Rows decoded at a time.
+const BATCH_ROWS: usize = 8192;
+
+/// Maximum number of dictionary values, more than there are kinds of events. Limits the memory that a damaged page header
+/// can claim.
+const MOST_DICTIONARY_VALUES: u32 = 1024;
+
+/// Maximum number of values in one page.
+const MOST_PAGE_VALUES: u32 = 1 << 24;
+
+/// The values of the column `kind`, the most frequent first.
+const KINDS: [&str; 16] = [
+    "sent",
+    "delivered",
+    "state_changed",
+    "started",
+    "bid",
+    "bid_withdrawn",
+    "assigned",
+    "lost",
+    "stopped",
+    "restarted",
+    "doubled",
+    "job_arrived",
+    "job_started",
+    "job_interrupted",
+    "job_finished",
+    "job_refused",
+];
+
+/// The columns of an event that are read back.
+#[derive(Clone, Copy, Debug)]
+pub struct EventRow {
+    pub at: Nanos,
+    pub node: u32,
+    /// Name of the kind of event.
+    pub kind: &'static str,
+    pub peer: Option<u32>,
+    pub request: Option<u32>,
+    pub credits: Option<Credits>,
+    pub bytes: Option<u32>,
+    pub message: Option<MessageKind>,
+}
+
+/// Receives each row, and may refuse it.
+type Receiver<'a> = &'a mut dyn FnMut(&EventRow) -> Result<(), Damage>;
 
 /// Passes all events in a run's folder on, in file order. Returns whether events were recorded. If there are two
 /// files, the Parquet file is read.
 ///
 /// # Errors
 /// When the file is damaged or cut off, or belongs to another run.
-pub(crate) fn read_events(folder: &Path, selection: &mut dyn Rows) -> Result<bool, ReadError> {
+pub fn read_events(folder: &Path, take: Receiver) -> Result<bool, ReadError> {
     for format in EventFormat::ALL {
-        let path = folder.join(format.file_name());
-        match open_regular(&path, u64::MAX) {
-            Ok(file) => {
-                let read = match format {
-                    EventFormat::Parquet => read_guarded(file, selection),
-                    EventFormat::Csv => read_csv(file, selection),
-                };
-                return read.map(|()| true).map_err(ReadError::of(&path));
-            }
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => return Err(ReadError::new(&path, error)),
+        let read = |file| match format {
+            EventFormat::Csv => read_csv(file, take),
+            // Some damage makes the Parquet library panic. What was taken until then is not used.
+            EventFormat::Parquet => catch_unwind(AssertUnwindSafe(|| read_parquet(file, take)))
+                .unwrap_or_else(|_| {
+                    Err("it is damaged in a way that the Parquet library does not expect".into())
+                }),
+        };
+        if if_present(&folder.join(format.file_name()), |path| read_file(path, u64::MAX, read))?.is_some() {
+            return Ok(true);
         }
     }
     Ok(false)
 }
 
-/// Some damage makes the Parquet library panic; this turns the panic into an error of the file. The selection may then be
-/// incomplete, and is not used after an error.
-fn read_guarded(file: File, selection: &mut dyn Rows) -> Result<(), Damage> {
-    catch_unwind(AssertUnwindSafe(|| read_parquet(file, selection)))
-        .unwrap_or_else(|_| Err("it is damaged in a way that the Parquet library does not expect".into()))
+fn event_kind(name: &[u8]) -> Result<&'static str, String> {
+    let known = KINDS.iter().find(|kind| kind.as_bytes() == name);
+    known.copied().ok_or_else(|| format!("unknown kind `{}`", name.escape_ascii()))
 }
 
-fn read_csv(mut file: File, selection: &mut dyn Rows) -> Result<(), Damage> {
-    if !ends_a_line(&mut file)? {
-        return Err("its last line is cut off".into());
-    }
-    let mut table = Reader::from_reader(file);
-    let columns = COLUMNS.map(str::as_bytes);
-    let headers = table.byte_headers()?;
-    // The kind of messages was not always recorded.
-    if ![&columns[..], &columns[..columns.len() - 1]]
-        .iter()
-        .any(|columns| headers.iter().eq(columns.iter().copied()))
-    {
-        return Err(format!("its columns are not {}", COLUMNS.join(", ")).into());
-    }
-    let mut row = ByteRecord::new();
-    while table.read_byte_record(&mut row)? {
-        let line = row.position().map_or(0, csv::Position::line);
-        take_csv_row(&row, selection).map_err(|reason| format!("line {line}: {reason}"))?;
-    }
-    Ok(())
-}
-
-/// Whether the file ends with a whole line. Rewinds the file.
-fn ends_a_line(file: &mut File) -> io::Result<bool> {
-    let mut last = [0];
-    let length = file.seek(SeekFrom::End(0))?;
-    if length > 0 {
-        file.seek(SeekFrom::End(-1))?;
-        file.read_exact(&mut last)?;
-    }
-    file.rewind()?;
-    Ok(last == *b"\n")
-}
-
-fn take_csv_row(row: &ByteRecord, selection: &mut dyn Rows) -> Result<(), Damage> {
-    let kind = row.get(2).unwrap_or_default();
-    let known = KINDS.into_iter().find(|name| name.as_bytes() == kind);
-    let kind = known.ok_or_else(|| format!("unknown kind `{}`", kind.escape_ascii()))?;
-    selection.take(ReadRow {
-        at: number(row, 0)?,
-        node: number(row, 1)?,
-        kind,
-        peer: filled(row, 3).then(|| number(row, 3)).transpose()?,
-        request: filled(row, 4).then(|| number(row, 4)).transpose()?,
-        credits: filled(row, 5).then(|| credits(row)).transpose()?,
-        bytes: filled(row, 7).then(|| number(row, 7)).transpose()?,
-        message: filled(row, 10).then(|| message_kind(&row[10])).transpose()?,
-    })
-}
-
-/// The kind of message with this name.
-pub(super) fn message_kind(name: &[u8]) -> Result<MessageKind, String> {
+fn message_kind(name: &[u8]) -> Result<MessageKind, String> {
     let known = MessageKind::ALL.iter().find(|kind| kind.name().as_bytes() == name);
     known.copied().ok_or_else(|| format!("unknown kind of message `{}`", name.escape_ascii()))
 }
 
-fn filled(row: &ByteRecord, column: usize) -> bool {
-    row.get(column).is_some_and(|cell| !cell.is_empty())
+fn read_csv(file: File, take: Receiver) -> Result<(), Damage> {
+    let table = CsvReader::new(file)?;
+    // The kind of messages was not always recorded.
+    if ![HEADER, HEADER.trim_end_matches(",message")]
+        .iter()
+        .any(|known| table.header.iter().eq(known.split(',')))
+    {
+        return Err(format!("its columns are not {}", HEADER.split(',').join(", ")).into());
+    }
+    table.for_each(|row| {
+        let credits = row.text(5).map(|_| row.finite(5)).transpose()?;
+        take(&EventRow {
+            at: row.number(0)?,
+            node: row.number(1)?,
+            kind: event_kind(row.text(2).unwrap_or_default().as_bytes())?,
+            peer: row.optional(3)?,
+            request: row.optional(4)?,
+            credits: credits.map(|credits| Credits::from_micros((credits * 1e6).round() as i64)),
+            bytes: row.optional(7)?,
+            message: row.text(10).map(|name| message_kind(name.as_bytes())).transpose()?,
+        })
+    })
 }
 
-fn credits(row: &ByteRecord) -> Result<Credits, Damage> {
-    let micros = (number::<f64>(row, 5)? * 1e6).round();
-    if micros.is_finite() { Ok(Credits::from_micros(micros as i64)) } else { Err("infinite credits".into()) }
+fn read_parquet(file: File, take: Receiver) -> Result<(), Damage> {
+    let reader = SerializedFileReader::new(file.try_clone()?)?;
+    check_seal(&file, reader.metadata())?;
+    for number in 0..reader.num_row_groups() {
+        let group = reader.get_row_group(number).map_err(Damage::from);
+        group
+            .and_then(|group| read_group(&*group, take))
+            .map_err(|reason| format!("row group {number}: {reason}"))?;
+    }
+    Ok(())
 }
 
-fn number<T: std::str::FromStr>(row: &ByteRecord, column: usize) -> Result<T, Damage> {
-    let cell = row.get(column).unwrap_or_default();
-    let number = std::str::from_utf8(cell).ok().and_then(|cell| cell.parse().ok());
-    let name = COLUMNS[column];
-    number.ok_or_else(|| format!("column `{name}` holds `{}`, not a number", cell.escape_ascii()).into())
+fn read_group(group: &dyn RowGroupReader, take: Receiver) -> Result<(), Damage> {
+    let mut time = Column::<Int64Type>::open(group, "time_ns", false)?;
+    let mut node = Column::<Int32Type>::open(group, "node", false)?;
+    let mut kind = Column::<ByteArrayType>::open(group, "kind", false)?;
+    let mut peer = Column::<Int32Type>::open(group, "peer", true)?;
+    let mut request = Column::<Int32Type>::open(group, "request", true)?;
+    let mut credits = Column::<Int64Type>::open(group, "credits", true)?;
+    let mut bytes = Column::<Int32Type>::open(group, "bytes", true)?;
+    // Older recordings do not have it.
+    let has_message =
+        group.metadata().columns().iter().any(|column| column.column_path().string() == "message");
+    let mut message =
+        has_message.then(|| Column::<ByteArrayType>::open(group, "message", true)).transpose()?;
+    for _ in 0..u64::try_from(group.metadata().num_rows())? {
+        let message = message.as_mut().map_or(Ok(None), Column::next)?;
+        take(&EventRow {
+            at: time.required()?.cast_unsigned(),
+            node: node.required()?.cast_unsigned(),
+            kind: event_kind(kind.required()?.data())?,
+            peer: peer.next()?.map(i32::cast_unsigned),
+            request: request.next()?.map(i32::cast_unsigned),
+            credits: credits.next()?.map(Credits::from_micros),
+            bytes: bytes.next()?.map(i32::cast_unsigned),
+            message: message.map(|name| message_kind(name.data())).transpose()?,
+        })?;
+    }
+    Ok(())
+}
+
+/// A column of a row group, which is decoded a batch at a time.
+struct Column<T: DataType> {
+    reader: ColumnReaderImpl<T>,
+    /// For each remaining row of the batch, 1 if it has a value.
+    levels: IntoIter<i16>,
+    values: IntoIter<T::T>,
+}
+
+impl<T: DataType> Column<T> {
+    fn open(group: &dyn RowGroupReader, name: &str, nullable: bool) -> Result<Self, Damage> {
+        let found = group.metadata().schema_descr().columns().iter().find_position(|column| {
+            column.path().string() == name
+                && column.physical_type() == T::get_physical_type()
+                && (column.max_def_level(), column.max_rep_level()) == (nullable.into(), 0)
+        });
+        let (position, column) =
+            found.ok_or_else(|| format!("column `{name}` is missing or has another type"))?;
+        let pages = GuardedPages(group.get_column_page_reader(position)?);
+        let reader = ColumnReaderImpl::new(column.clone(), Box::new(pages));
+        Ok(Self { reader, levels: IntoIter::default(), values: IntoIter::default() })
+    }
+
+    /// The next cell; `None` if it is empty.
+    fn next(&mut self) -> Result<Option<T::T>, Damage> {
+        match self.levels.next() {
+            Some(0) => Ok(None),
+            Some(_) => Ok(self.values.next()),
+            None => self.read_batch().and_then(|()| self.next()),
+        }
+    }
+
+    fn read_batch(&mut self) -> Result<(), Damage> {
+        let (mut levels, mut values) = (Vec::new(), Vec::new());
+        let (rows, ..) = self.reader.read_records(BATCH_ROWS, Some(&mut levels), None, &mut values)?;
+        // A column that cannot be empty has no levels in the file.
+        levels.resize(rows, 1);
+        (self.levels, self.values) = (levels.into_iter(), values.into_iter());
+        if rows == 0 { Err("rows are missing".into()) } else { Ok(()) }
+    }
+
+    fn required(&mut self) -> Result<T::T, Damage> {
+        self.next()?.ok_or_else(|| "a value is missing".into())
+    }
+}
+
+/// Refuses pages that claim too many values, before memory is allocated for them.
+struct GuardedPages(Box<dyn PageReader>);
+
+impl Iterator for GuardedPages {
+    type Item = Result<Page>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        self.get_next_page().transpose()
+    }
+}
+
+impl PageReader for GuardedPages {
+    fn get_next_page(&mut self) -> Result<Option<Page>> {
+        let Some(page) = self.0.get_next_page()? else { return Ok(None) };
+        let most = if page.is_dictionary_page() { MOST_DICTIONARY_VALUES } else { MOST_PAGE_VALUES };
+        if page.num_values() > most {
+            return Err(ParquetError::General(format!("a page claims {} values", page.num_values())));
+        }
+        Ok(Some(page))
+    }
+
+    fn peek_next_page(&mut self) -> Result<Option<PageMetadata>> {
+        self.0.peek_next_page()
+    }
+
+    fn skip_next_page(&mut self) -> Result<()> {
+        self.0.skip_next_page()
+    }
 }

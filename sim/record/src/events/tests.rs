@@ -1,13 +1,13 @@
 use std::fs;
 
-use huddle_problem::event::{EventKind, MessageKind, Topic};
+use huddle_problem::event::{EventKind, JobChange, MessageKind, Topic};
 use huddle_problem::model::{ContainerId, Credits, RequestId};
 use proptest::prelude::*;
 
 use super::*;
 use crate::ReadError;
+use crate::bids::BidSelection;
 use crate::recording::{BidRecord, RecordedBid};
-use crate::selection::EventSelection;
 
 const NODES: u32 = 50;
 const REQUESTS: u32 = 4;
@@ -48,7 +48,7 @@ fn events(most: usize) -> impl Strategy<Value = Vec<Event>> {
 
 /// Events by rule, more than fit one row group.
 fn many_events() -> Vec<Event> {
-    (0..(parquet::GROUP_ROWS as u64 * 2 + 17))
+    (0..(GROUP_ROWS as u64 * 2 + 17))
         .map(|at| {
             let bits = huddle_problem::random::mix(at);
             let kind = match bits % 8 {
@@ -73,9 +73,9 @@ fn write(folder: &Path, format: EventFormat, events: &[Event]) -> Vec<u8> {
 }
 
 fn read(folder: &Path) -> Result<BidRecord, ReadError> {
-    let mut selection = EventSelection::new(NODES as usize, REQUESTS as usize, None);
-    assert!(read_events(folder, &mut selection)?);
-    Ok(selection.finish().0)
+    let mut selection = BidSelection::new(NODES as usize, REQUESTS as usize, BidRecord::MOST_BIDS);
+    assert!(read_events(folder, &mut |row| selection.take_event(row))?);
+    Ok(selection.finish(None))
 }
 
 fn bids_of(events: &[Event]) -> BidRecord {
@@ -182,10 +182,50 @@ fn a_full_disk_is_an_error_that_names_the_file() {
     for format in EventFormat::ALL {
         let folder = tempfile::tempdir().unwrap();
         std::os::unix::fs::symlink("/dev/full", folder.path().join(format.file_name())).unwrap();
-        let mut log = EventLog::create(folder.path(), format).unwrap();
-        let observed: io::Result<()> = many_events().iter().try_for_each(|event| log.observe(event));
-        let error = observed.and_then(|()| log.finish()).unwrap_err();
+        let written = EventLog::create(folder.path(), format).and_then(|mut log| {
+            many_events().iter().try_for_each(|event| log.observe(event))?;
+            log.finish()
+        });
+        let error = written.unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::StorageFull);
         assert!(error.to_string().contains(format.file_name()), "{error}");
+    }
+}
+
+#[test]
+fn every_kind_of_event_reads_back_with_its_name() {
+    let (node, request, credits) = (ContainerId(1), RequestId(2), Credits::ONE);
+    let others = [
+        EventKind::Started,
+        EventKind::Bid { request, credits, version: 3 },
+        EventKind::BidWithdrawn { request, version: 4 },
+        EventKind::Assigned { request, holder: None, credits },
+        EventKind::Sent { to: node, bytes: 5 },
+        EventKind::Doubled { to: node, bytes: 5 },
+        EventKind::Lost { to: node, bytes: 5 },
+        EventKind::Delivered { from: node, bytes: 6, hops: 7, topic: Topic::default() },
+        EventKind::StateChanged { fingerprint: 8 },
+        EventKind::Stopped,
+        EventKind::Restarted { incarnation: 1 },
+    ];
+    let changes = [
+        JobChange::Arrived,
+        JobChange::Started,
+        JobChange::Interrupted,
+        JobChange::Finished,
+        JobChange::Refused,
+    ];
+    let kinds = others.into_iter().chain(changes.map(|change| EventKind::Job { job: 9, change }));
+    let events: Vec<Event> = kinds.map(|kind| Event { at: 0, node, kind }).collect();
+    for format in EventFormat::ALL {
+        let folder = tempfile::tempdir().unwrap();
+        write(folder.path(), format, &events);
+        let mut names = Vec::new();
+        read_events(folder.path(), &mut |row| {
+            names.push(row.kind);
+            Ok(())
+        })
+        .unwrap();
+        assert_eq!(names, events.iter().map(|event| event.kind.name()).collect::<Vec<_>>());
     }
 }

@@ -1,12 +1,6 @@
 //! Auctions of a few jobs, for their replay: who told whom what, and when.
 
-use std::path::Path;
-
 use serde::{Deserialize, Serialize};
-
-use super::BYTES_MAX;
-use crate::file::open_regular;
-use crate::read_error::ReadError;
 
 /// How one job found its nodes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -45,13 +39,4 @@ pub struct SaidRecord {
 impl AuctionRecord {
     /// Name of the file with a list of them. Runs without auctions have none.
     pub const FILE_NAME: &str = "auctions.json";
-
-    pub(super) fn read_all(folder: &Path) -> Result<Vec<Self>, ReadError> {
-        let path = folder.join(Self::FILE_NAME);
-        if !path.is_file() {
-            return Ok(Vec::new());
-        }
-        let file = open_regular(&path, BYTES_MAX).map_err(ReadError::of(&path))?;
-        serde_json::from_reader(std::io::BufReader::new(file)).map_err(ReadError::of(&path))
-    }
 }

@@ -1,11 +1,6 @@
 //! What crashes, drains and other events did to jobs.
 
-use std::path::Path;
-
 use serde::{Deserialize, Serialize};
-
-use super::each_row;
-use crate::read_error::ReadError;
 
 /// What all events of a run did to jobs. An *outage* of a job is the time from the loss of its node until it runs again.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -80,7 +75,7 @@ pub struct Unplaced {
 }
 
 /// A job that lost its node: a row of `moves.csv`.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct MoveRecord {
     /// The number of the job.
     pub job: u64,
@@ -99,26 +94,4 @@ pub struct MoveRecord {
 impl MoveRecord {
     /// Name of their files, without extension.
     pub const FILE_NAME: &str = "moves";
-
-    /// The jobs that lost their node in a run; none if there is no such file.
-    pub(super) fn read_all(folder: &Path) -> Result<Vec<Self>, ReadError> {
-        let path = folder.join(format!("{}.csv", Self::FILE_NAME));
-        let mut all = Vec::new();
-        if path.exists() {
-            each_row(&path, |row| {
-                let number = |column: usize| row.get(column)?.parse::<f64>().ok();
-                let text = |column: usize| row.get(column).map(str::to_owned);
-                all.push(Self {
-                    job: row.get(0)?.parse().ok()?,
-                    kind: text(1)?,
-                    lost_ms: number(2)?,
-                    again_ms: number(3),
-                    from: text(4)?,
-                    to: text(5)?,
-                });
-                Some(())
-            })?;
-        }
-        Ok(all)
-    }
 }

@@ -5,13 +5,7 @@
 //! Replay where every job ran, and when
 //! ```
 
-use std::path::Path;
-
 use serde::{Deserialize, Serialize};
-
-use super::BYTES_MAX;
-use crate::file::open_regular;
-use crate::read_error::ReadError;
 
 /// The nodes of a run of jobs, and what events do to them. A tile is a node or, in a very large container, several neighbours in the order of
 /// the container.
@@ -114,33 +108,6 @@ impl Replay {
             share => ((share * last as f64).round() as usize).clamp(1, last - 1),
         };
         char::from(Self::LETTERS[level])
-    }
-
-    /// What jobs hold of a resource on each tile at a time.
-    pub fn used(&self, resource: usize, at: u64) -> Vec<f64> {
-        let amounts = self.stage.amounts.iter().map(|amounts| amounts[resource]);
-        if let Some((_, levels)) = self.levels.iter().rfind(|(from, _)| *from <= at) {
-            let level = |letter: u8| Self::LETTERS.iter().position(|other| *other == letter).unwrap_or(0);
-            let shares = levels[resource]
-                .bytes()
-                .map(|letter| level(letter) as f64 / (Self::LETTERS.len() - 1) as f64);
-            return shares.zip(amounts).map(|(share, amount)| share * amount).collect();
-        }
-        let mut used = vec![0.0; amounts.len()];
-        for (kind, .., stays) in &self.jobs {
-            let runs = stays.iter().find(|(from, to, _)| *from <= at && to.is_none_or(|to| to > at));
-            let places = runs.into_iter().flat_map(|(.., places)| places);
-            for ((tile, _), demand) in places.zip(&self.stage.kinds[*kind as usize].1) {
-                used[*tile as usize] += demand[resource];
-            }
-        }
-        used
-    }
-
-    pub(super) fn read(folder: &Path) -> Result<Self, ReadError> {
-        let path = folder.join(Self::FILE_NAME);
-        let file = open_regular(&path, BYTES_MAX).map_err(ReadError::of(&path))?;
-        serde_json::from_reader(std::io::BufReader::new(file)).map_err(ReadError::of(&path))
     }
 }
 

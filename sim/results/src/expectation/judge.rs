@@ -1,24 +1,31 @@
 //! Checks one run against every expectation of its plan.
 
+use std::sync::{Arc, OnceLock};
+
 use huddle_problem::metric;
-use huddle_problem::model::{Container, Request};
-use huddle_problem::outcome::{Outcome, Placed};
+use huddle_problem::model::{Credits, Instance};
+use huddle_problem::outcome::{Outcome, Placed, RequestOutcome};
 use huddle_problem::plan::{Expected, ExpectedStitching, ExpectedValidators, Plan};
 use huddle_record::{ExpectationSummary, Summary, ValidatorSummary};
+use huddle_solver::{Limits, Status, exact};
+use itertools::Itertools;
 use serde_json::{Map, Value as Json, json};
 
-use super::optimum::LazyOptimum;
+/// The steps after which the exact solver gives up. Unlike a time limit, this gives the same result on every machine.
+const STEPS_MAX: u64 = 200_000;
 
 /// Checks runs of one plan against its expectations. All runs share the optimum, which is solved when first needed.
 #[derive(Debug)]
 pub struct Judge {
-    optimum: LazyOptimum,
+    problem: Arc<Instance>,
+    /// The number of request nodes that the optimum stitches, and its welfare; `None` if it is not proven.
+    optimum: OnceLock<Option<(usize, Credits)>>,
 }
 
 impl Judge {
     /// A judge for runs of this plan.
     pub fn new(plan: &Plan) -> Self {
-        Self { optimum: LazyOptimum::new(&plan.instance) }
+        Self { problem: Arc::clone(&plan.instance), optimum: OnceLock::new() }
     }
 
     /// One verdict per expectation, in the order of the scenario reference. `summary` summarises `outcome`.
@@ -29,85 +36,78 @@ impl Judge {
         if expect.is_empty() {
             return Vec::new();
         }
-        let mut metrics = metric::read(&serde_json::to_value(summary).unwrap_or_default());
-        let is_of_optimum = |key: &str| ["optimal", "optimality"].contains(&key);
-        if expect.metrics.iter().any(|(key, _)| is_of_optimum(key)) {
-            let reached = self.optimum.reached_by(outcome);
+        let mut metrics = metric::read(&json!(summary));
+        if expect.metrics.iter().any(|(key, _)| OF_OPTIMUM.contains(&key.as_str())) {
+            let reached = self.optimality(outcome.request());
             let is_optimal = reached.map(|share| f64::from(summary.request().valid && share == 1.0));
             metrics.extend([("optimality".to_owned(), reached), ("optimal".to_owned(), is_optimal)]);
         }
-        let judged = |(key, expected): &(String, Expected)| {
-            is_met(key, *expected, metrics.get(key).copied().flatten())
-        };
+        let judged =
+            |(key, expected): &(String, _)| is_met(key, *expected, *metrics.get(key).unwrap_or(&None));
         let (truths, numbers): (Vec<_>, Vec<_>) =
             expect.metrics.iter().partition(|(_, expected)| matches!(expected, Expected::Is(_)));
-        let verdict = expect.verdict.as_ref().map(|verdicts| verdict(verdicts, &summary.verdict));
-        let mut all: Vec<ExpectationSummary> =
-            verdict.into_iter().chain(truths.into_iter().map(judged)).collect();
+        let verdict = expect.verdict.as_ref().map(|verdicts| {
+            one_of("verdict", verdicts.contains(&summary.verdict), verdicts, json!(summary.verdict))
+        });
+        let mut all = verdict.into_iter().chain(truths.into_iter().map(judged)).collect_vec();
         if let Placed::Request(found) = &outcome.placed {
-            let (request, container) = (&found.problem.request, &found.problem.container);
-            let stitching = |choices: &Vec<_>| stitched(request, container, choices, summary);
-            all.extend(expect.stitching.as_ref().map(stitching));
-            let validators = |expected| validators(expected, &summary.request().validators);
-            all.extend(expect.validators.as_ref().map(validators));
+            all.extend(expect.stitching.as_ref().map(|choices| stitched(&found.problem, choices, summary)));
+            all.extend(
+                expect.validators.as_ref().map(|pass| validators(pass, &summary.request().validators)),
+            );
         }
         all.extend(numbers.into_iter().map(judged));
         all
     }
+
+    /// The welfare of the headline stitching divided by that of the optimum of the final problem.
+    ///
+    /// `None` if they stitch different numbers of request nodes, or if the optimum is not proven or not positive.
+    fn optimality(&self, outcome: &RequestOutcome) -> Option<f64> {
+        let headline = outcome.headline_part()?;
+        let solve = || {
+            let solved = exact::solve(&outcome.problem, Limits::steps(STEPS_MAX));
+            let is_proven = matches!(solved.status(), Status::Optimal { .. });
+            is_proven.then(|| (solved.stitching().stitched(), solved.welfare()))
+        };
+        let is_unchanged = Arc::ptr_eq(&outcome.problem, &self.problem);
+        let (stitched, welfare) = if is_unchanged { *self.optimum.get_or_init(solve) } else { solve() }?;
+        (headline.stitching.stitched() == stitched && welfare > Credits::ZERO)
+            .then(|| headline.welfare.micros() as f64 / welfare.micros() as f64)
+    }
 }
 
-fn equal(name: &str, expected: Json, found: Json) -> ExpectationSummary {
-    ExpectationSummary { name: name.to_owned(), ok: expected == found, expected, found }
-}
+/// The metrics for which the optimum must be known.
+pub(crate) const OF_OPTIMUM: [&str; 2] = ["optimal", "optimality"];
 
 /// Several choices are shown as a list.
-fn one_of(name: &str, ok: bool, mut choices: Vec<Json>, found: Json) -> ExpectationSummary {
-    let expected = if choices.len() == 1 { choices.remove(0) } else { Json::Array(choices) };
+fn one_of(name: &str, ok: bool, choices: &[impl serde::Serialize], found: Json) -> ExpectationSummary {
+    let expected = if let [only] = choices { json!(only) } else { json!(choices) };
     ExpectationSummary { name: name.to_owned(), ok, expected, found }
-}
-
-fn verdict(expected: &[String], found: &String) -> ExpectationSummary {
-    let choices = expected.iter().map(|verdict| json!(verdict)).collect();
-    one_of("verdict", expected.contains(found), choices, json!(found))
 }
 
 /// Compares each choice on the request nodes that it names, and reports the holders of all request nodes that any choice
 /// names; `null` means unstitched.
-fn stitched(
-    request: &Request,
-    container: &Container,
-    choices: &[ExpectedStitching],
-    summary: &Summary,
-) -> ExpectationSummary {
-    let mut actual = Map::new();
-    let wanted: Vec<Map<String, Json>> = choices
-        .iter()
-        .map(|choice| {
-            let stitches = choice.iter().map(|(wanted, node)| {
-                let name = request.name(*wanted);
-                actual.insert(name.to_owned(), json!(summary.request().stitching.get(name)));
-                (name.to_owned(), json!(node.map(|node| container.name(node))))
-            });
-            stitches.collect()
-        })
-        .collect();
-    let ok = wanted.iter().any(|wanted| wanted.iter().all(|(name, node)| actual[name] == *node));
-    let wanted = wanted.into_iter().map(Json::Object).collect();
-    one_of("stitching", ok, wanted, Json::Object(actual))
+fn stitched(problem: &Instance, choices: &[ExpectedStitching], summary: &Summary) -> ExpectationSummary {
+    let Instance { request, container, .. } = problem;
+    let named = |choice: &ExpectedStitching| -> Map<String, Json> {
+        let holder = |node: &Option<_>| json!(node.map(|node| container.name(node)));
+        choice.iter().map(|(id, node)| (request.name(*id).to_owned(), holder(node))).collect()
+    };
+    let choices = choices.iter().map(named).collect_vec();
+    let holder = |name: &String| (name.clone(), json!(summary.request().stitching.get(name)));
+    let found: Json = choices.iter().flat_map(Map::keys).map(holder).collect();
+    let ok = choices.iter().any(|choice| choice.iter().all(|(name, node)| found[name] == *node));
+    one_of("stitching", ok, &choices, found)
 }
 
 fn validators(expected: &ExpectedValidators, found: &[ValidatorSummary]) -> ExpectationSummary {
-    match expected {
-        ExpectedValidators::All(pass) => {
-            equal("validators", json!(pass), json!(found.iter().all(|validator| validator.ok)))
-        }
-        ExpectedValidators::Named(named) => {
-            let passes = |name: &String| found.iter().find(|validator| validator.name == *name).map(|v| v.ok);
-            let actual: Map<String, Json> =
-                named.keys().map(|name| (name.clone(), json!(passes(name)))).collect();
-            equal("validators", json!(named), Json::Object(actual))
-        }
-    }
+    let passes = |name: &String| json!(found.iter().find(|one| one.name == *name).map(|one| one.ok));
+    let (expected, found) = match expected {
+        ExpectedValidators::All(pass) => (json!(pass), json!(found.iter().all(|validator| validator.ok))),
+        ExpectedValidators::Named(all) => (json!(all), all.keys().map(|name| (name, passes(name))).collect()),
+    };
+    ExpectationSummary { name: "validators".to_owned(), ok: expected == found, expected, found }
 }
 
 fn is_met(name: &str, expected: Expected, found: Option<f64>) -> ExpectationSummary {

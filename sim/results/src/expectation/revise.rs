@@ -5,13 +5,14 @@
 //! gets those that do not depend on timing: verdict, completeness, validity, stitching and welfare. One with a workload gets the verdict,
 //! how many jobs were refused or lost, and how much was allocated.
 
-use huddle_problem::metric::{self, Unit};
+use huddle_problem::metric;
 use huddle_problem::plan::Plan;
 use huddle_scenario::rewrite::{Change, RewriteError, Written, rewrite};
+use itertools::Itertools;
 use serde_json::Value as Json;
 use thiserror::Error;
 
-use super::tally::{Found, Tally, Value};
+use super::tally::{Found, Tally, is_truth};
 
 /// The most stitchings that a new `expect` section lists.
 const CHOICES_MAX: usize = 8;
@@ -37,7 +38,7 @@ pub enum BlessError {
 /// # Errors
 /// When no single expectation fits all runs, or the text cannot be changed in place.
 pub fn bless(text: &str, plan: &Plan, tally: &Tally) -> Result<Option<String>, BlessError> {
-    if let Some(property) = tally.broken() {
+    if let Some(property) = &tally.broken {
         return Err(BlessError::Broken(property.to_owned()));
     }
     let changes = if plan.expect.is_empty() {
@@ -51,85 +52,56 @@ pub fn bless(text: &str, plan: &Plan, tally: &Tally) -> Result<Option<String>, B
     Ok(Some(rewrite(text, &changes)?))
 }
 
+/// The changes after which all runs meet every expectation.
 fn revise(plan: &Plan, tally: &Tally) -> Result<Vec<Change>, BlessError> {
-    let mut revision = Revision { plan, runs: tally.runs(), changes: Vec::new(), refused: Vec::new() };
-    for (name, found) in tally.judged().filter(|(_, found)| found.unmet > 0) {
-        match name {
-            "verdict" => revision.choose(name, found, plan.expect.verdict.as_ref().map_or(0, Vec::len)),
-            "stitching" => revision.choose(name, found, plan.expect.stitching.as_ref().map_or(0, Vec::len)),
-            name if name == "validators" || is_truth(name) => revision.agree(name, found),
-            _ => revision.bound(name, found),
-        }
-    }
-    if revision.refused.is_empty() {
-        Ok(revision.changes)
-    } else {
-        Err(BlessError::RunsDiffer(revision.refused))
-    }
+    let (runs, expect) = (tally.runs(), &plan.expect);
+    let unmet = tally.judged.iter().filter(|(_, found)| found.unmet > 0);
+    let revisions = unmet.flat_map(|(name, found)| match name.as_str() {
+        "verdict" => vec![one_of(name, found, expect.verdict.as_ref().map_or(0, Vec::len), plan, runs)],
+        "stitching" => vec![one_of(name, found, expect.stitching.as_ref().map_or(0, Vec::len), plan, runs)],
+        name if name == "validators" || is_truth(name) => common(name, found, plan, runs),
+        name => vec![bounds(name, found, runs)],
+    });
+    let (changes, refused): (Vec<Change>, Vec<String>) = revisions.partition_result();
+    if refused.is_empty() { Ok(changes) } else { Err(BlessError::RunsDiffer(refused)) }
 }
 
-struct Revision<'p> {
-    plan: &'p Plan,
-    runs: u64,
-    changes: Vec<Change>,
-    refused: Vec<String>,
+/// The change of one expectation, or why none fits.
+type Revision = Result<Change, String>;
+
+fn refuse(name: &str, why: String) -> Revision {
+    Err(format!("no value of `{name}` fits all runs: {why}; remove it, or lower `runs`"))
 }
 
-impl Revision<'_> {
-    fn refuse(&mut self, name: &str, why: String) {
-        self.refused.push(format!("no value of `{name}` fits all runs: {why}; remove it, or lower `runs`"));
+/// Expects one of the values found. A list of several choices only gains those that it lacks.
+fn one_of(name: &str, found: &Found, choices: usize, plan: &Plan, runs: u64) -> Revision {
+    if found.has_more {
+        return refuse(name, format!("{runs} runs end in more than {} different ways", found.values.len()));
     }
-
-    /// Expects one of the values found. A list of several choices only gains those that it lacks.
-    fn choose(&mut self, name: &str, found: &Found, choices: usize) {
-        if found.has_more {
-            let more = found.values.len();
-            self.refuse(name, format!("{} runs end in more than {more} different ways", self.runs));
-            return;
-        }
-        let wanted = found.ranked().into_iter().filter(|value| choices <= 1 || !value.ok);
-        let values = wanted.map(|value| written(&value.value, self.plan)).collect();
-        self.changes.push(Change::OneOf { path: vec![name.to_owned()], values });
-    }
-
-    /// Expects the value, or the values in a mapping, that all runs have in common.
-    fn agree(&mut self, name: &str, found: &Found) {
-        let values: Vec<&Json> = found.ranked().into_iter().map(|value| &value.value).collect();
-        let Some(Json::Object(first)) = values.first() else {
-            return self.agree_on(vec![name.to_owned()], &values);
-        };
-        for key in first.keys() {
-            let mut inner: Vec<&Json> = values.iter().filter_map(|value| value.get(key)).collect();
-            inner.dedup();
-            self.agree_on(vec![name.to_owned(), key.clone()], &inner);
-        }
-    }
-
-    fn agree_on(&mut self, path: Vec<String>, values: &[&Json]) {
-        match values {
-            [value] => self.changes.push(Change::Set { path, value: written(value, self.plan) }),
-            _ => self.refuse(&path.join("."), format!("the {} runs differ in it", self.runs)),
-        }
-    }
-
-    /// Expects a number within the bounds of those found, or `null` if no run has one.
-    fn bound(&mut self, name: &str, found: &Found) {
-        let path = path(name);
-        match (found.bounds, found.absent) {
-            (Some((least, most)), 0) => self.changes.push(Change::Bounds { path, least, most }),
-            (None, _) => self.changes.push(Change::Set { path, value: Written::Null }),
-            (Some(_), absent) => self.refuse(name, format!("{absent} of {} runs have none", self.runs)),
-        }
-    }
+    let values = found.ranked().filter(|one| choices <= 1 || !one.ok).map(|one| written(&one.value, plan));
+    Ok(Change::OneOf { path: vec![name.to_owned()], values: values.collect() })
 }
 
-fn is_truth(name: &str) -> bool {
-    metric::find(name).is_some_and(|metric| metric.unit == Unit::Truth)
+/// Expects the value, or the values in a mapping, that all runs have in common.
+fn common(name: &str, found: &Found, plan: &Plan, runs: u64) -> Vec<Revision> {
+    let values = found.ranked().map(|one| &one.value).collect_vec();
+    let set = |path: Vec<String>, values: Vec<&Json>| match values.into_iter().all_equal_value() {
+        Ok(value) => Ok(Change::Set { path, value: written(value, plan) }),
+        Err(_) => refuse(&path.join("."), format!("the {runs} runs differ in it")),
+    };
+    let Some(Json::Object(first)) = values.first() else { return vec![set(vec![name.to_owned()], values)] };
+    let under = |key: &String| values.iter().filter_map(|value| value.get(key)).collect();
+    first.keys().map(|key| set(vec![name.to_owned(), key.clone()], under(key))).collect()
 }
 
-/// Where the expectation of a metric stands.
-fn path(name: &str) -> Vec<String> {
-    metric::find(name).and_then(|metric| metric.path(name)).unwrap_or_else(|| vec![name.to_owned()])
+/// Expects a number within the bounds of those found, or `null` if no run has one.
+fn bounds(name: &str, found: &Found, runs: u64) -> Revision {
+    let path = metric::find(name).and_then(|metric| metric.path(name)).unwrap_or(vec![name.to_owned()]);
+    match (found.bounds, found.absent) {
+        (Some((least, most)), 0) => Ok(Change::Bounds { path, least, most }),
+        (None, _) => Ok(Change::Set { path, value: Written::Null }),
+        (Some(_), absent) => refuse(name, format!("{absent} of {runs} runs have none")),
+    }
 }
 
 /// The expectations for a scenario that has none. The stitching of a run that did not settle is left out: it is a snapshot
@@ -137,20 +109,19 @@ fn path(name: &str) -> Vec<String> {
 fn all(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
     let mut entries = Vec::new();
     let mut add = |name: &str, value: Written| entries.push((name.to_owned(), value));
-    let Some(verdict) = tally.whole("verdict") else { return entries };
+    let Some(verdict) = tally.whole.get("verdict") else { return entries };
     add("verdict", choice(verdict, plan));
-    let has_settled = |verdict: &Value| matches!(verdict.value.as_str(), Some("converged" | "disagreement"));
-    if !verdict.ranked().iter().all(|verdict| has_settled(verdict)) {
+    if !verdict.ranked().all(|one| matches!(one.value.as_str(), Some("converged" | "disagreement"))) {
         return entries;
     }
     for name in ["complete", "valid", "stitching"] {
-        let Some(found) = tally.whole(name) else { continue };
+        let Some(found) = tally.whole.get(name) else { continue };
         let choices = if name == "stitching" { CHOICES_MAX } else { 1 };
         if !found.has_more && found.values.len() <= choices && !found.values.contains_key("{}") {
             add(name, choice(found, plan));
         }
     }
-    if let Some((least, most)) = tally.whole("welfare").and_then(|found| found.bounds) {
+    if let Some((least, most)) = tally.whole.get("welfare").and_then(|found| found.bounds) {
         add("welfare", Written::bounds(least, most));
     }
     entries
@@ -158,8 +129,8 @@ fn all(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
 
 /// The expectations for a scenario with jobs that has none. Shares are rounded down to a tenth of a percent.
 fn of_jobs(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
-    let bounds = |name: &str| tally.whole(name).and_then(|found| found.bounds);
-    let verdict = tally.whole("verdict").map(|verdict| ("verdict".to_owned(), choice(verdict, plan)));
+    let bounds = |name: &str| tally.whole.get(name).and_then(|found| found.bounds);
+    let verdict = tally.whole.get("verdict").map(|verdict| ("verdict".to_owned(), choice(verdict, plan)));
     let count = |state: &str| {
         let (least, most) = bounds(&format!("jobs.{state}"))?;
         Some((state.to_owned(), Written::bounds(least, most)))
@@ -177,8 +148,7 @@ fn of_jobs(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
 
 /// One value, or a list of several.
 fn choice(found: &Found, plan: &Plan) -> Written {
-    let mut values: Vec<Written> =
-        found.ranked().into_iter().map(|value| written(&value.value, plan)).collect();
+    let mut values = found.ranked().map(|one| written(&one.value, plan)).collect_vec();
     if values.len() == 1 { values.remove(0) } else { Written::List(values) }
 }
 

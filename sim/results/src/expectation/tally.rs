@@ -1,9 +1,12 @@
 //! Counts the runs of one plan that met its expectations, and collects the values that occurred.
 
+use std::cmp::Reverse;
+
 use huddle_problem::metric::{self, Unit};
-use huddle_record::{PlacedSummary, RequestSummary, Summary};
+use huddle_record::{PlacedSummary, Summary};
 use indexmap::IndexMap;
-use serde_json::{Map, Value as Json, json};
+use itertools::Itertools;
+use serde_json::{Value as Json, json};
 
 /// The most different values that are kept for one expectation.
 const VALUES_MAX: usize = 64;
@@ -14,11 +17,11 @@ pub struct Tally {
     runs: u64,
     met: u64,
     /// The values found for each expectation, by its name.
-    judged: IndexMap<String, Found>,
+    pub(super) judged: IndexMap<String, Found>,
     /// Verdict, stitching and all metrics, whether expected or not.
-    whole: IndexMap<String, Found>,
+    pub(super) whole: IndexMap<String, Found>,
     /// The first property that a run did not keep.
-    broken: Option<String>,
+    pub(super) broken: Option<String>,
 }
 
 impl Tally {
@@ -27,20 +30,23 @@ impl Tally {
         self.runs += 1;
         self.met += u64::from(summary.is_as_it_should());
         for expectation in &summary.expectations {
-            let found = self.judged.entry(expectation.name.clone()).or_default();
-            found.add(&expectation.found, expectation.ok);
+            self.judged.entry(expectation.name.clone()).or_default().add(&expectation.found, expectation.ok);
         }
         if let Some(broken) = summary.properties.iter().find(|property| !property.ok) {
             self.broken.get_or_insert_with(|| broken.name.clone());
         }
-        self.whole.entry("verdict".to_owned()).or_default().add(&json!(summary.verdict), true);
+        let mut add =
+            |key: &str, value: Json| self.whole.entry(key.to_owned()).or_default().add(&value, true);
+        add("verdict", json!(summary.verdict));
         if let PlacedSummary::Request(request) = &summary.placed {
-            self.whole.entry("stitching".to_owned()).or_default().add(&stitching(request), true);
+            let stitched = request.stitching.iter().map(|(request, node)| (request, json!(node)));
+            add(
+                "stitching",
+                stitched.chain(request.unstitched.iter().map(|open| (open, Json::Null))).collect(),
+            );
         }
-        for (key, value) in metric::read(&serde_json::to_value(summary).unwrap_or_default()) {
-            let is_truth = metric::find(&key).is_some_and(|metric| metric.unit == Unit::Truth);
-            let fact = if is_truth { json!(value.map(|value| value == 1.0)) } else { json!(value) };
-            self.whole.entry(key).or_default().add(&fact, true);
+        for (key, value) in metric::read(&json!(summary)) {
+            add(&key, if is_truth(&key) { json!(value.map(|value| value == 1.0)) } else { json!(value) });
         }
     }
 
@@ -53,33 +59,16 @@ impl Tally {
     pub fn met(&self) -> u64 {
         self.met
     }
-
-    /// The values found for each expectation.
-    pub(super) fn judged(&self) -> impl Iterator<Item = (&str, &Found)> {
-        self.judged.iter().map(|(name, found)| (name.as_str(), found))
-    }
-
-    /// The first property that a run of jobs did not keep.
-    pub(super) fn broken(&self) -> Option<&str> {
-        self.broken.as_deref()
-    }
-
-    /// The values of the verdict, the stitching or a metric; `None` before the first run.
-    pub(super) fn whole(&self, name: &str) -> Option<&Found> {
-        self.whole.get(name)
-    }
 }
 
-/// The holder of every request node; `null` if it is unstitched.
-fn stitching(summary: &RequestSummary) -> Json {
-    let stitched = summary.stitching.iter().map(|(request, node)| (request.clone(), json!(node)));
-    let open = summary.unstitched.iter().map(|request| (request.clone(), Json::Null));
-    Json::Object(stitched.chain(open).collect::<Map<_, _>>())
+/// Whether this is the key of a metric that is yes or no.
+pub(super) fn is_truth(key: &str) -> bool {
+    metric::find(key).is_some_and(|metric| metric.unit == Unit::Truth)
 }
 
 /// A value, and the number of runs that had it.
 #[derive(Clone, Debug)]
-pub(super) struct Value {
+pub(super) struct Occurrence {
     pub value: Json,
     pub runs: u64,
     /// Whether it is as expected.
@@ -96,7 +85,7 @@ pub(super) struct Found {
     /// The smallest and the largest number.
     pub bounds: Option<(f64, f64)>,
     /// The different values that are not numbers, by their text.
-    pub values: IndexMap<String, Value>,
+    pub values: IndexMap<String, Occurrence>,
     /// Whether there were more different values than are kept.
     pub has_more: bool,
 }
@@ -111,7 +100,7 @@ impl Found {
                 self.bounds = Some((least.min(number), most.max(number)));
             }
             _ if self.values.len() < VALUES_MAX || self.values.contains_key(&found.to_string()) => {
-                let value = Value { value: found.clone(), runs: 0, ok };
+                let value = Occurrence { value: found.clone(), runs: 0, ok };
                 self.values.entry(found.to_string()).or_insert(value).runs += 1;
             }
             _ => self.has_more = true,
@@ -119,9 +108,7 @@ impl Found {
     }
 
     /// The different values, the most frequent first.
-    pub fn ranked(&self) -> Vec<&Value> {
-        let mut values: Vec<&Value> = self.values.values().collect();
-        values.sort_by_key(|value| std::cmp::Reverse(value.runs));
-        values
+    pub fn ranked(&self) -> impl Iterator<Item = &Occurrence> {
+        self.values.values().sorted_by_key(|value| Reverse(value.runs))
     }
 }

@@ -1,8 +1,6 @@
 //! Counts the candidate stitchings of the solver `exhaustive`, and lists the best valid and invalid ones.
 
-use std::cmp::Reverse;
-
-use huddle_problem::model::{Credits, Instance};
+use huddle_problem::model::Instance;
 use huddle_record::{ValidatorSummary, ViolationSummary};
 use huddle_solver::exhaustive::{Candidate, candidates};
 use indexmap::IndexMap;
@@ -51,15 +49,6 @@ impl CandidateSummary {
     pub fn passes(&self) -> bool {
         self.is_valid() && self.validators.iter().all(|validator| validator.ok)
     }
-
-    fn of(instance: &Instance, candidate: &Candidate) -> Self {
-        Self {
-            stitching: by_name(instance, &candidate.stitching),
-            welfare: candidate.welfare.to_f64(),
-            violations: violations(instance, &candidate.stitching),
-            validators: validators(instance, &candidate.stitching),
-        }
-    }
 }
 
 impl CandidatesSummary {
@@ -69,45 +58,38 @@ impl CandidatesSummary {
     pub fn of(instance: &Instance, shown: usize) -> Self {
         let all = u64::try_from(candidates(instance).count_all()).unwrap_or(u64::MAX);
         let (mut judged, mut valid, mut passing) = (0, 0, 0);
-        let (mut good, mut others) = (Best::new(shown), Best::new(shown));
+        // The failing and the passing ones with most welfare, the best first; of equal ones, the earlier first.
+        let mut best = [Vec::new(), Vec::new()];
         for candidate in candidates(instance).take(JUDGED_MAX) {
             judged += 1;
             valid += u64::from(candidate.is_valid);
             passing += u64::from(candidate.passes);
-            if candidate.passes { &mut good } else { &mut others }.offer(candidate, judged);
+            let best = &mut best[usize::from(candidate.passes)];
+            best.insert(
+                best.partition_point(|other: &Candidate| other.welfare >= candidate.welfare),
+                candidate,
+            );
+            best.truncate(shown);
         }
-        let (good, others) = (good.candidates, others.candidates);
+        let [others, good] = best;
         let of_others = others.len().min((shown / 3).max(shown.saturating_sub(good.len())));
-        let kept = good.into_iter().take(shown - of_others).chain(others.into_iter().take(of_others));
-        let shown = kept.map(|(_, candidate)| CandidateSummary::of(instance, &candidate)).collect();
-        Self { all, judged, valid, passing, shown }
-    }
-}
-
-/// The candidates with most welfare, the best first; of equal ones, the earlier first.
-struct Best {
-    most: usize,
-    candidates: Vec<((Reverse<Credits>, u64), Candidate)>,
-}
-
-impl Best {
-    fn new(most: usize) -> Self {
-        Self { most, candidates: Vec::new() }
-    }
-
-    fn offer(&mut self, candidate: Candidate, number: u64) {
-        let key = (Reverse(candidate.welfare), number);
-        let place = self.candidates.partition_point(|(other, _)| *other < key);
-        if place < self.most {
-            self.candidates.insert(place, (key, candidate));
-            self.candidates.truncate(self.most);
-        }
+        let kept = good.iter().take(shown - of_others).chain(&others[..of_others]);
+        let shown = kept.map(|Candidate { stitching, welfare, .. }| CandidateSummary {
+            stitching: by_name(instance, stitching),
+            welfare: welfare.to_f64(),
+            violations: violations(instance, stitching),
+            validators: validators(instance, stitching),
+        });
+        Self { all, judged, valid, passing, shown: shown.collect() }
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::cmp::Reverse;
+
     use super::*;
+    use huddle_problem::model::Credits;
     use huddle_solver::instances::{self, Mix};
 
     /// Whether each candidate passes, judged by the model, and its welfare.

@@ -10,15 +10,12 @@
 use huddle_problem::metric::{self, Metric, Unit};
 use huddle_problem::wording::{count, counted, decimal, list};
 use indexmap::IndexMap;
+use itertools::Itertools;
 use serde::Serialize;
 
-use super::design::Design;
-use super::factor::{Factor, Levels};
 use super::results::{StudySummary, by_unit, do_seeds_matter};
-use super::run::Run;
-use super::runner::CONTENDER;
 use super::statistics::{Difference, Estimate, Spread, Test, hedges, holm};
-use super::study::{Place, Study};
+use super::{CONTENDER, Design, Run, Study};
 
 /// Whether a metric is only compared because runs spend it whether their result is valid or not. To spend less on invalid results is no merit.
 fn is_only_spent(key: &str, valid_pairs: Option<u64>) -> bool {
@@ -75,40 +72,29 @@ pub fn contrasts(study: &Study, runs: &[Run]) -> Vec<Contrast> {
     if study.design != Design::Grid || runs.is_empty() {
         return Vec::new();
     }
-    let mut contrasts = Vec::new();
-    let mut step = study.variants();
+    let (mut contrasts, mut step) = (Vec::new(), study.variants());
     for factor in &study.factors {
-        let Levels::List(levels) = &factor.levels else { continue };
+        let Some(levels) = factor.levels.listed() else { continue };
         step /= levels.len() as u64;
+        let is_first = |run: &&Run| (study.place(run.run).variant / step).is_multiple_of(levels.len() as u64);
         let first = if factor.quantities().is_some() { levels.len() - 1 } else { 1 };
-        let others = levels.iter().enumerate().skip(first.max(1));
-        contrasts.extend(others.map(|(level, _)| contrast(study, runs, (factor, levels), step, level)));
+        for (level, value) in levels.iter().enumerate().skip(first.max(1)) {
+            let pairs = runs.iter().filter(is_first).filter_map(|first| {
+                let other = first.run + level as u64 * step * study.runs_each();
+                Some((first, &runs[runs.binary_search_by_key(&other, |run| run.run).ok()?]))
+            });
+            contrasts.push(contrast(study, [&factor.field, &levels[0], value], &pairs.collect_vec()));
+        }
     }
     let tested = contrasts.iter_mut().flat_map(|contrast| contrast.metrics.values_mut());
     // What never differs needs no test.
-    holm(
-        tested
-            .filter(|found| found.difference.estimate.mean != 0.0)
-            .filter_map(|found| found.p_corrected.as_mut()),
-    );
+    let differing = tested.filter(|found| found.difference.estimate.mean != 0.0);
+    holm(differing.filter_map(|found| found.p_corrected.as_mut()));
     contrasts
 }
 
-fn contrast(
-    study: &Study,
-    runs: &[Run],
-    (factor, levels): (&Factor, &[String]),
-    step: u64,
-    level: usize,
-) -> Contrast {
-    let is_first = |run: &&Run| (study.place(run.run).variant / step).is_multiple_of(levels.len() as u64);
-    let other = |first: &Run| {
-        let place = study.place(first.run);
-        let number = study.run(Place { variant: place.variant + level as u64 * step, ..place });
-        runs.binary_search_by_key(&number, |run| run.run).ok().map(|position| &runs[position])
-    };
-    let pairs: Vec<(&Run, &Run)> =
-        runs.iter().filter(is_first).filter_map(|first| Some((first, other(first)?))).collect();
+/// Compares pairs of runs. `names` are the field and its two values.
+fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contrast {
     let valid = study.position("valid");
     let are_valid = |pair: &&(&Run, &Run)| {
         valid.is_none_or(|valid| pair.0.values[valid] == Some(1.0) && pair.1.values[valid] == Some(1.0))
@@ -119,33 +105,21 @@ fn contrast(
     let metrics = study.metrics.iter().enumerate().filter_map(|(position, key)| {
         let metric = metric::find(key)?;
         let counts_always = metric.unit == Unit::Truth || is_only_spent(key, valid_pairs);
-        let counts = |pair: &&(&Run, &Run)| counts_always || are_valid(pair);
-        let found = pairs.iter().filter(counts);
-        let found: Vec<(&Run, f64, f64)> = found
-            .filter_map(|(first, second)| Some((*first, first.values[position]?, second.values[position]?)))
-            .collect();
-        Some((key.clone(), difference(study, metric, &found, is_sample)?))
+        let found = pairs.iter().filter(|pair| counts_always || are_valid(pair));
+        let found =
+            found.filter_map(|(one, other)| Some((one.run, one.values[position]?, other.values[position]?)));
+        Some((key.clone(), difference(study, metric, &found.collect_vec(), is_sample)?))
     });
-    Contrast {
-        field: factor.field.clone(),
-        from: levels[0].clone(),
-        to: levels[level].clone(),
-        pairs: pairs.len() as u64,
-        valid_pairs,
-        metrics: metrics.collect(),
-    }
+    let [field, from, to] = names.map(String::clone);
+    Contrast { field, from, to, pairs: pairs.len() as u64, valid_pairs, metrics: metrics.collect() }
 }
 
-fn difference(
-    study: &Study,
-    metric: &Metric,
-    pairs: &[(&Run, f64, f64)],
-    is_sample: bool,
-) -> Option<MetricContrast> {
-    let units = |of: &dyn Fn(&(&Run, f64, f64)) -> f64| {
-        by_unit(study, pairs.iter().map(|pair| (pair.0.run, of(pair))))
-    };
-    let differences = units(&|(_, first, second)| second - first);
+/// The number of the first run of a pair, and the values of both runs.
+type Pair = (u64, f64, f64);
+
+fn difference(study: &Study, metric: &Metric, pairs: &[Pair], is_sample: bool) -> Option<MetricContrast> {
+    let units = |of: fn(&Pair) -> f64| by_unit(study, pairs.iter().map(|pair| (pair.0, of(pair))));
+    let differences = units(|(_, first, second)| second - first);
     let count = |wanted: f64| differences.iter().filter(|found| **found == wanted).count() as u64;
     let difference = match metric.unit {
         // Each pair is then a unit of its own.
@@ -157,7 +131,7 @@ fn difference(
     let mean = |values: Vec<f64>| Estimate::mean(&values, false).map(|found| found.mean);
     let mut alike: IndexMap<u64, (Vec<f64>, Vec<f64>)> = IndexMap::new();
     for (run, first, second) in pairs.iter().filter(|_| is_sample && metric.unit != Unit::Truth) {
-        let (firsts, seconds) = alike.entry(study.place(run.run).variant).or_default();
+        let (firsts, seconds) = alike.entry(study.place(*run).variant).or_default();
         firsts.push(*first);
         seconds.push(*second);
     }
@@ -166,8 +140,8 @@ fn difference(
     let range = Spread::of(effects).filter(|_| alike.len() > 1);
     Some(MetricContrast {
         compared: pairs.len() as u64,
-        from: mean(units(&|pair| pair.1))?,
-        to: mean(units(&|pair| pair.2))?,
+        from: mean(units(|pair| pair.1))?,
+        to: mean(units(|pair| pair.2))?,
         difference,
         p_corrected: difference.p.filter(|_| metric.is_main),
         effect: hedges(groups),
@@ -191,56 +165,44 @@ impl Contrast {
         if let (Some(0), Some(valid)) = (self.valid_pairs, self.metrics.get("valid")) {
             let often = |share: f64| match (share * self.pairs as f64).round() as u64 {
                 0 => format!("none of {}", counted(self.pairs, "run")),
-                runs => format!("{} of {}", count(runs), counted(self.pairs, "run")),
+                runs => of_runs(runs, self.pairs),
             };
-            return format!(
-                "{to} is valid in {}, {from} in {}: there is no run in which both are, so nothing else is compared",
-                often(valid.to),
-                often(valid.from)
-            );
+            let valid = format!("{to} is valid in {}, {from} in {}", often(valid.to), often(valid.from));
+            return format!("{valid}: there is no run in which both are, so nothing else is compared");
         }
-        let main = self.metrics.iter().filter_map(|(key, found)| {
-            let metric = metric::find(key).filter(|metric| metric.is_main)?;
-            let (runs, all) = (found.compared, self.valid_pairs.filter(|_| metric.unit != Unit::Truth));
+        let (mut certain, mut open) = (Vec::new(), Vec::new());
+        for (key, found) in self.metrics.iter().filter(|(_, found)| found.difference.estimate.mean != 0.0) {
+            let Some(metric) = metric::find(key).filter(|metric| metric.is_main) else { continue };
+            let mut name = metric.label(key);
+            let all = self.valid_pairs.filter(|_| metric.unit != Unit::Truth).unwrap_or(self.pairs);
             // A run that did not converge has no time until then.
-            let name = match all.unwrap_or(self.pairs) {
-                all if runs < all => {
-                    format!("{} in {} of {}", metric.label(key), count(runs), counted(all, "run"))
+            if found.compared < all {
+                name = format!("{name} in {}", of_runs(found.compared, all));
+            }
+            match found.p_corrected {
+                _ if found.is_certain() => {
+                    certain.push(format!("{name} {}", change(metric.unit, &found.difference)))
                 }
-                _ => metric.label(key),
-            };
-            Some((name, metric.unit, found))
-        });
-        let (certain, others): (Vec<_>, Vec<_>) = main.partition(|(.., found)| found.is_certain());
-        let certain = certain
-            .into_iter()
-            .map(|(name, unit, found)| format!("{name} {}", change(unit, &found.difference)));
-        let certain: Vec<String> = certain.collect();
-        let open = others.iter().filter(|(.., found)| found.difference.estimate.mean != 0.0);
-        let open = open.map(|(name, _, found)| match found.p_corrected {
-            Some(p) => format!("{name} (p = {})", decimal(p, 2)),
-            None => name.clone(),
-        });
-        let open: Vec<String> = open.collect();
-        let mut parts = Vec::new();
-        if !certain.is_empty() {
-            parts.push(certain.join(", "));
+                Some(p) => open.push(format!("{name} (p = {})", decimal(p, 2))),
+                None => open.push(name),
+            }
         }
-        if !open.is_empty() {
-            parts.push(format!("no difference shown in {}", list(&open)));
-        }
-        if parts.is_empty() {
-            parts.push("no difference".to_owned());
-        }
-        if let Some(valid) = self.valid_pairs.filter(|valid| *valid < self.pairs) {
-            parts.push(format!(
-                "compared in the {} of {} in which both are valid",
-                count(valid),
-                counted(self.pairs, "run")
-            ));
-        }
-        format!("{to} instead of {from}: {}", parts.join("; "))
+        let shown = match (certain.join(", "), list(&open)) {
+            (certain, open) if certain.is_empty() && open.is_empty() => "no difference".to_owned(),
+            (certain, open) if open.is_empty() => certain,
+            (certain, open) if certain.is_empty() => format!("no difference shown in {open}"),
+            (certain, open) => format!("{certain}; no difference shown in {open}"),
+        };
+        let valid =
+            self.valid_pairs.filter(|valid| *valid < self.pairs).map(|valid| of_runs(valid, self.pairs));
+        let valid = valid.map(|runs| format!("; compared in the {runs} in which both are valid"));
+        format!("{to} instead of {from}: {shown}{}", valid.unwrap_or_default())
     }
+}
+
+/// `3 of 20 runs`.
+fn of_runs(some: u64, all: u64) -> String {
+    format!("{} of {}", count(some), counted(all, "run"))
 }
 
 /// A difference with half of its interval, to two digits of that: `+105 ± 6`, `−3.7 ± 1.2 ms`, `−20 ± 8.3 points`.
@@ -267,32 +229,32 @@ impl StudySummary {
     /// The most important thing that tests have shown, for the title of a chart; with `keys` only about these metrics.
     pub fn headline(&self, keys: &[&str]) -> String {
         let is_asked = |key: &str| keys.is_empty() || keys.contains(&key);
-        let certain = |contrast: &'_ Contrast| {
-            let metrics = contrast.metrics.iter().enumerate();
-            let metrics = metrics.filter(|(_, (key, found))| {
+        let shown = self.contrasts.iter().flat_map(|contrast| {
+            let metrics = contrast
+                .metrics
+                .iter()
+                .enumerate()
+                .map(move |(rank, (key, found))| (rank, key, found, contrast));
+            metrics.filter(|(_, key, found, contrast)| {
                 is_asked(key) && found.is_certain() && !is_only_spent(key, contrast.valid_pairs)
-            });
-            metrics
-                .map(|(rank, (key, found))| (rank, key.clone(), *found, contrast.names()))
-                .collect::<Vec<_>>()
-        };
-        let shown = self.contrasts.iter().flat_map(certain);
-        let size = |found: &MetricContrast| found.difference.estimate.mean.abs();
-        let most = shown.min_by(|(rank, _, one, _), (other, _, two, _)| {
-            rank.cmp(other).then(size(two).total_cmp(&size(one)))
+            })
         });
-        if let Some((_, key, found, (to, from))) = most
-            && let Some(metric) = metric::find(&key)
+        // The largest difference in the first metric.
+        let size = |found: &MetricContrast| found.difference.estimate.mean.abs();
+        let most = shown.min_by(|one, other| one.0.cmp(&other.0).then(size(other.2).total_cmp(&size(one.2))));
+        if let Some((_, key, found, contrast)) = most
+            && let Some(metric) = metric::find(key)
         {
+            let (to, from) = contrast.names();
             let [one, other] = [found.to, found.from].map(|value| metric.unit.text(value));
-            return format!("{}: {one} with {to}, {other} with {from}", metric.label(&key));
+            return format!("{}: {one} with {to}, {other} with {from}", metric.label(key));
         }
         if let [only] = self.variants.as_slice() {
             let main = only.metrics.iter().filter_map(|(key, found)| {
                 let metric = metric::find(key).filter(|metric| metric.is_main && is_asked(key))?;
                 Some(format!("{}: {}", metric.label(key), metric.unit.text(found.estimate.mean)))
             });
-            return main.take(2).collect::<Vec<_>>().join("; ");
+            return main.take(2).join("; ");
         }
         let tests = if self.contrasts.is_empty() { "" } else { ": no test shows a difference" };
         format!("{}{tests}", counted(self.variants_total, "variant"))

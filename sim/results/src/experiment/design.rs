@@ -3,7 +3,7 @@
 use huddle_problem::random::{Purpose, draw, mix, unit};
 use serde::{Deserialize, Serialize};
 
-use super::factor::{Factor, Levels};
+use super::factor::Factor;
 
 /// How to choose the points of a study.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -33,44 +33,30 @@ pub enum Design {
 impl Design {
     /// Number of points.
     pub fn points(self, factors: &[Factor]) -> u64 {
+        let sizes = factors.iter().map(|factor| factor.levels.len().unwrap_or(0) as u64);
         match self {
-            Self::Grid => factors.iter().fold(1, |points: u64, factor| {
-                points.saturating_mul(factor.levels.len().unwrap_or(0) as u64)
-            }),
+            Self::Grid => sizes.fold(1, u64::saturating_mul),
             Self::Random { points, .. } | Self::LatinHypercube { points, .. } => points.into(),
         }
     }
 
     /// The values at a point, one per factor. Points are numbered from 0.
     pub fn values(self, factors: &[Factor], point: u64) -> Vec<String> {
-        match self {
-            Self::Grid => self.combination(factors, point),
-            Self::Random { seed, .. } => {
-                let drawn = factors.iter().enumerate().map(|(position, factor)| {
-                    factor.levels.along(unit(draw(seed, Purpose::Sampling, point, position as u64)))
-                });
-                drawn.collect()
-            }
-            Self::LatinHypercube { points, seed } => {
-                let drawn = factors.iter().enumerate().map(|(position, factor)| {
+        let value = |(position, Factor { levels, .. }): (usize, &Factor)| {
+            let drawn = |seed| unit(draw(seed, Purpose::Sampling, point, position as u64));
+            Some(match self {
+                Self::Grid => {
+                    let (levels, step) = (levels.listed()?, self.points(&factors[position + 1..]).max(1));
+                    levels[(point / step % levels.len() as u64) as usize].clone()
+                }
+                Self::Random { seed, .. } => levels.along(drawn(seed)),
+                Self::LatinHypercube { points, seed } => {
                     let stratum = stratum(seed, points, position as u64, point);
-                    let within = unit(draw(seed, Purpose::Sampling, point, position as u64));
-                    factor.levels.along((f64::from(stratum) + within) / f64::from(points))
-                });
-                drawn.collect()
-            }
-        }
-    }
-
-    fn combination(self, factors: &[Factor], mut point: u64) -> Vec<String> {
-        let mut values = Vec::with_capacity(factors.len());
-        for factor in factors.iter().rev() {
-            let Levels::List(levels) = &factor.levels else { continue };
-            values.push(levels[(point % levels.len() as u64) as usize].clone());
-            point /= levels.len() as u64;
-        }
-        values.reverse();
-        values
+                    levels.along((f64::from(stratum) + drawn(seed)) / f64::from(points))
+                }
+            })
+        };
+        factors.iter().enumerate().filter_map(value).collect()
     }
 }
 
@@ -100,6 +86,7 @@ fn stratum(seed: u64, points: u32, factor: u64, point: u64) -> u32 {
 mod tests {
     use std::collections::BTreeSet;
 
+    use super::super::Levels;
     use super::*;
 
     fn factor(field: &str, levels: &str) -> Factor {

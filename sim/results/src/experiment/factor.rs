@@ -1,9 +1,8 @@
 //! A field that varies, and its values: a list, a range with steps, or a range to draw from.
 
 use huddle_scenario::parse_duration;
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
-
-use super::splitting::split;
 
 /// The most values of one field.
 const MOST_LEVELS: i128 = 1_000_000;
@@ -18,6 +17,11 @@ const MOST_DIGITS: u32 = 12;
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("{0}")]
 pub struct StudyError(pub(super) String);
+
+/// Refuses a study.
+pub(super) fn refuse<T>(reason: impl Into<String>) -> Result<T, StudyError> {
+    Err(StudyError(reason.into()))
+}
 
 /// A field and its values.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -56,10 +60,7 @@ impl Factor {
     /// The values as numbers on an axis, with its unit: plain numbers, or durations in milliseconds. `None` for other values, for a
     /// range to draw from, and for seeds: a higher seed is not more of anything.
     pub fn quantities(&self) -> Option<(Vec<f64>, &'static str)> {
-        let Levels::List(values) = &self.levels else { return None };
-        if self.field.rsplit('.').next() == Some("seed") {
-            return None;
-        }
+        let values = self.levels.listed().filter(|_| self.field.rsplit('.').next() != Some("seed"))?;
         let milliseconds = |value: &String| Some(parse_duration(value).ok()? as f64 / 1e6);
         let times = || values.iter().map(milliseconds).collect::<Option<Vec<f64>>>();
         self.levels.numbers().map(|numbers| (numbers, "")).or_else(|| Some((times()?, "ms")))
@@ -83,23 +84,18 @@ impl Levels {
     /// When the text is none of these, a value is repeated, or the range is empty.
     pub fn parse(text: &str) -> Result<Self, StudyError> {
         let text = text.trim();
-        if let Some((low, rest)) =
-            text.split_once("..").filter(|(low, rest)| is_numeric(low) && is_numeric(rest))
-        {
-            let (high, step) = match rest.split_once('/') {
-                Some((high, step)) => (high, Some(step)),
-                None => (rest, None),
-            };
+        let range = text.split_once("..").filter(|(low, rest)| is_numeric(low) && is_numeric(rest));
+        if let Some((low, rest)) = range {
+            let (high, step) = rest.split_once('/').map_or((rest, None), |(high, step)| (high, Some(step)));
             return Self::range(low, high, step);
         }
-        let list: Vec<String> = split(text, ',').into_iter().map(|value| value.trim().to_owned()).collect();
-        match list.iter().any(String::is_empty) {
-            true => Err(StudyError(format!(
-                "`{text}` has an empty value; write a list `a,b,c`, a range with steps `1.0..2.0/0.1`, or a range to draw from \
-                 `1..2`"
-            ))),
-            false => Self::list(list),
+        let list = split(text, ',').map(str::to_owned).collect_vec();
+        if list.iter().any(String::is_empty) {
+            return refuse(format!(
+                "`{text}` has an empty value; write a list `a,b,c`, a range with steps `1.0..2.0/0.1`, or a range to draw from `1..2`"
+            ));
         }
+        Self::list(list)
     }
 
     /// A list of values as YAML.
@@ -107,10 +103,8 @@ impl Levels {
     /// # Errors
     /// When a value is repeated.
     pub fn list(values: Vec<String>) -> Result<Self, StudyError> {
-        let mut sorted: Vec<&String> = values.iter().collect();
-        sorted.sort();
-        match sorted.windows(2).find(|pair| pair[0] == pair[1]) {
-            Some(pair) => Err(StudyError(format!("`{}` is listed twice", pair[0]))),
+        match values.iter().duplicates().min() {
+            Some(value) => refuse(format!("`{value}` is listed twice")),
             None => Ok(Self::List(values)),
         }
     }
@@ -120,15 +114,14 @@ impl Levels {
     /// # Errors
     /// When the ends or the step are not numbers of the same unit, or the range is empty or too long.
     pub fn range(low: &str, high: &str, step: Option<&str>) -> Result<Self, StudyError> {
-        let refuse = |message| Err(StudyError(message));
         let ((low, unit), (high, of_high)) = (quantity(low)?, quantity(high)?);
         if unit != of_high {
             return refuse(format!("both ends must have the same unit; found `{unit}` and `{of_high}`"));
         }
         let Some(step) = step else {
-            return match low.at(high.digits.max(low.digits)) < high.at(high.digits.max(low.digits)) {
+            return match low.at(MOST_DIGITS) < high.at(MOST_DIGITS) {
                 true => Ok(Self::Between { low, high, unit }),
-                false => refuse("the range is empty: the first number must be the lower one".to_owned()),
+                false => refuse("the range is empty: the first number must be the lower one"),
             };
         };
         let (step, of_step) = quantity(step)?;
@@ -138,7 +131,7 @@ impl Levels {
         let digits = low.digits.max(high.digits).max(step.digits);
         let [low, high, step] = [low, high, step].map(|number| number.at(digits));
         if step <= 0 || high < low {
-            return refuse("a range needs a lower number, a higher one, and a step above 0".to_owned());
+            return refuse("a range needs a lower number, a higher one, and a step above 0");
         }
         let count = (high - low) / step + 1;
         if count > MOST_LEVELS {
@@ -150,10 +143,13 @@ impl Levels {
 
     /// Number of values; `None` for a range to draw from.
     pub fn len(&self) -> Option<usize> {
-        match self {
-            Self::List(values) => Some(values.len()),
-            Self::Between { .. } => None,
-        }
+        self.listed().map(<[String]>::len)
+    }
+
+    /// The values; `None` for a range to draw from.
+    pub fn listed(&self) -> Option<&[String]> {
+        let Self::List(values) = self else { return None };
+        Some(values)
     }
 
     /// Whether there is no value.
@@ -164,14 +160,10 @@ impl Levels {
     /// The value at a share of the way from the first to the last; `share` is at least 0 and below 1.
     pub fn along(&self, share: f64) -> String {
         match self {
-            Self::List(values) => {
-                let position = (share * values.len() as f64) as usize;
-                values[position.min(values.len() - 1)].clone()
-            }
+            Self::List(all) => all[((share * all.len() as f64) as usize).min(all.len() - 1)].clone(),
             Self::Between { low, high, unit } => {
-                let whole = low.digits == 0 && high.digits == 0;
-                let more = if whole { 0 } else { DRAWN_DIGITS };
-                let digits = (low.digits.max(high.digits) + more).min(MOST_DIGITS);
+                let digits = low.digits.max(high.digits);
+                let digits = if digits == 0 { 0 } else { (digits + DRAWN_DIGITS).min(MOST_DIGITS) };
                 let (low, high) = (low.at(digits), high.at(digits));
                 let width = high - low + 1;
                 let offset = ((share * width as f64) as i128).min(width - 1);
@@ -182,12 +174,10 @@ impl Levels {
 
     /// The values as numbers; `None` if any is not a number, or for a range to draw from.
     pub fn numbers(&self) -> Option<Vec<f64>> {
-        match self {
-            Self::List(values) => {
-                values.iter().map(|value| value.parse().ok().filter(|n: &f64| n.is_finite())).collect()
-            }
-            Self::Between { .. } => None,
-        }
+        self.listed()?
+            .iter()
+            .map(|value| value.parse().ok().filter(|number: &f64| number.is_finite()))
+            .collect()
     }
 }
 
@@ -209,37 +199,38 @@ fn quantity(text: &str) -> Result<(Decimal, String), StudyError> {
     let text = text.trim();
     let end = text.find(|letter: char| !matches!(letter, '0'..='9' | '.' | '-' | '+')).unwrap_or(text.len());
     let (number, unit) = text.split_at(end);
-    let parsed = || -> Option<Decimal> {
-        let (whole, part) = number.split_once('.').unwrap_or((number, ""));
-        let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-        let unsigned = whole.strip_prefix(['-', '+']).unwrap_or(whole);
-        if !is_digits(unsigned) || !is_digits(part) || unsigned.is_empty() && part.is_empty() {
-            return None;
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    let digits = u32::try_from(fraction.len()).unwrap_or(u32::MAX);
+    let fits = digits <= MOST_DIGITS && !fraction.contains(['-', '+']);
+    match format!("{whole}{fraction}").parse() {
+        Ok(mantissa) if fits && !unit.contains(|letter: char| letter.is_ascii_digit()) => {
+            Ok((Decimal { mantissa, digits }, unit.trim().to_owned()))
         }
-        let digits = u32::try_from(part.len()).ok().filter(|digits| *digits <= MOST_DIGITS)?;
-        let mantissa: i64 =
-            format!("{}{part}", if unsigned.is_empty() { "0" } else { unsigned }).parse().ok()?;
-        Some(Decimal { mantissa: if whole.starts_with('-') { -mantissa } else { mantissa }, digits })
-    };
-    match parsed() {
-        Some(decimal) if !unit.contains(|letter: char| letter.is_ascii_digit()) => {
-            Ok((decimal, unit.trim().to_owned()))
-        }
-        _ => Err(StudyError(format!("`{text}` is not a decimal number, with or without a unit"))),
+        _ => refuse(format!("`{text}` is not a decimal number, with or without a unit")),
     }
 }
 
 /// Writes `mantissa` divided by 10 to the power of `digits`, without trailing zeros.
 fn written(mantissa: i128, digits: u32) -> String {
-    if digits == 0 {
-        return mantissa.to_string();
-    }
-    let scale = 10_i128.pow(digits);
-    let (whole, part) = (mantissa.abs() / scale, mantissa.abs() % scale);
-    let part = format!("{part:0width$}", width = digits as usize);
-    let part = part.trim_end_matches('0');
-    let sign = if mantissa < 0 { "-" } else { "" };
-    if part.is_empty() { format!("{sign}{whole}") } else { format!("{sign}{whole}.{part}") }
+    let (sign, scale) = (if mantissa < 0 { "-" } else { "" }, 10_i128.pow(digits));
+    let (whole, fraction, width) = (mantissa.abs() / scale, mantissa.abs() % scale, digits as usize);
+    format!("{sign}{whole}.{fraction:0width$}").trim_end_matches('0').trim_end_matches('.').to_owned()
+}
+
+/// Splits a text at a separator, except inside brackets, parentheses and quotes. The pieces are trimmed.
+pub(super) fn split(text: &str, separator: char) -> impl Iterator<Item = &str> {
+    let (mut depth, mut quote) = (0_usize, None);
+    let separates = move |character: char| {
+        match (quote, character) {
+            (Some(open), _) => quote = Some(open).filter(|open| *open != character),
+            (None, '"' | '\'') => quote = Some(character),
+            (None, '{' | '[' | '(') => depth += 1,
+            (None, '}' | ']' | ')') => depth = depth.saturating_sub(1),
+            (None, _) => return character == separator && depth == 0,
+        }
+        false
+    };
+    text.split(separates).map(str::trim)
 }
 
 #[cfg(test)]

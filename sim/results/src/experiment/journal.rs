@@ -13,16 +13,14 @@
 //! in memory, because runs start in order.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File, OpenOptions, TryLockError};
-use std::io::{self, BufRead, BufReader, Seek, SeekFrom, Write};
+use std::fs::{self, File, TryLockError};
+use std::io::{self, BufRead, BufReader, ErrorKind, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 use huddle_record::file::{located, open_regular};
 use serde::{Deserialize, Serialize};
 
-use super::results::About;
-use super::run::Run;
-use super::study::Study;
+use super::{About, Run, Study};
 
 /// The version of the format.
 const VERSION: u32 = 4;
@@ -46,14 +44,6 @@ impl Shard {
     /// Number of runs in this shard if there are `runs` in total.
     pub fn share_of(self, runs: u64) -> u64 {
         (runs + u64::from(self.of) - 1 - u64::from(self.index)) / u64::from(self.of)
-    }
-
-    fn run(self, local: u64) -> u64 {
-        local * u64::from(self.of) + u64::from(self.index)
-    }
-
-    fn local(self, run: u64) -> Option<u64> {
-        (run % u64::from(self.of) == u64::from(self.index)).then(|| run / u64::from(self.of))
     }
 }
 
@@ -88,32 +78,24 @@ impl Heading {
         // The same scenario may be in another folder.
         let names = study.scenarios.iter().filter_map(|path| path.file_name()).map(PathBuf::from);
         let study = Study { scenarios: names.collect(), ..study.clone() };
-        Self {
-            huddle_sweep: VERSION,
-            study,
-            scenarios: scenarios.to_vec(),
-            about,
-            problem,
-            exact_limit_ms,
-            shard,
-        }
+        let scenarios = scenarios.to_vec();
+        Self { huddle_sweep: VERSION, study, scenarios, about, problem, exact_limit_ms, shard }
     }
 
     /// Whether this is the whole of a study of which the other has more seeds.
     fn has_fewer_seeds_than(&self, other: &Self) -> bool {
         let study = Study { seeds: other.study.seeds, ..self.study.clone() };
-        self.shard == Shard::WHOLE
-            && self.study.seeds < other.study.seeds
-            && Self { study, ..self.clone() } == *other
+        let with_more = Self { study, ..self.clone() };
+        self.shard == Shard::WHOLE && self.study.seeds < other.study.seeds && with_more == *other
     }
 
-    fn is_of_same_study(&self, other: &Self) -> bool {
-        let whole = |heading: &Self| Self { shard: Shard::WHOLE, ..heading.clone() };
-        whole(self) == whole(other)
+    /// The heading of the whole sweep.
+    fn whole(&self) -> Self {
+        Self { shard: Shard::WHOLE, ..self.clone() }
     }
 }
 
-/// The runs that are not in the journal yet.
+/// The runs that are not in the journal yet. They are counted within the shard.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Todo {
     shard: Shard,
@@ -141,33 +123,29 @@ impl Todo {
 
     /// The run number of the n-th missing run, from 0.
     pub fn run(&self, n: u64) -> u64 {
-        let local = self.holes.get(n as usize).copied();
-        self.shard.run(local.unwrap_or_else(|| self.next + n - self.holes.len() as u64))
+        let local =
+            self.holes.get(n as usize).copied().unwrap_or_else(|| self.next + n - self.holes.len() as u64);
+        local * u64::from(self.shard.of) + u64::from(self.shard.index)
+    }
+
+    /// Reads the remaining lines of a journal, and finds out which runs it lacks.
+    fn read(lines: &mut Lines, heading: &Heading) -> io::Result<Self> {
+        let (shard, runs) = (heading.shard, heading.study.runs());
+        let (mut holes, mut next) = (BTreeSet::new(), 0);
+        while let Some(Run { run, .. }) = lines.run()? {
+            if run < runs && run % u64::from(shard.of) == u64::from(shard.index) {
+                let local = run / u64::from(shard.of);
+                holes.extend(next..local);
+                holes.remove(&local);
+                next = next.max(local + 1);
+            }
+        }
+        Ok(Self { shard, count: shard.share_of(runs), holes: holes.into_iter().collect(), next })
     }
 }
 
-/// Runs that were found in a journal: all before `through`, and some beyond.
-#[derive(Default)]
-struct Done {
-    through: u64,
-    beyond: BTreeSet<u64>,
-}
-
-impl Done {
-    fn insert(&mut self, local: u64) {
-        if local >= self.through {
-            self.beyond.insert(local);
-        }
-        while self.beyond.remove(&self.through) {
-            self.through += 1;
-        }
-    }
-
-    fn todo(self, shard: Shard, count: u64) -> Todo {
-        let next = self.beyond.last().map_or(self.through, |last| last + 1);
-        let holes = (self.through..next).filter(|local| !self.beyond.contains(local)).collect();
-        Todo { shard, count, holes, next }
-    }
+fn refuse<T>(reason: String) -> io::Result<T> {
+    Err(io::Error::new(ErrorKind::InvalidInput, reason))
 }
 
 /// A journal that is open for appending, and locked against other processes.
@@ -188,79 +166,61 @@ impl Journal {
     /// When it belongs to another study (`InvalidInput`), is damaged before its last line (`InvalidData`), is in use by another
     /// process (`ResourceBusy`), or cannot be read or written. The error names the file.
     pub fn open(folder: &Path, heading: &Heading) -> io::Result<(Self, Todo)> {
-        let path = folder.join(Self::FILE_NAME);
-        let mut options = OpenOptions::new();
-        let file = options.read(true).write(true).create(true).truncate(false).open(&path);
+        Self::lock(folder.join(Self::FILE_NAME))?.resume(heading)
+    }
+
+    fn lock(path: PathBuf) -> io::Result<Self> {
+        let file = File::options().read(true).write(true).create(true).truncate(false).open(&path);
         let file = file.map_err(|error| located("open", &path, error))?;
         match file.try_lock() {
-            Ok(()) => {}
             Err(TryLockError::WouldBlock) => {
                 let message = format!("another sweep is writing to {}", path.display());
-                return Err(io::Error::new(io::ErrorKind::ResourceBusy, message));
+                Err(io::Error::new(ErrorKind::ResourceBusy, message))
             }
-            Err(TryLockError::Error(error)) if error.kind() == io::ErrorKind::Unsupported => {}
-            Err(TryLockError::Error(error)) => return Err(located("lock", &path, error)),
+            Err(TryLockError::Error(error)) if error.kind() != ErrorKind::Unsupported => {
+                Err(located("lock", &path, error))
+            }
+            _ => Ok(Self { file, path, end: 0 }),
         }
-        let mut journal = Self { file, path, end: 0 };
-        let todo = journal.resume(heading)?;
-        Ok((journal, todo))
     }
 
     /// Reads the journal, removes an incomplete last line, and writes the heading if the journal is empty.
-    fn resume(&mut self, heading: &Heading) -> io::Result<Todo> {
-        let count = heading.shard.share_of(heading.study.runs());
-        let reading = self.file.try_clone().map_err(|error| located("read", &self.path, error))?;
+    fn resume(mut self, heading: &Heading) -> io::Result<(Self, Todo)> {
+        let reading = self.file.rewind().and_then(|()| self.file.try_clone());
         let mut lines = Lines::new(reading, &self.path)?;
-        let mut done = Done::default();
         match lines.heading()? {
-            None => {}
-            Some(found) if found == *heading => {
-                while let Some(row) = lines.row()? {
-                    if let Some(local) = heading.shard.local(row.run).filter(|local| *local < count) {
-                        done.insert(local);
-                    }
-                }
-            }
             Some(found) if found.has_fewer_seeds_than(heading) => {
-                self.add_seeds(lines, found.study.seeds, heading)?;
-                return self.resume(heading);
+                return self.add_seeds(lines, found.study.seeds, heading)?.resume(heading);
             }
-            Some(_) => {
-                let message = format!(
-                    "{} has runs of another study, or of this one before it changed; use another --output, or --fresh to start \
-                     again",
-                    self.path.display()
-                );
-                return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+            Some(found) if found != *heading => {
+                let advice = "use another --output, or --fresh to start again";
+                let path = self.path.display();
+                return refuse(format!(
+                    "{path} has runs of another study, or of this one before it changed; {advice}"
+                ));
             }
+            _ => {}
         }
-        self.end = lines.good;
-        self.cut()?;
+        let todo = Todo::read(&mut lines, heading)?;
+        self.cut(lines.good)?;
         if self.end == 0 {
-            let text = serde_json::to_string(heading).map_err(io::Error::other)?;
-            self.write(text.as_bytes())?;
+            self.write(&serde_json::to_vec(heading)?)?;
         }
-        Ok(done.todo(heading.shard, count))
+        Ok((self, todo))
     }
 
     /// Numbers the runs of a journal with fewer seeds anew. The new journal replaces the old one in one step.
-    fn add_seeds(&mut self, mut lines: Lines, fewer: u64, heading: &Heading) -> io::Result<()> {
-        let path = self.path.with_extension("renumbered");
-        let mut options = OpenOptions::new();
-        let file = options.read(true).write(true).create(true).truncate(true).open(&path);
-        let file = file.map_err(|error| located("create", &path, error))?;
+    fn add_seeds(self, mut lines: Lines, fewer: u64, heading: &Heading) -> io::Result<Self> {
         // Locked before it has its name, so that no other process can come first.
-        let _ = file.try_lock();
-        let mut journal = Self { file, path, end: 0 };
-        journal.write(serde_json::to_string(heading).map_err(io::Error::other)?.as_bytes())?;
-        while let Some(row) = lines.row()? {
-            let run = row.run / fewer * heading.study.seeds + row.run % fewer;
-            journal.append(&Run { run, ..row })?;
+        let mut journal = Self::lock(self.path.with_extension("renumbered"))?;
+        journal.cut(0)?;
+        journal.write(&serde_json::to_vec(heading)?)?;
+        while let Some(row) = lines.run()? {
+            journal.append(&Run { run: row.run / fewer * heading.study.seeds + row.run % fewer, ..row })?;
         }
         journal.sync()?;
         fs::rename(&journal.path, &self.path).map_err(|error| located("replace", &self.path, error))?;
-        *self = Self { path: std::mem::take(&mut self.path), ..journal };
-        Ok(())
+        Ok(Self { path: self.path, ..journal })
     }
 
     /// Appends a run.
@@ -268,10 +228,12 @@ impl Journal {
     /// # Errors
     /// When the file cannot be written; the journal then ends with the previous run.
     pub fn append(&mut self, row: &Run) -> io::Result<()> {
-        let mut writer =
-            csv::WriterBuilder::new().has_headers(false).buffer_capacity(512).from_writer(Vec::new());
-        writer.serialize(row).map_err(io::Error::other)?;
-        let line = writer.into_inner().map_err(|error| io::Error::other(error.to_string()))?;
+        let mut line = Vec::new();
+        csv::WriterBuilder::new()
+            .has_headers(false)
+            .buffer_capacity(512)
+            .from_writer(&mut line)
+            .serialize(row)?;
         self.write(line.strip_suffix(b"\n").unwrap_or(&line))
     }
 
@@ -284,22 +246,27 @@ impl Journal {
     }
 
     fn write(&mut self, rest: &[u8]) -> io::Result<()> {
-        let mut line = format!("{:08x} ", crc32fast::hash(rest)).into_bytes();
-        line.extend_from_slice(rest);
-        line.push(b'\n');
+        let line = [checksum(rest).as_bytes(), rest, b"\n"].concat();
         if let Err(error) = self.file.write_all(&line) {
             // Removes the incomplete line. If that fails too, the next process does it.
-            let _ = self.cut();
+            let _ = self.cut(self.end);
             return Err(located("write", &self.path, error));
         }
         self.end += line.len() as u64;
         Ok(())
     }
 
-    fn cut(&mut self) -> io::Result<()> {
-        let cut = self.file.set_len(self.end).and_then(|()| self.file.seek(SeekFrom::Start(self.end)));
-        cut.map(drop).map_err(|error| located("write", &self.path, error))
+    /// Removes all bytes from a position on.
+    fn cut(&mut self, end: u64) -> io::Result<()> {
+        let cut = self.file.set_len(end).and_then(|()| self.file.seek(SeekFrom::Start(end)));
+        self.end = cut.map_err(|error| located("write", &self.path, error))?;
+        Ok(())
     }
+}
+
+/// How a line with this rest begins.
+fn checksum(rest: &[u8]) -> String {
+    format!("{:08x} ", crc32fast::hash(rest))
 }
 
 /// The lines of a journal, without an incomplete last one.
@@ -309,61 +276,38 @@ struct Lines {
     number: u64,
     /// Length of all valid lines so far, in bytes.
     good: u64,
-    line: Vec<u8>,
 }
 
 impl Lines {
-    fn new(mut file: File, path: &Path) -> io::Result<Self> {
-        file.rewind().map_err(|error| located("read", path, error))?;
-        Ok(Self { reader: BufReader::new(file), path: path.to_owned(), number: 0, good: 0, line: Vec::new() })
+    fn new(file: io::Result<File>, path: &Path) -> io::Result<Self> {
+        let file = file.map_err(|error| located("open", path, error))?;
+        Ok(Self { reader: BufReader::new(file), path: path.to_owned(), number: 0, good: 0 })
     }
 
-    /// The next line without its checksum; `None` if only an incomplete line is left, or nothing.
-    fn next(&mut self) -> io::Result<Option<&[u8]>> {
-        self.line.clear();
+    /// Reads the next line, which should be `what`; `None` if only an incomplete line is left, or nothing.
+    fn next<T>(&mut self, what: &str, parse: impl Fn(&[u8]) -> Option<T>) -> io::Result<Option<T>> {
+        let (mut line, unread) = (Vec::new(), |error| located("read", &self.path, error));
+        (&mut self.reader).take(LINE_MAX).read_until(b'\n', &mut line).map_err(unread)?;
         self.number += 1;
-        let read = io::Read::take(&mut self.reader, LINE_MAX).read_until(b'\n', &mut self.line);
-        read.map_err(|error| located("read", &self.path, error))?;
-        let is_whole = self.line.pop_if(|byte| *byte == b'\n').is_some();
-        let rest = self.line.get(9..).filter(|rest| {
-            is_whole && self.line[..9] == *format!("{:08x} ", crc32fast::hash(rest)).as_bytes()
-        });
-        match rest {
-            Some(_) => self.good += self.line.len() as u64 + 1,
-            None if self
-                .reader
-                .fill_buf()
-                .map_err(|error| located("read", &self.path, error))?
-                .is_empty() =>
-            {
-                return Ok(None);
-            }
-            None => return Err(self.damaged("is damaged")),
-        }
-        Ok(Some(&self.line[9..]))
-    }
-
-    fn damaged(&self, how: &str) -> io::Error {
-        let (path, number) = (self.path.display(), self.number);
-        io::Error::new(io::ErrorKind::InvalidData, format!("line {number} of {path} {how}"))
+        let pieces = line.strip_suffix(b"\n").and_then(|line| line.split_at_checked(9));
+        let found = match pieces.filter(|(sum, rest)| *sum == checksum(rest).as_bytes()) {
+            Some((_, rest)) => parse(rest).ok_or_else(|| format!("is not {what}")),
+            None if self.reader.fill_buf().map_err(unread)?.is_empty() => return Ok(None),
+            None => Err("is damaged".to_owned()),
+        };
+        self.good += line.len() as u64;
+        let place = |how| format!("line {} of {} {how}", self.number, self.path.display());
+        found.map(Some).map_err(|how| io::Error::new(ErrorKind::InvalidData, place(how)))
     }
 
     fn heading(&mut self) -> io::Result<Option<Heading>> {
-        let Some(line) = self.next()? else { return Ok(None) };
-        let heading =
-            serde_json::from_slice(line).map_err(|_| self.damaged("is not the heading of a sweep"))?;
-        Ok(Some(heading))
+        self.next("the heading of a sweep", |line| serde_json::from_slice(line).ok())
     }
 
-    fn row(&mut self) -> io::Result<Option<Run>> {
-        let Some(line) = self.next()? else { return Ok(None) };
+    fn run(&mut self) -> io::Result<Option<Run>> {
         let mut builder = csv::ReaderBuilder::new();
-        let mut reader = builder.has_headers(false).buffer_capacity(512).from_reader(line);
-        let row = reader.deserialize().next();
-        match row {
-            Some(Ok(row)) => Ok(Some(row)),
-            _ => Err(self.damaged("is not a run")),
-        }
+        builder.has_headers(false).buffer_capacity(512);
+        self.next("a run", |line| builder.from_reader(line).deserialize().next()?.ok())
     }
 }
 
@@ -371,15 +315,10 @@ impl Lines {
 pub struct InOrder {
     heading: Heading,
     /// One journal per shard, in order.
-    shards: Vec<Waiting>,
-    next: u64,
-    runs: u64,
-}
-
-/// A journal, and the rows that were read before their turn.
-struct Waiting {
-    lines: Lines,
+    shards: Vec<Lines>,
+    /// The rows that were read before their turn.
     early: BTreeMap<u64, Run>,
+    next: u64,
 }
 
 impl InOrder {
@@ -388,45 +327,34 @@ impl InOrder {
     /// # Errors
     /// When journals belong to different studies, or one is missing or given twice (`InvalidInput`), or cannot be read.
     pub fn open(journals: &[PathBuf]) -> io::Result<Self> {
-        let refuse = |message: String| Err(io::Error::new(io::ErrorKind::InvalidInput, message));
-        let mut opened: Vec<(PathBuf, Heading, Waiting)> = Vec::new();
+        let mut first: Option<(&PathBuf, Heading)> = None;
+        let mut shards: BTreeMap<u32, Lines> = BTreeMap::new();
         for path in journals {
-            let file = open_regular(path, u64::MAX).map_err(|error| located("open", path, error))?;
-            let mut lines = Lines::new(file, path)?;
+            let (mut lines, this) = (Lines::new(open_regular(path, u64::MAX), path)?, path.display());
             let Some(heading) = lines.heading()? else {
-                return refuse(format!("{} is not the journal of a sweep", path.display()));
+                return refuse(format!("{this} is not the journal of a sweep"));
             };
-            if let Some((other, first, _)) = opened.first() {
-                if !heading.is_of_same_study(first) {
-                    let (other, path) = (other.display(), path.display());
-                    return refuse(format!("{other} and {path} belong to different studies"));
-                }
-                if heading.shard.of != first.shard.of {
-                    let (here, there) = (heading.shard.of, first.shard.of);
-                    let (other, path) = (other.display(), path.display());
-                    return refuse(format!("{other} is one of {there} shards, {path} is one of {here}"));
-                }
+            let (other, known) = first.get_or_insert_with(|| (path, heading.clone()));
+            let (other, here, there) = (other.display(), heading.shard.of, known.shard.of);
+            if heading.whole() != known.whole() {
+                return refuse(format!("{other} and {this} belong to different studies"));
             }
-            if let Some((other, _, _)) = opened.iter().find(|(_, other, _)| other.shard == heading.shard) {
-                return refuse(format!("{} and {} are the same shard", other.display(), path.display()));
+            if here != there {
+                return refuse(format!("{other} is one of {there} shards, {this} is one of {here}"));
             }
-            opened.push((path.clone(), heading, Waiting { lines, early: BTreeMap::new() }));
+            if let Some(other) = shards.insert(heading.shard.index, lines) {
+                return refuse(format!("{} and {this} are the same shard", other.path.display()));
+            }
         }
-        opened.sort_by_key(|(_, heading, _)| heading.shard.index);
-        let Some((_, first, _)) = opened.first() else { return refuse("no journal was given".to_owned()) };
-        let heading = Heading { shard: Shard::WHOLE, ..first.clone() };
-        let of = first.shard.of;
-        if let Some(missing) =
-            (0..of).find(|index| opened.iter().all(|(_, found, _)| found.shard.index != *index))
-        {
-            return refuse(format!("shard {} of {of} is missing", missing + 1));
+        let Some((_, first)) = first else { return refuse("no journal was given".to_owned()) };
+        if let Some(missing) = (0..first.shard.of).find(|index| !shards.contains_key(index)) {
+            return refuse(format!("shard {} of {} is missing", missing + 1, first.shard.of));
         }
-        let runs = heading.study.runs();
         Ok(Self {
-            heading,
-            shards: opened.into_iter().map(|(_, _, waiting)| waiting).collect(),
+            heading: first.whole(),
+            shards: shards.into_values().collect(),
+            early: BTreeMap::new(),
             next: 0,
-            runs,
         })
     }
 
@@ -436,20 +364,20 @@ impl InOrder {
     }
 
     fn find(&mut self) -> io::Result<Run> {
-        let run = self.next;
-        let of = self.shards.len() as u64;
-        let Waiting { lines, early } = &mut self.shards[(run % of) as usize];
+        let (run, of) = (self.next, self.shards.len() as u64);
+        let lines = &mut self.shards[(run % of) as usize];
         loop {
-            if let Some(row) = early.remove(&run) {
+            if let Some(row) = self.early.remove(&run) {
                 self.next += 1;
                 return Ok(row);
             }
-            let Some(row) = lines.row()? else {
-                let (runs, path) = (self.runs, lines.path.display());
-                let message = format!("run {run} of {runs} is missing in {path}: its sweep has not finished");
-                return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+            let Some(row) = lines.run()? else {
+                let (runs, path) = (self.heading.study.runs(), lines.path.display());
+                return refuse(format!(
+                    "run {run} of {runs} is missing in {path}: its sweep has not finished"
+                ));
             };
-            early.insert(row.run, row);
+            self.early.insert(row.run, row);
         }
     }
 }
@@ -458,6 +386,6 @@ impl Iterator for InOrder {
     type Item = io::Result<Run>;
 
     fn next(&mut self) -> Option<io::Result<Run>> {
-        (self.next < self.runs).then(|| self.find())
+        (self.next < self.heading.study.runs()).then(|| self.find())
     }
 }

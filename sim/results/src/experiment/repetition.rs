@@ -4,8 +4,8 @@ use std::io;
 use std::path::Path;
 
 use huddle_problem::plan::Plan;
-use huddle_record::CycleSummary;
 use indexmap::IndexMap;
+use itertools::Itertools;
 use serde::Serialize;
 use serde_json::Value as Json;
 
@@ -50,8 +50,7 @@ pub struct OutcomeCount {
 impl Repetition {
     /// No runs yet, of so many.
     pub fn new(plan: &Plan, runs: u64) -> Self {
-        let mut metrics = metrics_of(plan);
-        metrics.retain(|key| !["optimal", "optimality"].contains(&key.as_str()));
+        let metrics = metrics_of(plan, false);
         let study = Study { name: plan.name.clone(), seeds: runs, metrics, ..Study::default() };
         let about = About { strategy: Some(plan.bidding.strategy.clone()), ..About::of(plan) };
         let known = StudySummary { about, ..StudySummary::default() };
@@ -78,7 +77,7 @@ impl Repetition {
             });
             count.runs += 1;
         }
-        let cycle = serde_json::from_value::<CycleSummary>(summary["cycle"].clone());
+        let cycle = serde_json::from_value(summary["cycle"].clone());
         if let Some(cycle) = cycle.ok().filter(|_| self.known.cycles.len() < CYCLES_MAX) {
             self.known.cycles.insert(run.seed, cycle);
         }
@@ -91,31 +90,19 @@ impl Repetition {
         &self.study.name
     }
 
-    /// Number of finished runs.
-    pub fn len(&self) -> usize {
-        self.runs.len()
-    }
-
     /// Whether no run has finished.
     pub fn is_empty(&self) -> bool {
         self.runs.is_empty()
     }
 
-    /// The statistics of all runs. With a folder, also writes their files.
+    /// The statistics of all runs. With a folder, also writes their tables.
     ///
     /// # Errors
     /// When a file cannot be written; the error names it.
     pub fn results(&self, folder: Option<&Path>) -> io::Result<Results> {
-        let mut outcomes: Vec<OutcomeCount> = self.outcomes.values().cloned().collect();
-        outcomes.sort_by_key(|outcome| std::cmp::Reverse(outcome.runs));
-        outcomes.truncate(OUTCOMES_MAX);
-        let results = Results::of(
-            &self.study,
-            self.runs.iter().cloned().map(Ok),
-            StudySummary { outcomes, ..self.known.clone() },
-            folder,
-        )?;
-        folder.map(|folder| results.write(folder)).transpose()?;
-        Ok(results)
+        let outcomes = self.outcomes.values().sorted_by_key(|outcome| std::cmp::Reverse(outcome.runs));
+        let known =
+            StudySummary { outcomes: outcomes.take(OUTCOMES_MAX).cloned().collect(), ..self.known.clone() };
+        Results::of(&self.study, self.runs.iter().cloned().map(Ok), known, folder)
     }
 }

@@ -5,22 +5,19 @@ use std::io;
 use std::path::Path;
 
 use huddle_problem::metric::{self, Unit};
-use huddle_problem::model::Instance;
 use huddle_problem::plan::Plan;
 use huddle_record::CycleSummary;
-use huddle_solver::conflict::Conflict;
+use huddle_record::file::write_json;
+use huddle_record::table::Table;
 use indexmap::IndexMap;
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
-use serde_json::Value as Json;
+use serde_json::{Value as Json, json};
 
-use super::candidates::CandidatesSummary;
 use super::contrast::{Contrast, contrasts};
-use super::repetition::OutcomeCount;
-use super::run::Run;
-use super::statistics::{CONFIDENCE, Estimate, Spread};
-use super::study::Study;
-use super::table::{Table, Variants};
-use crate::files::write_json;
+use super::{
+    CONFIDENCE, CandidatesSummary, Estimate, Factor, Levels, OutcomeCount, Run, Spread, Study, table,
+};
 
 /// The most runs that are kept for pairs and charts.
 const RUNS_KEPT_MAX: u64 = 200_000;
@@ -176,20 +173,20 @@ pub struct ConflictSummary {
     pub at_least: usize,
 }
 
-impl ConflictSummary {
-    pub(super) fn of(instance: &Instance, conflict: &Conflict) -> Self {
-        Self {
-            demands: conflict.demands.iter().map(|demand| demand.describe(instance)).collect(),
-            minimal: conflict.minimal,
-            smallest: conflict.is_smallest(),
-            at_least: conflict.at_least,
-        }
-    }
-}
-
 impl StudySummary {
     /// Name of its file.
     pub const FILE_NAME: &str = "study.json";
+
+    /// Adds a variant with its runs.
+    fn add(&mut self, study: &Study, variant: VariantSummary, runs: &[Run]) {
+        self.runs += variant.runs;
+        self.drawn |= runs.iter().any(|run| run.drawn) && do_seeds_matter(study, runs.iter());
+        let walls = Spread::of(runs.iter().map(|run| run.wall_seconds)).filter(|_| self.measured.len() < 100);
+        self.measured.extend(walls.map(|walls| (variant.name.clone(), walls)));
+        if self.variants.len() < VARIANTS_LISTED_MAX {
+            self.variants.push(variant);
+        }
+    }
 }
 
 impl About {
@@ -219,48 +216,27 @@ impl Results {
         known: StudySummary,
         folder: Option<&Path>,
     ) -> io::Result<Self> {
-        let mut table = folder.map(|folder| Table::create(folder, study)).transpose()?;
-        let mut variants = folder.map(|folder| Variants::create(folder, study)).transpose()?;
-        let is_small = study.runs() <= RUNS_KEPT_MAX;
-        let (mut kept, mut own) = (Vec::new(), Vec::new());
-        let mut summary = known;
-        let mut next = runs.peekable();
-        while let Some(run) = next.next().transpose()? {
-            if let Some(table) = &mut table {
-                table.push(study, &run)?;
+        let mut table = folder.map(|folder| table::runs(folder, study)).transpose()?;
+        let mut variants = folder.map(|folder| table::variants(folder, study)).transpose()?;
+        let (mut summary, mut kept) = (known, Vec::new());
+        for (variant, own) in &runs.chunk_by(|run| run.as_ref().map_or(0, |run| study.place(run.run).variant))
+        {
+            let own: Vec<Run> = own.try_collect()?;
+            let row = (variant, VariantSummary::of(study, variant, &own));
+            if let (Some(table), Some(variants)) = (&mut table, &mut variants) {
+                own.iter().try_for_each(|run| table.push(run))?;
+                variants.push(&row)?;
             }
-            summary.runs += 1;
-            let variant = study.place(run.run).variant;
-            own.push(run);
-            let is_last = |next: Option<&io::Result<Run>>| {
-                next.is_none_or(|next| {
-                    next.as_ref().is_ok_and(|next| study.place(next.run).variant != variant)
-                })
-            };
-            if !is_last(next.peek()) {
-                continue;
+            summary.add(study, row.1, &own);
+            if study.runs() <= RUNS_KEPT_MAX {
+                kept.extend(own);
             }
-            let row = VariantSummary::of(study, variant, &own);
-            summary.drawn |= own.iter().any(|run| run.drawn) && do_seeds_matter(study, own.iter());
-            if let Some(walls) =
-                Spread::of(own.iter().map(|run| run.wall_seconds)).filter(|_| summary.measured.len() < 100)
-            {
-                summary.measured.insert(row.name.clone(), walls);
-            }
-            if let Some(variants) = &mut variants {
-                variants.push(study, variant, &row)?;
-            }
-            if summary.variants.len() < VARIANTS_LISTED_MAX {
-                summary.variants.push(row);
-            }
-            if is_small { kept.append(&mut own) } else { own.clear() }
         }
         table.map(Table::finish).transpose()?;
-        variants.map(Variants::finish).transpose()?;
-        let fields = study.factors.iter().map(|factor| {
-            let values = serde_json::to_value(&factor.levels).unwrap_or_default();
-            let values = values.as_object().and_then(|only| only.values().next()).cloned();
-            (factor.field.clone(), values.unwrap_or_default())
+        variants.map(Table::finish).transpose()?;
+        let fields = study.factors.iter().map(|Factor { field, levels }| match levels {
+            Levels::List(values) => (field.clone(), json!(values)),
+            Levels::Between { .. } => (field.clone(), json!(levels)["between"].take()),
         });
         let mut summary = StudySummary {
             name: study.name.clone(),
@@ -306,7 +282,8 @@ impl VariantSummary {
         runs.iter().for_each(|run| *verdicts.entry(run.verdict.clone()).or_default() += 1);
         let expects = runs.iter().any(|run| run.expectations_met.is_some());
         let count = |judge: &dyn Fn(&Run) -> bool| runs.iter().filter(|run| judge(run)).count() as u64;
-        let metrics = study.metrics.iter().enumerate();
+        let metric =
+            |(position, key): (usize, &String)| Some((key.clone(), metric_of(study, runs, position)?));
         Self {
             name: values.join(", "),
             values,
@@ -316,9 +293,7 @@ impl VariantSummary {
             expectations_met: expects.then(|| count(&|run| run.expectations_met == Some(true))),
             limit_reached: count(&|run| run.limit_reached),
             broken: runs.iter().flat_map(|run| run.broken.split_whitespace()).map(str::to_owned).collect(),
-            metrics: metrics
-                .filter_map(|(at, key)| Some((key.clone(), metric_of(study, runs, at)?)))
-                .collect(),
+            metrics: study.metrics.iter().enumerate().filter_map(metric).collect(),
         }
     }
 }
@@ -332,14 +307,11 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
     let spread = Spread::of(found().map(|(_, value)| value))?;
     let is_sample = runs.iter().all(|run| run.drawn) && do_seeds_matter(study, runs.iter());
     let numbers = by_unit(study, found().map(|(run, value)| (run.run, value)));
+    let yes = numbers.iter().filter(|value| **value == 1.0).count() as u64;
     let estimate = match metric.unit {
         Unit::Truth if found().count() < runs.len() => return None,
         // Each run is then a unit of its own.
-        Unit::Truth if numbers.len() == runs.len() => Estimate::share(
-            numbers.iter().filter(|value| **value == 1.0).count() as u64,
-            runs.len() as u64,
-            is_sample,
-        ),
+        Unit::Truth if numbers.len() == runs.len() => Estimate::share(yes, runs.len() as u64, is_sample),
         _ => Estimate::mean(&numbers, is_sample),
     };
     Some(MetricSummary { estimate: estimate?, spread })

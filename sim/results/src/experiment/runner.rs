@@ -1,6 +1,7 @@
 //! Runs a study: from the number of a run to its row.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
+use std::fmt::{self, Write};
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
@@ -8,28 +9,22 @@ use std::time::Instant;
 
 use huddle_problem::diagnostic::{Diagnostics, Finding};
 use huddle_problem::metric::METRICS;
-use huddle_problem::model::{Credits, Instance};
+use huddle_problem::model::Instance;
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
 use huddle_record::{GraphRecord, Measured};
+use huddle_runtime::faults::FaultTimeline;
 use huddle_runtime::{Control, Registry};
-use huddle_scenario::{self as scenario, Overrides, source};
-use huddle_solver::conflict::{self, Finding as Found};
-use huddle_solver::{Limits, Solved, Solver, Status, exact};
+use huddle_scenario::{Overrides, load_text, source};
+use huddle_solver::{Limits, Solved, Solver, Status, conflict, exact};
+use itertools::Itertools;
 use parking_lot::Mutex;
 use serde_json::{Value as Json, json};
 
-use super::candidates::CandidatesSummary;
-use super::contender::Contender;
-use super::design::Design;
-use super::factor::Levels;
-use super::recent::Recent;
-use super::referee::{Optimum, final_problem, fingerprint};
 use super::results::{About, ConflictSummary, OptimumSummary, ProblemSummary};
-use super::run::Run;
-use super::study::{Place, Study, metrics_of};
-use crate::summarise;
-use crate::summarise::by_name;
+use super::study::{RunIndex, Study, metrics_of};
+use super::{CandidatesSummary, Contender, Design, Run};
+use crate::summarise::{by_name, summarise};
 
 /// The field that varies if strategies and solvers are compared.
 pub const CONTENDER: &str = "contender";
@@ -66,8 +61,8 @@ pub struct Runner<'a> {
     first: Plan,
     /// The seed of the first problem, if there are several.
     first_seed: Option<u64>,
-    tasks: Recent<(u64, u64), Result<Task, Diagnostics>>,
-    optima: Recent<u64, (Solved, f64)>,
+    tasks: Cache<(u64, u64), Result<Arc<Task>, Diagnostics>>,
+    optima: Cache<u64, (Solved, f64)>,
     /// The first of all notices that differ only in their numbers, by the text without numbers.
     notices: Mutex<BTreeMap<String, String>>,
 }
@@ -104,11 +99,11 @@ impl<'a> Runner<'a> {
             exact,
             first: Plan::new("", Instance::default()),
             first_seed: None,
-            tasks: Recent::new(PLANS_KEPT),
-            optima: Recent::new(OPTIMA_KEPT),
+            tasks: Cache { most: PLANS_KEPT, kept: Mutex::default() },
+            optima: Cache { most: OPTIMA_KEPT, kept: Mutex::default() },
             notices: Mutex::default(),
         };
-        runner.first = runner.task(runner.study.values(0), 0)?.plan;
+        runner.first = runner.task(0, 0)?.plan;
         runner.first_seed = (runner.study.all_problems() > 1).then_some(runner.first.run.seed);
         runner.study.metrics = runner.check()?;
         Ok(runner)
@@ -132,9 +127,9 @@ impl<'a> Runner<'a> {
     /// What all runs have in common, with the notices so far.
     pub fn about(&self) -> About {
         let mut about = About::of(&self.first);
-        about.notices.extend(
-            self.notices.lock().values().filter(|notice| !self.first.notices.contains(notice)).cloned(),
-        );
+        about
+            .notices
+            .extend(self.notices.lock().values().filter(|it| !self.first.notices.contains(it)).cloned());
         about
     }
 
@@ -148,102 +143,77 @@ impl<'a> Runner<'a> {
         self.notices.lock().entry(key).or_insert_with(|| notice.to_owned());
     }
 
-    /// Returns the keys of all metrics.
+    /// Checks every scenario and the values of every field. Returns the keys of all metrics.
     fn check(&self) -> Result<Vec<String>, Diagnostics> {
-        let study = &self.study;
-        let mut metrics = metrics_of(&self.first);
-        let mut check = |values: Vec<String>, problem| {
-            let plan = self.task(values, problem)?.plan;
-            let new = metrics_of(&plan).into_iter().filter(|key| !metrics.contains(key));
-            let new: Vec<String> = new.collect();
-            metrics.extend(new);
+        let (study, mut metrics) = (&self.study, Vec::new());
+        let each = study.problems.unwrap_or(1);
+        let scenarios = (0..study.scenarios.len() as u64).map(|scenario| (0, scenario * each));
+        for (variant, problem) in
+            scenarios.chain(self.checked_variants().into_iter().map(|variant| (variant, 0)))
+        {
+            let plan = self.task(variant, problem)?.plan;
+            metrics.extend(metrics_of(&plan, self.exact.is_some()));
             if plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience() {
                 self.note(ACKNOWLEDGED);
             }
-            self.refuse_repeated(&plan)
-        };
-        for problem in 0..study.scenarios.len() as u64 {
-            check(study.values(0), problem * study.problems.unwrap_or(1))?;
-        }
-        if study.design != Design::Grid {
-            (1..study.variants().min(CHECKED_MAX)).try_for_each(|variant| check(study.values(variant), 0))?;
-        }
-        for (position, factor) in study.factors.iter().enumerate().filter(|_| study.design == Design::Grid) {
-            let Levels::List(levels) = &factor.levels else { continue };
-            for level in levels.iter().skip(1).take(CHECKED_MAX as usize) {
-                let mut values = study.values(0);
-                values[position].clone_from(level);
-                check(values, 0)?;
+            let has_seeds = study.runs_each() > 1 || study.design != Design::Grid;
+            let varies_seed = study.factors.iter().any(|factor| factor.field == "run.seed");
+            if has_seeds && varies_seed && plan.run.seed != self.first.run.seed {
+                let message = "varies, but each combination already runs with several seeds: some runs would count twice";
+                let hint = "leave out `run.seed`, and say with `seeds` how many seeds to run";
+                return Err(self.refusal("run.seed", message, hint));
             }
         }
         self.refuse_copies()?;
-        let has_optimum = self.exact.is_some();
-        metrics.retain(|key| has_optimum || !["optimal", "optimality"].contains(&key.as_str()));
-        let place = |key: &String| METRICS.iter().position(|metric| metric.path(key).is_some());
-        metrics.sort_by_key(place);
-        Ok(metrics)
+        let position = |key: &String| METRICS.iter().position(|metric| metric.path(key).is_some());
+        Ok(metrics.into_iter().unique().sorted_by_key(position).collect())
     }
 
-    /// Refuses values that change the seed if each variant already runs with several.
-    fn refuse_repeated(&self, plan: &Plan) -> Result<(), Diagnostics> {
-        let study = &self.study;
-        let varies = study.factors.iter().any(|factor| factor.field == "run.seed");
-        let is_overlapping = study.runs_each() > 1 || study.design != Design::Grid;
-        if !varies || plan.run.seed == self.first.run.seed || !is_overlapping {
-            return Ok(());
+    /// The other variants that are checked. Of a grid, those that differ from the first in a single field.
+    fn checked_variants(&self) -> Vec<u64> {
+        let Study { design, factors, .. } = &self.study;
+        if *design != Design::Grid {
+            return (1..self.study.variants().min(CHECKED_MAX)).collect();
         }
-        let message =
-            "varies, but each combination already runs with several seeds: some runs would count twice";
-        Err(self.refusal(
-            "run.seed",
-            message.to_owned(),
-            "leave out `run.seed`, and say with `seeds` how many seeds to run".to_owned(),
-        ))
+        let of_factor = |position: usize| {
+            let (levels, step) =
+                (design.points(&factors[position..=position]), design.points(&factors[position + 1..]));
+            (1..levels.min(CHECKED_MAX + 1)).map(move |level| level.saturating_mul(step))
+        };
+        (0..factors.len()).flat_map(of_factor).collect()
     }
 
     /// Refuses a scenario that gives the same problem every time.
     fn refuse_copies(&self) -> Result<(), Diagnostics> {
         let Some(problems) = self.study.problems.filter(|problems| *problems > 1) else { return Ok(()) };
-        for (scenario, path) in self.study.scenarios.iter().enumerate() {
+        for (path, scenario) in self.study.scenarios.iter().zip(0..) {
             let drawn = |number: u64| {
-                let plan = self.task(self.study.values(0), scenario as u64 * problems + number)?.plan;
-                Ok::<_, Diagnostics>(fingerprint(&(&plan.instance.container, plan.mobility())))
+                let task = self.task(0, scenario * problems + number);
+                task.map(|Task { plan, .. }| fingerprint(&(&plan.instance.container, plan.mobility())))
             };
             let first = drawn(0)?;
-            let mut others = (1..problems.min(DRAWS_COMPARED)).map(drawn);
-            if others.all(|other| other.is_ok_and(|other| other == first)) {
-                return Err(self.refusal(
-                    "",
-                    format!(
-                        "{}: nothing in `container` is random, so all problems would be the same",
-                        path.display()
-                    ),
-                    "use `container.generate` or random attributes, name with --draw what else has a seed, or compare several scenarios \
-                     with --problems 1"
-                        .to_owned(),
-                ));
+            if (1..problems.min(DRAWS_COMPARED)).all(|other| drawn(other).is_ok_and(|other| other == first)) {
+                let message = "nothing in `container` is random, so all problems would be the same";
+                let hint = "use `container.generate` or random attributes, name with --draw what else has a seed, or compare several \
+                            scenarios with --problems 1";
+                return Err(self.refusal("", &format!("{}: {message}", path.display()), hint));
             }
         }
         Ok(())
     }
 
-    fn refusal(&self, field: &str, message: String, hint: String) -> Diagnostics {
+    fn refusal(&self, field: &str, message: &str, hint: &str) -> Diagnostics {
         let file = self.study.scenarios.first().cloned().unwrap_or_default();
-        Diagnostics::new(vec![Finding {
-            file,
-            place: None,
-            field: field.to_owned(),
-            message,
-            hint: Some(hint),
-        }])
+        let [field, message, hint] = [field, message, hint].map(str::to_owned);
+        Diagnostics::new(vec![Finding { file, place: None, field, message, hint: Some(hint) }])
     }
 
-    /// The variant with these values on a problem.
-    fn task(&self, values: Vec<String>, problem: u64) -> Result<Task, Diagnostics> {
+    /// A variant on a problem.
+    fn task(&self, variant: u64, problem: u64) -> Result<Task, Diagnostics> {
         let study = &self.study;
         let scenario = (problem / study.problems.unwrap_or(1)) as usize;
-        let mut varied: Vec<(String, String)> =
-            study.factors.iter().map(|factor| factor.field.clone()).zip(values).collect();
+        let mut varied =
+            study.factors.iter().map(|factor| factor.field.clone()).zip(study.values(variant)).collect_vec();
         let contender = varied.iter().position(|(field, _)| field == CONTENDER).map(|at| varied.remove(at).1);
         let seed = self.first_seed.map(|first| first.wrapping_add(problem)).or(study.seed);
         if let Some(seed) = seed.filter(|_| study.problems.is_some_and(|problems| problems > 1)) {
@@ -251,17 +221,14 @@ impl<'a> Runner<'a> {
         }
         let (set, varied_by) = (study.set.clone(), self.varied_by);
         let overrides = Overrides { set, varied, varied_by, seed, ..Overrides::default() };
-        let plan =
-            scenario::load_text(&self.texts[scenario], &study.scenarios[scenario], &overrides, &self.specs)?;
-        let Some(contender) = contender else {
-            return Ok(Task { plan, solver: None, fingerprint: OnceLock::new() });
-        };
-        let contender = Contender::parse_list(&contender, self.registry).map_err(|error| {
-            self.refusal(CONTENDER, error.to_string(), "see `huddle compare --help`".to_owned())
-        })?;
-        contender[0].check(&plan, self.registry)?;
-        let (solver, bidding) = (contender[0].solver(&plan)?, contender[0].bidding(&plan, self.registry)?);
-        Ok(Task { plan: Plan { bidding, ..plan }, solver, fingerprint: OnceLock::new() })
+        let mut plan = load_text(&self.texts[scenario], &study.scenarios[scenario], &overrides, &self.specs)?;
+        let mut solver = None;
+        if let Some(contender) = contender {
+            let contender = Contender::parse_list(&contender, self.registry)
+                .map_err(|error| self.refusal(CONTENDER, &error.0, "see `huddle compare --help`"))?;
+            (plan.bidding, solver) = contender[0].check(&plan, self.registry)?;
+        }
+        Ok(Task { plan, solver, fingerprint: OnceLock::new() })
     }
 
     /// The plan of a variant on the first problem.
@@ -269,7 +236,7 @@ impl<'a> Runner<'a> {
     /// # Errors
     /// When the scenario is not valid with the values of this variant.
     pub fn plan(&self, variant: u64) -> Result<Plan, Diagnostics> {
-        Ok(self.task(self.study.values(variant), 0)?.plan)
+        Ok(self.task(variant, 0)?.plan)
     }
 
     /// Carries out a run; `None` if it was interrupted.
@@ -277,57 +244,36 @@ impl<'a> Runner<'a> {
     /// # Errors
     /// When a scenario is not valid with the values of its variant, or the run cannot be carried out.
     pub fn run(&self, number: u64, control: &Control) -> Result<Option<Run>, RunError> {
-        let place = self.study.place(number);
-        let Place { variant, problem, .. } = place;
-        let task = self.tasks.get((variant, problem), || self.task(self.study.values(variant), problem));
-        let task = match task.get() {
-            Some(Ok(task)) => task,
-            Some(Err(found)) => return Err(found.clone().into()),
-            None => unreachable!("it was computed just now"),
-        };
-        let plan = &task.plan;
+        let index @ RunIndex { variant, problem, .. } = self.study.place(number);
+        let task = self.tasks.get((variant, problem), || self.task(variant, problem).map(Arc::new))?;
+        let (plan, solver) = (&task.plan, task.solver.as_deref());
         let too_large = || io::Error::new(io::ErrorKind::InvalidInput, "a seed exceeds 64 bits");
-        let seed = plan.run.seed.checked_add(self.study.seed_offset(place)).ok_or_else(too_large)?;
-        let is_exact = |solver: &dyn Solver| solver.name() == "exact";
-        let has_optimum =
-            plan.jobs().is_none() && (self.exact.is_some() || task.solver.as_deref().is_some_and(is_exact));
-        let exact = has_optimum.then(|| self.exact(task, seed)).transpose()?;
-        let mut summary = match (&task.solver, &exact) {
-            (Some(solver), Some(exact)) if is_exact(&**solver) => {
-                solved(&*final_problem(plan, seed)?, exact, seed)
-            }
-            (Some(solver), _) => {
+        let seed = plan.run.seed.checked_add(self.study.seed_offset(index)).ok_or_else(too_large)?;
+        let is_exact = solver.is_some_and(|solver| solver.name() == "exact");
+        let has_optimum = plan.jobs().is_none() && (self.exact.is_some() || is_exact);
+        let exact = has_optimum.then(|| self.exact(&task, seed)).transpose()?;
+        let mut summary = match solver {
+            Some(solver) => {
                 let problem = final_problem(plan, seed)?;
-                solved(&problem, &timed(|| solver.solve(&problem, seed, Limits::NONE)), seed)
+                let solve = || timed(|| solver.solve(&problem, seed, Limits::NONE));
+                solved(&problem, &exact.clone().filter(|_| is_exact).unwrap_or_else(solve), seed)
             }
-            (None, _) => summary(self.registry, plan, seed, control)?,
+            None => summary(self.registry, plan, seed, control)?,
         };
         if summary["partial"] == true {
             return Ok(None);
         }
-        if let Some(optimum) = exact.and_then(|exact| Optimum::of(&exact.0)) {
-            let welfare = summary["welfare"].as_f64().unwrap_or_default();
-            let stitched = summary["stitching"].as_object().map_or(0, serde_json::Map::len);
-            let welfare = Credits::from_micros((welfare * 1e6).round() as i64);
-            let (optimal, optimality) = optimum.compare(summary["valid"] == true, stitched, welfare);
-            summary["optimal"] = json!(optimal);
-            summary["optimality"] = json!(optimality);
+        if let Some(optimum) = exact.and_then(|(exact, _)| OptimumSummary::of(&exact)) {
+            optimum.judge(&mut summary);
             if !optimum.proven {
                 self.note(BOUND_ONLY);
             }
         }
-        summary["notices"]
-            .as_array()
-            .into_iter()
-            .flatten()
-            .filter_map(Json::as_str)
-            .for_each(|notice| self.note(notice));
-        let drawn = task.solver.as_ref().map_or_else(|| plan.draws_from_seed(), |solver| solver.is_random());
-        Ok(Some(Run {
-            run: number,
-            drawn: drawn || self.study.all_problems() > 1,
-            ..Run::of(&summary, &self.study.metrics)
-        }))
+        for notice in summary["notices"].as_array().into_iter().flatten().filter_map(Json::as_str) {
+            self.note(notice);
+        }
+        let drawn = self.study.all_problems() > 1 || solver.map_or(plan.draws_from_seed(), Solver::is_random);
+        Ok(Some(Run { run: number, drawn, ..Run::of(&summary, &self.study.metrics) }))
     }
 
     /// The exact solution of the problem that a run ends with, and the seconds that it took.
@@ -341,9 +287,7 @@ impl<'a> Runner<'a> {
     }
 
     fn solve_exactly(&self, key: u64, problem: &Instance) -> (Solved, f64) {
-        let limits = self.exact.unwrap_or(Limits::NONE);
-        let solved = self.optima.get(key, || timed(|| exact::solve(problem, limits)));
-        solved.get().expect("it was solved just now").clone()
+        self.optima.get(key, || timed(|| exact::solve(problem, self.exact.unwrap_or(Limits::NONE))))
     }
 
     /// What is known of the problem if all runs have the same: the optimum, why no stitching is complete, and, if the solver `exhaustive` takes
@@ -360,38 +304,98 @@ impl<'a> Runner<'a> {
         if self.exact.is_none() || plan.jobs().is_some() || self.study.all_problems() > 1 {
             return Ok(None);
         }
-        let seeds = plan.run.seed..plan.run.seed.saturating_add(self.study.seeds);
-        let problem = final_problem(plan, plan.run.seed)?;
+        let (first, problem) = (plan.run.seed, final_problem(plan, plan.run.seed)?);
         let key = fingerprint(&problem);
-        if !plan.faults.is_empty() {
-            for seed in seeds.skip(1) {
-                if fingerprint(&final_problem(plan, seed)?) != key {
-                    return Ok(None);
-                }
+        // Events may change the problem in another way for each seed.
+        for seed in
+            (first..first.saturating_add(self.study.seeds)).skip(1).take_while(|_| !plan.faults.is_empty())
+        {
+            if fingerprint(&final_problem(plan, seed)?) != key {
+                return Ok(None);
             }
         }
-        let optimum = Optimum::of(&self.solve_exactly(key, &problem).0);
-        let is_complete = |optimum: &Optimum| optimum.stitched >= problem.request.requested().count();
-        let conflict =
-            match optimum.filter(|optimum| !is_complete(optimum)).map(|_| conflict::find(&problem, conflict))
-            {
-                Some(Found::Conflict(conflict)) => Some(ConflictSummary::of(&problem, &conflict)),
-                _ => None,
-            };
-        let contenders = self.study.factors.iter().find(|factor| factor.field == CONTENDER);
-        let lists = contenders.is_some_and(|factor| {
-            matches!(&factor.levels, Levels::List(names) if names.iter().any(|name| name.starts_with("exhaustive")))
-        });
-        let summary = ProblemSummary {
-            optimum: optimum.map(|optimum| OptimumSummary {
-                stitched: optimum.stitched,
-                welfare: optimum.welfare.to_f64(),
-                proven: optimum.proven,
+        let optimum = OptimumSummary::of(&self.solve_exactly(key, &problem).0);
+        let is_short = optimum.is_some_and(|optimum| optimum.stitched < problem.request.requested().count());
+        let conflict = match is_short.then(|| conflict::find(&problem, conflict)) {
+            Some(conflict::Finding::Conflict(conflict)) => Some(ConflictSummary {
+                demands: conflict.demands.iter().map(|demand| demand.describe(&problem)).collect(),
+                minimal: conflict.minimal,
+                smallest: conflict.is_smallest(),
+                at_least: conflict.at_least,
             }),
-            conflict,
-            candidates: lists.then(|| CandidatesSummary::of(&problem, shown)),
+            _ => None,
         };
-        Ok(Some((summary, lists.then(|| GraphRecord::of(&problem)).flatten())))
+        let contenders = self.study.factors.iter().filter(|factor| factor.field == CONTENDER);
+        let mut names = contenders.filter_map(|factor| factor.levels.listed()).flatten();
+        let lists = names.any(|name| name.starts_with("exhaustive"));
+        let candidates = lists.then(|| CandidatesSummary::of(&problem, shown));
+        let graph = lists.then(|| GraphRecord::of(&problem)).flatten();
+        Ok(Some((ProblemSummary { optimum, conflict, candidates }, graph)))
+    }
+}
+
+impl OptimumSummary {
+    /// The bound that the exact solver has proven.
+    fn of(solved: &Solved) -> Option<Self> {
+        let (bound, proven) = (solved.bound()?, matches!(solved.status(), Status::Optimal { .. }));
+        Some(Self { stitched: bound.stitched, welfare: bound.welfare.to_f64(), proven })
+    }
+
+    /// Adds `optimal` and `optimality` to the summary of a run. Welfare is compared in whole millionths of a credit.
+    ///
+    /// The first is `null` for a valid stitching below an unproven bound: it may still be optimal. The second is `null` unless both
+    /// stitch equally many request nodes and the optimum's welfare is positive.
+    fn judge(&self, summary: &mut Json) {
+        let found = summary["welfare"].as_f64().unwrap_or_default();
+        let [found, best] = [found, self.welfare].map(|credits| (credits * 1e6).round());
+        let as_many = summary["stitching"].as_object().map_or(0, serde_json::Map::len) == self.stitched;
+        let valid = summary["valid"] == true;
+        let reached = valid && as_many && found == best;
+        summary["optimal"] = json!((reached || !valid || self.proven).then_some(reached));
+        summary["optimality"] = json!((as_many && best > 0.0).then(|| found / best));
+    }
+}
+
+/// The problem with which a run ends. Events may change it, and some changes are drawn from the seed. Container nodes and links that are
+/// lost for good are no part of it. Fails if no node is left.
+fn final_problem(plan: &Plan, seed: u64) -> io::Result<Arc<Instance>> {
+    match plan.faults.is_empty() {
+        true => Ok(Arc::clone(&plan.instance)),
+        false => Ok(Arc::clone(FaultTimeline::new(plan, seed)?.final_problem())),
+    }
+}
+
+/// A number that tells values apart by what they contain: 64-bit FNV-1a of how they are shown.
+fn fingerprint(value: &impl fmt::Debug) -> u64 {
+    struct Hashed(u64);
+    impl Write for Hashed {
+        fn write_str(&mut self, text: &str) -> fmt::Result {
+            text.bytes().for_each(|byte| self.0 = (self.0 ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
+            Ok(())
+        }
+    }
+    let mut hashed = Hashed(0xcbf2_9ce4_8422_2325);
+    write!(hashed, "{value:?}").expect("a hasher takes everything");
+    hashed.0
+}
+
+/// The last `most` results of something that takes long. Whoever asks first computes a result, and others wait for it.
+struct Cache<K, V> {
+    most: usize,
+    kept: Mutex<VecDeque<(K, Arc<OnceLock<V>>)>>,
+}
+
+impl<K: PartialEq, V: Clone> Cache<K, V> {
+    fn get(&self, key: K, compute: impl FnOnce() -> V) -> V {
+        let mut kept = self.kept.lock();
+        let known = kept.iter().find(|(known, _)| *known == key).map(|(_, slot)| Arc::clone(slot));
+        let slot = known.unwrap_or_else(|| {
+            kept.truncate(self.most - 1);
+            kept.push_front((key, Arc::default()));
+            Arc::clone(&kept[0].1)
+        });
+        drop(kept);
+        slot.get_or_init(compute).clone()
     }
 }
 

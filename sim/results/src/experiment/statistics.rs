@@ -8,8 +8,11 @@
 //! Several tests together are corrected after [Holm](holm). Special functions come from the crate `special`, which computes alike on every
 //! machine. Tests compare everything with SciPy.
 
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use special::Beta;
+
+use crate::percentile;
 
 /// The confidence of every interval.
 pub const CONFIDENCE: f64 = 0.95;
@@ -37,7 +40,8 @@ impl Estimate {
     /// The mean with its interval after Student; `None` without figures.
     pub fn mean(figures: &[f64], is_sample: bool) -> Option<Self> {
         let (mean, error) = mean_and_error(figures)?;
-        let half = error.filter(|_| is_sample).map(|error| error * student_quantile(figures.len() - 1));
+        let half =
+            error.filter(|_| is_sample).map(|error| error * student_quantile(figures.len() as f64 - 1.0));
         let (low, high) = half.map(|half| (mean - half, mean + half)).unzip();
         Some(Self { runs: figures.len() as u64, mean, low, high })
     }
@@ -76,16 +80,10 @@ pub struct Spread {
 impl Spread {
     /// The distribution of these numbers; `None` if there are none.
     pub fn of(numbers: impl Iterator<Item = f64>) -> Option<Self> {
-        let mut numbers: Vec<f64> = numbers.collect();
-        numbers.sort_by(f64::total_cmp);
-        let quantile = |tenths: usize| numbers[(numbers.len() * tenths).div_ceil(10).max(1) - 1];
-        (!numbers.is_empty()).then(|| Self {
-            least: numbers[0],
-            first_decile: quantile(1),
-            median: f64::midpoint(numbers[(numbers.len() - 1) / 2], numbers[numbers.len() / 2]),
-            ninth_decile: quantile(9),
-            most: numbers[numbers.len() - 1],
-        })
+        let numbers = numbers.sorted_by(f64::total_cmp).collect_vec();
+        let at = |percent| percentile(&numbers, percent);
+        let median = f64::midpoint(at(50)?, numbers[numbers.len() / 2]);
+        Some(Self { least: at(0)?, first_decile: at(10)?, median, ninth_decile: at(90)?, most: at(100)? })
     }
 }
 
@@ -124,7 +122,7 @@ impl Difference {
         let p = error.map(|error| match error {
             0.0 if mean == 0.0 => 1.0,
             0.0 => 0.5_f64.powi(differences.len() as i32 - 1),
-            error => student_p(mean / error, differences.len() - 1),
+            error => student_p(mean / error, differences.len() as f64 - 1.0),
         });
         Some(Self { estimate, p, test: Test::PairedT })
     }
@@ -155,10 +153,9 @@ impl Difference {
 ///
 /// Source: S. Holm, "A simple sequentially rejective multiple test procedure", Scandinavian Journal of Statistics 6 (1979).
 pub fn holm<'p>(values: impl Iterator<Item = &'p mut f64>) {
-    let mut values: Vec<&mut f64> = values.collect();
-    values.sort_by(|one, other| one.total_cmp(other));
+    let values = values.sorted_by(|one, other| one.total_cmp(other));
     let (count, mut least) = (values.len(), 0.0_f64);
-    for (rank, value) in values.into_iter().enumerate() {
+    for (rank, value) in values.enumerate() {
         least = least.max((*value * (count - rank) as f64).min(1.0));
         *value = least;
     }
@@ -198,15 +195,13 @@ fn mean_and_error(figures: &[f64]) -> Option<(f64, Option<f64>)> {
 }
 
 /// The chance that Student's t is at least as far from 0.
-fn student_p(t: f64, freedom: usize) -> f64 {
-    let freedom = freedom as f64;
+fn student_p(t: f64, freedom: f64) -> f64 {
     let (a, b) = (freedom / 2.0, 0.5);
     (freedom / (freedom + t * t)).inc_beta(a, b, a.ln_beta(b))
 }
 
 /// The 97.5 % quantile of Student's t.
-fn student_quantile(freedom: usize) -> f64 {
-    let freedom = freedom as f64;
+fn student_quantile(freedom: f64) -> f64 {
     let (a, b) = (freedom / 2.0, 0.5);
     let x = (1.0 - CONFIDENCE).inv_inc_beta(a, b, a.ln_beta(b));
     (freedom * (1.0 / x - 1.0)).sqrt()
@@ -227,7 +222,7 @@ mod tests {
 
     use super::*;
 
-    /// What SciPy says; `known.py` beside it writes the file.
+    /// What SciPy says; `statistics/tests/known.py` writes the file.
     #[derive(Deserialize)]
     struct Known {
         paired: Vec<Paired>,
@@ -262,12 +257,12 @@ mod tests {
 
     #[derive(Deserialize)]
     struct Quantile {
-        freedom: usize,
+        freedom: f64,
         t: f64,
     }
 
     fn known() -> Known {
-        serde_json::from_str(include_str!("statistics/known.json")).expect("it is JSON")
+        serde_json::from_str(include_str!("statistics/tests/known.json")).expect("it is JSON")
     }
 
     fn near(found: f64, known: f64) {

@@ -2,13 +2,14 @@
 
 use std::path::PathBuf;
 
-use huddle_problem::metric::{METRICS, Metric, Section};
+use huddle_problem::metric::{self, METRICS, Metric, Section};
 use huddle_problem::plan::Plan;
 use serde::{Deserialize, Serialize};
 
 use super::design::Design;
-use super::factor::{Factor, Levels, StudyError};
+use super::factor::{Factor, StudyError, refuse};
 use super::run::Run;
+use crate::expectation::OF_OPTIMUM;
 
 /// The most runs of one study.
 pub const MOST_RUNS: u64 = 1_000_000_000;
@@ -50,7 +51,7 @@ pub struct Study {
 
 /// What a run is about.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Place {
+pub struct RunIndex {
     /// Number of the variant, from 0.
     pub variant: u64,
     /// Number of the problem, from 0.
@@ -81,19 +82,14 @@ impl Study {
     }
 
     /// What a run is about.
-    pub fn place(&self, run: u64) -> Place {
+    pub fn place(&self, run: u64) -> RunIndex {
         let (variant, rest) = (run / self.runs_each(), run % self.runs_each());
-        Place { variant, problem: rest / self.seeds, repetition: rest % self.seeds }
-    }
-
-    /// The number of a run.
-    pub fn run(&self, Place { variant, problem, repetition }: Place) -> u64 {
-        (variant * self.all_problems() + problem) * self.seeds + repetition
+        RunIndex { variant, problem: rest / self.seeds, repetition: rest % self.seeds }
     }
 
     /// What to add to the seed of a problem for a run. All combinations of a grid have the same seeds. Random ones may have the same values by
     /// chance, so each has seeds of its own: otherwise the same run could count twice.
-    pub fn seed_offset(&self, place: Place) -> u64 {
+    pub fn seed_offset(&self, place: RunIndex) -> u64 {
         let offset = place.repetition * self.all_problems();
         if self.design == Design::Grid { offset } else { offset * self.variants() + place.variant }
     }
@@ -115,10 +111,11 @@ impl Study {
 
     /// The metrics that tables and charts show, with their positions and keys.
     pub fn main_metrics(&self) -> impl Iterator<Item = (usize, &str, &'static Metric)> {
-        let known = self.metrics.iter().enumerate();
-        let found =
-            known.filter_map(|(position, key)| Some((position, &**key, huddle_problem::metric::find(key)?)));
-        found.filter(|(.., metric)| metric.is_main)
+        let main = |key| metric::find(key).filter(|metric| metric.is_main);
+        self.metrics
+            .iter()
+            .enumerate()
+            .filter_map(move |(position, key)| Some((position, &**key, main(key)?)))
     }
 
     /// Checks the fields together.
@@ -126,21 +123,17 @@ impl Study {
     /// # Errors
     /// When a field varies twice or changes nothing, a grid has a range without steps, or there are too many runs.
     pub fn check(&self) -> Result<(), StudyError> {
-        let refuse = |message| Err(StudyError(message));
         for (position, Factor { field, levels }) in self.factors.iter().enumerate() {
             if self.factors[..position].iter().any(|other| other.field == *field) {
                 return refuse(format!("`{field}` varies twice"));
             }
-            let is_unread = |unread: &str| {
-                field.strip_prefix(unread).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
-            };
-            if UNREAD.into_iter().any(is_unread) {
+            if UNREAD.iter().any(|unread| format!("{field}.").starts_with(&format!("{unread}."))) {
                 return refuse(format!(
                     "`{field}` changes nothing in an experiment, so every value would give the same runs; `seeds` is the number of runs \
                      of each combination"
                 ));
             }
-            if self.design == Design::Grid && matches!(levels, Levels::Between { .. }) {
+            if self.design == Design::Grid && levels.listed().is_none() {
                 return refuse(format!(
                     "`{field}` has a range without steps, which a grid cannot cover; add a step, or use a random or latin \
                      hypercube design"
@@ -148,16 +141,14 @@ impl Study {
             }
         }
         match self.runs() {
-            runs if runs > MOST_RUNS => {
-                refuse(format!("{runs} runs are too many; at most {MOST_RUNS} are allowed"))
-            }
-            _ => Ok(()),
+            0..=MOST_RUNS => Ok(()),
+            runs => refuse(format!("{runs} runs are too many; at most {MOST_RUNS} are allowed")),
         }
     }
 }
 
 /// The keys of all metrics that a run of this plan may have. With frameworks, the metrics of jobs would be about hosts.
-pub fn metrics_of(plan: &Plan) -> Vec<String> {
+pub fn metrics_of(plan: &Plan, has_optimum: bool) -> Vec<String> {
     let jobs = plan.workload().filter(|jobs| !jobs.kinds.is_empty() && plan.frameworks().is_empty());
     let resources = jobs.into_iter().flat_map(|jobs| &jobs.resources).map(|resource| &*resource.name);
     let resources: Vec<&str> = resources.collect();
@@ -176,5 +167,5 @@ pub fn metrics_of(plan: &Plan) -> Vec<String> {
             false => Vec::new(),
         }
     });
-    keys.collect()
+    keys.filter(|key: &String| has_optimum || !OF_OPTIMUM.contains(&key.as_str())).collect()
 }

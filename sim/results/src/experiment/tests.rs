@@ -10,7 +10,6 @@ use rand::RngExt;
 
 use super::contrast::contrasts;
 use super::factor::Levels;
-use super::table::Table;
 use super::*;
 
 const SCENARIO: &str = "\
@@ -58,7 +57,8 @@ fn a_study_file_lists_the_variants_and_how_often_they_run() {
     let many = Study { problems: Some(5), ..study };
     assert_eq!(many.runs(), 90);
     for run in 0..90 {
-        assert_eq!(many.run(many.place(run)), run);
+        let RunIndex { variant, problem, repetition } = many.place(run);
+        assert_eq!((variant * 5 + problem) * 3 + repetition, run);
     }
 }
 
@@ -138,9 +138,7 @@ fn fill(folder: &Path, heading: &Heading, rows: &[Run], order: impl Iterator<Ite
 
 fn tables(folder: &Path, study: &Study, rows: impl Iterator<Item = Run>) -> [Vec<u8>; 2] {
     fs::create_dir_all(folder).unwrap();
-    let mut table = Table::create(folder, study).unwrap();
-    rows.for_each(|row| table.push(study, &row).unwrap());
-    table.finish().unwrap();
+    table::runs(folder, study).unwrap().write(rows).unwrap();
     ["runs.csv", "runs.parquet"].map(|name| fs::read(folder.join(name)).unwrap())
 }
 

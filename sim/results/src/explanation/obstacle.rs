@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use huddle_problem::model::{
-    AttributeCondition, Composition, Condition, ContainerId, Enforce, Instance, NoBid, Ordering, RequestId,
-    Test,
-};
+use huddle_problem::model::*;
+use itertools::Itertools;
+
+type Requests = BTreeSet<RequestId>;
 
 /// The first reason why a node cannot take a request node and those that must be on the same node; `None` if it can.
 /// Reasons do not name the node, so that many nodes can share one.
@@ -29,30 +29,18 @@ pub fn of(instance: &Instance, node: ContainerId, request: RequestId) -> Option<
 }
 
 /// This request node, and those that `same` conditions put on the same container node.
-pub fn together(instance: &Instance, request: RequestId) -> BTreeSet<RequestId> {
+pub fn together(instance: &Instance, request: RequestId) -> Requests {
     tied(instance, BTreeSet::from([request]), |composition| *composition == Composition::Same)
 }
 
 /// These request nodes, and all that some compositions tie to them, directly or through others.
-pub fn tied(
-    instance: &Instance,
-    mut tied: BTreeSet<RequestId>,
-    ties: impl Fn(&Composition) -> bool,
-) -> BTreeSet<RequestId> {
-    loop {
-        let before = tied.len();
-        for (_, condition) in instance.composition_conditions() {
-            if condition.enforce == Enforce::Hard
-                && ties(&condition.composition)
-                && condition.nodes.iter().any(|node| tied.contains(node))
-            {
-                tied.extend(condition.nodes.iter().copied());
-            }
-        }
-        if tied.len() == before {
-            return tied;
-        }
+pub fn tied(instance: &Instance, mut tied: Requests, ties: fn(&Composition) -> bool) -> Requests {
+    let all = instance.composition_conditions().map(|(_, condition)| condition);
+    let mut open = all.filter(|it| it.enforce == Enforce::Hard && ties(&it.composition)).collect_vec();
+    while let Some(next) = open.iter().position(|it| it.nodes.iter().any(|node| tied.contains(node))) {
+        tied.extend(&open.swap_remove(next).nodes);
     }
+    tied
 }
 
 /// The first attribute that a composition over the request node needs and the container node lacks, with the key of the
@@ -69,9 +57,7 @@ fn missing_value(instance: &Instance, node: ContainerId, request: RequestId) -> 
 fn describe(instance: &Instance, node: ContainerId, request: RequestId, reason: &NoBid) -> String {
     match reason {
         NoBid::Type => {
-            let fits = &instance.request.nodes[request.index()].fits;
-            let fits: Vec<String> = fits.iter().map(ToString::to_string).collect();
-            format!("wrong type (not {})", fits.join(" or "))
+            format!("wrong type (not {})", instance.request.nodes[request.index()].fits.iter().join(" or "))
         }
         NoBid::Condition(position) => match &instance.conditions[*position] {
             Condition::Attribute(condition) => failed(instance, node, condition),
@@ -94,16 +80,11 @@ fn failed(instance: &Instance, node: ContainerId, condition: &AttributeCondition
     match &condition.test {
         Test::Eq(wanted) => format!("{attribute} not {wanted}"),
         Test::Neq(unwanted) => format!("{attribute} is {unwanted}"),
-        Test::Compare { ordering, threshold } if value.number().is_some() => {
-            let words = match ordering {
-                Ordering::Lt => "not below",
-                Ordering::Lte => "above",
-                Ordering::Gt => "not above",
-                Ordering::Gte => "below",
-            };
-            format!("{attribute} {words} {threshold}")
-        }
-        Test::Compare { .. } => format!("{attribute} is not a number"),
+        Test::Compare { .. } if value.number().is_none() => format!("{attribute} is not a number"),
+        Test::Compare { ordering: Ordering::Lt, threshold } => format!("{attribute} not below {threshold}"),
+        Test::Compare { ordering: Ordering::Lte, threshold } => format!("{attribute} above {threshold}"),
+        Test::Compare { ordering: Ordering::Gt, threshold } => format!("{attribute} not above {threshold}"),
+        Test::Compare { ordering: Ordering::Gte, threshold } => format!("{attribute} below {threshold}"),
         Test::Regex(_) if value.as_text().is_none() => format!("{attribute} is not a string"),
         Test::Regex(pattern) => format!("{attribute} does not match {pattern}"),
         Test::In(_) => format!("{attribute} not {}", condition.test),

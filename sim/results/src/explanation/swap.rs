@@ -1,11 +1,9 @@
 //! Moves one request node to another container node, and compares the result with the stitching before.
 
-use huddle_problem::model::{
-    AttributeCondition, Composition, Condition, ContainerId, Credits, Enforce, Instance, RequestId,
-    Stitching, Test, Value, Violation,
-};
+use huddle_problem::model::*;
 
 use super::obstacle::together;
+use crate::summarise::names;
 
 /// The difference that the move makes.
 pub struct Swap {
@@ -29,8 +27,7 @@ impl Swap {
 /// Moves `request`, and all request nodes that must be on the same node, to `node`.
 pub fn of(instance: &Instance, stitching: &Stitching, request: RequestId, node: ContainerId) -> Swap {
     let mut swapped = stitching.clone();
-    let moved = together(instance, request);
-    moved.iter().for_each(|request| swapped.set(*request, Some(node)));
+    together(instance, request).into_iter().for_each(|moved| swapped.set(moved, Some(node)));
     let mut before = instance.violations(stitching);
     let (mut breaks, mut still_broken) = (Vec::new(), Vec::new());
     for violation in instance.violations(&swapped) {
@@ -40,12 +37,8 @@ pub fn of(instance: &Instance, stitching: &Stitching, request: RequestId, node: 
         match before.iter().position(is_same) {
             Some(position) => still_broken.push(named(instance, &before.remove(position))),
             None => {
-                let because = match violation.condition.map(|position| &instance.conditions[position]) {
-                    Some(Condition::Composition(condition)) => {
-                        reason(instance, &swapped, &condition.composition, &condition.nodes, request, node)
-                    }
-                    _ => None,
-                };
+                let condition = composition(instance, &violation);
+                let because = condition.and_then(|condition| reason(instance, &swapped, condition, request));
                 let because = because.as_ref().unwrap_or(&violation.message);
                 breaks.push(format!("breaks {} ({because})", named(instance, &violation)));
             }
@@ -62,59 +55,47 @@ fn demand<'v>(violation: &'v Violation, stitching: &Stitching) -> (&'v str, Opti
     (&violation.rule, limited.and_then(|request| stitching.get(*request)))
 }
 
-/// The rule that is broken, with the request nodes of a composition.
-fn named(instance: &Instance, violation: &Violation) -> String {
-    match violation.condition.map(|position| &instance.conditions[position]) {
-        Some(Condition::Composition(condition)) => {
-            let names: Vec<&str> =
-                condition.nodes.iter().map(|request| instance.request.name(*request)).collect();
-            format!("`{}` over {}", violation.rule, names.join(", "))
-        }
-        _ => violation.rule.clone(),
-    }
+/// The condition that is broken, if it is over several request nodes.
+fn composition<'i>(instance: &'i Instance, violation: &Violation) -> Option<&'i CompositionCondition> {
+    let Condition::Composition(condition) = &instance.conditions[violation.condition?] else { return None };
+    Some(condition)
 }
 
-/// The other request node with which a composition condition is broken, and why.
+/// The rule that is broken, with the request nodes of a composition.
+fn named(instance: &Instance, violation: &Violation) -> String {
+    let nodes = composition(instance, violation).map(|it| names(instance, it.nodes.clone()).join(", "));
+    nodes.map_or_else(|| violation.rule.clone(), |nodes| format!("`{}` over {nodes}", violation.rule))
+}
+
+/// The other request node with which a moved one breaks a composition condition, and why.
 fn reason(
     instance: &Instance,
     swapped: &Stitching,
-    composition: &Composition,
-    nodes: &[RequestId],
-    request: RequestId,
-    node: ContainerId,
+    condition: &CompositionCondition,
+    moved: RequestId,
 ) -> Option<String> {
-    let container = &instance.container;
-    let others = nodes.iter().filter(|other| **other != request);
+    let (container, node) = (&instance.container, swapped.get(moved)?);
+    let others = condition.nodes.iter().filter(|other| **other != moved);
     let mut held = others.map(|other| (instance.request.name(*other), swapped.get(*other)));
-    let value = |node, attribute: &str| container.attribute(node, attribute);
-    if composition.all_or_none()
-        && let Some((other, _)) = held.clone().find(|(_, holder)| holder.is_none())
-    {
+    let unstitched = held.clone().find(|(_, holder)| holder.is_none());
+    if let Some((other, _)) = unstitched.filter(|_| condition.composition.all_or_none()) {
         return Some(format!("{other} is unstitched"));
     }
     held.find_map(|(other, holder)| {
-        let holder = holder?;
-        let holder_name = container.name(holder);
-        match composition {
-            Composition::Diff => (holder == node).then(|| format!("{holder_name} holds {other}")),
+        let (holder, name, own_name) = (holder?, container.name(holder?), container.name(node));
+        let values =
+            |attribute| container.attribute(node, attribute).zip(container.attribute(holder, attribute));
+        match &condition.composition {
+            Composition::Diff => (holder == node).then(|| format!("{name} holds {other}")),
             Composition::Share(attribute) => {
-                let (own, theirs) = (value(node, attribute)?, value(holder, attribute)?);
-                (own != theirs).then(|| {
-                    format!(
-                        "{} has {own}; {holder_name}, which holds {other}, has {theirs}",
-                        container.name(node)
-                    )
-                })
+                let (own, theirs) = values(attribute).filter(|(own, theirs)| own != theirs)?;
+                Some(format!("{own_name} has {own}; {name}, which holds {other}, has {theirs}"))
             }
             Composition::Nshare(attribute) => {
-                let (own, theirs) = (value(node, attribute)?, value(holder, attribute)?);
-                (own == theirs).then(|| format!("{holder_name}, which holds {other}, has {theirs} too"))
+                let (_, theirs) = values(attribute).filter(|(own, theirs)| own == theirs)?;
+                Some(format!("{name}, which holds {other}, has {theirs} too"))
             }
-            Composition::Same
-            | Composition::AtMost { .. }
-            | Composition::Spread { .. }
-            | Composition::Together
-            | Composition::Near(_) => None,
+            _ => None,
         }
     })
 }

@@ -65,8 +65,8 @@ fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
                 assert!(!rival.why.contains("not the best"), "seed {seed}: {rival:?}");
                 let node = plan.instance.container.find(&rival.node).expect("it exists");
                 let pinned = swap::pinned(&plan.instance, request, node);
-                let (best, welfare) =
-                    exhaustive::best_of_part(&pinned, explainer.part, u64::MAX).expect("no limit is set");
+                let (best, welfare) = exhaustive::best_of_part(&pinned, explainer.component, u64::MAX)
+                    .expect("no limit is set");
                 assert_eq!(
                     (found.stitched, found.welfare),
                     (best.stitched(), welfare.to_f64()),
@@ -160,15 +160,16 @@ fn an_unstitched_request_node_lists_how_many_nodes_each_condition_rules_out_and_
 fn a_boosted_bid_names_its_boosts() {
     let mut plan = of_text(COLLIDING);
     plan.bidding.strategy = "classic".to_owned();
-    let boosts = Boosts::of(&plan);
+    let boosts = auction::boosts(&plan);
     let bid = |credits| Bid { at_ms: 0.0, credits };
-    let boost =
-        |credits, last: f64| boosts.describe(credits, &[bid(Some(credits)), bid(Some(last)), bid(None)]);
+    let boost = |credits, last: f64| {
+        auction::boost(&boosts, credits, &[bid(Some(credits)), bid(Some(last)), bid(None)])
+    };
     assert_eq!(boost(4.0, 6.0).as_deref(), Some("1.5 (assigned_boost)"));
     assert_eq!(boost(4.0, 5.0).as_deref(), Some("1.25 (bid_boost)"));
     assert_eq!(boost(4.0, 7.5).as_deref(), Some("1.875 (assigned_boost and bid_boost)"));
     assert_eq!(boost(4.0, 9.0).as_deref(), Some("2.25 (assigned_boost, 2 times)"));
-    assert_eq!((boost(4.0, 4.0), boosts.describe(4.0, &[])), (None, None));
+    assert_eq!((boost(4.0, 4.0), auction::boost(&boosts, 4.0, &[])), (None, None));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Says in one sentence why a container node does not hold a request node.
 
+use std::cmp::Ordering::{Equal, Greater, Less};
+
 use huddle_problem::model::{ContainerId, Credits, RequestId};
 
 use super::swap::Swap;
@@ -16,21 +18,20 @@ impl Explainer<'_> {
         request: RequestId,
         node: ContainerId,
         swap: &Swap,
-        alternative: Option<&Alternative>,
+        best: Option<Alternative>,
     ) -> String {
-        let direct = match swap.gain {
-            None if swap.mends.is_empty() => swap.breaks.join("; "),
-            None => format!("{}, though it would mend {}", swap.breaks.join("; "), swap.mends.join(", ")),
-            Some(gain) if !swap.mends.is_empty() => mended(swap, gain),
-            Some(gain) if !swap.still_broken.is_empty() => {
-                format!("{}, and {} stays broken", difference(gain), swap.still_broken.join(", "))
-            }
-            Some(gain) => self.compare_valid(request, node, gain),
+        let [breaks, mends, stays] =
+            [swap.breaks.join("; "), swap.mends.join(", "), swap.still_broken.join(", ")];
+        let direct = match (swap.gain.map(difference), mends.is_empty(), stays.is_empty()) {
+            (None, true, _) => breaks,
+            (None, false, _) => format!("{breaks}, though it would mend {mends}"),
+            (Some(worth), false, true) => format!("would mend {mends} and be valid, {worth}: {NOT_VALID}"),
+            (Some(worth), false, false) => format!("would mend {mends}, {worth}, but {stays} stays broken"),
+            (Some(worth), true, false) => format!("{worth}, and {stays} stays broken"),
+            (Some(_), true, true) => self.compare_valid(request, node, swap.gain.unwrap_or(Credits::ZERO)),
         };
-        match alternative {
-            Some(alternative) if !swap.is_valid() => {
-                format!("{direct}; {}", self.compare_best(request, alternative))
-            }
+        match best {
+            Some(best) if !swap.is_valid() => format!("{direct}; {}", self.compare_best(request, best)),
             _ => direct,
         }
     }
@@ -49,60 +50,36 @@ impl Explainer<'_> {
     }
 
     /// Compares the run's stitching with the best one in which the rival holds the request node.
-    fn compare_best(&self, request: RequestId, alternative: &Alternative) -> String {
-        let stitched = self.stitching.stitched();
-        let welfare = self.instance.welfare(&self.stitching).to_f64();
-        let with_it = if alternative.proven { "the best stitching with it" } else { "a stitching with it" };
-        if !alternative.holds {
-            let name = self.instance.request.name(request);
-            return match alternative.proven {
-                true => format!("letting it have {name} costs more than leaving {name} out"),
-                false => "no stitching with it was found".to_owned(),
-            };
-        }
-        if !self.is_valid {
-            let all = self.instance.request.requested().count();
-            let (found, worth) = (alternative.stitched, alternative.welfare);
-            return format!(
-                "{with_it} is valid, stitches {found} of {all} and is worth {worth}: {NOT_VALID}"
-            );
-        }
-        let gain = Credits::from_f64(alternative.welfare - welfare).unwrap_or(Credits::ZERO);
-        match alternative.stitched.cmp(&stitched) {
-            std::cmp::Ordering::Less => {
-                format!("{with_it} leaves {} more unstitched", stitched - alternative.stitched)
-            }
-            std::cmp::Ordering::Greater => {
+    fn compare_best(&self, request: RequestId, best: Alternative) -> String {
+        let Alternative { stitched, welfare, holds, proven } = best;
+        let (name, before) = (self.instance.request.name(request), self.stitching.stitched());
+        let with_it = if proven { "the best stitching with it" } else { "a stitching with it" };
+        let gain = welfare - self.instance.welfare(&self.stitching).to_f64();
+        let gain = Credits::from_f64(gain).unwrap_or(Credits::ZERO);
+        match (stitched.cmp(&before), gain.cmp(&Credits::ZERO)) {
+            _ if !holds && proven => format!("letting it have {name} costs more than leaving {name} out"),
+            _ if !holds => "no stitching with it was found".to_owned(),
+            _ if !self.is_valid => {
+                let all = self.instance.request.requested().count();
                 format!(
-                    "{with_it} stitches {} more: this one is not the best",
-                    alternative.stitched - stitched
+                    "{with_it} is valid, stitches {stitched} of {all} and is worth {welfare}: {NOT_VALID}"
                 )
             }
-            std::cmp::Ordering::Equal => {
-                let remark = match gain.cmp(&Credits::ZERO) {
-                    std::cmp::Ordering::Less => "",
-                    std::cmp::Ordering::Equal => ", on later nodes",
-                    std::cmp::Ordering::Greater => ": this one is not the best",
-                };
-                format!("{with_it} is {}{remark}", difference(gain))
+            (Less, _) => format!("{with_it} leaves {} more unstitched", before - stitched),
+            (Greater, _) => {
+                format!("{with_it} stitches {} more: this one is not the best", stitched - before)
             }
+            (Equal, Less) => format!("{with_it} is {}", difference(gain)),
+            (Equal, Equal) => format!("{with_it} is worth as much, on later nodes"),
+            (Equal, Greater) => format!("{with_it} is {}: this one is not the best", difference(gain)),
         }
-    }
-}
-
-/// Describes a move that mends broken conditions.
-fn mended(swap: &Swap, gain: Credits) -> String {
-    let (mends, worth) = (swap.mends.join(", "), difference(gain));
-    match swap.is_valid() {
-        true => format!("would mend {mends} and be valid, {worth}: {NOT_VALID}"),
-        false => format!("would mend {mends}, {worth}, but {} stays broken", swap.still_broken.join(", ")),
     }
 }
 
 fn difference(gain: Credits) -> String {
     match gain.cmp(&Credits::ZERO) {
-        std::cmp::Ordering::Less => format!("worth {} less", Credits::ZERO - gain),
-        std::cmp::Ordering::Equal => "worth as much".to_owned(),
-        std::cmp::Ordering::Greater => format!("worth {gain} more"),
+        Less => format!("worth {} less", Credits::ZERO - gain),
+        Equal => "worth as much".to_owned(),
+        Greater => format!("worth {gain} more"),
     }
 }

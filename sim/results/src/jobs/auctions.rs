@@ -5,16 +5,16 @@ use huddle_problem::plan::Plan;
 use huddle_problem::workload::outcome::{Auction, JobsOutcome, Said};
 use huddle_record::jobs::{AuctionRecord, SaidRecord};
 use indexmap::IndexSet;
+use itertools::Itertools;
 
-use super::check::stays;
-use super::milliseconds;
+use super::{stays, workload};
+use crate::milliseconds;
 
 /// The auctions that were traced, for the page of the run.
 ///
 /// # Panics
 /// When the plan has no workload.
 pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
-    let workload = plan.workload().expect("the plan has a workload");
     let record = |auction: &Auction| {
         let job = outcome.jobs.get(auction.job as usize)?.job;
         let first = stays(outcome).filter(|stay| stay.job == auction.job).min_by_key(|stay| stay.started);
@@ -29,12 +29,10 @@ pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
         };
         let messages = auction.messages.iter().map(said).collect();
         let places = first.iter().flat_map(|stay| &stay.places);
-        let mut winners: Vec<u32> = places.map(|place| position(place.node)).collect();
-        winners.sort_unstable();
-        winners.dedup();
+        let winners = places.map(|place| position(place.node)).sorted_unstable().dedup().collect();
         Some(AuctionRecord {
             job: auction.job,
-            kind: workload.kinds[job.kind as usize].name.to_string(),
+            kind: workload(plan).kinds[job.kind as usize].name.to_string(),
             arrives_ms: milliseconds(job.arrives),
             started_ms: first.map(|stay| milliseconds(stay.started)),
             winners,

@@ -13,8 +13,9 @@
 //! | `jobs_on_own_hosts` | jobs of a framework run on its own hosts |
 
 use std::borrow::Cow;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap, VecDeque};
 
+use fixedbitset::FixedBitSet;
 use huddle_agent::contract_net::ContractNet;
 use huddle_problem::model::{Composition, Container, ContainerId, Enforce, LinkId, RequestId, Value};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
@@ -22,44 +23,40 @@ use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reserv
 use huddle_problem::workload::{Job, Kind, Relation, WHOLE, Workload};
 use huddle_record::PropertySummary;
 use huddle_runtime::faults::{FaultTimeline, reliability};
+use itertools::Itertools;
 
-use crate::frameworks;
+use crate::frameworks::jobs_on_own_hosts;
 
 /// A node and a resource; for one unit its position, too.
-type Place = (ContainerId, usize, Option<u16>);
+type Supply = (ContainerId, usize, Option<u16>);
 
-pub(super) fn properties(
-    plan: &Plan,
-    seed: u64,
-    workload: &Workload,
-    outcome: &JobsOutcome,
-) -> Vec<PropertySummary> {
-    let checker = Checker { plan, workload, outcome, reservations: reservations(outcome) };
-    let network = Network::new(plan, seed);
-    let verdict = |name: &str, found: Result<(), String>| PropertySummary {
-        name: name.to_owned(),
-        ok: found.is_ok(),
-        message: found.err().unwrap_or_default(),
-    };
+/// What must hold in every run of jobs, and whether it does.
+pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Vec<PropertySummary> {
+    let (workload, network) = (super::workload(plan), Network::new(plan, seed));
+    let checker = Checker { plan, workload, outcome, reservations: reservations(outcome), network };
     let mut verdicts = vec![
-        verdict("not_oversubscribed", checker.not_oversubscribed()),
-        verdict(
-            "one_state",
-            outcome.jobs.iter().enumerate().try_for_each(|(number, job)| one_state(number, job)),
-        ),
-        verdict("nothing_leaks", checker.nothing_leaks()),
-        verdict("placed_whole", checker.placed_whole(&network)),
-        verdict("never_twice", checker.never_twice(&network)),
-        verdict("stays_put", checker.stays_put(&network)),
-        verdict("none_is_lost", checker.none_is_lost(&network)),
-        verdict("fits_others", checker.fits_others(&network)),
+        ("not_oversubscribed", checker.not_oversubscribed()),
+        ("one_state", outcome.jobs.iter().enumerate().try_for_each(one_state)),
+        ("nothing_leaks", checker.nothing_leaks()),
+        ("placed_whole", checker.placed_whole()),
+        ("never_twice", checker.never_twice()),
+        ("stays_put", checker.stays_put()),
+        ("none_is_lost", checker.none_is_lost()),
+        ("fits_others", checker.fits_others()),
     ];
     if !plan.frameworks().is_empty() {
         // An entry notices late that a host is gone.
-        let found = frameworks::jobs_on_own_hosts(plan.frameworks(), outcome, network.patience);
-        verdicts.push(verdict("jobs_on_own_hosts", found));
+        verdicts.push((
+            "jobs_on_own_hosts",
+            jobs_on_own_hosts(plan.frameworks(), outcome, checker.network.patience),
+        ));
     }
-    verdicts
+    verdicts.into_iter().map(|(name, verdict)| PropertySummary::new(name, verdict)).collect()
+}
+
+/// A time in whole milliseconds, for messages.
+fn ms(time: Nanos) -> u64 {
+    time / 1_000_000
 }
 
 /// What nodes gave to jobs: as they report it, or else where jobs ran.
@@ -69,24 +66,26 @@ pub(super) fn reservations(outcome: &JobsOutcome) -> Cow<'_, [Reservation]> {
     }
     let mut all = Vec::new();
     for Stay { job, started, ended, places, .. } in stays(outcome) {
-        all.extend(places.into_iter().enumerate().map(|(part, place)| Reservation {
-            job,
-            node: place.node,
-            parts: vec![(part as u16, place.held)],
-            from: started,
-            to: Some(ended),
-        }));
+        for (place, task) in places.into_iter().zip(0..) {
+            let parts = vec![(task, place.held)];
+            all.push(Reservation { job, node: place.node, parts, from: started, to: Some(ended) });
+        }
     }
     Cow::Owned(all)
 }
 
 /// Where jobs ran, and when. Those that run at the end have no end yet: [`Nanos::MAX`].
-pub(super) fn stays(outcome: &JobsOutcome) -> impl Iterator<Item = Stay> {
+pub fn stays(outcome: &JobsOutcome) -> impl Iterator<Item = Stay> {
     let last = outcome.jobs.iter().enumerate().filter_map(|(job, record)| {
-        let JobRecord { started, ended, places, .. } = record;
-        let ended = ended.unwrap_or(Nanos::MAX);
-        let places = places.clone();
-        Some(Stay { job: job as u32, started: (*started)?, ended, places, settled: None, messages: 0 })
+        let (started, ended) = (record.started?, record.ended.unwrap_or(Nanos::MAX));
+        Some(Stay {
+            job: job as u32,
+            started,
+            ended,
+            places: record.places.clone(),
+            settled: None,
+            messages: 0,
+        })
     });
     last.chain(outcome.interrupted.iter().cloned())
 }
@@ -96,6 +95,7 @@ struct Checker<'a> {
     workload: &'a Workload,
     outcome: &'a JobsOutcome,
     reservations: Cow<'a, [Reservation]>,
+    network: Network<'a>,
 }
 
 impl Checker<'_> {
@@ -105,20 +105,15 @@ impl Checker<'_> {
 
     /// What a node has of a resource at the start, in millionths.
     fn amount(&self, node: ContainerId, resource: usize) -> u64 {
-        let container = &self.plan.instance.container;
-        let value =
-            container.attribute(node, &self.workload.resources[resource].name).and_then(Value::number);
-        (value.unwrap_or(0.0) * WHOLE as f64).round() as u64
+        let value = self.plan.instance.container.attribute(node, &self.workload.resources[resource].name);
+        (value.and_then(Value::number).unwrap_or(0.0) * WHOLE as f64).round() as u64
     }
 
     /// What a job takes from where.
-    fn taken(&self, reservation: &Reservation) -> Vec<(Place, u64)> {
-        let node = reservation.node;
-        let kind = self.outcome.jobs[reservation.job as usize].job.kind;
-        let demands = &self.workload.kinds[kind as usize].demands;
-        let mut taken = Vec::new();
-        for (part, held) in &reservation.parts {
-            let demand = &demands[usize::from(*part)];
+    fn taken(&self, reservation: &Reservation) -> Vec<(Supply, u64)> {
+        let (node, mut taken) = (reservation.node, Vec::new());
+        for (task, held) in &reservation.parts {
+            let demand = &self.kind(reservation.job).demands[usize::from(*task)];
             let amounts = demand.iter().enumerate().filter(|(_, amount)| **amount > 0);
             taken.extend(amounts.map(|(resource, amount)| ((node, resource, None), *amount)));
             for (resource, unit) in held {
@@ -148,27 +143,25 @@ impl Checker<'_> {
         changes.extend(resized.map(|(number, (at, ..))| (*at, Change::Resizes(number))));
         changes.sort_unstable();
         let mut amounts: HashMap<(ContainerId, usize), u64> = HashMap::new();
-        let mut used: HashMap<Place, u64> = HashMap::new();
+        let mut used: HashMap<Supply, u64> = HashMap::new();
         for (at, change) in changes {
-            let mut touched: Vec<Place> = Vec::new();
+            let mut touched: Vec<Supply> = Vec::new();
             match change {
                 Change::Ends(number) => {
-                    for (place, amount) in self.taken(&self.reservations[number]) {
-                        *used.entry(place).or_default() -= amount;
+                    for (supply, amount) in self.taken(&self.reservations[number]) {
+                        *used.entry(supply).or_default() -= amount;
                     }
                 }
                 Change::Starts(number) => {
-                    for (place, amount) in self.taken(&self.reservations[number]) {
-                        *used.entry(place).or_default() += amount;
-                        touched.push(place);
+                    for (supply, amount) in self.taken(&self.reservations[number]) {
+                        *used.entry(supply).or_default() += amount;
+                        touched.push(supply);
                     }
                 }
                 Change::Resizes(number) => {
                     let (_, node, now) = &self.outcome.amounts[number];
-                    amounts.extend(
-                        now.iter().enumerate().map(|(resource, amount)| ((*node, resource), *amount)),
-                    );
-                    touched.extend(used.keys().filter(|place| place.0 == *node));
+                    amounts.extend((0..).map(|resource| (*node, resource)).zip(now.iter().copied()));
+                    touched.extend(used.keys().filter(|supply| supply.0 == *node));
                 }
             }
             for (node, resource, unit) in touched {
@@ -180,10 +173,7 @@ impl Checker<'_> {
                 };
                 if used[&(node, resource, unit)] > most {
                     let (name, resource) = (self.name(node), &self.workload.resources[resource].name);
-                    return Err(format!(
-                        "at {} ms, {name} gives more {resource} than it has",
-                        at / 1_000_000
-                    ));
+                    return Err(format!("at {} ms, {name} gives more {resource} than it has", ms(at)));
                 }
             }
         }
@@ -191,25 +181,18 @@ impl Checker<'_> {
     }
 
     fn nothing_leaks(&self) -> Result<(), String> {
-        let mut held: HashMap<(ContainerId, usize), u64> = HashMap::new();
-        let running = |reservation: &&Reservation| {
-            let job = &self.outcome.jobs[reservation.job as usize];
-            job.state == JobState::Running && job.places.iter().any(|place| place.node == reservation.node)
-        };
-        let is_open = |reservation: &&Reservation| reservation.to.is_none_or(|to| to == Nanos::MAX);
-        for reservation in self.reservations.iter().filter(running).filter(is_open) {
-            for ((node, resource, unit), amount) in self.taken(reservation) {
-                if unit.is_none() {
-                    *held.entry((node, resource)).or_default() += amount;
-                }
-            }
-        }
+        let running = self.reservations.iter().filter(|it| {
+            let job = &self.outcome.jobs[it.job as usize];
+            let runs_there =
+                job.state == JobState::Running && job.places.iter().any(|place| place.node == it.node);
+            runs_there && it.to.is_none_or(|to| to == Nanos::MAX)
+        });
+        let held = running.flat_map(|reservation| self.taken(reservation)).into_grouping_map().sum();
         let resized = self.outcome.amounts.iter().map(|(_, node, amounts)| (*node, amounts));
         let last: HashMap<ContainerId, _> = resized.collect();
-        for (node, room) in self.outcome.rooms.iter().enumerate() {
-            let node = ContainerId::at(node);
+        for (node, room) in (0..).map(ContainerId).zip(&self.outcome.rooms) {
             for resource in 0..self.workload.resources.len() {
-                let held = held.get(&(node, resource)).copied().unwrap_or(0);
+                let held = held.get(&(node, resource, None)).copied().unwrap_or(0);
                 let has = last.get(&node).map_or_else(|| self.amount(node, resource), |now| now[resource]);
                 if room.amount(resource) + held != has {
                     let (name, resource) = (self.name(node), &self.workload.resources[resource].name);
@@ -222,59 +205,49 @@ impl Checker<'_> {
         Ok(())
     }
 
-    fn placed_whole(&self, network: &Network) -> Result<(), String> {
+    fn placed_whole(&self) -> Result<(), String> {
         if self.outcome.reservations.is_empty() {
             return Ok(());
         }
-        let mut by_job: HashMap<u32, Vec<&Reservation>> = HashMap::new();
-        for reservation in self.reservations.iter() {
-            by_job.entry(reservation.job).or_default().push(reservation);
-        }
-        for Stay { job, started, places, .. } in stays(self.outcome).filter(|stay| stay.ended > stay.started)
-        {
+        let by_job = self.reservations.iter().into_group_map_by(|reservation| reservation.job);
+        let have_run = stays(self.outcome).filter(|stay| stay.ended > stay.started);
+        for Stay { job, started, places, .. } in have_run {
             let all = by_job.get(&job).map_or(&[][..], Vec::as_slice);
-            for (part, place) in places.iter().enumerate() {
+            for (task, place) in places.iter().enumerate() {
                 // A node can stop while its answer is on the way.
-                let lasts = |to: Nanos| to >= started || network.is_down(place.node, to);
+                let lasts = |to: Nanos| to >= started || self.network.is_down(place.node, to);
                 let has_room = all.iter().any(|reservation| {
                     reservation.node == place.node
                         && reservation.from <= started
                         && reservation.to.is_none_or(lasts)
-                        && reservation.parts.contains(&(part as u16, place.held.clone()))
+                        && reservation.parts.contains(&(task as u16, place.held.clone()))
                 });
                 if !has_room {
                     let name = self.name(place.node);
-                    return Err(format!("job {job} starts, but {name} gave no room to its part {part}"));
+                    return Err(format!("job {job} starts, but {name} gave no room to its part {task}"));
                 }
             }
         }
         Ok(())
     }
 
-    fn never_twice(&self, network: &Network) -> Result<(), String> {
-        if self.outcome.reservations.is_empty() {
-            return Ok(());
-        }
-        let mut by_task: HashMap<(u32, u16), Vec<&Reservation>> = HashMap::new();
-        for reservation in self.reservations.iter().filter(|it| it.to != Some(it.from)) {
-            for (task, _) in &reservation.parts {
-                by_task.entry((reservation.job, *task)).or_default().push(reservation);
-            }
-        }
-        for ((job, task), mut all) in by_task {
+    fn never_twice(&self) -> Result<(), String> {
+        // Only what nodes have reported can overlap.
+        let lasting = self.outcome.reservations.iter().filter(|it| it.to != Some(it.from));
+        let tasks = lasting.flat_map(|it| it.parts.iter().map(move |(task, _)| ((it.job, *task), it)));
+        for ((job, task), mut all) in tasks.into_group_map() {
             all.sort_by_key(|reservation| reservation.from);
             let is_strict = self.kind(job).at_most_once;
             for (position, one) in all.iter().enumerate() {
                 let until = one.to.unwrap_or(Nanos::MAX);
                 for other in all[position + 1..].iter().take_while(|other| other.from < until) {
                     let both = (other.from, until.min(other.to.unwrap_or(Nanos::MAX)));
-                    if let Some(at) = if is_strict { Some(both.0) } else { network.settled_between(both) } {
-                        let (one, two) = (self.name(one.node), self.name(other.node));
-                        let at = at / 1_000_000;
-                        return Err(format!(
-                            "at {at} ms, task {task} of job {job} has room on {one} and on {two}"
-                        ));
-                    }
+                    let broken = if is_strict { Some(both.0) } else { self.network.settled_between(both) };
+                    let Some(at) = broken.map(ms) else { continue };
+                    let (one, two) = (self.name(one.node), self.name(other.node));
+                    return Err(format!(
+                        "at {at} ms, task {task} of job {job} has room on {one} and on {two}"
+                    ));
                 }
             }
         }
@@ -285,37 +258,30 @@ impl Checker<'_> {
         &self.workload.kinds[self.outcome.jobs[job as usize].job.kind as usize]
     }
 
-    fn stays_put(&self, network: &Network) -> Result<(), String> {
-        let mut by_job: HashMap<u32, Vec<&Reservation>> = HashMap::new();
-        self.reservations.iter().for_each(|it| by_job.entry(it.job).or_default().push(it));
-        for Stay { job, ended, places, .. } in &self.outcome.interrupted {
-            let nodes: Vec<ContainerId> = places.iter().map(|place| place.node).collect();
-            let since = ended.saturating_sub(network.patience);
-            let is_resized = |(at, node, _): &(Nanos, ContainerId, _)| {
-                nodes.contains(node) && (since..=*ended).contains(at)
-            };
-            let is_copy = |it: &&Reservation| {
-                !nodes.contains(&it.node) && it.from <= *ended && it.to.is_none_or(|to| to >= since)
-            };
-            let has_copy = || by_job.get(job).is_some_and(|all| all.iter().any(is_copy));
+    fn stays_put(&self) -> Result<(), String> {
+        let by_job = self.outcome.reservations.iter().into_group_map_by(|reservation| reservation.job);
+        for &Stay { job, ended, ref places, .. } in &self.outcome.interrupted {
+            let (kind, nodes) = (self.kind(job), places.iter().map(|place| place.node).collect_vec());
+            let since = ended.saturating_sub(self.network.patience);
+            let is_resized = |(at, node, _): &(_, _, _)| nodes.contains(node) && (since..=ended).contains(at);
+            let mut elsewhere = by_job.get(&job).into_iter().flatten().filter(|it| !nodes.contains(&it.node));
+            let has_copy = elsewhere.any(|it| it.from <= ended && it.to.is_none_or(|to| to >= since));
             // Hosts of frameworks, tasks on several nodes, permits, and jobs that exclude each other need others, who may be out of reach.
-            let needs_others = |kind: &Kind| {
-                let is_host = !self.plan.frameworks().is_empty();
-                is_host || kind.demands.len() > 1 || kind.at_most_once || !kind.relations.is_empty()
-            };
-            let has_reason = nodes.iter().any(|node| network.was_down(*node, *ended))
+            let is_host = !self.plan.frameworks().is_empty();
+            let needs_others =
+                is_host || kind.demands.len() > 1 || kind.at_most_once || !kind.relations.is_empty();
+            let has_reason = nodes.iter().any(|node| self.network.was_down(*node, ended))
                 || self.outcome.amounts.iter().any(is_resized)
-                || self.is_overruled(*job, &nodes, *ended)
-                || !network.is_settled(*ended)
-                    && (needs_others(self.kind(*job)) || !self.outcome.reservations.is_empty() && has_copy());
+                || self.is_overruled(job, &nodes, ended)
+                || !self.network.is_settled(ended) && (needs_others || has_copy);
             if !has_reason {
-                return Err(format!("at {} ms, job {job} loses its place for no reason", ended / 1_000_000));
+                return Err(format!("at {} ms, job {job} loses its place for no reason", ms(ended)));
             }
         }
         Ok(())
     }
 
-    fn none_is_lost(&self, network: &Network) -> Result<(), String> {
+    fn none_is_lost(&self) -> Result<(), String> {
         // A framework that loses a host asks for another one.
         if self.outcome.reservations.is_empty() || !self.plan.frameworks().is_empty() {
             return Ok(());
@@ -326,66 +292,51 @@ impl Checker<'_> {
             let Some(last) = stays.max_by_key(|stay| stay.ended) else { continue };
             // The lowest node looks after the job.
             let Some(node) = last.places.iter().map(|place| place.node).min() else { continue };
-            if !network.may_forget(node, last.ended) {
-                let (name, at) = (self.name(node), last.ended / 1_000_000);
+            if !self.network.may_forget(node, last.ended) {
+                let (name, at) = (self.name(node), ms(last.ended));
                 return Err(format!("job {job} is lost at {at} ms with {name}, though neighbours knew it"));
             }
         }
         Ok(())
     }
-}
 
-impl Checker<'_> {
     /// Whether a job of a higher priority started on a node of a job when this one had to leave.
     fn is_overruled(&self, job: u32, nodes: &[ContainerId], at: Nanos) -> bool {
-        let priority =
-            |job: u32| self.workload.kinds[self.outcome.jobs[job as usize].job.kind as usize].priority;
-        let is_higher = |stay: &Stay| {
+        let is_higher = |stay: Stay| {
             (at..=at + PATIENCE).contains(&stay.started)
-                && priority(stay.job) > priority(job)
+                && self.kind(stay.job).priority > self.kind(job).priority
                 && stay.places.iter().any(|place| nodes.contains(&place.node))
         };
-        self.workload.kinds.iter().any(|kind| kind.priority != 0)
-            && stays(self.outcome).any(|stay| is_higher(&stay))
+        self.workload.kinds.iter().any(|kind| kind.priority != 0) && stays(self.outcome).any(is_higher)
     }
 
     /// The jobs that ran when the run started: nobody placed them.
     fn settled(&self) -> BTreeSet<u32> {
-        let mut nodes: Vec<&[ContainerId]> =
-            self.workload.kinds.iter().map(|kind| &kind.running[..]).collect();
-        let jobs = self.outcome.jobs.iter().enumerate().filter(|(_, record)| record.job.arrives == 0);
-        let settled = jobs.filter(|(_, record)| {
-            let nodes = &mut nodes[record.job.kind as usize];
-            let Some((_, others)) = nodes.split_first() else { return false };
-            *nodes = others;
-            true
-        });
-        settled.map(|(job, _)| job as u32).collect()
+        let mut nodes = self.workload.kinds.iter().map(|kind| kind.running.iter()).collect_vec();
+        let first = self.outcome.jobs.iter().zip(0..).filter(|(record, _)| record.job.arrives == 0);
+        first.filter_map(|(record, job)| nodes[record.job.kind as usize].next().map(|_| job)).collect()
     }
 
-    fn fits_others(&self, network: &Network) -> Result<(), String> {
+    fn fits_others(&self) -> Result<(), String> {
         let kinds = &self.workload.kinds;
         if kinds.iter().all(|kind| kind.relations.is_empty()) {
             return Ok(());
         }
         let settled = self.settled();
-        let mut all: Vec<Stay> = stays(self.outcome).collect();
-        all.sort_by_key(|stay| (stay.started, stay.job));
+        let all = stays(self.outcome).sorted_by_key(|stay| (stay.started, stay.job)).collect_vec();
         // For each kind, the earlier stays.
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
-        for stay in &all {
-            let Stay { job, started, places, .. } = stay;
-            let Job { kind, entry, .. } = self.outcome.jobs[*job as usize].job;
-            let number = kind;
-            let kind = &kinds[number as usize];
+        for stay @ Stay { job, started, places, .. } in &all {
+            let (Job { kind: number, entry, .. }, kind) =
+                (self.outcome.jobs[*job as usize].job, self.kind(*job));
             let is_placed = *started > 0 || !settled.contains(job);
             // Nodes notice late what others have lost.
-            let knows = network.is_settled(*started) && !network.is_narrow_and_fails();
-            let hard: Vec<&Relation> =
-                kind.relations.iter().filter(|relation| relation.enforce == Enforce::Hard).collect();
+            let knows = self.network.is_settled(*started) && !self.network.is_narrow_and_fails();
+            let hard =
+                kind.relations.iter().filter(|relation| relation.enforce == Enforce::Hard).collect_vec();
             if is_placed && knows && !hard.is_empty() {
-                let view = View {
-                    container: network.container_at(*started),
+                let view = Neighbours {
+                    container: self.network.container_at(*started),
                     kind,
                     number,
                     node: places[0].node,
@@ -394,7 +345,7 @@ impl Checker<'_> {
                         let stays = stays.filter(|stay| stay.job != *job && stay.ended > *started);
                         stays.map(|stay| stay.places[0].node).collect()
                     },
-                    in_reach: network.in_reach(entry),
+                    in_reach: self.network.in_reach(entry),
                 };
                 if let Some(broken) = hard.iter().find(|relation| !view.allows(relation, &hard)) {
                     let (name, key) = (self.name(view.node), broken.composition.key());
@@ -411,7 +362,7 @@ impl Checker<'_> {
 const PATIENCE: Nanos = SECOND;
 
 /// What the entry of a job knew when it started.
-struct View<'a> {
+struct Neighbours<'a> {
     container: &'a Container,
     kind: &'a Kind,
     number: u32,
@@ -419,10 +370,10 @@ struct View<'a> {
     /// The nodes that run other jobs of some kinds.
     others: &'a dyn Fn(&[u32]) -> Vec<ContainerId>,
     /// The nodes that the entry asks; `None` for all.
-    in_reach: Option<BTreeSet<ContainerId>>,
+    in_reach: Option<FixedBitSet>,
 }
 
-impl View<'_> {
+impl Neighbours<'_> {
     fn place(&self, relation: &Relation, node: ContainerId) -> Option<String> {
         match relation.composition.attribute() {
             Some(attribute) => self.container.attribute(node, attribute).map(Value::to_string),
@@ -450,19 +401,20 @@ impl View<'_> {
             Composition::Spread { skew, values, among, .. } if values.is_empty() => {
                 let fits = |node: &ContainerId| match among.nodes.is_empty() {
                     true => {
-                        let is_known = self.in_reach.as_ref().is_none_or(|known| known.contains(node));
+                        let is_known =
+                            self.in_reach.as_ref().is_none_or(|known| known.contains(node.index()));
                         is_known && self.kind.base(self.container, *node, RequestId(0)).is_some()
                     }
                     false => among.nodes.contains(node),
                 };
                 let others = (self.others)(&relation.kinds).into_iter().filter(fits);
-                let others: Vec<Option<String>> = others.map(|node| self.place(relation, node)).collect();
-                let count = |place: &Option<String>| others.iter().filter(|other| *other == place).count();
-                let counted: BTreeSet<Option<String>> =
-                    self.container.nodes().filter(fits).map(|node| self.place(relation, node)).collect();
-                let counted: Vec<_> = counted.into_iter().filter(Option::is_some).collect();
-                let least = counted.iter().map(count).min().filter(|_| counted.len() >= among.count);
-                here.is_some() && count(&here) + own <= least.unwrap_or(0) + *skew as usize
+                let others = others.map(|node| self.place(relation, node)).counts();
+                let count = |place: Option<String>| others.get(&place).copied().unwrap_or(0);
+                let places =
+                    self.container.nodes().filter(fits).filter_map(|node| self.place(relation, node));
+                let counts = places.unique().map(Some).map(count).collect_vec();
+                let least = counts.iter().min().filter(|_| counts.len() >= among.count);
+                here.is_some() && count(here) + own <= least.unwrap_or(&0) + *skew as usize
             }
             _ => true,
         }
@@ -474,7 +426,7 @@ struct Network<'a> {
     container: &'a Container,
     schedule: Option<FaultTimeline>,
     /// How many hops from its entry a job is announced, if not everywhere.
-    reach: Option<u8>,
+    reach: Option<usize>,
     /// Within this time nodes notice what happened to others.
     patience: Nanos,
     /// Times in which nothing failed for long, and all nodes that were up could reach each other. By then every job has settled.
@@ -495,7 +447,8 @@ impl<'a> Network<'a> {
         let schedule = plan.needs_resilience().then(|| FaultTimeline::new(plan, seed).ok()).flatten();
         let lease = schedule.as_ref().map_or(0, |schedule| reliability(plan, schedule).lease);
         let reach = (plan.bidding.strategy == ContractNet::spec().name)
-            .then(|| ContractNet::reach(&plan.bidding.parameters));
+            .then(|| usize::from(ContractNet::reach(&plan.bidding.parameters)))
+            .filter(|hops| *hops < plan.instance.container.len());
         let (container, patience) = (&plan.instance.container, 2 * lease);
         let mut network = Self { container, schedule, reach, patience, settled: Vec::new() };
         network.settled = network.find_settled(lease);
@@ -506,19 +459,23 @@ impl<'a> Network<'a> {
         let Some(schedule) = &self.schedule else { return vec![(0, Nanos::MAX)] };
         let steps = schedule.steps().iter().map(|step| step.at);
         let changes: BTreeSet<Nanos> = steps.chain(schedule.link_changes().into_keys()).chain([0]).collect();
-        let ends = changes.iter().skip(1).copied().chain([Nanos::MAX]);
         let mut settled = Vec::new();
-        for (from, to) in changes.iter().copied().zip(ends) {
+        for (from, to) in changes.into_iter().chain([Nanos::MAX]).tuple_windows() {
             let settles = |leases: u64| from.saturating_add(lease.saturating_mul(leases));
             if settles(LEASES_TO_SETTLE) >= to {
                 continue;
             }
-            let up: Vec<ContainerId> =
-                self.container.nodes().filter(|node| !schedule.is_down(*node, from)).collect();
+            let is_up = |node: ContainerId| !schedule.is_down(node, from);
+            let up = self.container.nodes().filter(|node| is_up(*node)).collect_vec();
             let leases =
                 if up.len() < self.container.len() { LEASES_WITHOUT_NEIGHBOURS } else { LEASES_TO_SETTLE };
-            let reached = up.first().map(|first| self.reached(schedule, *first, from));
-            if reached.is_some_and(|reached| up.iter().all(|node| reached[node.index()])) {
+            let works = |link| {
+                is_up(self.container.target(link)) && !schedule.is_cut(self.container, link, from, from)
+            };
+            if up
+                .first()
+                .is_some_and(|first| self.reached(*first, usize::MAX, works).count_ones(..) == up.len())
+            {
                 settled.push((if from == 0 { 0 } else { settles(leases) }, to));
             }
         }
@@ -540,18 +497,12 @@ impl<'a> Network<'a> {
 
     /// Whether jobs are not announced everywhere, and other nodes than their entries may have placed them.
     fn is_narrow_and_fails(&self) -> bool {
-        self.schedule.is_some() && self.reach.is_some_and(|reach| usize::from(reach) < self.container.len())
+        self.schedule.is_some() && self.reach.is_some()
     }
 
     /// The nodes that an entry asks; `None` for all.
-    fn in_reach(&self, entry: ContainerId) -> Option<BTreeSet<ContainerId>> {
-        let reach = self.reach.filter(|reach| usize::from(*reach) < self.container.len())?;
-        let (mut known, mut last) = (BTreeSet::from([entry]), vec![entry]);
-        for _ in 0..reach {
-            let next = last.iter().flat_map(|node| self.container.neighbours(*node)).copied();
-            last = next.filter(|node| known.insert(*node)).collect();
-        }
-        Some(known)
+    fn in_reach(&self, entry: ContainerId) -> Option<FixedBitSet> {
+        self.reach.map(|hops| self.reached(entry, hops, |_| true))
     }
 
     fn is_settled(&self, at: Nanos) -> bool {
@@ -581,19 +532,17 @@ impl<'a> Network<'a> {
         count >= GUARDS || count == links.count()
     }
 
-    fn reached(&self, schedule: &FaultTimeline, from: ContainerId, at: Nanos) -> Vec<bool> {
-        let mut reached = vec![false; self.container.len()];
-        reached[from.index()] = true;
-        let mut open = vec![from];
-        while let Some(node) = open.pop() {
+    /// The nodes that are at most so many hops away, over links that work.
+    fn reached(&self, from: ContainerId, hops: usize, works: impl Fn(LinkId) -> bool) -> FixedBitSet {
+        let mut reached = FixedBitSet::with_capacity(self.container.len());
+        reached.insert(from.index());
+        let mut open = VecDeque::from([(from, 0)]);
+        while let Some((node, distance)) = open.pop_front().filter(|(_, distance)| *distance < hops) {
             for link in self.container.links(node) {
                 let next = self.container.target(link);
-                if !reached[next.index()]
-                    && !schedule.is_down(next, at)
-                    && !schedule.is_cut(self.container, link, at, at)
-                {
-                    reached[next.index()] = true;
-                    open.push(next);
+                if !reached[next.index()] && works(link) {
+                    reached.insert(next.index());
+                    open.push_back((next, distance + 1));
                 }
             }
         }
@@ -601,24 +550,18 @@ impl<'a> Network<'a> {
     }
 }
 
-fn one_state(number: usize, job: &JobRecord) -> Result<(), String> {
-    let has_run = job.started.is_some() && !job.places.is_empty();
-    let runs_as_long_as_it_should = || {
-        let (Some(started), Some(ended), Some(runs)) = (job.started, job.ended, job.job.runs) else {
-            return false;
-        };
-        ended - started == runs
+fn one_state((number, record): (usize, &JobRecord)) -> Result<(), String> {
+    let JobRecord { job, state, started, ended, places } = record;
+    let fits = match (state, started, ended) {
+        (JobState::Finished, Some(from), Some(to)) => {
+            !places.is_empty() && job.runs.is_some_and(|runs| from + runs == *to)
+        }
+        (JobState::Running, Some(_), None) => !places.is_empty(),
+        (JobState::Finished | JobState::Running, ..) => false,
+        _ => started.is_none(),
     };
-    let fits = match job.state {
-        JobState::Finished => has_run && runs_as_long_as_it_should(),
-        JobState::Running => has_run && job.ended.is_none(),
-        _ => !has_run && job.started.is_none(),
-    };
-    if fits {
-        Ok(())
-    } else {
-        Err(format!("job {number} is {}, but its times are those of another state", job.state.name()))
-    }
+    fits.then_some(())
+        .ok_or_else(|| format!("job {number} is {}, but its times are those of another state", state.name()))
 }
 
 #[cfg(test)]

@@ -1,106 +1,116 @@
 //! Finds out what events did to jobs: which lost their node, how long it took until each ran again, and why some never did.
 
-use std::borrow::Cow;
 use std::cmp::Reverse;
-use std::collections::{BTreeSet, HashMap};
-use std::sync::Arc;
+use std::collections::HashMap;
+use std::io;
+use std::path::Path;
 
-use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
-use huddle_problem::workload::outcome::{JobState, JobsOutcome, Reservation, Stay};
+use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation, Stay};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
-use huddle_problem::workload::{Demand, Held, Room, Scorer, Workload};
+use huddle_problem::workload::{Room, Scorer};
 use huddle_record::jobs::{DisturbanceSummary, Disturbed, MoveRecord, Unplaced};
+use huddle_record::table::Columns;
 use huddle_runtime::faults::{FaultTimeline, news};
 use indexmap::IndexMap;
+use itertools::Itertools;
 
 use super::check::reservations;
-use super::milliseconds;
+use super::{counts, workload};
+use crate::{fault_timeline, milliseconds, percentile};
+
+/// A job loses its node.
+struct Outage<'a> {
+    record: &'a JobRecord,
+    /// Where it ran until then.
+    stay: &'a Stay,
+    /// The next time that this job loses its node.
+    next: Option<&'a Stay>,
+    /// When it ran again; `None` if it never did.
+    again: Option<Nanos>,
+}
+
+/// All outages of a run, by time.
+fn outages(outcome: &JobsOutcome) -> Vec<Outage<'_>> {
+    let mut later: HashMap<u32, &Stay> = HashMap::new();
+    let outages = outcome.interrupted.iter().rev().map(|stay| {
+        let (record, next) = (&outcome.jobs[stay.job as usize], later.insert(stay.job, stay));
+        let again = stay.settled.filter(|_| next.is_some() || record.started.is_some());
+        Outage { record, stay, next, again }
+    });
+    outages.collect_vec().into_iter().rev().collect()
+}
 
 /// What events did to jobs; `None` in runs without any.
-pub(super) fn disturbed(
-    plan: &Plan,
-    seed: u64,
-    workload: &Arc<Workload>,
-    outcome: &JobsOutcome,
-) -> Option<Disturbed> {
-    if plan.faults.is_empty() {
-        return None;
-    }
-    let schedule = FaultTimeline::new(plan, seed).ok()?;
-    let resources: Vec<&str> = workload.resources.iter().map(|resource| &*resource.name).collect();
-    let losses = news(&schedule, &plan.instance.container, &resources).into_iter();
-    let losses: Vec<_> = losses.filter(|news| news.is_loss && news.at <= outcome.ended_at).collect();
-    let ends = Ends::of(outcome);
-    let mut events: Vec<(Nanos, String, Vec<usize>)> = Vec::new();
-    for group in losses.chunk_by(|one, other| one.at == other.at) {
-        let texts: Vec<&str> = group.iter().map(|news| news.text.as_str()).collect();
-        events.push((group[0].at, texts.join("; "), Vec::new()));
-    }
-    for (number, stay) in outcome.interrupted.iter().enumerate() {
-        let last = events.partition_point(|(at, ..)| *at <= stay.ended);
-        if let Some((.., stays)) = last.checked_sub(1).map(|last| &mut events[last]) {
-            stays.push(number);
+pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option<Disturbed> {
+    let schedule = fault_timeline(plan, seed)?;
+    let (outages, reservations) = (outages(outcome), reservations(outcome));
+    let resources = workload(plan).resources.iter().map(|resource| &*resource.name).collect_vec();
+    let mut losses = news(&schedule, &plan.instance.container, &resources);
+    losses.retain(|news| news.is_loss && news.at <= outcome.ended_at);
+    // Each outage belongs to the last events before it.
+    let moments = losses.chunk_by(|one, other| one.at == other.at);
+    let mut events = moments.map(|news| (news, Vec::new())).collect_vec();
+    for outage in &outages {
+        if let Some(last) = events.partition_point(|(news, _)| news[0].at <= outage.stay.ended).checked_sub(1)
+        {
+            events[last].1.push(outage);
         }
     }
-    let all: Vec<usize> = (0..outcome.interrupted.len()).collect();
-    let total = Figures::of(outcome, &ends, &all);
-    let lost_last = |state: JobState| {
-        ends.last.keys().filter(|job| outcome.jobs[**job as usize].state == state).count() as u64
+    let listed = events.iter().sorted_by_key(|(_, hit)| Reverse(hit.len())).take(Disturbed::MOST_EVENTS);
+    let why = |kind, at: Option<Nanos>| {
+        refusal(plan, outcome, &schedule, &reservations, kind, at.unwrap_or(outcome.ended_at))
     };
-    let events_total = events.len();
-    if events.len() > Disturbed::MOST_EVENTS {
-        events.sort_by_key(|(.., stays)| Reverse(stays.len()));
-        events.truncate(Disturbed::MOST_EVENTS);
-        events.sort_by_key(|(at, ..)| *at);
-    }
-    let reservations = reservations(outcome);
-    let reasons = Reasons { plan, workload, outcome, schedule: &schedule, reservations };
-    let event = |(at, what, stays): (Nanos, String, Vec<usize>)| {
-        let Figures { resumed, median, longest, messages } = Figures::of(outcome, &ends, &stays);
-        DisturbanceSummary {
-            at_ms: milliseconds(at),
-            what,
-            interrupted: stays.len() as u64,
-            resumed,
-            median_outage_ms: median,
-            longest_outage_ms: longest,
-            messages,
-            unplaced: reasons.unplaced(&ends, &stays),
-        }
-    };
-    let doubled = doubled(&reasons.reservations, outcome.ended_at);
-    let again = |it: &&Reservation| {
-        let job = &outcome.jobs[it.job as usize];
-        job.state == JobState::Finished && job.ended.is_some_and(|ended| it.from > ended)
-    };
-    let repeated: BTreeSet<u32> = reasons.reservations.iter().filter(again).map(|it| it.job).collect();
+    let listed = listed.sorted_by_key(|(news, _)| news[0].at).map(|(news, hit)| DisturbanceSummary {
+        at_ms: milliseconds(news[0].at),
+        what: news.iter().map(|news| &news.text).join("; "),
+        unplaced: unplaced(plan, hit, why),
+        ..statistics(hit)
+    });
+    let total = statistics(&outages.iter().collect_vec());
+    let ends = counts(outages.iter().filter(|outage| outage.next.is_none()).map(|last| last.record.state));
+    let doubled = doubled(&reservations, outcome.ended_at);
+    let repeated = reservations.iter().filter(|reservation| {
+        let job = &outcome.jobs[reservation.job as usize];
+        job.state == JobState::Finished && job.ended.is_some_and(|ended| reservation.from > ended)
+    });
     Some(Disturbed {
-        interrupted: outcome.interrupted.len() as u64,
+        interrupted: total.interrupted,
         resumed: total.resumed,
-        lost: lost_last(JobState::Lost),
-        waiting: lost_last(JobState::Waiting),
-        median_outage_ms: total.median,
-        longest_outage_ms: total.longest,
-        doubled: doubled.chunk_by(|(one, ..), (other, ..)| one == other).count() as u64,
+        lost: ends.lost,
+        waiting: ends.waiting,
+        median_outage_ms: total.median_outage_ms,
+        longest_outage_ms: total.longest_outage_ms,
+        doubled: doubled.iter().map(|(job, ..)| job).dedup().count() as u64,
         doubled_ms: milliseconds(doubled.iter().map(|(_, from, to)| to - from).sum()),
-        repeated: repeated.len() as u64,
+        repeated: repeated.unique_by(|reservation| reservation.job).count() as u64,
         messages: total.messages,
-        events: events.into_iter().map(event).collect(),
-        events_total,
+        events: listed.collect(),
+        events_total: events.len(),
     })
+}
+
+/// How many outages there are, how long they last, and how many messages they cost.
+fn statistics(outages: &[&Outage]) -> DisturbanceSummary {
+    let lengths = outages.iter().filter_map(|outage| Some(outage.again?.saturating_sub(outage.stay.ended)));
+    let lengths = lengths.sorted_unstable().map(milliseconds).collect_vec();
+    DisturbanceSummary {
+        interrupted: outages.len() as u64,
+        resumed: lengths.len() as u64,
+        median_outage_ms: percentile(&lengths, 50),
+        longest_outage_ms: lengths.last().copied(),
+        messages: outages.iter().map(|outage| outage.stay.messages).sum(),
+        ..DisturbanceSummary::default()
+    }
 }
 
 /// When jobs ran twice: their first task had room on two nodes at once, from when until when.
 pub(super) fn doubled(reservations: &[Reservation], ended_at: Nanos) -> Vec<(u32, Nanos, Nanos)> {
-    let mut stays: Vec<(u32, Nanos, Nanos)> = reservations
-        .iter()
-        .filter(|it| it.parts.iter().any(|(task, _)| *task == 0))
-        .map(|it| (it.job, it.from, it.to.unwrap_or(ended_at).min(ended_at)))
-        .collect();
-    stays.sort_unstable();
+    let first_tasks = reservations.iter().filter(|it| it.parts.iter().any(|(task, _)| *task == 0));
+    let stays = first_tasks.map(|it| (it.job, it.from, it.to.unwrap_or(ended_at).min(ended_at)));
     let (mut doubled, mut last) = (Vec::new(), (u32::MAX, 0));
-    for (job, from, to) in stays {
+    for (job, from, to) in stays.sorted_unstable() {
         let known = if last.0 == job { last.1 } else { 0 };
         if known.min(to) > from {
             doubled.push((job, from, known.min(to)));
@@ -110,149 +120,64 @@ pub(super) fn doubled(reservations: &[Reservation], ended_at: Nanos) -> Vec<(u32
     doubled
 }
 
-/// Every time that a job lost its node, by time.
-pub(super) fn moves<'o>(
-    plan: &'o Plan,
-    workload: &'o Workload,
-    outcome: &'o JobsOutcome,
-) -> impl Iterator<Item = MoveRecord> + 'o {
-    let ends = Ends::of(outcome);
-    let named = |nodes: &mut dyn Iterator<Item = ContainerId>| -> String {
-        nodes.map(|node| plan.instance.container.name(node)).collect::<Vec<&str>>().join(" ")
-    };
-    outcome.interrupted.iter().enumerate().map(move |(number, stay)| {
-        let record = &outcome.jobs[stay.job as usize];
-        let again = ends.again(outcome, number);
-        let next = match ends.next.get(&number) {
-            Some(next) => &outcome.interrupted[*next].places,
-            None => &record.places,
-        };
-        MoveRecord {
-            job: stay.job.into(),
-            kind: workload.kinds[record.job.kind as usize].name.to_string(),
-            lost_ms: milliseconds(stay.ended),
-            again_ms: again.map(milliseconds),
-            from: named(&mut stay.places.iter().map(|place| place.node)),
-            to: if again.is_some() { named(&mut next.iter().map(|place| place.node)) } else { String::new() },
-        }
-    })
+/// Writes a row for each time that a job lost its node.
+pub(super) fn write_moves(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
+    let name = |node: ContainerId| plan.instance.container.name(node);
+    let mut columns = Columns::<Outage>::new();
+    columns.whole("job", |outage| u64::from(outage.stay.job));
+    columns.text("kind", |outage| &workload(plan).kinds[outage.record.job.kind as usize].name);
+    columns.number("lost_ms", |outage| milliseconds(outage.stay.ended));
+    columns.number("again_ms", |outage| outage.again.map(milliseconds));
+    columns.text("from", |outage| outage.stay.places.iter().map(|place| name(place.node)).join(" "));
+    columns.text("to", |outage| {
+        let places = outage.next.map_or(&outage.record.places, |next| &next.places);
+        places.iter().filter(|_| outage.again.is_some()).map(|place| name(place.node)).join(" ")
+    });
+    columns.csv_and_parquet(folder, MoveRecord::FILE_NAME)?.write(outages(outcome))
 }
 
-/// How the stays of jobs follow each other.
-struct Ends {
-    /// The position of the last interrupted stay of each job.
-    last: HashMap<u32, usize>,
-    /// The position of the next interrupted stay of the same job.
-    next: HashMap<usize, usize>,
-}
-
-impl Ends {
-    fn of(outcome: &JobsOutcome) -> Self {
-        let (mut last, mut next) = (HashMap::new(), HashMap::new());
-        for (number, stay) in outcome.interrupted.iter().enumerate() {
-            if let Some(before) = last.insert(stay.job, number) {
-                next.insert(before, number);
-            }
-        }
-        Self { last, next }
+/// The jobs of these outages that never ran again, by kind. `why` tells the reason for a kind, at the time when it was given up.
+fn unplaced(plan: &Plan, outages: &[&Outage], why: impl Fn(usize, Option<Nanos>) -> String) -> Vec<Unplaced> {
+    let mut kinds: IndexMap<(usize, bool), (u64, Option<Nanos>)> = IndexMap::new();
+    for Outage { record, stay, .. } in outages.iter().filter(|outage| outage.again.is_none()) {
+        let is_forgotten = record.state == JobState::Lost && stay.settled.is_none();
+        kinds.entry((record.job.kind as usize, is_forgotten)).or_insert((0, stay.settled)).0 += 1;
     }
-
-    /// When the job ran again; `None` if it never did.
-    fn again(&self, outcome: &JobsOutcome, number: usize) -> Option<Nanos> {
-        let stay = &outcome.interrupted[number];
-        let runs = self.next.contains_key(&number) || outcome.jobs[stay.job as usize].started.is_some();
-        stay.settled.filter(|_| runs)
-    }
+    let kinds = kinds.into_iter().sorted_by_key(|(_, (jobs, _))| Reverse(*jobs));
+    let unplaced = kinds.take(Disturbed::MOST_UNPLACED).map(|((kind, is_forgotten), (jobs, at))| {
+        let forgotten = "the node that looked after it was lost, too";
+        let why = if is_forgotten { forgotten.to_owned() } else { why(kind, at) };
+        Unplaced { kind: workload(plan).kinds[kind].name.to_string(), jobs, why }
+    });
+    unplaced.collect()
 }
 
-/// Figures of some losses of nodes. Times are in milliseconds.
-struct Figures {
-    resumed: u64,
-    median: Option<f64>,
-    longest: Option<f64>,
-    messages: u64,
-}
-
-impl Figures {
-    fn of(outcome: &JobsOutcome, ends: &Ends, stays: &[usize]) -> Self {
-        let outage = |number: &usize| {
-            Some(ends.again(outcome, *number)?.saturating_sub(outcome.interrupted[*number].ended))
-        };
-        let mut outages: Vec<Nanos> = stays.iter().filter_map(outage).collect();
-        outages.sort_unstable();
-        Self {
-            resumed: outages.len() as u64,
-            median: outages.get(outages.len().saturating_sub(1) / 2).copied().map(milliseconds),
-            longest: outages.last().copied().map(milliseconds),
-            messages: stays.iter().map(|number| outcome.interrupted[*number].messages).sum(),
-        }
-    }
-}
-
-/// Finds out why jobs were not placed again.
-struct Reasons<'a> {
-    plan: &'a Plan,
-    workload: &'a Arc<Workload>,
-    outcome: &'a JobsOutcome,
-    schedule: &'a FaultTimeline,
-    reservations: Cow<'a, [Reservation]>,
-}
-
-impl Reasons<'_> {
-    /// The jobs of these stays that never ran again, by kind.
-    fn unplaced(&self, ends: &Ends, stays: &[usize]) -> Vec<Unplaced> {
-        let mut kinds: IndexMap<(u32, bool), (u64, &Stay)> = IndexMap::new();
-        for number in stays.iter().filter(|number| ends.again(self.outcome, **number).is_none()) {
-            let stay = &self.outcome.interrupted[*number];
-            let record = &self.outcome.jobs[stay.job as usize];
-            let is_forgotten = record.state == JobState::Lost && stay.settled.is_none();
-            kinds.entry((record.job.kind, is_forgotten)).or_insert((0, stay)).0 += 1;
-        }
-        kinds.sort_by(|_, (one, _), _, (other, _)| other.cmp(one));
-        let kinds = kinds.into_iter().take(Disturbed::MOST_UNPLACED);
-        let unplaced = kinds.map(|((kind, is_forgotten), (jobs, stay))| Unplaced {
-            kind: self.workload.kinds[kind as usize].name.to_string(),
-            jobs,
-            why: match is_forgotten {
-                true => "the node that looked after it was lost, too".to_owned(),
-                false => self.why(kind as usize, stay.settled.unwrap_or(self.outcome.ended_at)),
-            },
+/// What was wrong with the nodes at a moment, for jobs of a kind.
+fn refusal(
+    plan: &Plan,
+    outcome: &JobsOutcome,
+    schedule: &FaultTimeline,
+    reservations: &[Reservation],
+    kind: usize,
+    at: Nanos,
+) -> String {
+    let (workload, instance) = (plan.workload().expect("the plan has a workload"), schedule.problem(at));
+    let container = &instance.container;
+    let kind_of = |reservation: &Reservation| outcome.jobs[reservation.job as usize].job.kind;
+    let open = reservations.iter().filter(|it| it.from <= at && it.to.is_none_or(|to| to > at));
+    let by_node = open.clone().into_group_map_by(|reservation| reservation.node);
+    let room = |node: ContainerId| {
+        let mut room = Room::of(&workload.resources, container, node);
+        let tasks = by_node.get(&node).into_iter().flatten().flat_map(|reservation| {
+            let demands = &workload.kinds[kind_of(reservation) as usize].demands;
+            reservation.parts.iter().map(|(task, held)| (&demands[usize::from(*task)], held))
         });
-        unplaced.collect()
-    }
-
-    /// What was wrong with the nodes at a moment.
-    fn why(&self, kind: usize, at: Nanos) -> String {
-        let instance = self.schedule.problem(at);
-        let container = &instance.container;
-        let rooms = self.rooms(container, at);
-        let is_up = |node| !self.schedule.is_down(node, at);
-        let nodes = Nodes { container, before: &self.plan.instance.container, rooms: &rooms, is_up: &is_up };
-        let scorer = Scorer::new(self.workload, instance, 0);
-        let others = self.open(at).map(|it| (self.outcome.jobs[it.job as usize].job.kind, it.node));
-        let tally = scorer.affinities().tally(kind, &others.collect::<Vec<_>>());
-        Refusal::new(self.workload, &scorer, kind, &nodes, &tally).to_string()
-    }
-
-    /// What nodes had given to jobs at a moment.
-    fn open(&self, at: Nanos) -> impl Iterator<Item = &Reservation> {
-        self.reservations.iter().filter(move |it| it.from <= at && it.to.is_none_or(|to| to > at))
-    }
-
-    /// What each node had free at a moment.
-    fn rooms(&self, container: &Container, at: Nanos) -> Vec<Room> {
-        let mut held: HashMap<ContainerId, Vec<(&Demand, &Held)>> = HashMap::new();
-        for reservation in self.open(at) {
-            let kind = self.outcome.jobs[reservation.job as usize].job.kind;
-            let demands = &self.workload.kinds[kind as usize].demands;
-            let parts = reservation.parts.iter().map(|(part, held)| (&demands[usize::from(*part)], held));
-            held.entry(reservation.node).or_default().extend(parts);
-        }
-        let room = |node: ContainerId| {
-            let mut room = Room::of(&self.workload.resources, container, node);
-            room.keep(held.get(&node).into_iter().flatten().copied());
-            room
-        };
-        container.nodes().map(room).collect()
-    }
+        room.keep(tasks);
+        room
+    };
+    let (rooms, is_up) = (container.nodes().map(room).collect_vec(), |node| !schedule.is_down(node, at));
+    let nodes = Nodes { container, before: &plan.instance.container, rooms: &rooms, is_up: &is_up };
+    let scorer = Scorer::new(workload, instance, 0);
+    let tally = scorer.affinities().tally(kind, &open.map(|it| (kind_of(it), it.node)).collect_vec());
+    Refusal::new(workload, &scorer, kind, &nodes, &tally).to_string()
 }

@@ -3,14 +3,16 @@
 use std::collections::BTreeSet;
 
 use huddle_problem::model::{Container, ContainerId, Value};
-use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
+use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome, Stay};
-use huddle_problem::workload::{Demand, Room, WHOLE, Workload};
+use huddle_problem::workload::{Demand, Kind, Room, Workload};
 use huddle_record::jobs::{Attribute, News, Replay, Stage, StayLine};
 use huddle_runtime::faults::{FaultTimeline, Step, news};
+use itertools::Itertools;
 
-use super::check::stays;
 use super::disturbed::doubled;
+use super::{in_units, stays, workload};
+use crate::fault_timeline;
 
 /// The most links that are drawn.
 const MOST_LINKS: usize = 400;
@@ -20,7 +22,7 @@ const MOST_VALUES: usize = 40;
 const MOST_NEWS: usize = 1_000;
 
 fn micros(nanos: Nanos) -> u64 {
-    nanos / (MILLISECOND / 1_000)
+    nanos / 1_000
 }
 
 /// The nodes of a plan with a workload, and what events will do to them.
@@ -28,47 +30,36 @@ fn micros(nanos: Nanos) -> u64 {
 /// # Panics
 /// When the plan has no workload.
 pub fn stage(plan: &Plan, seed: u64) -> Stage {
-    let workload = plan.workload().expect("the plan has a workload");
-    let container = &plan.instance.container;
-    let schedule = (!plan.faults.is_empty()).then(|| FaultTimeline::new(plan, seed).ok()).flatten();
-    let resources: Vec<&str> = workload.resources.iter().map(|resource| &*resource.name).collect();
+    let (workload, container, schedule) =
+        (workload(plan), &plan.instance.container, fault_timeline(plan, seed));
+    let resources = workload.resources.iter().map(|resource| &*resource.name).collect_vec();
     let each = container.len().div_ceil(Stage::MOST_TILES).max(1);
-    let nodes: Vec<ContainerId> = container.nodes().collect();
-    let sums = |nodes: &[ContainerId]| -> Vec<f64> {
-        let all = nodes.iter().map(|node| amounts(workload, container, *node));
-        let none = vec![0.0; resources.len()];
-        all.fold(none, |sum, amounts| sum.iter().zip(&amounts).map(|(one, other)| one + other).collect())
+    let sums = |nodes: &[ContainerId]| {
+        let all = nodes.iter().map(|node| amounts(workload, container, *node)).collect_vec();
+        (0..resources.len()).map(|resource| all.iter().map(|amounts| amounts[resource]).sum()).collect()
     };
-    let firsts: Vec<ContainerId> = nodes.iter().copied().step_by(each).collect();
+    let firsts = container.nodes().step_by(each).collect_vec();
     let attributes = container.attributes().filter(|name| !resources.contains(name));
-    let in_units = |amount: &u64| *amount as f64 / WHOLE as f64;
-    let kind = |kind: &huddle_problem::workload::Kind| {
-        let demand = |demand: &Demand| demand.iter().map(in_units).collect();
-        (kind.name.to_string(), kind.demands.iter().map(demand).collect())
-    };
-    let edges = container.edges();
+    let demand = |demand: &Demand| demand.iter().copied().map(in_units).collect();
+    let kind = |kind: &Kind| (kind.name.to_string(), kind.demands.iter().map(demand).collect());
+    let edges = if container.edges().len() <= MOST_LINKS { container.edges() } else { &[] };
     Stage {
         divided: workload.resources.iter().position(|resource| resource.in_units),
         each,
         names: firsts.iter().map(|node| container.name(*node).to_owned()).collect(),
-        amounts: nodes.chunks(each).map(sums).collect(),
+        amounts: container.nodes().collect_vec().chunks(each).map(sums).collect(),
         attributes: attributes.filter_map(|name| attribute(container, &firsts, name)).collect(),
-        links: match edges.len() {
-            0..=MOST_LINKS => edges.iter().map(|edge| (edge.from.0, edge.to.0)).collect(),
-            _ => Vec::new(),
-        },
+        links: edges.iter().map(|edge| (edge.from.0, edge.to.0)).collect(),
         kinds: workload.kinds.iter().map(kind).collect(),
         news: schedule.as_ref().map_or_else(Vec::new, |schedule| told(schedule, container, &resources)),
-        turns: schedule
-            .filter(|_| each == 1)
-            .map_or_else(Vec::new, |schedule| turns(&schedule, workload, container)),
+        turns: schedule.filter(|_| each == 1).map_or_else(Vec::new, |schedule| turns(&schedule, plan)),
         resources: resources.into_iter().map(str::to_owned).collect(),
     }
 }
 
 fn amounts(workload: &Workload, container: &Container, node: ContainerId) -> Vec<f64> {
     let room = Room::of(&workload.resources, container, node);
-    (0..workload.resources.len()).map(|resource| room.amount(resource) as f64 / WHOLE as f64).collect()
+    (0..workload.resources.len()).map(|resource| in_units(room.amount(resource))).collect()
 }
 
 /// An attribute, unless it has too many values, or another one for each node.
@@ -88,16 +79,13 @@ fn attribute(container: &Container, nodes: &[ContainerId], name: &str) -> Option
 fn told(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> Vec<News> {
     let (steps, links) = (schedule.steps(), schedule.link_changes());
     let until = |at: Nanos| -> Option<Nanos> {
-        let hit: BTreeSet<ContainerId> =
-            steps.iter().filter(|step| step.at == at).map(|step| step.node).collect();
+        let hit = steps.iter().filter(|step| step.at == at).map(|step| step.node).unique().collect_vec();
         if hit.is_empty() {
             return links.iter().find(|(later, (_, mended))| **later > at && *mended > 0).map(|(at, _)| *at);
         }
-        let back = |node: &ContainerId| {
-            let later = steps.iter().filter(|step| step.at > at && step.node == *node);
-            later.into_iter().find(|step| !matches!(step.step, Step::Down { .. })).map(|step| step.at)
-        };
-        hit.iter().map(back).collect::<Option<Vec<Nanos>>>()?.into_iter().max()
+        let returns = steps.iter().filter(|step| step.at > at && !matches!(step.step, Step::Down { .. }));
+        hit.iter()
+            .try_fold(0, |last, node| Some(returns.clone().find(|step| step.node == *node)?.at.max(last)))
     };
     let all = news(schedule, container, resources).into_iter().take(MOST_NEWS);
     let told = all.map(|news| News {
@@ -110,33 +98,23 @@ fn told(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> 
 }
 
 /// When nodes stop, return, or have other amounts.
-fn turns(
-    schedule: &FaultTimeline,
-    workload: &Workload,
-    container: &Container,
-) -> Vec<(u64, u32, char, Vec<f64>)> {
-    let mut known: Vec<(bool, Vec<f64>)> = container
-        .nodes()
-        .map(|node| (schedule.is_present_at_start(node), amounts(workload, container, node)))
-        .collect();
-    let state = |(is_up, has): &(bool, Vec<f64>)| match (is_up, has.iter().all(|amount| *amount == 0.0)) {
-        (false, _) => 'd',
-        (true, true) => 'c',
-        (true, false) => 'u',
-    };
-    let absent = container.nodes().filter(|node| !schedule.is_present_at_start(*node));
-    let mut turns: Vec<_> = absent.map(|node| (0, node.0, 'd', known[node.index()].1.clone())).collect();
+fn turns(schedule: &FaultTimeline, plan: &Plan) -> Vec<(u64, u32, char, Vec<f64>)> {
+    let (workload, container) = (workload(plan), &plan.instance.container);
+    let at_start = |node| (schedule.is_present_at_start(node), amounts(workload, container, node));
+    let mut known = container.nodes().map(at_start).collect_vec();
+    let absent = known.iter().zip(0..).filter(|((is_up, _), _)| !is_up);
+    let mut turns = absent.map(|((_, has), node)| (0, node, 'd', has.clone())).collect_vec();
     for step in schedule.steps() {
-        let node = &mut known[step.node.index()];
+        let (is_up, has) = &mut known[step.node.index()];
         match step.step {
-            Step::Down { .. } => node.0 = false,
-            Step::Up { .. } => node.0 = true,
+            Step::Down { .. } => *is_up = false,
+            Step::Up { .. } => *is_up = true,
             Step::ProblemChanged(problem) => {
-                let container = &schedule.problems()[problem as usize].container;
-                node.1 = amounts(workload, container, step.node);
+                *has = amounts(workload, &schedule.problems()[problem as usize].container, step.node);
             }
         }
-        turns.push((micros(step.at), step.node.0, state(node), node.1.clone()));
+        let when_up = if has.iter().all(|amount| *amount == 0.0) { 'c' } else { 'u' };
+        turns.push((micros(step.at), step.node.0, if *is_up { when_up } else { 'd' }, has.clone()));
     }
     turns
 }
@@ -144,30 +122,27 @@ fn turns(
 /// Where each job ran.
 pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     let stage = stage(plan, seed);
-    let mut refused: Vec<Nanos> =
-        outcome.jobs.iter().filter(|job| job.state.is_refused()).map(|job| job.job.arrives).collect();
-    refused.sort_unstable();
-    let by = |at: Nanos| refused.partition_point(|arrives| *arrives <= at) as u64;
-    let refused = outcome.course.iter().map(|load| by(load.at)).collect();
+    let moments = outcome.course.iter().map(|load| load.at);
+    let refused = outcome.jobs.iter().filter(|job| job.state.is_refused()).map(|job| job.job.arrives);
+    let refused = refused.sorted_unstable().collect_vec();
+    let refused = moments.clone().map(|at| refused.partition_point(|job| *job <= at) as u64).collect();
     let doubled = doubled(&outcome.reservations, outcome.ended_at);
-    let run_twice =
-        |at: Nanos| doubled.iter().filter(|(_, from, to)| (*from..*to).contains(&at)).count() as u64;
-    let twice = match doubled.is_empty() {
-        true => Vec::new(),
-        false => outcome.course.iter().map(|load| run_twice(load.at)).collect(),
-    };
+    let run_twice = |at| doubled.iter().filter(|(_, from, to)| (*from..*to).contains(&at)).count() as u64;
+    let twice = if doubled.is_empty() { Vec::new() } else { moments.map(run_twice).collect() };
     if outcome.jobs.len() > Replay::MOST_JOBS {
         return Replay { levels: levels(&stage, outcome), stage, refused, twice, jobs: Vec::new() };
     }
     let mut ran: Vec<Vec<StayLine>> = vec![Vec::new(); outcome.jobs.len()];
     for Stay { job, started, ended, places, .. } in stays(outcome) {
-        let place = |place: &huddle_problem::workload::placement::Place| {
-            let units =
-                place.held.iter().filter(|(resource, _)| Some(usize::from(*resource)) == stage.divided);
+        let places = places.iter().map(|place| {
+            let units = place.held.iter().filter(|(resource, _)| Some(*resource as usize) == stage.divided);
             (tile(&stage, place.node), units.map(|(_, unit)| *unit).collect())
-        };
-        let to = (ended < Nanos::MAX).then(|| micros(ended));
-        ran[job as usize].push((micros(started), to, places.iter().map(place).collect()));
+        });
+        ran[job as usize].push((
+            micros(started),
+            (ended < Nanos::MAX).then(|| micros(ended)),
+            places.collect(),
+        ));
     }
     let jobs = outcome.jobs.iter().zip(ran).map(|(record, mut ran)| {
         ran.sort();
@@ -190,15 +165,14 @@ fn levels(stage: &Stage, outcome: &JobsOutcome) -> Vec<(u64, Vec<String>)> {
         for (place, demand) in stay.places.iter().zip(demands) {
             for (resource, amount) in demand.iter().enumerate().filter(|(_, amount)| **amount > 0.0) {
                 let tile = tile(stage, place.node);
-                changes.push((stay.started, tile, resource, *amount));
-                changes.push((stay.ended, tile, resource, -amount));
+                changes
+                    .extend([(stay.started, tile, resource, *amount), (stay.ended, tile, resource, -amount)]);
             }
         }
     }
-    changes.sort_by_key(|(at, ..)| *at);
     let steps = (Replay::MOST_LETTERS / (tiles * resources).max(1)).clamp(12, 240) as u128;
     let mut used = vec![vec![0.0; tiles]; resources];
-    let mut changes = changes.into_iter().peekable();
+    let mut changes = changes.into_iter().sorted_by_key(|(at, ..)| *at).peekable();
     let moments = (0..=steps).map(|step| (u128::from(outcome.ended_at) * step / steps) as Nanos);
     let moment = |moment: Nanos| {
         while let Some((_, tile, resource, amount)) = changes.next_if(|(at, ..)| *at <= moment) {
@@ -219,11 +193,32 @@ fn levels(stage: &Stage, outcome: &JobsOutcome) -> Vec<(u64, Vec<String>)> {
 #[cfg(test)]
 mod tests {
     use huddle_problem::model::{ContainerBuilder, Instance};
-    use huddle_problem::plan::Distribution;
-    use huddle_problem::workload::{Kind, Resource, Until};
+    use huddle_problem::plan::{Distribution, MILLISECOND};
+    use huddle_problem::workload::{Resource, Until, WHOLE};
     use huddle_runtime::{Control, central};
 
     use super::*;
+
+    /// What jobs hold of a resource on each tile at a time.
+    fn used(replay: &Replay, resource: usize, at: u64) -> Vec<f64> {
+        let amounts = replay.stage.amounts.iter().map(|amounts| amounts[resource]);
+        if let Some((_, levels)) = replay.levels.iter().rfind(|(from, _)| *from <= at) {
+            let level = |letter: u8| Replay::LETTERS.iter().position(|other| *other == letter).unwrap_or(0);
+            let shares = levels[resource]
+                .bytes()
+                .map(|letter| level(letter) as f64 / (Replay::LETTERS.len() - 1) as f64);
+            return shares.zip(amounts).map(|(share, amount)| share * amount).collect();
+        }
+        let mut used = vec![0.0; amounts.len()];
+        for (kind, .., stays) in &replay.jobs {
+            let runs = stays.iter().find(|(from, to, _)| *from <= at && to.is_none_or(|to| to > at));
+            let places = runs.into_iter().flat_map(|(.., places)| places);
+            for ((tile, _), demand) in places.zip(&replay.stage.kinds[*kind as usize].1) {
+                used[*tile as usize] += demand[resource];
+            }
+        }
+        used
+    }
 
     fn run(jobs: u64) -> (Plan, JobsOutcome) {
         let mut container = ContainerBuilder::default();
@@ -254,7 +249,7 @@ mod tests {
         let kinds = &plan.workload().expect("there is one").kinds;
         let (mut empty, mut full) = (0, 0);
         for (at, _) in &rough.levels {
-            let shown = exact.used(0, *at).into_iter().zip(rough.used(0, *at));
+            let shown = used(&exact, 0, *at).into_iter().zip(used(&rough, 0, *at));
             for (node, (used, nearly)) in plan.instance.container.nodes().zip(shown) {
                 let runs = outcome.jobs.iter().filter(|job| {
                     job.started.is_some_and(|started| micros(started) <= *at)

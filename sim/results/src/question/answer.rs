@@ -1,11 +1,12 @@
 //! Answers, for people and for scripts.
 
-use huddle_problem::workload::WHOLE;
 use huddle_problem::workload::refusal::{Check, Miss, Refusal};
 use indexmap::IndexMap;
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use super::{Cluster, Variant};
+use crate::jobs::in_units;
 
 /// The answer to a question.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -44,6 +45,22 @@ pub struct Case {
     pub variant: Variant,
 }
 
+/// How many there are of what.
+type Numbers = [(&'static str, usize)];
+
+impl Case {
+    pub(super) fn new(
+        about: &str,
+        yes: bool,
+        numbers: &Numbers,
+        groups: Vec<Group>,
+        variant: Variant,
+    ) -> Self {
+        let numbers = numbers.iter().map(|(name, number)| ((*name).to_owned(), *number as u64)).collect();
+        Self { about: about.to_owned(), yes, numbers, groups, variant }
+    }
+}
+
 /// Pods that belong together.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Group {
@@ -65,7 +82,7 @@ impl Answer {
     /// What is different from an earlier answer to the same question, one line each.
     pub fn changes(&self, earlier: &Self) -> Vec<String> {
         let [before, now] = [earlier, self].map(Self::figures);
-        let known = now.keys().chain(before.keys().filter(|key| !now.contains_key(*key)));
+        let known = now.keys().chain(before.keys()).unique();
         let change = |key: &String| {
             let [before, now] = [&before, &now].map(|figures| figures.get(key).copied().unwrap_or(0));
             (before != now).then(|| format!("{key} {before} → {now}"))
@@ -79,9 +96,8 @@ impl Answer {
         let mut figures = IndexMap::new();
         for Case { about, numbers, groups, .. } in &self.cases {
             figures.extend(numbers.iter().map(|(name, number)| (format!("{about}: {name}"), *number)));
-            for group in groups {
-                *figures.entry(format!("{about}: {}, {}", group.of, self.counted)).or_default() +=
-                    group.count;
+            for Group { of, count, .. } in groups {
+                *figures.entry(format!("{about}: {of}, {}", self.counted)).or_default() += count;
             }
         }
         figures
@@ -92,25 +108,21 @@ impl Answer {
 pub(super) fn nearest(refusal: &Refusal, cluster: &Cluster) -> Vec<String> {
     let resources = &cluster.workload().resources;
     let lacks = |(resource, amount): &(usize, u64)| {
-        let amount = *amount as f64 / WHOLE as f64;
-        format!("{} {}", (amount * 1e3).ceil() / 1e3, resources[*resource].name)
+        format!("{} {}", (in_units(*amount) * 1e3).ceil() / 1e3, resources[*resource].name)
     };
     let text = |Miss { node, obstacle, lacks: missing }: &Miss| {
         let node = cluster.container().name(*node);
         match missing.as_slice() {
             [] => format!("{node}: {}", obstacle.what.trim_start_matches("that ")),
             missing => {
-                format!("{node} lacks {}", missing.iter().map(lacks).collect::<Vec<_>>().join(" and "))
+                format!("{node} lacks {}", missing.iter().map(lacks).join(" and "))
             }
         }
     };
     // If many nodes have the same trouble, the names of a few say nothing, unless some lack less than others.
-    let count = |miss: &Miss| {
-        refusal.obstacles.iter().find(|(it, _)| *it == miss.obstacle).map_or(0, |(_, count)| *count)
-    };
-    let is_telling = |miss: &&Miss| {
-        miss.obstacle.check != Check::Up
-            && (!miss.lacks.is_empty() || count(miss) <= Refusal::MOST_MISSES as u64)
+    let is_telling = |Miss { obstacle, lacks, .. }: &&Miss| {
+        let count = refusal.obstacles.iter().find(|(it, _)| it == obstacle).map_or(0, |(_, count)| *count);
+        obstacle.check != Check::Up && (!lacks.is_empty() || count <= Refusal::MOST_MISSES as u64)
     };
     refusal.nearest.iter().filter(is_telling).map(text).collect()
 }

@@ -2,8 +2,9 @@
 
 use std::io;
 
-use huddle_problem::workload::outcome::JobState;
+use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::refusal::{Check, Refusal};
+use itertools::Itertools;
 
 use super::{Answer, Case, Cluster, Group, Variant, answer, worst};
 
@@ -24,17 +25,13 @@ pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
         sum + fit.map(|resource| room.amount(resource) / needs(resource)).min().unwrap_or(MOST_COPIES)
     });
     let variant = Variant { more: Some((kind, most.min(MOST_COPIES) + 1)), ..Variant::default() };
-    let seen = cluster.in_orders(
-        cluster.orders(&before),
-        |_| variant.clone(),
-        |outcome| {
-            let more = outcome.jobs[cluster.jobs.len()..].iter();
-            let fit = more.filter(|record| record.state == JobState::Running).count();
-            (fit, outcome.refusals[kind].clone())
-        },
-    )?;
-    let order = worst(&seen, |(fit, _)| usize::MAX - fit);
-    let (copies, refusal) = &seen[order];
+    let see = |outcome: &JobsOutcome| {
+        let fit =
+            outcome.jobs[cluster.jobs.len()..].iter().filter(|record| record.state == JobState::Running);
+        Some((fit.count(), outcome.refusals[kind].clone()))
+    };
+    let seen = cluster.in_orders(cluster.orders(&before), |_| variant.clone(), see)?;
+    let (order, (copies, refusal)) = worst(&seen, |(fit, _)| usize::MAX - fit);
     let (of, refusal) = (cluster.owner(kind).to_string(), refusal.clone().unwrap_or_default());
     let scarce = scarce(&refusal);
     let sentence = match copies {
@@ -51,34 +48,15 @@ pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
         nearest: answer::nearest(&refusal, cluster),
         names: Vec::new(),
     };
-    let case = Case {
-        about: of,
-        yes: *copies > 0,
-        groups: vec![group],
-        variant: Variant { order: order as u64, ..variant },
-        ..Case::default()
-    };
-    Ok(Answer {
-        question: "fit".to_owned(),
-        yes: *copies > 0,
-        answer: sentence,
-        counted: "new".to_owned(),
-        cases: vec![case],
-        orders: seen.len() as u64,
-        alike: seen.iter().filter(|(fit, _)| fit == copies).count() as u64,
-        missing: cluster.missing(),
-    })
+    let case = Case::new(&of, *copies > 0, &[], vec![group], Variant { order, ..variant });
+    let alike = seen.iter().map(|(fit, _)| fit == copies).collect_vec();
+    Ok(cluster.answer(["fit", "new"], sentence, vec![case], &alike))
 }
 
 /// What is wrong with most of the nodes that could take a copy otherwise.
 fn scarce(refusal: &Refusal) -> String {
-    let may_run = |check: Check| check > Check::Attributes;
-    let obstacles = || refusal.obstacles.iter();
-    let Some((obstacle, count)) =
-        obstacles().find(|(obstacle, _)| may_run(obstacle.check)).or(obstacles().next())
-    else {
-        return refusal.to_string();
-    };
+    let found = refusal.obstacles.iter().find_or_first(|(obstacle, _)| obstacle.check > Check::Attributes);
+    let Some((obstacle, count)) = found else { return refusal.to_string() };
     match obstacle.what.strip_prefix("with ").filter(|_| obstacle.check == Check::Room) {
         Some(too_little) => format!("there is {too_little}"),
         None => format!("no node is left: {count} {}", obstacle.what),

@@ -3,6 +3,8 @@
 use std::io;
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::workload::outcome::JobsOutcome;
+use itertools::Itertools;
 
 use super::{Answer, Case, Cluster, ORDERS, Variant, displaced, worst};
 
@@ -12,53 +14,35 @@ use super::{Answer, Case, Cluster, ORDERS, Variant, displaced, worst};
 /// # Errors
 /// When the question was interrupted.
 pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Result<Answer> {
-    let (mut cases, mut alike) = (Vec::new(), ORDERS);
+    // The orders that end alike are those of the place with the fewest.
+    let (mut cases, mut alike) = (Vec::new(), vec![true; ORDERS as usize]);
+    let see = |outcome: &JobsOutcome| {
+        let (displaced, gone) = displaced(outcome);
+        Some((gone.len(), displaced.len(), cluster.groups(outcome, gone)))
+    };
     for (name, nodes) in places {
         let variant = Variant::without(nodes);
-        let seen = cluster.in_orders(
-            ORDERS,
-            |_| variant.clone(),
-            |outcome| {
-                let (displaced, gone) = displaced(outcome);
-                (gone.len(), displaced.len(), cluster.groups(outcome, gone))
-            },
-        )?;
-        let order = worst(&seen, |(gone, ..)| *gone);
-        let (gone, displaced, groups) = seen[order].clone();
-        alike = alike.min(seen.iter().filter(|(other, ..)| (*other > 0) == (gone > 0)).count() as u64);
-        cases.push(Case {
-            about: name.clone(),
-            yes: gone == 0,
-            numbers: [("nodes", nodes.len()), ("pods", displaced), ("lost", gone)]
-                .map(|(name, number)| (name.to_owned(), number as u64))
-                .into(),
-            groups,
-            variant: Variant { order: order as u64, ..variant },
-        });
+        let seen = cluster.in_orders(ORDERS, |_| variant.clone(), see)?;
+        let (order, (gone, displaced, groups)) = worst(&seen, |(gone, ..)| *gone);
+        let here = seen.iter().map(|(other, ..)| (*other > 0) == (*gone > 0)).collect();
+        alike = std::cmp::min_by_key(alike, here, |alike| alike.iter().filter(|is| **is).count());
+        let numbers = [("nodes", nodes.len()), ("pods", *displaced), ("lost", *gone)];
+        cases.push(Case::new(name, *gone == 0, &numbers, groups.clone(), Variant { order, ..variant }));
     }
-    Ok(Answer {
-        question: "lose".to_owned(),
-        yes: cases.iter().all(|case| case.yes),
-        answer: sentence(&cases),
-        counted: "lost".to_owned(),
-        cases,
-        orders: ORDERS,
-        alike,
-        missing: cluster.missing(),
-    })
+    Ok(cluster.answer(["lose", "lost"], sentence(&cases), cases, &alike))
 }
 
 /// The most places that are named in a sentence.
 const MOST_PLACES: usize = 3;
 
 fn sentence(cases: &[Case]) -> String {
-    let mut bad: Vec<&Case> = cases.iter().filter(|case| !case.yes).collect();
-    bad.sort_by_key(|case| std::cmp::Reverse(case.numbers["lost"]));
+    let bad =
+        cases.iter().filter(|case| !case.yes).sorted_by_key(|case| std::cmp::Reverse(case.numbers["lost"]));
     let is_lost = |case: &Case| {
         let verb = if case.about.starts_with("nodes ") { "are" } else { "is" };
         format!("if {} {verb} lost", case.about)
     };
-    let Some((worst, others)) = bad.split_first() else {
+    let Some((worst, others)) = bad.as_slice().split_first() else {
         return match cases {
             [case] if case.numbers["pods"] == 0 => format!("Yes: no pod runs on {}.", case.about),
             [case] => format!("Yes: {}, all {} pods run again.", is_lost(case), case.numbers["pods"]),

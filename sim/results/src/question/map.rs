@@ -1,13 +1,15 @@
 //! How full all nodes are, by zone.
 
+use std::collections::BTreeSet;
 use std::io;
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::faults::Fault;
-use huddle_problem::workload::WHOLE;
+use itertools::Itertools;
 use serde::Serialize;
 
 use super::{Cluster, Variant};
+use crate::jobs::in_units;
 
 /// All nodes at one moment.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -42,38 +44,26 @@ impl Cluster<'_> {
     fn map(&self, variant: &Variant) -> io::Result<Map> {
         let (workload, container) = (self.workload(), self.container());
         let rooms = self.run(variant)?.rooms;
-        let lost = variant.events.iter().filter(|event| event.lasts.is_none());
-        let mut is_lost = vec![false; container.len()];
-        for event in lost {
-            if let Fault::Crash(node) = event.fault {
-                is_lost[node.index()] = true;
-            }
-        }
+        let for_good = variant.events.iter().filter(|event| event.lasts.is_none());
         let node = |node: usize| {
             let id = ContainerId::at(node);
             let amounts = (0..workload.resources.len()).map(|resource| {
                 let has = workload.amount(resource, container, id);
-                let used = has.saturating_sub(rooms[node].amount(resource));
-                (used as f64 / WHOLE as f64, has as f64 / WHOLE as f64)
+                (in_units(has.saturating_sub(rooms[node].amount(resource))), in_units(has))
             });
-            NodeUse {
-                name: container.name(id).to_owned(),
-                is_lost: is_lost[node],
-                amounts: amounts.collect(),
-            }
+            let is_lost =
+                for_good.clone().any(|event| matches!(event.fault, Fault::Crash(lost) if lost == id));
+            NodeUse { name: container.name(id).to_owned(), is_lost, amounts: amounts.collect() }
         };
-        let zones: Vec<(String, Vec<usize>)> = match self.directory.nodes_by("zone") {
-            Ok(zones) => zones.into_iter().map(|(zone, nodes)| (format!("zone {zone}"), nodes)).collect(),
-            Err(_) => Vec::new(),
-        };
-        let mut has_zone = vec![false; container.len()];
-        zones.iter().flat_map(|(_, nodes)| nodes).for_each(|node| has_zone[*node] = true);
-        let others: Vec<usize> = (0..container.len()).filter(|node| !has_zone[*node]).collect();
-        let others_name = if zones.is_empty() { "all nodes" } else { "no zone" }.to_owned();
-        let zones = zones.into_iter().chain((!others.is_empty()).then_some((others_name, others)));
-        Ok(Map {
-            resources: workload.resources.iter().map(|resource| resource.name.to_string()).collect(),
-            zones: zones.map(|(zone, nodes)| (zone, nodes.into_iter().map(node).collect())).collect(),
-        })
+        let (mut zones, mut others) = (Vec::new(), BTreeSet::from_iter(0..container.len()));
+        for (zone, nodes) in self.directory.nodes_by("zone").into_iter().flatten() {
+            nodes.iter().for_each(|node| _ = others.remove(node));
+            zones.push((format!("zone {zone}"), nodes.into_iter().map(node).collect_vec()));
+        }
+        if !others.is_empty() {
+            let name = if zones.is_empty() { "all nodes" } else { "no zone" };
+            zones.push((name.to_owned(), others.into_iter().map(node).collect()));
+        }
+        Ok(Map { resources: workload.resources.iter().map(|it| it.name.to_string()).collect(), zones })
     }
 }

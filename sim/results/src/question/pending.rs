@@ -2,7 +2,8 @@
 
 use std::io;
 
-use huddle_problem::workload::outcome::JobState;
+use huddle_problem::workload::outcome::{JobState, JobsOutcome};
+use itertools::Itertools;
 
 use super::{Answer, Case, Cluster, Variant, worst};
 
@@ -14,23 +15,18 @@ pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io
     let kinds = cluster.workload().kinds.iter().enumerate().filter(|(kind, _)| is_meant(*kind));
     let settled: usize = kinds.map(|(_, kind)| kind.running.len()).sum();
     let orders = cluster.orders(&cluster.run(&Variant::default())?);
-    let seen = cluster.in_orders(
-        orders,
-        |_| Variant::default(),
-        |outcome| {
-            let meant = |job: &usize| is_meant(outcome.jobs[*job].job.kind as usize);
-            let all: Vec<usize> = (0..outcome.jobs.len()).filter(meant).collect();
-            let is_waiting = |job: &usize| outcome.jobs[*job].state != JobState::Running;
-            let waiting: Vec<usize> = all.iter().copied().filter(is_waiting).collect();
-            let starts = (all.len() - waiting.len()).saturating_sub(settled);
-            (waiting.len(), all.len(), starts, cluster.groups(outcome, waiting))
-        },
-    )?;
-    let order = worst(&seen, |(waiting, ..)| *waiting);
-    let (waiting, all, starts, groups) = seen[order].clone();
+    let see = |outcome: &JobsOutcome| {
+        let meant = outcome.jobs.iter().positions(|record| is_meant(record.job.kind as usize));
+        let (running, waiting): (Vec<_>, Vec<_>) =
+            meant.partition(|job| outcome.jobs[*job].state == JobState::Running);
+        Some((waiting.len(), running.len(), cluster.groups(outcome, waiting)))
+    };
+    let seen = cluster.in_orders(orders, |_| Variant::default(), see)?;
+    let (order, &(waiting, running, ref groups)) = worst(&seen, |(waiting, ..)| *waiting);
+    let (all, starts) = (waiting + running, running.saturating_sub(settled));
     let sentence = match (waiting, starts) {
         (0, 0) => format!("No pod waits: all {all} have a node."),
-        (0, starts) => {
+        (0, _) => {
             format!("No pod has to wait: there is room for the {starts} of {all} that have no node yet.")
         }
         (waiting, starts) => {
@@ -39,20 +35,8 @@ pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io
             format!("{waiting} of {all} pods {verb}.{}", if starts == 0 { "" } else { &others })
         }
     };
-    Ok(Answer {
-        question: "pending".to_owned(),
-        yes: waiting == 0,
-        answer: sentence,
-        counted: "waiting".to_owned(),
-        cases: vec![Case {
-            about: "pods".to_owned(),
-            yes: waiting == 0,
-            numbers: [("all".to_owned(), all as u64), ("waiting".to_owned(), waiting as u64)].into(),
-            groups,
-            variant: Variant { order: order as u64, ..Variant::default() },
-        }],
-        orders: seen.len() as u64,
-        alike: seen.iter().filter(|(count, ..)| *count == waiting).count() as u64,
-        missing: cluster.missing(),
-    })
+    let (numbers, variant) = ([("all", all), ("waiting", waiting)], Variant { order, ..Variant::default() });
+    let case = Case::new("pods", waiting == 0, &numbers, groups.clone(), variant);
+    let alike = seen.iter().map(|(count, ..)| *count == waiting).collect_vec();
+    Ok(cluster.answer(["pending", "waiting"], sentence, vec![case], &alike))
 }

@@ -1,5 +1,6 @@
 //! What stays up while all nodes are upgraded, some at a time?
 
+use std::cmp::Reverse;
 use std::io;
 
 use huddle_problem::model::ContainerId;
@@ -7,6 +8,7 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use indexmap::IndexMap;
+use itertools::Itertools;
 
 use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, crash, worst};
 
@@ -19,6 +21,8 @@ struct Copies {
     /// The fewest that were up at any time, and how many are at the end.
     least: u64,
     last: u64,
+    /// How many are down at the moment that is looked at.
+    down: i64,
 }
 
 impl Copies {
@@ -42,23 +46,19 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
         let events = groups.flat_map(|(group, step)| crash(group, CHANGE * (1 + 2 * step), Some(CHANGE)));
         Variant { events: events.collect(), more: None, order }
     };
-    let seen = cluster.in_orders(ORDERS, variant, |outcome| copies(cluster, outcome))?;
+    let seen = cluster.in_orders(ORDERS, variant, |outcome| Some(copies(cluster, outcome)))?;
     let broken = |copies: &IndexMap<String, Copies>| {
         copies.values().filter(|copies| copies.has_broken_budget() || copies.last < copies.all).count()
     };
-    let order = worst(&seen, broken);
+    let (order, worst) = worst(&seen, broken);
     // The fewest that are up are those of any order.
-    let mut all = seen[order].clone();
+    let mut all = worst.clone();
     for (owner, copies) in seen.iter().flatten() {
         if let Some(known) = all.get_mut(owner) {
             (known.least, known.last) = (known.least.min(copies.least), known.last.min(copies.last));
         }
     }
-    all.sort_by(|_, one, _, other| {
-        let key =
-            |copies: &Copies| (!copies.has_broken_budget(), copies.least, std::cmp::Reverse(copies.all));
-        key(one).cmp(&key(other))
-    });
+    all.sort_by_cached_key(|_, copies| (!copies.has_broken_budget(), copies.least, Reverse(copies.all)));
     let budgets = all.values().filter(|copies| copies.has_broken_budget()).count();
     let down = all.values().filter(|copies| copies.least == 0).count();
     let gone: u64 = all.values().map(|copies| copies.all - copies.last).sum();
@@ -81,35 +81,17 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
         }
     };
     let yes = budgets == 0 && gone == 0;
-    let group = |(owner, copies): (&String, &Copies)| Group {
-        of: owner.clone(),
-        count: copies.least,
-        total: copies.all,
-        why: match copies.spare {
-            Some(spare) if copies.has_broken_budget() => {
-                format!("its budget asks for {}", copies.all - spare)
-            }
-            _ => String::new(),
-        },
-        ..Group::default()
+    let group = |(owner, copies): (&String, &Copies)| {
+        let spare = copies.spare.filter(|_| copies.has_broken_budget());
+        let why =
+            spare.map(|spare| format!("its budget asks for {}", copies.all - spare)).unwrap_or_default();
+        Group { of: owner.clone(), count: copies.least, total: copies.all, why, ..Group::default() }
     };
     let numbers = [("workloads", all.len()), ("broken_budgets", budgets), ("down", down)];
-    Ok(Answer {
-        question: "upgrade".to_owned(),
-        yes,
-        answer: sentence,
-        counted: "always up".to_owned(),
-        cases: vec![Case {
-            about: format!("{at_once} at once"),
-            yes,
-            numbers: numbers.map(|(name, number)| (name.to_owned(), number as u64)).into(),
-            groups: all.iter().map(group).collect(),
-            variant: variant(order as u64),
-        }],
-        orders: seen.len() as u64,
-        alike: seen.iter().filter(|copies| (broken(copies) == 0) == yes).count() as u64,
-        missing: cluster.directory.missing.clone(),
-    })
+    let groups = all.iter().map(group).collect();
+    let case = Case::new(&format!("{at_once} at once"), yes, &numbers, groups, variant(order));
+    let alike = seen.iter().map(|copies| (broken(copies) == 0) == yes).collect_vec();
+    Ok(cluster.answer(["upgrade", "always up"], sentence, vec![case], &alike))
 }
 
 /// How many copies of each owner were up.
@@ -132,6 +114,7 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
         if has_run[job] {
             let copies = all.entry(owner_of(job).clone()).or_default();
             copies.all += 1;
+            copies.least += 1;
             copies.last += u64::from(record.state == JobState::Running);
         }
     }
@@ -143,17 +126,10 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
             copies.spare = Some(copies.spare.unwrap_or(spare).min(spare));
         }
     }
-    all.values_mut().for_each(|copies| copies.least = copies.all);
-    let mut up: IndexMap<&String, u64> = all.iter().map(|(owner, copies)| (owner, copies.all)).collect();
-    let mut least = up.clone();
-    turns.sort_unstable();
-    for (_, starts, job) in turns.into_iter().filter(|(.., job)| has_run[*job]) {
-        let owner = owner_of(job);
-        let up = &mut up[owner];
-        *up = if starts { *up + 1 } else { *up - 1 };
-        least[owner] = least[owner].min(*up);
+    for (_, starts, job) in turns.into_iter().filter(|(.., job)| has_run[*job]).sorted_unstable() {
+        let copies = &mut all[owner_of(job)];
+        copies.down += if starts { -1 } else { 1 };
+        copies.least = copies.least.min(copies.all.saturating_add_signed(-copies.down));
     }
-    let least: Vec<u64> = least.into_values().collect();
-    all.values_mut().zip(least).for_each(|(copies, least)| copies.least = least);
     all
 }

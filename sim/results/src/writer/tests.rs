@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
-use huddle_record::Recording;
+use huddle_record::{Measured, Recording, RunFolder};
 use huddle_samples as samples;
 
 use super::*;
@@ -19,10 +19,14 @@ fn events() -> Vec<Event> {
     vec![bid(1, 0, 0, 5_000_000), bid(2, 2, 1, 4_500_000), sent]
 }
 
+fn finish(writer: RunWriter, plan: &Plan, outcome: &Outcome) -> io::Result<Summary> {
+    writer.finish(plan, outcome, crate::summarise(plan, 42, outcome, Measured::default()))
+}
+
 fn write_run(folder: &Path, level: RecordLevel, format: EventFormat, plan: &Plan) -> Summary {
-    let mut writer = RunWriter::begin_in(folder, level, format).unwrap();
+    let mut writer = RunWriter::begin(folder, level, format).unwrap();
     events().iter().for_each(|event| writer.observe(event).unwrap());
-    writer.finish(plan, 42, &samples::outcome(), Measured::default()).unwrap()
+    finish(writer, plan, &samples::outcome()).unwrap()
 }
 
 fn files(folder: &Path) -> BTreeMap<String, Vec<u8>> {
@@ -86,9 +90,9 @@ fn the_same_run_written_twice_has_the_same_bytes() {
 #[test]
 fn an_interrupted_run_is_written_and_says_that_it_is_partial() {
     let folder = tempfile::tempdir().unwrap();
-    let writer = RunWriter::begin_in(folder.path(), RecordLevel::Metrics, EventFormat::Parquet).unwrap();
+    let writer = RunWriter::begin(folder.path(), RecordLevel::Metrics, EventFormat::Parquet).unwrap();
     let outcome = Outcome { partial: true, ..samples::outcome() };
-    writer.finish(&samples::plan(), 42, &outcome, Measured::default()).unwrap();
+    finish(writer, &samples::plan(), &outcome).unwrap();
     assert!(Recording::read(folder.path()).unwrap().summary.partial);
 }
 
@@ -106,8 +110,8 @@ fn files_of_another_run_are_refused_with_their_path() {
     let mut outcome = samples::outcome();
     outcome.request_mut().parts.clear();
     outcome.request_mut().problem = small;
-    let writer = RunWriter::begin_in(other.path(), RecordLevel::Summary, EventFormat::Parquet).unwrap();
-    writer.finish(&plan, 42, &outcome, Measured::default()).unwrap();
+    let writer = RunWriter::begin(other.path(), RecordLevel::Summary, EventFormat::Parquet).unwrap();
+    finish(writer, &plan, &outcome).unwrap();
     for name in ["events.parquet", "timeline.csv", "graph.json"] {
         let kept = fs::read(other.path().join("graph.json")).unwrap();
         fs::copy(one.path().join(name), other.path().join(name)).unwrap();
@@ -152,9 +156,8 @@ fn a_full_disk_is_an_error_that_names_the_file_and_leaves_nothing_behind() {
         let output = tempfile::tempdir().unwrap();
         let folder = RunFolder::create(output.path(), "pair", "seed42").unwrap();
         std::os::unix::fs::symlink("/dev/full", folder.path().join(name)).unwrap();
-        let writer = RunWriter::begin(&folder, RecordLevel::Events, EventFormat::Parquet);
-        let finished = writer
-            .and_then(|writer| writer.finish(&samples::plan(), 42, &samples::outcome(), Measured::default()));
+        let writer = RunWriter::begin(folder.path(), RecordLevel::Events, EventFormat::Parquet);
+        let finished = writer.and_then(|writer| finish(writer, &samples::plan(), &samples::outcome()));
         let error = finished.unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::StorageFull, "{error}");
         assert!(error.to_string().contains(name), "{error}");

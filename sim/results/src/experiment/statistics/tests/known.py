@@ -1,4 +1,4 @@
-"""Writes known.json: what SciPy says of some samples. The tests of statistics.rs compare with it. `pip install scipy`, then `python scipy.py`."""
+"""Writes known.json: what SciPy says of some samples. The tests of statistics.rs compare with it. `pip install scipy`, then `python known.py`."""
 import json
 import pathlib
 
