@@ -45,6 +45,11 @@ impl Description {
         *second = mix(second.rotate_left(23).wrapping_add(word.wrapping_mul(0xd6e8_feb8_6659_fd93)));
     }
 
+    /// Writes several numbers or flags, each as a word.
+    pub fn words(&mut self, words: impl IntoIterator<Item: Into<u64>>) {
+        words.into_iter().for_each(|word| self.word(word.into()));
+    }
+
     /// Writes a reading of a counter. Only its order among all readings of this counter in the state is compared.
     pub fn reading(&mut self, counter: u64, value: u64) {
         self.word(counter);

@@ -53,12 +53,12 @@ pub struct Election {
 }
 
 /// Leaders, and how far they are, in the order of nodes.
-type Known = Arc<[(ContainerId, u8)]>;
+type KnownLeaders = Arc<[(ContainerId, u8)]>;
 
 /// What a node tells its neighbours.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Announcement {
-    known: Known,
+    known: KnownLeaders,
     /// How often the sender has restarted, and how often it said something since. Older news never replaces newer news.
     number: (u16, u32),
     leaves: bool,
@@ -72,7 +72,7 @@ pub struct Elector {
     number: (u16, u32),
     /// The latest news of each neighbour, and when it came.
     heard: Vec<Option<(Announcement, Nanos)>>,
-    known: Known,
+    known: KnownLeaders,
     leader: Option<ContainerId>,
 }
 
@@ -102,8 +102,9 @@ impl Election {
         Self { container: container.clone(), ranks, hops: preference.hops, beat }
     }
 
-    /// What a node knows from its neighbours: the leaders in reach, its own leader, and what it can pass on.
-    fn conclude(&self, elector: &Elector) -> (Option<ContainerId>, Known) {
+    /// Concludes from what neighbours have said which leaders are in reach, and which one to obey. Tells the neighbours if they
+    /// must know.
+    fn update(&self, elector: &mut Elector, world: &mut impl World<Announcement>) {
         let mut known: BTreeMap<ContainerId, u8> = BTreeMap::new();
         let heard = elector.heard.iter().flatten().flat_map(|(news, _)| news.known.iter());
         for (leader, hops) in heard.filter(|(leader, hops)| *leader != elector.node && *hops < self.hops) {
@@ -115,19 +116,11 @@ impl Election {
             known.insert(elector.node, 0);
         }
         let nearest = known.iter().min_by_key(|(leader, hops)| (**hops, rank(**leader)));
-        (
-            nearest.map(|(leader, _)| *leader),
-            known.into_iter().filter(|(_, hops)| *hops < self.hops).collect(),
-        )
-    }
-
-    /// Draws the conclusions from what has changed, and tells the neighbours if they must know.
-    fn update<W: World<Announcement>>(&self, elector: &mut Elector, world: &mut W) {
-        let (leader, known) = self.conclude(elector);
-        if leader != elector.leader {
-            elector.leader = leader;
+        let leader = nearest.map(|(leader, _)| *leader);
+        if leader != std::mem::replace(&mut elector.leader, leader) {
             world.note(EventKind::Assigned { request: Self::ROLE, holder: leader, credits: Credits::ZERO });
         }
+        let known: KnownLeaders = known.into_iter().filter(|(_, hops)| *hops < self.hops).collect();
         if known != elector.known {
             elector.known = known;
             elector.tell(false, world);
@@ -242,10 +235,8 @@ impl Strategy for Election {
 
     fn footprint(&self, elector: &Elector) -> Footprint {
         let heard = elector.heard.iter().flatten().map(|(news, _)| size_of_val(&*news.known)).sum::<usize>();
-        Footprint {
-            bytes: size_of::<Elector>() + size_of_val(&*elector.heard) + heard,
-            ..Footprint::default()
-        }
+        let bytes = size_of_val(elector) + size_of_val(&*elector.heard) + heard;
+        Footprint { bytes, ..Footprint::default() }
     }
 }
 

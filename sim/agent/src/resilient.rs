@@ -28,7 +28,7 @@ mod packet;
 
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::plan::Nanos;
+use huddle_problem::plan::{MILLISECOND, Nanos};
 use huddle_problem::random::combine;
 
 use crate::strategy::{Decision, Footprint, Input, Insight, Speed, Strategy, World};
@@ -108,7 +108,7 @@ impl<S: Insight> Strategy for Resilient<S> {
         now: Nanos,
         world: &mut W,
     ) {
-        agent.step(self, input, now, world);
+        node::AgentStep { agent, resilient: self, now, world }.handle(input);
     }
 
     fn fingerprint(&self, agent: &ResilientAgent<S>) -> u64 {
@@ -134,7 +134,8 @@ impl<S: Insight> Strategy for Resilient<S> {
 
     fn footprint(&self, agent: &ResilientAgent<S>) -> Footprint {
         let inner = self.strategy(agent.tag().problem).footprint(agent.inner());
-        Footprint { bytes: inner.bytes + agent.own_bytes(), ..inner }
+        let own = size_of_val(agent) - size_of_val(&agent.inner) + size_of_val(&*agent.lines);
+        Footprint { bytes: inner.bytes + own, ..inner }
     }
 }
 
@@ -148,20 +149,13 @@ impl<S: Insight> Insight for Resilient<S> {
 
     fn notices(&self) -> Vec<String> {
         let mut notices = self.strategies[self.strategies.len() - 1].notices();
-        let timing = &self.timing;
-        let milliseconds = |time: Nanos| time.div_ceil(1_000_000);
-        notices.push(format!(
-            "Messages that are not acknowledged are sent again after {} ms or more.",
-            milliseconds(timing.retry)
-        ));
-        if timing.probe_until > 0 {
-            notices.push(format!(
-                "Neighbours probe each other every {} ms until {} ms; one silent for {} ms counts as lost.",
-                milliseconds(timing.probe_interval),
-                milliseconds(timing.probe_until),
-                milliseconds(timing.lost_after)
-            ));
-        }
+        let Timing { retry, probe_interval, probe_until, lost_after, .. } = self.timing;
+        let [retry, every, until, silence] =
+            [retry, probe_interval, probe_until, lost_after].map(|time| time.div_ceil(MILLISECOND));
+        notices.push(format!("Messages that are not acknowledged are sent again after {retry} ms or more."));
+        notices.extend((probe_until > 0).then(|| {
+            format!("Neighbours probe each other every {every} ms until {until} ms; one silent for {silence} ms counts as lost.")
+        }));
         notices
     }
 

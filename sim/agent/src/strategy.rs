@@ -17,6 +17,7 @@
 pub mod cbba;
 pub mod classic;
 pub mod coalition;
+mod common;
 pub mod q_routing;
 
 use huddle_problem::event::{EventKind, Topic};

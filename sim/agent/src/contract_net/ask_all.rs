@@ -96,9 +96,6 @@ impl AskAll {
             agent.answers.iter_mut().filter_map(|(_, bids)| bids.take()).collect();
         let sets: SmallVec<[&Retained; 4]> = bids.iter().collect();
         let merged = Retained::merge(problem, &sets, problem.ids_of(agent.node).iter().copied());
-        // Most nodes have no bid that matters, and pass on what they heard.
-        let same = bids.iter().find(|bids| bids.fingerprint() == merged.fingerprint()).cloned();
-        let merged = same.unwrap_or_else(|| merged.into_retained(problem));
         match agent.parent {
             Some(parent) => world.send(parent as usize, Message::Bids(merged)),
             None => self.tell(agent, merged, world),

@@ -4,6 +4,8 @@
 //! hand-offs come at exact times, however long a leg is.
 
 use huddle_problem::mobility::{Point, Signal};
+use huddle_problem::plan::{Nanos, SECOND};
+use itertools::Itertools;
 use smallvec::{SmallVec, smallvec};
 
 /// Seconds from the start of a leg, without gaps.
@@ -59,6 +61,20 @@ pub struct Curve {
 }
 
 impl Leg {
+    /// The leg from one place to another.
+    pub fn between(start: Point, end: Point, time: Nanos) -> Self {
+        let seconds = seconds(time);
+        Self {
+            start,
+            speed: Point { x: (end.x - start.x) / seconds, y: (end.y - start.y) / seconds },
+            seconds,
+        }
+    }
+
+    pub fn middle(&self) -> Point {
+        self.place(self.seconds / 2.0)
+    }
+
     /// The place after some seconds.
     pub fn place(&self, after: f64) -> Point {
         Point { x: self.start.x + after * self.speed.x, y: self.start.y + after * self.speed.y }
@@ -144,6 +160,29 @@ pub fn both(one: &[Span], other: &[Span]) -> Spans {
     let pairs = one.iter().flat_map(|one| other.iter().map(move |other| (one, other)));
     let common = pairs.map(|(one, other)| (one.0.max(other.0), one.1.min(other.1)));
     common.filter(|(from, to)| to - from > SHORTEST).collect()
+}
+
+/// Joins the spans that touch.
+pub fn joined(spans: impl IntoIterator<Item = Span>) -> Spans {
+    let mut spans = Spans::from_iter(spans);
+    spans.sort_by(|one, other| one.0.total_cmp(&other.0));
+    let join = |one: Span, next: Span| {
+        if next.0 <= one.1 + SHORTEST { Ok((one.0, one.1.max(next.1))) } else { Err((one, next)) }
+    };
+    spans.into_iter().coalesce(join).collect()
+}
+
+/// Until when spans cover the time from 0 without a gap.
+pub fn covered_until(spans: impl Iterator<Item = Span>) -> f64 {
+    joined(spans).first().filter(|(from, _)| *from <= SHORTEST).map_or(0.0, |(_, to)| *to)
+}
+
+pub fn seconds(time: Nanos) -> f64 {
+    time as f64 / SECOND as f64
+}
+
+pub fn nanos(seconds: f64) -> Nanos {
+    (seconds * SECOND as f64).round() as Nanos
 }
 
 #[cfg(test)]

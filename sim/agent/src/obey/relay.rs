@@ -1,9 +1,9 @@
 //! Entities that pass on what they hear: one that hears no cluster obeys the leader of another entity that is near.
 
 use huddle_problem::mobility::{Entity, Point, Term, WayPoint};
-use huddle_problem::plan::{Nanos, SECOND};
+use huddle_problem::plan::Nanos;
 
-use super::leg::Leg;
+use super::leg::{Leg, nanos};
 
 /// Adds terms to those that entities have by themselves. Two entities are linked up to a distance in metres; what an entity hears from
 /// another one it does not pass on.
@@ -63,21 +63,15 @@ fn contacts(
         for mine in legs(entity, from, to) {
             for its in legs(other, mine[0].at, mine[1].at) {
                 let (start, end) = (its[0].at, its[1].at);
-                let seconds = (end - start) as f64 / SECOND as f64;
                 // Their way as one sees it from the other.
                 let [there, later] = [start, end].map(|at| {
                     let (one, other) = (entity.place(at), other.place(at));
                     Point { x: one.x - other.x, y: one.y - other.y }
                 });
-                let speed = Point { x: (later.x - there.x) / seconds, y: (later.y - there.y) / seconds };
-                let distance = Leg { start: there, speed, seconds }.squared_distance(Point::default());
-                let nanos = |seconds: f64| start + (seconds * SECOND as f64).round() as Nanos;
-                let spans = distance.within(metres, seconds).into_iter();
-                found.extend(spans.map(|(from, to)| Term {
-                    leader: term.leader,
-                    from: nanos(from),
-                    to: nanos(to).min(end),
-                }));
+                let leg = Leg::between(there, later, end - start);
+                for (from, to) in leg.squared_distance(Point::default()).within(metres, leg.seconds) {
+                    found.push(Term { from: start + nanos(from), to: end.min(start + nanos(to)), ..*term });
+                }
             }
         }
     }

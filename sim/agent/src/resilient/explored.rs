@@ -8,13 +8,14 @@
 //! - A neighbour is given up at any moment after it has crashed. A living one is given up when the check says so, and probes later.
 
 use huddle_problem::model::ContainerId;
+use itertools::Itertools;
 
-use super::node::ResilientAgent;
+use super::node::{AgentStep, ResilientAgent, TICK};
 use super::packet::{Packet, Tag};
 use super::{Resilient, Timing};
 use crate::Input;
 use crate::description::{Description, counter};
-use crate::strategy::{Insight, Timer, World};
+use crate::strategy::{Insight, Strategy, Timer, World};
 
 /// Time-outs for runs without time.
 pub const TIMELESS: Timing = Timing {
@@ -44,7 +45,7 @@ impl<S: Insight> ResilientAgent<S> {
     ) {
         if packet.tag == self.tag && packet.incarnation == self.incarnation {
             self.lines[neighbour].unsettle(packet.body);
-            self.step(resilient, Input::Timer(super::node::TICK), 0, world);
+            resilient.step(self, Input::Timer(TICK), 0, world);
         }
     }
 
@@ -56,16 +57,16 @@ impl<S: Insight> ResilientAgent<S> {
         incarnation: u16,
         world: &mut W,
     ) {
-        if !self.may_give_up(neighbour, incarnation) {
+        if self.has_given_up(neighbour, incarnation) {
             return;
         }
         match self.started {
-            true => self.lose(resilient, &[neighbour], 0, world),
+            true => AgentStep { agent: self, resilient, now: 0, world }.lose(neighbour),
             // A node that has not started has sent nothing that would have to be repeated. It starts now, because nobody else may
             // be left to wake it.
             false => {
                 self.lines[neighbour].usable = false;
-                self.step(resilient, Input::Start, 0, world);
+                resilient.step(self, Input::Start, 0, world);
             }
         }
     }
@@ -78,7 +79,7 @@ impl<S: Insight> ResilientAgent<S> {
         world: &mut W,
     ) {
         if self.may_suspect(neighbour) {
-            self.lose(resilient, &[neighbour], 0, world);
+            AgentStep { agent: self, resilient, now: 0, world }.lose(neighbour);
         }
     }
 
@@ -89,12 +90,7 @@ impl<S: Insight> ResilientAgent<S> {
 
     /// A packet that asks a neighbour for an answer.
     pub fn probe(&self, resilient: &Resilient<S>, neighbour: usize) -> Packet<S::Message> {
-        Packet { asks: true, ..self.packet(neighbour, None, &resilient.timing, 0) }
-    }
-
-    fn may_give_up(&self, neighbour: usize, incarnation: u16) -> bool {
-        let line = &self.lines[neighbour];
-        line.usable && line.incarnation <= incarnation
+        Packet { asks: true, ..self.packet(neighbour, &resilient.timing, 0) }
     }
 
     /// The kind of the pending inner timer with this number.
@@ -153,7 +149,7 @@ impl<S: Insight> ResilientAgent<S> {
 
     /// Whether noticing this crash of a neighbour no longer has an effect.
     pub fn has_given_up(&self, neighbour: usize, incarnation: u16) -> bool {
-        !self.may_give_up(neighbour, incarnation)
+        !self.lines[neighbour].usable || self.lines[neighbour].incarnation > incarnation
     }
 
     /// Writes down everything that can influence the agent in a run without time. Everything sent must be settled.
@@ -163,21 +159,16 @@ impl<S: Insight> ResilientAgent<S> {
         (node, neighbours): (ContainerId, &[ContainerId]),
         state: &mut Description,
     ) -> bool {
-        state.word(u64::from(self.incarnation) << 1 | u64::from(self.started));
-        describe_tag(self.tag, state);
+        state.words([self.incarnation.into(), self.started.into(), self.tag.problem, self.tag.epoch]);
         for (position, line) in self.lines.iter().enumerate() {
-            state.word(
-                u64::from(line.incarnation) << 2 | u64::from(line.usable) << 1 | u64::from(line.confirmed),
-            );
+            state.words([line.incarnation, line.usable.into(), line.confirmed.into()]);
             let (here, there) = ((node, self.incarnation), (neighbours[position], line.incarnation));
             // A received number matters only while a copy of that message is, or may still be, in flight.
             let numbers = numbers_on(there, here, self.tag);
-            state.aside(u64::from(line.sent()));
+            state.aside(u64::from(line.sent));
             line.received.numbers().for_each(|number| state.mark(numbers, u64::from(number)));
         }
-        let mut timers: Vec<u32> = self.timers.iter().map(|(_, timer)| timer.0).collect();
-        timers.sort_unstable();
-        timers.iter().for_each(|timer| state.word(u64::from(*timer)));
+        state.words(self.timers.iter().map(|(_, timer)| timer.0).sorted());
         state.word(u64::MAX);
         resilient.strategy(self.tag.problem).describe(node, &self.inner, state)
     }
@@ -194,17 +185,17 @@ impl<S: Insight> ResilientAgent<S> {
         describe_head(packet, state);
         let Some((number, message)) = &packet.body else { return };
         let line = &self.lines[neighbour];
-        let lives = (packet.incarnation, packet.heard_incarnation);
-        let numbers = numbers_on((sender, lives.0), (node, lives.1), packet.tag);
+        let incarnations = (packet.incarnation, packet.heard_incarnation);
+        let numbers = numbers_on((sender, incarnations.0), (node, incarnations.1), packet.tag);
         state.reading(numbers, u64::from(*number));
         let sender_is_gone = !line.usable && packet.incarnation == line.incarnation && packet.tag <= self.tag;
         if sender_is_gone || packet.incarnation < line.incarnation {
-            // The message neither reaches the strategy nor is sent again. One of the sender's next life can: another may make this
+            // The message neither reaches the strategy nor is sent again. One of the sender's next incarnation can: another may make this
             // node find it before.
             return;
         }
         let strategy = resilient.strategy(packet.tag.problem);
-        if packet.tag == self.tag && lives == (line.incarnation, self.incarnation) {
+        if packet.tag == self.tag && incarnations == (line.incarnation, self.incarnation) {
             strategy.describe_message((node, &self.inner), neighbour, message, state);
         } else if packet.tag >= self.tag {
             strategy.describe_content((sender, node), message, state);
@@ -232,21 +223,17 @@ impl<S: Insight> ResilientAgent<S> {
 }
 
 /// A node and its incarnation.
-type Life = (ContainerId, u16);
+type Incarnation = (ContainerId, u16);
 
 /// The counter of message numbers between two incarnations under a tag.
-fn numbers_on(from: Life, to: Life, tag: Tag) -> u64 {
+fn numbers_on(from: Incarnation, to: Incarnation, tag: Tag) -> u64 {
     let kind = 3 + (u64::from(tag.problem) << 32 | u64::from(tag.epoch));
-    let [from, to] = [from, to].map(|(node, life)| u64::from(life) << 32 | u64::from(node.0));
+    let [from, to] = [from, to].map(|(node, number)| u64::from(number) << 32 | u64::from(node.0));
     counter(kind, from, to)
-}
-
-fn describe_tag(tag: Tag, state: &mut Description) {
-    state.word(u64::from(tag.problem) << 32 | u64::from(tag.epoch));
 }
 
 fn describe_head<M>(packet: &Packet<M>, state: &mut Description) {
     state.word(u64::from(packet.incarnation) << 16 | u64::from(packet.heard_incarnation));
-    state.word(u64::from(packet.asks) << 1 | u64::from(packet.body.is_some()));
-    describe_tag(packet.tag, state);
+    state.words([packet.asks, packet.body.is_some()]);
+    state.word(u64::from(packet.tag.problem) << 32 | u64::from(packet.tag.epoch));
 }

@@ -9,7 +9,7 @@ use super::Timing;
 use super::packet::{Packet, Received};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Line<M> {
+pub struct ReliableLine<M> {
     /// The neighbour's latest known incarnation.
     pub incarnation: u16,
     /// Whether messages are sent to the neighbour, because it is not lost.
@@ -27,7 +27,7 @@ pub struct Line<M> {
     /// When the neighbour last said that it hears this node.
     mutual_at: Nanos,
     /// Messages sent with this tag.
-    sent: u32,
+    pub sent: u32,
     /// Unacknowledged messages with their numbers.
     waiting: VecDeque<(u32, M)>,
     retry_after: Nanos,
@@ -35,7 +35,7 @@ pub struct Line<M> {
     attempts: u32,
 }
 
-impl<M: Clone> Line<M> {
+impl<M: Clone> ReliableLine<M> {
     /// The link to a neighbour that is assumed to be alive.
     pub fn new(timing: &Timing, confirmed: bool) -> Self {
         Self {
@@ -54,8 +54,9 @@ impl<M: Clone> Line<M> {
         }
     }
 
-    /// Forgets everything that belongs to an earlier tag.
+    /// Forgets everything that belongs to an earlier tag. The neighbour learns the new tag at once.
     pub fn renew(&mut self, timing: &Timing) {
+        self.owes_answer |= self.usable;
         self.confirmed = false;
         self.received = Received::default();
         self.sent = 0;
@@ -98,8 +99,9 @@ impl<M: Clone> Line<M> {
         self.sent
     }
 
-    /// Removes the messages that a packet acknowledges.
+    /// Records a packet with this node's tag, and removes the messages that it acknowledges.
     pub fn acknowledge(&mut self, packet: &Packet<M>, timing: &Timing, now: Nanos) {
+        self.confirmed = true;
         let before = self.waiting.len();
         self.waiting.retain(|(number, _)| !packet.received.contains(*number));
         if self.waiting.len() < before {
@@ -125,31 +127,40 @@ impl<M: Clone> Line<M> {
         self.due = Some(0);
     }
 
-    pub fn sent(&self) -> u32 {
-        self.sent
-    }
-
     /// Whether anything still needs an acknowledgement.
     pub fn is_restless(&self) -> bool {
         self.usable && (!self.confirmed || !self.waiting.is_empty())
     }
 
-    /// Records that something was sent that needs an acknowledgement.
-    pub fn sent_at(&mut self, now: Nanos) {
-        self.due.get_or_insert(now + self.retry_after);
+    /// Records that a packet was sent, and whether it asks for an acknowledgement.
+    pub fn transmitted(&mut self, asks: bool, now: Nanos) {
+        self.owes_answer = false;
+        self.due = self.due.or(asks.then_some(now + self.retry_after));
     }
 
-    /// Waits with sending again until everything sent so far has left, and could be answered.
-    pub fn put_off(&mut self, busy_until: Nanos) {
-        self.due = Some(busy_until.saturating_add(self.retry_after));
-    }
-
-    /// Backs off, and returns what to send again, oldest first.
-    pub fn retry(&mut self, timing: &Timing, now: Nanos) -> Vec<(u32, M)> {
+    /// If it is time to send again: backs off, and returns the bodies of the packets, oldest first. It waits until everything
+    /// sent so far has left, and could be answered.
+    pub fn retry(
+        &mut self,
+        timing: &Timing,
+        now: Nanos,
+        busy_until: impl FnOnce() -> Nanos,
+    ) -> Vec<Option<(u32, M)>> {
+        let is_due = self.usable && self.due.take_if(|due| *due <= now).is_some();
+        if !is_due || !self.is_restless() {
+            return Vec::new();
+        }
+        let busy_until = busy_until();
+        if busy_until > now {
+            self.due = Some(busy_until.saturating_add(self.retry_after));
+            return Vec::new();
+        }
         self.attempts += 1;
         self.retry_after = (self.retry_after * 2).min(timing.retry_most);
         self.due = Some(now + self.retry_after);
-        self.waiting.iter().take(MOST_AT_ONCE).cloned().collect()
+        let bodies = self.waiting.iter().take(MOST_AT_ONCE).cloned().map(Some);
+        // Without a message, the packet only tells the tag.
+        bodies.chain(self.waiting.is_empty().then_some(None)).collect()
     }
 }
 

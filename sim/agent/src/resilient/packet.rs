@@ -11,6 +11,13 @@ pub struct Tag {
     pub epoch: u32,
 }
 
+impl Tag {
+    /// The next epoch of the same problem.
+    pub(super) fn next(self) -> Self {
+        Self { epoch: self.epoch + 1, ..self }
+    }
+}
+
 /// Numbers of the messages that arrived on one directed link in one epoch.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
 pub struct Received {
@@ -35,24 +42,16 @@ impl Received {
 
     /// Records a number. Returns `false` if it arrived before, or is too far ahead to be recorded and will be sent again.
     pub fn insert(&mut self, number: u32) -> bool {
-        if self.contains(number) {
+        if self.contains(number) || number - self.through > 65 {
             return false;
         }
         if number == self.through + 1 {
-            self.through += 1;
-            while self.beyond & 1 == 1 {
-                self.through += 1;
-                self.beyond >>= 1;
-            }
-            // The number after `through` is missing again; it has no bit.
-            self.beyond >>= 1;
-            return true;
+            // The number after the new `through` is missing again; it has no bit.
+            let arrived = 1 + self.beyond.trailing_ones();
+            (self.through, self.beyond) = (self.through + arrived, self.beyond.unbounded_shr(arrived));
+        } else {
+            self.beyond |= 1 << (number - self.through - 2);
         }
-        let bit = number - self.through - 2;
-        if bit >= 64 {
-            return false;
-        }
-        self.beyond |= 1 << bit;
         true
     }
 }

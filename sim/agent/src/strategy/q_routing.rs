@@ -44,7 +44,7 @@ pub struct QRouting {
 
 /// What one node knows.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Traveller {
+pub struct RoutingAgent {
     node: ContainerId,
     rows: Arc<Rows>,
 }
@@ -74,12 +74,8 @@ impl QRouting {
 
     /// Name, parameters and their limits.
     pub fn spec() -> StrategySpec {
-        let node = |name, summary| ParameterSpec {
-            name,
-            summary,
-            kind: ParameterKind::ContainerNode,
-            default: None,
-        };
+        let kind = ParameterKind::ContainerNode;
+        let node = |name, summary| ParameterSpec { name, summary, kind, default: None };
         StrategySpec {
             name: Self::NAME.to_owned(),
             summary: "nodes learn the way to a goal; a request node is a step, named after the node to which it leads"
@@ -131,7 +127,7 @@ impl QRouting {
     }
 
     /// Learns from what is known; returns whether the own row has changed.
-    fn learn<W: World<Arc<Rows>>>(&self, agent: &mut Traveller, world: &mut W) -> bool {
+    fn learn<W: World<Arc<Rows>>>(&self, agent: &mut RoutingAgent, world: &mut W) -> bool {
         let row = self.row(agent.node, &agent.rows);
         let before = agent.rows.get(&agent.node);
         if before.is_some_and(|(_, known)| *known == row) {
@@ -150,17 +146,17 @@ impl QRouting {
 }
 
 impl Strategy for QRouting {
-    type Agent = Traveller;
+    type Agent = RoutingAgent;
     type Message = Arc<Rows>;
     type Snapshot = Arc<Rows>;
 
-    fn agent(&self, node: ContainerId, _incarnation: u16) -> Traveller {
-        Traveller { node, rows: Arc::default() }
+    fn agent(&self, node: ContainerId, _incarnation: u16) -> RoutingAgent {
+        RoutingAgent { node, rows: Arc::default() }
     }
 
     fn step<W: World<Arc<Rows>>>(
         &self,
-        agent: &mut Traveller,
+        agent: &mut RoutingAgent,
         input: Input<Arc<Rows>>,
         _now: Nanos,
         world: &mut W,
@@ -180,7 +176,7 @@ impl Strategy for QRouting {
         }
     }
 
-    fn fingerprint(&self, agent: &Traveller) -> u64 {
+    fn fingerprint(&self, agent: &RoutingAgent) -> u64 {
         let rows = agent.rows.iter();
         rows.fold(0, |hash, (node, (_, row))| {
             row.iter()
@@ -188,7 +184,7 @@ impl Strategy for QRouting {
         })
     }
 
-    fn snapshot(&self, agent: &Traveller) -> Arc<Rows> {
+    fn snapshot(&self, agent: &RoutingAgent) -> Arc<Rows> {
         Arc::clone(&agent.rows)
     }
 
@@ -212,7 +208,7 @@ impl Strategy for QRouting {
         rows.values().map(|(_, row)| 8 + 8 * row.len() as u32).sum()
     }
 
-    fn footprint(&self, agent: &Traveller) -> Footprint {
+    fn footprint(&self, agent: &RoutingAgent) -> Footprint {
         Footprint { bids: agent.rows.values().map(|(_, row)| row.len()).sum(), ..Footprint::default() }
     }
 }

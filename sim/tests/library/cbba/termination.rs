@@ -6,10 +6,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use huddle_samples::instances::{self, Mix};
 use huddle_sim::agent::strategy::cbba::{Cbba, CbbaAgent, CbbaMessage};
 use huddle_sim::agent::{Input, Strategy, Timer, World};
 use huddle_sim::event::EventKind;
-use huddle_sim::instances::{self, Mix};
 use huddle_sim::model::{Capacity, Container, ContainerId, Instance, Ordering, Value};
 use huddle_sim::plan::{Bidding, MILLISECOND, Nanos, Start};
 use huddle_sim::random::{Purpose, stream};
@@ -156,8 +156,8 @@ fn judge(instance: &Instance, agents: &[CbbaAgent], case: &str) {
     for nodes in instance.container.parts() {
         let expected = greedy(instance, nodes);
         for node in nodes {
-            let view = agents[node.index()].beliefs().view();
-            assert_eq!(view, expected, "{case}, node {}", instance.container.name(*node));
+            let view = agents[node.index()].beliefs().winners().collect::<Vec<_>>();
+            assert_eq!(view, expected.entries(), "{case}, node {}", instance.container.name(*node));
         }
     }
 }

@@ -3,9 +3,11 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use huddle_problem::model::{ContainerId, Credits, RequestId, Stitching};
+use huddle_problem::model::{ContainerId, Credits, RequestId};
 use huddle_problem::random::mix;
 use serde::{Deserialize, Serialize};
+
+use crate::strategy::common::view_fingerprint;
 
 /// A winning bid and its bidder.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -52,25 +54,14 @@ impl Beliefs {
         }
     }
 
-    /// The number of request nodes with a winner.
-    pub fn won(&self) -> usize {
-        self.wins.iter().flatten().count()
-    }
-
-    /// The node's view: the winners.
-    pub fn view(&self) -> Stitching {
-        self.wins.iter().map(|win| win.map(|win| win.node)).collect::<Vec<_>>().into()
-    }
-
-    /// Equal for equal winners.
-    pub fn view_fingerprint(&self) -> u64 {
-        let node = |win: &Option<Win>| win.map_or(u64::MAX, |win| u64::from(win.node.0));
-        self.wins.iter().fold(0, |sum, win| mix(sum ^ node(win)))
+    /// The winner of each request node: the node's view.
+    pub fn winners(&self) -> impl Iterator<Item = Option<ContainerId>> {
+        self.wins.iter().map(|win| win.map(|win| win.node))
     }
 
     /// Equal for equal winners with equal bids.
     pub fn fingerprint(&self) -> u64 {
         let bid = |win: &Option<Win>| win.map_or(i64::MIN, |win| win.credits.micros()) as u64;
-        self.wins.iter().fold(self.view_fingerprint(), |sum, win| mix(sum ^ bid(win)))
+        self.wins.iter().fold(view_fingerprint(self.winners()), |sum, win| mix(sum ^ bid(win)))
     }
 }

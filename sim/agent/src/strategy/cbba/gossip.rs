@@ -26,13 +26,13 @@
 //!    every row says update. Second, let the receiver's be higher. If it names a third node, the sender has no later
 //!    news of that node, or by 2 it would believe as much; then every row says leave. If it names the receiver, nothing
 //!    lower replaces it. It cannot name the sender: the receiver knows of that claim, and by 2 the message would say as
-//!    much, unless it is older than the claim. Such messages are ignored ([`CbbaAgent::is_outdated`]): by 2, a node
+//!    much, unless it is older than the claim. Such messages are ignored ([`CbbaAgent::receive`]): by 2, a node
 //!    that knows a later stamp of the sender believes at least all that the message says.
 //! 4. *A bundle is in falling order of its bids, and a node believes that every request node it passed over is held by
 //!    a better bid than its own.* The bundle is built from the best bid down to the first one for which there is no room,
 //!    and by 1 what was passed over stays so.
 //!    When a node loses a request node, it also removes those taken later. But there is room for them, and nothing
-//!    better is free, so it takes them again in the same step ([`Bundle::build`]). This proves 1 for a node's own
+//!    better is free, so it takes them again in the same step ([`CbbaAgent::build_bundle`]). This proves 1 for a node's own
 //!    claims and, with 3, for all beliefs.
 //! 5. *It terminates.* By 1, a belief takes each bid on its request node at most once. A node sends only beliefs that
 //!    differ from those it last sent to the neighbour. It never needs to repeat them: a neighbour that has read them
@@ -49,259 +49,284 @@
 //! The proof needs that a bid on a request node does not depend on what else its node holds. With compositions it
 //! would, so they are not part of the model.
 
+use std::cmp::Ordering;
+use std::hash::BuildHasher;
 use std::sync::Arc;
 
-use huddle_problem::event::EventKind;
-use huddle_problem::model::{ContainerId, RequestId};
+use huddle_problem::event::{EventKind, MessageKind, Topic};
+use huddle_problem::model::{ContainerId, Credits, RequestId, Room, Stitching};
 use huddle_problem::plan::Nanos;
+use huddle_problem::random::mix;
+use itertools::Itertools;
+use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
 
 use super::Cbba;
 use super::belief::{Beliefs, Win};
-use super::bundle::Bundle;
-use super::message::CbbaMessage;
 use super::table::{Action, resolve};
-use crate::link::Link;
-use crate::strategy::{Footprint, Input, Timer, World};
+use crate::clock::DutchClock;
+use crate::link::{Link, Stamp};
+use crate::strategy::common::{CLOCK, ClockTimer, FLUSH, Ranks, view_fingerprint};
+use crate::strategy::{Decision, Footprint, Input, Insight, Strategy, World, ignored};
 
-/// The timer that ends a gossip interval.
-const FLUSH: Timer = Timer(0);
-
-/// The timer of the Dutch clock.
-const CLOCK: Timer = Timer(1);
+/// A message to a neighbour.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct CbbaMessage {
+    /// The winners and winning bids, by request node.
+    pub(super) beliefs: Beliefs,
+    /// By bidder, its latest known time stamp.
+    pub(super) stamps: Arc<[u32]>,
+    /// The message's number and what the sender has received on this link.
+    stamp: Stamp,
+}
 
 /// The state of one node under `cbba`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct CbbaAgent {
     node: ContainerId,
-    pub(super) bundle: Bundle,
-    pub(super) beliefs: Beliefs,
+    /// All bids that the node can make, best first.
+    scores: Vec<(RequestId, Credits)>,
+    room: Room,
+    bundle: Vec<RequestId>,
+    beliefs: Beliefs,
     /// By bidder, its latest known time stamp: how many times it had sent. The node's own stamp is among them.
-    pub(super) stamps: Arc<[u32]>,
+    stamps: Arc<[u32]>,
     links: Vec<Link>,
-    /// By neighbour, the number of the latest message that was read.
-    read: Vec<u32>,
     /// By request node, how often the node's own bid changed.
     versions: Vec<u32>,
     started: bool,
-    pub(super) flush_pending: bool,
-    /// When the timer of the Dutch clock runs out, if one is set.
-    clock_at: Option<Nanos>,
+    flush_pending: bool,
+    clock: ClockTimer,
 }
 
-impl CbbaAgent {
-    pub(super) fn new(strategy: &Cbba, node: ContainerId) -> Self {
-        let requests = strategy.instance.request.len();
-        let neighbours = strategy.instance.container.neighbours(node).len();
-        let beliefs = Beliefs::none(requests);
-        // If all nodes start by themselves, silence means "I know of no bid". Otherwise neighbours must be woken.
-        let nothing = beliefs.fingerprint();
-        let link = Link::new((!strategy.wakes_others).then_some(nothing), nothing);
-        Self {
+impl Strategy for Cbba {
+    type Agent = CbbaAgent;
+    type Message = CbbaMessage;
+    type Snapshot = Stitching;
+
+    fn agent(&self, node: ContainerId, _incarnation: u16) -> CbbaAgent {
+        let beliefs = Beliefs::none(self.demands.len());
+        CbbaAgent {
             node,
-            bundle: Bundle::new(strategy, node),
+            scores: super::scores(&self.instance, node),
+            room: self.instance.room(node),
+            bundle: Vec::new(),
+            stamps: vec![0; self.bidders].into(),
+            links: vec![
+                self.gossip.link(beliefs.fingerprint());
+                self.instance.container.neighbours(node).len()
+            ],
             beliefs,
-            stamps: vec![0; strategy.bidders].into(),
-            links: vec![link; neighbours],
-            read: vec![0; neighbours],
-            versions: vec![0; requests],
+            versions: vec![0; self.demands.len()],
             started: false,
             flush_pending: false,
-            clock_at: None,
+            clock: ClockTimer::default(),
         }
     }
 
+    fn step<W: World<CbbaMessage>>(
+        &self,
+        agent: &mut CbbaAgent,
+        input: Input<CbbaMessage>,
+        now: Nanos,
+        world: &mut W,
+    ) {
+        if !agent.started && !matches!(input, Input::Timer(_)) {
+            agent.started = true;
+            world.note(EventKind::Started);
+            agent.bid(self, agent.beliefs.clone(), now, world);
+        }
+        match input {
+            Input::Message { neighbour, message } if agent.links[neighbour].is_news(message.stamp) => {
+                let (before, sender) =
+                    (agent.beliefs.clone(), self.instance.container.neighbours(agent.node)[neighbour]);
+                if agent.receive(self, sender, &message) {
+                    agent.bid(self, before, now, world);
+                }
+                agent.links[neighbour].hear(message.stamp, agent.beliefs.fingerprint());
+            }
+            Input::Timer(CLOCK) => agent.bid(self, agent.beliefs.clone(), now, world),
+            Input::Timer(_) => agent.flush(self, world),
+            Input::Start | Input::Message { .. } | Input::Disturbed(_) => {}
+        }
+        if self.gossip.interval == 0 {
+            agent.flush(self, world);
+        } else if !agent.flush_pending && agent.restless_links().next().is_some() {
+            agent.flush_pending = true;
+            world.wake_after(self.gossip.interval, FLUSH);
+        }
+    }
+
+    fn fingerprint(&self, agent: &CbbaAgent) -> u64 {
+        view_fingerprint(agent.beliefs.winners())
+    }
+
+    fn snapshot(&self, agent: &CbbaAgent) -> Stitching {
+        agent.beliefs.winners().collect_vec().into()
+    }
+
+    fn decide(&self, view: &Stitching) -> Decision {
+        Decision::of(view.clone())
+    }
+
+    /// 16 bytes for a header of fingerprint, number and acknowledgement; 1 per request node, and 12 more if it has a winner
+    /// (winner, bid); 8 per known time stamp (bidder, stamp).
+    fn wire_bytes(&self, CbbaMessage { beliefs, stamps, .. }: &CbbaMessage) -> u32 {
+        let heard_of = stamps.iter().filter(|stamp| **stamp > 0).count();
+        (16 + beliefs.all().len() + 12 * beliefs.winners().flatten().count() + 8 * heard_of) as u32
+    }
+
+    fn footprint(&self, agent: &CbbaAgent) -> Footprint {
+        let own = size_of_val(&*agent.scores) + size_of_val(&*agent.bundle) + size_of_val(&*agent.versions);
+        let heard =
+            size_of_val(agent.beliefs.all()) + size_of_val(&*agent.stamps) + size_of_val(&*agent.links);
+        let bids = agent.beliefs.winners().flatten().count();
+        Footprint { bids, bytes: size_of_val(agent) + own + heard, ..Footprint::default() }
+    }
+}
+
+impl CbbaAgent {
     /// What the node believes.
     pub fn beliefs(&self) -> &Beliefs {
         &self.beliefs
     }
 
-    /// The node's bundle.
+    /// The node's bundle: the request nodes that it bids on, in the order in which it took them (section III-A).
     pub fn bundle(&self) -> &[RequestId] {
-        self.bundle.taken()
+        &self.bundle
     }
 
-    pub(super) fn footprint(&self) -> Footprint {
-        let lists = size_of_val(self.beliefs.all()) + size_of_val(&*self.stamps);
-        let shared = size_of_val(&*self.links) + size_of_val(&*self.read) + size_of_val(&*self.versions);
-        let bytes = size_of::<Self>() + self.bundle.heap_bytes() + lists + shared;
-        Footprint { bids: self.beliefs.won(), capped: false, pruning_incomplete: false, bytes }
+    /// The neighbours that may have other beliefs.
+    fn restless_links(&self) -> impl Iterator<Item = usize> {
+        let fingerprint = self.beliefs.fingerprint();
+        self.links.iter().positions(move |link| link.is_restless(fingerprint))
     }
 
-    /// The fingerprint that is equal at both ends of a link at rest.
-    pub(super) fn fingerprint(&self) -> u64 {
-        self.beliefs.fingerprint()
-    }
-
-    /// Whether a neighbour may have other beliefs.
-    pub(super) fn has_news_for(&self, neighbour: usize) -> bool {
-        self.links[neighbour].is_restless(self.fingerprint())
-    }
-
-    pub(super) fn neighbours(&self) -> usize {
-        self.links.len()
-    }
-
-    pub(super) fn step<W: World<CbbaMessage>>(
-        &mut self,
-        strategy: &Cbba,
-        input: Input<CbbaMessage>,
-        now: Nanos,
-        world: &mut W,
-    ) {
-        if !self.started && !matches!(input, Input::Timer(_)) {
-            self.started = true;
-            world.note(EventKind::Started);
-            self.record_changes(world, |agent, world| agent.build(strategy, now, world));
-        }
-        match input {
-            Input::Start | Input::Disturbed(_) => {}
-            Input::Message { neighbour, message } => self.receive(strategy, neighbour, &message, now, world),
-            Input::Timer(CLOCK) => {
-                self.record_changes(world, |agent, world| agent.build(strategy, now, world))
-            }
-            Input::Timer(_) => {
-                self.flush_pending = false;
-                self.flush(strategy, world);
-            }
-        }
-        self.request_flush(strategy, world);
-    }
-
-    /// Applies a neighbour's message, unless a later one has overtaken it.
-    fn receive<W: World<CbbaMessage>>(
-        &mut self,
-        strategy: &Cbba,
-        neighbour: usize,
-        message: &CbbaMessage,
-        now: Nanos,
-        world: &mut W,
-    ) {
-        if message.stamp.number <= self.read[neighbour] {
-            return;
-        }
-        self.read[neighbour] = message.stamp.number;
-        let sender = strategy.instance.container.neighbours(self.node)[neighbour];
-        if !self.is_outdated(strategy, sender, message) {
-            self.record_changes(world, |agent, world| {
-                agent.apply_table(strategy, sender, message);
-                agent.merge_stamps(message);
-                agent.bundle.release(&mut agent.beliefs);
-                agent.build(strategy, now, world);
-            });
-        }
-        let fingerprint = self.fingerprint();
-        self.links[neighbour].hear(message.stamp, fingerprint);
-    }
-
-    /// Whether later news of the sender has arrived by another way. Then the node knows everything in the message, and
-    /// what it says about the sender is outdated.
-    fn is_outdated(&self, strategy: &Cbba, sender: ContainerId, message: &CbbaMessage) -> bool {
-        strategy.stamp_of(sender).is_some_and(|at| message.stamps[at] < self.stamps[at])
-    }
-
-    /// Applies the table to every request node.
-    fn apply_table(&mut self, strategy: &Cbba, sender: ContainerId, message: &CbbaMessage) {
+    /// Applies the table to every request node of a message, and releases what is lost. Returns `false` instead if later news of
+    /// the sender has arrived by another way: then the node knows everything in the message, and what it says about the sender is
+    /// outdated.
+    fn receive(&mut self, strategy: &Cbba, sender: ContainerId, message: &CbbaMessage) -> bool {
         let freshness = |node: ContainerId| {
-            strategy
-                .stamp_of(node)
-                .map_or(std::cmp::Ordering::Equal, |at| message.stamps[at].cmp(&self.stamps[at]))
+            strategy.stamp_of[node.index()]
+                .map_or(Ordering::Equal, |at| message.stamps[at].cmp(&self.stamps[at]))
         };
-        let changes: Vec<(RequestId, Option<Win>)> = strategy
-            .instance
-            .request
-            .ids()
-            .filter_map(|request| {
-                let (said, held) = (message.beliefs.of(request), self.beliefs.of(request));
-                match resolve((sender, said), (self.node, held), freshness) {
-                    Action::Update => Some((request, said)),
-                    Action::Reset => Some((request, None)),
-                    Action::Leave => None,
-                }
-            })
-            .collect();
-        changes.into_iter().for_each(|(request, win)| self.beliefs.set(request, win));
-    }
-
-    fn merge_stamps(&mut self, message: &CbbaMessage) {
-        if self.stamps.iter().zip(&*message.stamps).any(|(own, theirs)| theirs > own) {
-            let later = self.stamps.iter().zip(&*message.stamps).map(|(own, theirs)| *own.max(theirs));
-            self.stamps = later.collect();
+        if freshness(sender) == Ordering::Less {
+            return false;
         }
-    }
-
-    fn build<W: World<CbbaMessage>>(&mut self, strategy: &Cbba, now: Nanos, world: &mut W) {
-        let Some(next) = self.bundle.build(strategy, &mut self.beliefs, now) else { return };
-        let is_set = self.clock_at.is_some_and(|at| at > now && at <= next);
-        if !is_set {
-            self.clock_at = Some(next);
-            world.wake_after(next - now, CLOCK);
-        }
-    }
-
-    /// Runs `act`, then records how it changed the node's beliefs.
-    fn record_changes<W: World<CbbaMessage>>(&mut self, world: &mut W, act: impl FnOnce(&mut Self, &mut W)) {
-        let before = self.beliefs.clone();
-        act(self, world);
-        if before == self.beliefs {
-            return;
-        }
-        for position in 0..before.all().len() {
-            let request = RequestId::at(position);
-            let (before, after) = (before.of(request), self.beliefs.of(request));
-            if before != after {
-                self.note_change(request, before, after, world);
+        for request in strategy.instance.request.ids() {
+            let said = message.beliefs.of(request);
+            match resolve((sender, said), (self.node, self.beliefs.of(request)), freshness) {
+                Action::Update => self.beliefs.set(request, said),
+                Action::Reset => self.beliefs.set(request, None),
+                Action::Leave => {}
             }
         }
+        let stamps = self.stamps.iter().zip(&*message.stamps);
+        if stamps.clone().any(|(own, theirs)| theirs > own) {
+            self.stamps = stamps.map(|(own, theirs)| *own.max(theirs)).collect();
+        }
+        // With a request node that another node has won go all that were taken after it, because their scores were computed
+        // with it in the bundle (equation 7).
+        let is_own = |win: Option<Win>| win.is_some_and(|win| win.node == self.node);
+        let kept = self.bundle.iter().take_while(|request| is_own(self.beliefs.of(**request))).count();
+        for request in self.bundle.drain(kept..) {
+            self.beliefs.set(request, self.beliefs.of(request).filter(|win| win.node != self.node));
+        }
+        true
     }
 
-    fn note_change<W: World<CbbaMessage>>(
-        &mut self,
-        request: RequestId,
-        before: Option<Win>,
-        after: Option<Win>,
-        world: &mut W,
-    ) {
-        let bids = |win: Option<Win>| win.is_some_and(|win| win.node == self.node);
-        if bids(before) != bids(after) {
-            let version = self.versions[request.index()] + 1;
-            self.versions[request.index()] = version;
-            world.note(match after.filter(|_| bids(after)) {
-                Some(win) => EventKind::Bid { request, credits: win.credits, version },
-                None => EventKind::BidWithdrawn { request, version },
-            });
+    /// Takes the request nodes that it can win, best first, up to the first one for which there is no room (algorithm 3).
+    /// Under a Dutch clock it returns when the clock reaches the next such bid.
+    fn build_bundle(&mut self, strategy: &Cbba, now: Nanos) -> Option<Nanos> {
+        for &(request, credits) in &self.scores {
+            let bid = Win { node: self.node, credits };
+            if self.bundle.contains(&request)
+                || self.beliefs.of(request).is_some_and(|held| !bid.beats(&held))
+            {
+                continue;
+            }
+            let together =
+                self.bundle.iter().chain([&request]).map(|request| &strategy.demands[request.index()]);
+            if !self.room.holds(together) {
+                break;
+            }
+            // Bids are in falling order, so the clock reaches this one before all that follow.
+            if let Some(at) = strategy.clock.map(|clock| clock.reaches(credits)).filter(|at| *at > now) {
+                return Some(at);
+            }
+            self.bundle.push(request);
+            self.beliefs.set(request, Some(bid));
         }
-        let (holder, credits) = (after.map(|win| win.node), after.map(|win| win.credits).unwrap_or_default());
-        if before.map(|win| win.node) != holder {
+        None
+    }
+
+    /// Builds the bundle, and records how the beliefs differ from those `before`.
+    fn bid(&mut self, strategy: &Cbba, before: Beliefs, now: Nanos, world: &mut impl World<CbbaMessage>) {
+        if let Some(next) = self.build_bundle(strategy, now) {
+            self.clock.set(next, now, world);
+        }
+        let changes = strategy.instance.request.ids().zip(before.winners().zip(self.beliefs.winners()));
+        for (request, (earlier, holder)) in changes.filter(|(_, (earlier, holder))| earlier != holder) {
+            let credits = self.beliefs.of(request).map(|win| win.credits).unwrap_or_default();
+            if [earlier, holder].contains(&Some(self.node)) {
+                self.versions[request.index()] += 1;
+                let version = self.versions[request.index()];
+                world.note(match holder == Some(self.node) {
+                    true => EventKind::Bid { request, credits, version },
+                    false => EventKind::BidWithdrawn { request, version },
+                });
+            }
             world.note(EventKind::Assigned { request, holder, credits });
         }
     }
 
-    fn request_flush<W: World<CbbaMessage>>(&mut self, strategy: &Cbba, world: &mut W) {
-        if strategy.gossip_interval == 0 {
-            self.flush(strategy, world);
-        } else if !self.flush_pending && (0..self.links.len()).any(|neighbour| self.has_news_for(neighbour)) {
-            self.flush_pending = true;
-            world.wake_after(strategy.gossip_interval, FLUSH);
-        }
-    }
-
     /// Sends the node's beliefs, under a new time stamp, to all neighbours that may have others.
-    fn flush<W: World<CbbaMessage>>(&mut self, strategy: &Cbba, world: &mut W) {
-        let fingerprint = self.fingerprint();
-        let restless = |link: &Link| link.is_restless(fingerprint);
-        if !self.links.iter().any(restless) {
-            return;
-        }
-        if let Some(own) = strategy.stamp_of(self.node) {
+    fn flush(&mut self, strategy: &Cbba, world: &mut impl World<CbbaMessage>) {
+        self.flush_pending = false;
+        let (restless, fingerprint) = (self.restless_links().collect_vec(), self.beliefs.fingerprint());
+        if let Some(own) = strategy.stamp_of[self.node.index()].filter(|_| !restless.is_empty()) {
             Arc::make_mut(&mut self.stamps)[own] += 1;
         }
-        for neighbour in 0..self.links.len() {
-            if self.links[neighbour].is_restless(fingerprint) {
-                let stamp = self.links[neighbour].tell(fingerprint);
-                let (beliefs, stamps) = (self.beliefs.clone(), Arc::clone(&self.stamps));
-                world.send(neighbour, CbbaMessage { beliefs, stamps, stamp });
-            }
+        for neighbour in restless {
+            let (beliefs, stamps) = (self.beliefs.clone(), Arc::clone(&self.stamps));
+            world.send(
+                neighbour,
+                CbbaMessage { beliefs, stamps, stamp: self.links[neighbour].tell(fingerprint) },
+            );
         }
+    }
+}
+
+impl Insight for Cbba {
+    /// A message has all winning bids, on whatever request node.
+    fn topic(&self, _message: &CbbaMessage) -> Topic {
+        Topic { kind: MessageKind::Bids, about: None }
+    }
+
+    fn notes_assignments(&self) -> bool {
+        true
+    }
+
+    fn recurrence(
+        &self,
+        agents: &[&CbbaAgent],
+        messages: &[(ContainerId, usize, &CbbaMessage)],
+    ) -> Option<u64> {
+        let lists =
+            agents.iter().map(|agent| &agent.stamps).chain(messages.iter().map(|(.., sent)| &sent.stamps));
+        let stamps = lists.flat_map(|stamps| stamps.iter().copied().enumerate());
+        let ranks = Ranks::new(stamps.clone());
+        let ranked = stamps.fold(0, |hash, (bidder, stamp)| mix(hash ^ (1 + ranks.of(bidder, stamp) as u64)));
+        let agents = agents
+            .iter()
+            .map(|it| (&it.bundle, &it.beliefs, it.flush_pending, it.restless_links().collect_vec()));
+        let messages =
+            messages.iter().map(|(receiver, neighbour, sent)| (receiver, neighbour, &sent.beliefs));
+        Some(mix(FxBuildHasher.hash_one((agents.collect_vec(), messages.collect_vec(), ranked))))
+    }
+
+    fn notices(&self) -> Vec<String> {
+        let compositions = ignored("cbba", &self.instance, |_| false);
+        compositions.into_iter().chain(self.clock.iter().map(DutchClock::notice)).collect()
     }
 }

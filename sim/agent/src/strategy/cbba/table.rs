@@ -8,6 +8,7 @@ use std::cmp::Ordering;
 
 use huddle_problem::model::ContainerId;
 
+use self::Winner::{Nobody, Receiver, Sender, Third};
 use super::belief::Win;
 
 /// What the receiver does.
@@ -28,85 +29,46 @@ pub fn resolve(
     (receiver, held): (ContainerId, Option<Win>),
     freshness: impl Fn(ContainerId) -> Ordering,
 ) -> Action {
-    let knows_later = |node| freshness(node) == Ordering::Greater;
-    match said {
-        Some(said) if said.node == sender => sender_claims_it(said, receiver, held, knows_later),
-        Some(said) if said.node == receiver => {
-            sender_thinks_receiver_has_it(sender, receiver, held, knows_later)
+    let knows_later = |win: Win| freshness(win.node) == Ordering::Greater;
+    let update_if = |condition| if condition { Action::Update } else { Action::Leave };
+    let named = |belief: Option<Win>| match belief {
+        None => Nobody,
+        Some(win) if win.node == sender => Sender(win),
+        Some(win) if win.node == receiver => Receiver(win),
+        Some(win) => Third(win),
+    };
+    match (named(said), named(held)) {
+        // Rows 1 to 4.
+        (Sender(said), Receiver(held)) => update_if(said.beats(&held)),
+        (Sender(said), Third(held)) => update_if(knows_later(held) || said.beats(&held)),
+        (Sender(_), Sender(_) | Nobody) => Action::Update,
+        // Rows 5 to 8.
+        (Receiver(_), Sender(_)) => Action::Reset,
+        (Receiver(_), Third(held)) if knows_later(held) => Action::Reset,
+        (Receiver(_), _) => Action::Leave,
+        // Rows 9 to 13.
+        (Third(said), Receiver(held)) => update_if(knows_later(said) && said.beats(&held)),
+        (Third(said), Sender(_)) if knows_later(said) => Action::Update,
+        (Third(_), Sender(_)) => Action::Reset,
+        (Third(said), Third(held)) if said.node == held.node => update_if(knows_later(said)),
+        (Third(said), Third(held)) if knows_later(held) && freshness(said.node).is_lt() => Action::Reset,
+        (Third(said), Third(held)) => {
+            update_if(knows_later(held) || (knows_later(said) && said.beats(&held)))
         }
-        Some(said) => sender_thinks_another_has_it(sender, said, (receiver, held), freshness),
-        None => sender_thinks_nobody_has_it(sender, receiver, held, knows_later),
+        (Third(said), Nobody) => update_if(knows_later(said)),
+        // Rows 14 to 17.
+        (Nobody, Sender(_)) => Action::Update,
+        (Nobody, Third(held)) => update_if(knows_later(held)),
+        (Nobody, Receiver(_) | Nobody) => Action::Leave,
     }
 }
 
-/// Rows 1 to 4.
-fn sender_claims_it(
-    said: Win,
-    receiver: ContainerId,
-    held: Option<Win>,
-    knows_later: impl Fn(ContainerId) -> bool,
-) -> Action {
-    match held {
-        None => Action::Update,
-        Some(held) if held.node == said.node => Action::Update,
-        Some(held) if held.node == receiver => update_if(said.beats(&held)),
-        Some(held) => update_if(knows_later(held.node) || said.beats(&held)),
-    }
-}
-
-/// Rows 5 to 8.
-fn sender_thinks_receiver_has_it(
-    sender: ContainerId,
-    receiver: ContainerId,
-    held: Option<Win>,
-    knows_later: impl Fn(ContainerId) -> bool,
-) -> Action {
-    match held {
-        Some(held) if held.node == sender => Action::Reset,
-        Some(held) if held.node != receiver && knows_later(held.node) => Action::Reset,
-        _ => Action::Leave,
-    }
-}
-
-/// Rows 9 to 13.
-fn sender_thinks_another_has_it(
-    sender: ContainerId,
-    said: Win,
-    (receiver, held): (ContainerId, Option<Win>),
-    freshness: impl Fn(ContainerId) -> Ordering,
-) -> Action {
-    let of_said = freshness(said.node);
-    let knows_later = of_said == Ordering::Greater;
-    match held {
-        None => update_if(knows_later),
-        Some(held) if held.node == receiver => update_if(knows_later && said.beats(&held)),
-        Some(held) if held.node == sender && knows_later => Action::Update,
-        Some(held) if held.node == sender => Action::Reset,
-        Some(held) if held.node == said.node => update_if(knows_later),
-        Some(held) => match (of_said, freshness(held.node)) {
-            (Ordering::Less, Ordering::Greater) => Action::Reset,
-            (_, Ordering::Greater) => Action::Update,
-            _ => update_if(knows_later && said.beats(&held)),
-        },
-    }
-}
-
-/// Rows 14 to 17.
-fn sender_thinks_nobody_has_it(
-    sender: ContainerId,
-    receiver: ContainerId,
-    held: Option<Win>,
-    knows_later: impl Fn(ContainerId) -> bool,
-) -> Action {
-    match held {
-        Some(held) if held.node == sender => Action::Update,
-        Some(held) if held.node != receiver => update_if(knows_later(held.node)),
-        _ => Action::Leave,
-    }
-}
-
-fn update_if(condition: bool) -> Action {
-    if condition { Action::Update } else { Action::Leave }
+/// The winner that a belief names.
+enum Winner {
+    Sender(Win),
+    Receiver(Win),
+    Third(Win),
+    Nobody,
 }
 
 #[cfg(test)]

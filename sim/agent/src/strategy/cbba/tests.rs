@@ -2,9 +2,10 @@
 
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{Capacity, ContainerBuilder, Expression, Request, RequestNode, Value};
+use huddle_problem::plan::Nanos;
 
 use super::*;
-use crate::strategy::Timer;
+use crate::strategy::{Input, Strategy, Timer, World};
 
 /// Collects what an agent sends.
 #[derive(Default)]

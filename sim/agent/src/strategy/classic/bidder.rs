@@ -1,118 +1,93 @@
 //! What `classic` and `classic_sync` have in common: a node that learns, bids and claims.
 
 use huddle_problem::event::EventKind;
-use huddle_problem::model::{ContainerId, RequestId};
+use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
-use super::Rules;
-use super::knowledge::{Claim, ClassicBid, Knowledge};
+use super::BiddingRules;
+use super::knowledge::{ClassicBid, ClassicMessage, Knowledge};
 use super::rule::{OwnBids, base_bids, bids};
-use crate::strategy::{Timer, World};
-
-/// The timer of the Dutch clock.
-pub const CLOCK: Timer = Timer(1);
+use crate::strategy::World;
+use crate::strategy::common::ClockTimer;
 
 /// A node and its knowledge.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Bidder {
-    /// The node.
+pub(super) struct Bidder {
     pub node: ContainerId,
-    /// The bids and claims that it knows.
+    pub started: bool,
     pub knowledge: Knowledge,
     base: OwnBids,
-    /// When the timer of the Dutch clock runs out, if one is set.
-    clock_at: Option<Nanos>,
+    clock: ClockTimer,
 }
 
 impl Bidder {
     /// A node that knows only its own base credits.
-    pub fn new(rules: &Rules, node: ContainerId) -> Self {
-        let knowledge = Knowledge::new(rules.instance.request.len());
-        Self { node, knowledge, base: base_bids(&rules.instance, node), clock_at: None }
+    pub fn new(rules: &BiddingRules, node: ContainerId) -> Self {
+        let (knowledge, base) =
+            (Knowledge::new(rules.instance.request.len()), base_bids(&rules.instance, node));
+        Self { node, started: false, knowledge, base, clock: ClockTimer::default() }
     }
 
-    /// Learns the bids and claims of a neighbour, then bids and claims again.
-    pub fn learn<M, W: World<M>>(
+    /// Makes the first bids, unless the node has started.
+    pub fn start<M>(&mut self, rules: &BiddingRules, now: Nanos, world: &mut impl World<M>) {
+        if !std::mem::replace(&mut self.started, true) {
+            world.note(EventKind::Started);
+            self.act(rules, None, now, world);
+        }
+    }
+
+    /// Learns the bids and claims of a neighbour's message, if there is one. Then computes its bids again, and claims what
+    /// they win.
+    pub fn act<M>(
         &mut self,
-        rules: &Rules,
-        neighbour: usize,
-        said: (&[ClassicBid], &[Option<Claim>]),
+        rules: &BiddingRules,
+        heard: Option<(usize, &ClassicMessage)>,
         now: Nanos,
-        world: &mut W,
+        world: &mut impl World<M>,
     ) {
-        let (bids, claims) = said;
-        let before = self.knowledge.claims().to_vec();
-        for bid in bids.iter().filter(|bid| bid.node != self.node) {
-            self.knowledge.learn(*bid, Some(neighbour));
+        let before = self.knowledge.holders().collect_vec();
+        if let Some((neighbour, message)) = heard {
+            let of_others = message.bids.iter().filter(|bid| bid.node != self.node);
+            of_others.for_each(|bid| self.knowledge.learn(*bid, Some(neighbour)));
+            message.claims.iter().flatten().for_each(|claim| self.knowledge.consider(*claim));
         }
-        self.knowledge.delete_stale_claims();
-        for (request, claim) in claims.iter().enumerate() {
-            if let Some(claim) = claim {
-                self.knowledge.consider(RequestId::at(request), *claim);
+        self.bid_and_claim(rules, now, world);
+        for ((request, before), claim) in rules.instance.request.ids().zip(before).zip(&self.knowledge.claims)
+        {
+            let (holder, credits) = (claim.map(|claim| claim.node), claim.and_then(|claim| claim.credits));
+            if holder != before {
+                world.note(EventKind::Assigned { request, holder, credits: credits.unwrap_or_default() });
             }
         }
-        self.bid_and_claim(rules, now, world);
-        self.note_claims(&before, world);
     }
 
-    /// Computes its bids again and claims what they win.
-    pub fn act<M, W: World<M>>(&mut self, rules: &Rules, now: Nanos, world: &mut W) {
-        let before = self.knowledge.claims().to_vec();
-        self.bid_and_claim(rules, now, world);
-        self.note_claims(&before, world);
-    }
-
-    fn bid_and_claim<M, W: World<M>>(&mut self, rules: &Rules, now: Nanos, world: &mut W) {
-        let mut wanted = bids(&rules.instance, rules.boosts, self.node, &self.base, &self.knowledge);
+    fn bid_and_claim<M>(&mut self, rules: &BiddingRules, now: Nanos, world: &mut impl World<M>) {
+        let mut wanted = bids(rules, self.node, &self.base, &self.knowledge);
         if let Some(clock) = &rules.clock {
-            let next = wanted.values().map(|credits| clock.reaches(*credits)).filter(|at| *at > now).min();
-            wanted.retain(|_, credits| clock.reaches(*credits) <= now);
-            if let Some(next) = next {
-                let is_set = self.clock_at.is_some_and(|at| at > now && at <= next);
-                if !is_set {
-                    self.clock_at = Some(next);
-                    world.wake_after(next - now, CLOCK);
-                }
+            if let Some(next) =
+                wanted.values().map(|credits| clock.reaches(*credits)).filter(|at| *at > now).min()
+            {
+                self.clock.set(next, now, world);
             }
+            wanted.retain(|_, credits| clock.reaches(*credits) <= now);
         }
         for request in rules.instance.request.ids() {
-            self.change_bid(request, wanted.get(&request).copied(), world);
-        }
-        self.knowledge.delete_stale_claims();
-        for (request, credits) in wanted {
-            if let Some(bid) = self.knowledge.newest((self.node, request)) {
-                let claim = Claim { node: self.node, version: bid.version, credits };
-                self.knowledge.consider(request, claim);
+            let (node, credits) = (self.node, wanted.get(&request).copied());
+            let withdrawn = ClassicBid { node, request, version: 0, credits: None };
+            let mut bid = self.knowledge.newest((node, request)).unwrap_or(withdrawn);
+            if bid.credits != credits {
+                let version = bid.version + 1;
+                bid = ClassicBid { node, request, version, credits };
+                self.knowledge.learn(bid, None);
+                world.note(match credits {
+                    Some(credits) => EventKind::Bid { request, credits, version },
+                    None => EventKind::BidWithdrawn { request, version },
+                });
             }
-        }
-    }
-
-    /// Replaces the node's bid on a request node if it differs.
-    fn change_bid<M, W: World<M>>(
-        &mut self,
-        request: RequestId,
-        credits: Option<huddle_problem::model::Credits>,
-        world: &mut W,
-    ) {
-        let known = self.knowledge.newest((self.node, request));
-        if known.and_then(|bid| bid.credits) == credits {
-            return;
-        }
-        let version = known.map_or(1, |bid| bid.version + 1);
-        self.knowledge.learn(ClassicBid { node: self.node, request, version, credits }, None);
-        world.note(match credits {
-            Some(credits) => EventKind::Bid { request, credits, version },
-            None => EventKind::BidWithdrawn { request, version },
-        });
-    }
-
-    fn note_claims<M, W: World<M>>(&self, before: &[Option<Claim>], world: &mut W) {
-        for (request, (before, after)) in before.iter().zip(self.knowledge.claims()).enumerate() {
-            let holder = after.map(|claim| claim.node);
-            if before.map(|claim| claim.node) != holder {
-                let credits = after.map_or_else(Default::default, |claim| claim.credits);
-                world.note(EventKind::Assigned { request: RequestId::at(request), holder, credits });
+            if credits.is_some() {
+                self.knowledge.consider(bid);
             }
         }
     }

@@ -1,97 +1,80 @@
 //! `classic` as an asynchronous agent. New bids are flooded; claims are exchanged until both ends of a link agree.
 
-mod describe;
-
 use std::sync::Arc;
 
-use huddle_problem::event::Topic;
 use huddle_problem::model::{ContainerId, Instance, Stitching};
-use huddle_problem::plan::{Bidding, Nanos, Start};
+use huddle_problem::parameter::StrategySpec;
+use huddle_problem::plan::{Bidding, Nanos};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
-use super::Rules;
-use super::bidder::{Bidder, CLOCK};
-use super::knowledge::{Claim, ClassicBid, topic, wire_bytes};
-use super::recurrence::Recurrence;
-use crate::Description;
-use crate::link::{Link, Stamp};
-use crate::strategy::{Decision, Footprint, Input, Insight, Speed, Strategy, Timer, World};
+use super::BiddingRules;
+use super::bidder::Bidder;
+use super::knowledge::{Claims, ClassicMessage, fingerprint_of};
+use crate::link::Link;
+use crate::strategy::common::{CLOCK, FLUSH, GossipSettings, view_fingerprint};
+use crate::strategy::{Decision, Footprint, Input, Speed, Strategy, World};
 
 /// The `classic` strategy for one problem.
 #[derive(Debug)]
 pub struct Classic {
-    rules: Rules,
-    gossip_interval: Nanos,
-    wakes_others: bool,
+    pub(super) rules: BiddingRules,
+    gossip: GossipSettings,
 }
-
-/// A message to a neighbour: the bids that it may not know, and all claims.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct ClassicMessage {
-    bids: Arc<[ClassicBid]>,
-    claims: Arc<[Option<Claim>]>,
-    stamp: Stamp,
-}
-
-/// The timer that ends a gossip interval.
-const FLUSH: Timer = Timer(0);
 
 /// The state of one node under `classic`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ClassicAgent {
-    bidder: Bidder,
-    links: Vec<Link>,
-    /// By neighbour, the [`Knowledge::last_learned`] up to which all bids were sent to it.
-    told_bids: Vec<u64>,
-    /// By neighbour, the claims last sent to it, and those last received from it.
-    told_claims: Vec<Arc<[Option<Claim>]>>,
-    heard_claims: Vec<Arc<[Option<Claim>]>>,
-    started: bool,
-    flush_pending: bool,
+    pub(super) bidder: Bidder,
+    /// By neighbour.
+    pub(super) exchanges: Vec<Exchange>,
+    pub(super) flush_pending: bool,
+}
+
+/// What a node and one neighbour have told each other.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Exchange {
+    pub link: Link,
+    /// All bids that were learned up to this time were sent.
+    pub told_bids: u64,
+    /// The claims last sent, and those last received.
+    pub told_claims: Arc<Claims>,
+    pub heard_claims: Arc<Claims>,
 }
 
 impl Classic {
-    /// The strategy for a problem, with the parameters of `bidding` or their defaults.
-    pub fn new(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
-        Self {
-            rules: Rules::new(instance, bidding),
-            gossip_interval: bidding.gossip_interval,
-            wakes_others: matches!(bidding.start, Start::Nodes(_)),
-        }
+    /// Name, parameters and their limits.
+    pub fn spec() -> StrategySpec {
+        let summary = "the published bidding rule in an asynchronous network; it may never settle, and its \
+                       memory grows with the container";
+        super::spec("classic", summary)
     }
 
-    fn request_flush<W: World<ClassicMessage>>(&self, agent: &mut ClassicAgent, world: &mut W) {
-        if self.gossip_interval == 0 {
-            agent.flush(world);
-        } else if !agent.flush_pending
-            && (0..agent.links.len()).any(|neighbour| agent.has_news_for(neighbour))
-        {
-            agent.flush_pending = true;
-            world.wake_after(self.gossip_interval, FLUSH);
-        }
+    /// The strategy for a problem, with the parameters of `bidding` or their defaults.
+    pub fn new(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
+        Self { rules: BiddingRules::new(instance, bidding), gossip: GossipSettings::new(bidding) }
     }
 }
 
 impl ClassicAgent {
-    fn has_news_for(&self, neighbour: usize) -> bool {
+    /// The neighbours that may lack bids or have other claims.
+    pub(super) fn restless_links(&self) -> impl Iterator<Item = usize> {
         let knowledge = &self.bidder.knowledge;
-        self.links[neighbour].is_restless(knowledge.claims_fingerprint())
-            || knowledge.news_for(neighbour, self.told_bids[neighbour]).next().is_some()
+        let fingerprint = fingerprint_of(&knowledge.claims);
+        self.exchanges.iter().enumerate().positions(move |(neighbour, Exchange { link, told_bids, .. })| {
+            link.is_restless(fingerprint) || knowledge.news_for(neighbour, *told_bids).next().is_some()
+        })
     }
 
-    fn flush<W: World<ClassicMessage>>(&mut self, world: &mut W) {
+    fn flush(&mut self, world: &mut impl World<ClassicMessage>) {
+        self.flush_pending = false;
         let knowledge = &self.bidder.knowledge;
-        let fingerprint = knowledge.claims_fingerprint();
-        let claims: Arc<[Option<Claim>]> = Arc::from(knowledge.claims());
-        for neighbour in 0..self.links.len() {
-            if !self.has_news_for(neighbour) {
-                continue;
-            }
-            let knowledge = &self.bidder.knowledge;
-            let bids = knowledge.news_for(neighbour, self.told_bids[neighbour]).collect();
-            self.told_bids[neighbour] = knowledge.last_learned();
-            self.told_claims[neighbour] = Arc::clone(&claims);
-            let stamp = self.links[neighbour].tell(fingerprint);
+        let (claims, fingerprint) = (Arc::from(&*knowledge.claims), fingerprint_of(&knowledge.claims));
+        for neighbour in self.restless_links().collect_vec() {
+            let exchange = &mut self.exchanges[neighbour];
+            let bids = knowledge.news_for(neighbour, exchange.told_bids).collect();
+            (exchange.told_bids, exchange.told_claims) = (knowledge.learned, Arc::clone(&claims));
+            let stamp = exchange.link.tell(fingerprint);
             world.send(neighbour, ClassicMessage { bids, claims: Arc::clone(&claims), stamp });
         }
     }
@@ -104,19 +87,11 @@ impl Strategy for Classic {
 
     fn agent(&self, node: ContainerId, _incarnation: u16) -> ClassicAgent {
         let bidder = Bidder::new(&self.rules, node);
-        let nothing = bidder.knowledge.claims_fingerprint();
-        let neighbours = self.rules.instance.container.neighbours(node).len();
-        let link = Link::new((!self.wakes_others).then_some(nothing), nothing);
-        let no_claims: Arc<[Option<Claim>]> = Arc::from(bidder.knowledge.claims());
-        ClassicAgent {
-            bidder,
-            links: vec![link; neighbours],
-            told_bids: vec![0; neighbours],
-            told_claims: vec![Arc::clone(&no_claims); neighbours],
-            heard_claims: vec![no_claims; neighbours],
-            started: false,
-            flush_pending: false,
-        }
+        let none: Arc<Claims> = Arc::from(&*bidder.knowledge.claims);
+        let link = self.gossip.link(fingerprint_of(&none));
+        let exchange = Exchange { link, told_bids: 0, told_claims: Arc::clone(&none), heard_claims: none };
+        let exchanges = vec![exchange; self.rules.instance.container.neighbours(node).len()];
+        ClassicAgent { bidder, exchanges, flush_pending: false }
     }
 
     fn step<W: World<ClassicMessage>>(
@@ -126,117 +101,48 @@ impl Strategy for Classic {
         now: Nanos,
         world: &mut W,
     ) {
-        if !agent.started && !matches!(input, Input::Timer(_)) {
-            agent.started = true;
-            world.note(huddle_problem::event::EventKind::Started);
-            agent.bidder.act(&self.rules, now, world);
+        if !matches!(input, Input::Timer(_)) {
+            agent.bidder.start(&self.rules, now, world);
         }
         match input {
             Input::Start | Input::Disturbed(_) => {}
             Input::Message { neighbour, message } => {
-                agent.bidder.learn(&self.rules, neighbour, (&message.bids, &message.claims), now, world);
-                let fingerprint = agent.bidder.knowledge.claims_fingerprint();
-                if agent.links[neighbour].is_news(message.stamp) {
-                    agent.heard_claims[neighbour] = Arc::clone(&message.claims);
+                agent.bidder.act(&self.rules, Some((neighbour, &message)), now, world);
+                let exchange = &mut agent.exchanges[neighbour];
+                if exchange.link.is_news(message.stamp) {
+                    exchange.heard_claims = message.claims;
                 }
-                agent.links[neighbour].hear(message.stamp, fingerprint);
+                exchange.link.hear(message.stamp, fingerprint_of(&agent.bidder.knowledge.claims));
             }
-            Input::Timer(CLOCK) => agent.bidder.act(&self.rules, now, world),
-            Input::Timer(_) => {
-                agent.flush_pending = false;
-                agent.flush(world);
-            }
+            Input::Timer(CLOCK) => agent.bidder.act(&self.rules, None, now, world),
+            Input::Timer(_) => agent.flush(world),
         }
-        self.request_flush(agent, world);
+        if self.gossip.interval == 0 {
+            agent.flush(world);
+        } else if !agent.flush_pending && agent.restless_links().next().is_some() {
+            agent.flush_pending = true;
+            world.wake_after(self.gossip.interval, FLUSH);
+        }
     }
 
     fn fingerprint(&self, agent: &ClassicAgent) -> u64 {
-        agent.bidder.knowledge.view_fingerprint()
+        view_fingerprint(agent.bidder.knowledge.holders())
     }
 
     fn snapshot(&self, agent: &ClassicAgent) -> Stitching {
-        agent.bidder.knowledge.view()
+        agent.bidder.knowledge.holders().collect_vec().into()
     }
 
     fn decide(&self, view: &Stitching) -> Decision {
-        Decision { stitching: view.clone(), budget_exhausted: false, steps: 0 }
+        Decision::of(view.clone())
     }
 
     fn wire_bytes(&self, message: &ClassicMessage) -> u32 {
-        wire_bytes(&message.bids, &message.claims)
+        message.wire_bytes()
     }
 
     fn footprint(&self, agent: &ClassicAgent) -> Footprint {
         agent.bidder.knowledge.footprint()
-    }
-}
-
-impl Insight for Classic {
-    fn notes_assignments(&self) -> bool {
-        true
-    }
-
-    fn recurrence(
-        &self,
-        agents: &[&ClassicAgent],
-        messages: &[(ContainerId, usize, &ClassicMessage)],
-    ) -> Option<u64> {
-        let mut recurrence = Recurrence::new(
-            agents.iter().map(|agent| &agent.bidder),
-            messages.iter().map(|(_, _, message)| &message.bids),
-        );
-        for agent in agents {
-            recurrence.enter_bidder(&agent.bidder);
-            recurrence.enter_word(u64::from(agent.flush_pending));
-            for neighbour in 0..agent.links.len() {
-                recurrence.enter_word(u64::from(agent.has_news_for(neighbour)));
-            }
-        }
-        for (receiver, neighbour, message) in messages {
-            recurrence.enter_word(u64::from(receiver.0) << 32 | *neighbour as u64);
-            recurrence.enter_bids(message.bids.iter().copied());
-            recurrence.enter_claims(&message.claims);
-        }
-        Some(recurrence.finish())
-    }
-
-    /// This does not work with a Dutch clock, because a node's bids then depend on the time.
-    fn describe(&self, node: ContainerId, agent: &ClassicAgent, state: &mut Description) -> bool {
-        agent.describe(&self.rules.instance, node, state);
-        self.rules.clock.is_none()
-    }
-
-    fn describe_message(
-        &self,
-        (node, receiver): (ContainerId, &ClassicAgent),
-        neighbour: usize,
-        message: &ClassicMessage,
-        state: &mut Description,
-    ) {
-        let sender = self.rules.instance.container.neighbours(node)[neighbour];
-        receiver.describe_message((node, sender), neighbour, message, state);
-    }
-
-    fn describe_content(
-        &self,
-        way: (ContainerId, ContainerId),
-        message: &ClassicMessage,
-        state: &mut Description,
-    ) -> bool {
-        message.describe(way, state);
-        true
-    }
-
-    fn topic(&self, message: &ClassicMessage) -> Topic {
-        topic(&message.bids, &message.claims)
-    }
-
-    fn summarise(&self, message: &ClassicMessage) -> String {
-        message.tell(&self.rules.instance)
-    }
-
-    fn notices(&self) -> Vec<String> {
-        self.rules.notices()
     }
 }
 

@@ -6,12 +6,13 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use huddle_problem::model::{
-    Composition, CompositionCondition, ContainerId, Credits, Enforce, Instance, RequestId, Value,
-};
+use huddle_problem::model::{Composition, ContainerId, Credits, Instance, RequestId, Value};
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
+use super::BiddingRules;
 use super::knowledge::Knowledge;
+use crate::strategy::common::is_basic;
 
 /// A factor on credits, in millionths.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -31,15 +32,6 @@ impl Boost {
     }
 }
 
-/// The two boosts of the rule.
-#[derive(Clone, Copy, Debug)]
-pub struct Boosts {
-    /// If an assignment of another node helps.
-    pub assigned: Boost,
-    /// If a bid of another node helps.
-    pub bid: Boost,
-}
-
 /// The bids of a node.
 pub type OwnBids = BTreeMap<RequestId, Credits>;
 
@@ -50,201 +42,142 @@ pub fn base_bids(instance: &Instance, node: ContainerId) -> OwnBids {
 }
 
 /// Computes the bids of a node.
-pub fn bids(
-    instance: &Instance,
-    boosts: Boosts,
+pub(super) fn bids(
+    rules: &BiddingRules,
     node: ContainerId,
     base: &OwnBids,
     knowledge: &Knowledge,
 ) -> OwnBids {
-    let mut rule = Rule { instance, boosts, node, knowledge, bids: base.clone() };
-    for (_, condition) in instance.composition_conditions().filter(|(_, condition)| is_known(condition)) {
-        let members = &condition.nodes;
-        match &condition.composition {
-            Composition::Same => rule.same(members),
-            Composition::Diff => rule.diff(members),
-            Composition::Share(attribute) => rule.share(members, attribute),
-            Composition::Nshare(attribute) => rule.nshare(members, attribute),
-            _ => {}
+    let (instance, mut draft) = (&rules.instance, DraftBids { rules, node, knowledge, bids: base.clone() });
+    let conditions = || instance.composition_conditions().map(|(_, it)| it).filter(|it| is_basic(it));
+    for condition in conditions() {
+        let (composition, members) = (&condition.composition, &condition.nodes);
+        let value = composition.attribute().and_then(|name| instance.container.attribute(node, name));
+        match (composition, value) {
+            (Composition::Same, _) if has_all(&draft.bids, members) => {
+                draft.boost(members, rules.assigned_boost)
+            }
+            (Composition::Diff, _) => draft.diff(members),
+            (Composition::Share(attribute), Some(value)) => draft.share(members, attribute, value),
+            (Composition::Nshare(attribute), Some(value)) => draft.nshare(members, attribute, value),
+            _ => draft.drop(members),
         }
     }
-    rule.limit_to_room();
-    rule.bids
+    if !instance.resources.is_empty() || instance.slots(node).is_some() {
+        draft.limit_to_room();
+        // A `same` that lost one bid loses all.
+        let same = || conditions().filter(|it| it.composition == Composition::Same).map(|it| &it.nodes);
+        while let Some(members) =
+            same().find(|all| !all.iter().map(|it| draft.bids.contains_key(it)).all_equal())
+        {
+            draft.drop(members);
+        }
+    }
+    draft.bids
 }
 
-/// Whether the published rule has this condition.
-pub fn is_known(condition: &CompositionCondition) -> bool {
-    use Composition::{Diff, Nshare, Same, Share};
-    condition.enforce == Enforce::Hard && matches!(condition.composition, Same | Diff | Share(_) | Nshare(_))
+fn has_all(bids: &OwnBids, members: &[RequestId]) -> bool {
+    members.iter().all(|member| bids.contains_key(member))
 }
 
-struct Rule<'a> {
-    instance: &'a Instance,
-    boosts: Boosts,
+/// The bids of a node while conditions change them.
+struct DraftBids<'a> {
+    rules: &'a BiddingRules,
     node: ContainerId,
     knowledge: &'a Knowledge,
     bids: OwnBids,
 }
 
-impl Rule<'_> {
-    fn same(&mut self, members: &[RequestId]) {
-        if members.iter().all(|member| self.bids.contains_key(member)) {
-            self.boost(members, self.boosts.assigned);
-        } else {
-            self.drop(members);
-        }
-    }
-
+impl DraftBids<'_> {
     fn diff(&mut self, members: &[RequestId]) {
         for member in members {
             let others = || members.iter().filter(|other| *other != member);
             if others().all(|other| self.other_holder(*other).is_some()) {
-                self.boost(&[*member], self.boosts.assigned);
-            } else if others().all(|other| self.has_other_bidder(*other)) {
-                self.boost(&[*member], self.boosts.bid);
+                self.boost(&[*member], self.rules.assigned_boost);
+            } else if others().all(|other| self.bids_of_others().any(|(_, request, _)| request == *other)) {
+                self.boost(&[*member], self.rules.bid_boost);
             }
         }
-        let bidding = members.iter().filter_map(|member| Some((*member, *self.bids.get(member)?)));
         // Of equal bids, the one on the member listed first stays.
-        let highest = bidding.reduce(|best, next| if next.1 > best.1 { next } else { best });
-        if let Some((kept, _)) = highest {
-            self.bids.retain(|request, _| *request == kept || !members.contains(request));
-        }
+        let highest = members.iter().min_by_key(|member| Reverse(self.bids.get(member)));
+        self.bids.retain(|request, _| Some(request) == highest || !members.contains(request));
     }
 
-    fn share(&mut self, members: &[RequestId], attribute: &str) {
-        let Some(value) = self.instance.container.attribute(self.node, attribute) else {
-            return self.drop(members);
+    /// A *group* is the best known bid on each member, the node's own included, by nodes with one value of the attribute.
+    fn share(&mut self, members: &[RequestId], attribute: &str, value: &Value) {
+        let raise = |group: &mut OwnBids, request, credits: Credits| {
+            group.entry(request).and_modify(|best| *best = credits.max(*best)).or_insert(credits);
         };
-        let mut groups = self.groups(members, attribute);
-        if groups.get(value).is_some_and(|group| group.is_complete(members)) {
-            self.boost(members, self.boosts.assigned);
-            let own = members.iter().filter_map(|member| Some((*member, *self.bids.get(member)?)));
-            let group = groups.entry(value.clone()).or_default();
-            own.for_each(|(member, credits)| group.raise(member, credits));
+        let mut groups: FxHashMap<&Value, OwnBids> = FxHashMap::default();
+        let own = self.bids.iter().map(|(request, credits)| (self.node, *request, *credits));
+        for (bidder, request, credits) in
+            self.bids_of_others().chain(own).filter(|bid| members.contains(&bid.1))
+        {
+            if let Some(value) = self.rules.instance.container.attribute(bidder, attribute) {
+                raise(groups.entry(value).or_default(), request, credits);
+            }
         }
-        let worth = |group: &Group| group.best.values().copied().sum::<Credits>();
-        let complete = groups.iter().filter(|(_, group)| group.is_complete(members));
-        let others = complete.filter(|(other, _)| *other != value).map(|(_, group)| worth(group)).max();
-        let own = groups.get(value).filter(|group| group.is_complete(members)).map(worth);
-        if others.is_some() && others > own && own.is_some() {
+        groups.retain(|_, group| has_all(group, members));
+        let Some(mut own) = groups.remove(value) else { return };
+        self.boost(members, self.rules.assigned_boost);
+        for (member, credits) in self.bids.iter().filter(|(request, _)| members.contains(request)) {
+            raise(&mut own, *member, *credits);
+        }
+        let worth = |group: &OwnBids| group.values().copied().sum::<Credits>();
+        if groups.values().any(|other| worth(other) > worth(&own)) {
             self.drop(members);
         }
     }
 
-    fn nshare(&mut self, members: &[RequestId], attribute: &str) {
-        let Some(value) = self.instance.container.attribute(self.node, attribute) else {
-            return self.drop(members);
-        };
-        let elsewhere = |member: &RequestId| {
-            let holder = self.other_holder(*member)?;
-            let other = self.instance.container.attribute(holder, attribute)?;
-            (other != value).then_some(*member)
-        };
-        let assigned: Vec<RequestId> = members.iter().filter_map(elsewhere).collect();
-        for member in members {
-            if assigned.iter().any(|other| other != member) {
-                self.boost(&[*member], self.boosts.assigned);
-            }
+    fn nshare(&mut self, members: &[RequestId], attribute: &str, value: &Value) {
+        let value_of =
+            |member| self.rules.instance.container.attribute(self.other_holder(member)?, attribute);
+        let elsewhere =
+            members.iter().filter(|member| value_of(**member).is_some_and(|other| other != value));
+        let elsewhere = elsewhere.collect_vec();
+        for member in members.iter().filter(|member| elsewhere.iter().any(|other| other != member)) {
+            self.boost(&[*member], self.rules.assigned_boost);
         }
     }
 
     /// Limits the bids to the node's room. Of the bids that win as far as the node knows, it keeps the best that it has
     /// room for; of equal ones, those on earlier request nodes. Of the other bids it keeps those for which there is room
-    /// beside all better ones of these. Then it drops the remaining bids of each `same` that lost one.
+    /// beside all better ones of these.
     fn limit_to_room(&mut self) {
-        if self.instance.resources.is_empty() && self.instance.slots(self.node).is_none() {
-            return;
-        }
-        let mut best: Vec<(RequestId, Credits)> =
-            self.bids.iter().map(|(r, credits)| (*r, *credits)).collect();
-        best.sort_by_key(|(request, credits)| (Reverse(*credits), *request));
-        let (room, mut held) = (self.instance.room(self.node), Vec::new());
-        for (request, credits) in best {
-            held.push(self.instance.demand(request));
-            let fits = room.holds(held.iter());
-            if !fits {
+        let (instance, node) = (&self.rules.instance, self.node);
+        let (room, mut held) = (instance.room(node), Vec::new());
+        for (request, credits) in
+            self.bids.clone().into_iter().sorted_by_key(|(_, credits)| Reverse(*credits))
+        {
+            let (demand, claim) = (instance.demand(request), self.knowledge.claims[request.index()]);
+            if !room.holds(held.iter().chain([&demand])) {
                 self.bids.remove(&request);
-            }
-            if !fits || !self.wins(request, credits) {
-                held.pop();
-            }
-        }
-        while self.drop_incomplete_same() {}
-    }
-
-    /// Whether a bid of this node beats the known claim.
-    fn wins(&self, request: RequestId, credits: Credits) -> bool {
-        let claim = self.knowledge.claims()[request.index()];
-        claim.is_none_or(|claim| claim.node == self.node || (credits, Reverse(self.node)) > claim.strength())
-    }
-
-    /// Drops the bids on a `same` of which some members have none. Returns whether it dropped any.
-    fn drop_incomplete_same(&mut self) -> bool {
-        let before = self.bids.len();
-        for (_, condition) in
-            self.instance.composition_conditions().filter(|(_, condition)| is_known(condition))
-        {
-            let members = &condition.nodes;
-            let has_bids_on_all = members.iter().all(|member| self.bids.contains_key(member));
-            if condition.composition == Composition::Same && !has_bids_on_all {
-                self.drop(members);
+            } else if claim
+                .is_none_or(|claim| claim.node == node || (Some(credits), Reverse(node)) > claim.strength())
+            {
+                held.push(demand);
             }
         }
-        self.bids.len() < before
-    }
-
-    /// The best known bids on the members, the node's own included, by value of an attribute.
-    fn groups(&self, members: &[RequestId], attribute: &str) -> FxHashMap<Value, Group> {
-        let mut groups: FxHashMap<Value, Group> = FxHashMap::default();
-        let others = self.knowledge.standing().filter(|(bidder, _, _)| *bidder != self.node);
-        let own = self.bids.iter().map(|(request, credits)| (self.node, *request, *credits));
-        for (bidder, request, credits) in
-            others.chain(own).filter(|(_, request, _)| members.contains(request))
-        {
-            if let Some(value) = self.instance.container.attribute(bidder, attribute) {
-                groups.entry(value.clone()).or_default().raise(request, credits);
-            }
-        }
-        groups
     }
 
     /// The node that holds a request node, as far as known, if it is another one.
     fn other_holder(&self, request: RequestId) -> Option<ContainerId> {
-        let claim = self.knowledge.claims()[request.index()]?;
-        (claim.node != self.node).then_some(claim.node)
+        self.knowledge.claims[request.index()].map(|claim| claim.node).filter(|holder| *holder != self.node)
     }
 
-    fn has_other_bidder(&self, request: RequestId) -> bool {
-        self.knowledge.standing().any(|(bidder, wanted, _)| bidder != self.node && wanted == request)
+    /// The bids of other nodes that are not withdrawn.
+    fn bids_of_others(&self) -> impl Iterator<Item = (ContainerId, RequestId, Credits)> {
+        let bids = self.knowledge.bids().filter(|bid| bid.node != self.node);
+        bids.filter_map(|bid| Some((bid.node, bid.request, bid.credits?)))
     }
 
     fn boost(&mut self, members: &[RequestId], boost: Boost) {
         for member in members {
-            if let Some(credits) = self.bids.get_mut(member) {
-                *credits = boost.of(*credits);
-            }
+            self.bids.entry(*member).and_modify(|credits| *credits = boost.of(*credits));
         }
     }
 
     fn drop(&mut self, members: &[RequestId]) {
         self.bids.retain(|request, _| !members.contains(request));
-    }
-}
-
-/// The best known bid on each member, by nodes with one value of an attribute.
-#[derive(Debug, Default)]
-struct Group {
-    best: BTreeMap<RequestId, Credits>,
-}
-
-impl Group {
-    fn raise(&mut self, request: RequestId, credits: Credits) {
-        let best = self.best.entry(request).or_insert(credits);
-        *best = credits.max(*best);
-    }
-
-    fn is_complete(&self, members: &[RequestId]) -> bool {
-        members.iter().all(|member| self.best.contains_key(member))
     }
 }

@@ -6,32 +6,34 @@
 
 use std::sync::Arc;
 
-use huddle_problem::event::{EventKind, Topic};
+use huddle_problem::event::Topic;
 use huddle_problem::model::{ContainerId, Instance, Stitching};
+use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec};
 use huddle_problem::plan::{Bidding, Nanos, Start};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
-use super::Rules;
-use super::bidder::{Bidder, CLOCK};
-use super::knowledge::{Claim, ClassicBid, topic, wire_bytes};
-use super::recurrence::Recurrence;
-use crate::link::{Link, Stamp};
+use super::BiddingRules;
+use super::bidder::Bidder;
+use super::insight::recurrence;
+use super::knowledge::ClassicMessage;
+use crate::link::Link;
+use crate::strategy::common::{CLOCK, view_fingerprint};
 use crate::strategy::{Decision, Footprint, Input, Insight, Speed, Strategy, World};
 
 /// The `classic_sync` strategy for one problem.
 #[derive(Debug)]
 pub struct ClassicSync {
-    rules: Rules,
-    /// By part of the container.
-    start_of_part: Vec<ContainerId>,
+    rules: BiddingRules,
+    /// The start node of each connected component, ascending.
+    starts: Vec<ContainerId>,
 }
 
 /// The walker on its way to the next node.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct WalkMessage {
-    bids: Arc<[ClassicBid]>,
-    claims: Arc<[Option<Claim>]>,
-    stamp: Stamp,
+    /// All that the sender knows.
+    content: ClassicMessage,
     /// Whether it returns from a visit instead of beginning one.
     returns: bool,
 }
@@ -41,67 +43,60 @@ pub struct WalkMessage {
 pub struct Walker {
     bidder: Bidder,
     links: Vec<Link>,
-    started: bool,
     /// The neighbours from which unfinished visits came, the latest last; `None` for the start of the walk.
     visits: Vec<Option<usize>>,
 }
 
 impl ClassicSync {
+    /// Name, parameters and their limits.
+    pub fn spec() -> StrategySpec {
+        let mut spec =
+            super::spec("classic_sync", "the published bidding rule as one synchronous depth-first walk");
+        let summary =
+            "the start node of the walk; by default, and in other parts, the first node of the part";
+        spec.parameters.push(ParameterSpec {
+            name: "start",
+            summary,
+            kind: ParameterKind::ContainerNode,
+            default: None,
+        });
+        spec
+    }
+
     /// The strategy for a problem, with the parameters of `bidding` or their defaults.
     pub fn new(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
         let named =
             bidding.parameters.get("start").and_then(|name| instance.container.find(&name.to_string()));
-        let parts = instance.container.parts().iter();
-        let start_of_part = parts
-            .map(|part| {
-                // The walk can only begin at a node that starts by itself.
-                let starting = |node: &ContainerId| match &bidding.start {
-                    Start::All(_) => true,
-                    Start::Nodes(listed) => listed.contains(node),
-                };
-                let named = named.filter(|node| part.contains(node) && starting(node));
-                named.or_else(|| part.iter().copied().find(starting)).unwrap_or(part[0])
-            })
-            .collect();
-        Self { rules: Rules::new(instance, bidding), start_of_part }
-    }
-
-    fn starts_at(&self, node: ContainerId) -> bool {
-        self.rules.instance.container.part_of(node).is_some_and(|part| self.start_of_part[part] == node)
-    }
-
-    fn wake<W: World<WalkMessage>>(&self, agent: &mut Walker, now: Nanos, world: &mut W) {
-        if !agent.started {
-            agent.started = true;
-            world.note(EventKind::Started);
-            agent.bidder.act(&self.rules, now, world);
-        }
+        // The walk can only begin at a node that starts by itself.
+        let can_begin = |node: &&ContainerId| match &bidding.start {
+            Start::All(_) => true,
+            Start::Nodes(listed) => listed.contains(node),
+        };
+        let starts = instance.container.parts().iter().map(|nodes| {
+            let named = named.iter().filter(|node| nodes.contains(node));
+            named.chain(nodes).find(can_begin).copied().unwrap_or(nodes[0])
+        });
+        Self { rules: BiddingRules::new(instance, bidding), starts: starts.sorted().collect() }
     }
 }
 
 impl Walker {
-    /// Continues the latest visit: on to the next neighbour that may know less, or back.
-    fn continue_walk<W: World<WalkMessage>>(&mut self, world: &mut W) {
-        let Some(came_from) = self.visits.last().copied() else { return };
+    /// The neighbours that may know less.
+    fn restless_links(&self) -> impl Iterator<Item = usize> {
         let fingerprint = self.bidder.knowledge.fingerprint();
-        let next = (0..self.links.len()).find(|neighbour| {
-            Some(*neighbour) != came_from && self.links[*neighbour].is_restless(fingerprint)
-        });
-        if let Some(neighbour) = next {
-            self.send(neighbour, false, world);
-            return;
-        }
-        self.visits.pop();
-        if let Some(neighbour) = came_from {
-            self.send(neighbour, true, world);
-        }
+        self.links.iter().positions(move |link| link.is_restless(fingerprint))
     }
 
-    fn send<W: World<WalkMessage>>(&mut self, neighbour: usize, returns: bool, world: &mut W) {
+    /// Continues the latest visit: on to the next neighbour that may know less, or back.
+    fn continue_walk(&mut self, world: &mut impl World<WalkMessage>) {
+        let Some(came_from) = self.visits.last().copied() else { return };
+        let next = self.restless_links().find(|neighbour| Some(*neighbour) != came_from);
+        let Some(neighbour) = next.or_else(|| self.visits.pop().flatten()) else { return };
         let knowledge = &self.bidder.knowledge;
         let stamp = self.links[neighbour].tell(knowledge.fingerprint());
-        let (bids, claims) = (knowledge.bids().collect(), Arc::from(knowledge.claims()));
-        world.send(neighbour, WalkMessage { bids, claims, stamp, returns });
+        let content =
+            ClassicMessage { bids: knowledge.bids().collect(), claims: Arc::from(&*knowledge.claims), stamp };
+        world.send(neighbour, WalkMessage { content, returns: next.is_none() });
     }
 }
 
@@ -113,8 +108,8 @@ impl Strategy for ClassicSync {
     fn agent(&self, node: ContainerId, _incarnation: u16) -> Walker {
         let bidder = Bidder::new(&self.rules, node);
         let neighbours = self.rules.instance.container.neighbours(node).len();
-        let link = Link::new(None, bidder.knowledge.fingerprint());
-        Walker { bidder, links: vec![link; neighbours], started: false, visits: Vec::new() }
+        let links = vec![Link::new(None, bidder.knowledge.fingerprint()); neighbours];
+        Walker { bidder, links, visits: Vec::new() }
     }
 
     fn step<W: World<WalkMessage>>(
@@ -125,48 +120,44 @@ impl Strategy for ClassicSync {
         world: &mut W,
     ) {
         match input {
-            Input::Start if !self.starts_at(agent.bidder.node) => {}
-            Input::Start => {
-                self.wake(agent, now, world);
+            Input::Start if self.starts.binary_search(&agent.bidder.node).is_ok() => {
+                agent.bidder.start(&self.rules, now, world);
                 agent.visits.push(None);
-                agent.continue_walk(world);
             }
-            Input::Message { neighbour, message } => {
-                self.wake(agent, now, world);
-                agent.bidder.learn(&self.rules, neighbour, (&message.bids, &message.claims), now, world);
-                agent.links[neighbour].hear(message.stamp, agent.bidder.knowledge.fingerprint());
-                if !message.returns {
-                    agent.visits.push(Some(neighbour));
-                }
-                agent.continue_walk(world);
+            Input::Message { neighbour, message: WalkMessage { content, returns } } => {
+                agent.bidder.start(&self.rules, now, world);
+                agent.bidder.act(&self.rules, Some((neighbour, &content)), now, world);
+                agent.links[neighbour].hear(content.stamp, agent.bidder.knowledge.fingerprint());
+                agent.visits.extend((!returns).then_some(Some(neighbour)));
             }
-            // The clock reached a bid, so the node begins a walk of its own to spread it.
+            // The clock reached a bid, so the node begins a walk of its own to spread it, unless the walker will return.
             Input::Timer(CLOCK) => {
-                agent.bidder.act(&self.rules, now, world);
-                if agent.visits.is_empty() {
-                    agent.visits.push(None);
-                    agent.continue_walk(world);
+                agent.bidder.act(&self.rules, None, now, world);
+                if !agent.visits.is_empty() {
+                    return;
                 }
+                agent.visits.push(None);
             }
-            Input::Timer(_) | Input::Disturbed(_) => {}
+            Input::Start | Input::Timer(_) | Input::Disturbed(_) => return,
         }
+        agent.continue_walk(world);
     }
 
     fn fingerprint(&self, agent: &Walker) -> u64 {
-        agent.bidder.knowledge.view_fingerprint()
+        view_fingerprint(agent.bidder.knowledge.holders())
     }
 
     fn snapshot(&self, agent: &Walker) -> Stitching {
-        agent.bidder.knowledge.view()
+        agent.bidder.knowledge.holders().collect_vec().into()
     }
 
     fn decide(&self, view: &Stitching) -> Decision {
-        Decision { stitching: view.clone(), budget_exhausted: false, steps: 0 }
+        Decision::of(view.clone())
     }
 
     /// As under `classic`, plus 1 byte for the direction.
     fn wire_bytes(&self, message: &WalkMessage) -> u32 {
-        wire_bytes(&message.bids, &message.claims) + 1
+        message.content.wire_bytes() + 1
     }
 
     fn footprint(&self, agent: &Walker) -> Footprint {
@@ -176,7 +167,7 @@ impl Strategy for ClassicSync {
 
 impl Insight for ClassicSync {
     fn topic(&self, message: &WalkMessage) -> Topic {
-        topic(&message.bids, &message.claims)
+        message.content.topic()
     }
 
     fn notes_assignments(&self) -> bool {
@@ -184,23 +175,11 @@ impl Insight for ClassicSync {
     }
 
     fn recurrence(&self, agents: &[&Walker], messages: &[(ContainerId, usize, &WalkMessage)]) -> Option<u64> {
-        let mut recurrence = Recurrence::new(
-            agents.iter().map(|agent| &agent.bidder),
-            messages.iter().map(|(_, _, message)| &message.bids),
-        );
-        for agent in agents {
-            recurrence.enter_bidder(&agent.bidder);
-            let fingerprint = agent.bidder.knowledge.fingerprint();
-            let restless = agent.links.iter().map(|link| u64::from(link.is_restless(fingerprint)));
-            restless.for_each(|flag| recurrence.enter_word(flag));
-        }
-        for (receiver, neighbour, message) in messages {
-            recurrence.enter_word(u64::from(receiver.0) << 32 | *neighbour as u64);
-            recurrence.enter_word(u64::from(message.returns));
-            recurrence.enter_bids(message.bids.iter().copied());
-            recurrence.enter_claims(&message.claims);
-        }
-        Some(recurrence.finish())
+        let nodes =
+            agents.iter().map(|agent| (&agent.bidder.knowledge, agent.restless_links().collect_vec()));
+        let messages =
+            messages.iter().map(|(to, from, message)| (&message.content, (to, from, message.returns)));
+        Some(recurrence(&nodes.collect_vec(), &messages.collect_vec()))
     }
 
     fn notices(&self) -> Vec<String> {

@@ -13,24 +13,26 @@
 //!
 //! Formally, the ceiling is the minimum, over all sets of nodes and values that outside ties can take (one per tie), of
 //! the best total that avoids them. If there are too many sets to search, `counted` gives a lower bound, with which
-//! more bids are kept and none is lost. `adversary` does the search, and `plain` is for bundles without outside ties.
+//! more bids are kept and none is lost. `adversary` does the search.
 
 mod adversary;
 mod counted;
-mod plain;
 #[cfg(test)]
 mod tests;
 
+use std::cmp::Reverse;
+
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
-use smallvec::SmallVec;
 
-pub use self::plain::plain_ceiling;
-
-use self::adversary::Adversary;
-use super::bid::Bid;
+use self::counted::Counting;
 use super::choice::Steps;
-use super::problem::{Bundle, CeilingRule, Problem};
-use super::totals::{Blocked, Total, Totals};
+use super::problem::{BidId, Bundle, Problem};
+use super::retain::with_key_sums;
+use super::totals::{Blocked, Lists, Total};
+
+/// Up to this many sets of nodes and values that outside ties can take, the ceiling is searched.
+const MOST_SETS: f64 = 1_000.0;
 
 /// A ceiling, and what outside ties must take to lower the bundle to it.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
@@ -41,27 +43,89 @@ pub struct Ceiling {
     pub blocked: Box<[Blocked]>,
 }
 
-/// Computes the ceiling of a bundle from the bids of its items, best first. `None` if ties may leave no total at all.
-/// `known` is the ceiling for some of these bids; with more bids it can only rise. If the steps run out, the result is
-/// meaningless.
-pub fn ceiling<'a>(
-    problem: &'a Problem,
-    bundle: &'a Bundle,
-    bids: SmallVec<[&'a [Bid]; 4]>,
-    known: Option<&'a Ceiling>,
+/// How the ceiling of a bundle is computed.
+#[derive(Default, Debug)]
+pub enum CeilingRule {
+    /// Its items need one common value and nothing else. So the best bids of a key always go together, and the ceiling is
+    /// the total of the best key.
+    BestKey,
+    /// By a search over everything that ties can take away.
+    Searched,
+    /// By counting, which gives a lower bound. It is used where the search would take too long.
+    Counted(Counting),
+    /// There is no ceiling, so no bid is dropped for it.
+    #[default]
+    None,
+}
+
+impl CeilingRule {
+    /// The rule for a bundle with several items.
+    pub fn of(problem: &Problem, bundle: &Bundle) -> Self {
+        let mut constraints = bundle.items.iter().flat_map(|item| &problem.items[*item].constraints);
+        if bundle.classes.len() == 1
+            && !problem.rooms.are_limited()
+            && !constraints.any(|(it, _)| it.is_tie())
+        {
+            return Self::BestKey;
+        }
+        // Each tie may hit any of its items.
+        let sets = bundle.outside.iter().map(|(tie, count)| {
+            let hit = (tie.items.len() + tie.crowded.len()) as f64;
+            (0..=*count as i32).map(|taken| hit.powi(taken)).sum::<f64>()
+        });
+        if sets.product::<f64>() <= MOST_SETS {
+            return Self::Searched;
+        }
+        Counting::new(problem, bundle).map_or(Self::None, Self::Counted)
+    }
+}
+
+/// Computes the ceiling of a bundle from the bids of all items. `None` if ties may leave no total at all. `known` is the
+/// ceiling for some of these bids; with more bids it can only rise. If the steps run out, the result is meaningless.
+pub fn ceiling(
+    problem: &Problem,
+    bundle: &Bundle,
+    by_item: &[&[BidId]],
+    known: Option<&Ceiling>,
     steps: &mut Steps,
 ) -> Option<Ceiling> {
-    if bids.iter().any(|bids| bids.is_empty()) {
+    if bundle.items.iter().any(|item| by_item[*item].is_empty()) {
         return None;
     }
-    match &bundle.rule {
+    let look_up = || bundle.items.iter().map(|item| problem.look_up(by_item[*item])).collect_vec();
+    let total = match &bundle.rule {
+        CeilingRule::BestKey => best_key(problem, bundle, by_item),
         CeilingRule::Searched => {
-            Adversary::new(problem, bundle, Totals::new(problem, bundle, bids), steps).worst(known)
+            return adversary::ceiling(
+                problem,
+                bundle,
+                look_up().iter().map(Vec::as_slice).collect(),
+                known,
+                steps,
+            );
         }
         CeilingRule::Counted(counting) => {
-            let total = counted::ceiling(problem, bundle, counting, &bids)?;
-            Some(Ceiling { total, blocked: Box::default() })
+            counting.ceiling(problem, bundle, &look_up().iter().map(Vec::as_slice).collect::<Lists>())
         }
         CeilingRule::None => None,
-    }
+    };
+    Some(Ceiling { total: total?, blocked: Box::default() })
+}
+
+/// The total of the best key that has a bid for every item. No item may have two bids with one key.
+fn best_key(problem: &Problem, bundle: &Bundle, by_item: &[&[BidId]]) -> Option<Total> {
+    let bids_for = |item: &usize| by_item[*item].iter().map(|id| problem.bid(*id));
+    let firsts = bids_for(&bundle.items[0]);
+    // Sums of keys without a bid for the first item are never read.
+    let best = with_key_sums(problem, firsts.clone(), |sums| {
+        for item in &bundle.items {
+            for bid in bids_for(item) {
+                sums[bid.key as usize].add(bid);
+            }
+        }
+        let complete = firsts.filter(|bid| sums[bid.key as usize].bids == bundle.items.len());
+        // Different keys have different nodes, so the first node decides between equal credits.
+        complete.max_by_key(|bid| (sums[bid.key as usize].credits, Reverse(bid.node)))
+    })?;
+    Some(Total::of(bundle.items.iter().filter_map(|item| bids_for(item).find(|bid| bid.key == best.key))))
 }

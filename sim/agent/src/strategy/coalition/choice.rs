@@ -19,254 +19,272 @@ mod matching;
 mod relax;
 mod search;
 mod state;
-mod steps;
-mod worth;
 
-use std::ops::Range;
+use std::iter::Sum;
+use std::ops::{Add, AddAssign, Range, Sub};
 
-use smallvec::SmallVec;
+use itertools::Itertools;
 
 use self::clique::Clique;
-use self::search::Search;
-use self::state::State;
-pub use self::steps::Steps;
-pub use self::worth::Worth;
-use super::bid::{Bid, ItemId};
-use super::problem::{AttributeId, Constraint, Problem, Symbol};
+use self::search::BranchAndBound;
+use self::state::{GroupStatus, Options};
+use super::problem::{Bid, Bundle, Constraint, ItemId, Problem, ShareClass};
 
 /// Equal choices are decided by the lowest nodes, slot by slot. One search compares as many slots as fit this range;
 /// the next ones follow when these are settled.
 const TIE_BREAK_RANGE: i128 = 1 << 96;
 
+/// The merit of one more request node: more than twice the credits that 2¹⁶ items can have in total.
+pub const STITCHED: i128 = 1 << 80;
+
+/// The *merit* of a bid: [`STITCHED`] for each request node, plus the credits in millionths.
+pub fn merit(problem: &Problem, bid: &Bid) -> i128 {
+    STITCHED * problem.items[bid.item].requests.len() as i128 + i128::from(bid.credits.micros())
+}
+
+/// The worth of a bid or a choice, or a difference of two. Worths are added by field and compared in that order, so they
+/// behave like numbers. One search finds the best choice and, of equally good ones, the one on the lowest nodes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
+struct Worth {
+    merit: i128,
+    /// Higher for lower nodes; earlier items count more than all later ones together.
+    tie_break: i128,
+}
+
+impl Add for Worth {
+    type Output = Self;
+
+    fn add(self, other: Self) -> Self {
+        Self { merit: self.merit + other.merit, tie_break: self.tie_break + other.tie_break }
+    }
+}
+
+impl Sub for Worth {
+    type Output = Self;
+
+    fn sub(self, other: Self) -> Self {
+        Self { merit: self.merit - other.merit, tie_break: self.tie_break - other.tie_break }
+    }
+}
+
+impl AddAssign for Worth {
+    fn add_assign(&mut self, other: Self) {
+        *self = *self + other;
+    }
+}
+
+impl Sum for Worth {
+    fn sum<I: Iterator<Item = Self>>(worths: I) -> Self {
+        worths.fold(Self::default(), Add::add)
+    }
+}
+
+/// The step budget of a search. A step is one bid or placement looked at, so the budget bounds the time.
+#[derive(Debug)]
+pub struct Steps {
+    /// What is left of the budget.
+    pub left: u64,
+    /// More steps for as long as nothing is found.
+    pub reserve: u64,
+    /// Whether the search needed more steps than its budget.
+    pub ran_out: bool,
+}
+
+impl Steps {
+    /// A budget without a reserve.
+    pub fn new(budget: u64) -> Self {
+        Self { left: budget, reserve: 0, ran_out: false }
+    }
+
+    pub fn take(&mut self, steps: usize) {
+        let steps = steps as u64;
+        self.ran_out |= steps >= self.left;
+        self.reserve = self.reserve.saturating_sub(steps.saturating_sub(self.left));
+        self.left = self.left.saturating_sub(steps);
+    }
+
+    /// Whether a search must end now, given whether it has found something.
+    pub fn end(&self, has_found: bool) -> bool {
+        self.left == 0 && (has_found || self.reserve == 0)
+    }
+}
+
 /// The bids to choose from, and the constraints between them.
 pub struct Contest<'a> {
     problem: &'a Problem,
-    slots: Vec<Slot>,
+    /// By item.
+    slots: Vec<ItemSlot>,
     /// By slot, best first.
-    candidates: Vec<Candidate>,
-    groups: Vec<Group>,
+    candidates: Vec<CandidateBid>,
+    groups: Vec<SlotGroup>,
     cliques: Vec<Clique>,
-    clashes: Vec<Clash>,
+    /// The pairs of slots with a tie that no clique covers.
+    clashes: Vec<(usize, usize, Constraint)>,
 }
 
 /// An item and the range of its candidates.
-struct Slot {
+struct ItemSlot {
     item: ItemId,
     group: usize,
     candidates: Range<usize>,
-    /// The number of different nodes among the candidates.
-    nodes: u32,
 }
 
 /// A bid for a slot.
-struct Candidate {
+struct CandidateBid {
     bid: Bid,
     slot: usize,
     merit: i128,
     /// One plus the number of the slot's nodes that are higher than this one.
-    above: u32,
-    /// The node or value that it takes from the other slots of its clique, as a number.
-    target: usize,
-    /// How many slots of the clique can take that node or value.
-    capacity: usize,
-    /// By class of its group, the number of its value; meaningless if its slot is not in the class.
-    values: SmallVec<[u32; 2]>,
+    above: usize,
+    /// The node or value that it takes from the other slots of its clique, and how many of them can take it.
+    target: (u32, usize),
 }
 
 /// Slots that are filled together or not at all.
-struct Group {
+struct SlotGroup {
     slots: Vec<usize>,
-    classes: Vec<Class>,
+    /// The largest first.
+    classes: Vec<SlotClass>,
 }
 
 /// Slots of a group that must have one value of an attribute.
-struct Class {
-    /// Its position among the classes of the group.
-    position: usize,
+struct SlotClass {
     slots: Vec<usize>,
-    attribute: AttributeId,
-    /// The values that candidates have, ascending.
-    values: Vec<Symbol>,
+    /// The number of different values that candidates have.
+    values: usize,
+    candidates: Vec<ClassMember>,
 }
 
-/// A constraint between two slots that no clique covers.
-struct Clash {
-    left: usize,
-    right: usize,
-    constraint: Constraint,
+/// A candidate for a slot of a class.
+struct ClassMember {
+    candidate: usize,
+    /// The position of its slot in the class.
+    nth: usize,
+    /// The position of its value among those of the class.
+    value: usize,
 }
 
 impl<'a> Contest<'a> {
     /// `bids_for` gives the bids of an item, best first.
     pub fn new<'b>(
         problem: &'a Problem,
-        bundles: impl Iterator<Item = usize>,
+        bundles: &[&Bundle],
         bids_for: impl Fn(ItemId) -> &'b [Bid],
     ) -> Self {
-        let bundles: Vec<usize> = bundles.collect();
-        let mut items: Vec<(ItemId, usize)> = Vec::new();
-        for (group, bundle) in bundles.iter().enumerate() {
-            items.extend(problem.bundles()[*bundle].items.iter().map(|item| (*item, group)));
+        let (mut slots, mut candidates) = (Vec::new(), Vec::new());
+        let items = bundles
+            .iter()
+            .enumerate()
+            .flat_map(|(group, bundle)| bundle.items.iter().map(move |item| (*item, group)));
+        for (slot, (item, group)) in items.sorted().enumerate() {
+            let (first, nodes) =
+                (candidates.len(), bids_for(item).iter().map(|bid| bid.node).sorted().collect_vec());
+            candidates.extend(bids_for(item).iter().map(|bid| {
+                let above = nodes.len() - nodes.partition_point(|node| *node < bid.node);
+                CandidateBid { bid: *bid, slot, merit: merit(problem, bid), above, target: (0, 1) }
+            }));
+            slots.push(ItemSlot { item, group, candidates: first..candidates.len() });
         }
-        items.sort_unstable();
-        let mut contest = Self {
-            problem,
-            slots: Vec::with_capacity(items.len()),
-            candidates: Vec::new(),
-            groups: bundles.iter().map(|_| Group { slots: Vec::new(), classes: Vec::new() }).collect(),
-            cliques: Vec::new(),
-            clashes: Vec::new(),
-        };
-        for (item, group) in items {
-            contest.enter(item, group, bids_for(item));
+        let mut contest =
+            Self { problem, slots, candidates, groups: Vec::new(), cliques: Vec::new(), clashes: Vec::new() };
+        for bundle in bundles {
+            let classes = bundle.classes.iter().filter(|class| class.items.len() > 1);
+            let classes = classes.map(|class| contest.class(class)).collect();
+            contest.groups.push(SlotGroup { slots: contest.slots_of(&bundle.items), classes });
         }
-        for (group, bundle) in bundles.iter().enumerate() {
-            contest.classify(group, *bundle);
-        }
-        contest.cliques = Clique::of(problem, &contest.slots, &contest.candidates);
-        for clique in &contest.cliques {
-            clique.number_targets(problem, &contest.slots, &mut contest.candidates);
-        }
-        contest.find_clashes();
+        contest.form_cliques();
         contest
     }
 
-    fn enter(&mut self, item: ItemId, group: usize, bids: &[Bid]) {
-        let slot = self.slots.len();
-        let mut nodes: Vec<_> = bids.iter().map(|bid| bid.node).collect();
-        nodes.sort_unstable();
-        nodes.dedup();
-        let first = self.candidates.len();
-        self.candidates.extend(bids.iter().map(|bid| Candidate {
-            bid: *bid,
-            slot,
-            merit: Worth::merit_of(self.problem, bid),
-            above: (nodes.len() - nodes.partition_point(|node| *node < bid.node)) as u32,
-            target: 0,
-            capacity: 1,
-            values: SmallVec::new(),
-        }));
-        let candidates = first..self.candidates.len();
-        self.slots.push(Slot { item, group, candidates, nodes: nodes.len() as u32 });
-        self.groups[group].slots.push(slot);
-    }
-
-    /// Finds the classes of a group, the largest first.
-    fn classify(&mut self, group: usize, bundle: usize) {
-        let bundle = &self.problem.bundles()[bundle];
-        let classes = bundle.classes.iter().filter(|class| class.items.len() > 1).enumerate();
-        let classes = classes.map(|(position, class)| {
-            let slots: Vec<usize> = self.groups[group].slots.clone();
-            let slots = slots.into_iter().filter(|slot| class.items.contains(&self.slots[*slot].item));
-            let slots: Vec<usize> = slots.collect();
-            let candidates =
-                slots.iter().flat_map(|slot| &self.candidates[self.slots[*slot].candidates.clone()]);
-            let mut values: Vec<Symbol> =
-                candidates.map(|candidate| self.problem.symbol(&candidate.bid, class.attribute)).collect();
-            values.sort_unstable();
-            values.dedup();
-            Class { position, slots, attribute: class.attribute, values }
+    fn class(&self, class: &ShareClass) -> SlotClass {
+        let slots = self.slots_of(&class.items);
+        let symbol = |candidate: usize| self.problem.symbol(self.bid(candidate), class.attribute);
+        let members = slots.iter().enumerate();
+        let members = members.flat_map(|(nth, slot)| {
+            self.slots[*slot].candidates.clone().map(move |candidate| (candidate, nth))
         });
-        let classes: Vec<Class> = classes.collect();
-        for slot in &self.groups[group].slots {
-            for candidate in &mut self.candidates[self.slots[*slot].candidates.clone()] {
-                let values = classes.iter().map(|class| {
-                    let value = self.problem.symbol(&candidate.bid, class.attribute);
-                    class.values.binary_search(&value).map_or(u32::MAX, |position| position as u32)
-                });
-                candidate.values = values.collect();
-            }
-        }
-        self.groups[group].classes = classes;
+        let values = members.clone().map(|(candidate, _)| symbol(candidate)).sorted().dedup().collect_vec();
+        let value_of = |candidate| values.partition_point(|value| *value < symbol(candidate));
+        let candidates = members
+            .map(|(candidate, nth)| ClassMember { candidate, nth, value: value_of(candidate) })
+            .collect();
+        SlotClass { slots, values: values.len(), candidates }
     }
 
-    fn find_clashes(&mut self) {
-        for (left, slot) in self.slots.iter().enumerate() {
-            for (other, constraint) in &self.problem.item(slot.item).constraints {
-                let Ok(right) = self.slots.binary_search_by_key(other, |slot| slot.item) else { continue };
-                let seen = self.cliques.iter().any(|clique| clique.sees(left, right, *constraint));
-                if left < right && !seen && !matches!(constraint, Constraint::SameValue(_)) {
-                    self.clashes.push(Clash { left, right, constraint: *constraint });
-                }
-            }
-        }
+    fn slot_of(&self, item: ItemId) -> Option<usize> {
+        self.slots.binary_search_by_key(&item, |slot| slot.item).ok()
     }
 
-    /// The best choice with a bid for every slot and without forbidden candidates, in item order. `known` is such a
-    /// choice, to start from. When the steps run out, the result is the best one found.
+    fn slots_of(&self, items: &[ItemId]) -> Vec<usize> {
+        items.iter().filter_map(|item| self.slot_of(*item)).collect()
+    }
+
+    fn bid(&self, candidate: usize) -> &Bid {
+        &self.candidates[candidate].bid
+    }
+
+    /// The best choice with a bid that is free for every slot, in item order. `known` is such a choice, to start from.
+    /// When the steps run out, the result is the best one found.
     pub fn best_total(
         &self,
-        is_forbidden: impl Fn(&Bid) -> bool,
+        is_free: impl Fn(&Bid) -> bool,
         known: Option<&[Bid]>,
         steps: &mut Steps,
     ) -> Option<Vec<Bid>> {
-        let mut state = State::new(self, true);
-        for (position, candidate) in self.candidates.iter().enumerate() {
-            if is_forbidden(&candidate.bid) {
-                state.drop(position);
-            }
-        }
-        let position_of = |(slot, bid): (&Slot, &Bid)| {
-            slot.candidates.clone().find(|candidate| self.candidates[*candidate].bid == *bid)
+        let mut options = Options::new(self, GroupStatus::Filled);
+        (0..self.slots.len()).for_each(|slot| options.keep(slot, &is_free));
+        let find = |(slot, bid): (&ItemSlot, &Bid)| {
+            slot.candidates.clone().find(|candidate| self.bid(*candidate) == bid)
         };
-        let known = known.and_then(|known| self.slots.iter().zip(known).map(position_of).collect());
-        self.best(state, known, steps)
+        self.best(options, known.and_then(|known| self.slots.iter().zip(known).map(find).collect()), steps)
     }
 
     /// The best choice in which groups may stay out. When the steps run out, it is the best one found.
     pub fn best_stitching(&self, steps: &mut Steps) -> Vec<Bid> {
-        self.best(State::new(self, false), None, steps).unwrap_or_default()
+        self.best(Options::new(self, GroupStatus::Open), None, steps).unwrap_or_default()
     }
 
     /// Searches for the most merit and the lowest nodes of the first slots, fixes these slots, and repeats for the next
     /// ones.
-    fn best(&self, mut state: State, mut best: Option<Vec<usize>>, steps: &mut Steps) -> Option<Vec<Bid>> {
+    fn best(
+        &self,
+        mut options: Options<'_>,
+        mut best: Option<Vec<usize>>,
+        steps: &mut Steps,
+    ) -> Option<Vec<Bid>> {
         let mut first = 0;
         while first < self.slots.len() {
-            let (weights, end) = self.weights(first);
-            let mut search = Search::new(self, weights, best);
-            search.run(state.clone(), steps);
-            best = Some(search.into_best()?);
+            let (worths, end) = self.worths(first);
+            let found = BranchAndBound::find(self, worths, options.clone(), best, steps)?;
             for slot in first..end {
-                let chosen =
-                    best.iter().flatten().find(|candidate| self.candidates[**candidate].slot == slot);
-                match chosen {
-                    Some(chosen) => state.fix(self, *chosen),
-                    None => state.leave_out(self.slots[slot].group),
+                match found.iter().find(|candidate| self.candidates[**candidate].slot == slot) {
+                    Some(chosen) => options.fix(*chosen),
+                    None => options.status[self.slots[slot].group] = GroupStatus::LeftOut,
                 }
             }
-            first = end;
+            (first, best) = (end, Some(found));
             if steps.end(true) {
                 break;
             }
         }
-        let best = best.unwrap_or_default();
-        Some(best.into_iter().map(|candidate| self.candidates[candidate].bid).collect())
+        Some(best.into_iter().flatten().map(|candidate| *self.bid(candidate)).collect())
     }
 
-    /// By slot, the weight of one position in [`Worth::tie_break`], for as many slots from `first` on as fit; and where
-    /// these end.
-    fn weights(&self, first: usize) -> (Vec<i128>, usize) {
-        let mut weights = vec![0; self.slots.len()];
-        let mut range: i128 = 1;
-        let mut end = first;
-        while end < self.slots.len() {
-            let wider = range.saturating_mul(i128::from(self.slots[end].nodes) + 1);
-            if wider > TIE_BREAK_RANGE && end > first {
-                break;
-            }
-            range = wider;
+    /// The worth of each candidate, with a tie-break for as many slots from `first` on as fit; and where these end.
+    fn worths(&self, first: usize) -> (Vec<Worth>, usize) {
+        let positions = |slot: usize| self.slots[slot].candidates.len() as i128 + 1;
+        let (mut end, mut range) = (first + 1, positions(first));
+        while end < self.slots.len() && range.saturating_mul(positions(end)) <= TIE_BREAK_RANGE {
+            range *= positions(end);
             end += 1;
         }
-        let mut weight = 1;
-        for slot in (first..end).rev() {
-            weights[slot] = weight;
-            weight *= i128::from(self.slots[slot].nodes) + 1;
+        let mut weights = vec![0; self.slots.len()];
+        for (slot, weight) in weights.iter_mut().enumerate().take(end).skip(first) {
+            range /= positions(slot);
+            *weight = range;
         }
-        (weights, end)
-    }
-
-    fn group_of(&self, candidate: usize) -> usize {
-        self.slots[self.candidates[candidate].slot].group
+        let worth =
+            |it: &CandidateBid| Worth { merit: it.merit, tie_break: weights[it.slot] * it.above as i128 };
+        (self.candidates.iter().map(worth).collect(), end)
     }
 }

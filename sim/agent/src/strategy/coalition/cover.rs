@@ -1,154 +1,144 @@
 //! Whether ties can take away all bids of a list.
 //!
 //! A tie of `diff` takes one node, a tie of `nshare` one value of its attribute. This is a vertex cover problem with a
-//! limit per attribute, solved by branch and bound.
+//! limit per attribute, solved by branch and bound. The values of the last attribute need no search, only counting.
 
+use std::cmp::Reverse;
+
+use itertools::Itertools;
 use smallvec::SmallVec;
 
-use super::bid::Bid;
-use super::problem::{AttributeId, Problem, Symbol};
+use super::problem::{AttributeId, Bid, Problem, Symbol};
 
-/// A search for nodes and values that cover all bids of a list.
-pub struct Cover<'a> {
-    problem: &'a Problem,
-    node_ties: usize,
-    /// The attributes in search order, each with the number of values that ties can take.
-    ties: &'a [(AttributeId, usize)],
-    spared: Option<&'a Bid>,
+/// An attribute, and how many of its values ties can take.
+pub type ValueTies = (AttributeId, usize);
+
+/// Up to this many choices of values, a cover is searched.
+const MOST_COVERS: f64 = 100_000.0;
+
+/// Sorts the attribute with the most choices of values to the end.
+pub fn sort_by_choices(ties: &mut [ValueTies], value_counts: &[usize]) {
+    ties.sort_by(|left, right| choices(left, value_counts).total_cmp(&choices(right, value_counts)));
 }
 
-/// A bid's values of these attributes.
-type Values = SmallVec<[Symbol; 2]>;
+/// Whether all attributes but the last have few enough choices of values.
+pub fn can_be_searched(ties: &[ValueTies], value_counts: &[usize]) -> bool {
+    ties.iter().dropping_back(1).map(|ties| choices(ties, value_counts)).product::<f64>() <= MOST_COVERS
+}
 
-impl<'a> Cover<'a> {
-    /// A search with this many node ties and value ties. `spared` is a bid whose node and values must not be taken.
-    pub fn new(
-        problem: &'a Problem,
-        node_ties: usize,
-        value_ties: &'a [(AttributeId, usize)],
-        spared: Option<&'a Bid>,
-    ) -> Self {
-        Self { problem, node_ties, ties: value_ties, spared }
+/// The number of ways in which ties can choose values; 1 if they take all.
+fn choices((attribute, ties): &ValueTies, value_counts: &[usize]) -> f64 {
+    let values = value_counts[*attribute];
+    (0..values.min(*ties)).map(|nth| (values - nth) as f64 / (nth + 1) as f64).product()
+}
+
+/// Bids of one item that compete with each other, and the ties that can take them away.
+pub struct Rivals<'a> {
+    problem: &'a Problem,
+    node_ties: usize,
+    value_ties: &'a [ValueTies],
+    bids: SmallVec<[&'a Bid; 16]>,
+    /// With ties over one attribute: how many bids have each of its values, the most frequent value first.
+    counts: SmallVec<[(usize, Symbol); 16]>,
+}
+
+impl<'a> Rivals<'a> {
+    /// No bids yet.
+    pub fn new(problem: &'a Problem, node_ties: usize, value_ties: &'a [ValueTies]) -> Self {
+        Self { problem, node_ties, value_ties, bids: SmallVec::new(), counts: SmallVec::new() }
     }
 
-    /// Whether ties can take away all these bids.
-    pub fn exists(&self, bids: &[Bid]) -> bool {
-        if bids.len() <= self.node_ties {
+    pub fn add(&mut self, bid: &'a Bid) {
+        self.bids.push(bid);
+        let [(attribute, _)] = self.value_ties else { return };
+        let value = self.problem.symbol(bid, *attribute);
+        let Some(position) = self.counts.iter().position(|(_, known)| *known == value) else {
+            return self.counts.push((1, value));
+        };
+        // The first of the values that were equally frequent so far can become more frequent without breaking the order.
+        let first = self.counts.partition_point(|(count, _)| *count > self.counts[position].0);
+        self.counts.swap(first, position);
+        self.counts[first].0 += 1;
+    }
+
+    /// Whether ties can take away all these bids, but neither the node nor a value of the `spared` bid.
+    pub fn can_be_taken(&self, spared: Option<&Bid>) -> bool {
+        if self.bids.len() <= self.node_ties {
             return true;
         }
-        let values_of = |bid: &Bid| -> Values {
-            self.ties.iter().map(|(attribute, _)| self.problem.symbol(bid, *attribute)).collect()
-        };
+        let spared_value = |attribute| spared.map(|spared| self.problem.symbol(spared, attribute));
+        if let [(attribute, most)] = *self.value_ties {
+            let spared = spared_value(attribute);
+            let others = self.counts.iter().filter(|(_, value)| Some(*value) != spared);
+            return self.bids.len()
+                <= self.node_ties + others.take(most).map(|(count, _)| count).sum::<usize>();
+        }
         // If there are ties enough for every value but the spared one, they take them all.
-        let is_left = |bid: &&Bid| {
-            self.ties.iter().all(|(attribute, most)| {
-                let value = |bid: &Bid| self.problem.symbol(bid, *attribute);
-                let spared = self.spared.map(value);
-                self.problem.value_count(*attribute) > most + usize::from(spared.is_some())
-                    || spared == Some(value(bid))
-            })
-        };
-        let bids: Vec<Values> = bids.iter().filter(is_left).map(values_of).collect();
-        let bids: Vec<&Values> = bids.iter().collect();
-        let spared = self.spared.map(values_of);
-        let most = self.ties.first().map_or(0, |(_, most)| *most);
-        self.exists_from(0, most, &bids, spared.as_ref(), &mut Vec::new())
+        let mut left = self.bids.to_vec();
+        for (attribute, most) in self.value_ties {
+            if self.problem.value_counts[*attribute] <= most + usize::from(spared.is_some()) {
+                left.retain(|bid| Some(self.problem.symbol(bid, *attribute)) == spared_value(*attribute));
+            }
+        }
+        self.cover(&left, self.value_ties, 0, spared, &mut Vec::new())
     }
 
-    /// Whether up to `most` values of the attribute at `position`, without those in `kept`, and the ties over later
-    /// attributes can cover the bids. Counting the most frequent values gives a bound, and for the last attribute the
-    /// answer.
-    fn exists_from(
+    /// Whether some ties and the node ties can take these bids. Of the ties over the first attribute, `spent` are spent, and
+    /// they must leave the values in `kept`. Counting the most frequent values gives a bound.
+    fn cover(
         &self,
-        position: usize,
-        most: usize,
-        bids: &[&Values],
-        spared: Option<&Values>,
+        bids: &[&Bid],
+        ties: &[ValueTies],
+        spent: usize,
+        spared: Option<&Bid>,
         kept: &mut Vec<Symbol>,
     ) -> bool {
-        if bids.len() <= self.node_ties {
-            return true;
-        }
-        if position == self.ties.len() {
-            return false;
-        }
-        let is_spared = |at: usize, value: Symbol| spared.is_some_and(|spared| spared[at] == value);
-        let here = frequencies(bids, position, |value| !is_spared(position, value) && !kept.contains(&value));
-        let forbidden: usize = here.iter().take(most).map(|(count, _)| count).sum();
-        if position + 1 == self.ties.len() {
-            return bids.len() <= forbidden + self.node_ties;
-        }
-        let later: usize = (position + 1..self.ties.len())
-            .map(|at| {
-                let values = frequencies(bids, at, |value| !is_spared(at, value));
-                values.iter().take(self.ties[at].1).map(|(count, _)| count).sum::<usize>()
-            })
-            .sum();
-        if bids.len() > forbidden + later + self.node_ties {
-            return false;
-        }
-        let those = |is_left: &dyn Fn(Symbol) -> bool| -> Vec<&Values> {
-            bids.iter().copied().filter(|bid| is_left(bid[position])).collect()
+        let (Some((&(attribute, most), later)), true) = (ties.split_first(), bids.len() > self.node_ties)
+        else {
+            return bids.len() <= self.node_ties;
         };
-        let next = self.ties[position + 1].1;
-        if here.len() <= most {
-            let rest = those(&|value| is_spared(position, value) || kept.contains(&value));
-            return self.exists_from(position + 1, next, &rest, spared, &mut Vec::new());
+        let taken = |values: &[(usize, Symbol)], most| {
+            values.iter().take(most).map(|(count, _)| count).sum::<usize>()
+        };
+        let (here, most) = (self.frequencies(bids, attribute, spared, kept), most - spent);
+        let taken_later =
+            later.iter().map(|(other, most)| taken(&self.frequencies(bids, *other, spared, &[]), *most));
+        let is_within_reach = bids.len() <= taken(&here, most) + taken_later.sum::<usize>() + self.node_ties;
+        if later.is_empty() || !is_within_reach {
+            return is_within_reach;
         }
-        if most == 0 {
-            return self.exists_from(position + 1, next, bids, spared, &mut Vec::new());
+        let without = |values: &[(usize, Symbol)]| {
+            let is_left =
+                |bid: &&Bid| values.iter().all(|(_, value)| *value != self.problem.symbol(bid, attribute));
+            bids.iter().copied().filter(is_left).collect_vec()
+        };
+        if most == 0 || here.len() <= most {
+            return self.cover(&without(&here[..most.min(here.len())]), later, 0, spared, &mut Vec::new());
         }
-        let most_frequent = here[0].1;
-        if self.exists_from(position, most - 1, &those(&|value| value != most_frequent), spared, kept) {
+        if self.cover(&without(&here[..1]), ties, spent + 1, spared, kept) {
             return true;
         }
-        kept.push(most_frequent);
-        let exists = self.exists_from(position, most, bids, spared, kept);
+        kept.push(here[0].1);
+        let exists = self.cover(bids, ties, spent, spared, kept);
         kept.pop();
         exists
     }
-}
 
-/// How many bids have each value that may be taken, the most frequent value first.
-fn frequencies(
-    bids: &[&Values],
-    position: usize,
-    may_forbid: impl Fn(Symbol) -> bool,
-) -> SmallVec<[(usize, Symbol); 16]> {
-    let mut values: SmallVec<[Symbol; 64]> = bids.iter().map(|bid| bid[position]).collect();
-    values.sort_unstable();
-    let runs = values.chunk_by(|left, right| left == right).map(|run| (run.len(), run[0]));
-    let mut frequencies: SmallVec<[(usize, Symbol); 16]> =
-        runs.filter(|(_, value)| may_forbid(*value)).collect();
-    frequencies.sort_unstable_by(|left, right| right.cmp(left));
-    frequencies
-}
-
-/// Counts bids by their value of one attribute, the most frequent value first.
-#[derive(Default)]
-pub struct ValueCounts {
-    total: usize,
-    of_values: SmallVec<[(Symbol, usize); 16]>,
-}
-
-impl ValueCounts {
-    pub fn add(&mut self, value: Symbol) {
-        self.total += 1;
-        let known = self.of_values.iter().position(|(known, _)| *known == value);
-        let mut position = known.unwrap_or_else(|| {
-            self.of_values.push((value, 0));
-            self.of_values.len() - 1
-        });
-        self.of_values[position].1 += 1;
-        while position > 0 && self.of_values[position - 1].1 < self.of_values[position].1 {
-            self.of_values.swap(position - 1, position);
-            position -= 1;
-        }
-    }
-
-    /// How many bids remain when ties take the `forbidden` most frequent values other than `spared`.
-    pub fn left(&self, forbidden: usize, spared: Symbol) -> usize {
-        let others = self.of_values.iter().filter(|(value, _)| *value != spared);
-        self.total - others.take(forbidden).map(|(_, count)| count).sum::<usize>()
+    /// How many bids have each value that may be taken, the most frequent value first.
+    fn frequencies(
+        &self,
+        bids: &[&Bid],
+        attribute: AttributeId,
+        spared: Option<&Bid>,
+        kept: &[Symbol],
+    ) -> SmallVec<[(usize, Symbol); 16]> {
+        let value = |bid: &Bid| self.problem.symbol(bid, attribute);
+        let mut values: SmallVec<[Symbol; 64]> = bids.iter().map(|bid| value(bid)).collect();
+        values.sort_unstable();
+        let may_be_taken =
+            |(_, other): &(usize, Symbol)| spared.map(value) != Some(*other) && !kept.contains(other);
+        let mut counts: SmallVec<_> = values.into_iter().dedup_with_count().filter(may_be_taken).collect();
+        counts.sort_unstable_by_key(|count| Reverse(*count));
+        counts
     }
 }

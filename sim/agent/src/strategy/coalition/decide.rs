@@ -4,14 +4,14 @@
 //! stitching has the most request nodes, then the most credits, then the lowest nodes in request order.
 
 use huddle_problem::model::Stitching;
-use smallvec::SmallVec;
+use itertools::Itertools;
 
-use super::bid::{Bid, ItemId};
+use super::ceiling::CeilingRule;
 use super::choice::{Contest, Steps};
 use super::further;
-use super::problem::Problem;
-use super::retain::{BidsByItem, Retained};
-use super::totals::Totals;
+use super::problem::{Bid, Bundle, Problem};
+use super::retain::Retained;
+use super::totals::{Lists, Totals};
 use crate::strategy::Decision;
 
 /// A decision that has found nothing yet may take this many times its budget in addition: the first stitching found is
@@ -24,82 +24,66 @@ const FURTHER: u64 = 10;
 
 /// The best stitching of a retained set within `budget` search steps. If the steps run out, it is the best one found.
 pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
-    let budget = if problem.has_further_conditions() { budget.div_ceil(FURTHER) } else { budget };
-    let mut steps = Steps::new(budget).with_reserve(budget.saturating_mul(RESERVE));
-    let mut stitching = Stitching::empty(problem.instance().request.len());
-    let by_item = BidsByItem::of(problem, retained);
-    let mut take = |bid: Bid| {
-        for request in &problem.item(bid.item).requests {
-            stitching.set(*request, Some(bid.node));
-        }
+    let budget = if problem.has_further_conditions { budget.div_ceil(FURTHER) } else { budget };
+    let mut steps = Steps { reserve: budget.saturating_mul(RESERVE), ..Steps::new(budget) };
+    let by_item = problem.by_item(retained.ids()).iter().map(|ids| problem.look_up(ids)).collect_vec();
+    let chosen = if problem.has_further_conditions {
+        further::decide(problem, &by_item, &mut steps)
+    } else {
+        let decide =
+            |component: &Vec<usize>| decide_component(problem, retained, &by_item, component, &mut steps);
+        problem.components.iter().flat_map(decide).collect()
     };
-    if problem.has_further_conditions() {
-        further::decide(problem, &by_item, &mut steps).into_iter().for_each(take);
-        return Decision { stitching, budget_exhausted: steps.ran_out(), steps: budget - steps.left() };
+    let mut stitching = Stitching::empty(problem.instance().request.len());
+    for bid in chosen {
+        problem.items[bid.item].requests.iter().for_each(|request| stitching.set(*request, Some(bid.node)));
     }
-    for component in problem.components() {
-        decide_component(problem, (retained, &by_item), component, &mut steps)
-            .into_iter()
-            .for_each(&mut take);
-    }
-    Decision { stitching, budget_exhausted: steps.ran_out(), steps: budget - steps.left() }
+    Decision { stitching, budget_exhausted: steps.ran_out, steps: budget - steps.left }
 }
 
 /// The best choice of bids for one component, a group of bundles connected by ties.
 fn decide_component(
     problem: &Problem,
-    (retained, by_item): (&Retained, &BidsByItem),
+    retained: &Retained,
+    by_item: &[Vec<Bid>],
     component: &[usize],
     steps: &mut Steps,
 ) -> Vec<Bid> {
-    if let [alone] = *component {
-        return best_alone(problem, alone, (retained, by_item), steps);
-    }
-    if let Some(undisputed) = undisputed(problem, by_item, component) {
+    let bundles = component.iter().map(|bundle| &problem.bundles[*bundle]);
+    if let Some(undisputed) = undisputed(problem, by_item, bundles.clone()) {
         return undisputed;
     }
-    let possible = component.iter().copied().filter(|bundle| !problem.bundles()[*bundle].impossible);
-    Contest::new(problem, possible, |item| by_item.bids_for(item)).best_stitching(steps)
+    let possible = bundles.filter(|bundle| !bundle.impossible).collect_vec();
+    let (&[position], &[alone]) = (component, &*possible) else {
+        return Contest::new(problem, &possible, |item| &by_item[item]).best_stitching(steps);
+    };
+    let bids: Lists = alone.items.iter().map(|item| &*by_item[*item]).collect();
+    let best = match alone.rule {
+        // No tie can lower its ceiling, so the ceiling is its best total.
+        CeilingRule::BestKey if problem.has_ceilings => retained
+            .ceilings()
+            .find(|(bundle, _)| *bundle == position)
+            .and_then(|(_, total)| total.choice(&bids)),
+        _ => Totals::new(problem, alone, bids).best(&[], None, steps),
+    };
+    best.unwrap_or_default().into_vec()
 }
 
 /// The best bid of each item, if every bundle has one item and these bids are compatible. Then no search is needed:
 /// every other choice is worse.
-fn undisputed(problem: &Problem, by_item: &BidsByItem, component: &[usize]) -> Option<Vec<Bid>> {
+fn undisputed<'a>(
+    problem: &Problem,
+    by_item: &[Vec<Bid>],
+    bundles: impl Iterator<Item = &'a Bundle>,
+) -> Option<Vec<Bid>> {
     let mut chosen = Vec::new();
-    for bundle in component.iter().map(|bundle| &problem.bundles()[*bundle]) {
-        let [item] = *bundle.items.as_slice() else { return None };
-        let best = by_item.bids_for(item).first().filter(|_| !bundle.impossible);
+    for bundle in bundles {
+        let [item] = *bundle.items else { return None };
+        let best = by_item[item].first();
         if best.is_some_and(|best| !problem.may_join(&chosen, best)) {
             return None;
         }
         chosen.extend(best);
     }
     Some(chosen)
-}
-
-/// The best bids for a bundle without ties to others.
-fn best_alone(
-    problem: &Problem,
-    position: usize,
-    (retained, by_item): (&Retained, &BidsByItem),
-    steps: &mut Steps,
-) -> Vec<Bid> {
-    let bundle = &problem.bundles()[position];
-    match *bundle.items.as_slice() {
-        _ if bundle.impossible => Vec::new(),
-        [item] => by_item.bids_for(item).first().copied().into_iter().collect(),
-        // No tie can lower its ceiling, so the ceiling is its best total.
-        _ if bundle.is_plain => {
-            let nodes = retained.ceiling(position).into_iter().flat_map(|total| &total.nodes);
-            let of_node =
-                |(item, node): (&ItemId, &_)| by_item.bids_for(*item).iter().find(|bid| bid.node == *node);
-            bundle.items.iter().zip(nodes).filter_map(of_node).copied().collect()
-        }
-        _ => {
-            let bids: SmallVec<[&[Bid]; 4]> =
-                bundle.items.iter().map(|item| by_item.bids_for(*item)).collect();
-            let best = Totals::new(problem, bundle, bids).best(&[], None, steps);
-            best.map_or_else(Vec::new, |best| best.into_vec())
-        }
-    }
 }

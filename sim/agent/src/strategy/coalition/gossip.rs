@@ -7,21 +7,18 @@
 //! news waits in `unread` until the gossip interval ends. A hub with a thousand neighbours would otherwise select a
 //! thousand times.
 
-mod describe;
-
 use huddle_problem::event::EventKind;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
-use smallvec::SmallVec;
+use smallvec::{SmallVec, smallvec};
 
 use super::Coalition;
-use super::bid::BidId;
-use super::message::CoalitionMessage;
-use super::problem::Problem;
-use super::retain::{Admission, Retained};
-use crate::link::Link;
-use crate::strategy::{Coming, Footprint, Input, Timer, World};
+use super::problem::{BidId, Problem};
+use super::retain::Retained;
+use crate::link::{Link, Stamp};
+use crate::strategy::common::{CLOCK, FLUSH};
+use crate::strategy::{Coming, Decision, Footprint, Input, Strategy, Timer, World};
 
 /// How many earlier messages to check for the same set before a set is merged.
 const REPETITIONS_SOUGHT: usize = 16;
@@ -29,15 +26,17 @@ const REPETITIONS_SOUGHT: usize = 16;
 /// How many unread messages to read ahead.
 const READ_AHEAD: usize = 8;
 
-/// The timer that ends a gossip interval.
-const FLUSH: Timer = Timer(0);
-
-/// Added to the position of one of the node's own bids, this is the timer for the moment when the Dutch clock reaches
-/// the bid.
-const CLOCK: u32 = 1;
-
 /// The value of `awaited` while no timer of the clock is set.
 const NO_BID: u32 = u32::MAX;
+
+/// A message to a neighbour: the set that the sender holds.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct CoalitionMessage {
+    /// The sender's retained set.
+    pub retained: Retained,
+    /// The message's number and what the sender has received on this link.
+    pub stamp: Stamp,
+}
 
 /// The state of one node under `coalition`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -48,27 +47,29 @@ pub struct CoalitionAgent {
     node: ContainerId,
     /// How many of its own bids the node has made, in their order. The agent must remember this because a bid that is
     /// not retained is known to its owner alone.
-    announced: u32,
+    pub(super) announced: u32,
     /// The next of its own bids that the node will make when the Dutch clock reaches it. Bids that the set does not
-    /// admit are skipped.
-    awaited: u32,
-    started: bool,
-    has_gossiped: bool,
-    flush_pending: bool,
-    links: Box<[Link]>,
+    /// admit are skipped. Its position is added to the number of the timer `CLOCK`.
+    pub(super) awaited: u32,
+    pub(super) started: bool,
+    pub(super) has_gossiped: bool,
+    pub(super) flush_pending: bool,
+    pub(super) links: Box<[Link]>,
     /// Messages that may have news, with the positions of their senders, until the gossip interval ends.
-    unread: Vec<(u32, CoalitionMessage)>,
+    pub(super) unread: Vec<(u32, CoalitionMessage)>,
 }
 
-impl CoalitionAgent {
-    pub(super) fn new(strategy: &Coalition, node: ContainerId) -> Self {
-        let neighbours = strategy.problem.instance().container.neighbours(node).len();
-        let retained = strategy.problem.nothing_retained().clone();
-        // If all nodes start by themselves, silence means "I hold no bids". Otherwise neighbours must be woken.
-        let nothing = retained.fingerprint();
-        let link = Link::new((!strategy.wakes_others).then_some(nothing), nothing);
-        Self {
-            fingerprint: nothing,
+impl Strategy for Coalition {
+    type Agent = CoalitionAgent;
+    type Message = CoalitionMessage;
+    type Snapshot = Retained;
+
+    fn agent(&self, node: ContainerId, _incarnation: u16) -> CoalitionAgent {
+        let neighbours = self.problem.instance().container.neighbours(node).len();
+        let retained = self.problem.nothing_retained().clone();
+        CoalitionAgent {
+            fingerprint: retained.fingerprint(),
+            links: vec![self.gossip.link(retained.fingerprint()); neighbours].into(),
             retained,
             node,
             announced: 0,
@@ -76,19 +77,63 @@ impl CoalitionAgent {
             started: false,
             has_gossiped: false,
             flush_pending: false,
-            links: vec![link; neighbours].into_boxed_slice(),
             unread: Vec::new(),
         }
     }
 
+    fn step<W: World<CoalitionMessage>>(
+        &self,
+        agent: &mut CoalitionAgent,
+        input: Input<CoalitionMessage>,
+        now: Nanos,
+        world: &mut W,
+    ) {
+        if !agent.started && !matches!(input, Input::Timer(_)) {
+            agent.start(self, now, world);
+        }
+        match input {
+            Input::Start | Input::Disturbed(_) => {}
+            Input::Message { neighbour, message } => {
+                if agent.receive(&self.problem, neighbour, message) {
+                    agent.request_flush(self, now, world);
+                }
+            }
+            Input::Timer(FLUSH) => agent.flush(self, now, world),
+            Input::Timer(timer) => agent.announce(self, timer.0 - CLOCK.0, now, world),
+        }
+    }
+
+    fn fingerprint(&self, agent: &CoalitionAgent) -> u64 {
+        agent.fingerprint
+    }
+
+    fn snapshot(&self, agent: &CoalitionAgent) -> Retained {
+        agent.retained.clone()
+    }
+
+    fn decide(&self, retained: &Retained) -> Decision {
+        super::decide::decide(&self.problem, retained, self.budget)
+    }
+
+    /// A header of fingerprint, number and acknowledgement (16 bytes), then the bids.
+    fn wire_bytes(&self, message: &CoalitionMessage) -> u32 {
+        16 + message.retained.wire_bytes()
+    }
+
+    fn footprint(&self, agent: &CoalitionAgent) -> Footprint {
+        Footprint {
+            bids: agent.retained.ids().len(),
+            capped: agent.retained.capped(),
+            pruning_incomplete: agent.retained.has_open_bundles(),
+            bytes: size_of_val(agent) + size_of_val(&*agent.links) + agent.retained.bytes(),
+        }
+    }
+}
+
+impl CoalitionAgent {
     /// The set that the node holds.
     pub fn retained(&self) -> &Retained {
         &self.retained
-    }
-
-    /// The fingerprint of that set.
-    pub fn fingerprint(&self) -> u64 {
-        self.fingerprint
     }
 
     /// Reads the memory that the next step will need.
@@ -117,44 +162,12 @@ impl CoalitionAgent {
         self.retained = retained;
     }
 
-    pub(super) fn footprint(&self) -> Footprint {
-        let shared = self.retained.bytes();
-        let bytes = size_of::<Self>() + size_of_val(&*self.links) + shared;
-        Footprint {
-            bids: self.retained.ids().len(),
-            capped: self.retained.capped(),
-            pruning_incomplete: self.retained.has_open_bundles(),
-            bytes,
-        }
-    }
-
-    pub(super) fn step<W: World<CoalitionMessage>>(
-        &mut self,
-        strategy: &Coalition,
-        input: Input<CoalitionMessage>,
-        now: Nanos,
-        world: &mut W,
-    ) {
-        if !self.started && !matches!(input, Input::Timer(_)) {
-            self.start(strategy, now, world);
-        }
-        match input {
-            Input::Start | Input::Disturbed(_) => {}
-            Input::Message { neighbour, message } => self.receive(strategy, (neighbour, message), now, world),
-            Input::Timer(FLUSH) => {
-                self.flush_pending = false;
-                self.flush(strategy, now, world);
-            }
-            Input::Timer(Timer(timer)) => self.announce(strategy, timer - CLOCK, now, world),
-        }
-    }
-
     /// Makes all of the node's own bids at once or, under a Dutch clock, waits for the first.
-    fn start<W: World<CoalitionMessage>>(&mut self, strategy: &Coalition, now: Nanos, world: &mut W) {
+    fn start(&mut self, strategy: &Coalition, now: Nanos, world: &mut impl World<CoalitionMessage>) {
         self.started = true;
         world.note(EventKind::Started);
         if strategy.clock.is_none() {
-            let own = self.own_bids(strategy);
+            let own = strategy.problem.ids_of(self.node);
             self.announced = own.len() as u32;
             own.iter().for_each(|id| strategy.note_bid(*id, world));
             self.offer_own(&strategy.problem);
@@ -165,105 +178,70 @@ impl CoalitionAgent {
 
     /// Sets a timer for the next own bid that the set admits. Must be called again whenever the set changes, because
     /// then other bids may be admitted.
-    fn await_clock<W: World<CoalitionMessage>>(&mut self, strategy: &Coalition, now: Nanos, world: &mut W) {
+    fn await_clock(&mut self, strategy: &Coalition, now: Nanos, world: &mut impl World<CoalitionMessage>) {
         let Some(clock) = &strategy.clock else { return };
-        let own = self.own_bids(strategy);
-        let skipped = self.announced as usize..own.len().min(self.awaited as usize);
-        if skipped.is_empty() {
-            return;
-        }
-        let admission = Admission::of(&strategy.problem, &self.retained);
-        if let Some(next) = skipped.into_iter().find(|bid| admission.admits(own[*bid])) {
-            self.awaited = next as u32;
-            let reached = clock.reaches(strategy.problem.bid(own[next]).credits);
-            world.wake_after(reached.saturating_sub(now), Timer(self.awaited + CLOCK));
+        let (own, admits) = (strategy.problem.ids_of(self.node), self.retained.admission(&strategy.problem));
+        if let Some(next) =
+            (self.announced..self.awaited.min(own.len() as u32)).find(|bid| admits(&own[*bid as usize]))
+        {
+            self.awaited = next;
+            let reached = clock.reaches(strategy.problem.bid(own[next as usize]).credits);
+            world.wake_after(reached.saturating_sub(now), Timer(CLOCK.0 + next));
         }
     }
 
     /// The Dutch clock reached a bid: the node makes it, unless it no longer matters.
-    fn announce<W: World<CoalitionMessage>>(
+    fn announce(
         &mut self,
         strategy: &Coalition,
         bid: u32,
         now: Nanos,
-        world: &mut W,
+        world: &mut impl World<CoalitionMessage>,
     ) {
         self.announced = self.announced.max(bid + 1);
         if self.awaited == bid {
             self.awaited = NO_BID;
         }
-        let id = self.own_bids(strategy)[bid as usize];
-        if self.retained.admits(&strategy.problem, id) {
+        let id = strategy.problem.ids_of(self.node)[bid as usize];
+        if self.retained.admission(&strategy.problem)(&id) {
             strategy.note_bid(id, world);
-            if self.offer_own(&strategy.problem) {
-                self.request_flush(strategy, now, world);
-            }
+            self.offer_own(&strategy.problem);
+            self.request_flush(strategy, now, world);
         }
         self.await_clock(strategy, now, world);
     }
 
-    /// All bids that the node can make, in the order in which it makes them.
-    fn own_bids<'s>(&self, strategy: &'s Coalition) -> &'s [BidId] {
-        strategy.problem.ids_of(self.node)
-    }
-
-    /// Adds the node's own bids to the set if it admits any. Returns whether the set changed.
-    fn offer_own(&mut self, problem: &Problem) -> bool {
-        let admitted = self.announced_bids(problem).any(|id| self.retained.admits(problem, id));
-        if admitted {
-            let merged = Retained::merge(problem, &[&self.retained], self.announced_bids(problem));
-            self.set_retained(merged.into_retained(problem));
+    /// Adds the node's own bids to the set if it admits any.
+    fn offer_own(&mut self, problem: &Problem) {
+        let own = self.announced_bids(problem);
+        if own.iter().any(self.retained.admission(problem)) {
+            self.set_retained(Retained::merge(problem, &[&self.retained], own.iter().copied()));
         }
-        admitted
     }
 
     /// The own bids that the node has made.
-    fn announced_bids<'a>(&'a self, problem: &'a Problem) -> impl Iterator<Item = BidId> + 'a {
-        problem.ids_of(self.node)[..self.announced as usize].iter().copied()
+    pub(super) fn announced_bids<'a>(&self, problem: &'a Problem) -> &'a [BidId] {
+        &problem.ids_of(self.node)[..self.announced as usize]
     }
 
     /// Receives a message. If it has no news, only the link is updated. Otherwise it waits for the end of the gossip
     /// interval, so that the news of many neighbours takes one selection. If that timer is already running, any other
-    /// set counts as possible news without a look at its bids.
-    fn receive<W: World<CoalitionMessage>>(
-        &mut self,
-        strategy: &Coalition,
-        (neighbour, message): (usize, CoalitionMessage),
-        now: Nanos,
-        world: &mut W,
-    ) {
-        let fingerprint = self.fingerprint;
-        let may_bring_news = message.stamp.fingerprint != fingerprint
-            && (self.flush_pending || self.retained.admits_some_of(&strategy.problem, &message.retained));
+    /// set counts as possible news without a look at its bids. Returns whether a gossip interval must begin.
+    fn receive(&mut self, problem: &Problem, neighbour: usize, message: CoalitionMessage) -> bool {
+        let may_bring_news = message.stamp.fingerprint != self.fingerprint
+            && (self.flush_pending || self.retained.admits_some_of(problem, &message.retained));
         if may_bring_news {
             self.unread.push((neighbour as u32, message));
         } else {
-            self.links[neighbour].hear(message.stamp, fingerprint);
+            self.links[neighbour].hear(message.stamp, self.fingerprint);
         }
-        if !self.flush_pending && (may_bring_news || self.links[neighbour].is_restless(fingerprint)) {
-            self.request_flush(strategy, now, world);
-        }
+        !self.flush_pending && (may_bring_news || self.links[neighbour].is_restless(self.fingerprint))
     }
 
     /// Merges the unread messages into the set and updates their links.
     fn merge_unread(&mut self, problem: &Problem) {
-        if self.unread.is_empty() {
-            return;
-        }
         let unread = std::mem::take(&mut self.unread);
-        if let Some(retained) = self.merged_with(problem, &unread) {
-            self.set_retained(retained);
-        }
-        let fingerprint = self.fingerprint;
-        for (neighbour, message) in unread {
-            self.links[neighbour as usize].hear(message.stamp, fingerprint);
-        }
-    }
-
-    /// The set merged with those of the messages; `None` if it stays the same.
-    fn merged_with(&self, problem: &Problem, unread: &[(u32, CoalitionMessage)]) -> Option<Retained> {
-        let mut sets: SmallVec<[&Retained; 8]> = SmallVec::new();
-        sets.push(&self.retained);
+        let mut sets: SmallVec<[&Retained; 8]> = smallvec![&self.retained];
         for (position, (_, message)) in unread.iter().enumerate() {
             let fingerprint = message.stamp.fingerprint;
             let mut before = unread[position.saturating_sub(REPETITIONS_SOUGHT)..position].iter();
@@ -273,48 +251,40 @@ impl CoalitionAgent {
                 sets.push(&message.retained);
             }
         }
-        if sets.len() == 1 {
-            return None;
-        }
         // Own bids that were dropped count again: a new highest bid can bring them back.
-        let merged = Retained::merge(problem, &sets, self.announced_bids(problem));
-        if merged.fingerprint() == self.fingerprint {
-            return None;
+        let merged = (sets.len() > 1)
+            .then(|| Retained::merge(problem, &sets, self.announced_bids(problem).iter().copied()));
+        drop(sets);
+        if let Some(merged) = merged {
+            self.set_retained(merged);
         }
-        // If a neighbour already holds this set, share its allocation.
-        let same = unread.iter().find(|(_, message)| message.stamp.fingerprint == merged.fingerprint());
-        Some(match same {
-            Some((_, message)) => message.retained.clone(),
-            None => merged.into_retained(problem),
-        })
+        for (neighbour, message) in unread {
+            self.links[neighbour as usize].hear(message.stamp, self.fingerprint);
+        }
     }
 
-    fn request_flush<W: World<CoalitionMessage>>(&mut self, strategy: &Coalition, now: Nanos, world: &mut W) {
-        if strategy.gossip_interval == 0 {
+    fn request_flush(&mut self, strategy: &Coalition, now: Nanos, world: &mut impl World<CoalitionMessage>) {
+        let is_restless = |link: &Link| link.is_restless(self.fingerprint);
+        if strategy.gossip.interval == 0 {
             self.flush(strategy, now, world);
-        } else if !self.flush_pending && (!self.unread.is_empty() || self.has_restless_links()) {
+        } else if !self.flush_pending && (!self.unread.is_empty() || self.links.iter().any(is_restless)) {
             self.flush_pending = true;
             world.wake_after(strategy.gossip_delay(self.links.len(), self.has_gossiped), FLUSH);
         }
     }
 
-    fn has_restless_links(&self) -> bool {
-        self.links.iter().any(|link| link.is_restless(self.fingerprint))
-    }
-
     /// Ends a gossip interval: merges the unread messages, then sends the set to all neighbours that may not hold it.
-    fn flush<W: World<CoalitionMessage>>(&mut self, strategy: &Coalition, now: Nanos, world: &mut W) {
+    fn flush(&mut self, strategy: &Coalition, now: Nanos, world: &mut impl World<CoalitionMessage>) {
         let before = self.fingerprint;
         self.merge_unread(&strategy.problem);
-        self.has_gossiped = true;
-        let fingerprint = self.fingerprint;
-        if fingerprint != before {
+        (self.has_gossiped, self.flush_pending) = (true, false);
+        if self.fingerprint != before {
             self.await_clock(strategy, now, world);
         }
         for (neighbour, link) in self.links.iter_mut().enumerate() {
-            if link.is_restless(fingerprint) {
-                let retained = self.retained.clone();
-                world.send(neighbour, CoalitionMessage { retained, stamp: link.tell(fingerprint) });
+            if link.is_restless(self.fingerprint) {
+                let stamp = link.tell(self.fingerprint);
+                world.send(neighbour, CoalitionMessage { retained: self.retained.clone(), stamp });
             }
         }
     }

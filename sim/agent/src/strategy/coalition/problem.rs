@@ -6,33 +6,52 @@
 //! diff:  {c, d}       →  tie between {c} and {d}     the node of one is taken from the other
 //! ```
 //!
-//! `compile` builds these, `ties` derives how ties limit what is worth keeping, and `book` numbers all possible bids.
-//! `table_layout` is for problems simple enough to select bids by a table.
+//! `compile` builds these, and numbers all bids that can be made. Agents gain nothing from the numbers that they could
+//! not tell from the bids; they only make sets cheaper to compare and merge.
 
-mod book;
 mod compile;
 mod rooms;
-mod table_layout;
-mod ties;
 
-use std::ops::Range;
 use std::sync::Arc;
 
-pub use self::book::Book;
-pub use self::rooms::Rooms;
-pub use self::table_layout::TableLayout;
+use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
+use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
 
-use huddle_problem::model::{Composition, ContainerId, Credits, Enforce, Instance, RequestId};
-
-use self::compile::{Compiled, Keys};
-use super::bid::{Bid, BidId, Bids, ItemId};
+use self::rooms::Rooms;
+use super::ceiling::CeilingRule;
 use super::retain::Retained;
 
-/// The position of an attribute among those used by `share` and `nshare`.
+/// The position of an item.
+pub type ItemId = usize;
+
+/// The position of an attribute among those by which compositions judge.
 pub type AttributeId = usize;
 
-/// The number of such an attribute's value; `None` if the node lacks the attribute.
-pub type Symbol = Option<u32>;
+/// The number of an attribute's value, from 1; 0 if the node lacks the attribute.
+pub type Symbol = u32;
+
+/// The number of a bid among all that can be made in the problem, sorted by item, then best first. So the lower of two
+/// numbers for one item is the better bid, and a set of bids is a sorted list of numbers.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+pub struct BidId(pub u32);
+
+/// The numbers of some bids: one list per item, best first.
+pub type ByItem<'a> = SmallVec<[&'a [BidId]; 8]>;
+
+/// A container node's bid for an item. It never changes. When the problem changes, or the bidder restarts without
+/// memory, all bids are made again, and a tag on the messages tells the two generations apart.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Bid {
+    /// Sum of base credits over the item's request nodes.
+    pub credits: Credits,
+    /// The item.
+    pub item: ItemId,
+    /// The bidder.
+    pub node: ContainerId,
+    /// The number of its *key*: the bidder's values of the attributes within which bids for the item are compared.
+    pub key: u32,
+}
 
 /// Request nodes that must be on one container node.
 #[derive(Clone, Default, Debug)]
@@ -40,30 +59,33 @@ pub struct Item {
     /// Its request nodes in order. Items are ordered by their first request node.
     pub requests: Vec<RequestId>,
     pub bundle: usize,
-    /// Items that must be on another node.
-    pub diff: Vec<ItemId>,
-    /// How many other items can take a node from it but no value: those of `diff` or, where room on nodes is limited,
-    /// all others. An item tied by `nshare` takes a value and with it the node, so it counts there.
-    pub node_ties: usize,
-    /// The attributes and items whose value must differ (`nshare`).
-    pub nshare: Vec<(AttributeId, ItemId)>,
-    /// How its `nshare` ties limit which bids are kept.
-    pub value_ties: ValueTies,
-    /// The attributes that a bidder must have.
+    /// The constraints between a bid for this item and a bid for another, ascending.
+    pub constraints: Vec<(Constraint, ItemId)>,
+    /// The attributes that a bidder must have, ascending.
     pub needs: Vec<AttributeId>,
-    /// The constraints between a bid for this item and a bid for another.
-    pub constraints: Vec<(ItemId, Constraint)>,
+    /// The number of its `nshare` ties by attribute. The attribute with the most choices of values is last.
+    pub nshare: Vec<(AttributeId, usize)>,
+    /// How many other items can take a node from it but no value.
+    pub node_ties: usize,
+    /// Those of `nshare` that count among the bids of one key. The other attributes are part of the key.
+    pub value_ties: Vec<(AttributeId, usize)>,
+    /// The attributes that make the key of its bids.
+    pub key: Vec<AttributeId>,
+    /// The number after that of its last bid.
+    bids_end: u32,
 }
 
-/// How the `nshare` ties of an item decide which of its bids are kept.
-#[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub enum ValueTies {
-    #[default]
-    None,
-    /// Bids are counted by their value of one attribute, among those with equal values of the others.
-    Counted { attribute: AttributeId, ties: usize, beside: Vec<AttributeId> },
-    /// A vertex cover is searched, with at most this many values per attribute.
-    Covered(Vec<(AttributeId, usize)>),
+impl Item {
+    /// Whether it has this constraint with another item.
+    pub fn is_tied(&self, constraint: Constraint, other: ItemId) -> bool {
+        self.constraints.binary_search(&(constraint, other)).is_ok()
+    }
+
+    /// The wire size of a bid for it: bidder (4 bytes), item (2), incarnation (2), version (4), credits (8), and 8 bytes
+    /// per attribute value.
+    pub fn bid_bytes(&self) -> usize {
+        20 + 8 * self.needs.len()
+    }
 }
 
 /// A constraint between two bids for different items.
@@ -74,181 +96,81 @@ pub enum Constraint {
     SameValue(AttributeId),
 }
 
+impl Constraint {
+    /// Whether it keeps two bids apart.
+    pub fn is_tie(self) -> bool {
+        !matches!(self, Self::SameValue(_))
+    }
+}
+
 /// Items of a bundle that must have one value of an attribute.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct ShareClass {
     pub attribute: AttributeId,
     pub items: Vec<ItemId>,
 }
 
 /// Items that are stitched together or not at all.
-#[derive(Clone, Default, Debug)]
+#[derive(Default, Debug)]
 pub struct Bundle {
     pub items: Vec<ItemId>,
     /// The values that its items share; the class with the most items first.
     pub classes: Vec<ShareClass>,
-    /// Ties to items of other bundles, equal ones counted together.
-    pub outside: Vec<OutsideTie>,
-    /// How its ceiling is computed.
+    /// If it has several items: its ties to items of other bundles, each with the number of such items.
+    pub outside: Vec<(OutsideTie, usize)>,
     pub rule: CeilingRule,
-    /// Whether it has no outside ties and its items need one common value and nothing else. Then the best bids with
-    /// equal values always go together.
-    pub is_plain: bool,
     /// Whether its own conditions contradict each other, such as a `diff` inside a `same`. It gets no bids.
     pub impossible: bool,
 }
 
-/// How the ceiling of a bundle is computed.
-#[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub enum CeilingRule {
-    /// By a search over everything that ties can take away.
-    Searched,
-    /// By counting, which gives a lower bound. It is used where the search would take too long.
-    Counted(Counting),
-    /// There is no ceiling, so no bid is dropped for it.
-    #[default]
-    None,
-}
-
-/// What the counted ceiling needs to know about the ties.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Counting {
-    /// The number of outside items that take a node.
-    pub nodes: usize,
-    /// By class, how many of its values outside items can take.
-    pub blocked_values: Vec<usize>,
-    pub items: Vec<CountedTies>,
-}
-
-/// What other items of the same bundle can take from an item.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct CountedTies {
-    pub nodes: usize,
-    /// The number of values by attribute; the attribute with the most choices is last.
-    pub values: Vec<(AttributeId, usize)>,
-}
-
 /// A tie between a bundle and an item outside, which can take one node or value from it.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct OutsideTie {
+    /// Whether a node or a value is taken.
+    pub constraint: Constraint,
     /// The bundle's items that lose what is taken, ascending.
     pub items: Vec<ItemId>,
     /// The bundle's items that lose a node only if it has little room, ascending.
     pub crowded: Vec<ItemId>,
-    /// Whether a node or a value is taken.
-    pub forbids: Forbids,
-    /// The number of outside items with such a tie.
-    pub count: usize,
-}
-
-/// What a tie takes from an item.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Forbids {
-    Node,
-    ValueOf(AttributeId),
 }
 
 /// A compiled problem, shared by all agents of a run.
 #[derive(Debug)]
 pub struct Problem {
     instance: Arc<Instance>,
-    items: Vec<Item>,
-    bundles: Vec<Bundle>,
-    profiles: Vec<Box<[Symbol]>>,
-    value_counts: Vec<usize>,
-    profile_of_node: Vec<u32>,
-    /// By item, the key of each profile.
-    keys: Vec<Keys>,
-    cap: usize,
-    ceiling_budget: u64,
-    rooms: Rooms,
-    components: Vec<Vec<usize>>,
-    joint_bundles: Vec<usize>,
-    /// All bids that can be made.
-    book: Book,
-    /// Only for problems that can be selected by a table.
-    layout: Option<TableLayout>,
-    nothing: Retained,
+    pub(super) items: Vec<Item>,
+    /// By their first item.
+    pub(super) bundles: Vec<Bundle>,
+    /// The bundles that ties connect. Where room is limited, all compete and form one component.
+    pub(super) components: Vec<Vec<usize>>,
+    /// By attribute and container node.
+    symbols: Vec<Vec<Symbol>>,
+    /// By attribute, how many values the container has.
+    pub(super) value_counts: Vec<usize>,
+    pub(super) rooms: Rooms,
+    /// All bids that can be made, by number.
+    pub(super) bids: Vec<Bid>,
+    /// The number of different keys.
+    pub(super) keys: usize,
+    /// The bids of all nodes, node by node.
+    by_node: Vec<BidId>,
+    /// By node, where its bids start in `by_node`; then the end.
+    node_starts: Vec<u32>,
+    /// Most bids retained per item.
+    pub(super) cap: usize,
+    /// Most steps of the search for one ceiling.
+    pub(super) ceiling_budget: u64,
+    /// Whether bids are dropped for the ceiling of their bundle.
+    pub(super) has_ceilings: bool,
     /// Whether some conditions are no ties, so that they judge many bids together.
-    has_further_conditions: bool,
+    pub(super) has_further_conditions: bool,
+    nothing: Retained,
 }
 
 impl Problem {
-    /// Compiles an instance. At most `cap` bids are retained per item.
-    pub fn new(instance: Arc<Instance>, cap: usize) -> Self {
-        let rooms = Rooms::new(&instance);
-        let has_further_conditions = compile::has_further_conditions(&instance);
-        let has_room_limits = rooms.are_limited();
-        let Compiled { items, bundles, profiles, value_counts, profile_of_node, keys } =
-            compile::compile(&instance, has_room_limits);
-        let (nothing, components) = (Retained::nothing(), Vec::new());
-        let (book, layout) = (Book::default(), None);
-        let joint = bundles.iter().enumerate().filter(|(_, bundle)| bundle.items.len() > 1);
-        let joint_bundles = joint.map(|(position, _)| position).collect();
-        let mut problem = Self {
-            instance,
-            items,
-            bundles,
-            profiles,
-            value_counts,
-            profile_of_node,
-            keys,
-            cap,
-            ceiling_budget: u64::MAX,
-            rooms,
-            components,
-            joint_bundles,
-            book,
-            layout,
-            nothing,
-            has_further_conditions,
-        };
-        if problem.has_further_conditions {
-            problem = problem.without_ceilings();
-            problem.keep_best_of_profiles();
-        }
-        problem.book = Book::new(&problem);
-        if !problem.has_further_conditions {
-            problem.layout = TableLayout::of(&problem);
-        }
-        problem.components = compile::components(&problem.items, problem.bundles.len(), has_room_limits);
-        problem.nothing = Retained::select(&problem, Bids::new());
-        problem
-    }
-
-    /// Limits the steps of the search for one ceiling.
-    pub fn with_ceiling_budget(self, steps: u64) -> Self {
-        Self { ceiling_budget: steps, ..self }
-    }
-
-    /// Keeps bids whatever the total of their bundle is.
-    pub fn without_ceilings(mut self) -> Self {
-        self.joint_bundles.clear();
-        self.bundles.iter_mut().for_each(|bundle| bundle.is_plain = false);
-        self
-    }
-
-    /// Keeps as many of an item's best bids in each profile as there are items. If a stitching has another one, the other items leave
-    /// one of these nodes free, and the item can move there: all values are equal, and one node more is in use. Only where it matters
-    /// which node that is, or how many, all bids are kept.
-    fn keep_best_of_profiles(&mut self) {
-        let depends_on_nodes = self.instance.composition_conditions().any(|(_, condition)| {
-            let is_soft = condition.enforce != Enforce::Hard;
-            matches!(condition.composition, Composition::Near(_))
-                || (condition.composition == Composition::Same && is_soft)
-        });
-        let others =
-            if depends_on_nodes { self.instance.container.len() } else { self.items.len().saturating_sub(1) };
-        for (item, keys) in self.items.iter_mut().zip(&mut self.keys) {
-            (item.node_ties, item.value_ties) = (others, ValueTies::None);
-            *keys =
-                Keys { of_profile: (0..self.profiles.len() as u32).collect(), count: self.profiles.len() };
-        }
-    }
-
-    /// Whether some conditions are no ties.
-    pub fn has_further_conditions(&self) -> bool {
-        self.has_further_conditions
+    /// The instance it was compiled from.
+    pub fn instance(&self) -> &Arc<Instance> {
+        &self.instance
     }
 
     /// The empty set, which every node holds before it starts.
@@ -256,158 +178,98 @@ impl Problem {
         &self.nothing
     }
 
-    /// The instance it was compiled from.
-    pub fn instance(&self) -> &Arc<Instance> {
-        &self.instance
-    }
-
-    /// The items, by their first request node.
-    pub fn items(&self) -> &[Item] {
-        &self.items
-    }
-
-    /// One item.
-    pub fn item(&self, item: ItemId) -> &Item {
-        &self.items[usize::from(item)]
-    }
-
-    /// The bundles, by their first item.
-    pub fn bundles(&self) -> &[Bundle] {
-        &self.bundles
-    }
-
-    /// The positions of the bundles with several items. Only these can have a ceiling.
-    pub fn joint_bundles(&self) -> &[usize] {
-        &self.joint_bundles
-    }
-
-    /// Whether a ceiling may need a search.
-    pub fn has_searched_bundles(&self) -> bool {
-        self.joint_bundles.iter().any(|bundle| !self.bundles[*bundle].is_plain)
-    }
-
-    /// The bundles by component: those that ties connect. Where room is limited, all compete and form one component.
-    pub fn components(&self) -> &[Vec<usize>] {
-        &self.components
-    }
-
-    /// What the counted ceiling of a bundle needs, even if the bundle's ceiling is searched.
-    #[cfg(test)]
-    pub fn counting(&self, bundle: usize) -> Option<Counting> {
-        ties::counting(&self.bundles[bundle], &self.items, &self.value_counts, self.rooms.are_limited())
-    }
-
-    /// Most steps of the search for one ceiling.
-    pub fn ceiling_budget(&self) -> u64 {
-        self.ceiling_budget
-    }
-
-    /// Most bids retained per item.
-    pub fn cap(&self) -> usize {
-        self.cap
-    }
-
-    /// How much container nodes have room for.
-    pub fn rooms(&self) -> &Rooms {
-        &self.rooms
-    }
-
-    /// The bidder's value of an attribute.
-    pub fn symbol(&self, bid: &Bid, attribute: AttributeId) -> Symbol {
-        self.profiles[bid.profile as usize][attribute]
-    }
-
-    /// How many values an attribute has in the container.
-    pub fn value_count(&self, attribute: AttributeId) -> usize {
-        self.value_counts[attribute]
-    }
-
-    /// Whether two bids for different items meet all constraints between them, apart from room.
-    pub fn compatible(&self, left: &Bid, right: &Bid) -> bool {
-        let constraints = self.item(left.item).constraints.iter().filter(|(other, _)| *other == right.item);
-        constraints.into_iter().all(|(_, constraint)| self.satisfies(left, right, *constraint))
-    }
-
-    /// Whether two bids meet a constraint.
-    pub fn satisfies(&self, left: &Bid, right: &Bid, constraint: Constraint) -> bool {
-        match constraint {
-            Constraint::DifferentNode => left.node != right.node,
-            Constraint::DifferentValue(attribute) => {
-                self.symbol(left, attribute) != self.symbol(right, attribute)
-            }
-            Constraint::SameValue(attribute) => self.symbol(left, attribute) == self.symbol(right, attribute),
-        }
-    }
-
-    /// Whether a bid is lost when an outside item takes its node by this tie. Where only room is limited, a node with
-    /// room for the whole request is never lost.
-    pub fn blocks_node(&self, tie: &OutsideTie, bid: &Bid) -> bool {
-        tie.items.contains(&bid.item) || (tie.crowded.contains(&bid.item) && !self.rooms.hold_all(bid.node))
-    }
-
-    /// Whether a bid is compatible with all chosen ones and its node has room for it.
-    pub fn may_join(&self, chosen: &[Bid], bid: &Bid) -> bool {
-        chosen.iter().all(|other| self.compatible(bid, other)) && self.has_room(chosen, bid)
-    }
-
-    /// Whether the bid's node has room for it beside the chosen bids.
-    pub fn has_room(&self, chosen: &[Bid], bid: &Bid) -> bool {
-        let beside = chosen.iter().filter(|other| other.node == bid.node);
-        let requests = beside.chain([bid]).flat_map(|bid| &self.item(bid.item).requests);
-        self.rooms.hold(bid.node, requests.copied())
-    }
-
-    /// The number of different keys that bids for an item can have.
-    pub fn keys_of(&self, item: ItemId) -> usize {
-        self.keys[usize::from(item)].count
-    }
-
     /// A bid by its number.
-    pub fn bid(&self, id: BidId) -> Bid {
-        let (node, item) = (self.book.bidder(id), self.book.item(id));
-        let profile = self.profile_of_node[node.index()];
-        Bid { credits: self.book.credits(id), node, profile, id, key: self.book.key(id), item }
-    }
-
-    /// All bids that can be made.
-    pub fn book(&self) -> &Book {
-        &self.book
-    }
-
-    /// The table layout, if the problem is simple enough to select bids by a table.
-    pub fn table_layout(&self) -> Option<&TableLayout> {
-        self.layout.as_ref()
-    }
-
-    /// The numbers of all bids that can be made for an item.
-    pub fn ids_of_item(&self, item: ItemId) -> Range<u32> {
-        self.book.ids_of_item(item)
-    }
-
-    /// Sorts each node's bids by a key computed from their credits; equal ones stay in item order.
-    pub fn order_bids_of_nodes<T: Ord>(&mut self, place: impl Fn(Credits) -> T) {
-        self.book.order_bids_of_nodes(place);
+    #[inline]
+    pub fn bid(&self, id: BidId) -> &Bid {
+        &self.bids[id.0 as usize]
     }
 
     /// The numbers of all bids of a node, in the order in which it makes them.
     pub fn ids_of(&self, node: ContainerId) -> &[BidId] {
-        self.book.ids_of(node)
+        &self.by_node[self.node_starts[node.index()] as usize..self.node_starts[node.index() + 1] as usize]
     }
 
-    /// All bids of a node, in the order in which it makes them.
-    pub fn bids_of(&self, node: ContainerId) -> impl Iterator<Item = Bid> + '_ {
-        self.ids_of(node).iter().map(|id| self.bid(*id))
+    /// Sorts each node's bids by a key computed from their credits; equal ones stay in item order.
+    pub(super) fn order_bids_of_nodes<T: Ord>(&mut self, key: impl Fn(Credits) -> T) {
+        for range in self.node_starts.windows(2) {
+            let ids = &mut self.by_node[range[0] as usize..range[1] as usize];
+            ids.sort_by_key(|id| key(self.bids[id.0 as usize].credits));
+        }
     }
 
-    /// Warnings for the user.
-    pub fn notices(&self) -> Vec<String> {
-        let impossible = self.bundles.iter().filter(|bundle| bundle.impossible);
-        impossible
-            .map(|bundle| {
-                let requests = bundle.items.iter().flat_map(|item| &self.item(*item).requests);
-                let names: Vec<&str> = requests.map(|request| self.instance.request.name(*request)).collect();
-                format!("{} can never be stitched: their conditions contradict each other.", names.join(", "))
-            })
-            .collect()
+    /// Splits ascending numbers of bids by item.
+    pub(super) fn by_item<'a>(&self, mut ids: &'a [BidId]) -> ByItem<'a> {
+        let of_item = |item: &Item| {
+            let own;
+            (own, ids) = ids.split_at(ids.partition_point(|id| id.0 < item.bids_end));
+            own
+        };
+        self.items.iter().map(of_item).collect()
+    }
+
+    /// The bids with these numbers, for searches that look at them many times.
+    pub(super) fn look_up(&self, ids: &[BidId]) -> Vec<Bid> {
+        ids.iter().map(|id| *self.bid(*id)).collect()
+    }
+
+    /// The bidder's value of an attribute.
+    #[inline]
+    pub(super) fn symbol(&self, bid: &Bid, attribute: AttributeId) -> Symbol {
+        self.symbols[attribute][bid.node.index()]
+    }
+
+    /// The *target* of a bid: the number of the node or value that a constraint compares.
+    #[inline]
+    pub(super) fn target(&self, bid: &Bid, constraint: Constraint) -> u32 {
+        match constraint {
+            Constraint::DifferentNode => bid.node.0,
+            Constraint::DifferentValue(attribute) | Constraint::SameValue(attribute) => {
+                self.symbol(bid, attribute)
+            }
+        }
+    }
+
+    /// Whether two bids meet a constraint.
+    pub(super) fn satisfies(&self, left: &Bid, right: &Bid, constraint: Constraint) -> bool {
+        (self.target(left, constraint) != self.target(right, constraint)) == constraint.is_tie()
+    }
+
+    /// Whether another item can take a node from an item but no value: by a `diff` or, where room is limited, in any
+    /// case. An item that is tied by `nshare` takes a value and with it the node.
+    pub(super) fn takes_node(&self, other: ItemId, from: ItemId) -> bool {
+        let item = &self.items[from];
+        let takes_value = |(attribute, _): &(AttributeId, usize)| {
+            item.is_tied(Constraint::DifferentValue(*attribute), other)
+        };
+        other != from
+            && (self.rooms.are_limited() || item.is_tied(Constraint::DifferentNode, other))
+            && !item.nshare.iter().any(takes_value)
+    }
+
+    /// Whether a bid is lost when an outside item takes its target by this tie. Where only room is limited, a node with
+    /// room for the whole request is never lost.
+    pub(super) fn is_exposed(&self, bid: &Bid, tie: &OutsideTie) -> bool {
+        tie.items.contains(&bid.item) || (tie.crowded.contains(&bid.item) && !self.rooms.hold_all(bid.node))
+    }
+
+    /// Whether a bid meets all constraints with the chosen ones, and its node has room for it.
+    pub(super) fn may_join(&self, chosen: &[Bid], bid: &Bid) -> bool {
+        let agrees = |other: &Bid| {
+            let mut constraints = self.items[bid.item].constraints.iter();
+            constraints
+                .all(|(constraint, item)| *item != other.item || self.satisfies(bid, other, *constraint))
+        };
+        chosen.iter().all(agrees) && self.has_room(chosen, bid)
+    }
+
+    /// Whether the bid's node has room for it beside the chosen bids.
+    pub(super) fn has_room(&self, chosen: &[Bid], bid: &Bid) -> bool {
+        let on_node = chosen.iter().filter(|other| other.node == bid.node).chain([bid]);
+        self.rooms.hold(bid.node, on_node.flat_map(|bid| &self.items[bid.item].requests))
+    }
+
+    /// The names of an item's request nodes.
+    pub(super) fn names(&self, item: ItemId) -> impl Iterator<Item = &str> {
+        self.items[item].requests.iter().map(|request| self.instance.request.name(*request))
     }
 }

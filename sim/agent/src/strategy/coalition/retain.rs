@@ -6,11 +6,10 @@
 //!    cannot take them all away.
 //! 2. The cap `retention_cap` limits the bids per item. It comes before the ceiling because better bids of an item pass
 //!    every test that a worse one passes, so all nodes at rest keep the same ones.
-//! 3. `threshold` drops what cannot reach the `ceiling` of its bundle.
+//! 3. A bid is dropped if it cannot reach the `ceiling` of its bundle.
 //!
-//! [`Retained::merge`] gives the same set faster. It reuses what is known about the sets to merge or, for simple
-//! problems, selects `by_table`. [`Retained::admits`] tests one bid against a set, so that most messages need no new
-//! selection.
+//! [`Retained::merge`] gives the same set faster. It reuses what is known about the sets to merge.
+//! [`Retained::admission`] tests single bids against a set, so that most messages need no new selection.
 //!
 //! The highest bid of each item is always in the set: with the highest bids of the other items it reaches every total.
 //! So the tests can read the highest bids off the set.
@@ -18,104 +17,166 @@
 //! If a ceiling takes too many steps, its bundle is *open* from then on: it has no ceiling, and more of its bids are
 //! kept. The open bundles are part of the set and merge by union, so that all nodes still agree on one set.
 
-mod admission;
 mod best_of_key;
-mod bids_by_item;
-mod by_table;
-mod draft;
-mod open_bundles;
-mod table;
-mod threshold;
-mod union;
-mod written;
+mod portable;
 
+use std::collections::BTreeSet;
+
+use huddle_problem::random::mix;
+use itertools::Itertools;
+use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 use triomphe::ThinArc;
 
-pub use self::admission::Admission;
-pub use self::bids_by_item::BidsByItem;
-pub use self::written::{apart, sets_once};
+pub use self::best_of_key::with_key_sums;
+pub use self::portable::{apart, sets_once};
 
-use self::best_of_key::keep_best_of_keys;
-use self::draft::Draft;
-use self::open_bundles::OpenBundles;
-use self::threshold::cut_below;
-use self::union::union;
-use super::bid::{Bid, BidId, Bids, Ids, ItemId};
-use super::ceiling::{Ceiling, ceiling, plain_ceiling};
+use self::best_of_key::{is_among_best_of_key, keep_best_of_keys};
+use super::ceiling::{Ceiling, CeilingRule, ceiling};
 use super::choice::Steps;
-use super::problem::Problem;
+use super::problem::{Bid, BidId, Problem};
 use super::totals::Total;
+
+/// The fingerprint of a set is this number, plus a hash of each bid and each open bundle.
+const EMPTY_FINGERPRINT: u64 = 0x243f_6a88_85a3_08d3;
+
+/// Keep the hashes of bids and of open bundles apart.
+const BID_SALT: u64 = 0x517c_c1b7_2722_0a95;
+const OPEN_SALT: u64 = 0x9216_d5d9_8979_fb1b;
+
+/// Bid numbers while a set is computed; most sets are small enough to stay off the heap.
+type Ids = SmallVec<[BidId; 64]>;
 
 /// A retained set. Cloning it copies a reference: near the end of a run, nearly all nodes share the same few sets.
 #[derive(Clone, Debug)]
 pub struct Retained(ThinArc<Head, BidId>);
 
-/// What is stored in front of the bid numbers, in the same allocation. The numbers are ascending, and so by item, best
-/// first.
-#[derive(Debug, Default)]
+/// What is stored in front of the bid numbers, in the same allocation.
+#[derive(Default, Hash, Debug, Serialize, Deserialize)]
 struct Head {
     fingerprint: u64,
     wire_bytes: u32,
     capped: bool,
-    ceilings: Ceilings,
-    open: OpenBundles,
+    /// The ceilings by bundle, ascending.
+    ceilings: SmallVec<[(usize, Ceiling); 1]>,
+    /// The open bundles; mostly none.
+    open: BTreeSet<usize>,
 }
 
-/// The ceilings by bundle, ascending. Single items have none.
-type Ceilings = SmallVec<[(u32, Ceiling); 1]>;
+impl Head {
+    fn ceiling(&self, bundle: usize) -> Option<&Ceiling> {
+        self.ceilings.iter().find(|(position, _)| *position == bundle).map(|(_, ceiling)| ceiling)
+    }
+}
 
-/// A selected set that is not allocated yet, since another node often holds the same set already.
-#[derive(Debug)]
-pub struct Selection {
-    draft: Draft,
-    ceilings: Ceilings,
-    open: OpenBundles,
-    fingerprint: u64,
+impl Default for Retained {
+    fn default() -> Self {
+        Self(ThinArc::from_header_and_slice(Head { fingerprint: EMPTY_FINGERPRINT, ..Head::default() }, &[]))
+    }
 }
 
 impl Retained {
-    /// An empty set for a problem that is still being compiled.
-    pub fn nothing() -> Self {
-        Self(ThinArc::from_header_and_slice(Head::default(), &[]))
-    }
-
     /// Selects from these bids, which may repeat.
-    pub fn select(problem: &Problem, bids: impl Into<Bids>) -> Self {
-        let mut ids: Ids = bids.into().iter().map(|bid| bid.id).collect();
-        ids.sort_unstable();
-        ids.dedup();
-        Selection::of(problem, Draft::new(problem, ids), &[], OpenBundles::default(), |_| None)
-            .into_retained(problem)
+    pub fn select(problem: &Problem, bids: impl IntoIterator<Item = BidId>) -> Self {
+        Self::select_with(problem, &ascending(bids), &[], BTreeSet::new(), false)
     }
 
-    /// Selects from all bids of some sets and from `news`, which may repeat.
-    pub fn merge(problem: &Problem, sets: &[&Self], news: impl Iterator<Item = BidId>) -> Selection {
-        let mut news: SmallVec<[BidId; 8]> = news.collect();
-        news.sort_unstable();
-        news.dedup();
-        let mut lists: SmallVec<[&[BidId]; 8]> = sets.iter().map(|set| set.ids()).collect();
-        lists.push(&news);
+    /// Selects from all bids of some sets and from `news`, which may repeat. If the result equals one of the sets, it shares
+    /// that set's memory.
+    pub fn merge(problem: &Problem, sets: &[&Self], news: impl IntoIterator<Item = BidId>) -> Self {
+        let news = ascending(news);
+        let lists: SmallVec<[&[BidId]; 8]> = sets.iter().map(|set| set.ids()).chain([&*news]).collect();
         let ids = union(&lists);
-        if let Some(layout) = problem.table_layout() {
-            return by_table::select(problem, layout, ids);
-        }
-        let mut open = OpenBundles::of_all(sets.iter().map(|set| &set.head().open));
-        let draft = Draft::new(problem, ids);
-        if draft.lengths().any(|length| length as usize > problem.cap()) {
-            return Selection::of(problem, draft, sets, open, |_| None);
-        }
-        if !problem.has_searched_bundles() {
-            return Selection::of_uncapped(problem, draft, sets, &open);
-        }
+        let mut open = BTreeSet::new();
+        sets.iter().for_each(|set| open.extend(&set.head().open));
+        // The cap can drop bids that a ceiling depends on.
+        let ceilings_rise =
+            ids.len() <= problem.cap || problem.by_item(&ids).iter().all(|ids| ids.len() <= problem.cap);
         loop {
-            let merged = Selection::of_uncapped(problem, draft.clone(), sets, &open);
-            if merged.open == open {
+            let open_before = open.len();
+            let merged = Self::select_with(problem, &ids, sets, open, ceilings_rise);
+            if !ceilings_rise || merged.head().open.len() == open_before {
                 return merged;
             }
             // A ceiling was given up, so the bids that were dropped for it count again.
-            open = merged.open;
+            open = merged.head().open.clone();
         }
+    }
+
+    /// Selects from ascending bids, with the help of the `sets` that they come from. `ceilings_rise` says that no ceiling
+    /// can be lower than in one of these sets.
+    fn select_with(
+        problem: &Problem,
+        ids: &[BidId],
+        sets: &[&Self],
+        open: BTreeSet<usize>,
+        ceilings_rise: bool,
+    ) -> Self {
+        let mut head = Head { open, ..Head::default() };
+        let mut by_item = problem.by_item(ids);
+        let mut floors: SmallVec<[(usize, Option<&Ceiling>); 4]> = SmallVec::new();
+        for (position, bundle) in problem.bundles.iter().enumerate() {
+            if problem.has_ceilings
+                && !matches!(bundle.rule, CeilingRule::None)
+                && !head.open.contains(&position)
+            {
+                let known =
+                    sets.iter().filter_map(|set| set.head().ceiling(position)).filter(|_| ceilings_rise);
+                // The first of equal ones.
+                let floor = known.rev().max_by_key(|ceiling| &ceiling.total);
+                // The bids that the new ceiling depends on all remain.
+                cut_below(problem, position, floor, &mut by_item);
+                floors.push((position, floor));
+            }
+        }
+
+        let selected = sets.iter().map(|set| set.ids()).max_by_key(|ids| ids.len()).unwrap_or_default();
+        let mut kept = Ids::new();
+        for (item, ids) in problem.items.iter().zip(&by_item) {
+            let end = kept.len() + problem.cap;
+            keep_best_of_keys(problem, item, ids, selected, &mut kept);
+            kept.truncate(end);
+        }
+
+        let mut by_item = problem.by_item(&kept);
+        for (position, floor) in floors {
+            let bundle = &problem.bundles[position];
+            let has_same_bids = |set: &&&Self| {
+                let theirs = problem.by_item(set.ids());
+                bundle.items.iter().all(|item| theirs[*item] == by_item[*item])
+            };
+            let is_costly = !matches!(bundle.rule, CeilingRule::BestKey);
+            let mut steps = Steps::new(problem.ceiling_budget);
+            let found = match sets.iter().find(|set| is_costly && has_same_bids(set)) {
+                Some(same) => same.head().ceiling(position).cloned(),
+                None => ceiling(problem, bundle, &by_item, floor, &mut steps),
+            };
+            if steps.ran_out {
+                head.open.insert(position);
+            } else {
+                cut_below(problem, position, found.as_ref(), &mut by_item);
+                head.ceilings.extend(found.map(|ceiling| (position, ceiling)));
+            }
+        }
+        Self::from_parts(problem, head, &by_item, sets)
+    }
+
+    /// The set of these bids, with the ceilings and open bundles of `head`; one of `sets` if that is equal.
+    fn from_parts(problem: &Problem, mut head: Head, by_item: &[&[BidId]], sets: &[&Self]) -> Self {
+        let mut ids = Ids::new();
+        by_item.iter().for_each(|of_item| ids.extend_from_slice(of_item));
+        head.fingerprint = EMPTY_FINGERPRINT;
+        let mut add = |word| head.fingerprint = head.fingerprint.wrapping_add(mix(word));
+        ids.iter().for_each(|id| add(u64::from(id.0) ^ BID_SALT));
+        head.open.iter().for_each(|bundle| add(*bundle as u64 ^ OPEN_SALT));
+        if let Some(same) = sets.iter().find(|set| set.fingerprint() == head.fingerprint) {
+            return (*same).clone();
+        }
+        // Bids may have been dropped in an earlier selection. That shows only in an item that is full.
+        head.capped = by_item.iter().any(|ids| ids.len() >= problem.cap);
+        let bytes = problem.items.iter().zip(by_item).map(|(item, ids)| ids.len() * item.bid_bytes());
+        head.wire_bytes = (bytes.sum::<usize>() + 4 * head.open.len()) as u32;
+        Self(ThinArc::from_header_and_slice(head, &ids))
     }
 
     fn head(&self) -> &Head {
@@ -135,38 +196,19 @@ impl Retained {
         &self.0.slice
     }
 
-    /// The bids, by item, best first.
-    pub fn bids(&self, problem: &Problem) -> Vec<Bid> {
-        self.ids().iter().map(|id| problem.bid(*id)).collect()
-    }
-
-    /// The numbers of the bids for one item, best first.
-    fn ids_for(&self, problem: &Problem, item: ItemId) -> &[BidId] {
-        let range = problem.ids_of_item(item);
-        let first = self.ids().partition_point(|id| id.0 < range.start);
-        let length = self.ids()[first..].partition_point(|id| id.0 < range.end);
-        &self.ids()[first..first + length]
-    }
-
     /// The bids in words, such as `x: A 3, B 2; y: none`.
     pub(crate) fn tell(&self, problem: &Problem) -> String {
-        let instance = problem.instance();
-        let by_item = BidsByItem::of(problem, self);
-        let items = problem.items().iter().enumerate().map(|(position, item)| {
-            let requests: Vec<&str> =
-                item.requests.iter().map(|request| instance.request.name(*request)).collect();
-            let bids = by_item.bids_for(position as u16).iter();
-            let bids: Vec<String> =
-                bids.map(|bid| format!("{} {}", instance.container.name(bid.node), bid.credits)).collect();
-            let bids = if bids.is_empty() { "none".to_owned() } else { bids.join(", ") };
-            format!("{}: {bids}", requests.join("+"))
+        let tell = |bid: &Bid| format!("{} {}", problem.instance().container.name(bid.node), bid.credits);
+        let mut items = problem.by_item(self.ids()).into_iter().enumerate().map(|(item, ids)| {
+            let bids = ids.iter().map(|id| tell(problem.bid(*id))).join(", ");
+            format!("{}: {}", problem.names(item).join("+"), if ids.is_empty() { "none" } else { &bids })
         });
-        items.collect::<Vec<_>>().join("; ")
+        items.join("; ")
     }
 
-    /// The ceiling of a bundle; `None` if it has none. Single items never have one.
-    pub fn ceiling(&self, bundle: usize) -> Option<&Total> {
-        Some(&find(&self.head().ceilings, bundle)?.total)
+    /// The ceilings with the positions of their bundles, ascending. Single items never have one.
+    pub fn ceilings(&self) -> impl Iterator<Item = (usize, &Total)> {
+        self.head().ceilings.iter().map(|(bundle, ceiling)| (*bundle, &ceiling.total))
     }
 
     /// Equal for equal sets.
@@ -179,12 +221,7 @@ impl Retained {
         !self.head().open.is_empty()
     }
 
-    /// Whether another set has open bundles that this one does not have.
-    pub fn lacks_open_bundles_of(&self, theirs: &Self) -> bool {
-        !self.head().open.covers(&theirs.head().open)
-    }
-
-    /// The wire size of all bids and open bundles, in bytes.
+    /// The wire size of all bids, and 4 bytes for each open bundle.
     pub fn wire_bytes(&self) -> u32 {
         self.head().wire_bytes
     }
@@ -194,149 +231,119 @@ impl Retained {
         self.head().capped
     }
 
-    /// The bytes of the set in memory, divided by the number of nodes that share it.
+    /// About the bytes of the set in memory, divided by the number of nodes that share it.
     pub fn bytes(&self) -> usize {
-        let head = self.head();
-        let totals = head.ceilings.iter().map(|(_, ceiling)| &ceiling.total);
-        let nodes = totals.filter(|total| total.nodes.spilled());
-        let blocked = head.ceilings.iter().map(|(_, ceiling)| size_of_val(&*ceiling.blocked)).sum::<usize>();
-        let spilled = head.ceilings.spilled() as usize * size_of_val(&*head.ceilings)
-            + nodes.map(|total| size_of_val(&*total.nodes)).sum::<usize>()
-            + blocked
-            + head.open.bytes();
+        let Head { ceilings, .. } = self.head();
+        let spilled = usize::from(ceilings.spilled()) * size_of_val(&**ceilings);
+        let blocked = ceilings.iter().map(|(_, ceiling)| size_of_val(&*ceiling.blocked)).sum::<usize>();
         // The allocation also holds the reference count and the number of bids.
-        let all = size_of::<Head>() + 2 * size_of::<usize>() + size_of_val(self.ids()) + spilled;
+        let all = size_of::<Head>() + 2 * size_of::<usize>() + size_of_val(self.ids()) + spilled + blocked;
         all / self.0.with_arc(triomphe::Arc::count).max(1)
     }
 
-    /// Whether selecting from this set and one more bid would change the set.
+    /// A test of whether selecting from this set and one more bid would change the set.
     ///
     /// If a set admits no bid of a list, it also stays the same with the whole list: a bid that raises the highest bid
     /// of its item, or a ceiling, is always admitted itself.
-    pub fn admits(&self, problem: &Problem, id: BidId) -> bool {
-        Admission::of(problem, self).admits(id)
-    }
-
-    /// The bids of another set that this one does not hold, ascending. Both sets are walked side by side.
-    pub fn new_bids_in<'a>(&'a self, theirs: &'a Self) -> impl Iterator<Item = BidId> + 'a {
-        let (own, mut next) = (self.ids(), 0);
-        theirs.ids().iter().copied().filter(move |id| {
-            while own.get(next).is_some_and(|own| own < id) {
-                next += 1;
-            }
-            own.get(next) != Some(id)
-        })
+    pub fn admission<'a>(&'a self, problem: &'a Problem) -> impl Fn(&BidId) -> bool + 'a {
+        let by_item = problem.by_item(self.ids());
+        move |id| {
+            let bid = problem.bid(*id);
+            let (rivals, bundle) = (by_item[bid.item], problem.items[bid.item].bundle);
+            let threshold = Threshold::new(problem, bundle, self.head().ceiling(bundle), &by_item);
+            threshold.is_none_or(|threshold| threshold.is_reached_by(bid))
+                && rivals.binary_search(id).is_err_and(|better| {
+                    better < problem.cap && is_among_best_of_key(problem, &rivals[..better], bid)
+                })
+        }
     }
 
     /// Whether another set has a bid that this one admits, or open bundles that this one does not have.
     pub fn admits_some_of(&self, problem: &Problem, theirs: &Self) -> bool {
-        if let Some(layout) = problem.table_layout() {
-            return by_table::admits_some_of(problem, layout, self, theirs);
-        }
-        let mut unknown = self.new_bids_in(theirs).peekable();
-        self.lacks_open_bundles_of(theirs)
-            || unknown.peek().is_some() && {
-                let admission = Admission::of(problem, self);
-                unknown.any(|id| admission.admits(id))
+        // Both sets are walked side by side.
+        let (own, mut next) = (self.ids(), 0);
+        let is_unknown = |id: &&BidId| {
+            while next < own.len() && own[next].0 < id.0 {
+                next += 1;
             }
-    }
-}
-
-impl Selection {
-    /// Selects from bids that fit under the cap, with the help of the sets they come from.
-    fn of_uncapped(problem: &Problem, mut draft: Draft, sets: &[&Retained], open: &OpenBundles) -> Self {
-        // More bids can only raise a ceiling. So bids below the highest ceiling of these sets can be dropped before
-        // anything is computed; the bids that the new ceiling depends on all remain.
-        let floor = |bundle| {
-            let ceilings = sets.iter().filter_map(|set| find(&set.head().ceilings, bundle));
-            let ceilings = ceilings.filter(|_| !open.contains(bundle));
-            ceilings.min_by(|left, right| left.total.compare(&right.total))
+            own.get(next) != Some(id)
         };
-        cut_below(problem, &mut draft, |bundle| floor(bundle).map(|ceiling| &ceiling.total));
-        Self::of(problem, draft, sets, open.clone(), floor)
+        let mut unknown = theirs.ids().iter().filter(is_unknown).peekable();
+        !theirs.head().open.is_subset(&self.head().open)
+            || (unknown.peek().is_some() && unknown.any(self.admission(problem)))
     }
+}
 
-    /// Selects from the bids of a draft. A bundle with the same bids as in one of the `sets` reuses its ceiling.
-    /// `floor` is a ceiling that is known for some of a bundle's bids.
-    fn of<'a>(
-        problem: &Problem,
-        mut draft: Draft,
-        sets: &[&'a Retained],
-        mut open: OpenBundles,
-        floor: impl Fn(usize) -> Option<&'a Ceiling>,
-    ) -> Self {
-        let largest = sets.iter().max_by_key(|set| set.ids().len());
-        keep_best_of_keys(problem, &mut draft, largest.map_or(&[], |set| set.ids()));
-        draft.keep(|_, ids| ids.len().min(problem.cap()));
-        let mut ceilings = Ceilings::new();
-        for position in problem.joint_bundles() {
-            if open.contains(*position) {
-                continue;
-            }
-            match ceiling_of(problem, *position, &draft, sets, floor(*position)) {
-                Ok(ceiling) => ceilings.extend(ceiling.map(|ceiling| (*position as u32, ceiling))),
-                Err(TooManySteps) => open.insert(*position),
-            }
+/// A total that the bids of a bundle must reach. A bid reaches it if, together with the highest bids for the bundle's
+/// other items, it has more credits, or equal credits and nodes at least as low. Otherwise a problem in which all
+/// credits are equal would retain every bid.
+struct Threshold<'a> {
+    total: &'a Total,
+    /// By item of the bundle.
+    highest: SmallVec<[&'a Bid; 4]>,
+}
+
+impl<'a> Threshold<'a> {
+    /// `None` if there is no ceiling or an item has no bid yet, so that every bid must be kept.
+    fn new(
+        problem: &'a Problem,
+        bundle: usize,
+        ceiling: Option<&'a Ceiling>,
+        by_item: &[&[BidId]],
+    ) -> Option<Self> {
+        let mut threshold = Self { total: &ceiling?.total, highest: SmallVec::new() };
+        for item in &problem.bundles[bundle].items {
+            threshold.highest.push(problem.bid(*by_item[*item].first()?));
         }
-        cut_below(problem, &mut draft, |bundle| Some(&find(&ceilings, bundle)?.total));
-        Self::new(draft, ceilings, open)
+        Some(threshold)
     }
 
-    fn new(draft: Draft, ceilings: Ceilings, open: OpenBundles) -> Self {
-        let fingerprint = EMPTY_FINGERPRINT.wrapping_add(open.fingerprint());
-        let ids = draft.ids().iter();
-        let fingerprint = ids.fold(fingerprint, |sum, id| sum.wrapping_add(id.fingerprint()));
-        Self { draft, ceilings, open, fingerprint }
-    }
-
-    /// Equal for equal sets.
-    pub fn fingerprint(&self) -> u64 {
-        self.fingerprint
-    }
-
-    /// Allocates the set.
-    pub fn into_retained(self, problem: &Problem) -> Retained {
-        let Self { draft, ceilings, open, fingerprint } = self;
-        // Bids may have been dropped in an earlier selection. That shows only in an item that is full.
-        let capped = draft.lengths().any(|length| length as usize >= problem.cap());
-        let bytes = draft.lengths().zip(0..).map(|(length, item)| length * Bid::wire_bytes(problem, item));
-        let wire_bytes = open.wire_bytes() + bytes.sum::<u32>();
-        let head = Head { fingerprint, wire_bytes, capped, ceilings, open };
-        Retained(ThinArc::from_header_and_slice(head, draft.ids()))
+    #[inline]
+    fn is_reached_by(&self, bid: &Bid) -> bool {
+        let bids = self.highest.iter().map(|highest| if highest.item == bid.item { bid } else { highest });
+        let credits = bids.clone().fold(0, |sum, bid| bid.credits.micros().saturating_add(sum));
+        let by_nodes = || self.total.nodes.0.iter().cmp(bids.map(|bid| &bid.node));
+        credits.cmp(&self.total.credits.micros()).then_with(by_nodes).is_ge()
     }
 }
 
-const EMPTY_FINGERPRINT: u64 = 0x243f_6a88_85a3_08d3;
-
-/// The search for a ceiling took more steps than `ceiling_budget` allows.
-struct TooManySteps;
-
-fn find(ceilings: &[(u32, Ceiling)], bundle: usize) -> Option<&Ceiling> {
-    ceilings.iter().find(|(position, _)| *position as usize == bundle).map(|(_, ceiling)| ceiling)
+/// Step 3: drops the bids of a bundle that cannot reach a ceiling.
+fn cut_below(problem: &Problem, bundle: usize, ceiling: Option<&Ceiling>, by_item: &mut [&[BidId]]) {
+    let Some(threshold) = Threshold::new(problem, bundle, ceiling, by_item) else { return };
+    for item in &problem.bundles[bundle].items {
+        // The better of two bids reaches every total that the worse one reaches.
+        let ids = by_item[*item];
+        by_item[*item] = &ids[..ids.partition_point(|id| threshold.is_reached_by(problem.bid(*id)))];
+    }
 }
 
-/// Computes the ceiling of a bundle, or takes it from a set with the same bids for the bundle.
-fn ceiling_of<'a>(
-    problem: &Problem,
-    position: usize,
-    draft: &Draft,
-    sets: &[&'a Retained],
-    floor: Option<&'a Ceiling>,
-) -> Result<Option<Ceiling>, TooManySteps> {
-    let bundle = &problem.bundles()[position];
-    if bundle.is_plain {
-        return Ok(plain_ceiling(problem, bundle, |item| draft.ids_for(item)));
-    }
-    let is_same = |set: &&&Retained| {
-        bundle.items.iter().all(|item| set.ids_for(problem, *item) == draft.ids_for(*item))
+fn ascending(ids: impl IntoIterator<Item = BidId>) -> Ids {
+    let mut ids = Ids::from_iter(ids);
+    ids.sort_unstable();
+    ids.dedup();
+    ids
+}
+
+/// All bids of some ascending lists, ascending and each once.
+fn union(lists: &[&[BidId]]) -> Ids {
+    let [left, right] = *lists else {
+        let (left, right) = lists.split_at(lists.len() / 2);
+        return if left.is_empty() {
+            Ids::from_slice(right[0])
+        } else {
+            union(&[&union(left), &union(right)])
+        };
     };
-    if let Some(same) = sets.iter().find(is_same) {
-        return Ok(find(&same.head().ceilings, position).cloned());
+    let mut merged = Ids::from_elem(BidId(0), left.len() + right.len());
+    let (cells, mut length, mut next_left, mut next_right) = (merged.as_mut_slice(), 0, 0, 0);
+    // There is no branch on which number is lower, because a processor could not predict it.
+    while let (Some(one), Some(other)) = (left.get(next_left), right.get(next_right)) {
+        cells[length] = BidId(one.0.min(other.0));
+        length += 1;
+        next_left += usize::from(one.0 <= other.0);
+        next_right += usize::from(other.0 <= one.0);
     }
-    let lay = |item: &ItemId| draft.ids_for(*item).iter().map(|id| problem.bid(*id)).collect();
-    let laid: SmallVec<[Bids; 4]> = bundle.items.iter().map(lay).collect();
-    let bids: SmallVec<[&[Bid]; 4]> = laid.iter().map(|bids| &**bids).collect();
-    let mut steps = Steps::new(problem.ceiling_budget());
-    let ceiling = ceiling(problem, bundle, bids, floor, &mut steps);
-    if steps.ran_out() { Err(TooManySteps) } else { Ok(ceiling) }
+    merged.truncate(length);
+    merged.extend_from_slice(if next_left < left.len() { &left[next_left..] } else { &right[next_right..] });
+    merged
 }

@@ -4,36 +4,45 @@
 //! bids are grouped by the value that most items of the bundle share.
 
 use std::cell::OnceCell;
-use std::cmp::Ordering;
+use std::cmp::Reverse;
 use std::ops::Range;
 
 use huddle_problem::model::{ContainerId, Credits};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::bid::{Bid, Bids, ItemId};
 use super::choice::{Contest, Steps};
-use super::problem::{Bundle, Problem, Symbol};
+use super::problem::{Bid, Bundle, Problem, ShareClass};
 
-/// The credits of a choice, and the node of each item in item order.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+/// The step limit of the simple search. After it, the branch and bound of `choice` takes over.
+const FEW_STEPS: u64 = 1_000;
+
+/// One list of bids per item of a bundle, best first.
+pub type Lists<'a> = SmallVec<[&'a [Bid]; 4]>;
+
+/// One bid for each item of a bundle.
+pub type Choice = SmallVec<[Bid; 4]>;
+
+/// The credits of a choice, and the node of each item in item order. The greater of two totals is the better one.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Total {
     pub credits: Credits,
-    pub nodes: SmallVec<[ContainerId; 4]>,
+    pub nodes: Reverse<SmallVec<[ContainerId; 4]>>,
 }
 
 impl Total {
     /// The total of these bids, one per item, in item order.
-    pub fn of(bids: &[Bid]) -> Self {
-        Self {
-            credits: bids.iter().map(|bid| bid.credits).sum(),
-            nodes: bids.iter().map(|bid| bid.node).collect(),
-        }
+    pub fn of<'a>(bids: impl IntoIterator<Item = &'a Bid>) -> Self {
+        let mut nodes = SmallVec::new();
+        let credits = bids.into_iter().inspect(|bid| nodes.push(bid.node)).map(|bid| bid.credits).sum();
+        Self { credits, nodes: Reverse(nodes) }
     }
 
-    /// `Less` if `self` is the better total.
-    pub fn compare(&self, other: &Self) -> Ordering {
-        other.credits.cmp(&self.credits).then_with(|| self.nodes.cmp(&other.nodes))
+    /// Its bids, if all of them are in the lists.
+    pub fn choice(&self, bids: &[&[Bid]]) -> Option<Choice> {
+        let items = bids.iter().zip(&self.nodes.0);
+        items.map(|(bids, node)| bids.iter().find(|bid| bid.node == *node).copied()).collect()
     }
 }
 
@@ -42,33 +51,65 @@ impl Total {
 pub struct Blocked {
     /// The position of the tie in `Bundle::outside`.
     pub tie: usize,
-    pub target: Target,
+    /// The number of the node or value.
+    pub target: u32,
 }
 
-/// What items compete for.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-pub enum Target {
-    Node(ContainerId),
-    Value(usize, Symbol),
+/// The bids of a bundle, split into one *cell* for each value of a class. Items outside the class have all their bids in
+/// every cell. Cells without a bid for every item are left out.
+pub struct Cells {
+    /// By item; sorted by value if the item is in the class.
+    bids: SmallVec<[Vec<Bid>; 4]>,
+    /// Cell by cell, one range of bids per item.
+    ranges: Vec<Range<usize>>,
 }
 
-/// The step limit of the simple search. After it, the branch and bound of `choice` takes over.
-const FEW_STEPS: u64 = 1_000;
+impl Cells {
+    pub fn new(problem: &Problem, bundle: &Bundle, class: &ShareClass, bids: &[&[Bid]]) -> Self {
+        let value_of = |bid: &Bid| problem.symbol(bid, class.attribute);
+        let is_bound: SmallVec<[bool; 16]> =
+            bundle.items.iter().map(|item| class.items.contains(item)).collect();
+        let mut bids: SmallVec<[Vec<Bid>; 4]> = bids.iter().map(|bids| bids.to_vec()).collect();
+        for (bids, _) in bids.iter_mut().zip(&is_bound).filter(|(_, is_bound)| **is_bound) {
+            bids.sort_by_key(value_of);
+        }
+        let (mut ranges, first) = (Vec::new(), bundle.items.partition_point(|item| *item < class.items[0]));
+        for value in bids[first].iter().map(value_of).dedup() {
+            let before = ranges.len();
+            ranges.extend(bids.iter().zip(&is_bound).map(|(bids, is_bound)| match is_bound {
+                true => {
+                    bids.partition_point(|bid| value_of(bid) < value)
+                        ..bids.partition_point(|bid| value_of(bid) <= value)
+                }
+                false => 0..bids.len(),
+            }));
+            if ranges[before..].iter().any(Range::is_empty) {
+                ranges.truncate(before);
+            }
+        }
+        Self { bids, ranges }
+    }
 
-/// Finds the best total of one bundle.
+    /// The cells by ascending value.
+    pub fn iter(&self) -> impl Iterator<Item = Lists<'_>> {
+        let cells = self.ranges.chunks(self.bids.len());
+        cells.map(|ranges| self.bids.iter().zip(ranges).map(|(bids, range)| &bids[range.clone()]).collect())
+    }
+}
+
+/// Finds the best total of one bundle with several items.
 pub struct Totals<'a> {
     problem: &'a Problem,
     bundle: &'a Bundle,
-    groups: Groups<'a>,
+    bids: Lists<'a>,
+    cells: Cells,
     contest: OnceCell<Contest<'a>>,
-    bids: SmallVec<[&'a [Bid]; 4]>,
 }
 
 impl<'a> Totals<'a> {
-    /// `bids` has one list per item, best first.
-    pub fn new(problem: &'a Problem, bundle: &'a Bundle, bids: SmallVec<[&'a [Bid]; 4]>) -> Self {
-        let groups = Groups::new(problem, bundle, &bids);
-        Self { problem, bundle, groups, contest: OnceCell::new(), bids }
+    pub fn new(problem: &'a Problem, bundle: &'a Bundle, bids: Lists<'a>) -> Self {
+        let cells = Cells::new(problem, bundle, &bundle.classes[0], &bids);
+        Self { problem, bundle, bids, cells, contest: OnceCell::new() }
     }
 
     /// The bids of the best total that uses nothing of `blocked`, in item order. When the steps run out, it is the best
@@ -77,190 +118,73 @@ impl<'a> Totals<'a> {
     /// A depth-first search is fastest for small bundles. If it takes too long, the exact search of `choice` finds the
     /// same total.
     pub fn best(&self, blocked: &[Blocked], known: Option<&Total>, steps: &mut Steps) -> Option<Choice> {
-        let known = known.and_then(|known| self.choice_of(known));
+        let Self { problem, bundle, .. } = *self;
+        let known = known.and_then(|known| known.choice(&self.bids));
+        let is_free = |bid: &Bid| {
+            blocked.iter().all(|blocked| {
+                let (tie, _) = &bundle.outside[blocked.tie];
+                problem.target(bid, tie.constraint) != blocked.target || !problem.is_exposed(bid, tie)
+            })
+        };
         if self.contest.get().is_none() {
-            let few = FEW_STEPS.min(steps.left());
-            let mut left = few;
-            let best = self.groups.best(blocked, known.as_ref(), &mut left);
-            steps.take((few - left) as usize);
-            if let Ok(best) = best {
-                return best;
+            let few = FEW_STEPS.min(steps.left);
+            let best = known.clone().map(|known| (Total::of(&known), known));
+            let mut search = DepthFirst { problem, is_free, chosen: Choice::new(), best, steps: few };
+            let finished = self.cells.iter().try_for_each(|cell| search.descend(&cell, Credits::ZERO));
+            steps.take((few - search.steps) as usize);
+            if finished.is_some() {
+                return search.best.map(|(_, choice)| choice);
             }
         }
         let contest = self.contest.get_or_init(|| {
-            let position = self.problem.item(self.bundle.items[0]).bundle;
-            Contest::new(self.problem, std::iter::once(position), |item| {
-                self.bids[self.bundle.items.binary_search(&item).expect("the item is of this bundle")]
+            Contest::new(problem, &[bundle], |item| {
+                self.bids[bundle.items.partition_point(|own| *own < item)]
             })
         });
-        let is_forbidden = |bid: &Bid| is_blocked(self.problem, self.bundle, blocked, bid);
-        Some(Choice::from_vec(contest.best_total(is_forbidden, known.as_deref(), steps)?))
-    }
-
-    /// The bids of a total, if all of them are in the lists.
-    fn choice_of(&self, total: &Total) -> Option<Choice> {
-        let bids = self.bids.iter().zip(&total.nodes);
-        bids.map(|(bids, node)| bids.iter().find(|bid| bid.node == *node).copied()).collect()
+        contest.best_total(is_free, known.as_deref(), steps).map(Choice::from_vec)
     }
 }
 
-/// The bids of a bundle, grouped by the value of its largest `share` class.
-struct Groups<'a> {
+/// A depth-first search, item by item, for the best total of the bids that are free.
+struct DepthFirst<'a, F> {
     problem: &'a Problem,
-    bundle: &'a Bundle,
-    /// Bids by value, item and rank; those of items outside the class come first.
-    bids: Bids,
-    /// For each group, one range of `bids` per item. Groups without a bid for every item are left out.
-    groups: SmallVec<[Range<u32>; 16]>,
-    items: usize,
-}
-
-/// One list of bids per item, best first.
-type Items<'a> = SmallVec<[&'a [Bid]; 4]>;
-
-/// One bid for each item of a bundle.
-pub type Choice = SmallVec<[Bid; 4]>;
-
-impl<'a> Groups<'a> {
-    /// Groups the bids, which are given per item, best first.
-    fn new(problem: &'a Problem, bundle: &'a Bundle, bids: &[&[Bid]]) -> Self {
-        let class = bundle.classes.first().filter(|_| bundle.items.len() > 1);
-        let bound = |item: &ItemId| class.is_some_and(|class| class.items.contains(item));
-        let (bound_bids, free_bids): (Items<'_>, Items<'_>) =
-            bids.iter().copied().partition(|bids| bids.first().is_some_and(|bid| bound(&bid.item)));
-        let (groups, items) = (SmallVec::new(), bids.len());
-        let mut groups = Self { problem, bundle, bids: Bids::new(), groups, items };
-        free_bids.iter().for_each(|bids| groups.bids.extend_from_slice(bids));
-        let free = groups.bids.len();
-        let Some(class) = class else {
-            groups.enter(bundle, 0..free, 0..0, &bound);
-            return groups;
-        };
-        let bound_bids = bound_bids.iter().flat_map(|bids| bids.iter());
-        // The sort is by value, then position, so bids stay ordered by item and rank within each value.
-        let mut keyed: SmallVec<[(Symbol, u32); 64]> = bound_bids
-            .clone()
-            .zip(0..)
-            .map(|(bid, place)| (problem.symbol(bid, class.attribute), place))
-            .collect();
-        keyed.sort_unstable();
-        let bound_bids: SmallVec<[&Bid; 64]> = bound_bids.collect();
-        groups.bids.extend(keyed.iter().map(|(_, place)| *bound_bids[*place as usize]));
-        let mut start = free;
-        for chunk in keyed.chunk_by(|left, right| left.0 == right.0) {
-            groups.enter(bundle, 0..free, start..start + chunk.len(), &bound);
-            start += chunk.len();
-        }
-        groups
-    }
-
-    /// Adds the group with the bids of these two ranges, unless an item has none.
-    fn enter(
-        &mut self,
-        bundle: &Bundle,
-        free: Range<usize>,
-        group: Range<usize>,
-        bound: &impl Fn(&ItemId) -> bool,
-    ) {
-        let before = self.groups.len();
-        for item in &bundle.items {
-            let range = if bound(item) { group.clone() } else { free.clone() };
-            let bids = &self.bids[range.clone()];
-            let first = range.start + bids.partition_point(|bid| bid.item < *item);
-            let last = range.start + bids.partition_point(|bid| bid.item <= *item);
-            if first == last {
-                self.groups.truncate(before);
-                return;
-            }
-            self.groups.push(first as u32..last as u32);
-        }
-    }
-
-    /// The bids of the best total that uses nothing of `blocked`, or an error if the steps do not suffice.
-    fn best(
-        &self,
-        blocked: &[Blocked],
-        known: Option<&Choice>,
-        steps: &mut u64,
-    ) -> Result<Option<Choice>, TooMany> {
-        let best = known.map(|known| (Total::of(known), known.clone()));
-        let mut search = Descent { groups: self, blocked, chosen: Choice::new(), best, steps };
-        for group in self.groups.chunks(self.items) {
-            search.descend(group, Credits::ZERO)?;
-        }
-        Ok(search.best.map(|(_, bids)| bids))
-    }
-
-    fn slice(&self, range: &Range<u32>) -> &[Bid] {
-        &self.bids[range.start as usize..range.end as usize]
-    }
-}
-
-struct TooMany;
-
-/// A depth-first search, item by item, through one group.
-struct Descent<'a> {
-    groups: &'a Groups<'a>,
-    blocked: &'a [Blocked],
+    is_free: F,
     chosen: Choice,
     best: Option<(Total, Choice)>,
-    steps: &'a mut u64,
+    steps: u64,
 }
 
-impl Descent<'_> {
-    /// Looks for better totals that begin with the chosen bids.
-    fn descend(&mut self, group: &[Range<u32>], credits: Credits) -> Result<(), TooMany> {
-        let groups = self.groups;
-        let depth = self.chosen.len();
-        let Some(range) = group.get(depth) else {
+impl<F: Fn(&Bid) -> bool> DepthFirst<'_, F> {
+    /// Looks for better totals that begin with the chosen bids, which have these credits, and go on with one bid of each
+    /// list. `None` if the steps do not suffice.
+    fn descend(&mut self, lists: &[&[Bid]], credits: Credits) -> Option<()> {
+        let Some((bids, later)) = lists.split_first() else {
             let total = Total::of(&self.chosen);
-            if self.best.as_ref().is_none_or(|(best, _)| total.compare(best) == Ordering::Less) {
+            if self.best.as_ref().is_none_or(|(best, _)| total > *best) {
                 self.best = Some((total, self.chosen.clone()));
             }
-            return Ok(());
+            return Some(());
         };
-        let rest: Credits = group[depth + 1..].iter().map(|range| groups.slice(range)[0].credits).sum();
-        for bid in groups.slice(range) {
-            *self.steps = self.steps.checked_sub(1).ok_or(TooMany)?;
-            let most = credits + bid.credits + rest;
+        let rest: Credits = later.iter().map(|bids| bids[0].credits).sum();
+        for bid in *bids {
+            self.steps = self.steps.checked_sub(1)?;
             if let Some((best, _)) = &self.best {
+                let (most, nodes) =
+                    (credits + bid.credits + rest, self.chosen.iter().chain([bid]).map(|bid| &bid.node));
                 if most < best.credits {
                     break;
                 }
-                if most == best.credits && self.stands_above(best, bid) {
+                // With higher nodes, equal credits are not enough.
+                if most == best.credits && nodes.gt(&best.nodes.0[..=self.chosen.len()]) {
                     continue;
                 }
             }
-            if self.is_free(bid) && groups.problem.may_join(&self.chosen, bid) {
+            if (self.is_free)(bid) && self.problem.may_join(&self.chosen, bid) {
                 self.chosen.push(*bid);
-                let within = self.descend(group, credits + bid.credits);
+                self.descend(later, credits + bid.credits)?;
                 self.chosen.pop();
-                within?;
             }
         }
-        Ok(())
+        Some(())
     }
-
-    /// Whether the chosen bids and this one use higher nodes than `best`. Then equal credits are not enough.
-    fn stands_above(&self, best: &Total, bid: &Bid) -> bool {
-        let chosen = self.chosen.iter().chain([bid]).map(|bid| bid.node);
-        chosen.gt(best.nodes[..=self.chosen.len()].iter().copied())
-    }
-
-    fn is_free(&self, bid: &Bid) -> bool {
-        !is_blocked(self.groups.problem, self.groups.bundle, self.blocked, bid)
-    }
-}
-
-/// Whether a bid needs something that ties have taken.
-fn is_blocked(problem: &Problem, bundle: &Bundle, blocked: &[Blocked], bid: &Bid) -> bool {
-    blocked.iter().any(|blocked| {
-        let tie = &bundle.outside[blocked.tie];
-        match blocked.target {
-            Target::Node(node) => bid.node == node && problem.blocks_node(tie, bid),
-            Target::Value(attribute, value) => {
-                tie.items.contains(&bid.item) && problem.symbol(bid, attribute) == value
-            }
-        }
-    })
 }

@@ -10,131 +10,100 @@
 //!
 //! With more bids this bound only rises, like the ceiling itself, and all bids that it is made of reach it.
 
-use std::cmp::Ordering;
+use itertools::Itertools;
 
-use smallvec::SmallVec;
+use super::super::cover::{self, Rivals, ValueTies};
+use super::super::problem::{Bid, Bundle, Constraint, ItemId, Problem, ShareClass};
+use super::super::totals::{Cells, Total};
 
-use super::super::bid::{Bid, ItemId};
-use super::super::cover::Cover;
-use super::super::problem::{Bundle, Counting, Problem, ShareClass, Symbol};
-use super::super::totals::Total;
+/// What ties can take from a bundle.
+#[derive(Debug)]
+pub struct Counting {
+    /// The number of outside items that take a node.
+    nodes: usize,
+    /// By class, how many of its values outside items can take.
+    blocked_values: Vec<usize>,
+    /// By item, how many nodes the other items of the bundle can take from it, and its ties over values that it does not
+    /// share.
+    items: Vec<(usize, Vec<ValueTies>)>,
+}
 
-/// The bound for a bundle, from the bids of each of its items, best first.
-pub fn ceiling(problem: &Problem, bundle: &Bundle, counting: &Counting, bids: &[&[Bid]]) -> Option<Total> {
-    let lists: Lists = bids.iter().map(|bids| bids.iter().collect()).collect();
-    let cells = Cells { problem, bundle, counting };
-    let Some(first) = bundle.classes.first() else {
-        return cells.withstanding(&[], lists).into_iter().nth(counting.nodes);
-    };
-    let of_values = cells.split(first, &lists);
-    let mut strengths: Vec<Vec<Total>> =
-        of_values.into_iter().map(|lists| cells.withstanding(&bundle.classes[1..], lists)).collect();
-    strengths.retain(|totals| !totals.is_empty());
-    if first.items.len() == bundle.items.len() {
-        return added_up(&strengths, counting.nodes, counting.blocked_values[0]);
+impl Counting {
+    /// `None` if there are too many choices of values.
+    pub fn new(problem: &Problem, bundle: &Bundle) -> Option<Self> {
+        let of_item = |own: &ItemId| {
+            let nodes = bundle.items.iter().filter(|other| problem.takes_node(**other, *own)).count();
+            let shared = bundle.classes.iter().filter(|class| class.items.contains(own));
+            let mut values = problem.items[*own].nshare.clone();
+            values.retain(|(attribute, _)| shared.clone().all(|class| class.attribute != *attribute));
+            cover::can_be_searched(&values, &problem.value_counts).then_some((nodes, values))
+        };
+        let ties = |constraint| bundle.outside.iter().filter(move |(tie, _)| tie.constraint == constraint);
+        let of_class = |class: &ShareClass| {
+            let ties = ties(Constraint::DifferentValue(class.attribute));
+            let hitting = ties.filter(|(tie, _)| tie.items.iter().any(|item| class.items.contains(item)));
+            hitting.map(|(_, count)| count).sum::<usize>()
+        };
+        Some(Self {
+            nodes: ties(Constraint::DifferentNode).map(|(_, count)| count).sum(),
+            blocked_values: bundle.classes.iter().map(of_class).collect(),
+            items: bundle.items.iter().map(of_item).collect::<Option<_>>()?,
+        })
     }
-    // Cells may have nodes in common, so each must withstand all outside items by itself.
-    let mut whole: Vec<Total> =
-        strengths.into_iter().filter_map(|totals| totals.into_iter().nth(counting.nodes)).collect();
-    whole.sort_by(Total::compare);
-    whole.into_iter().nth(counting.blocked_values[0])
-}
 
-/// The best total that some value of the first class always reaches, whatever `nodes` nodes and `blocked_values` values
-/// are taken. `strengths` has, for each value, the totals left after losing no node, one, two and so on.
-fn added_up(strengths: &[Vec<Total>], nodes: usize, blocked_values: usize) -> Option<Total> {
-    let mut totals: Vec<&Total> = strengths.iter().flatten().collect();
-    totals.sort_by(|left, right| left.compare(right));
-    let withstands = |total: &Total| {
-        let needed = |totals: &Vec<Total>| {
-            totals.iter().take_while(|own| own.compare(total) != Ordering::Greater).count()
+    /// The bound for a bundle, from the bids of each of its items, best first.
+    pub fn ceiling(&self, problem: &Problem, bundle: &Bundle, bids: &[&[Bid]]) -> Option<Total> {
+        if bundle.classes[0].items.len() < bundle.items.len() {
+            // Cells may have nodes in common, so each must withstand all outside items by itself.
+            return self.totals_left(problem, bundle, 0, bids).into_iter().nth(self.nodes);
+        }
+        let cells = Cells::new(problem, bundle, &bundle.classes[0], bids);
+        let of_values = cells.iter().map(|bids| self.totals_left(problem, bundle, 1, &bids)).collect_vec();
+        let withstands = |total: &Total| {
+            let needed = of_values.iter().map(|totals| totals.iter().take_while(|own| *own >= total).count());
+            needed.sorted().rev().skip(self.blocked_values[0]).sum::<usize>() > self.nodes
         };
-        let mut needed: Vec<usize> = strengths.iter().map(needed).collect();
-        needed.sort_unstable_by_key(|needed| std::cmp::Reverse(*needed));
-        needed.iter().skip(blocked_values).sum::<usize>() > nodes
-    };
-    // The worse a total, the more nodes it takes to get below it.
-    let first = totals.partition_point(|total| !withstands(total));
-    totals.get(first).map(|total| (*total).clone())
-}
+        // The worse a total, the more nodes it takes to get below it.
+        let totals = of_values.iter().flatten().sorted().collect_vec();
+        totals[..totals.partition_point(|total| withstands(total))].last().copied().cloned()
+    }
 
-/// By item of the bundle, its bids, best first.
-type Lists<'a> = SmallVec<[Vec<&'a Bid>; 4]>;
-
-struct Cells<'a> {
-    problem: &'a Problem,
-    bundle: &'a Bundle,
-    counting: &'a Counting,
-}
-
-impl Cells<'_> {
-    /// Splits the lists by the values of a class, without the values for which an item has no bid.
-    fn split<'b>(&self, class: &ShareClass, lists: &Lists<'b>) -> Vec<Lists<'b>> {
-        let is_bound = |item: &ItemId| class.items.binary_search(item).is_ok();
-        let symbol = |bid: &Bid| self.problem.symbol(bid, class.attribute);
-        let bound = self.bundle.items.iter().position(&is_bound);
-        let mut values: Vec<Symbol> = match bound {
-            Some(position) => lists[position].iter().map(|bid| symbol(bid)).collect(),
-            None => Vec::new(),
-        };
-        values.sort_unstable();
-        values.dedup();
-        let of_value = |value: Symbol| {
-            let of_item = |(item, list): (&ItemId, &Vec<&'b Bid>)| match is_bound(item) {
-                true => list.iter().copied().filter(|bid| symbol(bid) == value).collect(),
-                false => list.clone(),
+    /// The totals left after losing no node, one, two and so on, over all cells of the classes from this one on. Ties on
+    /// values of the classes take the best cells.
+    fn totals_left(&self, problem: &Problem, bundle: &Bundle, class: usize, bids: &[&[Bid]]) -> Vec<Total> {
+        if class == bundle.classes.len() {
+            let left = |nodes: usize| {
+                let items = bids.iter().zip(&self.items);
+                let left =
+                    items.map(|(bids, (inside, values))| worst_left(problem, bids, nodes + inside, values));
+                left.collect::<Option<Vec<_>>>().map(Total::of)
             };
-            self.bundle.items.iter().zip(lists).map(of_item).collect::<Lists<'b>>()
+            return (0..=self.nodes).map_while(left).collect();
+        }
+        let cells = Cells::new(problem, bundle, &bundle.classes[class], bids);
+        let of_values =
+            cells.iter().map(|bids| self.totals_left(problem, bundle, class + 1, &bids)).collect_vec();
+        let left = |nodes: usize| {
+            let totals = of_values.iter().filter_map(|totals| totals.get(nodes));
+            totals.sorted().nth_back(self.blocked_values[class]).cloned()
         };
-        let split = values.into_iter().map(of_value);
-        split.filter(|lists| lists.iter().all(|list| !list.is_empty())).collect()
+        (0..=self.nodes).map_while(left).collect()
     }
+}
 
-    /// The totals left after losing no node, one, two and so on, over all cells of these classes. Ties on values of the
-    /// classes take the best cells.
-    fn withstanding(&self, classes: &[ShareClass], lists: Lists<'_>) -> Vec<Total> {
-        let Some((class, rest)) = classes.split_first() else { return self.of_cell(&lists) };
-        let of_values: Vec<Vec<Total>> =
-            self.split(class, &lists).into_iter().map(|lists| self.withstanding(rest, lists)).collect();
-        let blocked_values = self.counting.blocked_values[self.bundle.classes.len() - classes.len()];
-        let mut best = Vec::new();
-        for nodes in 0..=self.counting.nodes {
-            let mut totals: Vec<&Total> = of_values.iter().filter_map(|totals| totals.get(nodes)).collect();
-            totals.sort_by(|left, right| left.compare(right));
-            let Some(total) = totals.get(blocked_values) else { break };
-            best.push((*total).clone());
-        }
-        best
+/// The worst bid that can become the best one left when this many nodes and values are taken.
+fn worst_left<'a>(problem: &Problem, bids: &'a [Bid], nodes: usize, values: &[ValueTies]) -> Option<&'a Bid> {
+    if values.is_empty() {
+        return bids.get(nodes);
     }
-
-    /// The totals of one cell that are left after losing no node, one, two and so on.
-    fn of_cell(&self, lists: &Lists<'_>) -> Vec<Total> {
-        let mut totals = Vec::new();
-        for nodes in 0..=self.counting.nodes {
-            let left = lists.iter().zip(&self.counting.items).map(|(list, ties)| {
-                let nodes = nodes + ties.nodes;
-                match ties.values.is_empty() {
-                    true => list.get(nodes).map(|bid| **bid),
-                    false => self.worst_left(list, nodes, &ties.values),
-                }
-            });
-            let Some(bids) = left.collect::<Option<SmallVec<[Bid; 4]>>>() else { break };
-            totals.push(Total::of(&bids));
-        }
-        totals
-    }
-
-    /// The worst bid that can become the best one left when this many nodes and values are taken.
-    fn worst_left(&self, list: &[&Bid], nodes: usize, values: &[(usize, usize)]) -> Option<Bid> {
-        let mut better: Vec<Bid> = Vec::new();
-        for bid in list {
-            if Cover::new(self.problem, nodes, values, Some(bid)).exists(&better) {
-                better.push(**bid);
-                if !Cover::new(self.problem, nodes, values, None).exists(&better) {
-                    return Some(**bid);
-                }
+    let mut better = Rivals::new(problem, nodes, values);
+    for bid in bids {
+        if better.can_be_taken(Some(bid)) {
+            better.add(bid);
+            if !better.can_be_taken(None) {
+                return Some(bid);
             }
         }
-        None
     }
+    None
 }

@@ -4,120 +4,101 @@
 //! exclude each other mostly want the same ones, so this is a far better bound than the sum of each slot's best
 //! candidate.
 
-use super::super::bid::{Bid, ItemId};
-use super::super::problem::{AttributeId, Constraint, Problem};
-use super::super::totals::Target;
-use super::{Candidate, Slot};
+use huddle_problem::model::ContainerId;
+use itertools::Itertools;
 
-/// What the slots of a clique compete for.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Scarce {
-    /// Nodes or values, each for one slot at most.
-    Owned(Constraint),
-    Room,
-}
+use super::super::problem::Constraint;
+use super::Contest;
 
-/// Slots of which any two have the same constraint. Every slot is in exactly one clique, which may have no other slots.
-#[derive(Debug)]
+/// Slots of which any two have the same tie. Every slot is in exactly one clique, which may have no other slots.
+#[derive(Default)]
 pub struct Clique {
-    scarce: Scarce,
+    /// `None` if the slots only compete for room.
+    tie: Option<Constraint>,
     /// Ascending.
     pub slots: Vec<usize>,
 }
 
 impl Clique {
-    /// Divides the slots into cliques, the largest first. Of equally large ones, those over values come first, because
-    /// slots that differ in a value also differ in the node. If room is limited, the remaining slots compete for room;
-    /// if most nodes have room for one item only, all slots do.
-    pub fn of(problem: &Problem, slots: &[Slot], candidates: &[Candidate]) -> Vec<Self> {
-        let mut values: Vec<AttributeId> = slots
-            .iter()
-            .flat_map(|slot| problem.item(slot.item).nshare.iter().map(|(attribute, _)| *attribute))
-            .collect();
-        values.sort_unstable();
-        values.dedup();
-        let kinds: Vec<Constraint> = [Constraint::DifferentNode]
-            .into_iter()
-            .chain(values.into_iter().map(Constraint::DifferentValue))
-            .collect();
-        let needs = problem.rooms().needs(slots.iter().map(|slot| &*problem.item(slot.item).requests));
-        let is_alone = |candidate: &&Candidate| problem.rooms().most(candidate.bid.node, &needs) == 1;
-        let alone = candidates.iter().filter(is_alone).count();
-        let mut free: Vec<usize> = (0..slots.len()).collect();
-        let mut cliques = Vec::new();
+    /// Whether an assignment to this clique keeps a tie between two slots.
+    fn keeps(&self, left: usize, right: usize, constraint: Constraint) -> bool {
+        self.tie.is_some_and(|tie| constraint == tie || constraint == Constraint::DifferentNode)
+            && [left, right].iter().all(|slot| self.slots.binary_search(slot).is_ok())
+    }
+}
+
+impl<'a> Contest<'a> {
+    /// Divides the slots into cliques, the largest first, and lists the ties that remain as clashes. If room is limited,
+    /// slots without ties compete for room; if most nodes have room for one item only, all slots do.
+    pub(super) fn form_cliques(&mut self) {
+        let mut free = (0..self.slots.len()).collect_vec();
+        let capacity = self.capacity_for(&free);
+        let alone = self.candidates.iter().filter(|candidate| capacity(candidate.bid.node) == 1).count();
+        let attributes = self.slots.iter().flat_map(|slot| &self.problem.items[slot.item].nshare);
+        let ties = attributes.map(|(attribute, _)| Constraint::DifferentValue(*attribute));
+        let ties = ties.chain([Constraint::DifferentNode]).sorted().dedup().collect_vec();
         while !free.is_empty() {
-            let mut largest = Self { scarce: Scarce::Room, slots: Vec::new() };
-            for scarce in &kinds {
-                // Of several that are equally large, the last. Fewer slots than the largest has need no look.
-                for first in 0..free.len() {
-                    if free.len() - first < largest.slots.len() {
-                        break;
-                    }
-                    let grown = Self::from(problem, slots, *scarce, &free[first..]);
-                    if grown.slots.len() >= largest.slots.len() {
-                        largest = grown;
-                    }
+            let mut clique = self.largest_clique(&ties, &free);
+            if self.problem.rooms.are_limited()
+                && (clique.slots.len() == 1 || alone * 2 > self.candidates.len())
+            {
+                clique = Clique { tie: None, slots: free.clone() };
+            }
+            free.retain(|slot| clique.slots.binary_search(slot).is_err());
+            self.set_targets(&clique);
+            self.cliques.push(clique);
+        }
+        for (left, slot) in self.slots.iter().enumerate() {
+            for (tie, other) in self.problem.items[slot.item].constraints.iter().filter(|(it, _)| it.is_tie())
+            {
+                let is_clash = |right: &usize| {
+                    left < *right && !self.cliques.iter().any(|it| it.keeps(left, *right, *tie))
+                };
+                self.clashes.extend(self.slot_of(*other).filter(is_clash).map(|right| (left, right, *tie)));
+            }
+        }
+    }
+
+    /// Grows a clique from each free slot with every later one that fits, and returns the largest; of several, the last. So
+    /// those over values are preferred: slots that differ in a value also differ in the node.
+    fn largest_clique(&self, ties: &[Constraint], free: &[usize]) -> Clique {
+        let mut largest = Clique::default();
+        for (tie, first) in ties.iter().cartesian_product(0..free.len()) {
+            if free.len() - first < largest.slots.len() {
+                continue;
+            }
+            let mut slots: Vec<usize> = Vec::new();
+            for slot in &free[first..] {
+                let is_tied = |other: &usize| {
+                    self.problem.items[self.slots[*other].item].is_tied(*tie, self.slots[*slot].item)
+                };
+                if slots.iter().all(is_tied) {
+                    slots.push(*slot);
                 }
             }
-            if problem.rooms().are_limited() && (largest.slots.len() == 1 || alone * 2 > candidates.len()) {
-                largest = Self { scarce: Scarce::Room, slots: free.clone() };
-            }
-            free.retain(|slot| largest.slots.binary_search(slot).is_err());
-            cliques.push(largest);
-        }
-        cliques
-    }
-
-    /// Builds a clique from the first of these slots and every later one that fits.
-    fn from(problem: &Problem, slots: &[Slot], scarce: Constraint, free: &[usize]) -> Self {
-        let are_tied = |left: ItemId, right: ItemId| {
-            let item = problem.item(left);
-            match scarce {
-                Constraint::DifferentValue(attribute) => {
-                    item.nshare.binary_search(&(attribute, right)).is_ok()
-                }
-                _ => item.diff.binary_search(&right).is_ok(),
-            }
-        };
-        let mut members: Vec<usize> = Vec::new();
-        for slot in free {
-            if members.iter().all(|other| are_tied(slots[*other].item, slots[*slot].item)) {
-                members.push(*slot);
+            if slots.len() >= largest.slots.len() {
+                largest = Clique { tie: Some(*tie), slots };
             }
         }
-        Self { scarce: Scarce::Owned(scarce), slots: members }
+        largest
     }
 
-    /// Whether an assignment to this clique keeps a constraint between two slots.
-    pub fn sees(&self, left: usize, right: usize, constraint: Constraint) -> bool {
-        let within = [left, right].iter().all(|slot| self.slots.binary_search(slot).is_ok());
-        let Scarce::Owned(scarce) = self.scarce else { return false };
-        within && (constraint == scarce || constraint == Constraint::DifferentNode)
-    }
-
-    /// Numbers the nodes or values that the candidates of its slots take.
-    pub fn number_targets(&self, problem: &Problem, slots: &[Slot], candidates: &mut [Candidate]) {
-        let target = |bid: &Bid| match self.scarce {
-            Scarce::Owned(Constraint::DifferentValue(attribute)) => {
-                Target::Value(attribute, problem.symbol(bid, attribute))
+    /// Notes the node or value that each candidate of a clique takes.
+    fn set_targets(&mut self, clique: &Clique) {
+        let capacity = self.capacity_for(&clique.slots);
+        for slot in &clique.slots {
+            for candidate in &mut self.candidates[self.slots[*slot].candidates.clone()] {
+                candidate.target = match clique.tie {
+                    Some(tie) => (self.problem.target(&candidate.bid, tie), 1),
+                    None => (candidate.bid.node.0, capacity(candidate.bid.node).clamp(1, clique.slots.len())),
+                };
             }
-            _ => Target::Node(bid.node),
-        };
-        let of_slots = self.slots.iter().flat_map(|slot| slots[*slot].candidates.clone());
-        let mut targets: Vec<Target> =
-            of_slots.clone().map(|candidate| target(&candidates[candidate].bid)).collect();
-        targets.sort_unstable();
-        targets.dedup();
-        let items = self.slots.iter().map(|slot| &*problem.item(slots[*slot].item).requests);
-        let needs = problem.rooms().needs(items);
-        for candidate in of_slots {
-            let candidate = &mut candidates[candidate];
-            candidate.capacity = match self.scarce {
-                Scarce::Owned(_) => 1,
-                Scarce::Room => problem.rooms().most(candidate.bid.node, &needs).clamp(1, self.slots.len()),
-            };
-            candidate.target =
-                targets.binary_search(&target(&candidate.bid)).expect("every target is listed");
         }
+    }
+
+    /// For any node, how many of these slots it has room for at most.
+    fn capacity_for(&self, slots: &[usize]) -> impl Fn(ContainerId) -> usize + use<'a> {
+        let items = slots.iter().map(|slot| &*self.problem.items[self.slots[*slot].item].requests);
+        self.problem.rooms.capacity_for(items.collect())
     }
 }

@@ -6,174 +6,108 @@
 //! Lawler, "Combinatorial Optimization", 1976, ch. 5. Crates that implement it need a complete table of numbers, which
 //! cliques do not have.
 
-use super::worth::Worth;
+use std::iter::repeat_n;
 
-/// An assignment problem, with buffers that are reused for the next one.
-#[derive(Default, Debug)]
-pub struct Matching {
-    targets: usize,
-    /// By target.
-    capacities: Vec<usize>,
-    /// By slot and target; `None` if the slot cannot take the target.
-    worths: Vec<Option<Worth>>,
-    may_stay_empty: Vec<bool>,
-    rows: Rows,
+use super::Worth;
+
+/// What the targets are worth to a slot.
+pub struct Offers {
+    /// Whether it stays empty rather than take a target of negative worth.
+    pub may_stay_empty: bool,
+    /// By target; `None` if the slot cannot take it.
+    pub worths: Vec<Option<Worth>>,
 }
 
-/// The assignment of the slots entered so far, and the potentials that prove it to be the best.
-#[derive(Default, Debug)]
-struct Rows {
-    slot_of_column: Vec<Option<usize>>,
-    slot_potentials: Vec<Worth>,
-    column_potentials: Vec<Worth>,
-    distances: Vec<Option<Worth>>,
-    previous: Vec<Option<usize>>,
-    visited: Vec<bool>,
-}
-
-impl Matching {
-    /// Starts a new problem with targets of these capacities.
-    pub fn begin(&mut self, capacities: impl Iterator<Item = usize>) {
-        self.capacities.clear();
-        self.capacities.extend(capacities);
-        self.targets = self.capacities.len();
-        self.worths.clear();
-        self.may_stay_empty.clear();
+/// The best assignment: by slot, its target. `None` if there are too few targets for the slots that must have one.
+pub fn assign(slots: &[Offers], capacities: &[usize]) -> Option<Vec<Option<usize>>> {
+    if let Some(taken) = all_their_best(slots, capacities) {
+        return Some(taken);
     }
-
-    /// Adds a slot without offers. If it may stay empty, it does so rather than take a target of negative worth.
-    pub fn enter(&mut self, may_stay_empty: bool) {
-        self.may_stay_empty.push(may_stay_empty);
-        self.worths.resize(self.targets * self.may_stay_empty.len(), None);
-    }
-
-    /// The worth of a target for the slot added last.
-    pub fn offer(&mut self, target: usize, worth: Worth) {
-        let row = self.worths.len() - self.targets;
-        self.worths[row + target] = Some(worth);
-    }
-
-    /// The best assignment: by slot, its target. `None` if there are too few targets for the slots that must have one.
-    pub fn assign(&mut self) -> Option<Vec<Option<usize>>> {
-        if let Some(taken) = self.all_their_best() {
-            return Some(taken);
+    // Each target has one column per unit of its capacity. In addition, each slot has a column of its own, which means that
+    // it stays empty.
+    let targets = capacities.iter().enumerate().flat_map(|(target, count)| repeat_n(target, *count));
+    let targets: Vec<usize> = targets.collect();
+    let cost = |slot: usize, column: usize| match targets.get(column) {
+        Some(target) => slots[slot].worths[*target].map(|worth| Worth::default() - worth),
+        None => (column - targets.len() == slot && slots[slot].may_stay_empty).then(Worth::default),
+    };
+    let mut columns = vec![Column::default(); targets.len() + slots.len()];
+    let mut potentials = vec![Worth::default(); slots.len()];
+    (0..slots.len()).try_for_each(|slot| augment(slot, &mut columns, &mut potentials, cost))?;
+    let mut taken = vec![None; slots.len()];
+    for (target, column) in targets.into_iter().zip(columns) {
+        if let Some(slot) = column.slot {
+            taken[slot] = Some(target);
         }
-        let slots = self.may_stay_empty.len();
-        // Each target has one column per unit of its capacity. In addition, each slot has a column of its own, which
-        // means that it stays empty.
-        let Self { targets, capacities, worths, may_stay_empty, rows } = self;
-        let target_of_column =
-            capacities.iter().enumerate().flat_map(|(target, count)| std::iter::repeat_n(target, *count));
-        let target_of_column: Vec<usize> = target_of_column.collect();
-        rows.begin(slots, target_of_column.len() + slots);
-        let cost = |slot: usize, column: usize| match target_of_column.get(column) {
-            Some(target) => worths[slot * *targets + target].map(|worth| Worth::ZERO - worth),
-            None => (column - target_of_column.len() == slot && may_stay_empty[slot]).then_some(Worth::ZERO),
+    }
+    Some(taken)
+}
+
+/// Gives each slot its best target, if the capacities allow it.
+fn all_their_best(slots: &[Offers], capacities: &[usize]) -> Option<Vec<Option<usize>>> {
+    let mut left = capacities.to_vec();
+    let take_best = |slot: &Offers| {
+        let best =
+            slot.worths.iter().enumerate().filter_map(|(target, worth)| Some(((*worth)?, target))).max();
+        let Some((_, target)) = best.filter(|(worth, _)| *worth >= Worth::default() || !slot.may_stay_empty)
+        else {
+            return slot.may_stay_empty.then_some(None);
         };
-        for slot in 0..slots {
-            if !rows.enter(slot, &cost) {
-                return None;
-            }
-        }
-        let mut taken = vec![None; slots];
-        for (target, slot) in target_of_column.iter().zip(&rows.slot_of_column) {
-            if let Some(slot) = slot {
-                taken[*slot] = Some(*target);
-            }
-        }
-        Some(taken)
-    }
-
-    /// Gives each slot its best target, if the capacities allow it.
-    fn all_their_best(&self) -> Option<Vec<Option<usize>>> {
-        let mut wanted: Vec<Option<usize>> = Vec::with_capacity(self.may_stay_empty.len());
-        for (slot, may_stay_empty) in self.may_stay_empty.iter().enumerate() {
-            let row = &self.worths[slot * self.targets..(slot + 1) * self.targets];
-            let best =
-                row.iter().enumerate().filter_map(|(target, worth)| Some((*worth.as_ref()?, target))).max();
-            match best {
-                Some((worth, _)) if worth < Worth::ZERO && *may_stay_empty => wanted.push(None),
-                Some((_, target))
-                    if wanted.iter().filter(|other| **other == Some(target)).count()
-                        == self.capacities[target] =>
-                {
-                    return None;
-                }
-                Some((_, target)) => wanted.push(Some(target)),
-                None if *may_stay_empty => wanted.push(None),
-                None => return None,
-            }
-        }
-        Some(wanted)
-    }
+        left[target] = left[target].checked_sub(1)?;
+        Some(Some(target))
+    };
+    slots.iter().map(take_best).collect()
 }
 
-impl Rows {
-    fn begin(&mut self, slots: usize, columns: usize) {
-        self.slot_of_column.clear();
-        self.slot_of_column.resize(columns, None);
-        self.slot_potentials.clear();
-        self.slot_potentials.resize(slots, Worth::ZERO);
-        self.column_potentials.clear();
-        self.column_potentials.resize(columns, Worth::ZERO);
-    }
+/// A column of the assignment so far, and of the search for a path.
+#[derive(Clone, Copy, Default)]
+struct Column {
+    slot: Option<usize>,
+    /// With the potentials of the slots, it proves that the assignment is the best.
+    potential: Worth,
+    distance: Option<Worth>,
+    previous: Option<usize>,
+    visited: bool,
+}
 
-    /// Adds a slot by the shortest augmenting path from it to a free column. Returns whether there is one.
-    fn enter(&mut self, entered: usize, cost: &impl Fn(usize, usize) -> Option<Worth>) -> bool {
-        let columns = self.slot_of_column.len();
-        self.distances.clear();
-        self.distances.resize(columns, None);
-        self.previous.clear();
-        self.previous.resize(columns, None);
-        self.visited.clear();
-        self.visited.resize(columns, false);
-        let (mut slot, mut column) = (entered, None);
-        loop {
-            let mut nearest: Option<(Worth, usize)> = None;
-            for next in 0..columns {
-                if self.visited[next] {
-                    continue;
-                }
-                if let Some(cost) = cost(slot, next) {
-                    let reduced = cost - self.slot_potentials[slot] - self.column_potentials[next];
-                    if self.distances[next].is_none_or(|least| reduced < least) {
-                        self.distances[next] = Some(reduced);
-                        self.previous[next] = column;
-                    }
-                }
-                if let Some(least) = self.distances[next]
-                    && nearest.is_none_or(|(nearest, _)| least < nearest)
-                {
-                    nearest = Some((least, next));
-                }
-            }
-            let Some((step, next)) = nearest else { return false };
-            self.slot_potentials[entered] += step;
-            for passed in 0..columns {
-                if self.visited[passed] {
-                    self.column_potentials[passed] = self.column_potentials[passed] - step;
-                    self.slot_potentials
-                        [self.slot_of_column[passed].expect("only taken columns are passed")] += step;
-                } else if let Some(least) = &mut self.distances[passed] {
-                    *least = *least - step;
-                }
-            }
-            self.visited[next] = true;
-            column = Some(next);
-            match self.slot_of_column[next] {
-                Some(other) => slot = other,
-                None => break,
-            }
-        }
-        while let Some(present) = column {
-            let previous = self.previous[present];
-            self.slot_of_column[present] = Some(previous.map_or(entered, |previous| {
-                self.slot_of_column[previous].expect("the path runs through taken columns")
-            }));
-            column = previous;
-        }
-        true
+/// Adds a slot by the shortest augmenting path from it to a free column; `None` if there is none.
+fn augment(
+    added: usize,
+    columns: &mut [Column],
+    potentials: &mut [Worth],
+    cost: impl Fn(usize, usize) -> Option<Worth>,
+) -> Option<()> {
+    for column in columns.iter_mut() {
+        *column = Column { slot: column.slot, potential: column.potential, ..Column::default() };
     }
+    let (mut next_slot, mut last) = (Some(added), None);
+    while let Some(slot) = next_slot {
+        let unvisited = columns.iter_mut().enumerate().filter(|(_, column)| !column.visited);
+        let distances = unvisited.filter_map(|(position, column)| {
+            let reduced = cost(slot, position).map(|cost| cost - potentials[slot] - column.potential);
+            if reduced.is_some_and(|reduced| column.distance.is_none_or(|least| reduced < least)) {
+                (column.distance, column.previous) = (reduced, last);
+            }
+            Some((column.distance?, position))
+        });
+        let (step, nearest) = distances.min()?;
+        potentials[added] += step;
+        for column in columns.iter_mut() {
+            if let Some(slot) = column.slot.filter(|_| column.visited) {
+                column.potential = column.potential - step;
+                potentials[slot] += step;
+            } else if let Some(distance) = &mut column.distance {
+                *distance = *distance - step;
+            }
+        }
+        columns[nearest].visited = true;
+        (next_slot, last) = (columns[nearest].slot, Some(nearest));
+    }
+    while let Some(position) = last {
+        last = columns[position].previous;
+        columns[position].slot = last.map_or(Some(added), |previous| columns[previous].slot);
+    }
+    Some(())
 }
 
 #[cfg(test)]
@@ -204,16 +138,12 @@ mod tests {
                 prop::collection::vec((any::<bool>(), prop::collection::vec(worth, targets)), 0..6)
             }),
         ) {
-            let mut matching = Matching::default();
             let targets = slots.first().map_or(0, |(_, worths)| worths.len());
-            matching.begin(capacities.iter().copied().take(targets));
-            for (may_stay_empty, worths) in &slots {
-                matching.enter(*may_stay_empty);
-                for (target, worth) in worths.iter().enumerate() {
-                    worth.iter().for_each(|merit| matching.offer(target, Worth { merit: *merit, tie_break: 0 }));
-                }
-            }
-            let taken = matching.assign();
+            let offers = slots.iter().map(|(may_stay_empty, merits)| Offers {
+                may_stay_empty: *may_stay_empty,
+                worths: merits.iter().map(|merit| merit.map(|merit| Worth { merit, tie_break: 0 })).collect(),
+            });
+            let taken = assign(&offers.collect::<Vec<_>>(), &capacities[..targets]);
             if let Some(taken) = &taken {
                 for (target, capacity) in capacities.iter().enumerate() {
                     prop_assert!(taken.iter().filter(|taken| **taken == Some(target)).count() <= *capacity);

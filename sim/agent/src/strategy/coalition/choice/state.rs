@@ -1,8 +1,9 @@
 //! The candidates and groups that are still possible at one point of the search.
 
-use super::super::bid::Bid;
-use super::super::problem::Constraint;
-use super::{Contest, Slot};
+use itertools::Itertools;
+
+use super::super::problem::{Bid, Constraint};
+use super::Contest;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GroupStatus {
@@ -11,99 +12,75 @@ pub enum GroupStatus {
     LeftOut,
 }
 
-#[derive(Clone, Debug)]
-pub struct State {
-    alive: Vec<bool>,
-    status: Vec<GroupStatus>,
+/// What is still possible in a contest.
+#[derive(Clone)]
+pub struct Options<'a> {
+    contest: &'a Contest<'a>,
+    /// By candidate.
+    pub alive: Vec<bool>,
+    /// By group.
+    pub status: Vec<GroupStatus>,
 }
 
-impl State {
-    /// The state in which everything is possible. If `required`, all groups must be filled.
-    pub fn new(contest: &Contest<'_>, required: bool) -> Self {
-        let status = if required { GroupStatus::Filled } else { GroupStatus::Open };
-        Self { alive: vec![true; contest.candidates.len()], status: vec![status; contest.groups.len()] }
+impl<'a> Options<'a> {
+    /// All candidates are possible, and all groups have this status.
+    pub fn new(contest: &'a Contest<'a>, status: GroupStatus) -> Self {
+        Self {
+            contest,
+            alive: vec![true; contest.candidates.len()],
+            status: vec![status; contest.groups.len()],
+        }
     }
 
-    pub fn status(&self, group: usize) -> GroupStatus {
-        self.status[group]
+    /// The status of a slot's group.
+    pub fn status_of(&self, slot: usize) -> GroupStatus {
+        self.status[self.contest.slots[slot].group]
     }
 
     /// The candidates left for a slot, best first.
-    pub fn candidates_of<'s>(&'s self, slot: &Slot) -> impl Iterator<Item = usize> + use<'s> {
-        slot.candidates.clone().filter(|candidate| self.alive[*candidate])
+    pub fn candidates_of(&self, slot: usize) -> impl Iterator<Item = usize> {
+        self.contest.slots[slot].candidates.clone().filter(|candidate| self.alive[*candidate])
     }
 
-    pub fn is_alive(&self, candidate: usize) -> bool {
-        self.alive[candidate]
-    }
-
-    pub fn drop(&mut self, candidate: usize) {
-        self.alive[candidate] = false;
-    }
-
-    pub fn leave_out(&mut self, group: usize) {
-        self.status[group] = GroupStatus::LeftOut;
-    }
-
-    pub fn fill(&mut self, group: usize) {
-        self.status[group] = GroupStatus::Filled;
+    /// The bid that a slot has in every choice, if there is one.
+    pub fn settled(&self, slot: usize) -> Option<&'a Bid> {
+        let only = self.candidates_of(slot).exactly_one().ok()?;
+        (self.status_of(slot) == GroupStatus::Filled).then(|| self.contest.bid(only))
     }
 
     /// Excludes the candidates of a slot that fail a test.
-    pub fn keep(&mut self, contest: &Contest<'_>, slot: usize, mut passes: impl FnMut(&Bid) -> bool) {
-        for candidate in contest.slots[slot].candidates.clone() {
-            if self.alive[candidate] && !passes(&contest.candidates[candidate].bid) {
-                self.alive[candidate] = false;
-            }
+    pub fn keep(&mut self, slot: usize, passes: impl Fn(&Bid) -> bool) {
+        for candidate in self.contest.slots[slot].candidates.clone() {
+            self.alive[candidate] = self.alive[candidate] && passes(self.contest.bid(candidate));
         }
     }
 
     /// Chooses a candidate: fills its group and excludes all candidates that are incompatible with it.
-    pub fn fix(&mut self, contest: &Contest<'_>, candidate: usize) {
-        let chosen = contest.candidates[candidate].bid;
-        self.fill(contest.group_of(candidate));
-        self.keep(contest, contest.candidates[candidate].slot, |bid| *bid == chosen);
-        for (other, constraint) in &contest.problem.item(chosen.item).constraints {
-            self.exclude(contest, &chosen, *other, *constraint);
-        }
-        self.make_room(contest, &chosen);
+    pub fn fix(&mut self, candidate: usize) {
+        self.require(candidate, Constraint::DifferentNode);
     }
 
-    /// Fixes the value of an attribute for a slot, given by one of its bids, and excludes that value for slots that
-    /// must differ.
-    pub fn fix_value(&mut self, contest: &Contest<'_>, chosen: &Bid, constraint: Constraint) {
-        for (other, of_other) in &contest.problem.item(chosen.item).constraints {
-            if *of_other == constraint {
-                self.exclude(contest, chosen, *other, constraint);
+    /// Gives the candidate's slot the node or value that a tie compares, fills its group, and excludes what is incompatible
+    /// with that.
+    pub fn require(&mut self, candidate: usize, tie: Constraint) {
+        let (contest, problem) = (self.contest, self.contest.problem);
+        let (chosen, slot) = (contest.bid(candidate), contest.candidates[candidate].slot);
+        self.status[contest.slots[slot].group] = GroupStatus::Filled;
+        self.keep(slot, |bid| !problem.satisfies(chosen, bid, tie));
+        // With the node, all its values are known.
+        let is_fixed = tie == Constraint::DifferentNode;
+        for (constraint, other) in &problem.items[chosen.item].constraints {
+            if let Some(slot) = contest.slot_of(*other).filter(|_| is_fixed || *constraint == tie) {
+                self.keep(slot, |bid| problem.satisfies(chosen, bid, *constraint));
             }
         }
-    }
-
-    fn exclude(&mut self, contest: &Contest<'_>, chosen: &Bid, other: u16, constraint: Constraint) {
-        if let Ok(slot) = contest.slots.binary_search_by_key(&other, |slot| slot.item) {
-            self.keep(contest, slot, |bid| contest.problem.satisfies(chosen, bid, constraint));
-        }
-    }
-
-    /// Excludes candidates for which the node of a bid that was just fixed has no room left.
-    fn make_room(&mut self, contest: &Contest<'_>, chosen: &Bid) {
-        if !contest.problem.rooms().are_limited() {
-            return;
-        }
-        let settled = contest.slots.iter().filter_map(|slot| {
-            let mut left = self.candidates_of(slot);
-            let first = left.next().filter(|_| self.status[slot.group] == GroupStatus::Filled)?;
-            let bid = contest.candidates[first].bid;
-            (bid.node == chosen.node && left.next().is_none()).then_some(bid)
-        });
-        let settled: Vec<Bid> = settled.collect();
-        for slot in 0..contest.slots.len() {
-            let item = contest.slots[slot].item;
-            if settled.iter().all(|bid| bid.item != item) {
-                self.keep(contest, slot, |bid| {
-                    bid.node != chosen.node || contest.problem.has_room(&settled, bid)
-                });
-            }
+        if is_fixed && problem.rooms.are_limited() {
+            let settled = (0..contest.slots.len()).filter_map(|slot| self.settled(slot));
+            let on_node = settled.filter(|bid| bid.node == chosen.node).copied().collect_vec();
+            let fits = |bid: &Bid| {
+                bid.node != chosen.node || on_node.contains(bid) || problem.has_room(&on_node, bid)
+            };
+            (0..contest.slots.len()).for_each(|slot| self.keep(slot, fits));
         }
     }
 }

@@ -1,400 +1,305 @@
-//! Compiles an instance into items, bundles, ties and keys. See the parent module for an example.
+//! Compiles an instance into items, bundles, ties and bids. See the parent module for an example.
+//!
+//! How bids are selected is decided here, from the problem alone and never from the bids known so far. So all nodes use
+//! the same rules.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use huddle_problem::model::{Composition, CompositionCondition, Enforce, Instance, Value};
+use huddle_problem::model::{Composition, Container, Credits, Enforce, Instance, RequestId};
+use itertools::Itertools;
 use petgraph::unionfind::UnionFind;
 use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
 
-use super::super::bid::ItemId;
-use super::ties::{ceiling_rule, count_values, value_ties};
-use super::{AttributeId, Bundle, Constraint, Forbids, Item, OutsideTie, ShareClass, Symbol};
+use super::super::ceiling::CeilingRule;
+use super::super::cover;
+use super::super::retain::Retained;
+use super::{
+    AttributeId, Bid, BidId, Bundle, Constraint, Item, ItemId, OutsideTie, Problem, Rooms, ShareClass, Symbol,
+};
+use crate::strategy::common::is_basic;
 
-/// The parts of a compiled problem.
-pub struct Compiled {
-    pub items: Vec<Item>,
-    pub bundles: Vec<Bundle>,
-    /// The profiles: all combinations of values that nodes have of the composed attributes.
-    pub profiles: Vec<Box<[Symbol]>>,
-    /// By composed attribute, the number of values that nodes have.
-    pub value_counts: Vec<usize>,
-    /// By container node, the position of its profile.
-    pub profile_of_node: Vec<u32>,
-    /// By item, the keys that its bids can have.
-    pub keys: Vec<Keys>,
+/// A hard composition, in terms of items.
+struct HardComposition {
+    /// What it asks of any two of its items, if that is all that it asks.
+    constraint: Option<Constraint>,
+    attribute: Option<AttributeId>,
+    /// The item of each of its request nodes.
+    items: Vec<ItemId>,
 }
 
-#[derive(Debug)]
-pub struct Keys {
-    /// By profile, the number of the key.
-    pub of_profile: Vec<u32>,
-    pub count: usize,
-}
-
-pub fn compile(instance: &Instance, has_room_limits: bool) -> Compiled {
-    let attributes = composed_attributes(instance);
-    let (item_of, mut items) = join_same(instance);
-    tie(instance, &item_of, &attributes, has_room_limits, &mut items);
-    let mut bundles = bundle(instance, &item_of, &attributes, has_room_limits, &mut items);
-    let (profiles, profile_of_node) = profile_nodes(instance, &attributes);
-    let value_counts = count_values(&profiles, attributes.len());
-    items.iter_mut().for_each(|item| item.value_ties = value_ties(item, &value_counts));
-    for bundle in &mut bundles {
-        bundle.impossible |= lacks_values(instance, bundle, &item_of, &attributes, &value_counts);
-    }
-    for bundle in bundles.iter_mut().filter(|bundle| bundle.items.len() > 1) {
-        bundle.rule = ceiling_rule(bundle, &items, &value_counts, has_room_limits);
-    }
-    let keys = number_keys(&items, &bundles, &profiles);
-    Compiled { items, bundles, profiles, value_counts, profile_of_node, keys }
-}
-
-/// The conditions that items, bundles and ties are made of.
-fn tying(instance: &Instance) -> impl Iterator<Item = &CompositionCondition> {
-    let compositions = instance.composition_conditions().map(|(_, condition)| condition);
-    compositions.filter(|condition| is_tying(condition))
-}
-
-/// Whether some conditions become neither items nor bundles nor ties.
-pub fn has_further_conditions(instance: &Instance) -> bool {
-    instance.composition_conditions().any(|(_, condition)| !is_tying(condition))
-}
-
-/// Whether a condition becomes an item, a bundle or a tie.
-fn is_tying(condition: &CompositionCondition) -> bool {
-    use Composition::{Diff, Nshare, Same, Share};
-    condition.enforce == Enforce::Hard && matches!(condition.composition, Same | Diff | Share(_) | Nshare(_))
-}
-
-/// The attributes by which compositions judge, sorted by name.
-fn composed_attributes(instance: &Instance) -> Vec<String> {
-    let compositions = instance.composition_conditions().map(|(_, condition)| &condition.composition);
-    let mut attributes: Vec<String> =
-        compositions.filter_map(|composition| Some(composition.attribute()?.to_owned())).collect();
-    attributes.sort();
-    attributes.dedup();
-    attributes
-}
-
-/// Joins request nodes by `same` into items. Returns the item of each request node, and the items.
-fn join_same(instance: &Instance) -> (Vec<ItemId>, Vec<Item>) {
-    let mut union = UnionFind::<usize>::new(instance.request.len());
-    for condition in tying(instance) {
-        if condition.composition == Composition::Same {
-            for request in &condition.nodes[1..] {
-                union.union(condition.nodes[0].index(), request.index());
+impl Problem {
+    /// Compiles an instance. At most `cap` bids are retained per item, and the search for one ceiling takes at most
+    /// `ceiling_budget` steps.
+    pub fn new(instance: &Arc<Instance>, cap: usize, ceiling_budget: u64) -> Self {
+        let conditions = || instance.composition_conditions().map(|(_, condition)| condition);
+        let attributes = conditions().filter_map(|condition| condition.composition.attribute());
+        let attributes = attributes.sorted().dedup().collect_vec();
+        let symbols = attributes.iter().map(|name| number_values(&instance.container, name)).collect_vec();
+        let has_further_conditions = !conditions().all(is_basic);
+        let mut problem = Self {
+            instance: Arc::clone(instance),
+            items: join_same(instance),
+            bundles: Vec::new(),
+            components: Vec::new(),
+            value_counts: symbols
+                .iter()
+                .map(|all| all.iter().max().map_or(0, |most| *most as usize))
+                .collect(),
+            symbols,
+            rooms: Rooms::new(instance),
+            bids: Vec::new(),
+            keys: 0,
+            by_node: Vec::new(),
+            node_starts: vec![0],
+            cap,
+            ceiling_budget,
+            has_ceilings: !has_further_conditions,
+            has_further_conditions,
+            nothing: Retained::default(),
+        };
+        let compositions = problem.hard_compositions(&attributes);
+        problem.bundle_items(&compositions);
+        problem.constrain_items(&compositions);
+        for position in 0..problem.bundles.len() {
+            problem.bundles[position].impossible = problem.is_impossible(position, &compositions);
+            if problem.bundles[position].items.len() > 1 {
+                problem.bundles[position].outside = problem.outside_ties(position);
+                problem.bundles[position].rule = CeilingRule::of(&problem, &problem.bundles[position]);
             }
         }
-    }
-    let mut item_of_root: BTreeMap<usize, ItemId> = BTreeMap::new();
-    let mut items: Vec<Item> = Vec::new();
-    let mut item_of = Vec::new();
-    for request in instance.request.ids() {
-        let next = items.len() as ItemId;
-        let item = *item_of_root.entry(union.find_mut(request.index())).or_insert(next);
-        if item == next {
-            items.push(Item::default());
+        match has_further_conditions {
+            true => problem.compare_within_equal_nodes(),
+            false => problem.compare_within_shared_values(),
         }
-        items[usize::from(item)].requests.push(request);
-        item_of.push(item);
+        problem.components = problem.find_components();
+        problem.number_bids();
+        problem
     }
-    (item_of, items)
-}
 
-/// Adds the `diff` and `nshare` ties between items, and the attributes that bidders must have.
-fn tie(
-    instance: &Instance,
-    item_of: &[ItemId],
-    attributes: &[String],
-    has_room_limits: bool,
-    items: &mut [Item],
-) {
-    for (_, condition) in
-        instance.composition_conditions().filter(|(_, condition)| condition.enforce == Enforce::Hard)
-    {
-        let listed: Vec<ItemId> = condition.nodes.iter().map(|request| item_of[request.index()]).collect();
-        let position = |name: &str| {
-            let position = attributes.binary_search_by(|known| known.as_str().cmp(name));
-            position.expect("every composed attribute is listed")
-        };
-        let needed = condition.composition.attribute().map(position);
-        for item in &listed {
-            items[usize::from(*item)].needs.extend(needed);
+    fn hard_compositions(&self, attributes: &[&str]) -> Vec<HardComposition> {
+        let mut item_of = vec![0; self.instance.request.len()];
+        for (position, item) in self.items.iter().enumerate() {
+            item.requests.iter().for_each(|request| item_of[request.index()] = position);
         }
-        for (left, right) in ordered_pairs(&listed) {
-            match (&condition.composition, needed) {
-                (Composition::Diff, _) => items[usize::from(left)].diff.push(right),
-                (Composition::Nshare(_), Some(attribute)) => {
-                    items[usize::from(left)].nshare.push((attribute, right));
+        let conditions = self.instance.composition_conditions().map(|(_, condition)| condition);
+        let compositions =
+            conditions.filter(|condition| condition.enforce == Enforce::Hard).map(|condition| {
+                let attribute =
+                    condition.composition.attribute().and_then(|name| attributes.binary_search(&name).ok());
+                let constraint = match condition.composition {
+                    Composition::Diff => Some(Constraint::DifferentNode),
+                    Composition::Nshare(_) => attribute.map(Constraint::DifferentValue),
+                    Composition::Share(_) => attribute.map(Constraint::SameValue),
+                    _ => None,
+                };
+                let items = condition.nodes.iter().map(|request| item_of[request.index()]).collect();
+                HardComposition { constraint, attribute, items }
+            });
+        compositions.collect()
+    }
+
+    /// Joins items by `share` into bundles. Conditions over one attribute that have an item in common form one class.
+    fn bundle_items(&mut self, compositions: &[HardComposition]) {
+        let mut classes = Vec::new();
+        for attribute in 0..self.symbols.len() {
+            let shares =
+                compositions.iter().filter(|it| it.constraint == Some(Constraint::SameValue(attribute)));
+            let shares = shares.map(|share| &*share.items);
+            let is_listed = |items: &Vec<ItemId>| shares.clone().any(|share| share.contains(&items[0]));
+            let joined = join(self.items.len(), shares.clone()).into_iter().filter(is_listed);
+            classes.extend(joined.map(|items| ShareClass { attribute, items }));
+        }
+        for items in join(self.items.len(), classes.iter().map(|class| &class.items)).into_iter().sorted() {
+            items.iter().for_each(|item| self.items[*item].bundle = self.bundles.len());
+            self.bundles.push(Bundle { items, ..Bundle::default() });
+        }
+        for class in classes.into_iter().sorted_by_key(|class| Reverse(class.items.len())) {
+            self.bundles[self.items[class.items[0]].bundle].classes.push(class);
+        }
+    }
+
+    /// Adds the constraints between items, and the attributes that bidders must have.
+    fn constrain_items(&mut self, compositions: &[HardComposition]) {
+        for composition in compositions {
+            composition.items.iter().for_each(|item| self.items[*item].needs.extend(composition.attribute));
+        }
+        let ties =
+            compositions.iter().filter_map(|it| Some((it.constraint.filter(|tie| tie.is_tie())?, &it.items)));
+        let classes = self.bundles.iter().flat_map(|bundle| &bundle.classes);
+        let shares = classes.map(|class| (Constraint::SameValue(class.attribute), &class.items));
+        for (constraint, items) in ties.chain(shares) {
+            // An item that is listed twice is paired with itself.
+            for (left, right) in items.iter().copied().tuple_combinations() {
+                self.items[left].constraints.push((constraint, right));
+                self.items[right].constraints.push((constraint, left));
+            }
+        }
+        for item in &mut self.items {
+            item.needs = item.needs.drain(..).sorted().dedup().collect();
+            item.constraints = item.constraints.drain(..).sorted().dedup().collect();
+            for (count, constraint) in
+                item.constraints.iter().map(|(constraint, _)| constraint).dedup_with_count()
+            {
+                if let Constraint::DifferentValue(attribute) = constraint {
+                    item.nshare.push((*attribute, count));
                 }
-                _ => {}
             }
+            cover::sort_by_choices(&mut item.nshare, &self.value_counts);
         }
     }
-    let (count, crowded) = (items.len() as ItemId, has_room_limits);
-    for (position, item) in items.iter_mut().enumerate() {
-        item.diff.sort_unstable();
-        item.diff.dedup();
-        item.nshare.sort_unstable();
-        item.nshare.dedup();
-        let by_node = |other: &ItemId| {
-            let tied = item.diff.binary_search(other).is_ok();
-            (tied || (crowded && usize::from(*other) != position)) && !has_nshare_tie(item, *other)
+
+    /// Whether a bundle's own conditions rule out every stitching of it: a `diff` or `nshare` inside one item, an `nshare`
+    /// between items that `share` the same attribute, or more items that must differ than there are values.
+    fn is_impossible(&self, bundle: usize, compositions: &[HardComposition]) -> bool {
+        let contradicts_itself = |position: &ItemId| {
+            let item = &self.items[*position];
+            item.constraints.iter().any(|(constraint, other)| match constraint {
+                Constraint::SameValue(attribute) => {
+                    item.is_tied(Constraint::DifferentValue(*attribute), *other)
+                }
+                _ => other == position,
+            })
         };
-        item.node_ties = (0..count).filter(by_node).count();
-        item.constraints.extend(item.diff.iter().map(|other| (*other, Constraint::DifferentNode)));
-        item.constraints.extend(
-            item.nshare.iter().map(|(attribute, other)| (*other, Constraint::DifferentValue(*attribute))),
-        );
-        item.needs.sort_unstable();
-        item.needs.dedup();
+        let lacks_values = |composition: &HardComposition| {
+            let Some(Constraint::DifferentValue(attribute)) = composition.constraint else { return false };
+            let inside = composition.items.iter().filter(|item| self.items[**item].bundle == bundle);
+            inside.count() > self.value_counts[attribute]
+        };
+        self.bundles[bundle].items.iter().any(contradicts_itself) || compositions.iter().any(lacks_values)
     }
-}
 
-/// All pairs of entries in both orders. An item that is listed twice is paired with itself.
-fn ordered_pairs(listed: &[ItemId]) -> impl Iterator<Item = (ItemId, ItemId)> + '_ {
-    listed.iter().enumerate().flat_map(move |(position, left)| {
-        let others = listed.iter().enumerate().filter(move |(other, _)| *other != position);
-        others.map(move |(_, right)| (*left, *right))
-    })
-}
-
-/// Joins items by `share` into bundles.
-fn bundle(
-    instance: &Instance,
-    item_of: &[ItemId],
-    attributes: &[String],
-    has_room_limits: bool,
-    items: &mut [Item],
-) -> Vec<Bundle> {
-    let classes = share_classes(instance, item_of, attributes, items.len());
-    let mut union = UnionFind::<usize>::new(items.len());
-    for class in &classes {
-        for item in &class.items {
-            union.union(usize::from(class.items[0]), usize::from(*item));
-        }
-    }
-    let mut bundle_of_root: BTreeMap<usize, usize> = BTreeMap::new();
-    let mut bundles: Vec<Bundle> = Vec::new();
-    for (position, item) in items.iter_mut().enumerate() {
-        let next = bundles.len();
-        item.bundle = *bundle_of_root.entry(union.find_mut(position)).or_insert(next);
-        if item.bundle == next {
-            bundles.push(Bundle::default());
-        }
-        bundles[item.bundle].items.push(position as ItemId);
-    }
-    for class in classes {
-        bundles[items[usize::from(class.items[0])].bundle].classes.push(class);
-    }
-    for bundle in &mut bundles {
-        constrain_shared_values(bundle, items);
-        bundle.classes.sort_by_key(|class| std::cmp::Reverse(class.items.len()));
-        bundle.outside = outside_ties(bundle, items, has_room_limits);
-        bundle.is_plain = is_plain(bundle, items, has_room_limits);
-        bundle.impossible = contradicts_itself(bundle, items);
-    }
-    bundles
-}
-
-/// See [`Bundle::is_plain`].
-fn is_plain(bundle: &Bundle, items: &[Item], has_room_limits: bool) -> bool {
-    let [class] = &*bundle.classes else { return false };
-    let owes_one_value = |item: &ItemId| {
-        let constraints = items[usize::from(*item)].constraints.iter();
-        constraints.into_iter().all(|(_, constraint)| *constraint == Constraint::SameValue(class.attribute))
-    };
-    !has_room_limits
-        && bundle.outside.is_empty()
-        && class.items == bundle.items
-        && bundle.items.iter().all(owes_one_value)
-}
-
-/// Adds the constraints between items that share a value.
-fn constrain_shared_values(bundle: &Bundle, items: &mut [Item]) {
-    for class in &bundle.classes {
-        for (item, other) in ordered_pairs(&class.items) {
-            items[usize::from(item)].constraints.push((other, Constraint::SameValue(class.attribute)));
-        }
-    }
-}
-
-/// Merges `share` conditions over one attribute that have an item in common: all their items must have one value.
-fn share_classes(
-    instance: &Instance,
-    item_of: &[ItemId],
-    attributes: &[String],
-    items: usize,
-) -> Vec<ShareClass> {
-    let mut classes = Vec::new();
-    for (attribute, name) in attributes.iter().enumerate() {
-        let mut union = UnionFind::<usize>::new(items);
-        let mut listed = vec![false; items];
-        for condition in tying(instance) {
-            if condition.composition != Composition::Share(name.clone()) {
-                continue;
-            }
-            let first = usize::from(item_of[condition.nodes[0].index()]);
-            for request in &condition.nodes {
-                let item = usize::from(item_of[request.index()]);
-                listed[item] = true;
-                union.union(first, item);
+    /// The ties of outside items to a bundle. Each outside item takes one node, and one value of each attribute.
+    fn outside_ties(&self, bundle: usize) -> Vec<(OutsideTie, usize)> {
+        let inside = || self.bundles[bundle].items.iter().copied();
+        let mut ties = Vec::new();
+        for (position, outsider) in self.items.iter().enumerate().filter(|(_, item)| item.bundle != bundle) {
+            let constraint = Constraint::DifferentNode;
+            let losing = inside().filter(|item| self.takes_node(position, *item));
+            let (items, crowded) = losing.partition(|item| outsider.is_tied(constraint, *item));
+            ties.push(OutsideTie { constraint, items, crowded });
+            for (attribute, _) in &outsider.nshare {
+                let constraint = Constraint::DifferentValue(*attribute);
+                let items = inside().filter(|item| outsider.is_tied(constraint, *item)).collect();
+                ties.push(OutsideTie { constraint, items, crowded: Vec::new() });
             }
         }
-        let mut by_root: BTreeMap<usize, Vec<ItemId>> = BTreeMap::new();
-        for item in (0..items).filter(|item| listed[*item]) {
-            by_root.entry(union.find_mut(item)).or_default().push(item as ItemId);
-        }
-        classes.extend(by_root.into_values().map(|items| ShareClass { attribute, items }));
+        ties.retain(|tie| !tie.items.is_empty() || !tie.crowded.is_empty());
+        ties.into_iter().sorted().dedup_with_count().map(|(count, tie)| (tie, count)).collect()
     }
-    classes
-}
 
-/// Collects the ties of outside items to a bundle. Where room is limited, each outside item may take a node.
-///
-/// Each outside item takes one node, and one value of each attribute. If it takes a value from an item, the node is
-/// lost with it and needs no tie of its own.
-fn outside_ties(bundle: &Bundle, items: &[Item], has_room_limits: bool) -> Vec<OutsideTie> {
-    let mut counts: BTreeMap<(Forbids, Vec<ItemId>, Vec<ItemId>), usize> = BTreeMap::new();
-    for (position, outsider) in items.iter().enumerate() {
-        if outsider.bundle == items[usize::from(bundle.items[0])].bundle {
-            continue;
-        }
-        let mut values: BTreeMap<AttributeId, Vec<ItemId>> = BTreeMap::new();
-        for (attribute, item) in outsider.nshare.iter().filter(|(_, item)| bundle.items.contains(item)) {
-            values.entry(*attribute).or_default().push(*item);
-        }
-        let by_node = |item: &&ItemId| !has_nshare_tie(&items[usize::from(**item)], position as ItemId);
-        let (nodes, crowded): (Vec<ItemId>, Vec<ItemId>) =
-            bundle.items.iter().filter(by_node).partition(|item| outsider.diff.binary_search(item).is_ok());
-        let crowded = if has_room_limits { crowded } else { Vec::new() };
-        if !nodes.is_empty() || !crowded.is_empty() {
-            *counts.entry((Forbids::Node, nodes, crowded)).or_default() += 1;
-        }
-        for (attribute, items) in values {
-            *counts.entry((Forbids::ValueOf(attribute), items, Vec::new())).or_default() += 1;
+    /// Lets each item keep the bids that can be the best of their shared values, after ties have taken others away. If a
+    /// cover over all `nshare` attributes takes too long to search, bids are also compared only within equal values of all
+    /// these attributes but one.
+    fn compare_within_shared_values(&mut self) {
+        for position in 0..self.items.len() {
+            let node_ties = (0..self.items.len()).filter(|other| self.takes_node(*other, position)).count();
+            let item = &mut self.items[position];
+            let bundle = &self.bundles[item.bundle];
+            let shared = bundle
+                .classes
+                .iter()
+                .filter(|class| bundle.items.len() > 1 && class.items.contains(&position));
+            let is_searched = cover::can_be_searched(&item.nshare, &self.value_counts);
+            let (in_key, value_ties) =
+                item.nshare.split_at(if is_searched { 0 } else { item.nshare.len() - 1 });
+            item.key = shared.map(|class| class.attribute).chain(in_key.iter().map(|tie| tie.0)).collect();
+            (item.node_ties, item.value_ties) = (node_ties, value_ties.to_vec());
         }
     }
-    let tie = |((forbids, items, crowded), count)| OutsideTie { items, crowded, forbids, count };
-    counts.into_iter().map(tie).collect()
-}
 
-/// Whether an item has an `nshare` tie to another. Ties are sorted by attribute and item; there may be thousands.
-pub fn has_nshare_tie(item: &Item, other: ItemId) -> bool {
-    let mut ties = &*item.nshare;
-    while let Some((attribute, _)) = ties.first() {
-        let (own, others) = ties.split_at(ties.partition_point(|(next, _)| next == attribute));
-        if own.binary_search(&(*attribute, other)).is_ok() {
-            return true;
-        }
-        ties = others;
-    }
-    false
-}
-
-/// Whether a bundle's own conditions rule out every stitching of it: a `diff` or `nshare` inside one item, which has
-/// one node, or an `nshare` between items that `share` the same attribute.
-fn contradicts_itself(bundle: &Bundle, items: &[Item]) -> bool {
-    let inside_an_item = bundle.items.iter().any(|item| {
-        let this = &items[usize::from(*item)];
-        this.diff.contains(item) || this.nshare.iter().any(|(_, other)| other == item)
-    });
-    let inside_a_class = bundle.classes.iter().any(|class| {
-        class.items.iter().any(|item| {
-            let ties = &items[usize::from(*item)].nshare;
-            ties.iter().any(|(attribute, other)| *attribute == class.attribute && class.items.contains(other))
-        })
-    });
-    inside_an_item || inside_a_class
-}
-
-/// Whether more items of a bundle must differ in an attribute than the attribute has values.
-fn lacks_values(
-    instance: &Instance,
-    bundle: &Bundle,
-    item_of: &[ItemId],
-    attributes: &[String],
-    value_counts: &[usize],
-) -> bool {
-    tying(instance).any(|condition| {
-        let Composition::Nshare(name) = &condition.composition else { return false };
-        let attribute = attributes.binary_search(name).expect("every composed attribute is listed");
-        let mut listed: Vec<ItemId> =
-            condition.nodes.iter().map(|request| item_of[request.index()]).collect();
-        listed.sort_unstable();
-        listed.dedup();
-        listed.iter().filter(|item| bundle.items.contains(item)).count() > value_counts[attribute]
-    })
-}
-
-/// Groups `count` bundles into components that ties connect. Where room is limited, all bundles compete.
-pub fn components(items: &[Item], count: usize, has_room_limits: bool) -> Vec<Vec<usize>> {
-    let mut union = UnionFind::<usize>::new(count);
-    for item in items {
-        let tied = item.diff.iter().chain(item.nshare.iter().map(|(_, other)| other));
-        for other in tied {
-            union.union(item.bundle, items[usize::from(*other)].bundle);
-        }
-    }
-    if has_room_limits {
-        (1..count).for_each(|bundle| {
-            union.union(0, bundle);
+    /// Lets each item keep as many of its best bids as there are items, among nodes that are equal in all attributes. If a
+    /// stitching has another bid, the other items leave one of these nodes free, and the item can move there: all values are
+    /// equal, and one node more is in use. Only where it matters which node that is, or how many, all bids are kept.
+    fn compare_within_equal_nodes(&mut self) {
+        let depends_on_nodes = self.instance.composition_conditions().any(|(_, condition)| {
+            matches!(
+                (&condition.composition, condition.enforce),
+                (Composition::Near(_), _) | (Composition::Same, Enforce::Soft(_))
+            )
         });
+        let others =
+            if depends_on_nodes { self.instance.container.len() } else { self.items.len().saturating_sub(1) };
+        for item in &mut self.items {
+            (item.node_ties, item.key) = (others, (0..self.symbols.len()).collect());
+        }
     }
-    let mut components: Vec<Vec<usize>> = vec![Vec::new(); count];
-    for bundle in 0..count {
-        components[union.find_mut(bundle)].push(bundle);
-    }
-    components.retain(|component| !component.is_empty());
-    components
-}
 
-/// Numbers the values of the composed attributes. Returns the profiles, and the profile of each node.
-fn profile_nodes(instance: &Instance, attributes: &[String]) -> (Vec<Box<[Symbol]>>, Vec<u32>) {
-    let columns: Vec<_> = attributes.iter().map(|name| instance.container.column(name)).collect();
-    let mut symbols: Vec<FxHashMap<Value, u32>> = vec![FxHashMap::default(); attributes.len()];
-    let mut numbers: FxHashMap<Box<[Symbol]>, u32> = FxHashMap::default();
-    let mut profiles: Vec<Box<[Symbol]>> = Vec::new();
-    let mut profile_of_node = Vec::with_capacity(instance.container.len());
-    for node in instance.container.nodes() {
-        let profile: Box<[Symbol]> = columns
-            .iter()
-            .zip(&mut symbols)
-            .map(|(column, symbols)| {
-                let value = column.as_ref()?.get(node)?.clone();
-                let next = symbols.len() as u32;
-                Some(*symbols.entry(value).or_insert(next))
-            })
-            .collect();
-        let number = *numbers.entry(profile).or_insert_with_key(|profile| {
-            profiles.push(profile.clone());
-            profiles.len() as u32 - 1
+    fn find_components(&self) -> Vec<Vec<usize>> {
+        let tied = self.items.iter().flat_map(|item| {
+            item.constraints.iter().map(|(_, other)| [item.bundle, self.items[*other].bundle])
         });
-        profile_of_node.push(number);
+        let competing =
+            (1..self.bundles.len()).filter(|_| self.rooms.are_limited()).map(|bundle| [0, bundle]);
+        join(self.bundles.len(), tied.chain(competing))
     }
-    (profiles, profile_of_node)
+
+    /// Lists the bids of all nodes for all items that they can take.
+    fn number_bids(&mut self) {
+        let mut keys: FxHashMap<SmallVec<[Symbol; 4]>, u32> = FxHashMap::default();
+        // Each with its position in `by_node`.
+        let mut bids: Vec<(Bid, usize)> = Vec::new();
+        for node in self.instance.container.nodes() {
+            let symbol = |attribute: &AttributeId| self.symbols[*attribute][node.index()];
+            for (position, item) in self.items.iter().enumerate() {
+                let can_take = !self.bundles[item.bundle].impossible
+                    && self.rooms.hold(node, item.requests.iter())
+                    && item.needs.iter().all(|need| symbol(need) != 0);
+                let credits = item.requests.iter().map(|request| self.instance.base_credits(node, *request));
+                if can_take && let Ok(credits) = credits.sum::<Result<Credits, _>>() {
+                    let next = keys.len() as u32;
+                    let key = *keys.entry(item.key.iter().map(symbol).collect()).or_insert(next);
+                    bids.push((Bid { credits, item: position, node, key }, bids.len()));
+                }
+            }
+            self.node_starts.push(bids.len() as u32);
+        }
+        bids.sort_unstable_by_key(|(bid, _)| (bid.item, Reverse(bid.credits), bid.node));
+        self.by_node = vec![BidId(0); bids.len()];
+        bids.iter().zip(0..).for_each(|((_, position), id)| self.by_node[*position] = BidId(id));
+        (self.keys, self.bids) = (keys.len(), bids.into_iter().map(|(bid, _)| bid).collect());
+        self.bids.shrink_to_fit();
+        for (position, item) in self.items.iter_mut().enumerate() {
+            item.bids_end = self.bids.partition_point(|bid| bid.item <= position) as u32;
+        }
+    }
 }
 
-/// Numbers the keys. Two profiles have the same key if they agree in all attributes that the item shares with others of
-/// its bundle. An item without such attributes has one key.
-fn number_keys(items: &[Item], bundles: &[Bundle], profiles: &[Box<[Symbol]>]) -> Vec<Keys> {
-    let number_for = |position: usize, item: &Item| {
-        let bundle = &bundles[item.bundle];
-        let shared = bundle
-            .classes
-            .iter()
-            .filter(|class| bundle.items.len() > 1 && class.items.contains(&(position as ItemId)));
-        let attributes: Vec<AttributeId> = shared.map(|class| class.attribute).collect();
-        let mut numbers: BTreeMap<Vec<Symbol>, u32> = BTreeMap::new();
-        let key = |profile: &[Symbol]| attributes.iter().map(|attribute| profile[*attribute]).collect();
-        let of_profile = profiles
-            .iter()
-            .map(|profile| {
-                let next = numbers.len() as u32;
-                *numbers.entry(key(profile)).or_insert(next)
-            })
-            .collect();
-        Keys { of_profile, count: numbers.len() }
+/// Joins request nodes by `same` into items.
+fn join_same(instance: &Instance) -> Vec<Item> {
+    let same = instance.composition_conditions().filter_map(|(_, condition)| {
+        let is_same = condition.composition == Composition::Same && condition.enforce == Enforce::Hard;
+        is_same.then(|| condition.nodes.iter().map(|request| request.index()).collect_vec())
+    });
+    let item =
+        |set: Vec<usize>| Item { requests: set.into_iter().map(RequestId::at).collect(), ..Item::default() };
+    join(instance.request.len(), same).into_iter().sorted().map(item).collect()
+}
+
+/// Divides the numbers below `count` into the smallest sets that keep each of some lists together. Each set is ascending.
+fn join(count: usize, lists: impl Iterator<Item: AsRef<[usize]>>) -> Vec<Vec<usize>> {
+    let mut union = UnionFind::new(count);
+    for list in lists {
+        for member in list.as_ref() {
+            union.union(list.as_ref()[0], *member);
+        }
+    }
+    let mut sets: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+    (0..count).for_each(|member| sets.entry(union.find_mut(member)).or_default().push(member));
+    sets.into_values().collect()
+}
+
+/// The symbol of each node for an attribute.
+fn number_values(container: &Container, attribute: &str) -> Vec<Symbol> {
+    let (column, mut symbols) = (container.column(attribute), FxHashMap::default());
+    let symbol = |node| {
+        let next = symbols.len() as Symbol + 1;
+        column
+            .as_ref()
+            .and_then(|column| column.get(node))
+            .map_or(0, |value| *symbols.entry(value).or_insert(next))
     };
-    items.iter().enumerate().map(|(position, item)| number_for(position, item)).collect()
+    container.nodes().map(symbol).collect()
 }

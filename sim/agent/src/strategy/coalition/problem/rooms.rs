@@ -1,6 +1,7 @@
 //! How much each container node has room for.
 
 use huddle_problem::model::{ContainerId, Demand, Instance, RequestId, Room};
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 /// What nodes have, and what request nodes take. Empty if every node has room for the whole request.
@@ -19,17 +20,15 @@ impl Rooms {
         if !instance.has_room_limits() {
             return Self::default();
         }
-        let demands: Vec<Demand> = instance.request.ids().map(|request| instance.demand(request)).collect();
-        let (mut rooms, mut of_node) = (Vec::new(), Vec::with_capacity(instance.container.len()));
-        let mut known: FxHashMap<Room, u32> = FxHashMap::default();
-        for node in instance.container.nodes() {
-            let number = *known.entry(instance.room(node)).or_insert_with_key(|room| {
+        let demands = instance.request.ids().map(|request| instance.demand(request)).collect_vec();
+        let (mut rooms, mut known) = (Vec::new(), FxHashMap::<Room, u32>::default());
+        let of_node = instance.container.nodes().map(|node| {
+            *known.entry(instance.room(node)).or_insert_with_key(|room| {
                 rooms.push((room.clone(), room.holds(demands.iter())));
                 rooms.len() as u32 - 1
-            });
-            of_node.push(number);
-        }
-        Self { demands, rooms, of_node }
+            })
+        });
+        Self { of_node: of_node.collect(), demands, rooms }
     }
 
     /// Whether some node has no room for the whole request.
@@ -43,46 +42,34 @@ impl Rooms {
     }
 
     /// Whether a node has room for all these request nodes together.
-    pub fn hold(&self, node: ContainerId, requests: impl Iterator<Item = RequestId> + Clone) -> bool {
+    pub fn hold<'a>(&self, node: ContainerId, requests: impl Iterator<Item = &'a RequestId> + Clone) -> bool {
         let demands = requests.map(|request| &self.demands[request.index()]);
         self.of(node).is_none_or(|(room, holds_all)| *holds_all || room.holds(demands))
     }
 
-    /// By resource, the least that one of these items needs, that two need together, and so on.
-    pub fn needs<'a>(&self, items: impl Iterator<Item = &'a [RequestId]>) -> Needs {
-        let resources = self.demands.first().map_or(0, Demand::len);
-        let mut needs = vec![Vec::new(); resources];
-        for item in items {
-            for (resource, needs) in needs.iter_mut().enumerate() {
-                let needed = item.iter().map(|request| self.demands[request.index()][resource]);
-                needs.push(needed.fold(0, u64::saturating_add));
-            }
-        }
-        for needs in &mut needs {
-            needs.sort_unstable();
-            let mut sum = 0_u64;
-            needs.iter_mut().for_each(|needed| {
-                sum = sum.saturating_add(*needed);
-                *needed = sum;
-            });
-        }
-        needs
-    }
-
-    /// The number of items for which a node has room at most; `usize::MAX` where room is unlimited.
-    pub fn most(&self, node: ContainerId, needs: &Needs) -> usize {
-        let Some((room, _)) = self.of(node) else { return usize::MAX };
-        let most = |(resource, needs): (usize, &Vec<u64>)| {
-            let has = room.amount(resource);
-            needs.partition_point(|needed| *needed <= has)
+    /// For any node, how many of these items it has room for at most; `usize::MAX` where room is unlimited.
+    pub fn capacity_for(&self, items: Vec<&[RequestId]>) -> impl Fn(ContainerId) -> usize + use<'_> {
+        // The least of a resource that one of the items needs, that two need together, and so on.
+        let least_needed = |resource: usize| {
+            let demand = |request: &RequestId| self.demands[request.index()][resource];
+            let needs = items.iter().map(|item| item.iter().map(demand).fold(0, u64::saturating_add));
+            let mut needs = needs.sorted().collect_vec();
+            (1..needs.len()).for_each(|nth| needs[nth] = needs[nth].saturating_add(needs[nth - 1]));
+            needs
         };
-        needs.iter().enumerate().map(most).min().unwrap_or(usize::MAX)
+        let needs = (0..self.demands.first().map_or(0, Demand::len)).map(least_needed).collect_vec();
+        move |node| {
+            let Some((room, _)) = self.of(node) else { return usize::MAX };
+            let needs = needs.iter().enumerate();
+            let fitting = needs.map(|(resource, needs)| {
+                let amount = room.amount(resource);
+                needs.partition_point(|needed| *needed <= amount)
+            });
+            fitting.min().unwrap_or(usize::MAX)
+        }
     }
 
     fn of(&self, node: ContainerId) -> Option<&(Room, bool)> {
         Some(&self.rooms[*self.of_node.get(node.index())? as usize])
     }
 }
-
-/// See [`Rooms::needs`].
-pub type Needs = Vec<Vec<u64>>;

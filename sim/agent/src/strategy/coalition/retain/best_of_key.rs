@@ -16,128 +16,88 @@
 #[cfg(test)]
 mod tests;
 
-use std::cmp::Ordering;
+use std::cell::RefCell;
 
-use smallvec::SmallVec;
+use huddle_problem::model::Credits;
 
-use super::super::bid::{Bid, BidId, Bids, Ids, ItemId};
-use super::super::cover::{Cover, ValueCounts};
-use super::super::key_counts::KeyCounts;
-use super::super::problem::{Item, Problem, Symbol, ValueTies};
-use super::draft::Draft;
+use super::super::cover::Rivals;
+use super::super::problem::{Bid, BidId, Item, Problem};
+use super::Ids;
 
-/// Applies step 1 to all items. `selected` are bids that passed it before, ascending.
-pub fn keep_best_of_keys(problem: &Problem, draft: &mut Draft, selected: &[BidId]) {
-    draft.keep(|item, ids| {
-        let rule = problem.item(item);
-        if rule.value_ties == ValueTies::None {
-            return keep_first_of_keys(problem, item, ids);
-        }
-        let kept = best_of_keys(problem, rule, ids, selected);
-        ids[..kept.len()].copy_from_slice(&kept);
-        kept.len()
-    });
+/// How many bids have one key, and their credits.
+#[derive(Clone, Copy, Default)]
+pub struct KeySum {
+    pub bids: usize,
+    pub credits: Credits,
 }
 
-/// Moves the first bids of each key of an item to the front and returns their number.
-fn keep_first_of_keys(problem: &Problem, item: ItemId, ids: &mut [BidId]) -> usize {
-    let most = problem.item(item).node_ties + 1;
-    let keys = problem.keys_of(item);
-    if keys == 1 {
-        return ids.len().min(most);
+impl KeySum {
+    #[inline]
+    pub fn add(&mut self, bid: &Bid) {
+        *self = Self { bids: self.bids + 1, credits: self.credits + bid.credits };
     }
-    KeyCounts::with(keys, |counts| {
-        let mut kept = 0;
-        for position in 0..ids.len() {
-            let id = ids[position];
-            let count = counts.of(problem.book().key(id));
-            *count += 1;
-            if *count as usize <= most {
-                ids[kept] = id;
-                kept += 1;
-            }
+}
+
+/// Runs `act` on a table by key, in which the sums for the keys of these bids are 0. Most sets have bids for few of many
+/// keys, so each thread keeps one table and does not clear the other sums. Calls must not be nested.
+pub fn with_key_sums<'a, R>(
+    problem: &Problem,
+    bids: impl Iterator<Item = &'a Bid>,
+    act: impl FnOnce(&mut [KeySum]) -> R,
+) -> R {
+    thread_local!(static SUMS: RefCell<Vec<KeySum>> = const { RefCell::new(Vec::new()) });
+    SUMS.with_borrow_mut(|sums| {
+        sums.resize(sums.len().max(problem.keys), KeySum::default());
+        for bid in bids {
+            sums[bid.key as usize] = KeySum::default();
         }
-        kept
+        act(sums)
     })
 }
 
-/// The bids of an item with `nshare` ties that pass step 1. `ids` and the result are ascending.
-fn best_of_keys(problem: &Problem, item: &Item, ids: &[BidId], selected: &[BidId]) -> Ids {
-    let mut keyed: Bids = ids.iter().map(|id| problem.bid(*id)).collect();
-    keyed.sort_by(|left, right| compare_rivalry(problem, item, left, right));
-    let mut kept = Ids::new();
-    for group in keyed.chunk_by(|left, right| are_rivals(problem, item, left, right)) {
-        // Bids that are better than every new bid pass as before.
-        let settled = group.iter().take_while(|bid| selected.binary_search(&bid.id).is_ok()).count();
-        keep_best(problem, item, group, settled, |bid| kept.push(bid.id));
+/// Adds those bids of an item to `kept` that pass step 1. `selected` are bids that passed it together before. All lists
+/// are ascending.
+pub fn keep_best_of_keys(problem: &Problem, item: &Item, ids: &[BidId], selected: &[BidId], kept: &mut Ids) {
+    let key = |id: &BidId| problem.bid(*id).key as usize;
+    if item.value_ties.is_empty() && (item.key.is_empty() || ids.len() <= item.node_ties + 1) {
+        return kept.extend_from_slice(&ids[..ids.len().min(item.node_ties + 1)]);
     }
-    kept.sort_unstable();
-    kept
+    if item.value_ties.is_empty() {
+        return with_key_sums(problem, ids.iter().map(|id| problem.bid(*id)), |sums| {
+            for id in ids {
+                let sum = &mut sums[key(id)];
+                sum.bids += 1;
+                if sum.bids <= item.node_ties + 1 {
+                    kept.push(*id);
+                }
+            }
+        });
+    }
+    let (first, mut by_key) = (kept.len(), Ids::from_slice(ids));
+    by_key.sort_by_key(key);
+    for ids in by_key.chunk_by(|left, right| key(left) == key(right)) {
+        // Bids that are better than every new bid pass as before.
+        let settled = ids.iter().take_while(|id| selected.binary_search(id).is_ok()).count();
+        // Dropped bids are no rivals: whatever takes all kept bids takes them too.
+        let mut better = Rivals::new(problem, item.node_ties, &item.value_ties);
+        for (position, id) in ids.iter().enumerate() {
+            if position < settled || better.can_be_taken(Some(problem.bid(*id))) {
+                better.add(problem.bid(*id));
+                kept.push(*id);
+            }
+        }
+    }
+    kept[first..].sort_unstable();
 }
 
 /// Whether a bid would pass step 1 beside the `better` ones of its item.
-pub fn is_among_best_of_key(problem: &Problem, item: &Item, better: &[BidId], id: BidId) -> bool {
-    let book = problem.book();
-    if item.value_ties == ValueTies::None {
-        let key = book.key(id);
-        let mut rivals = better.iter().filter(|rival| book.key(**rival) == key);
-        return better.len() <= item.node_ties || rivals.nth(item.node_ties).is_none();
+pub fn is_among_best_of_key(problem: &Problem, better: &[BidId], bid: &Bid) -> bool {
+    let item = &problem.items[bid.item];
+    let mut better = better.iter().map(|id| problem.bid(*id)).filter(|rival| rival.key == bid.key);
+    if item.value_ties.is_empty() {
+        return better.nth(item.node_ties).is_none();
     }
-    let bid = &problem.bid(id);
-    let better = better.iter().map(|rival| problem.bid(*rival));
-    let mut better = better.filter(|rival| are_rivals(problem, item, rival, bid));
-    match &item.value_ties {
-        ValueTies::None => better.nth(item.node_ties).is_none(),
-        ValueTies::Counted { attribute, ties, .. } => {
-            let mut counts = ValueCounts::default();
-            better.for_each(|rival| counts.add(problem.symbol(&rival, *attribute)));
-            counts.left(*ties, problem.symbol(bid, *attribute)) <= item.node_ties
-        }
-        ValueTies::Covered(ties) => {
-            let better: Vec<Bid> = better.collect();
-            Cover::new(problem, item.node_ties, ties, Some(bid)).exists(&better)
-        }
-    }
-}
-
-/// Keeps the rivals that pass step 1, given best first. The first `settled` of them are known to pass.
-fn keep_best(problem: &Problem, item: &Item, rivals: &[Bid], settled: usize, mut keep: impl FnMut(Bid)) {
-    match &item.value_ties {
-        ValueTies::None => rivals.iter().take(item.node_ties + 1).copied().for_each(keep),
-        ValueTies::Counted { attribute, ties, .. } => {
-            // Dropped bids need no count: whatever takes all kept bids takes them too.
-            let mut counts = ValueCounts::default();
-            for (position, bid) in rivals.iter().enumerate() {
-                let value = problem.symbol(bid, *attribute);
-                if position < settled || counts.left(*ties, value) <= item.node_ties {
-                    counts.add(value);
-                    keep(*bid);
-                }
-            }
-        }
-        ValueTies::Covered(ties) => {
-            let mut better: Vec<Bid> = Vec::new();
-            for (position, bid) in rivals.iter().enumerate() {
-                if position < settled || Cover::new(problem, item.node_ties, ties, Some(bid)).exists(&better)
-                {
-                    better.push(*bid);
-                    keep(*bid);
-                }
-            }
-        }
-    }
-}
-
-/// Rivals have the same key and, if bids are counted by one attribute, the same values of the other tied attributes.
-fn are_rivals(problem: &Problem, item: &Item, left: &Bid, right: &Bid) -> bool {
-    compare_rivalry(problem, item, left, right) == Ordering::Equal
-}
-
-fn compare_rivalry(problem: &Problem, item: &Item, left: &Bid, right: &Bid) -> Ordering {
-    let by_key = left.key.cmp(&right.key);
-    let ValueTies::Counted { beside, .. } = &item.value_ties else { return by_key };
-    let values = |bid: &'_ Bid| -> SmallVec<[Symbol; 4]> {
-        beside.iter().map(|attribute| problem.symbol(bid, *attribute)).collect()
-    };
-    if beside.is_empty() { by_key } else { by_key.then_with(|| values(left).cmp(&values(right))) }
+    let mut rivals = Rivals::new(problem, item.node_ties, &item.value_ties);
+    better.for_each(|rival| rivals.add(rival));
+    rivals.can_be_taken(Some(bid))
 }

@@ -4,18 +4,20 @@ mod orders;
 
 use std::sync::Arc;
 
-use huddle_solver::instances::{self, CompositionWeights, Mix};
+use huddle_samples::instances::{self, CompositionWeights, Mix};
 
 use self::orders::Orders;
 use super::*;
 use crate::strategy::coalition::problem::AttributeId;
 
 /// The rivals that an item keeps under some value ties.
-fn kept(problem: &Problem, item: &Item, value_ties: ValueTies, rivals: &[Bid]) -> Vec<Bid> {
-    let item = Item { value_ties, ..item.clone() };
-    let mut kept = Vec::new();
-    keep_best(problem, &item, rivals, 0, |bid| kept.push(bid));
-    kept
+fn kept(problem: &Problem, item: &Item, value_ties: &[(AttributeId, usize)], rivals: &[Bid]) -> Vec<Bid> {
+    let mut item = item.clone();
+    item.value_ties = value_ties.to_vec();
+    let ids = (0..problem.bids.len() as u32).map(BidId).filter(|id| rivals.contains(problem.bid(*id)));
+    let mut kept = Ids::new();
+    keep_best_of_keys(problem, &item, &ids.collect::<Vec<_>>(), &[], &mut kept);
+    problem.look_up(&kept)
 }
 
 /// The rivals that are best for some order of spending the ties: the definition.
@@ -29,32 +31,22 @@ fn with_tied_items(mut check: impl FnMut(u64, &Problem, &Item, &[Bid])) {
     let kinds = CompositionWeights { same: 0, diff: 1, share: 0, nshare: 3 };
     let mix = Mix { nodes: 12..=16, groupings: 2..=8, compositions: 3..=5, kinds, ..Mix::coupled() };
     for seed in 0..300 {
-        let problem = Problem::new(Arc::new(instances::random(5_000_000 + seed, &mix)), 4096);
-        for (position, item) in problem.items().iter().enumerate() {
-            let nodes = problem.instance().container.nodes();
-            let bids = nodes.flat_map(|node| problem.bids_of(node));
-            let mut bids: Vec<Bid> = bids.filter(|bid| usize::from(bid.item) == position).collect();
-            bids.sort_unstable_by_key(Bid::rank);
-            if item.value_ties != ValueTies::None {
+        let problem = Problem::new(&Arc::new(instances::random(5_000_000 + seed, &mix)), 4096, u64::MAX);
+        for (position, item) in problem.items.iter().enumerate() {
+            let bids: Vec<Bid> = problem.bids.iter().filter(|bid| bid.item == position).copied().collect();
+            if !item.value_ties.is_empty() {
                 check(seed, &problem, item, &bids);
             }
         }
     }
 }
 
-fn ties_over(item: &Item, attribute: AttributeId) -> usize {
-    item.nshare.iter().filter(|(tied, _)| *tied == attribute).count()
-}
-
 #[test]
 fn counting_keeps_what_trying_all_orders_keeps_for_one_attribute() {
     let mut compared = 0;
     with_tied_items(|seed, problem, item, bids| {
-        let attribute = item.nshare[0].0;
-        let ties = ties_over(item, attribute);
-        let counted = ValueTies::Counted { attribute, ties, beside: Vec::new() };
-        let by_orders = kept_by_orders(problem, item, &[(attribute, ties)], bids);
-        assert_eq!(kept(problem, item, counted, bids), by_orders, "seed {seed}");
+        let by_orders = kept_by_orders(problem, item, &item.nshare[..1], bids);
+        assert_eq!(kept(problem, item, &item.nshare[..1], bids), by_orders, "seed {seed}");
         compared += usize::from(by_orders.len() < bids.len());
     });
     assert!(compared > 100, "bids were dropped in {compared} cases only");
@@ -64,9 +56,9 @@ fn counting_keeps_what_trying_all_orders_keeps_for_one_attribute() {
 fn a_cover_keeps_what_trying_all_orders_keeps_for_two_attributes() {
     let mut compared = 0;
     with_tied_items(|seed, problem, item, bids| {
-        let ValueTies::Covered(ties) = &item.value_ties else { return };
+        let ties @ [_, _] = &*item.value_ties else { return };
         let by_orders = kept_by_orders(problem, item, ties, bids);
-        assert_eq!(kept(problem, item, item.value_ties.clone(), bids), by_orders, "seed {seed}");
+        assert_eq!(kept(problem, item, ties, bids), by_orders, "seed {seed}");
         compared += usize::from(by_orders.len() < bids.len());
     });
     assert!(compared > 50, "bids were dropped in {compared} cases only");
@@ -76,21 +68,27 @@ fn a_cover_keeps_what_trying_all_orders_keeps_for_two_attributes() {
 fn counting_beside_another_attribute_keeps_all_that_trying_all_orders_keeps() {
     let mut compared = 0;
     with_tied_items(|seed, problem, item, bids| {
-        let ValueTies::Covered(ties) = &item.value_ties else { return };
+        let ties @ [_, _] = &*item.value_ties else { return };
         let tried = kept_by_orders(problem, item, ties, bids);
-        for (position, (attribute, count)) in ties.iter().enumerate() {
-            let beside = vec![ties[1 - position].0];
-            let counted = ValueTies::Counted { attribute: *attribute, ties: *count, beside };
-            let item = Item { value_ties: counted, ..item.clone() };
+        for (counted, (beside, _)) in [(ties[0], ties[1]), (ties[1], ties[0])] {
+            let value = |bid: &Bid| problem.symbol(bid, beside);
             let mut rivals = bids.to_vec();
-            rivals.sort_by(|left, right| compare_rivalry(problem, &item, left, right));
-            let mut counted = Vec::new();
-            for group in rivals.chunk_by(|left, right| are_rivals(problem, &item, left, right)) {
-                keep_best(problem, &item, group, 0, |bid| counted.push(bid));
-            }
+            rivals.sort_by_key(value);
+            let keys = rivals.chunk_by(|left, right| value(left) == value(right));
+            let counted: Vec<Bid> = keys.flat_map(|key| kept(problem, item, &[counted], key)).collect();
             assert!(tried.iter().all(|bid| counted.contains(bid)), "seed {seed}");
             compared += 1;
         }
     });
     assert!(compared > 50, "{compared} cases only");
+}
+
+#[test]
+fn the_sums_of_keys_begin_at_nothing_each_time() {
+    with_tied_items(|_, problem, _, bids| {
+        with_key_sums(problem, bids.iter(), |sums| {
+            assert!(bids.iter().all(|bid| sums[bid.key as usize].bids == 0));
+            bids.iter().for_each(|bid| sums[bid.key as usize].add(bid));
+        });
+    });
 }

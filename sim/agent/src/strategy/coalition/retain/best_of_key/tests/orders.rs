@@ -1,11 +1,17 @@
 //! Tries all orders in which ties can take an item's best bid: the definition that counting and covers are compared
 //! with.
 
+use huddle_problem::model::ContainerId;
 use rustc_hash::FxHashSet;
 
-use crate::strategy::coalition::bid::Bid;
-use crate::strategy::coalition::problem::{AttributeId, Problem};
-use crate::strategy::coalition::totals::Target;
+use crate::strategy::coalition::problem::{AttributeId, Bid, Problem, Symbol};
+
+/// What a tie takes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Target {
+    Node(ContainerId),
+    Value(AttributeId, Symbol),
+}
 
 /// Repeatedly takes the node or a value of the best bid that is left. Each set of targets is tried once.
 pub struct Orders<'a> {

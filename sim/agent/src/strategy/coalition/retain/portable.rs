@@ -11,9 +11,7 @@ use serde::de::{Deserialize, Deserializer, Error};
 use serde::ser::{Serialize, Serializer};
 use triomphe::ThinArc;
 
-use super::super::bid::BidId;
-use super::open_bundles::OpenBundles;
-use super::{Ceilings, Head, Retained};
+use super::{BidId, Head, Retained};
 
 /// Sets that are remembered after they were read.
 const MOST_READ: usize = 100_000;
@@ -48,39 +46,26 @@ fn with_written<R>(written: Option<FxHashSet<u64>>, work: impl FnOnce() -> R) ->
     result
 }
 
-/// A head, and the bids.
-type Contents = (u64, u32, bool, Ceilings, OpenBundles, Vec<BidId>);
-
-/// Different for different sets. After a change of the request, a set with the same bids and the same fingerprint can differ in the rest.
-fn key(Head { fingerprint, wire_bytes, capped, ceilings, open: _ }: &Head) -> u64 {
-    FxBuildHasher.hash_one((fingerprint, wire_bytes, capped, ceilings))
-}
-
 impl Serialize for Retained {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let head = self.head();
-        let key = key(head);
+        // After a change of the request, sets with the same bids and the same fingerprint can differ in the rest.
+        let key = FxBuildHasher.hash_one(self.head());
         let is_first =
             WRITTEN.with_borrow_mut(|written| written.as_mut().is_none_or(|written| written.insert(key)));
-        let Head { fingerprint, wire_bytes, capped, ceilings, open } = head;
-        let contents = is_first.then(|| (fingerprint, wire_bytes, capped, ceilings, open, self.ids()));
-        (key, contents).serialize(serializer)
+        (key, is_first.then(|| (self.head(), self.ids()))).serialize(serializer)
     }
 }
 
 impl<'de> Deserialize<'de> for Retained {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (key, contents) = <(u64, Option<Contents>)>::deserialize(deserializer)?;
+        let (key, contents) = <(u64, Option<(Head, Vec<BidId>)>)>::deserialize(deserializer)?;
         READ.with_borrow_mut(|read| {
             if let Some(known) = read.get(&key) {
                 return Ok(known.clone());
             }
-            let contents = contents.ok_or_else(|| D::Error::custom("a set is named before it is written"))?;
-            let (fingerprint, wire_bytes, capped, ceilings, open, ids) = contents;
-            let head = Head { fingerprint, wire_bytes, capped, ceilings, open };
-            let set = Self(ThinArc::from_header_and_slice(head, &ids));
-            read.insert(key, set.clone());
-            Ok(set)
+            let (head, ids) =
+                contents.ok_or_else(|| D::Error::custom("a set is named before it is written"))?;
+            Ok(read.entry(key).or_insert(Self(ThinArc::from_header_and_slice(head, &ids))).clone())
         })
     }
 }

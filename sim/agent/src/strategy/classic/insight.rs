@@ -1,0 +1,149 @@
+//! Writes down states and messages so that exhaustive exploration can compare them, and messages in words.
+//!
+//! The versions of a bid only rise. What refers to a version older than the one that a node knows can never matter to
+//! this node again, so such bids and claims are left out. A neighbour with such claims holds something that this node
+//! will never hold.
+
+use std::hash::{Hash, Hasher};
+
+use huddle_problem::event::Topic;
+use huddle_problem::model::ContainerId;
+use huddle_problem::random::mix;
+use itertools::Itertools;
+use rustc_hash::FxHasher;
+
+use super::gossip::{Classic, ClassicAgent, Exchange};
+use super::knowledge::{ClassicBid, ClassicMessage, Knowledge, fingerprint_of};
+use crate::description::{Description, counter};
+use crate::strategy::Insight;
+use crate::strategy::common::Ranks;
+
+impl Insight for Classic {
+    fn notes_assignments(&self) -> bool {
+        true
+    }
+
+    fn recurrence(
+        &self,
+        agents: &[&ClassicAgent],
+        messages: &[(ContainerId, usize, &ClassicMessage)],
+    ) -> Option<u64> {
+        let nodes = agents
+            .iter()
+            .map(|it| (&it.bidder.knowledge, (it.flush_pending, it.restless_links().collect_vec())));
+        let messages =
+            messages.iter().map(|(receiver, neighbour, message)| (*message, (receiver, neighbour)));
+        Some(recurrence(&nodes.collect_vec(), &messages.collect_vec()))
+    }
+
+    /// This does not work with a Dutch clock, because a node's bids then depend on the time.
+    fn describe(&self, node: ContainerId, agent: &ClassicAgent, state: &mut Description) -> bool {
+        let knowledge = &agent.bidder.knowledge;
+        state.words([agent.bidder.started, agent.flush_pending]);
+        describe_bids(knowledge.bids(), state);
+        describe_bids(knowledge.claims.iter().flatten().copied(), state);
+        for (position, neighbour) in self.rules.instance.container.neighbours(node).iter().enumerate() {
+            let Exchange { link, told_bids, told_claims, heard_claims } = &agent.exchanges[position];
+            knowledge.news_for(position, *told_bids).for_each(|bid| state.words([bid.node.0, bid.request.0]));
+            state.word(u64::MAX);
+            // The claims behind the fingerprints that the link remembers, if this node can still come to hold them.
+            for (fingerprint, claims) in [(link.heard(), heard_claims), (link.told(), told_claims)] {
+                let held = claims.iter().flatten().copied();
+                let may_return =
+                    fingerprint_of(claims) == fingerprint && held.clone().all(|it| is_open(knowledge, &it));
+                state.word(u64::from(may_return));
+                describe_bids(held.filter(|_| may_return), state);
+            }
+            link.describe(node, *neighbour, state);
+        }
+        self.rules.clock.is_none()
+    }
+
+    fn describe_message(
+        &self,
+        (node, receiver): (ContainerId, &ClassicAgent),
+        neighbour: usize,
+        message: &ClassicMessage,
+        state: &mut Description,
+    ) {
+        let knowledge = &receiver.bidder.knowledge;
+        let news = message.bids.iter().copied().filter(|bid| bid.node != node && knowledge.is_news(bid));
+        describe_bids(news.sorted_by_key(ClassicBid::key), state);
+        let mut claims = message.claims.iter().flatten().copied();
+        describe_bids(claims.clone().filter(|claim| is_open(knowledge, claim)), state);
+        // If some claims are outdated, this node will never hold the same ones, whichever they are.
+        state.word(u64::from(claims.all(|claim| is_open(knowledge, &claim))));
+        let sender = self.rules.instance.container.neighbours(node)[neighbour];
+        receiver.exchanges[neighbour].link.describe_stamp(node, sender, message.stamp, state);
+    }
+
+    fn describe_content(
+        &self,
+        way: (ContainerId, ContainerId),
+        message: &ClassicMessage,
+        state: &mut Description,
+    ) -> bool {
+        describe_bids(message.bids.iter().copied().sorted_by_key(ClassicBid::key), state);
+        describe_bids(message.claims.iter().flatten().copied(), state);
+        message.stamp.describe(way, state);
+        true
+    }
+
+    fn topic(&self, message: &ClassicMessage) -> Topic {
+        message.topic()
+    }
+
+    /// Such as `bids A x 3; claims x: A 3`.
+    fn summarise(&self, message: &ClassicMessage) -> String {
+        let who = |bid: &ClassicBid| self.rules.instance.container.name(bid.node);
+        let what = |bid: &ClassicBid| self.rules.instance.request.name(bid.request);
+        let credits =
+            |bid: &ClassicBid| bid.credits.map_or("withdrawn".to_owned(), |credits| credits.to_string());
+        let bids =
+            message.bids.iter().map(|bid| format!("{} {} {}", who(bid), what(bid), credits(bid))).join(", ");
+        let claims = message.claims.iter().flatten();
+        let claims =
+            claims.map(|claim| format!("{}: {} {}", what(claim), who(claim), credits(claim))).join(", ");
+        let list = |kind, said: String| {
+            if said.is_empty() { format!("no {kind}") } else { format!("{kind} {said}") }
+        };
+        format!("{}; {}", list("bids", bids), list("claims", claims))
+    }
+
+    fn notices(&self) -> Vec<String> {
+        self.rules.notices()
+    }
+}
+
+/// A hash of a run's whole state: what nodes know and what messages say, each with whatever else matters about them. Of the
+/// versions of bids only the order counts.
+pub fn recurrence(nodes: &[(&Knowledge, impl Hash)], messages: &[(&ClassicMessage, impl Hash)]) -> u64 {
+    let known = nodes.iter().flat_map(|(knowledge, _)| knowledge.bids());
+    let sent = messages.iter().flat_map(|(message, _)| message.bids.iter().copied());
+    let ranks = Ranks::new(known.chain(sent).map(|bid| (bid.key(), bid.version)));
+    let ranked = |bid: ClassicBid| (bid.key(), bid.credits, ranks.of(bid.key(), bid.version));
+    let mut hasher = FxHasher::default();
+    for (knowledge, rest) in nodes {
+        knowledge.bids().for_each(|bid| ranked(bid).hash(&mut hasher));
+        (knowledge.claims.iter().map(|claim| claim.map(ranked)).collect_vec(), rest).hash(&mut hasher);
+    }
+    for (message, rest) in messages {
+        message.bids.iter().for_each(|bid| ranked(*bid).hash(&mut hasher));
+        (message.claims.iter().map(|claim| claim.map(ranked)).collect_vec(), rest).hash(&mut hasher);
+    }
+    mix(hasher.finish())
+}
+
+/// Whether a claim may be valid at a node, now or once it learns of the bid.
+fn is_open(knowledge: &Knowledge, claim: &ClassicBid) -> bool {
+    knowledge.newest(claim.key()).is_none_or(|bid| bid.version <= claim.version)
+}
+
+fn describe_bids(bids: impl Iterator<Item = ClassicBid>, state: &mut Description) {
+    for bid in bids {
+        let (node, request) = (u64::from(bid.node.0), u64::from(bid.request.0));
+        state.words([node << 32 | request, bid.credits.map_or(u64::MAX, |credits| credits.micros() as u64)]);
+        state.reading(counter(2, node, request), u64::from(bid.version));
+    }
+    state.word(u64::MAX);
+}

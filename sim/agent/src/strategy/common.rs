@@ -1,0 +1,85 @@
+//! What `coalition`, `classic` and `cbba` have in common.
+
+use std::hash::Hash;
+
+use huddle_problem::model::{Composition, CompositionCondition, ContainerId, Enforce};
+use huddle_problem::plan::{Bidding, Nanos, Start};
+use huddle_problem::random::mix;
+use rustc_hash::FxHashMap;
+use serde::{Deserialize, Serialize};
+
+use super::{Timer, World};
+use crate::link::Link;
+
+/// The timer that ends a gossip interval.
+pub const FLUSH: Timer = Timer(0);
+
+/// The timer of the Dutch clock.
+pub const CLOCK: Timer = Timer(1);
+
+/// Whether a composition is one of the four in the published rule: a hard `same`, `diff`, `share` or `nshare`.
+pub fn is_basic(condition: &CompositionCondition) -> bool {
+    use Composition::{Diff, Nshare, Same, Share};
+    condition.enforce == Enforce::Hard && matches!(condition.composition, Same | Diff | Share(_) | Nshare(_))
+}
+
+/// When nodes send.
+#[derive(Debug)]
+pub struct GossipSettings {
+    /// How long a node collects news.
+    pub interval: Nanos,
+    wakes_others: bool,
+}
+
+impl GossipSettings {
+    pub fn new(bidding: &Bidding) -> Self {
+        Self { interval: bidding.gossip_interval, wakes_others: matches!(bidding.start, Start::Nodes(_)) }
+    }
+
+    /// A link on which nothing was sent yet. `nothing` is the fingerprint of a node that knows of no bid. If all nodes start
+    /// by themselves, that is what silence means. Otherwise neighbours must be woken.
+    pub fn link(&self, nothing: u64) -> Link {
+        Link::new((!self.wakes_others).then_some(nothing), nothing)
+    }
+}
+
+/// When a node's timer for the Dutch clock runs out, if one is set.
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
+pub struct ClockTimer(Option<Nanos>);
+
+impl ClockTimer {
+    /// Makes sure that the timer runs out at `next`, or before.
+    pub fn set<M>(&mut self, next: Nanos, now: Nanos, world: &mut impl World<M>) {
+        if !self.0.is_some_and(|at| at > now && at <= next) {
+            self.0 = Some(next);
+            world.wake_after(next - now, CLOCK);
+        }
+    }
+}
+
+/// The fingerprint of a view, given by the holder of each request node.
+pub fn view_fingerprint(holders: impl Iterator<Item = Option<ContainerId>>) -> u64 {
+    holders.fold(0, |sum, holder| mix(sum ^ holder.map_or(u64::MAX, |node| u64::from(node.0))))
+}
+
+/// Numbers that only rise, such as versions of bids, would make every state of an endless run a new one. To find cycles, each
+/// is replaced by its rank among the values of the same counter that nodes or messages still hold.
+pub struct Ranks<Counter>(FxHashMap<Counter, Vec<u32>>);
+
+impl<Counter: Hash + Eq> Ranks<Counter> {
+    pub fn new(held: impl Iterator<Item = (Counter, u32)>) -> Self {
+        let mut all: FxHashMap<Counter, Vec<u32>> = FxHashMap::default();
+        for (counter, value) in held {
+            let values = all.entry(counter).or_default();
+            if let Err(position) = values.binary_search(&value) {
+                values.insert(position, value);
+            }
+        }
+        Self(all)
+    }
+
+    /// How many higher values of the counter are held.
+    pub fn of(&self, counter: Counter, value: u32) -> usize {
+        self.0.get(&counter).map_or(0, |values| values.len() - values.partition_point(|held| *held <= value))
+    }
+}
