@@ -1,4 +1,6 @@
-//! Small plans, outcomes and names for tests.
+//! Small plans, outcomes and names for tests, and random problems.
+
+pub mod instances;
 
 use std::sync::Arc;
 

@@ -16,6 +16,7 @@ mod hitting_set;
 mod lifting;
 
 use huddle_problem::model::{Condition, Enforce, Instance, RequestId};
+use itertools::Itertools;
 
 use super::exact::{self, Completion};
 use super::limits::{Limits, Meter};
@@ -43,9 +44,7 @@ pub enum Demand {
 impl Demand {
     /// The demand in the words of the scenario format, with the names of request nodes.
     pub fn describe(self, instance: &Instance) -> String {
-        let names = |nodes: &[RequestId]| {
-            nodes.iter().map(|node| instance.request.name(*node)).collect::<Vec<&str>>().join(", ")
-        };
+        let names = |nodes: &[RequestId]| nodes.iter().map(|node| instance.request.name(*node)).join(", ");
         match self {
             Self::Mapping(request) => format!("mapping of {}", instance.request.name(request)),
             Self::Condition(position) => {
@@ -98,12 +97,8 @@ pub enum Finding {
 /// A step is a step of [`exact`], or one choice for a hitting set.
 pub fn find(instance: &Instance, limits: Limits) -> Finding {
     let demands = demands(instance);
-    let mut search = Search {
-        lifting: Lifting::new(instance),
-        meter: Meter::new(limits),
-        corrections: HittingSet::new(demands.len()),
-        demands,
-    };
+    let (lifting, corrections) = (Lifting::new(instance), HittingSet::new(demands.len()));
+    let mut search = ConflictSearch { lifting, demands, meter: Meter::new(limits), corrections };
     let all: Vec<usize> = (0..search.demands.len()).collect();
     match search.ask(&all) {
         Answer::Met(_) => return Finding::Completable,
@@ -119,21 +114,16 @@ pub fn find(instance: &Instance, limits: Limits) -> Finding {
 /// All demands of an instance.
 pub fn demands(instance: &Instance) -> Vec<Demand> {
     let mut demands: Vec<Demand> = instance.request.requested().map(Demand::Mapping).collect();
-    let hard = instance.conditions.iter().enumerate().filter(|(_, condition)| is_hard(condition));
-    demands.extend(hard.map(|(position, _)| Demand::Condition(position)));
-    let promoted = instance.validators.iter().enumerate().filter(|(_, validator)| validator.promote);
-    demands.extend(promoted.map(|(position, _)| Demand::Limit(position)));
+    let hard = instance.conditions.iter().positions(|condition| match condition {
+        Condition::Attribute(condition) => condition.enforce == Enforce::Hard,
+        Condition::Composition(condition) => condition.enforce == Enforce::Hard,
+    });
+    demands.extend(hard.map(Demand::Condition));
+    demands.extend(instance.validators.iter().positions(|validator| validator.promote).map(Demand::Limit));
     demands.extend((0..instance.resources.len()).map(Demand::Resource));
     demands.extend(instance.capacity.is_some().then_some(Demand::Capacity));
     demands.extend(instance.credits.is_some().then_some(Demand::Expression));
     demands
-}
-
-fn is_hard(condition: &Condition) -> bool {
-    match condition {
-        Condition::Attribute(condition) => condition.enforce == Enforce::Hard,
-        Condition::Composition(condition) => condition.enforce == Enforce::Hard,
-    }
 }
 
 /// Whether some demands can be met together.
@@ -147,7 +137,7 @@ enum Answer {
 }
 
 /// The state of the search. Sets of demands are ascending positions in `demands`.
-struct Search<'a> {
+struct ConflictSearch<'a> {
     lifting: Lifting<'a>,
     demands: Vec<Demand>,
     meter: Meter,
@@ -155,7 +145,7 @@ struct Search<'a> {
     corrections: HittingSet,
 }
 
-impl Search<'_> {
+impl ConflictSearch<'_> {
     /// Checks whether these demands can be met together.
     fn ask(&mut self, kept: &[usize]) -> Answer {
         let kept: Vec<Demand> = kept.iter().map(|position| self.demands[*position]).collect();
@@ -163,9 +153,8 @@ impl Search<'_> {
             Completion::Impossible => Answer::Unmet,
             Completion::Unknown => Answer::Unknown,
             Completion::Possible(stitching) => {
-                let demands = self.demands.iter().enumerate();
-                let broken = demands.filter(|(_, demand)| !self.lifting.meets(**demand, &stitching));
-                Answer::Met(broken.map(|(position, _)| position).collect())
+                let is_broken = |demand: &Demand| !self.lifting.keeping(&[*demand]).is_valid(&stitching);
+                Answer::Met(self.demands.iter().positions(is_broken).collect())
             }
         }
     }
@@ -178,7 +167,7 @@ impl Search<'_> {
             if self.corrections.needs(demand, &kept) {
                 continue;
             }
-            let rest = without(&kept, demand);
+            let rest = kept.iter().copied().filter(|other| *other != demand).collect_vec();
             match self.ask(&rest) {
                 Answer::Unmet => kept = rest,
                 Answer::Met(correction) => self.corrections.add(correction),
@@ -212,22 +201,15 @@ impl Search<'_> {
     /// Removes demands from a correction that can be met in addition to the others.
     fn reduced(&mut self, mut correction: Vec<usize>) -> Vec<usize> {
         for demand in correction.clone() {
-            if !correction.contains(&demand) {
-                continue;
-            }
-            let met: Vec<usize> = (0..self.demands.len())
-                .filter(|other| *other == demand || !correction.contains(other))
-                .collect();
-            if let Answer::Met(smaller) = self.ask(&met) {
+            let met = (0..self.demands.len()).filter(|other| *other == demand || !correction.contains(other));
+            if correction.contains(&demand)
+                && let Answer::Met(smaller) = self.ask(&met.collect_vec())
+            {
                 correction = smaller;
             }
         }
         correction
     }
-}
-
-fn without(set: &[usize], left_out: usize) -> Vec<usize> {
-    set.iter().copied().filter(|member| *member != left_out).collect()
 }
 
 #[cfg(test)]

@@ -8,26 +8,23 @@
 
 use huddle_problem::model::{Instance, RequestId, Stitching, Value};
 use huddle_problem::parameter::{self, ParameterKind, ParameterSpec, Parameters};
-use huddle_problem::random::{Purpose, stream};
+use itertools::Itertools;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
-use super::candidates::{Candidates, Score, below, part_by_part};
+use super::bidders::{Bidders, Score, below, solve_parts};
 use super::limits::{Limits, Meter};
 use super::solved::Solved;
-use super::solver::Solver;
+use super::solver::{Solver, number, whole};
 
 /// The largest population.
 const MOST_ALIVE: usize = 100_000;
-
-/// The largest value of `max_steps`.
-const MOST_STEPS: i64 = 1_000_000;
 
 /// Evolutionary search with its parameters. Shares are between 0 and 1; other values count as the nearer end.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Evolution {
     /// Number of random stitchings in the first generation.
-    pub population: u32,
+    pub population: u64,
     /// The share of a generation that survives because it is the fittest.
     pub cutoff: f64,
     /// The share of the others that survives at random, which keeps the population diverse.
@@ -47,35 +44,7 @@ pub struct Evolution {
 
 impl Default for Evolution {
     fn default() -> Self {
-        Self {
-            population: 200,
-            cutoff: 0.2,
-            diversity: 0.1,
-            mutation: 0.3,
-            growth: 1.0,
-            goal: 0,
-            stabiliser: false,
-            max_steps: 200,
-        }
-    }
-}
-
-impl Evolution {
-    /// The solver with these parameters.
-    pub fn with(parameters: &Parameters) -> Self {
-        let default = Self::default();
-        let number = |name, default| parameter::number(parameters, name, default);
-        let whole = |name, default| parameter::whole(parameters, name, default);
-        Self {
-            population: u32::try_from(whole("population", default.population.into())).unwrap_or(u32::MAX),
-            cutoff: number("cutoff", default.cutoff),
-            diversity: number("diversity", default.diversity),
-            mutation: number("mutation", default.mutation),
-            growth: number("growth", default.growth),
-            goal: whole("goal", default.goal),
-            stabiliser: parameter::boolean(parameters, "stabiliser", default.stabiliser),
-            max_steps: whole("max_steps", default.max_steps),
-        }
+        Self::with(&Parameters::new())
     }
 }
 
@@ -93,97 +62,75 @@ impl Solver for Evolution {
     }
 
     fn parameters(&self) -> Vec<ParameterSpec> {
-        let default = Self::default();
-        let spec =
-            |name, kind, default, summary| ParameterSpec { name, summary, kind, default: Some(default) };
-        let share = ParameterKind::Number(0.0, 1.0);
-        let whole = |number: u64| Value::Integer(i64::try_from(number).unwrap_or(i64::MAX));
+        let Self { population, cutoff, diversity, mutation, growth, goal, stabiliser, max_steps } =
+            Self::default();
+        let first_generation = "number of random stitchings in the first generation";
         vec![
-            spec(
-                "population",
-                ParameterKind::Integer(1, MOST_ALIVE as i64),
-                whole(default.population.into()),
-                "number of random stitchings in the first generation",
-            ),
-            spec(
+            whole("population", 1, MOST_ALIVE as i64, population, first_generation),
+            number(
                 "cutoff",
-                share,
-                Value::Float(default.cutoff),
+                1.0,
+                cutoff,
                 "the share of a generation that survives because it is the fittest",
             ),
-            spec(
-                "diversity",
-                share,
-                Value::Float(default.diversity),
-                "the share of the others that survives at random",
-            ),
-            spec("mutation", share, Value::Float(default.mutation), "the share of survivors that mutates"),
-            spec(
-                "growth",
-                ParameterKind::Number(0.0, 10.0),
-                Value::Float(default.growth),
-                "the size of a generation divided by that of the previous one",
-            ),
-            spec(
-                "goal",
-                ParameterKind::Integer(0, i64::MAX),
-                whole(default.goal),
-                "the fitness at which the search ends; 0 is complete and valid",
-            ),
-            spec(
-                "stabiliser",
-                ParameterKind::Boolean,
-                Value::Boolean(default.stabiliser),
-                "whether to end when the total fitness does not change",
-            ),
-            spec(
-                "max_steps",
-                ParameterKind::Integer(0, MOST_STEPS),
-                whole(default.max_steps),
-                "the most generations",
-            ),
+            number("diversity", 1.0, diversity, "the share of the others that survives at random"),
+            number("mutation", 1.0, mutation, "the share of survivors that mutates"),
+            number("growth", 10.0, growth, "the size of a generation divided by that of the previous one"),
+            whole("goal", 0, i64::MAX, goal, "the fitness at which the search ends; 0 is complete and valid"),
+            ParameterSpec {
+                name: "stabiliser",
+                summary: "whether to end when the total fitness does not change",
+                kind: ParameterKind::Boolean,
+                default: Some(Value::Boolean(stabiliser)),
+            },
+            whole("max_steps", 0, 1_000_000, max_steps, "the most generations"),
         ]
     }
 
     /// A step is one generation.
     fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-        let mut meter = Meter::new(limits);
-        let parts = part_by_part(instance, |candidates, part| {
-            let mut source = stream(seed, Purpose::Solving, part);
-            candidates.judged(self.evolve(candidates, &mut source, &mut meter))
-        });
-        Solved::new(parts, meter.steps())
+        solve_parts(instance, seed, limits, |bidders, source, meter| self.evolve(bidders, source, meter))
     }
 }
 
 /// A stitching with its score.
-type Living = (Score, Stitching);
+type Individual = (Score, Stitching);
 
 impl Evolution {
-    fn evolve(&self, candidates: &Candidates<'_>, source: &mut ChaCha8Rng, meter: &mut Meter) -> Stitching {
-        let fitness = |score: &Score| fitness(score, candidates.instance().request.len());
-        let drawn = (0..(self.population as usize).min(MOST_ALIVE)).map(|_| {
-            let stitching = candidates.draw_all(source);
-            (candidates.score(&stitching), stitching)
-        });
-        let mut population: Vec<Living> = drawn.collect();
-        population.sort();
-        let nothing = candidates.nothing();
-        let mut best = population.first().cloned().unwrap_or_else(|| (candidates.score(&nothing), nothing));
+    /// The solver with these parameters, or their defaults.
+    pub fn with(parameters: &Parameters) -> Self {
+        Self {
+            population: parameter::whole(parameters, "population", 200),
+            cutoff: parameter::number(parameters, "cutoff", 0.2),
+            diversity: parameter::number(parameters, "diversity", 0.1),
+            mutation: parameter::number(parameters, "mutation", 0.3),
+            growth: parameter::number(parameters, "growth", 1.0),
+            goal: parameter::whole(parameters, "goal", 0),
+            stabiliser: parameter::boolean(parameters, "stabiliser", false),
+            max_steps: parameter::whole(parameters, "max_steps", 200),
+        }
+    }
+
+    fn evolve(&self, bidders: &Bidders<'_>, source: &mut ChaCha8Rng, meter: &mut Meter) -> Stitching {
+        let fitness =
+            |(score, _): &Individual| (score.broken * (bidders.bids.len() + 1) + score.left_out) as u64;
+        let drawn = (0..self.population).take(MOST_ALIVE).map(|_| bidders.draw_all(source));
+        let mut population =
+            drawn.map(|stitching| (bidders.score(&stitching), stitching)).sorted().collect_vec();
+        let Some(mut best) = population.first().cloned() else { return Stitching::empty(bidders.bids.len()) };
         let mut sum = None;
         for _ in 0..self.max_steps {
-            if fitness(&best.0) <= self.goal || population.is_empty() || !meter.step() {
+            if fitness(&best) <= self.goal || population.is_empty() || !meter.step() {
                 break;
             }
-            population = self.next_generation(candidates, population, source);
+            population = self.next_generation(bidders, population, source);
             if let Some(fittest) = population.first().filter(|fittest| fittest.0 < best.0) {
                 best = fittest.clone();
             }
-            let now = population.iter().map(|(score, _)| fitness(score)).fold(0, u64::saturating_add);
-            if self.stabiliser && sum == Some(now) {
+            let before = sum.replace(population.iter().map(fitness).fold(0, u64::saturating_add));
+            if self.stabiliser && sum == before {
                 break;
             }
-            sum = Some(now);
         }
         best.1
     }
@@ -191,57 +138,33 @@ impl Evolution {
     /// The survivors, some of them mutated, and their children; the fittest first.
     fn next_generation(
         &self,
-        candidates: &Candidates<'_>,
-        population: Vec<Living>,
+        bidders: &Bidders<'_>,
+        mut next: Vec<Individual>,
         source: &mut ChaCha8Rng,
-    ) -> Vec<Living> {
-        let size = ((population.len() as f64 * self.growth.max(0.0)) as usize).min(MOST_ALIVE);
-        let fit = share(population.len(), self.cutoff);
-        let mut unfit = population;
-        let mut next: Vec<Living> = unfit.drain(..fit).collect();
+    ) -> Vec<Individual> {
+        let share = |length: usize, share: f64| (length as f64 * share.clamp(0.0, 1.0)) as usize;
+        let size = ((next.len() as f64 * self.growth.max(0.0)) as usize).min(MOST_ALIVE);
+        let mut unfit = next.split_off(share(next.len(), self.cutoff));
         for _ in 0..share(unfit.len(), self.diversity) {
             next.push(unfit.swap_remove(below(unfit.len(), source)));
         }
-        for _ in 0..share(next.len(), self.mutation) {
-            let position = below(next.len(), source);
-            mutate(candidates, &mut next[position], source);
-        }
         let survivors = next.len();
+        // Without request nodes the goal is reached at once, so there is one to move.
+        for _ in 0..share(survivors, self.mutation) {
+            let (score, stitching) = &mut next[below(survivors, source)];
+            let request = RequestId::at(below(bidders.bids.len(), source));
+            stitching.set(request, bidders.draw_or_leave_out(request, source));
+            *score = bidders.score(stitching);
+        }
         while survivors > 0 && next.len() < size {
-            let parents = [below(survivors, source), below(survivors, source)];
-            let child = cross(&next[parents[0]].1, &next[parents[1]].1, source);
-            next.push((candidates.score(&child), child));
+            let [one, other] = [(); 2].map(|()| next[below(survivors, source)].1.entries());
+            let inherited =
+                one.iter().zip(other).map(|(one, other)| if source.random_bool(0.5) { *one } else { *other });
+            let child = Stitching::from(inherited.collect_vec());
+            next.push((bidders.score(&child), child));
         }
         next.truncate(size);
         next.sort();
         next
     }
-}
-
-fn fitness(score: &Score, requests: usize) -> u64 {
-    (score.broken as u64).saturating_mul(requests as u64 + 1).saturating_add(score.left_out as u64)
-}
-
-/// Moves a random request node to a random bidder, or leaves it out.
-fn mutate(candidates: &Candidates<'_>, living: &mut Living, source: &mut ChaCha8Rng) {
-    let requests = candidates.instance().request.len();
-    if requests == 0 {
-        return;
-    }
-    let request = RequestId::at(below(requests, source));
-    living.1.set(request, candidates.draw_or_leave_out(request, source));
-    living.0 = candidates.score(&living.1);
-}
-
-/// Stitches each request node as in a random one of two parents.
-fn cross(one: &Stitching, other: &Stitching, source: &mut ChaCha8Rng) -> Stitching {
-    let pairs = one.entries().iter().zip(other.entries());
-    let entries: Vec<_> =
-        pairs.map(|(one, other)| if source.random_bool(0.5) { *one } else { *other }).collect();
-    Stitching::from(entries)
-}
-
-/// A share of a length, rounded down.
-fn share(length: usize, share: f64) -> usize {
-    (length as f64 * share.clamp(0.0, 1.0)) as usize
 }

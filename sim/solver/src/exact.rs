@@ -13,21 +13,21 @@
 //! request nodes, for the most welfare with this many, and for the lowest container nodes with this welfare. A step is one
 //! subproblem. At a limit, the result is the best stitching so far, with a proven bound.
 
-pub mod compile;
-pub mod program;
-pub mod relaxation;
-pub mod search;
-mod ties;
+mod compile;
+mod program;
+mod relaxation;
+mod search;
 
-use huddle_problem::model::{ContainerId, Credits, Instance, RequestId, RequestNode, Stitching};
+use huddle_problem::model::{ContainerId, Credits, Instance, RequestNode, Stitching};
+use itertools::Itertools;
 
 use self::program::{Choice, Item, Program};
 use self::relaxation::{Relaxation, Subproblem};
-use self::search::{Found, Search};
-use super::candidates::Candidates;
+use self::search::{Found, search};
+use super::bidders::Bidders;
 use super::greedy;
 use super::limits::{Limits, Meter};
-use super::solved::{Bound, Solved, SolvedPart, Status, parts};
+use super::solved::{Bound, Solved, SolvedPart, Status};
 use super::solver::Solver;
 
 /// The solver `exact`.
@@ -50,10 +50,93 @@ impl Solver for Exact {
 
 /// The best stitching of every part. The limits are for all parts together.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {
-    let mut meter = Meter::new(limits);
-    let parts = parts(&instance.container).into_iter();
-    let parts = parts.map(|nodes| solve_part(instance, nodes, &mut meter)).collect();
-    Solved::new(parts, meter.steps())
+    Solved::part_by_part(&instance.container, limits, |_, nodes, meter| {
+        let start = greedy::grow(&Bidders::new(instance, nodes), None, &mut Meter::new(Limits::NONE));
+        let mut stitching = Stitching::empty(instance.request.len());
+        let (mut bound, mut proof) = (Bound { stitched: 0, welfare: Credits::ZERO }, Proof::Lowest);
+        for program in compile::compile(instance, nodes) {
+            let (choice, most, proven) = solve_program(&program, &start, meter);
+            program.stitch(&choice, &mut stitching);
+            bound = Bound { stitched: bound.stitched + most.stitched, welfare: bound.welfare + most.welfare };
+            proof = proof.min(proven);
+        }
+        let status = match proof {
+            Proof::Bound => Status::Bounded(bound),
+            _ => Status::Optimal { lowest: proof == Proof::Lowest },
+        };
+        SolvedPart { welfare: instance.welfare(&stitching), stitching, status, violations: Vec::new() }
+    })
+}
+
+/// How much is proven about a choice.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Proof {
+    Bound,
+    Optimal,
+    Lowest,
+}
+
+/// The best choice that is found from a valid stitching, and an upper bound on all choices.
+fn solve_program(program: &Program, start: &Stitching, meter: &mut Meter) -> (Choice, Bound, Proof) {
+    let best_of =
+        |item: &Item| item.columns.clone().map(|column| program.columns[column].credits).fold(0, i64::max);
+    let most_welfare: i64 = program.items.iter().map(best_of).sum();
+    let bound = |stitched: i64, welfare: i64| Bound {
+        stitched: stitched as usize,
+        welfare: Credits::from_micros(welfare.min(most_welfare)),
+    };
+    let improve = |relaxation: &mut Relaxation<'_>, known: Choice, floor, meter: &mut Meter| {
+        let found = search(relaxation, Subproblem::everything(program), Some(known), floor..i64::MAX, meter);
+        let Found { best: Some((value, choice)), unexplored } = found else {
+            unreachable!("a choice is known")
+        };
+        (value, choice, unexplored)
+    };
+
+    let known = program.choice_of(start).unwrap_or_else(|| program.nothing());
+    let (count, choice, unexplored) =
+        improve(&mut Relaxation::new(program, program.counts()), known, -1, meter);
+    if let Some(most) = unexplored {
+        let all: usize = program.items.iter().map(|item| item.members.len()).sum();
+        return (choice, bound(most.min(all as i64), i64::MAX), Proof::Bound);
+    }
+
+    let counted = program.with_count(count);
+    let mut relaxation = Relaxation::new(&counted, program.credits());
+    let (welfare, mut choice, unexplored) = improve(&mut relaxation, choice, i64::MIN, meter);
+    let proof =
+        if unexplored.is_some() { Proof::Bound } else { lower(&mut relaxation, welfare, &mut choice, meter) };
+    (choice, bound(count, unexplored.unwrap_or(welfare)), proof)
+}
+
+/// Breaks ties: changes an optimal choice with this welfare into the one with the lowest container positions.
+///
+/// Goes through the items in order. For each item, one search checks whether any lower column is possible with the same welfare.
+/// If so, bisection finds the lowest one.
+fn lower(relaxation: &mut Relaxation<'_>, welfare: i64, choice: &mut Choice, meter: &mut Meter) -> Proof {
+    let program = relaxation.program;
+    let mut left = Subproblem::everything(program);
+    left.open = relaxation.columns_that_reach(&left, welfare);
+    for item in program.items.iter().positions(|item| !item.members.is_empty()) {
+        let mut lower_exists = false;
+        loop {
+            let below =
+                left.columns(program, item).filter(|column| choice[item].is_none_or(|taken| *column < taken));
+            let mut tried = below.collect_vec();
+            tried.truncate(tried.len().div_ceil(if lower_exists { 2 } else { 1 }));
+            if tried.is_empty() {
+                break;
+            }
+            match search(relaxation, left.with_only(program, item, &tried), None, welfare - 1..welfare, meter)
+            {
+                Found { best: Some((_, lower)), .. } => (*choice, lower_exists) = (lower, true),
+                Found { unexplored: Some(_), .. } => return Proof::Optimal,
+                Found { .. } => tried.into_iter().for_each(|column| left.open[column] = false),
+            }
+        }
+        left = left.with_only(program, item, choice[item].as_slice());
+    }
+    Proof::Lowest
 }
 
 /// Whether all request nodes can be stitched.
@@ -85,102 +168,29 @@ pub fn complete(instance: &Instance, meter: &mut Meter) -> Completion {
 
 fn complete_part(instance: &Instance, nodes: &[ContainerId], meter: &mut Meter) -> Completion {
     let programs = compile::compile(instance, nodes);
-    let is_wanted = |item: &Item| item.members.iter().any(|member| is_requested(instance, *member));
-    let items = || programs.iter().flat_map(|program| &program.items);
+    let is_wanted =
+        |item: &Item| item.members.iter().any(|it| instance.request.nodes[it.index()].is_requested());
     // An item without columns cannot be stitched.
-    if items().any(|item| item.columns.is_empty() && is_wanted(item)) {
+    if programs
+        .iter()
+        .flat_map(|program| &program.items)
+        .any(|item| item.columns.is_empty() && is_wanted(item))
+    {
         return Completion::Impossible;
     }
-    let mut stitching = Stitching::empty(instance.request.len());
-    let mut known = true;
+    let (mut stitching, mut known) = (Stitching::empty(instance.request.len()), true);
     for program in &programs {
-        let counts = program.counts();
-        let may_rest: Vec<bool> = program.items.iter().map(|item| !is_wanted(item)).collect();
-        let wanted = program.items.iter().filter(|item| is_wanted(item));
-        let all: usize = wanted.map(|item| item.members.len()).sum();
+        let may_rest = program.items.iter().map(|item| !is_wanted(item)).collect();
+        let all: i64 =
+            program.items.iter().filter(|it| is_wanted(it)).map(|item| item.members.len() as i64).sum();
         let start = Subproblem { may_rest, ..Subproblem::everything(program) };
-        let search = Search { known: None, floor: all as i64 - 1, enough: all as i64 };
-        let found = search.run(&mut Relaxation::new(program, &counts), start, meter);
-        match (found.best, found.bound) {
-            (Some((_, choice)), _) => program.stitch(&choice, &mut stitching),
-            (None, None) => return Completion::Impossible,
-            (None, Some(_)) => known = false,
+        match search(&mut Relaxation::new(program, program.counts()), start, None, all - 1..all, meter) {
+            Found { best: Some((_, choice)), .. } => program.stitch(&choice, &mut stitching),
+            Found { unexplored: Some(_), .. } => known = false,
+            Found { .. } => return Completion::Impossible,
         }
     }
     if known { Completion::Possible(stitching) } else { Completion::Unknown }
-}
-
-fn is_requested(instance: &Instance, request: RequestId) -> bool {
-    instance.request.nodes[request.index()].is_requested()
-}
-
-fn solve_part(instance: &Instance, nodes: &[ContainerId], meter: &mut Meter) -> SolvedPart {
-    let start = greedy::grow(&Candidates::new(instance, nodes), None);
-    let mut stitching = Stitching::empty(instance.request.len());
-    let mut bound = Bound { stitched: 0, welfare: Credits::ZERO };
-    let (mut proven, mut lowest) = (true, true);
-    for program in compile::compile(instance, nodes) {
-        let solved = solve_program(&program, program.choice_of(&start), meter);
-        program.stitch(&solved.choice, &mut stitching);
-        bound.stitched += solved.most_stitched as usize;
-        bound.welfare = bound.welfare + Credits::from_micros(solved.most_welfare);
-        proven &= solved.proven;
-        lowest &= solved.lowest;
-    }
-    let welfare = instance.welfare(&stitching);
-    let status = if proven { Status::Optimal { lowest } } else { Status::Bounded(bound) };
-    SolvedPart { stitching, welfare, status, violations: Vec::new() }
-}
-
-/// The result of one program.
-struct SolvedProgram {
-    choice: Choice,
-    most_stitched: i64,
-    most_welfare: i64,
-    proven: bool,
-    lowest: bool,
-}
-
-fn solve_program(program: &Program, known: Option<Choice>, meter: &mut Meter) -> SolvedProgram {
-    let (counts, credits) = (program.counts(), program.credits());
-    let everything = Subproblem::everything(program);
-    let known = Some(known.unwrap_or_else(|| program.nothing()));
-    let search = Search { known, floor: -1, enough: i64::MAX };
-    let most = search.run(&mut Relaxation::new(program, &counts), everything.clone(), meter);
-    let choice = most.best.clone().map_or_else(|| program.nothing(), |(_, choice)| choice);
-    if !most.is_proven() {
-        let all: usize = program.items.iter().map(|item| item.members.len()).sum();
-        return SolvedProgram {
-            choice,
-            most_stitched: most.bound.unwrap_or(0).min(all as i64),
-            most_welfare: unconditional_welfare(program),
-            proven: false,
-            lowest: false,
-        };
-    }
-    let count = program.value(&choice, &counts);
-    let counted = program.with_count(count);
-    let mut relaxation = Relaxation::new(&counted, &credits);
-    let search = Search { known: Some(choice), floor: i64::MIN, enough: i64::MAX };
-    let found = search.run(&mut relaxation, everything, meter);
-    let proven = found.is_proven();
-    let Found { best: Some((welfare, choice)), bound } = found else {
-        unreachable!("the search starts with a known choice")
-    };
-    let (choice, lowest) = match proven {
-        true => ties::lowest(&mut relaxation, welfare, choice, meter),
-        false => (choice, false),
-    };
-    let most_welfare = bound.unwrap_or(welfare).min(unconditional_welfare(program));
-    SolvedProgram { choice, most_stitched: count, most_welfare, proven, lowest }
-}
-
-/// An upper bound on the welfare: the sum of the best columns of all items.
-fn unconditional_welfare(program: &Program) -> i64 {
-    let most = |item: &Item| {
-        program.columns[item.columns.clone()].iter().map(|column| column.credits).max().unwrap_or(0).max(0)
-    };
-    program.items.iter().map(most).sum()
 }
 
 #[cfg(test)]

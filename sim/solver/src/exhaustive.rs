@@ -5,27 +5,23 @@
 //!
 //! [`candidates`] lists all complete stitchings instead.
 
-mod listing;
-
-use super::limits::Limits;
-use super::solved::{Bound, Solved, SolvedPart, Status, parts};
-use super::solver::Solver;
-
-pub use listing::{Candidate, Candidates, candidates};
-
 use huddle_problem::model::{
     Composition, CompositionCondition, Container, ContainerId, Credits, Enforce, Instance, RequestId,
-    Stitching,
+    RequestNode, Stitching,
 };
+use itertools::Itertools;
+
+use super::bidders::bids_on;
+use super::limits::Limits;
+use super::solved::{Bound, Solved, SolvedPart, Status};
+use super::solver::Solver;
+
+/// The most stitchings that the solver tries; parts with more are not solved.
+const MOST_STEPS: u64 = 20_000_000;
 
 /// The solver `exhaustive`.
 #[derive(Clone, Copy, Debug)]
 pub struct Exhaustive;
-
-impl Exhaustive {
-    /// The most stitchings to try; parts with more are not solved.
-    pub const MOST_CANDIDATES: u64 = 20_000_000;
-}
 
 impl Solver for Exhaustive {
     fn name(&self) -> &'static str {
@@ -38,56 +34,22 @@ impl Solver for Exhaustive {
 
     /// A step is one stitching. Parts with too many of them stay unstitched, with an upper bound. There is no time limit.
     fn solve(&self, instance: &Instance, _seed: u64, limits: Limits) -> Solved {
-        let steps = limits.steps.min(Self::MOST_CANDIDATES);
-        let mut left = steps;
-        let solve_part = |nodes: &[ContainerId]| {
-            let search = Search::new(instance, nodes);
-            let ((stitching, welfare), status) = match u64::try_from(search.candidates()) {
-                Ok(count) if count <= left => {
-                    left -= count;
-                    (search.run(), Status::Optimal { lowest: true })
-                }
-                _ => (
-                    (Stitching::empty(instance.request.len()), Credits::ZERO),
-                    Status::Bounded(search.bound()),
-                ),
-            };
-            SolvedPart { stitching, welfare, status, violations: Vec::new() }
-        };
-        let parts = parts(&instance.container).into_iter().map(solve_part).collect();
-        Solved::new(parts, steps - left)
-    }
-}
-
-/// The best stitching of each part.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Best {
-    /// The best stitching of each part with its welfare, in the order of
-    /// [`Container::parts`](huddle_problem::model::Container::parts). A container without nodes has one part, with nothing
-    /// stitched.
-    pub parts: Vec<(Stitching, Credits)>,
-    /// Position in `parts` of the best stitching, by [`Stitching::rank`].
-    pub headline: usize,
-}
-
-impl Best {
-    /// The best stitching of all parts.
-    pub fn stitching(&self) -> &Stitching {
-        &self.parts[self.headline].0
-    }
-
-    /// The welfare of this stitching.
-    pub fn welfare(&self) -> Credits {
-        self.parts[self.headline].1
+        Solved::part_by_part(
+            &instance.container,
+            Limits::steps(limits.steps.min(MOST_STEPS)),
+            |_, nodes, meter| {
+                let search = BruteForce::new(instance, nodes);
+                if meter.take(search.stitchings()) { search.run() } else { search.give_up() }
+            },
+        )
     }
 }
 
 /// The best valid stitching of every part, however long it takes.
-pub fn best(instance: &Instance) -> Best {
-    let parts = parts(&instance.container).into_iter();
-    let parts: Vec<(Stitching, Credits)> = parts.map(|nodes| Search::new(instance, nodes).run()).collect();
-    let headline = headline(&parts);
-    Best { parts, headline }
+pub fn best(instance: &Instance) -> Solved {
+    Solved::part_by_part(&instance.container, Limits::NONE, |_, nodes, _| {
+        BruteForce::new(instance, nodes).run()
+    })
 }
 
 /// The best valid stitching of one part with its welfare; `None` if there are more than `most_candidates` stitchings to try.
@@ -95,19 +57,63 @@ pub fn best(instance: &Instance) -> Best {
 /// # Panics
 /// When the part does not exist.
 pub fn best_of_part(instance: &Instance, part: usize, most_candidates: u64) -> Option<(Stitching, Credits)> {
-    let search = Search::new(instance, &instance.container.parts()[part]);
-    (search.candidates() <= u128::from(most_candidates)).then(|| search.run())
+    let search = BruteForce::new(instance, &instance.container.parts()[part]);
+    (search.stitchings() <= u128::from(most_candidates))
+        .then(|| search.run())
+        .map(|best| (best.stitching, best.welfare))
 }
 
-/// The part with the best stitching.
-fn headline(parts: &[(Stitching, Credits)]) -> usize {
-    let rank = |part: &usize| parts[*part].0.rank(parts[*part].1);
-    (0..parts.len()).min_by_key(rank).unwrap_or(0)
+/// A candidate stitching with its verdicts.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Candidate {
+    /// The stitching, which is complete.
+    pub stitching: Stitching,
+    /// Its welfare.
+    pub welfare: Credits,
+    /// Whether it breaks no condition and no hard limit.
+    pub is_valid: bool,
+    /// Whether it is valid and passes every validator.
+    pub passes: bool,
+}
+
+/// Lists all *candidates*: the stitchings of every request node to a container node of a fitting type, all in one connected part.
+/// They are ordered by part, then by container nodes, where the last request node varies fastest. The list is lazy, so it may be
+/// long.
+pub fn candidates(instance: &Instance) -> impl Iterator<Item = Candidate> {
+    let of_parts = instance.container.parts().iter().map(|nodes| fitting(instance, nodes));
+    of_parts.flat_map(Itertools::multi_cartesian_product).map(Stitching::from).map(|stitching| {
+        let (welfare, is_valid) = (instance.welfare(&stitching), instance.is_valid(&stitching));
+        let mut validators = instance.validators.iter();
+        let passes = is_valid && validators.all(|it| it.broken_by(&stitching, &instance.container).is_none());
+        Candidate { stitching, welfare, is_valid, passes }
+    })
+}
+
+/// The number of all [`candidates`].
+pub fn count_candidates(instance: &Instance) -> u128 {
+    let of_parts = instance.container.parts().iter().map(|nodes| fitting(instance, nodes));
+    let counts =
+        of_parts.map(|fitting| fitting.map(|nodes| nodes.len() as u128).fold(1, u128::saturating_mul));
+    counts.fold(0, u128::saturating_add)
+}
+
+/// For each request node, those of some container nodes that have a fitting type; only `None` if it is not requested now.
+fn fitting(instance: &Instance, nodes: &[ContainerId]) -> impl Iterator<Item = Vec<Option<ContainerId>>> {
+    instance.request.nodes.iter().map(|request: &RequestNode| {
+        let fits = |node: &&ContainerId| {
+            instance.container.kind(**node).is_some_and(|kind| request.fits.contains(kind))
+        };
+        if request.is_requested() {
+            nodes.iter().filter(fits).map(|node| Some(*node)).collect()
+        } else {
+            vec![None]
+        }
+    })
 }
 
 /// The search in one part. Tries container nodes in ascending order, so that the first of equally good stitchings has the lowest
 /// positions.
-struct Search<'a> {
+struct BruteForce<'a> {
     instance: &'a Instance,
     /// For each request node, the container nodes that bid on it, ascending, with their credits.
     bids: Vec<Vec<(ContainerId, Credits)>>,
@@ -118,22 +124,14 @@ struct Search<'a> {
     best: Option<(usize, Credits, Vec<Option<ContainerId>>)>,
 }
 
-impl<'a> Search<'a> {
+impl<'a> BruteForce<'a> {
     fn new(instance: &'a Instance, nodes: &[ContainerId]) -> Self {
-        let bids_on = |request: RequestId| {
-            let bid = |node: &ContainerId| Some((*node, instance.base_credits(*node, request).ok()?));
-            nodes.iter().filter_map(bid).collect()
-        };
-        let mut due: Vec<Vec<&CompositionCondition>> = vec![Vec::new(); instance.request.len()];
-        for (_, condition) in instance.composition_conditions() {
-            if let Some(last) = condition.nodes.iter().max() {
-                due[last.index()].push(condition);
-            }
-        }
+        let conditions = || instance.composition_conditions().map(|(_, condition)| condition);
+        let due_at = |request| conditions().filter(|it| it.nodes.iter().max() == Some(&request)).collect();
         Self {
             instance,
-            bids: instance.request.ids().map(bids_on).collect(),
-            due,
+            bids: instance.request.ids().map(|request| bids_on(instance, nodes, request)).collect(),
+            due: instance.request.ids().map(due_at).collect(),
             limited: instance.has_room_limits(),
             current: vec![None; instance.request.len()],
             best: None,
@@ -141,23 +139,23 @@ impl<'a> Search<'a> {
     }
 
     /// The number of stitchings, valid or not.
-    fn candidates(&self) -> u128 {
-        let choices = self.bids.iter().map(|bids| bids.len() as u128 + 1);
-        choices.fold(1, u128::saturating_mul)
+    fn stitchings(&self) -> u128 {
+        self.bids.iter().map(|bids| bids.len() as u128 + 1).fold(1, u128::saturating_mul)
     }
 
-    /// The value of a stitching in which every request node has its highest bid.
-    fn bound(&self) -> Bound {
-        let highest = |bids: &Vec<(ContainerId, Credits)>| {
-            bids.iter().map(|(_, credits)| *credits).fold(Credits::ZERO, Credits::max)
-        };
-        Bound { stitched: self.bids.len(), welfare: self.bids.iter().map(highest).sum() }
+    /// Stitches nothing. The bound is a stitching in which every request node has its highest bid.
+    fn give_up(self) -> SolvedPart {
+        let highest =
+            self.bids.iter().map(|bids| bids.iter().map(|bid| bid.1).fold(Credits::ZERO, Credits::max));
+        let status = Status::Bounded(Bound { stitched: self.bids.len(), welfare: highest.sum() });
+        SolvedPart { stitching: self.current.into(), welfare: Credits::ZERO, status, violations: Vec::new() }
     }
 
-    fn run(mut self) -> (Stitching, Credits) {
+    fn run(mut self) -> SolvedPart {
         self.decide(0, 0, Credits::ZERO);
         let (_, welfare, entries) = self.best.expect("stitching nothing is always valid");
-        (Stitching::from(entries), welfare)
+        let status = Status::Optimal { lowest: true };
+        SolvedPart { stitching: entries.into(), welfare, status, violations: Vec::new() }
     }
 
     /// Tries all choices for the request node at `position` and those after it. `stitched` and `welfare` are those of the request
@@ -168,7 +166,9 @@ impl<'a> Search<'a> {
             return;
         }
         if position == self.bids.len() {
-            self.offer(stitched, welfare);
+            if self.best.as_ref().is_none_or(|(most, best, _)| (stitched, welfare) > (*most, *best)) {
+                self.best = Some((stitched, welfare, self.current.clone()));
+            }
             return;
         }
         for choice in 0..self.bids[position].len() {
@@ -186,25 +186,19 @@ impl<'a> Search<'a> {
         }
     }
 
-    fn offer(&mut self, stitched: usize, welfare: Credits) {
-        let better = self.best.as_ref().is_none_or(|(most, best, _)| (stitched, welfare) > (*most, *best));
-        if better {
-            self.best = Some((stitched, welfare, self.current.clone()));
-        }
-    }
-
     fn has_room(&self, node: ContainerId, position: usize) -> bool {
-        let held = self.current[..=position].iter().enumerate().filter(|(_, holder)| **holder == Some(node));
-        !self.limited || self.instance.holds(node, held.map(|(request, _)| RequestId::at(request)))
+        let held = self.current[..=position].iter().positions(|holder| *holder == Some(node));
+        !self.limited || self.instance.holds(node, held.map(RequestId::at))
     }
 
     /// What the compositions cost that are decided here; `None` if one is hard and broken.
     fn costs_due(&self, position: usize) -> Option<Credits> {
         let costs = self.due[position].iter().map(|condition| {
             let breaches = breaches(condition, &self.current, &self.instance.container)?;
-            Some(match condition.enforce {
-                Enforce::Hard => Credits::ZERO,
-                Enforce::Soft(weight) => Credits::from_micros(weight.micros() * breaches as i64),
+            Some(if let Enforce::Soft(weight) = condition.enforce {
+                weight.times(breaches)
+            } else {
+                Credits::ZERO
             })
         });
         costs.sum()
@@ -239,25 +233,21 @@ fn breaches(
             None => places.push((*holder, 1)),
         }
     }
-    let above = |places: &[(ContainerId, usize)], most: usize| {
-        places.iter().map(|(_, count)| count.max(&most) - most).sum::<usize>()
-    };
+    let above = |most: usize| places.iter().map(|(_, count)| count.saturating_sub(most)).sum::<usize>();
     let found = match &condition.composition {
         Composition::Same | Composition::Share(_) => places.len().max(1) - 1,
-        Composition::Diff | Composition::Nshare(_) => above(&places, 1),
-        Composition::AtMost { count, .. } => above(&places, *count as usize),
+        Composition::Diff | Composition::Nshare(_) => above(1),
+        Composition::AtMost { count, .. } => above(*count as usize),
         Composition::Spread { skew, among, .. } => {
             let empty = (places.len() < among.count).then_some(0);
             let least = places.iter().map(|(_, count)| *count).chain(empty).min().unwrap_or(0);
-            above(&places, least + *skew as usize)
+            above(least + *skew as usize)
         }
         Composition::Together => 0,
         Composition::Near(most) => {
-            let is_far = |left: &ContainerId, right: &ContainerId| {
-                container.latency(*left, *right).is_none_or(|latency| latency > *most)
-            };
-            let pairs = (0..holders.len()).flat_map(|right| (0..right).map(move |left| (left, right)));
-            pairs.filter(|(left, right)| is_far(&holders[*left], &holders[*right])).count()
+            let latencies =
+                holders.iter().tuple_combinations().map(|(left, right)| container.latency(*left, *right));
+            latencies.filter(|latency| latency.is_none_or(|latency| latency > *most)).count()
         }
     };
     let is_partial = !holders.is_empty() && holders.len() < condition.nodes.len();

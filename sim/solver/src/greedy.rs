@@ -3,11 +3,11 @@
 //! The result is always valid: request nodes that must be stitched all or none are removed at the end if some are missing.
 //! Choices are never revised, so the result may be far from the best, or even empty although a complete stitching exists.
 
-use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching};
-use huddle_problem::random::{Purpose, stream};
+use huddle_problem::model::{Instance, RequestId, Stitching};
+use itertools::Itertools;
 use rand_chacha::ChaCha8Rng;
 
-use super::candidates::{Candidates, below, part_by_part};
+use super::bidders::{Bidders, below, solve_parts};
 use super::limits::{Limits, Meter};
 use super::solved::Solved;
 use super::solver::Solver;
@@ -26,8 +26,8 @@ impl Solver for Greedy {
         "request nodes in order, each to its highest bidder that fits"
     }
 
-    fn solve(&self, instance: &Instance, _seed: u64, limits: Limits) -> Solved {
-        grow_parts(instance, None, limits)
+    fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
+        solve_parts(instance, seed, limits, |bidders, _, meter| grow(bidders, None, meter))
     }
 }
 
@@ -49,53 +49,38 @@ impl Solver for Random {
     }
 
     fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-        grow_parts(instance, Some(seed), limits)
+        solve_parts(instance, seed, limits, |bidders, source, meter| grow(bidders, Some(source), meter))
     }
 }
 
-/// Grows a stitching of one part without limits: at random if there is a source of random numbers, otherwise greedily.
-pub(super) fn grow(candidates: &Candidates<'_>, source: Option<&mut ChaCha8Rng>) -> Stitching {
-    grow_within(candidates, source, &mut Meter::new(Limits::NONE))
-}
-
-fn grow_parts(instance: &Instance, seed: Option<u64>, limits: Limits) -> Solved {
-    let mut meter = Meter::new(limits);
-    let parts = part_by_part(instance, |candidates, part| {
-        let mut source = seed.map(|seed| stream(seed, Purpose::Solving, part));
-        candidates.judged(grow_within(candidates, source.as_mut(), &mut meter))
-    });
-    Solved::new(parts, meter.steps())
-}
-
-fn grow_within(
-    candidates: &Candidates<'_>,
+/// Grows a stitching of one part: at random if there is a source of random numbers, otherwise greedily.
+pub(super) fn grow(
+    bidders: &Bidders<'_>,
     mut source: Option<&mut ChaCha8Rng>,
     meter: &mut Meter,
 ) -> Stitching {
-    let mut stitching = candidates.nothing();
-    let mut order: Vec<RequestId> = candidates.instance().request.ids().collect();
-    if let Some(source) = source.as_deref_mut() {
-        shuffle(&mut order, source);
-    }
-    for request in order {
-        if !meter.step() {
-            break;
-        }
-        let mut bidders: Vec<ContainerId> =
-            candidates.bids(request).iter().map(|(bidder, _)| *bidder).collect();
-        if let Some(source) = source.as_deref_mut() {
-            shuffle(&mut bidders, source);
-        }
-        let chosen = bidders.into_iter().find(|bidder| candidates.allows(&stitching, request, *bidder));
+    let mut stitching = Stitching::empty(bidders.bids.len());
+    let order = shuffled((0..bidders.bids.len()).map(RequestId::at), &mut source);
+    for request in order.take_while(|_| meter.step()) {
+        let mut nodes = shuffled(bidders.bids[request.index()].iter().map(|(node, _)| *node), &mut source);
+        let chosen = nodes.find(bidders.allows(&stitching, request));
         stitching.set(request, chosen);
     }
-    candidates.drop_broken(&mut stitching);
+    // Removing the request nodes of one composition can break another.
+    while let Some(requests) = bidders.broken(&stitching).first() {
+        requests.iter().for_each(|request| stitching.set(*request, None));
+    }
     stitching
 }
 
-/// The shuffle of Fisher and Yates: all orders are equally likely.
-fn shuffle<T>(items: &mut [T], source: &mut ChaCha8Rng) {
-    for last in (1..items.len()).rev() {
-        items.swap(last, below(last + 1, source));
+/// The shuffle of Fisher and Yates, in which all orders are equally likely. Without a source, the order stays.
+fn shuffled<T>(
+    items: impl Iterator<Item = T>,
+    source: &mut Option<&mut ChaCha8Rng>,
+) -> std::vec::IntoIter<T> {
+    let mut items = items.collect_vec();
+    if let Some(source) = source {
+        (1..items.len()).rev().for_each(|last| items.swap(last, below(last + 1, source)));
     }
+    items.into_iter()
 }

@@ -9,7 +9,7 @@
 //! Each connected part of a container is solved separately, as its nodes cannot gossip with others.
 //!
 //! ```
-//! use huddle_solver::instances::{self, Mix};
+//! use huddle_samples::instances::{self, Mix};
 //! use huddle_solver::{Limits, Status, by_name};
 //!
 //! let instance = instances::feasible(7, &Mix::small());
@@ -20,7 +20,7 @@
 //! ```
 #![forbid(unsafe_code)]
 
-mod candidates;
+mod bidders;
 pub mod conflict;
 pub mod evolutionary;
 pub mod exact;
@@ -28,15 +28,13 @@ pub mod exhaustive;
 pub mod greedy;
 pub mod instances;
 mod limits;
-mod registry;
 pub mod repair;
 mod solved;
 mod solver;
 
 pub use limits::Limits;
-pub use registry::{all, by_name, with_parameters};
 pub use solved::{Bound, Solved, SolvedPart, Status};
-pub use solver::Solver;
+pub use solver::{Solver, all, by_name, with_parameters};
 
 #[cfg(test)]
 mod tests;

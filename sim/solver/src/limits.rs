@@ -50,16 +50,17 @@ impl Meter {
 
     /// Counts a step, unless a limit is reached. Returns whether the solver may go on.
     pub fn step(&mut self) -> bool {
-        if self.is_spent() {
-            return false;
-        }
-        self.steps += 1;
-        true
+        let may_go_on =
+            self.steps < self.most && self.deadline.is_none_or(|deadline| Instant::now() < deadline);
+        self.steps += u64::from(may_go_on);
+        may_go_on
     }
 
-    /// Whether a limit is reached.
-    pub fn is_spent(&self) -> bool {
-        self.steps >= self.most || self.deadline.is_some_and(|deadline| Instant::now() >= deadline)
+    /// Counts this many steps at once, unless they exceed the limit on steps. Returns whether the solver may take them.
+    pub fn take(&mut self, steps: u128) -> bool {
+        let may_take = steps <= u128::from(self.most - self.steps);
+        self.steps += if may_take { steps as u64 } else { 0 };
+        may_take
     }
 
     /// The steps so far.

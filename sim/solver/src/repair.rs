@@ -5,16 +5,15 @@
 //! Sometimes it picks a random bidder instead, to avoid getting stuck. The search ends when nothing is broken, or after the last
 //! step. It looks for a valid stitching, not for welfare, and may end with an invalid one.
 
-use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Value};
-use huddle_problem::parameter::{self, ParameterKind, ParameterSpec, Parameters};
-use huddle_problem::random::{Purpose, stream};
+use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching};
+use huddle_problem::parameter::{self, ParameterSpec, Parameters};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
-use super::candidates::{Candidates, Score, below, part_by_part};
+use super::bidders::{Bidders, below, solve_parts};
 use super::limits::{Limits, Meter};
 use super::solved::Solved;
-use super::solver::Solver;
+use super::solver::{Solver, number, whole};
 
 /// Iterative repair with its parameters.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -24,43 +23,41 @@ pub struct Repair {
     /// The probability that a request node goes to a random bidder, or is left out, instead of the best choice.
     pub noise: f64,
     /// The most bidders to compare in one repair; if there are more, a random selection.
-    pub bidders: u32,
+    pub bidders: u64,
 }
 
 impl Default for Repair {
     fn default() -> Self {
-        Self { max_steps: 1_000, noise: 0.1, bidders: 200 }
+        Self::with(&Parameters::new())
     }
 }
 
-/// The largest value of `max_steps`.
-const MOST_STEPS: i64 = 1_000_000_000;
-
 impl Repair {
-    /// The solver with these parameters.
+    /// The solver with these parameters, or their defaults.
     pub fn with(parameters: &Parameters) -> Self {
-        let default = Self::default();
-        let bidders = parameter::whole(parameters, "bidders", default.bidders.into());
         Self {
-            max_steps: parameter::whole(parameters, "max_steps", default.max_steps),
-            noise: parameter::number(parameters, "noise", default.noise),
-            bidders: u32::try_from(bidders).unwrap_or(u32::MAX),
+            max_steps: parameter::whole(parameters, "max_steps", 1_000),
+            noise: parameter::number(parameters, "noise", 0.1),
+            bidders: parameter::whole(parameters, "bidders", 200),
         }
     }
 
-    fn repair(&self, candidates: &Candidates<'_>, source: &mut ChaCha8Rng, meter: &mut Meter) -> Stitching {
-        let mut stitching = candidates.draw_all(source);
-        let mut best = (candidates.score(&stitching), stitching.clone());
+    fn repair(&self, bidders: &Bidders<'_>, source: &mut ChaCha8Rng, meter: &mut Meter) -> Stitching {
+        let mut stitching = bidders.draw_all(source);
+        let mut best = (bidders.score(&stitching), stitching.clone());
         for _ in 0..self.max_steps {
-            let broken = candidates.broken(&stitching);
+            let broken = bidders.broken(&stitching);
             if broken.is_empty() || !meter.step() {
                 break;
             }
-            let nodes = &broken[below(broken.len(), source)];
-            let request = nodes[below(nodes.len(), source)];
-            let chosen = self.choose(candidates, &stitching, request, source);
-            stitching.set(request, chosen);
-            let score = candidates.score(&stitching);
+            let requests = &broken[below(broken.len(), source)];
+            let request = requests[below(requests.len(), source)];
+            let scored = self.choices(bidders, request, source).into_iter().map(|choice| {
+                stitching.set(request, choice);
+                (bidders.score(&stitching), choice)
+            });
+            let (score, choice) = scored.min_by_key(|(score, _)| *score).expect("there is always a choice");
+            stitching.set(request, choice);
             if score < best.0 {
                 best = (score, stitching.clone());
             }
@@ -68,28 +65,21 @@ impl Repair {
         best.1
     }
 
-    fn choose(
+    /// The bidders to compare for a request node; `None` leaves it out.
+    fn choices(
         &self,
-        candidates: &Candidates<'_>,
-        stitching: &Stitching,
+        bidders: &Bidders<'_>,
         request: RequestId,
         source: &mut ChaCha8Rng,
-    ) -> Option<ContainerId> {
+    ) -> Vec<Option<ContainerId>> {
+        let bids = &bidders.bids[request.index()];
         if source.random_bool(self.noise.clamp(0.0, 1.0)) {
-            return candidates.draw_or_leave_out(request, source);
+            vec![bidders.draw_or_leave_out(request, source)]
+        } else if bids.len() as u64 <= self.bidders {
+            bids.iter().map(|(node, _)| Some(*node)).chain([None]).collect()
+        } else {
+            (0..self.bidders).map(|_| bidders.draw(request, source)).chain([None]).collect()
         }
-        let bids = candidates.bids(request);
-        let mut choices: Vec<Option<ContainerId>> = match bids.len() <= self.bidders as usize {
-            true => bids.iter().map(|(bidder, _)| Some(*bidder)).collect(),
-            false => (0..self.bidders).map(|_| candidates.draw(request, source)).collect(),
-        };
-        choices.push(None);
-        let mut tried = stitching.clone();
-        let score = |choice: &Option<ContainerId>| -> Score {
-            tried.set(request, *choice);
-            candidates.score(&tried)
-        };
-        choices.into_iter().min_by_key(score).flatten()
     }
 }
 
@@ -103,27 +93,11 @@ impl Solver for Repair {
     }
 
     fn parameters(&self) -> Vec<ParameterSpec> {
-        let default = Self::default();
-        let whole = |number: u64| Some(Value::Integer(i64::try_from(number).unwrap_or(i64::MAX)));
+        let Self { max_steps, noise, bidders } = Self::default();
         vec![
-            ParameterSpec {
-                name: "max_steps",
-                summary: "the most repairs per part",
-                kind: ParameterKind::Integer(0, MOST_STEPS),
-                default: whole(default.max_steps),
-            },
-            ParameterSpec {
-                name: "noise",
-                summary: "how often to take a random bidder instead of the best",
-                kind: ParameterKind::Number(0.0, 1.0),
-                default: Some(Value::Float(default.noise)),
-            },
-            ParameterSpec {
-                name: "bidders",
-                summary: "the most bidders to compare in one repair",
-                kind: ParameterKind::Integer(1, u32::MAX.into()),
-                default: whole(default.bidders.into()),
-            },
+            whole("max_steps", 0, 1_000_000_000, max_steps, "the most repairs per part"),
+            number("noise", 1.0, noise, "how often to take a random bidder instead of the best"),
+            whole("bidders", 1, u32::MAX.into(), bidders, "the most bidders to compare in one repair"),
         ]
     }
 
@@ -133,11 +107,6 @@ impl Solver for Repair {
 
     /// A step is one repair.
     fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-        let mut meter = Meter::new(limits);
-        let parts = part_by_part(instance, |candidates, part| {
-            let mut source = stream(seed, Purpose::Solving, part);
-            candidates.judged(self.repair(candidates, &mut source, &mut meter))
-        });
-        Solved::new(parts, meter.steps())
+        solve_parts(instance, seed, limits, |bidders, source, meter| self.repair(bidders, source, meter))
     }
 }

@@ -1,6 +1,9 @@
 //! The result of a solver.
 
 use huddle_problem::model::{Container, ContainerId, Credits, Instance, Stitching, Violation};
+use itertools::Itertools;
+
+use super::limits::{Limits, Meter};
 
 /// What a solver has proven about a stitching.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -39,14 +42,6 @@ pub struct Bound {
     pub welfare: Credits,
 }
 
-/// The nodes of each connected part. A container without nodes has one empty part.
-pub fn parts(container: &Container) -> Vec<&[ContainerId]> {
-    match container.parts() {
-        [] => vec![&[]],
-        parts => parts.iter().map(Vec::as_slice).collect(),
-    }
-}
-
 /// The stitching of one connected part.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SolvedPart {
@@ -69,17 +64,14 @@ impl SolvedPart {
         Self { stitching, welfare, status, violations }
     }
 
-    /// Valid stitchings come first, then the best.
-    fn rank(&self) -> impl Ord {
-        (self.status == Status::Invalid, self.stitching.rank(self.welfare))
+    fn value(&self) -> Bound {
+        Bound { stitched: self.stitching.stitched(), welfare: self.welfare }
     }
 
     /// The proven upper bound of the part.
     fn bound(&self) -> Option<Bound> {
         match self.status {
-            Status::Optimal { .. } => {
-                Some(Bound { stitched: self.stitching.stitched(), welfare: self.welfare })
-            }
+            Status::Optimal { .. } => Some(self.value()),
             Status::Bounded(bound) => Some(bound),
             Status::Valid | Status::Invalid => None,
         }
@@ -101,8 +93,22 @@ pub struct Solved {
 impl Solved {
     /// The result from at least one part.
     pub fn new(parts: Vec<SolvedPart>, steps: u64) -> Self {
-        let headline = (0..parts.len()).min_by_key(|part| parts[*part].rank()).unwrap_or(0);
+        let rank = |part: &SolvedPart| (part.status == Status::Invalid, part.stitching.rank(part.welfare));
+        let headline = parts.iter().map(rank).position_min().unwrap_or(0);
         Self { parts, headline, steps }
+    }
+
+    /// Solves each connected part, given by its number and its nodes, within limits for all together. A container without nodes
+    /// has one empty part.
+    pub(crate) fn part_by_part(
+        container: &Container,
+        limits: Limits,
+        mut solve: impl FnMut(u64, &[ContainerId], &mut Meter) -> SolvedPart,
+    ) -> Self {
+        let mut meter = Meter::new(limits);
+        let parts = if container.parts().is_empty() { &[Vec::new()] } else { container.parts() };
+        let parts = (0..).zip(parts).map(|(number, nodes)| solve(number, nodes, &mut meter)).collect();
+        Self::new(parts, meter.steps())
     }
 
     /// The best stitching of all parts.
@@ -126,14 +132,8 @@ impl Solved {
         match (own.status, self.bound()) {
             (Status::Invalid, _) => Status::Invalid,
             (_, None) => Status::Valid,
-            (status, Some(bound)) => {
-                let reached = bound.stitched == own.stitching.stitched() && bound.welfare == own.welfare;
-                match status {
-                    Status::Optimal { lowest } if reached => Status::Optimal { lowest },
-                    _ if reached => Status::Optimal { lowest: false },
-                    _ => Status::Bounded(bound),
-                }
-            }
+            (_, Some(bound)) if bound != own.value() => Status::Bounded(bound),
+            (status, _) => Status::Optimal { lowest: status == Status::Optimal { lowest: true } },
         }
     }
 }

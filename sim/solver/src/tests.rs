@@ -3,7 +3,7 @@ use huddle_problem::model::{Credits, Instance};
 use super::evolutionary::Evolution;
 use super::repair::Repair;
 use super::*;
-use crate::instances::{Mix, feasible, random};
+use huddle_samples::instances::{Mix, feasible, random};
 
 fn mixes() -> [Mix; 4] {
     [Mix::small(), Mix::coupled(), Mix::everything(), Mix::further()]
@@ -40,7 +40,7 @@ fn no_solver_is_better_than_the_optimum_and_no_bound_is_below_it() {
             for steps in [0, 1, 5, 100_000] {
                 let solved = solver.solve(&instance, seed, Limits::steps(steps));
                 assert!(solved.steps <= steps, "{} takes more than {steps} steps", solver.name());
-                for (part, (stitching, welfare)) in solved.parts.iter().zip(&best.parts) {
+                for (part, SolvedPart { stitching, welfare, .. }) in solved.parts.iter().zip(&best.parts) {
                     let case = format!("{} on seed {seed} in {steps} steps", solver.name());
                     let optimum = (stitching.stitched(), *welfare);
                     match part.status {

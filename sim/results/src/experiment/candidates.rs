@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use huddle_problem::model::{Credits, Instance};
 use huddle_record::{ValidatorSummary, ViolationSummary};
-use huddle_solver::exhaustive::{Candidate, candidates};
+use huddle_solver::exhaustive::{Candidate, candidates, count_candidates};
 use indexmap::IndexMap;
 use serde::{Deserialize, Serialize};
 
@@ -67,7 +67,7 @@ impl CandidatesSummary {
     ///
     /// A third of the places goes to candidates that break a condition or fail a validator, more if too few pass.
     pub fn of(instance: &Instance, shown: usize) -> Self {
-        let all = u64::try_from(candidates(instance).count_all()).unwrap_or(u64::MAX);
+        let all = u64::try_from(count_candidates(instance)).unwrap_or(u64::MAX);
         let (mut judged, mut valid, mut passing) = (0, 0, 0);
         let (mut good, mut others) = (Best::new(shown), Best::new(shown));
         for candidate in candidates(instance).take(JUDGED_MAX) {
@@ -108,7 +108,7 @@ impl Best {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use huddle_solver::instances::{self, Mix};
+    use huddle_samples::instances::{self, Mix};
 
     /// Whether each candidate passes, judged by the model, and its welfare.
     fn judged(instance: &Instance) -> Vec<(bool, Credits)> {

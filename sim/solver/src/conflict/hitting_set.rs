@@ -3,6 +3,8 @@
 //! The search takes the smallest set without a chosen member, and tries its members one after the other. It gives up a branch if
 //! more disjoint sets are left than members may still be chosen.
 
+use itertools::Itertools;
+
 use crate::limits::Meter;
 
 /// A limit was reached.
@@ -18,7 +20,7 @@ pub struct HittingSet {
 
 /// Whether a number is a member of the hitting set.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Fate {
+enum Membership {
     Open,
     Chosen,
     Excluded,
@@ -50,36 +52,32 @@ impl HittingSet {
     /// # Errors
     /// When a limit is reached.
     pub fn of_size(&self, size: usize, meter: &mut Meter) -> Result<Option<Vec<usize>>, Spent> {
-        let mut fates = vec![Fate::Open; self.count];
-        let found = self.choose(&mut fates, size, meter)?;
-        Ok(found.then(|| (0..self.count).filter(|number| fates[*number] == Fate::Chosen).collect()))
+        let mut states = vec![Membership::Open; self.count];
+        let found = self.choose(&mut states, size, meter)?;
+        Ok(found.then(|| (0..self.count).filter(|number| states[*number] == Membership::Chosen).collect()))
     }
 
     /// Chooses at most `more` further numbers so that all sets are hit, if that is possible.
-    fn choose(&self, fates: &mut Vec<Fate>, more: usize, meter: &mut Meter) -> Result<bool, Spent> {
+    fn choose(&self, states: &mut Vec<Membership>, more: usize, meter: &mut Meter) -> Result<bool, Spent> {
         if !meter.step() {
             return Err(Spent);
         }
-        let is_hit = |set: &&Vec<usize>| set.iter().any(|number| fates[*number] == Fate::Chosen);
-        let mut open: Vec<Vec<usize>> = self
-            .sets
-            .iter()
-            .filter(|set| !is_hit(set))
-            .map(|set| set.iter().copied().filter(|number| fates[*number] == Fate::Open).collect())
-            .collect();
-        open.sort_by_key(Vec::len);
+        let undecided =
+            |set: &Vec<usize>| set.iter().copied().filter(|it| states[*it] == Membership::Open).collect_vec();
+        let missed = self.sets.iter().filter(|set| set.iter().all(|it| states[*it] != Membership::Chosen));
+        let open = missed.map(undecided).sorted_by_key(Vec::len).collect_vec();
         let Some(narrowest) = open.first().cloned() else { return Ok(true) };
         if disjoint(&open) > more {
             return Ok(false);
         }
         for number in &narrowest {
-            fates[*number] = Fate::Chosen;
-            if self.choose(fates, more - 1, meter)? {
+            states[*number] = Membership::Chosen;
+            if self.choose(states, more - 1, meter)? {
                 return Ok(true);
             }
-            fates[*number] = Fate::Excluded;
+            states[*number] = Membership::Excluded;
         }
-        narrowest.iter().for_each(|number| fates[*number] = Fate::Open);
+        narrowest.iter().for_each(|number| states[*number] = Membership::Open);
         Ok(false)
     }
 }

@@ -4,8 +4,9 @@
 //! a credits expression may need its term. For the same reason, a lifted expression becomes the constant 0.
 
 use huddle_problem::model::{
-    AttributeCondition, Condition, Credits, Enforce, Expression, Instance, Stitching, Test, Value,
+    AttributeCondition, Condition, Credits, Enforce, Expression, Instance, Test, Value,
 };
+use itertools::Itertools;
 
 use super::Demand;
 
@@ -19,71 +20,47 @@ pub struct Lifting<'a> {
 
 impl<'a> Lifting<'a> {
     pub fn new(instance: &'a Instance) -> Self {
-        let mut kinds: Vec<Value> = Vec::new();
-        for kind in instance.container.nodes().filter_map(|node| instance.container.kind(node)) {
-            if !kinds.contains(kind) {
-                kinds.push(kind.clone());
-            }
-        }
-        Self { instance, kinds, lifted: instance.clone() }
+        let kinds = instance.container.nodes().filter_map(|node| instance.container.kind(node));
+        Self { instance, kinds: kinds.unique().cloned().collect(), lifted: instance.clone() }
     }
 
     /// The instance with all other demands lifted.
     pub fn keeping(&mut self, demands: &[Demand]) -> &Instance {
         let (instance, lifted) = (self.instance, &mut self.lifted);
-        for request in instance.request.ids() {
-            let node = &instance.request.nodes[request.index()];
+        let keeps = |demand| demands.contains(&demand);
+        for ((request, node), lifted) in
+            instance.request.ids().zip(&instance.request.nodes).zip(&mut lifted.request.nodes)
+        {
             // A request node without fitting types would not be requested.
-            let is_kept =
-                !node.is_requested() || self.kinds.is_empty() || demands.contains(&Demand::Mapping(request));
-            let fits = if is_kept { &node.fits } else { &self.kinds };
-            let lifted = &mut lifted.request.nodes[request.index()];
-            lifted.fits.clone_from(fits);
-            lifted.demand.clone_from(&node.demand);
-            for (position, wanted) in lifted.demand.iter_mut().enumerate() {
-                if !demands.contains(&Demand::Resource(position)) {
-                    *wanted = 0;
-                }
-            }
+            let is_kept = !node.is_requested() || self.kinds.is_empty() || keeps(Demand::Mapping(request));
+            lifted.fits.clone_from(if is_kept { &node.fits } else { &self.kinds });
+            let wanted = node.demand.iter().enumerate();
+            lifted.demand =
+                wanted.map(|(at, wanted)| if keeps(Demand::Resource(at)) { *wanted } else { 0 }).collect();
         }
-        let conditions = instance.conditions.iter().enumerate();
-        let left = conditions.filter_map(|(position, condition)| {
-            if demands.contains(&Demand::Condition(position)) {
-                return Some(condition.clone());
-            }
-            softened(condition)
+        let conditions = instance.conditions.iter().enumerate().filter_map(|(position, condition)| {
+            if keeps(Demand::Condition(position)) { Some(condition.clone()) } else { softened(condition) }
         });
-        lifted.conditions = left.collect();
+        lifted.conditions = conditions.collect();
         for (position, validator) in lifted.validators.iter_mut().enumerate() {
-            validator.promote =
-                instance.validators[position].promote && demands.contains(&Demand::Limit(position));
+            validator.promote = instance.validators[position].promote && keeps(Demand::Limit(position));
         }
-        lifted.capacity = instance.capacity.clone().filter(|_| demands.contains(&Demand::Capacity));
-        lifted.credits = match demands.contains(&Demand::Expression) {
-            true => instance.credits.clone(),
-            false => instance.credits.as_ref().map(|_| always_zero()),
-        };
+        lifted.capacity = instance.capacity.clone().filter(|_| keeps(Demand::Capacity));
+        lifted.credits = instance.credits.as_ref().map(|credits| match keeps(Demand::Expression) {
+            true => credits.clone(),
+            false => Expression::parse("0").expect("a number is an expression"),
+        });
         lifted
-    }
-
-    /// Whether a complete stitching meets a demand.
-    pub fn meets(&mut self, demand: Demand, stitching: &Stitching) -> bool {
-        self.keeping(&[demand]).is_valid(stitching)
     }
 }
 
 /// A lifted condition: an ordered comparison becomes soft, other hard ones disappear.
 fn softened(condition: &Condition) -> Option<Condition> {
     let Condition::Attribute(condition) = condition else { return None };
-    match condition.enforce {
-        Enforce::Soft(_) => Some(Condition::Attribute(condition.clone())),
-        Enforce::Hard => matches!(condition.test, Test::Compare { .. }).then(|| {
-            let enforce = Enforce::Soft(Credits::ZERO);
-            Condition::Attribute(AttributeCondition { enforce, ..condition.clone() })
-        }),
-    }
-}
-
-fn always_zero() -> Expression {
-    Expression::parse("0").expect("a number is an expression")
+    let enforce = match (condition.enforce, &condition.test) {
+        (Enforce::Hard, Test::Compare { .. }) => Enforce::Soft(Credits::ZERO),
+        (Enforce::Hard, _) => return None,
+        (soft, _) => soft,
+    };
+    Some(Condition::Attribute(AttributeCondition { enforce, ..condition.clone() }))
 }

@@ -1,7 +1,7 @@
 use huddle_problem::model::{ContainerId, Stitching};
 
 use super::*;
-use crate::instances::{Mix, random};
+use huddle_samples::instances::{Mix, random};
 
 /// Whether a stitching meets a demand, without lifting.
 fn meets(instance: &Instance, demand: Demand, stitching: &Stitching) -> bool {

@@ -15,305 +15,251 @@
 //! that another item of a `share` cannot have. Columns with few credits stay, because the optimum may need them.
 
 use std::collections::BTreeMap;
+use std::hash::Hash;
 
 use huddle_problem::model::{
-    Composition, CompositionCondition, Container, ContainerId, Credits, Enforce, Free, Instance, RequestId,
-    Value, WHOLE,
+    Composition, CompositionCondition, ContainerId, Credits, Enforce, Free, Instance, RequestId, WHOLE,
 };
 use huddle_problem::plan::Nanos;
+use itertools::Itertools;
 use petgraph::unionfind::UnionFind;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::program::{Column, Item, Program, Row};
+use super::program::{Column, Item, Program};
+
+/// The most steps in which rows count parts of a unit. Finer ones would lose more where multipliers are rounded.
+const FINEST: u64 = 60;
 
 /// The programs of a part with these container nodes, in ascending order. Together they have all request nodes.
 pub fn compile(instance: &Instance, nodes: &[ContainerId]) -> Vec<Program> {
-    let mut draft = Draft::new(instance, nodes);
-    while draft.drop_unshared_values() {}
-    let program = draft.program();
+    let conditions = || instance.composition_conditions().map(|(_, condition)| condition);
+    let same = conditions().filter(|it| it.composition == Composition::Same && it.enforce == Enforce::Hard);
+    let joined =
+        join(instance.request.len(), same.map(|same| same.nodes.iter().map(|request| request.index())));
+    let items =
+        joined.into_iter().map(|members| members.into_iter().map(RequestId::at).collect_vec()).collect_vec();
+    let rules = conditions().map(|condition| ItemCondition::new(instance, condition, &items)).collect_vec();
+
+    let limited = instance.has_room_limits();
+    let columns = items.iter().enumerate().map(|(item, members)| {
+        let fitting = nodes.iter().filter(|node| !limited || instance.holds(**node, members.iter().copied()));
+        columns_of(instance, item, members, &rules, fitting)
+    });
+    let mut columns = columns.collect_vec();
+    while rules.iter().any(|rule| rule.drop_unshared_values(&mut columns)) {}
+
+    let mut program = Program::default();
+    for (members, columns) in items.into_iter().zip(columns) {
+        let demands = members.iter().map(|member| instance.demand(*member)).collect();
+        program.add_item(members, demands, columns);
+    }
+    rules.iter().for_each(|rule| rule.add_rows(&mut program));
+    if limited {
+        limit_room(instance, &mut program);
+    }
     split(&program)
 }
 
-/// Items and columns, before there are rows.
-struct Draft<'a> {
-    instance: &'a Instance,
-    /// Whether some container node has no room for the whole request.
-    limited: bool,
-    members: Vec<Vec<RequestId>>,
-    item_of: Vec<usize>,
-    columns: Vec<Vec<(ContainerId, i64)>>,
+/// The columns of an item on some container nodes, without rows.
+fn columns_of<'a>(
+    instance: &Instance,
+    item: usize,
+    members: &[RequestId],
+    rules: &[ItemCondition<'_>],
+    nodes: impl Iterator<Item = &'a ContainerId>,
+) -> Vec<Column> {
+    // The attributes by which compositions judge the item, each with what a node without it costs; `None` if it is needed.
+    let mut judged: Vec<(&str, Option<i64>)> = Vec::new();
+    for rule in rules {
+        let Some((_, listed)) = rule.items.iter().find(|(other, _)| *other == item) else { continue };
+        // Members of an item are on the same node, so they cannot be on different ones, or have different values.
+        if rule.weight.is_none() && rule.most_per_place().is_some_and(|most| *listed > most) {
+            return Vec::new();
+        }
+        judged.extend(
+            rule.composition.attribute().map(|name| (name, rule.weight.map(|weight| weight * listed))),
+        );
+    }
+    let columns = nodes.filter_map(|&node| {
+        let credits: Option<Credits> =
+            members.iter().map(|member| instance.base_credits(node, *member).ok()).sum();
+        let lacking = judged.iter().filter(|(name, _)| instance.container.attribute(node, name).is_none());
+        let credits = credits?.micros() - lacking.map(|(_, cost)| *cost).sum::<Option<i64>>()?;
+        Some(Column { item, node, credits, rows: Vec::new() })
+    });
+    columns.collect()
 }
 
-impl<'a> Draft<'a> {
-    fn new(instance: &'a Instance, nodes: &[ContainerId]) -> Self {
-        let (members, item_of) = items(instance);
-        let limited = instance.has_room_limits();
-        let mut draft = Self { instance, limited, members, item_of, columns: Vec::new() };
-        draft.columns = (0..draft.members.len()).map(|item| draft.columns_of(item, nodes)).collect();
-        draft
+/// A composition condition in terms of items.
+struct ItemCondition<'a> {
+    instance: &'a Instance,
+    composition: &'a Composition,
+    /// What each breach costs, in millionths; `None` if the condition is hard.
+    weight: Option<i64>,
+    /// Its items in the order of its request nodes, each with the number of those that it lists.
+    items: Vec<(usize, i64)>,
+    /// The number of its request nodes.
+    requests: i64,
+}
+
+/// Columns with their coefficients.
+type Terms = Vec<(usize, i64)>;
+
+impl<'a> ItemCondition<'a> {
+    fn new(instance: &'a Instance, condition: &'a CompositionCondition, items: &[Vec<RequestId>]) -> Self {
+        let CompositionCondition { nodes, composition, enforce } = condition;
+        let tied =
+            nodes.iter().filter_map(|request| items.iter().position(|members| members.contains(request)));
+        let listed =
+            |item: usize| (item, items[item].iter().filter(|member| nodes.contains(member)).count() as i64);
+        let weight = if let Enforce::Soft(weight) = enforce { Some(weight.micros()) } else { None };
+        Self {
+            instance,
+            composition,
+            weight,
+            items: tied.unique().map(listed).collect(),
+            requests: nodes.len() as i64,
+        }
     }
 
-    /// The items of a composition, each once, in the order of its request nodes.
-    fn tied(&self, condition: &CompositionCondition) -> Vec<usize> {
-        let mut items: Vec<usize> = Vec::new();
-        for request in &condition.nodes {
-            let item = self.item_of[request.index()];
-            if !items.contains(&item) {
-                items.push(item);
+    /// The most request nodes on one container node or value, if the condition says so.
+    fn most_per_place(&self) -> Option<i64> {
+        match self.composition {
+            Composition::Diff | Composition::Nshare(_) => Some(1),
+            Composition::AtMost { count, .. } => Some(i64::from(*count)),
+            _ => None,
+        }
+    }
+
+    /// For a hard `share`, drops the columns with a value that another of its items cannot have. Returns whether there were any.
+    fn drop_unshared_values(&self, columns: &mut [Vec<Column>]) -> bool {
+        let (Composition::Share(attribute), None) = (self.composition, self.weight) else { return false };
+        let value = |column: &Column| self.instance.container.attribute(column.node, attribute);
+        let values =
+            self.items.iter().map(|(item, _)| columns[*item].iter().map(value).collect::<FxHashSet<_>>());
+        let shared = values.reduce(|shared, own| &shared & &own).unwrap_or_default();
+        let is_unshared = |column: &mut Column| !shared.contains(&value(column));
+        self.items.iter().map(|(item, _)| columns[*item].extract_if(.., is_unshared).count()).sum::<usize>()
+            > 0
+    }
+
+    fn add_rows(&self, program: &mut Program) {
+        match (self.composition, self.weight) {
+            (Composition::Same | Composition::Share(_), Some(weight)) => self.gather_softly(program, weight),
+            (Composition::Share(_) | Composition::Together, None) => self.keep_together(program),
+            (Composition::Spread { skew, among, .. }, _) => {
+                self.spread(program, i64::from(*skew), among.count)
+            }
+            (Composition::Near(most), _) => self.near(program, *most),
+            _ => {
+                let Some(most) = self.most_per_place().filter(|most| self.requests > *most) else { return };
+                for place in self.places(program, &self.items) {
+                    let row = program.add_row(most, place);
+                    program.add_breaches(row, self.weight, self.requests - most);
+                }
             }
         }
-        items
     }
 
-    fn columns_of(&self, item: usize, nodes: &[ContainerId]) -> Vec<(ContainerId, i64)> {
-        let members = &self.members[item];
-        let listed = |condition: &CompositionCondition| {
-            members.iter().filter(|member| condition.nodes.contains(member)).count()
-        };
-        // The attributes by which compositions judge the item, each with what a node without it costs; `None` if it is needed.
-        let mut judged: Vec<(&str, Option<i64>)> = Vec::new();
-        for (_, condition) in self.instance.composition_conditions() {
-            let count = listed(condition);
-            // Members of an item are on the same node, so they cannot be on different ones, or have different values.
-            let most = match &condition.composition {
-                Composition::Diff | Composition::Nshare(_) => 1,
-                Composition::AtMost { count, .. } => *count as usize,
-                _ => usize::MAX,
+    /// For each place that counts, a container node or a value, the columns of some items there, with the coefficients of
+    /// their items.
+    fn places(&self, program: &Program, items: &[(usize, i64)]) -> Vec<Terms> {
+        let terms = items
+            .iter()
+            .flat_map(|(item, factor)| program.items[*item].columns.clone().map(|column| (column, *factor)));
+        group(terms.filter_map(|term| {
+            let node = program.columns[term.0].node;
+            let place = match (self.composition, self.composition.attribute()) {
+                (Composition::Spread { among, .. }, _) if among.nodes.binary_search(&node).is_err() => {
+                    return None;
+                }
+                // It only matters whether an item is stitched.
+                (Composition::Together, _) => (None, None),
+                (_, None) => (Some(node), None),
+                (_, Some(attribute)) => (None, Some(self.instance.container.attribute(node, attribute)?)),
             };
-            if count > most && condition.enforce == Enforce::Hard {
-                return Vec::new();
-            }
-            judged.extend(
-                condition
-                    .composition
-                    .attribute()
-                    .filter(|_| count > 0)
-                    .map(|attribute| (attribute, weight(condition).map(|weight| weight * count as i64))),
-            );
-        }
-        let column = |node: &ContainerId| {
-            let container = &self.instance.container;
-            let fits = !self.limited || self.instance.holds(*node, members.iter().copied());
-            let mut credits = fits.then(|| self.credits(members, *node))??;
-            for (attribute, cost) in &judged {
-                if container.attribute(*node, attribute).is_none() {
-                    credits -= (*cost)?;
-                }
-            }
-            Some((*node, credits))
-        };
-        nodes.iter().filter_map(column).collect()
+            Some((place, term))
+        }))
     }
 
-    fn credits(&self, members: &[RequestId], node: ContainerId) -> Option<i64> {
-        let credits = |member: &RequestId| self.instance.base_credits(node, *member).ok();
-        members.iter().map(credits).sum::<Option<Credits>>().map(Credits::micros)
-    }
-
-    /// Drops columns with a value that another item of a `share` cannot have. Returns whether there were any.
-    fn drop_unshared_values(&mut self) -> bool {
-        let mut dropped = false;
-        for (_, condition) in self.instance.composition_conditions() {
-            let Composition::Share(attribute) = &condition.composition else { continue };
-            if condition.enforce != Enforce::Hard {
-                continue;
+    /// Adds rows by which each item is at a place exactly if the next one is.
+    fn keep_together(&self, program: &mut Program) {
+        for ((one, _), (next, _)) in self.items.iter().tuple_windows() {
+            for place in self.places(program, &[(*one, 1), (*next, -1)]) {
+                program.add_equation(0, place);
             }
-            let items = self.tied(condition);
-            let container = &self.instance.container;
-            let value = |node: ContainerId| container.attribute(node, attribute);
-            let mut holders: FxHashMap<&Value, usize> = FxHashMap::default();
-            for (position, item) in items.iter().enumerate() {
-                // Counts a value only if all previous items have it, too.
-                for held in self.columns[*item].iter().filter_map(|(node, _)| value(*node)) {
-                    let count = holders.entry(held).or_insert(0);
-                    if *count == position {
-                        *count += 1;
-                    }
-                }
-            }
-            for item in &items {
-                let before = self.columns[*item].len();
-                let shared = |node: ContainerId| {
-                    value(node).is_some_and(|held| holders.get(held) == Some(&items.len()))
-                };
-                self.columns[*item].retain(|(node, _)| shared(*node));
-                dropped |= self.columns[*item].len() < before;
-            }
-        }
-        dropped
-    }
-
-    fn program(&self) -> Program {
-        let mut program = Program::default();
-        for (item, members) in self.members.iter().enumerate() {
-            let start = program.columns.len();
-            let column = |(node, credits): &(ContainerId, i64)| Column {
-                item,
-                node: *node,
-                credits: *credits,
-                rows: Vec::new(),
-            };
-            program.columns.extend(self.columns[item].iter().map(column));
-            let demands = members.iter().map(|member| self.instance.demand(*member)).collect();
-            let columns = start..program.columns.len();
-            program.items.push(Item { members: members.clone(), demands, columns });
-        }
-        for (_, condition) in self.instance.composition_conditions() {
-            let items = self.tied(condition);
-            let weight = weight(condition);
-            match &condition.composition {
-                Composition::Same | Composition::Share(_) if weight.is_some() => {
-                    self.gather_softly(&mut program, condition, &items, weight.unwrap_or(0));
-                }
-                Composition::Same => {}
-                Composition::Share(attribute) => {
-                    share(&mut program, &items, attribute, &self.instance.container);
-                }
-                Composition::Diff | Composition::Nshare(_) => self.at_most(&mut program, condition, 1),
-                Composition::AtMost { count, .. } => self.at_most(&mut program, condition, i64::from(*count)),
-                Composition::Spread { skew, among, .. } => {
-                    self.spread(&mut program, condition, i64::from(*skew), among.count);
-                }
-                Composition::Together if weight.is_none() => together(&mut program, &items),
-                Composition::Together => {}
-                Composition::Near(most) => self.near(&mut program, condition, *most),
-            }
-        }
-        self.limit_room(&mut program);
-        program
-    }
-
-    /// For each place that counts, a container node or a value, the columns there with the number of request nodes that the
-    /// condition lists.
-    fn places(&self, program: &Program, condition: &CompositionCondition) -> Vec<Vec<(usize, i64)>> {
-        let container = &self.instance.container;
-        let mut numbers: FxHashMap<(Option<ContainerId>, Option<&Value>), usize> = FxHashMap::default();
-        let mut places: Vec<Vec<(usize, i64)>> = Vec::new();
-        for item in self.tied(condition) {
-            let listed = self.members[item].iter().filter(|member| condition.nodes.contains(member)).count();
-            for column in program.items[item].columns.clone() {
-                let node = program.columns[column].node;
-                let place = match condition.composition.attribute() {
-                    None => (Some(node), None),
-                    Some(attribute) => (None, container.attribute(node, attribute)),
-                };
-                let counts = match &condition.composition {
-                    Composition::Spread { among, .. } => among.nodes.binary_search(&node).is_ok(),
-                    _ => place != (None, None),
-                };
-                if counts {
-                    let number = *numbers.entry(place).or_insert(places.len());
-                    places.resize(places.len().max(number + 1), Vec::new());
-                    places[number].push((column, listed as i64));
-                }
-            }
-        }
-        places
-    }
-
-    /// Adds rows by which each place has at most this many of the request nodes; if soft, each further one costs.
-    fn at_most(&self, program: &mut Program, condition: &CompositionCondition, most: i64) {
-        if condition.nodes.len() as i64 <= most {
-            return;
-        }
-        for place in self.places(program, condition) {
-            let row = program.add_row(Row { bound: most, equal: false }, &place);
-            program.add_breaches(row, weight(condition), condition.nodes.len() as i64 - most);
         }
     }
 
-    /// Adds an item for the smallest number of request nodes on any place, and rows that relate the others to it.
-    fn spread(&self, program: &mut Program, condition: &CompositionCondition, skew: i64, count: usize) {
-        let places = self.places(program, condition);
-        let all = condition.nodes.len() as i64;
-        let most = if places.len() < count { 0 } else { all / count.max(1) as i64 };
-        let mut of_least: Vec<(usize, i64)> = Vec::new();
-        for place in &places {
-            let above = program.add_row(Row { bound: skew, equal: false }, place);
-            program.add_breaches(above, weight(condition), all - skew);
+    /// Adds an item for the smallest number of request nodes on any of `count` places, and rows that relate the others to it.
+    fn spread(&self, program: &mut Program, skew: i64, count: usize) {
+        let places = self.places(program, &self.items);
+        let most = if places.len() < count { 0 } else { self.requests / count.max(1) as i64 };
+        let mut of_least = Terms::new();
+        for place in places {
+            let above = program.add_row(skew, place.clone());
+            program.add_breaches(above, self.weight, self.requests - skew);
             of_least.push((above, -1));
             if most > 0 {
-                let negated: Vec<(usize, i64)> =
-                    place.iter().map(|(column, listed)| (*column, -listed)).collect();
-                of_least.push((program.add_row(Row { bound: 0, equal: false }, &negated), 1));
+                of_least.push((
+                    program.add_row(0, place.into_iter().map(|(column, listed)| (column, -listed))),
+                    1,
+                ));
             }
         }
         program.add_number(most, 0, &of_least);
     }
 
     /// Adds items for the places in use, of which all but one cost.
-    fn gather_softly(
-        &self,
-        program: &mut Program,
-        condition: &CompositionCondition,
-        items: &[usize],
-        weight: i64,
-    ) {
-        let mut first: Vec<(usize, i64)> = Vec::new();
-        for place in self.places(program, condition) {
-            let mut in_use: Vec<(usize, i64)> = Vec::new();
-            for item in items {
-                let of_item = place.iter().filter(|(column, _)| program.columns[*column].item == *item);
-                let of_item: Vec<(usize, i64)> = of_item.map(|(column, _)| (*column, 1)).collect();
-                if !of_item.is_empty() {
-                    in_use.push((program.add_row(Row { bound: 0, equal: false }, &of_item), -1));
-                }
-            }
+    fn gather_softly(&self, program: &mut Program, weight: i64) {
+        let places = self.places(program, &self.items);
+        for place in &places {
+            let by_item =
+                group(place.iter().map(|(column, _)| (program.columns[*column].item, (*column, 1))));
+            let in_use = by_item.into_iter().map(|terms| (program.add_row(0, terms), -1)).collect_vec();
             program.add_number(1, -weight, &in_use);
-            first.extend(place.iter().map(|(column, _)| (*column, -1)));
         }
-        let row = program.add_row(Row { bound: 0, equal: false }, &first);
-        program.add_number(1, weight, &[(row, 1)]);
+        let any = program.add_row(0, places.iter().flatten().map(|(column, _)| (*column, -1)));
+        program.add_number(1, weight, &[(any, 1)]);
     }
 
     /// Adds rows by which no two items are too far from each other; if soft, it costs.
-    fn near(&self, program: &mut Program, condition: &CompositionCondition, most: Nanos) {
-        let (items, container) = (self.tied(condition), &self.instance.container);
-        let listed = |item: usize| {
-            self.members[item].iter().filter(|member| condition.nodes.contains(member)).count() as i64
-        };
-        for (position, left) in items.iter().enumerate() {
-            for right in &items[position + 1..] {
-                let mut rows: Vec<(usize, i64)> = Vec::new();
-                for column in program.items[*left].columns.clone() {
-                    let node = program.columns[column].node;
-                    let is_far = |other: &usize| {
-                        let latency = container.latency(node, program.columns[*other].node);
-                        latency.is_none_or(|latency| latency > most)
-                    };
-                    let far = program.items[*right].columns.clone().filter(is_far).chain([column]);
-                    let far: Vec<(usize, i64)> = far.map(|column| (column, 1)).collect();
-                    if far.len() > 1 {
-                        rows.push((program.add_row(Row { bound: 1, equal: false }, &far), -1));
-                    }
+    fn near(&self, program: &mut Program, most: Nanos) {
+        for ((left, left_count), (right, right_count)) in self.items.iter().tuple_combinations() {
+            let mut rows = Terms::new();
+            for column in program.items[*left].columns.clone() {
+                let latency = |other: usize| {
+                    self.instance.container.latency(program.columns[column].node, program.columns[other].node)
+                };
+                let far = program.items[*right]
+                    .columns
+                    .clone()
+                    .filter(|other| latency(*other).is_none_or(|it| it > most));
+                let terms = far.chain([column]).map(|column| (column, 1)).collect_vec();
+                if terms.len() > 1 {
+                    rows.push((program.add_row(1, terms), -1));
                 }
-                if let Some(weight) = weight(condition) {
-                    program.add_number(1, -weight * listed(*left) * listed(*right), &rows);
-                }
+            }
+            if let Some(weight) = self.weight {
+                program.add_number(1, -weight * left_count * right_count, &rows);
             }
         }
     }
+}
 
-    fn limit_room(&self, program: &mut Program) {
-        if !self.limited {
-            return;
-        }
-        let mut columns: BTreeMap<ContainerId, Vec<usize>> = BTreeMap::new();
-        let on_nodes = |column: &Column| !program.items[column.item].members.is_empty();
-        for (position, column) in program.columns.iter().enumerate().filter(|(_, column)| on_nodes(column)) {
-            columns.entry(column.node).or_default().push(position);
-        }
-        for (node, columns) in columns {
-            let room = self.instance.room(node);
-            let demands =
-                columns.iter().flat_map(|column| &program.items[program.columns[*column].item].demands);
-            let lacking: Vec<usize> = room.lacking(demands).collect();
-            for resource in &lacking {
-                limit(program, &columns, *resource, room.free(*resource));
-            }
-            if !lacking.is_empty() {
-                program.rooms.insert(node, room);
-            }
+fn limit_room(instance: &Instance, program: &mut Program) {
+    let mut by_node: BTreeMap<ContainerId, Vec<usize>> = BTreeMap::new();
+    for column in
+        program.items.iter().filter(|item| !item.members.is_empty()).flat_map(|item| item.columns.clone())
+    {
+        by_node.entry(program.columns[column].node).or_default().push(column);
+    }
+    for (node, columns) in by_node {
+        let room = instance.room(node);
+        let demands = columns.iter().flat_map(|column| &program.items[program.columns[*column].item].demands);
+        for resource in room.lacking(demands).collect_vec() {
+            limit(program, &columns, resource, room.free(resource));
+            program.rooms.insert(node, room.clone());
         }
     }
 }
@@ -328,11 +274,9 @@ fn limit(program: &mut Program, columns: &[usize], resource: usize, free: &Free)
         Free::Amount(amount) => (1, *amount),
         Free::Units(units) => (units.len() as u64, WHOLE),
     };
-    let taken_by = |column: &usize| -> Vec<u64> {
-        let demands = &program.items[program.columns[*column].item].demands;
-        demands.iter().map(|demand| demand[resource]).collect()
-    };
-    let taken: Vec<Vec<u64>> = columns.iter().map(taken_by).collect();
+    let demands = columns.iter().map(|column| &program.items[program.columns[*column].item].demands);
+    let taken =
+        demands.map(|demands| demands.iter().map(|demand| demand[resource]).collect_vec()).collect_vec();
     let all = || taken.iter().flatten().copied();
     // With small numbers, such as slots or whole cores, one row is exact.
     let divisor = all().fold(0, gcd);
@@ -344,134 +288,63 @@ fn limit(program: &mut Program, columns: &[usize], resource: usize, free: &Free)
             whole => u128::from(whole * step),
         };
         let coefficients = taken.iter().map(|taken| taken.iter().map(coefficient).sum::<u128>() as i64);
-        let (row, bound) = (program.rows.len(), (units * step) as i64);
-        if coefficients.clone().sum::<i64>() <= bound {
-            continue;
-        }
-        program.rows.push(Row { bound, equal: false });
-        for (column, coefficient) in
-            columns.iter().zip(coefficients).filter(|(_, coefficient)| *coefficient > 0)
-        {
-            program.columns[*column].rows.push((row, coefficient));
+        let bound = (units * step) as i64;
+        if coefficients.clone().sum::<i64>() > bound {
+            program.add_row(
+                bound,
+                columns.iter().copied().zip(coefficients).filter(|(_, coefficient)| *coefficient > 0),
+            );
         }
     }
 }
-
-/// The most steps in which rows count parts of a unit. Finer ones would lose more where multipliers are rounded.
-const FINEST: u64 = 60;
 
 fn gcd(left: u64, right: u64) -> u64 {
     if right == 0 { left } else { gcd(right, left % right) }
 }
 
-/// The request nodes of each item, and the item of each request node.
-fn items(instance: &Instance) -> (Vec<Vec<RequestId>>, Vec<usize>) {
-    let mut union = UnionFind::<usize>::new(instance.request.len());
-    for (_, condition) in instance.composition_conditions() {
-        if condition.composition == Composition::Same && condition.enforce == Enforce::Hard {
-            for pair in condition.nodes.windows(2) {
-                union.union(pair[0].index(), pair[1].index());
-            }
-        }
-    }
-    gather(&mut union, instance.request.len(), RequestId::at)
-}
-
-/// The sets of a union-find, ordered by their first members, and the set of each member.
-fn gather<T>(union: &mut UnionFind<usize>, count: usize, make: fn(usize) -> T) -> (Vec<Vec<T>>, Vec<usize>) {
-    let mut class_of_root = vec![usize::MAX; count];
-    let (mut classes, mut class_of): (Vec<Vec<T>>, Vec<usize>) = Default::default();
-    for position in 0..count {
-        let root = union.find_mut(position);
-        if class_of_root[root] == usize::MAX {
-            class_of_root[root] = classes.len();
-            classes.push(Vec::new());
-        }
-        classes[class_of_root[root]].push(make(position));
-        class_of.push(class_of_root[root]);
-    }
-    (classes, class_of)
-}
-
-/// What each breach costs, in millionths; `None` if the condition is hard.
-fn weight(condition: &CompositionCondition) -> Option<i64> {
-    match condition.enforce {
-        Enforce::Hard => None,
-        Enforce::Soft(weight) => Some(weight.micros()),
-    }
-}
-
-/// Adds rows by which all items are stitched, or none.
-fn together(program: &mut Program, items: &[usize]) {
-    for pair in items.windows(2) {
-        let of_item =
-            |item: usize, sign| program.items[item].columns.clone().map(move |column| (column, sign));
-        let both: Vec<(usize, i64)> = of_item(pair[0], 1).chain(of_item(pair[1], -1)).collect();
-        program.add_row(Row { bound: 0, equal: true }, &both);
-    }
-}
-
-/// Adds rows by which all items are on nodes with the same value, or none is stitched.
-fn share(program: &mut Program, items: &[usize], attribute: &str, container: &Container) {
-    for pair in items.windows(2) {
-        let mut rows: FxHashMap<&Value, usize> = FxHashMap::default();
-        for (item, sign) in [(pair[0], 1), (pair[1], -1)] {
-            for column in program.items[item].columns.clone() {
-                let Some(value) = container.attribute(program.columns[column].node, attribute) else {
-                    continue;
-                };
-                let row = *rows.entry(value).or_insert_with(|| {
-                    program.rows.push(Row { bound: 0, equal: true });
-                    program.rows.len() - 1
-                });
-                program.columns[column].rows.push((row, sign));
-            }
-        }
-    }
-}
-
 /// Splits a program into independent ones: no row and no room has items of two of them.
 fn split(program: &Program) -> Vec<Program> {
-    let mut union = UnionFind::<usize>::new(program.items.len());
-    let mut first_on_node: FxHashMap<ContainerId, usize> = FxHashMap::default();
-    for column in program.columns.iter().filter(|column| program.rooms.contains_key(&column.node)) {
-        union.union(*first_on_node.entry(column.node).or_insert(column.item), column.item);
-    }
-    let mut first_item: Vec<Option<usize>> = vec![None; program.rows.len()];
-    for column in &program.columns {
-        for (row, _) in &column.rows {
-            match first_item[*row] {
-                None => first_item[*row] = Some(column.item),
-                Some(first) => {
-                    union.union(first, column.item);
-                }
-            }
-        }
-    }
-    let (classes, _) = gather(&mut union, program.items.len(), |item| item);
-    classes.iter().map(|items| extract(program, items)).collect()
+    let in_rooms = program.columns.iter().filter(|column| program.rooms.contains_key(&column.node));
+    let by_room = group(in_rooms.map(|column| (column.node, column.item)));
+    let by_row = group(program.columns.iter().flat_map(|it| it.rows.iter().map(|(row, _)| (*row, it.item))));
+    let sets = join(program.items.len(), by_room.into_iter().chain(by_row));
+    sets.iter().map(|items| extract(program, items)).collect()
 }
 
 /// The program of these items, with their rows.
 fn extract(program: &Program, items: &[usize]) -> Program {
-    let mut own = Program::default();
-    let mut row_of: FxHashMap<usize, usize> = FxHashMap::default();
-    for (position, item) in items.iter().enumerate() {
-        let start = own.columns.len();
-        for column in &program.columns[program.items[*item].columns.clone()] {
-            let mut column = Column { item: position, ..column.clone() };
-            for (row, _) in &mut column.rows {
-                let known = row_of.entry(*row).or_insert_with(|| {
-                    own.rows.push(program.rows[*row]);
-                    own.rows.len() - 1
-                });
-                *row = *known;
-            }
-            own.columns.push(column);
-        }
-        own.items.push(Item { columns: start..own.columns.len(), ..program.items[*item].clone() });
+    let (mut own, mut row_of) = (Program::default(), FxHashMap::default());
+    for Item { members, demands, columns } in items.iter().map(|item| program.items[*item].clone()) {
+        own.add_item(members, demands, program.columns[columns].to_vec());
     }
-    let nodes = own.columns.iter().map(|column| column.node);
-    own.rooms = nodes.filter_map(|node| Some((node, program.rooms.get(&node)?.clone()))).collect();
+    for (row, _) in own.columns.iter_mut().flat_map(|column| &mut column.rows) {
+        let renumbered = row_of.entry(*row).or_insert_with(|| {
+            own.rows.push(program.rows[*row]);
+            own.rows.len() - 1
+        });
+        *row = *renumbered;
+    }
+    own.rooms =
+        own.columns.iter().filter_map(|it| Some((it.node, program.rooms.get(&it.node)?.clone()))).collect();
     own
+}
+
+/// Groups values by their keys, in the order in which the keys first appear.
+fn group<K: Hash + Eq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<Vec<V>> {
+    let (mut positions, mut groups) = (FxHashMap::default(), Vec::new());
+    for (key, value) in pairs {
+        let position = *positions.entry(key).or_insert(groups.len());
+        groups.resize_with(positions.len(), Vec::new);
+        groups[position].push(value);
+    }
+    groups
+}
+
+/// Divides the numbers below `count` into the smallest sets that keep each of some lists together, ordered by their first members.
+fn join(count: usize, lists: impl Iterator<Item: IntoIterator<Item = usize>>) -> Vec<Vec<usize>> {
+    let mut union = UnionFind::new(count);
+    for (one, next) in lists.flat_map(|list| list.into_iter().tuple_windows()) {
+        union.union(one, next);
+    }
+    group((0..count).map(|member| (union.find_mut(member), member)))
 }

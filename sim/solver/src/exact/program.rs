@@ -63,30 +63,40 @@ pub type Choice = Vec<Option<usize>>;
 const NOWHERE: ContainerId = ContainerId(u32::MAX);
 
 impl Program {
-    /// Adds a row with these coefficients of columns, and returns its position.
-    pub fn add_row(&mut self, row: Row, coefficients: &[(usize, i64)]) -> usize {
-        let position = self.rows.len();
-        self.rows.push(row);
+    /// Adds a row in which these coefficients of columns add up to at most `bound`, and returns its position.
+    pub fn add_row(&mut self, bound: i64, coefficients: impl IntoIterator<Item = (usize, i64)>) -> usize {
         for (column, coefficient) in coefficients {
-            self.columns[*column].rows.push((position, *coefficient));
+            self.columns[column].rows.push((self.rows.len(), coefficient));
         }
-        position
+        self.rows.push(Row { bound, equal: false });
+        self.rows.len() - 1
+    }
+
+    /// Adds a row in which these coefficients of columns add up to exactly `bound`.
+    pub fn add_equation(&mut self, bound: i64, coefficients: impl IntoIterator<Item = (usize, i64)>) {
+        let row = self.add_row(bound, coefficients);
+        self.rows[row].equal = true;
+    }
+
+    /// Adds an item with its columns, and sets their item.
+    pub fn add_item(
+        &mut self,
+        members: Vec<RequestId>,
+        demands: Vec<Demand>,
+        columns: impl IntoIterator<Item = Column>,
+    ) {
+        let (item, start) = (self.items.len(), self.columns.len());
+        self.columns.extend(columns.into_iter().map(|column| Column { item, ..column }));
+        self.items.push(Item { members, demands, columns: start..self.columns.len() });
     }
 
     /// Adds a number from 0 to `most`, worth `credits` for each 1, with its coefficients in rows.
     pub fn add_number(&mut self, most: i64, credits: i64, coefficients: &[(usize, i64)]) {
-        let (item, start) = (self.items.len(), self.columns.len());
-        self.columns.extend((1..=most).map(|number| Column {
-            item,
-            node: NOWHERE,
-            credits: credits * number,
-            rows: coefficients.iter().map(|(row, coefficient)| (*row, coefficient * number)).collect(),
-        }));
-        self.items.push(Item {
-            members: Vec::new(),
-            demands: Vec::new(),
-            columns: start..self.columns.len(),
+        let columns = (1..=most).map(|number| {
+            let rows = coefficients.iter().map(|(row, coefficient)| (*row, coefficient * number)).collect();
+            Column { item: 0, node: NOWHERE, credits: credits * number, rows }
         });
+        self.add_item(Vec::new(), Vec::new(), columns);
     }
 
     /// Lets a row of a soft condition be broken up to `most` times, for `weight` each. Hard conditions have none.
@@ -99,29 +109,18 @@ impl Program {
     /// Whether a choice meets every row, and container nodes have room for it.
     pub fn admits(&self, choice: &[Option<usize>]) -> bool {
         let mut sums = vec![0_i64; self.rows.len()];
-        for column in choice.iter().flatten() {
-            for (row, coefficient) in &self.columns[*column].rows {
-                sums[*row] += coefficient;
-            }
-        }
-        let keeps = |(row, sum): (&Row, &i64)| if row.equal { *sum == row.bound } else { *sum <= row.bound };
-        self.rows.iter().zip(&sums).all(keeps) && (self.rooms.is_empty() || self.has_room(choice))
-    }
-
-    fn has_room(&self, choice: &[Option<usize>]) -> bool {
         let mut taken: BTreeMap<ContainerId, Vec<&Demand>> = BTreeMap::new();
         for column in choice.iter().flatten().map(|column| &self.columns[*column]) {
-            taken.entry(column.node).or_default().extend(&self.items[column.item].demands);
+            column.rows.iter().for_each(|(row, coefficient)| sums[*row] += coefficient);
+            if self.rooms.contains_key(&column.node) {
+                taken.entry(column.node).or_default().extend(&self.items[column.item].demands);
+            }
         }
-        let fits = |(node, taken): (&ContainerId, &Vec<&Demand>)| {
-            self.rooms.get(node).is_none_or(|room| room.holds(taken.iter().copied()))
-        };
-        taken.iter().all(fits)
-    }
-
-    /// The value of a choice, given the value of each column.
-    pub fn value(&self, choice: &[Option<usize>], objective: &[i64]) -> i64 {
-        choice.iter().flatten().map(|column| objective[*column]).sum()
+        self.rows
+            .iter()
+            .zip(sums)
+            .all(|(row, sum)| if row.equal { sum == row.bound } else { sum <= row.bound })
+            && taken.iter().all(|(node, taken)| self.rooms[node].holds(taken.iter().copied()))
     }
 
     /// The number of request nodes of each column.
@@ -142,12 +141,7 @@ impl Program {
     /// This program with one more row: exactly `count` request nodes are stitched.
     pub fn with_count(&self, count: i64) -> Self {
         let mut program = self.clone();
-        let row = program.rows.len();
-        program.rows.push(Row { bound: count, equal: true });
-        for column in &mut program.columns {
-            let count = self.items[column.item].members.len() as i64;
-            column.rows.extend((count > 0).then_some((row, count)));
-        }
+        program.add_equation(count, self.counts().into_iter().enumerate().filter(|(_, count)| *count > 0));
         program
     }
 
@@ -164,11 +158,7 @@ impl Program {
     pub fn choice_of(&self, stitching: &Stitching) -> Option<Choice> {
         let choose = |item: &Item| match item.members.first().and_then(|first| stitching.get(*first)) {
             None => Some(None),
-            Some(node) => {
-                let columns = &self.columns[item.columns.clone()];
-                let position = columns.binary_search_by_key(&node, |column| column.node).ok()?;
-                Some(Some(item.columns.start + position))
-            }
+            Some(node) => item.columns.clone().find(|column| self.columns[*column].node == node).map(Some),
         };
         let choice: Option<Choice> = self.items.iter().map(choose).collect();
         choice.filter(|choice| self.admits(choice))

@@ -14,15 +14,21 @@
 //!
 //! The floating-point program starts with few columns, and gets only those that can improve the bound. So it stays small.
 
+use std::cmp::Reverse;
+
+use itertools::Itertools;
 use microlp::{ComparisonOp, OptimizationDirection, Problem, Variable};
 
-use super::program::Program;
+use super::program::{Program, Row};
 
 /// Multipliers are multiples of 1/840 of the objective's unit, so that halves to eighths are exact.
 const UNIT: i128 = 840;
 
 /// The most rounds in which columns are added. More could only improve a bound that is already valid.
 const MOST_ROUNDS: usize = 200;
+
+/// The most columns of an item that are added in one round.
+const ADDED_AT_ONCE: usize = 3;
 
 /// A program with some choices removed.
 #[derive(Clone, Debug)]
@@ -38,12 +44,32 @@ impl Subproblem {
     pub fn everything(program: &Program) -> Self {
         Self { open: vec![true; program.columns.len()], may_rest: vec![true; program.items.len()] }
     }
+
+    /// The columns that an item may take.
+    pub fn columns(&self, program: &Program, item: usize) -> impl Iterator<Item = usize> {
+        program.items[item].columns.clone().filter(|column| self.open[*column])
+    }
+
+    /// Whether a choice of open columns leaves out only items that may be left out.
+    pub fn allows(&self, choice: &[Option<usize>]) -> bool {
+        choice.iter().zip(&self.may_rest).all(|(taken, may_rest)| taken.is_some() || *may_rest)
+    }
+
+    /// The subproblem in which an item takes one of these ascending columns, or is left out if there are none.
+    pub fn with_only(&self, program: &Program, item: usize, columns: &[usize]) -> Self {
+        let mut only = self.clone();
+        self.columns(program, item)
+            .for_each(|column| only.open[column] = columns.binary_search(&column).is_ok());
+        only.may_rest[item] = columns.is_empty();
+        only
+    }
 }
 
 /// A program with an objective, and the columns of its floating-point program.
 pub struct Relaxation<'a> {
-    program: &'a Program,
-    objective: &'a [i64],
+    pub program: &'a Program,
+    /// The value of each column.
+    objective: Vec<i64>,
     /// The largest absolute value in the objective, at least 1. The floating-point program uses it as its unit.
     scale: f64,
     /// For each column, whether it is in the floating-point program.
@@ -52,7 +78,7 @@ pub struct Relaxation<'a> {
 
 /// An upper bound with the multipliers that prove it.
 #[derive(Clone, Debug)]
-pub struct Bound {
+pub struct DualBound {
     /// No choice of the subproblem is worth more; `None` if it has no choice.
     pub value: Option<i64>,
     /// The multiplier of each row, in 1/840 of the objective's unit.
@@ -65,138 +91,113 @@ pub struct Bound {
 
 impl<'a> Relaxation<'a> {
     /// The relaxation of a program. `objective` is the value of each column.
-    pub fn new(program: &'a Program, objective: &'a [i64]) -> Self {
+    pub fn new(program: &'a Program, objective: Vec<i64>) -> Self {
         let scale = objective.iter().map(|value| value.unsigned_abs()).max().unwrap_or(0).max(1) as f64;
-        Self { program, objective, scale, pool: vec![false; objective.len()] }
+        Self { program, pool: vec![false; objective.len()], objective, scale }
     }
 
-    /// The program.
-    pub fn program(&self) -> &'a Program {
-        self.program
-    }
-
-    /// The value of each column.
-    pub fn objective(&self) -> &'a [i64] {
-        self.objective
+    /// The value of a choice.
+    pub fn value(&self, choice: &[Option<usize>]) -> i64 {
+        choice.iter().flatten().map(|column| self.objective[*column]).sum()
     }
 
     /// An upper bound for a subproblem. Stops improving it when it is at most `enough`.
-    pub fn bound(&mut self, subproblem: &Subproblem, enough: i64) -> Bound {
-        let mut best = self.evaluate(subproblem, vec![0; self.program.rows.len()]);
+    pub fn bound(&mut self, subproblem: &Subproblem, enough: i64) -> DualBound {
+        let program = self.program;
+        let mut best = self.evaluate(subproblem, vec![0; program.rows.len()]);
         for _ in 0..MOST_ROUNDS {
             if best.value.is_none_or(|value| value <= enough) {
                 break;
             }
-            self.enter_best(subproblem);
-            let Some((multipliers, shares)) = self.suggest_multipliers(subproblem) else { break };
-            let bound = self.evaluate(subproblem, multipliers);
-            let entered = self.enter_violating(subproblem, &bound, &shares);
-            if bound.total < best.total {
-                best = bound;
+            for item in 0..program.items.len() {
+                let first_best =
+                    subproblem.columns(program, item).min_by_key(|column| Reverse(self.objective[*column]));
+                first_best.into_iter().for_each(|column| self.pool[column] = true);
             }
-            if !entered {
+            let Some((multipliers, assumed)) = self.suggest_multipliers(subproblem) else { break };
+            // The best columns of each item that add more than the floating-point program assumed.
+            let missing = assumed.iter().enumerate().flat_map(|(item, assumed)| {
+                let outside = subproblem.columns(program, item).filter(|column| !self.pool[*column]);
+                let adding = outside.map(|column| (Reverse(self.reduced(column, &multipliers)), column));
+                adding.filter(|(adds, _)| adds.0 > *assumed).k_smallest(ADDED_AT_ONCE)
+            });
+            let missing = missing.collect_vec();
+            missing.iter().for_each(|(_, column)| self.pool[*column] = true);
+            best = std::cmp::min_by_key(best, self.evaluate(subproblem, multipliers), |bound| bound.total);
+            if missing.is_empty() {
                 break;
             }
         }
         best
     }
 
-    /// An upper bound for all choices with this column.
-    pub fn bound_with(&self, bound: &Bound, column: usize) -> i64 {
-        let item = self.program.columns[column].item;
-        whole(bound.total - bound.most[item] + self.reduced(column, &bound.multipliers))
+    /// For each column, whether a choice of the subproblem with it may reach a value.
+    pub fn columns_that_reach(&mut self, subproblem: &Subproblem, value: i64) -> Vec<bool> {
+        let DualBound { total, most, multipliers, .. } = self.bound(subproblem, value);
+        let columns = self.program.columns.iter().enumerate();
+        columns
+            .map(|(at, column)| whole(total - most[column.item] + self.reduced(at, &multipliers)) >= value)
+            .collect()
     }
 
-    /// The optimum of the relaxation: each column of the pool with its share from 0 to 1.
-    pub fn fractional(&self, subproblem: &Subproblem) -> Option<Vec<(usize, f64)>> {
-        let columns: Vec<usize> = self.pooled(subproblem).collect();
+    /// The optimum of the relaxation over the pool: for each column, its share from 0 to 1.
+    pub fn fractional(&self, subproblem: &Subproblem) -> Option<Vec<f64>> {
         let mut problem = Problem::new(OptimizationDirection::Maximize);
-        let variables: Vec<Variable> = columns
-            .iter()
-            .map(|column| problem.add_var(self.objective[*column] as f64 / self.scale, (0.0, 1.0)))
-            .collect();
+        let mut variables = vec![None; self.pool.len()];
         let mut rows: Vec<Vec<(Variable, f64)>> = vec![Vec::new(); self.program.rows.len()];
         let mut items: Vec<Vec<(Variable, f64)>> = vec![Vec::new(); self.program.items.len()];
-        for (column, variable) in columns.iter().zip(&variables) {
-            items[self.program.columns[*column].item].push((*variable, 1.0));
-            for (row, coefficient) in &self.program.columns[*column].rows {
-                rows[*row].push((*variable, *coefficient as f64));
+        for column in self.pooled(subproblem) {
+            let variable = *variables[column]
+                .insert(problem.add_var(self.objective[column] as f64 / self.scale, (0.0, 1.0)));
+            items[self.program.columns[column].item].push((variable, 1.0));
+            for (row, coefficient) in &self.program.columns[column].rows {
+                rows[*row].push((variable, *coefficient as f64));
             }
         }
+        let operator = |equal| if equal { ComparisonOp::Eq } else { ComparisonOp::Le };
         for (terms, may_rest) in items.into_iter().zip(&subproblem.may_rest) {
-            let operator = if *may_rest { ComparisonOp::Le } else { ComparisonOp::Eq };
-            problem.add_constraint(terms, operator, 1.0);
+            problem.add_constraint(terms, operator(!may_rest), 1.0);
         }
         for (terms, row) in rows.into_iter().zip(&self.program.rows) {
-            let operator = if row.equal { ComparisonOp::Eq } else { ComparisonOp::Le };
             if !terms.is_empty() || row.bound != 0 {
-                problem.add_constraint(terms, operator, row.bound as f64);
+                problem.add_constraint(terms, operator(row.equal), row.bound as f64);
             }
         }
         let solution = problem.solve().ok()?.into_solution().ok()?;
         Some(
-            columns.into_iter().zip(variables.iter().map(|variable| solution.var_value(*variable))).collect(),
+            variables.into_iter().map(|variable| variable.map_or(0.0, |it| solution.var_value(it))).collect(),
         )
     }
 
-    fn pooled<'b>(&'b self, subproblem: &'b Subproblem) -> impl Iterator<Item = usize> + 'b {
+    fn pooled(&self, subproblem: &Subproblem) -> impl Iterator<Item = usize> {
         (0..self.pool.len()).filter(|column| self.pool[*column] && subproblem.open[*column])
     }
 
     /// The amount that a column adds to the bound with these multipliers.
     fn reduced(&self, column: usize, multipliers: &[i128]) -> i128 {
-        let rows = &self.program.columns[column].rows;
-        let paid: i128 =
-            rows.iter().map(|(row, coefficient)| multipliers[*row] * i128::from(*coefficient)).sum();
+        let rows = self.program.columns[column].rows.iter();
+        let paid: i128 = rows.map(|(row, coefficient)| multipliers[*row] * i128::from(*coefficient)).sum();
         UNIT * i128::from(self.objective[column]) - paid
     }
 
     /// The upper bound that these multipliers prove.
-    fn evaluate(&self, subproblem: &Subproblem, multipliers: Vec<i128>) -> Bound {
-        let rows = self.program.rows.iter().zip(&multipliers);
-        let mut total: i128 = rows.map(|(row, multiplier)| i128::from(row.bound) * multiplier).sum();
-        let (mut most, mut possible) = (Vec::with_capacity(self.program.items.len()), true);
-        for (item, may_rest) in self.program.items.iter().zip(&subproblem.may_rest) {
-            let open = item.columns.clone().filter(|column| subproblem.open[*column]);
-            let best = open.map(|column| self.reduced(column, &multipliers)).max();
-            let adds = if *may_rest { Some(best.unwrap_or(0).max(0)) } else { best };
-            possible &= adds.is_some();
+    fn evaluate(&self, subproblem: &Subproblem, multipliers: Vec<i128>) -> DualBound {
+        let (mut most, mut is_possible) = (Vec::new(), true);
+        for (item, may_rest) in subproblem.may_rest.iter().enumerate() {
+            let open =
+                subproblem.columns(self.program, item).map(|column| self.reduced(column, &multipliers));
+            let adds = open.chain(may_rest.then_some(0)).max();
+            is_possible &= adds.is_some();
             most.push(adds.unwrap_or(0));
-            total += adds.unwrap_or(0);
         }
-        Bound { value: possible.then(|| whole(total)), multipliers, most, total }
-    }
-
-    /// Adds the best open column of every item to the pool.
-    fn enter_best(&mut self, subproblem: &Subproblem) {
-        for item in &self.program.items {
-            let open = item.columns.clone().filter(|column| subproblem.open[*column]);
-            // The first of equal ones; `max_by_key` alone would take the last.
-            if let Some(best) = open.max_by_key(|column| (self.objective[*column], usize::MAX - column)) {
-                self.pool[best] = true;
-            }
-        }
-    }
-
-    /// Adds the best columns of each item to the pool, if they are worth more than the floating-point program assumed. Returns
-    /// whether there were any.
-    fn enter_violating(&mut self, subproblem: &Subproblem, bound: &Bound, shares: &[i128]) -> bool {
-        const EACH: usize = 3;
-        let mut entered = false;
-        for (item, share) in self.program.items.iter().zip(shares) {
-            let outside =
-                item.columns.clone().filter(|column| subproblem.open[*column] && !self.pool[*column]);
-            let mut adding: Vec<(i128, usize)> = outside
-                .map(|column| (self.reduced(column, &bound.multipliers), column))
-                .filter(|(adds, _)| adds > share)
-                .collect();
-            adding.sort_unstable_by_key(|(adds, column)| (std::cmp::Reverse(*adds), *column));
-            for (_, column) in adding.into_iter().take(EACH) {
-                self.pool[column] = true;
-                entered = true;
-            }
-        }
-        entered
+        let rows = self
+            .program
+            .rows
+            .iter()
+            .zip(&multipliers)
+            .map(|(row, multiplier)| i128::from(row.bound) * multiplier);
+        let total = rows.sum::<i128>() + most.iter().sum::<i128>();
+        DualBound { value: is_possible.then(|| whole(total)), multipliers, most, total }
     }
 
     /// Solves the dual of the relaxation over the pool. Returns the multipliers, and the amount that each item adds.
@@ -207,37 +208,32 @@ impl<'a> Relaxation<'a> {
         let most = 100.0 * (self.program.items.len() + 1) as f64;
         let range = |free: bool| if free { (-most, most) } else { (0.0, most) };
         let mut problem = Problem::new(OptimizationDirection::Minimize);
-        let shares: Vec<Variable> =
-            subproblem.may_rest.iter().map(|may_rest| problem.add_var(1.0, range(!may_rest))).collect();
-        let mut touched = vec![false; self.program.rows.len()];
-        for column in self.pooled(subproblem) {
-            for (row, _) in &self.program.columns[column].rows {
-                touched[*row] = true;
-            }
-        }
-        let variable = |(row, touched): (&super::program::Row, &bool)| {
-            (*touched || (row.equal && row.bound != 0))
-                .then(|| problem.add_var(row.bound as f64, range(row.equal)))
-        };
-        let rows: Vec<Option<Variable>> = self.program.rows.iter().zip(&touched).map(variable).collect();
-        for column in self.pooled(subproblem) {
-            let entry = &self.program.columns[column];
-            let mut terms = vec![(shares[entry.item], 1.0)];
-            for (row, coefficient) in &entry.rows {
-                terms.extend(rows[*row].map(|variable| (variable, *coefficient as f64)));
-            }
-            problem.add_constraint(terms, ComparisonOp::Ge, self.objective[column] as f64 / self.scale);
+        let items =
+            subproblem.may_rest.iter().map(|may_rest| problem.add_var(1.0, range(!may_rest))).collect_vec();
+        let mut is_needed = self.program.rows.iter().map(|row| row.equal && row.bound != 0).collect_vec();
+        let touched = self.pooled(subproblem).flat_map(|column| &self.program.columns[column].rows);
+        touched.for_each(|(row, _)| is_needed[*row] = true);
+        let rows = self.program.rows.iter().zip(is_needed);
+        let rows = rows
+            .map(|(row, is_needed)| is_needed.then(|| problem.add_var(row.bound as f64, range(row.equal))));
+        let rows = rows.collect_vec();
+        for position in self.pooled(subproblem) {
+            let column = &self.program.columns[position];
+            let mut terms = vec![(items[column.item], 1.0)];
+            terms.extend(
+                column.rows.iter().filter_map(|(row, coefficient)| Some((rows[*row]?, *coefficient as f64))),
+            );
+            problem.add_constraint(terms, ComparisonOp::Ge, self.objective[position] as f64 / self.scale);
         }
         let solution = problem.solve().ok()?.into_solution().ok()?;
-        let value =
-            |variable: Variable| (solution.var_value(variable) * self.scale * UNIT as f64).round() as i128;
-        let multiplier = |(row, variable): (&super::program::Row, &Option<Variable>)| match variable {
-            None => 0,
-            Some(variable) if row.equal => value(*variable),
-            Some(variable) => value(*variable).max(0),
+        let value = |variable| (solution.var_value(variable) * self.scale * UNIT as f64).round() as i128;
+        let multiplier = |(row, variable): (&Row, Option<Variable>)| {
+            variable.map(value).filter(|multiplier| row.equal || *multiplier > 0).unwrap_or(0)
         };
-        let multipliers = self.program.rows.iter().zip(&rows).map(multiplier).collect();
-        Some((multipliers, shares.iter().map(|variable| value(*variable)).collect()))
+        Some((
+            self.program.rows.iter().zip(rows).map(multiplier).collect(),
+            items.into_iter().map(value).collect(),
+        ))
     }
 }
 

@@ -5,14 +5,14 @@ use huddle_problem::model::{
 
 use super::*;
 use crate::exhaustive;
-use crate::instances::{Mix, random};
+use huddle_samples::instances::{Mix, random};
 
 /// Compares the exact solution of every part with brute force.
 fn check(seed: u64, mix: &Mix) {
     let instance = random(seed, mix);
     let (solved, best) = (solve(&instance, Limits::NONE), exhaustive::best(&instance));
     assert_eq!(solved.headline, best.headline, "seed {seed}");
-    for (part, (stitching, welfare)) in solved.parts.iter().zip(&best.parts) {
+    for (part, SolvedPart { stitching, welfare, .. }) in solved.parts.iter().zip(&best.parts) {
         assert_eq!(part.status, Status::Optimal { lowest: true }, "seed {seed}");
         assert_eq!((&part.stitching, part.welfare), (stitching, *welfare), "seed {seed}");
     }

@@ -1,5 +1,5 @@
 use super::*;
-use crate::instances::{Mix, feasible, random};
+use huddle_samples::instances::{Mix, feasible, random};
 
 /// The best stitching to these container nodes, by the model and without any shortcut.
 fn naive(instance: &Instance, nodes: &[ContainerId]) -> (Stitching, Credits) {
@@ -30,7 +30,7 @@ fn the_best_stitching_has_the_lowest_rank_of_all_valid_ones() {
         let instance = random(seed, if seed % 2 == 0 { &small } else { &further });
         let best = best(&instance);
         for (nodes, found) in instance.container.parts().iter().zip(&best.parts) {
-            assert_eq!(*found, naive(&instance, nodes), "seed {seed}");
+            assert_eq!((found.stitching.clone(), found.welfare), naive(&instance, nodes), "seed {seed}");
         }
     }
 }
@@ -74,7 +74,7 @@ fn it_judges_compositions_as_the_model_does() {
 fn the_best_stitching_is_valid_and_has_the_right_welfare() {
     for seed in 0..500 {
         let instance = random(seed, &Mix::everything());
-        for (stitching, welfare) in best(&instance).parts {
+        for SolvedPart { stitching, welfare, .. } in best(&instance).parts {
             assert!(instance.is_valid(&stitching), "seed {seed}: {:?}", instance.violations(&stitching));
             assert_eq!(instance.welfare(&stitching), welfare, "seed {seed}");
         }
@@ -85,14 +85,24 @@ fn the_best_stitching_is_valid_and_has_the_right_welfare() {
 fn a_part_with_too_many_candidates_is_not_solved() {
     let instance = feasible(3, &Mix::small());
     let candidates =
-        u64::try_from(Search::new(&instance, &instance.container.parts()[0]).candidates()).unwrap();
+        u64::try_from(BruteForce::new(&instance, &instance.container.parts()[0]).stitchings()).unwrap();
     assert_eq!(best_of_part(&instance, 0, candidates - 1), None);
-    assert_eq!(best_of_part(&instance, 0, candidates), Some(best(&instance).parts[0].clone()));
+    let best = best(&instance).parts.remove(0);
+    assert_eq!(best_of_part(&instance, 0, candidates), Some((best.stitching, best.welfare)));
 }
 
 #[test]
 fn the_headline_is_the_best_part_or_the_lowest_of_equal_ones() {
     let empty = (Stitching::empty(2), Credits::ZERO);
+    let headline = |parts: &[(Stitching, Credits)]| {
+        let part = |(stitching, welfare)| SolvedPart {
+            stitching,
+            welfare,
+            status: Status::Valid,
+            violations: Vec::new(),
+        };
+        Solved::new(parts.iter().cloned().map(part).collect(), 0).headline
+    };
     let entries = |node| vec![Some(ContainerId(node)), None];
     let one = |node, credits| (Stitching::from(entries(node)), Credits::from_micros(credits));
     assert_eq!(headline(&[empty.clone(), one(1, 5), one(3, 7), one(2, 7)]), 3);
@@ -111,7 +121,7 @@ fn the_list_has_every_complete_stitching_of_fitting_types_once() {
     for seed in 0..300 {
         let instance = random(seed, &small);
         let listed: Vec<Candidate> = candidates(&instance).collect();
-        assert_eq!(listed.len() as u128, candidates(&instance).count_all(), "seed {seed}");
+        assert_eq!(listed.len() as u128, count_candidates(&instance), "seed {seed}");
         let distinct: std::collections::BTreeSet<&Stitching> =
             listed.iter().map(|candidate| &candidate.stitching).collect();
         assert_eq!(distinct.len(), listed.len(), "seed {seed}");

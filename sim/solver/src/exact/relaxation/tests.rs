@@ -2,7 +2,7 @@ use huddle_problem::random::{Purpose, draw};
 
 use super::super::compile::compile;
 use super::*;
-use crate::instances::{Mix, random};
+use huddle_samples::instances::{Mix, random};
 
 /// The value of the best choice, by trying all.
 fn most(program: &Program, objective: &[i64]) -> i64 {
@@ -21,7 +21,10 @@ fn most(program: &Program, objective: &[i64]) -> i64 {
         choices.extend(taken);
     }
     let admitted = choices.iter().filter(|choice| program.admits(choice));
-    admitted.map(|choice| program.value(choice, objective)).max().expect("nothing is a choice")
+    admitted
+        .map(|choice| choice.iter().flatten().map(|column| objective[*column]).sum::<i64>())
+        .max()
+        .expect("nothing is a choice")
 }
 
 #[test]
@@ -32,7 +35,7 @@ fn no_multipliers_give_a_bound_below_the_best_choice() {
         let instance = random(seed, &small);
         for program in compile(&instance, &instance.container.parts()[0]) {
             let credits = program.credits();
-            let mut relaxation = Relaxation::new(&program, &credits);
+            let mut relaxation = Relaxation::new(&program, credits.clone());
             let everything = Subproblem {
                 open: vec![true; program.columns.len()],
                 may_rest: vec![true; program.items.len()],

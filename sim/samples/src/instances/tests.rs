@@ -1,4 +1,4 @@
-use huddle_problem::model::Composition;
+use huddle_problem::model::{Composition, RequestId};
 
 use super::*;
 

@@ -4,11 +4,11 @@ use huddle_problem::model::{
     AttributeCondition, Composition, CompositionCondition, Condition, Credits, Enforce, Ordering, Places,
     RequestId, TYPE_ATTRIBUTE, Test, Value,
 };
+use huddle_solver::instances::{GROUPINGS, RANK, members, type_pattern};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
-use regex::Regex;
 
-use super::{GROUPINGS, Mix, RANK, type_name};
+use super::Mix;
 
 /// Random conditions for this many request nodes and container types, in random order.
 pub(super) fn conditions(source: &mut ChaCha8Rng, mix: &Mix, requests: u32, types: u32) -> Vec<Condition> {
@@ -52,13 +52,6 @@ fn comparison(source: &mut ChaCha8Rng) -> Test {
 
 fn small(source: &mut ChaCha8Rng) -> Value {
     Value::Integer(i64::from(source.random_range(0..3_u32)))
-}
-
-/// A pattern that matches one or two types.
-pub fn type_pattern(source: &mut ChaCha8Rng, types: u32) -> Regex {
-    let kinds = [type_name(source.random_range(0..types)), type_name(source.random_range(0..types))];
-    let pattern = format!("^({}|{})$", kinds[0], kinds[1]);
-    Regex::new(&pattern).expect("type names are letters")
 }
 
 fn composition_condition(source: &mut ChaCha8Rng, mix: &Mix, requests: u32) -> CompositionCondition {
@@ -114,15 +107,4 @@ pub(super) fn further(source: &mut ChaCha8Rng, count: u32, requests: u32) -> Vec
         Condition::Composition(CompositionCondition { nodes, composition, enforce })
     };
     (0..count).map(|_| one(source)).collect()
-}
-
-/// From two to `most` different request nodes in random order.
-pub fn members(source: &mut ChaCha8Rng, requests: u32, most: u32) -> Vec<RequestId> {
-    let count = source.random_range(2..=most);
-    let mut members: Vec<RequestId> = (0..requests).map(RequestId).collect();
-    for position in 0..count {
-        members.swap(position as usize, source.random_range(position..requests) as usize);
-    }
-    members.truncate(count as usize);
-    members
 }
