@@ -139,7 +139,7 @@ fn main() -> Result<(), Box<dyn Error>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use huddle_sim::instances::{self, Mix};
+    use huddle_samples::instances::{self, Mix};
     use huddle_sim::outcome::Verdict;
     use huddle_sim::plan::Plan;
     use huddle_sim::solver::{Limits, exact};

@@ -10,16 +10,16 @@
 //!
 //! ```
 //! use huddle_sim::Registry;
-//! use huddle_sim::instances::{self, Mix};
 //! use huddle_sim::outcome::Verdict;
-//! use huddle_sim::plan::Plan;
 //! use huddle_sim::runtime::Control;
+//! use huddle_sim::scenario::{Overrides, load};
 //!
-//! let plan = Plan::new("first", instances::feasible(7, &Mix::small()));
-//! let outcome = Registry::default().run(&plan, 42, None, &Control::default())?;
+//! let registry = Registry::default();
+//! let plan = load("../scenarios/triangle.yaml".as_ref(), &Overrides::default(), &registry.specs())?;
+//! let outcome = registry.run(&plan, 42, None, &Control::default())?;
 //! assert_eq!(outcome.verdict, Verdict::Converged);
 //! assert!(outcome.stitching().is_complete());
-//! # Ok::<(), std::io::Error>(())
+//! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 #![forbid(unsafe_code)]
 
@@ -39,4 +39,3 @@ pub use huddle_runtime as runtime;
 pub use huddle_runtime::Registry;
 pub use huddle_scenario as scenario;
 pub use huddle_solver as solver;
-pub use huddle_solver::instances;

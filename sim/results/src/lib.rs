@@ -11,7 +11,7 @@
 //! use huddle_problem::plan::Plan;
 //! use huddle_record::Measured;
 //! use huddle_runtime::{Control, Registry};
-//! use huddle_solver::instances::{self, Mix};
+//! use huddle_samples::instances::{self, Mix};
 //!
 //! let plan = Plan::new("first", instances::feasible(7, &Mix::small()));
 //! let outcome = Registry::default().run(&plan, 42, None, &Control::default())?;

@@ -7,7 +7,7 @@ mod termination;
 
 use std::collections::BTreeSet;
 
-use huddle_sim::instances::{self, Mix};
+use huddle_samples::instances::{self, Mix};
 use huddle_sim::model::{ContainerId, Credits, Instance, RequestId, Stitching};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Auction, Distribution, Latency, Limits, MILLISECOND, Plan, SECOND, Start};

@@ -4,8 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use huddle_samples::instances::{self, Mix};
 use huddle_sim::event::{Event, EventKind, Observer};
-use huddle_sim::instances::{self, Mix};
 use huddle_sim::model::{ContainerId, Instance, Stitching, Value};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::faults::{Fault, FaultEvent};

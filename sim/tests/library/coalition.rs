@@ -6,14 +6,14 @@
 
 use std::sync::Arc;
 
+use huddle_samples::instances::{self, CompositionWeights, Mix};
 use huddle_sim::agent::strategy::Coalition;
-use huddle_sim::agent::strategy::coalition::{Bid, Retained};
-use huddle_sim::instances::{self, CompositionWeights, Mix};
+use huddle_sim::agent::strategy::coalition::{BidId, Retained};
 use huddle_sim::model::{Composition, ContainerId, Instance, Ordering, RequestId, Value};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Auction, Bidding, MILLISECOND, Nanos, Plan, Start};
 use huddle_sim::runtime::{Control, virtual_time};
-use huddle_sim::solver::{Limits, Status, exact, exhaustive};
+use huddle_sim::solver::{Limits, SolvedPart, Status, exact, exhaustive};
 
 use crate::support::sketch::{Sketch, nshare, over, share, soft};
 use crate::support::{from_environment, varied_latency};
@@ -59,7 +59,7 @@ fn check(seed: u64, instance: &Instance, orders: u64) {
         let outcome = run(&plan(instance.clone(), order), order, &case);
         assert_eq!(outcome.verdict, Verdict::Converged, "{case}");
         assert_eq!(outcome.stitching(), best.stitching(), "{case}: stitching");
-        for (part, (stitching, welfare)) in outcome.request().parts.iter().zip(&best.parts) {
+        for (part, SolvedPart { stitching, welfare, .. }) in outcome.request().parts.iter().zip(&best.parts) {
             assert_eq!(
                 (&part.stitching, part.welfare),
                 (stitching, *welfare),
@@ -81,7 +81,9 @@ fn further_conditions_lead_to_an_optimum_whatever_the_order_of_messages() {
             let case = format!("seed {seed}, order {order}");
             let outcome = run(&plan(instance.clone(), order), order, &case);
             assert_eq!(outcome.verdict, Verdict::Converged, "{case}");
-            for (part, (stitching, welfare)) in outcome.request().parts.iter().zip(&best.parts) {
+            for (part, SolvedPart { stitching, welfare, .. }) in
+                outcome.request().parts.iter().zip(&best.parts)
+            {
                 assert!(
                     instance.is_valid(&part.stitching),
                     "{case}: {:?}",
@@ -145,10 +147,10 @@ fn selecting_from_two_selections_gives_the_selection_from_all_their_bids() {
 /// Checks that selecting from the selections of two halves gives the selection from all bids.
 fn check_join(seed: u64, instance: Instance) {
     let strategy = Coalition::new(&Arc::new(instance), &Bidding::default());
-    let select = |bids: Vec<Bid>| Retained::select(strategy.problem(), bids).bids(strategy.problem());
+    let select = |bids: Vec<BidId>| Retained::select(strategy.problem(), bids).ids().to_vec();
     let nodes: Vec<ContainerId> = strategy.problem().instance().container.nodes().collect();
-    let bids = |nodes: &[ContainerId]| -> Vec<Bid> {
-        nodes.iter().flat_map(|node| strategy.problem().bids_of(*node)).collect()
+    let bids = |nodes: &[ContainerId]| -> Vec<BidId> {
+        nodes.iter().flat_map(|node| strategy.problem().ids_of(*node)).copied().collect()
     };
     let (left, right) = nodes.split_at(nodes.len() / 2);
     let (left, right) = (select(bids(left)), select(bids(right)));
@@ -182,7 +184,7 @@ fn thirds(seed: u64) -> (Coalition, Vec<Retained>) {
     let problem = strategy.problem();
     let nodes: Vec<ContainerId> = instance.container.nodes().collect();
     let thirds = nodes.chunks(nodes.len().div_ceil(3)).map(|nodes| {
-        let bids: Vec<Bid> = nodes.iter().flat_map(|node| problem.bids_of(*node)).collect();
+        let bids: Vec<BidId> = nodes.iter().flat_map(|node| problem.ids_of(*node)).copied().collect();
         Retained::select(problem, bids)
     });
     let thirds = thirds.collect();
@@ -191,22 +193,20 @@ fn thirds(seed: u64) -> (Coalition, Vec<Retained>) {
 
 #[test]
 fn merging_sets_gives_the_selection_from_all_their_bids() {
-    let mut by_table = 0;
+    let mut with_ceilings = 0;
     for seed in 0..from_environment("HUDDLE_INSTANCES", 600) {
         let (strategy, thirds) = thirds(seed);
         let problem = strategy.problem();
-        by_table += u64::from(problem.table_layout().is_some() && !problem.joint_bundles().is_empty());
-        let all: Vec<Bid> = thirds.iter().flat_map(|set| set.bids(problem)).collect();
+        let all: Vec<BidId> = thirds.iter().flat_map(Retained::ids).copied().collect();
         let sets: Vec<&Retained> = thirds.iter().collect();
-        let merged = Retained::merge(problem, &sets, std::iter::empty()).into_retained(problem);
+        let merged = Retained::merge(problem, &sets, std::iter::empty());
         let selected = Retained::select(problem, all);
         assert_eq!(merged.ids(), selected.ids(), "seed {seed}");
         assert_eq!(merged.fingerprint(), selected.fingerprint(), "seed {seed}");
-        for bundle in 0..problem.bundles().len() {
-            assert_eq!(merged.ceiling(bundle), selected.ceiling(bundle), "seed {seed}");
-        }
+        assert!(merged.ceilings().eq(selected.ceilings()), "seed {seed}");
+        with_ceilings += u64::from(merged.ceilings().next().is_some());
     }
-    assert!(by_table > 30, "only {by_table} problems with a bundle were selected by a table");
+    assert!(with_ceilings > 30, "only {with_ceilings} sets had a ceiling");
 }
 
 #[test]
@@ -216,12 +216,12 @@ fn a_set_admits_exactly_the_bids_that_would_change_it() {
         let problem = strategy.problem();
         for (own, theirs) in [(0, 1), (1, 2), (2, 0)] {
             let (own, theirs) = (&thirds[own], &thirds[theirs]);
-            let changes = |bid: &Bid| {
-                let with_it = [own.bids(problem), vec![*bid]].concat();
+            let changes = |bid: &BidId| {
+                let with_it = [own.ids(), &[*bid]].concat();
                 Retained::select(problem, with_it).ids() != own.ids()
             };
-            let changing: Vec<bool> = theirs.bids(problem).iter().map(changes).collect();
-            let admitted: Vec<bool> = theirs.ids().iter().map(|id| own.admits(problem, *id)).collect();
+            let changing: Vec<bool> = theirs.ids().iter().map(changes).collect();
+            let admitted: Vec<bool> = theirs.ids().iter().map(own.admission(problem)).collect();
             assert_eq!(admitted, changing, "seed {seed}");
             assert_eq!(own.admits_some_of(problem, theirs), changing.contains(&true), "seed {seed}");
         }
@@ -420,7 +420,7 @@ fn run_without_ceilings(plan: &Plan, order: u64, case: &str) -> Outcome {
         for (part, nodes) in container.parts().iter().enumerate() {
             let set = agents[nodes[0].index()].retained();
             let wanted = unlimited.retained_of_part(part);
-            assert_eq!(set.new_bids_in(&wanted).next(), None, "{case}: a bid is missing");
+            assert!(wanted.ids().iter().all(|id| set.ids().contains(id)), "{case}: a bid is missing");
             for node in nodes {
                 let held = agents[node.index()].retained();
                 assert_eq!(held.ids(), set.ids(), "{case}: node {node} at rest");

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
+use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
-use huddle_sim::instances::{self, Mix};
 use huddle_sim::model::{ContainerId, Instance, Stitching};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Plan, expect_exactly};

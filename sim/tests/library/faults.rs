@@ -4,8 +4,8 @@
 //! `HUDDLE_SCHEDULES` sets the number of cases, from `HUDDLE_FIRST_SCHEDULE` on; `just faults 100000` runs many. A
 //! failure names the case.
 
+use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
-use huddle_sim::instances::{self, Mix};
 use huddle_sim::model::{ContainerId, Credits, Stitching};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::faults::{Detector, Fault, FaultEvent};
@@ -43,8 +43,10 @@ fn once_faults_stop_every_remaining_part_finds_its_best_stitching_and_falls_sile
         assert_eq!(outcome.verdict, Verdict::Converged, "{replay}");
         // Dead nodes are parts of their own here.
         let parts = left.container.parts().iter().zip(exhaustive::best(&left).parts);
-        let best: Vec<(Stitching, Credits)> =
-            parts.filter(|(nodes, _)| !dead.contains(&nodes[0])).map(|(_, best)| best).collect();
+        let best: Vec<(Stitching, Credits)> = parts
+            .filter(|(nodes, _)| !dead.contains(&nodes[0]))
+            .map(|(_, best)| (best.stitching, best.welfare))
+            .collect();
         let found: Vec<(Stitching, Credits)> =
             outcome.request().parts.iter().map(|part| (part.stitching.clone(), part.welfare)).collect();
         assert_eq!(found, best, "{replay}");

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::io;
 
+use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
 use huddle_sim::event::{Event, EventKind, Observer};
-use huddle_sim::instances::{self, Mix};
 use huddle_sim::model::{ContainerId, Instance};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::Plan;

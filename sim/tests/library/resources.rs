@@ -4,9 +4,9 @@
 
 use std::sync::Arc;
 
+use huddle_samples::instances::{self, Mix};
 use huddle_sim::agent::strategy::{Cbba, Classic, ClassicSync, Coalition};
 use huddle_sim::agent::{Decision, Footprint, Input, Insight, Speed, Strategy, World};
-use huddle_sim::instances::{self, Mix};
 use huddle_sim::model::{Capacity, ContainerId, Credits, Instance, RequestId, Stitching, Value, WHOLE};
 use huddle_sim::plan::{Limits as RunLimits, MILLISECOND, Nanos, Plan, SECOND};
 use huddle_sim::runtime::{Control, virtual_time};

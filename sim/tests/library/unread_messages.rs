@@ -6,11 +6,11 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use huddle_samples::instances::{self, Mix};
 use huddle_sim::agent::strategy::Coalition;
 use huddle_sim::agent::strategy::coalition::CoalitionAgent;
 use huddle_sim::agent::{Input, Speed, Strategy, Timer, World};
 use huddle_sim::event::EventKind;
-use huddle_sim::instances::{self, Mix};
 use huddle_sim::model::ContainerId;
 use huddle_sim::plan::{Auction, Bidding, MILLISECOND, Nanos, Start};
 use rand::{RngExt, SeedableRng};

@@ -257,7 +257,7 @@ mod tests {
     use super::*;
     use huddle_problem::model::Value;
     use huddle_problem::plan::{Auction, MILLISECOND, SECOND};
-    use huddle_solver::instances::{self, Mix};
+    use huddle_samples::instances::{self, Mix};
 
     fn contenders(text: &str) -> Vec<Contender> {
         Contender::parse_list(text, &Registry::default()).unwrap_or_else(|error| panic!("{error}"))

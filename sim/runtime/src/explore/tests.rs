@@ -7,7 +7,7 @@ use std::iter;
 use huddle_agent::strategy::{Classic, Coalition, Insight};
 use huddle_problem::model::{Composition, CompositionCondition, Condition, Enforce, RequestId};
 use huddle_problem::plan::Plan;
-use huddle_solver::instances::{self, Mix};
+use huddle_samples::instances::{self, Mix};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::burst::carry_out;

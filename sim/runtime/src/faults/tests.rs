@@ -4,7 +4,7 @@ use huddle_problem::model::{ContainerBuilder, ContainerId, Instance, Value};
 use huddle_problem::plan::faults::{Churn, ChurnKind, Fault, FaultEvent};
 use huddle_problem::plan::{Distribution, Plan, SECOND};
 use huddle_problem::workload::{Resource, Workload};
-use huddle_solver::instances::{self, Mix};
+use huddle_samples::instances::{self, Mix};
 
 use super::outages::Outages;
 use super::{FaultTimeline, Step, news};

@@ -15,7 +15,7 @@ use huddle_problem::plan::{
     Auction, Bidding, Distribution, Expectations, Latency, MILLISECOND, Network, Plan, RunSettings, SECOND,
     Start,
 };
-use huddle_solver::instances::{self, Mix};
+use huddle_samples::instances::{self, Mix};
 
 use self::rally::Rally;
 use super::run;

@@ -252,7 +252,7 @@ fn position_of(container: &Container, node: ContainerId, from: ContainerId) -> O
 #[cfg(test)]
 mod tests {
     use super::*;
-    use huddle_solver::instances::{self, Mix};
+    use huddle_samples::instances::{self, Mix};
 
     #[test]
     fn a_schedule_with_unusual_node_names_reads_back() {

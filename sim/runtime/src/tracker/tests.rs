@@ -3,7 +3,7 @@
 use huddle_agent::strategy::Coalition;
 use huddle_problem::model::ContainerBuilder;
 use huddle_problem::plan::Bidding;
-use huddle_solver::instances::{self, Mix};
+use huddle_samples::instances::{self, Mix};
 
 use super::*;
 

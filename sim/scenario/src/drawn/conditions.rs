@@ -4,8 +4,7 @@ use huddle_problem::model::{
     AttributeCondition, Composition, CompositionCondition, Condition, Container, Credits, Enforce, Ordering,
     RequestId, Stitching, TYPE_ATTRIBUTE, Test, Value,
 };
-use huddle_solver::instances::conditions::{members, type_pattern};
-use huddle_solver::instances::{GROUPINGS, RANK};
+use huddle_solver::instances::{GROUPINGS, RANK, members, type_pattern};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 

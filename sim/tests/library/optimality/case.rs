@@ -4,8 +4,8 @@ use std::io::Read;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
-use huddle_sim::instances::{self, Mix};
 use huddle_sim::model::Instance;
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Distribution, Latency, MILLISECOND, Plan};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use huddle_sim::instances::{self, GROUPINGS, Mix, RANK};
+use huddle_samples::instances::{self, Mix};
 use huddle_sim::model::{Container, ContainerId, Instance, Value};
 use huddle_sim::plan::faults::{
     Churn, ChurnKind, Detector, Fault, FaultEvent, LinkImpairment, Reordering, RequestChange,
@@ -11,6 +11,7 @@ use huddle_sim::plan::faults::{
 use huddle_sim::plan::{Auction, Distribution, Latency, MILLISECOND, Nanos, Plan, SECOND, Start};
 use huddle_sim::random::{Purpose, stream};
 use huddle_sim::scenario::generate;
+use huddle_sim::solver::instances::{GROUPINGS, RANK};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 

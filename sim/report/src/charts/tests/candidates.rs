@@ -2,7 +2,7 @@
 
 use huddle_record::GraphRecord;
 use huddle_results::experiment::{About, CandidatesSummary, ProblemSummary, StudySummary};
-use huddle_solver::instances::{self, Mix};
+use huddle_samples::instances::{self, Mix};
 
 use super::{HOSTILE, clash};
 use crate::chart::candidates;

@@ -10,9 +10,9 @@ use huddle_problem::model::{
 };
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Auction, Distribution, Latency, Limits, MILLISECOND, Plan, Start};
+use huddle_samples::instances::{self, Mix};
 use huddle_scenario::attributes::{Overlay, lay};
 use huddle_scenario::generate::{self, Topology, generate};
-use huddle_solver::instances::{self, Mix};
 use proptest::prelude::*;
 
 use super::{Control, Division, Windows, obstacle};
