@@ -2,7 +2,7 @@
 
 use huddle_problem::model::Instance;
 use huddle_record::{ValidatorSummary, ViolationSummary};
-use huddle_solver::exhaustive::{Candidate, candidates};
+use huddle_solver::exhaustive::{Candidate, candidates, count_candidates};
 use indexmap::IndexMap;
 use serde::{Deserialize, Serialize};
 
@@ -56,7 +56,7 @@ impl CandidatesSummary {
     ///
     /// A third of the places goes to candidates that break a condition or fail a validator, more if too few pass.
     pub fn of(instance: &Instance, shown: usize) -> Self {
-        let all = u64::try_from(candidates(instance).count_all()).unwrap_or(u64::MAX);
+        let all = u64::try_from(count_candidates(instance)).unwrap_or(u64::MAX);
         let (mut judged, mut valid, mut passing) = (0, 0, 0);
         // The failing and the passing ones with most welfare, the best first; of equal ones, the earlier first.
         let mut best = [Vec::new(), Vec::new()];
@@ -90,7 +90,7 @@ mod tests {
 
     use super::*;
     use huddle_problem::model::Credits;
-    use huddle_solver::instances::{self, Mix};
+    use huddle_samples::instances::{self, Mix};
 
     /// Whether each candidate passes, judged by the model, and its welfare.
     fn judged(instance: &Instance) -> Vec<(bool, Credits)> {
