@@ -23,14 +23,14 @@ pub struct AnyStrategy(Arc<dyn Object>);
 impl AnyStrategy {
     /// Hides the type of a strategy.
     pub fn new(strategy: impl Insight) -> Self {
-        Self(Arc::new(strategy))
+        Arc::new(strategy).into()
     }
 }
 
 impl<S: Insight> From<Arc<S>> for AnyStrategy {
     /// The same strategy: others can read what it has learned from its agents.
     fn from(strategy: Arc<S>) -> Self {
-        Self(strategy)
+        Self(Arc::new(Erased(strategy)))
     }
 }
 
@@ -45,14 +45,14 @@ impl AnyValue {
     fn get<T: Portable>(&self) -> &T {
         let value: &dyn Any = &*self.0;
         value.downcast_ref().unwrap_or_else(|| {
-            let written: &Written = value.downcast_ref().expect(FOREIGN);
+            let written: &Serialized = value.downcast_ref().expect(FOREIGN);
             let value: &dyn Any = &**written.value.get_or_init(|| written.read::<T>());
             value.downcast_ref().expect(FOREIGN)
         })
     }
 
     fn get_mut<T: Portable>(&mut self) -> &mut T {
-        if let Some(written) = (&*self.0 as &dyn Any).downcast_ref::<Written>() {
+        if let Some(written) = (&*self.0 as &dyn Any).downcast_ref::<Serialized>() {
             self.0 = written.read::<T>();
         }
         let value: &mut dyn Any = &mut *self.0;
@@ -83,7 +83,7 @@ impl Serialize for AnyValue {
 impl<'de> Deserialize<'de> for AnyValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let bytes = Vec::deserialize(deserializer)?;
-        Ok(Self(Box::new(Written { bytes, value: OnceCell::new() })))
+        Ok(Self(Box::new(Serialized { bytes, value: OnceCell::new() })))
     }
 }
 
@@ -103,18 +103,18 @@ impl<T: Portable> Value for T {
 }
 
 /// A value that was written down. It is read when its strategy needs it, since nobody else knows its type.
-struct Written {
+struct Serialized {
     bytes: Vec<u8>,
     value: OnceCell<Box<dyn Value>>,
 }
 
-impl Written {
+impl Serialized {
     fn read<T: Portable>(&self) -> Box<dyn Value> {
         Box::new(postcard::from_bytes::<T>(&self.bytes).expect(FOREIGN))
     }
 }
 
-impl Value for Written {
+impl Value for Serialized {
     fn duplicate(&self) -> AnyValue {
         AnyValue(Box::new(Self { bytes: self.bytes.clone(), value: OnceCell::new() }))
     }
@@ -124,47 +124,22 @@ impl Value for Written {
     }
 }
 
-/// [`Insight`] with the types hidden.
-trait Object: Send + Sync {
-    fn agent(&self, node: ContainerId, incarnation: u16) -> AnyValue;
-    fn step(&self, agent: &mut AnyValue, input: Input<AnyValue>, now: Nanos, world: &mut dyn World<AnyValue>);
-    fn fingerprint(&self, agent: &AnyValue) -> u64;
-    fn snapshot(&self, agent: &AnyValue) -> AnyValue;
-    fn decide(&self, snapshot: &AnyValue) -> Decision;
-    fn wire_bytes(&self, message: &AnyValue) -> u32;
-    fn footprint(&self, agent: &AnyValue) -> Footprint;
-    fn recurrence(&self, agents: &[&AnyValue], messages: &[(ContainerId, usize, &AnyValue)]) -> Option<u64>;
-    fn describe(&self, node: ContainerId, agent: &AnyValue, state: &mut Description) -> bool;
-    fn describe_message(
+/// A strategy whose values have hidden types.
+struct Erased<S>(Arc<S>);
+
+/// Such a strategy, with a step that can be called through a pointer.
+trait Object: Insight<Agent = AnyValue, Message = AnyValue, Snapshot = AnyValue> {
+    fn step_in(
         &self,
-        receiver: (ContainerId, &AnyValue),
-        neighbour: usize,
-        message: &AnyValue,
-        state: &mut Description,
+        agent: &mut AnyValue,
+        input: Input<AnyValue>,
+        now: Nanos,
+        world: &mut dyn World<AnyValue>,
     );
-    fn describe_content(
-        &self,
-        way: (ContainerId, ContainerId),
-        message: &AnyValue,
-        state: &mut Description,
-    ) -> bool;
-    fn is_spent(&self, receiver: &AnyValue, neighbour: usize, message: &AnyValue) -> bool;
-    fn absorb(&self, receiver: &mut AnyValue, neighbour: usize, message: &AnyValue) -> bool;
-    fn notes_assignments(&self) -> bool;
-    fn views_are_local(&self) -> bool;
-    fn topic(&self, message: &AnyValue) -> Topic;
-    fn summarise(&self, message: &AnyValue) -> String;
-    fn notices(&self) -> Vec<String>;
-    fn can_fail(&self) -> bool;
-    fn failure(&self, agent: &AnyValue) -> Option<String>;
 }
 
-impl<S: Insight> Object for S {
-    fn agent(&self, node: ContainerId, incarnation: u16) -> AnyValue {
-        AnyValue::new(Strategy::agent(self, node, incarnation))
-    }
-
-    fn step(
+impl<S: Insight> Object for Erased<S> {
+    fn step_in(
         &self,
         agent: &mut AnyValue,
         input: Input<AnyValue>,
@@ -177,38 +152,61 @@ impl<S: Insight> Object for S {
             Input::Timer(timer) => Input::Timer(timer),
             Input::Disturbed(disturbance) => Input::Disturbed(disturbance),
         };
-        Strategy::step(self, agent.get_mut(), input, now, &mut Outside(world));
+        let mut world: &mut dyn World<S::Message> = &mut Outside(world);
+        self.0.step(agent.get_mut(), input, now, &mut world);
+    }
+}
+
+impl<S: Insight> Strategy for Erased<S> {
+    type Agent = AnyValue;
+    type Message = AnyValue;
+    type Snapshot = AnyValue;
+
+    fn agent(&self, node: ContainerId, incarnation: u16) -> AnyValue {
+        AnyValue::new(self.0.agent(node, incarnation))
+    }
+
+    fn step<W: World<AnyValue>>(
+        &self,
+        agent: &mut AnyValue,
+        input: Input<AnyValue>,
+        now: Nanos,
+        world: &mut W,
+    ) {
+        self.step_in(agent, input, now, world);
     }
 
     fn fingerprint(&self, agent: &AnyValue) -> u64 {
-        Strategy::fingerprint(self, agent.get())
+        self.0.fingerprint(agent.get())
     }
 
     fn snapshot(&self, agent: &AnyValue) -> AnyValue {
-        AnyValue::new(Strategy::snapshot(self, agent.get()))
+        AnyValue::new(self.0.snapshot(agent.get()))
     }
 
     fn decide(&self, snapshot: &AnyValue) -> Decision {
-        Strategy::decide(self, snapshot.get())
+        self.0.decide(snapshot.get())
     }
 
     fn wire_bytes(&self, message: &AnyValue) -> u32 {
-        Strategy::wire_bytes(self, message.get())
+        self.0.wire_bytes(message.get())
     }
 
     fn footprint(&self, agent: &AnyValue) -> Footprint {
-        Strategy::footprint(self, agent.get())
+        self.0.footprint(agent.get())
     }
+}
 
+impl<S: Insight> Insight for Erased<S> {
     fn recurrence(&self, agents: &[&AnyValue], messages: &[(ContainerId, usize, &AnyValue)]) -> Option<u64> {
         let agents: Vec<&S::Agent> = agents.iter().map(|agent| agent.get()).collect();
         let messages: Vec<_> =
             messages.iter().map(|(node, neighbour, message)| (*node, *neighbour, message.get())).collect();
-        Insight::recurrence(self, &agents, &messages)
+        self.0.recurrence(&agents, &messages)
     }
 
     fn describe(&self, node: ContainerId, agent: &AnyValue, state: &mut Description) -> bool {
-        Insight::describe(self, node, agent.get(), state)
+        self.0.describe(node, agent.get(), state)
     }
 
     fn describe_message(
@@ -218,7 +216,7 @@ impl<S: Insight> Object for S {
         message: &AnyValue,
         state: &mut Description,
     ) {
-        Insight::describe_message(self, (node, receiver.get()), neighbour, message.get(), state);
+        self.0.describe_message((node, receiver.get()), neighbour, message.get(), state);
     }
 
     fn describe_content(
@@ -227,43 +225,43 @@ impl<S: Insight> Object for S {
         message: &AnyValue,
         state: &mut Description,
     ) -> bool {
-        Insight::describe_content(self, way, message.get(), state)
+        self.0.describe_content(way, message.get(), state)
     }
 
     fn is_spent(&self, receiver: &AnyValue, neighbour: usize, message: &AnyValue) -> bool {
-        Insight::is_spent(self, receiver.get(), neighbour, message.get())
+        self.0.is_spent(receiver.get(), neighbour, message.get())
     }
 
     fn absorb(&self, receiver: &mut AnyValue, neighbour: usize, message: &AnyValue) -> bool {
-        Insight::absorb(self, receiver.get_mut(), neighbour, message.get())
+        self.0.absorb(receiver.get_mut(), neighbour, message.get())
     }
 
     fn notes_assignments(&self) -> bool {
-        Insight::notes_assignments(self)
+        self.0.notes_assignments()
     }
 
     fn views_are_local(&self) -> bool {
-        Insight::views_are_local(self)
+        self.0.views_are_local()
     }
 
     fn topic(&self, message: &AnyValue) -> Topic {
-        Insight::topic(self, message.get())
+        self.0.topic(message.get())
     }
 
     fn summarise(&self, message: &AnyValue) -> String {
-        Insight::summarise(self, message.get())
+        self.0.summarise(message.get())
     }
 
     fn notices(&self) -> Vec<String> {
-        Insight::notices(self)
+        self.0.notices()
     }
 
     fn can_fail(&self) -> bool {
-        Insight::can_fail(self)
+        self.0.can_fail()
     }
 
     fn failure(&self, agent: &AnyValue) -> Option<String> {
-        Insight::failure(self, agent.get())
+        self.0.failure(agent.get())
     }
 }
 
@@ -277,6 +275,10 @@ impl<M: Portable> World<M> for Outside<'_> {
 
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {
         self.0.wake_after(delay, timer);
+    }
+
+    fn busy_until(&self, neighbour: usize) -> Nanos {
+        self.0.busy_until(neighbour)
     }
 
     fn is_recorded(&self) -> bool {
@@ -304,7 +306,7 @@ impl Strategy for AnyStrategy {
         now: Nanos,
         world: &mut W,
     ) {
-        self.0.step(agent, input, now, world);
+        self.0.step_in(agent, input, now, world);
     }
 
     fn fingerprint(&self, agent: &AnyValue) -> u64 {

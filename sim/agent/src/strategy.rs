@@ -123,6 +123,29 @@ pub trait World<M> {
     fn note(&mut self, what: EventKind);
 }
 
+/// A strategy is compiled again for every type of world. Runtimes all give it this one.
+impl<M> World<M> for &mut dyn World<M> {
+    fn send(&mut self, neighbour: usize, message: M) {
+        (**self).send(neighbour, message);
+    }
+
+    fn wake_after(&mut self, delay: Nanos, timer: Timer) {
+        (**self).wake_after(delay, timer);
+    }
+
+    fn busy_until(&self, neighbour: usize) -> Nanos {
+        (**self).busy_until(neighbour)
+    }
+
+    fn is_recorded(&self) -> bool {
+        (**self).is_recorded()
+    }
+
+    fn note(&mut self, what: EventKind) {
+        (**self).note(what);
+    }
+}
+
 /// What a node decides from its state.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Decision {
@@ -140,9 +163,6 @@ impl Decision {
         Self { stitching, budget_exhausted: false, steps: 0 }
     }
 }
-
-/// Whether the first message makes the second one unnecessary. Both come from the same neighbour, the second one earlier.
-pub type Supersedes<M> = fn(&M, &M) -> bool;
 
 /// The size of an agent's memory.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -184,7 +204,8 @@ pub trait Strategy: Send + Sync + 'static {
         input: Input<Self::Message>,
         now: Nanos,
         world: &mut W,
-    );
+    ) where
+        Self: Sized;
 
     /// Fingerprint of the state that a view is decided from. Equal states have equal fingerprints.
     fn fingerprint(&self, agent: &Self::Agent) -> u64;
@@ -318,12 +339,5 @@ pub trait Speed: Insight {
     fn read_ahead(&self, agent: &Self::Agent, coming: Coming<'_, Self::Message>) -> u64 {
         let _ = (agent, coming);
         0
-    }
-
-    /// How to tell that a message makes an earlier one unnecessary which its receiver has not read yet. The live runtime then
-    /// replaces the earlier message, so that each node has at most one unread message per neighbour. Only correct if an agent
-    /// that never sees the earlier message ends in the same state as one that does.
-    fn superseding(&self) -> Option<Supersedes<Self::Message>> {
-        None
     }
 }

@@ -17,7 +17,7 @@ use timely::dataflow::operators::Input;
 use timely::dataflow::operators::generic::Operator;
 use timely::worker::Worker;
 
-use crate::link::State;
+use crate::link::LinkStatus;
 
 /// The most bytes that travel in one piece. Timely reuses buffers of a megabyte, and larger pieces leave much of them empty.
 const PIECE: usize = 1 << 15;
@@ -42,24 +42,24 @@ pub fn carry(
     builder: TcpBuilder,
     calls: &Receiver<Exchanged>,
     answers: &Sender<Option<Exchanged>>,
-    state: &State,
+    status: &LinkStatus,
 ) {
     // Without a clock, a worker never sleeps.
     let mut worker =
         Worker::new(WorkerConfig::default(), Allocator::Tcp(builder.build()), Some(Instant::now()));
     let (own, count) = (worker.index(), worker.peers());
-    // Others are at most one call ahead: even and odd calls have a sheaf each.
-    let sheaves = Rc::new(RefCell::new([(); 2].map(|()| vec![Vec::new(); count])));
+    // Others are at most one call ahead: even and odd calls have an inbox each.
+    let inboxes = Rc::new(RefCell::new([(); 2].map(|()| vec![Vec::new(); count])));
     let frontier = Rc::new(Cell::new(0));
-    let (filled, passed) = (Rc::clone(&sheaves), Rc::clone(&frontier));
+    let (filled, passed) = (Rc::clone(&inboxes), Rc::clone(&frontier));
     let mut input = worker.dataflow::<u64, _, _>(|scope| {
         let (input, pieces) = scope.new_input::<Vec<Piece>>();
         let to_receiver = Exchange::new(|piece: &Piece| piece.receiver as u64);
         pieces.sink(to_receiver, "receive", move |(arrived, frontier)| {
             arrived.for_each(|call, pieces| {
-                let sheaf = &mut filled.borrow_mut()[parity(*call.stamp().expect_singleton())];
+                let inbox = &mut filled.borrow_mut()[parity(*call.stamp().expect_singleton())];
                 for Piece { sender, bytes, .. } in pieces.drain(..) {
-                    sheaf[sender].extend_from_slice(&bytes);
+                    inbox[sender].extend_from_slice(&bytes);
                 }
             });
             passed.set(frontier.frontier().first().copied().unwrap_or(u64::MAX));
@@ -68,7 +68,7 @@ pub fn carry(
     });
     for mut given in calls {
         let call = *input.time();
-        sheaves.borrow_mut()[parity(call)][own] = std::mem::take(&mut given[own]);
+        inboxes.borrow_mut()[parity(call)][own] = std::mem::take(&mut given[own]);
         for (receiver, bytes) in given.into_iter().enumerate() {
             for piece in bytes.chunks(PIECE) {
                 input.send(Piece { sender: own, receiver, bytes: piece.to_vec() });
@@ -77,12 +77,12 @@ pub fn carry(
         }
         input.advance_to(call + 1);
         while frontier.get() <= call {
-            if state.lost().is_some() {
+            if status.lost().is_some() {
                 return;
             }
             worker.step_or_park(Some(LOOK));
         }
-        let got = std::mem::replace(&mut sheaves.borrow_mut()[parity(call)], vec![Vec::new(); count]);
+        let got = std::mem::replace(&mut inboxes.borrow_mut()[parity(call)], vec![Vec::new(); count]);
         if answers.send(Some(got)).is_err() {
             return;
         }

@@ -28,7 +28,7 @@ use timely::communication::allocator::ProcessBuilder;
 use timely::communication::allocator::zero_copy::initialize::initialize_networking_from_sockets;
 
 use flow::Exchanged;
-use link::{Link, State};
+use link::{Link, LinkStatus};
 use meeting::Sockets;
 
 pub use meeting::{Fact, Meeting};
@@ -46,13 +46,13 @@ const SPARE_BUFFERS: usize = 2;
 pub struct Connection {
     own: usize,
     count: usize,
-    state: Arc<State>,
+    status: Arc<LinkStatus>,
     /// Locked during a call, so that calls of several threads take turns.
-    line: Mutex<Line>,
+    carrier: Mutex<Carrier>,
 }
 
 /// The two ends of the thread that carries bytes.
-struct Line {
+struct Carrier {
     /// `None` once this process has parted.
     calls: Option<Sender<Exchanged>>,
     /// `None` when a process is lost.
@@ -65,9 +65,9 @@ impl Connection {
         let count = sockets.len();
         let (calls, taken) = mpsc::channel();
         let (answer, answers) = mpsc::channel();
-        let state = Arc::new(State::new(own, cancelled, answer.clone()));
+        let status = Arc::new(LinkStatus::new(own, cancelled, answer.clone()));
         let link = |(number, socket): (usize, Option<(TcpStream, String)>)| {
-            socket.map(|(socket, name)| Link::new(socket, number, name, Arc::clone(&state)))
+            socket.map(|(socket, name)| Link::new(socket, number, name, Arc::clone(&status)))
         };
         let links = sockets.into_iter().enumerate().map(link).collect();
         let mut hooks = Hooks::default();
@@ -77,17 +77,17 @@ impl Connection {
         // Its end would wait for threads that read from a lost process.
         std::mem::forget(threads);
         let builder = builders.remove(0);
-        let carrying = Arc::clone(&state);
+        let carrying = Arc::clone(&status);
         thread::Builder::new()
             .name("peers".to_owned())
             .spawn(move || flow::carry(builder, &taken, &answer, &carrying))?;
-        let line = Mutex::new(Line { calls: Some(calls), answers });
-        Ok(Self { own, count, state, line })
+        let carrier = Mutex::new(Carrier { calls: Some(calls), answers });
+        Ok(Self { own, count, status, carrier })
     }
 
     /// The number of the first lost process, and what happened to it. `None` if there is none, or if this process was cancelled before.
     pub fn lost(&self) -> Option<(usize, &str)> {
-        self.state.lost_process()
+        self.status.lost_process()
     }
 
     /// Lets the others notice that this process is gone. Every later exchange fails.
@@ -95,7 +95,7 @@ impl Connection {
         if self.lost().is_some() {
             thread::sleep(NOTICE);
         }
-        self.line.lock().calls = None;
+        self.carrier.lock().calls = None;
     }
 
     /// Waits until all processes have come to their end, and says `last` to them. Returns what process 0 said.
@@ -103,10 +103,10 @@ impl Connection {
     /// # Errors
     /// If a process is lost before. Every later exchange fails.
     pub fn part(&self, last: u8) -> io::Result<u8> {
-        self.state.begin_to_part();
+        self.status.begin_to_part();
         let said = self.exchange(vec![vec![last]; self.count])?;
         self.close();
-        self.state.wait_until_closed(self.count - 1);
+        self.status.wait_until_closed(self.count - 1);
         said[0].first().copied().ok_or_else(|| io::ErrorKind::InvalidData.into())
     }
 }
@@ -122,23 +122,23 @@ impl Peers for Connection {
 
     fn exchange(&self, given: Vec<Vec<u8>>) -> io::Result<Vec<Vec<u8>>> {
         assert_eq!(given.len(), self.count, "there is one entry for each process");
-        let line = self.line.lock();
-        if let Some(lost) = self.state.lost() {
+        let carrier = self.carrier.lock();
+        if let Some(lost) = self.status.lost() {
             return Err(lost);
         }
         // The thread at the other end only stops if it panics.
         let stopped = || io::Error::other("the connection to the other processes is closed");
-        line.calls.as_ref().ok_or_else(stopped)?.send(given).map_err(|_| stopped())?;
+        carrier.calls.as_ref().ok_or_else(stopped)?.send(given).map_err(|_| stopped())?;
         loop {
-            match line.answers.recv_timeout(PATIENCE) {
+            match carrier.answers.recv_timeout(PATIENCE) {
                 Ok(Some(got)) => return Ok(got),
-                Err(RecvTimeoutError::Timeout) if self.state.is_cancelled() => {
-                    self.state.give_up();
+                Err(RecvTimeoutError::Timeout) if self.status.is_cancelled() => {
+                    self.status.give_up();
                 }
-                Err(RecvTimeoutError::Timeout) if !self.state.is_overdue() => continue,
+                Err(RecvTimeoutError::Timeout) if !self.status.is_overdue() => continue,
                 _ => {}
             }
-            return Err(self.state.lost().unwrap_or_else(stopped));
+            return Err(self.status.lost().unwrap_or_else(stopped));
         }
     }
 }

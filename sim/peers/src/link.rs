@@ -23,7 +23,7 @@ const PARTING: Duration = Duration::from_secs(2);
 const LAST_HEADER: usize = 48;
 
 /// What all links of a process know together.
-pub struct State {
+pub struct LinkStatus {
     /// The number of this process.
     own: usize,
     /// Ends what this process does between two exchanges.
@@ -41,7 +41,7 @@ pub struct State {
     has_closed: Condvar,
 }
 
-impl State {
+impl LinkStatus {
     pub fn new(own: usize, cancelled: Arc<AtomicBool>, waiting: Sender<Option<Exchanged>>) -> Self {
         Self {
             own,
@@ -123,14 +123,14 @@ pub struct Link {
     process: usize,
     /// Its name for messages.
     name: String,
-    state: Arc<State>,
+    status: Arc<LinkStatus>,
     /// How many zeros came last.
     zeros: usize,
 }
 
 impl Link {
-    pub fn new(socket: TcpStream, process: usize, name: String, state: Arc<State>) -> Self {
-        Self { socket, process, name, state, zeros: 0 }
+    pub fn new(socket: TcpStream, process: usize, name: String, status: Arc<LinkStatus>) -> Self {
+        Self { socket, process, name, status, zeros: 0 }
     }
 
     /// Notes that the process is gone. That is a loss, unless all have come to their end.
@@ -141,13 +141,13 @@ impl Link {
             _ => "it has ended early".to_owned(),
         };
         let why = format!("lost {}: {why}", self.name);
-        if self.state.parting.load(Ordering::SeqCst) {
-            self.state.gone.lock().get_or_insert((self.process, why, Instant::now()));
-            self.state.close_direction();
+        if self.status.parting.load(Ordering::SeqCst) {
+            self.status.gone.lock().get_or_insert((self.process, why, Instant::now()));
+            self.status.close_direction();
         } else {
-            self.state.note_loss(self.process, why);
+            self.status.note_loss(self.process, why);
             // Nobody waits if the connection has been dropped.
-            let _ = self.state.waiting.lock().send(None);
+            let _ = self.status.waiting.lock().send(None);
         }
     }
 
@@ -161,7 +161,7 @@ impl Link {
 
     /// Whether timely at the other end has said that nothing more will come.
     fn is_complete(&self) -> bool {
-        self.state.parting.load(Ordering::SeqCst) && self.zeros >= LAST_HEADER
+        self.status.parting.load(Ordering::SeqCst) && self.zeros >= LAST_HEADER
     }
 }
 
@@ -207,7 +207,7 @@ impl Write for Link {
 impl Stream for Link {
     fn try_clone(&self) -> io::Result<Self> {
         let socket = self.socket.try_clone()?;
-        Ok(Self::new(socket, self.process, self.name.clone(), Arc::clone(&self.state)))
+        Ok(Self::new(socket, self.process, self.name.clone(), Arc::clone(&self.status)))
     }
 
     fn set_nonblocking(&self, nonblocking: bool) -> io::Result<()> {
@@ -218,7 +218,7 @@ impl Stream for Link {
     fn shutdown(&self, how: Shutdown) -> io::Result<()> {
         // The other process may have closed the socket before.
         let _ = self.socket.shutdown(how);
-        self.state.close_direction();
+        self.status.close_direction();
         Ok(())
     }
 }

@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use std::{io, thread};
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use socket2::{SockRef, TcpKeepalive};
 
@@ -128,61 +129,68 @@ impl Meeting<'_> {
 
     /// Process 0 waits for all others.
     fn host(&self, listener: &TcpListener) -> io::Result<Sockets> {
-        let until = self.wait.map(|wait| Instant::now() + wait);
-        let count = self.addresses.len();
-        let mut sockets: Sockets = (0..count).map(|_| None).collect();
-        let mut ports = vec![0; count];
-        let come = (1..count).try_for_each(|_| {
-            let (socket, greeting) = self.next_greeting(listener, &sockets, until)?;
-            let number = greeting.process;
-            let is_new = sockets.get(number).is_some_and(Option::is_none) && number != 0;
-            let difference = self.difference(&greeting);
-            if is_new {
-                ports[number] = greeting.port;
-                sockets[number] = Some((socket, self.name(number)));
-            } else {
-                // It is told here, since it has no place among the others.
-                let why = format!("two processes have the number {number}");
-                let _ = send(&socket, &Answer::End { why: why.clone() });
-                return Err(io::Error::other(difference.unwrap_or(why)));
-            }
-            difference.map_or(Ok(()), |difference| Err(io::Error::other(difference)))
-        });
+        let mut sockets: Sockets = self.addresses.iter().map(|_| None).collect();
+        let come = self.hear_greetings(listener, &mut sockets);
         let answer = match &come {
-            Ok(()) => Answer::Begin { ports, secret: secret() },
+            Ok(ports) => Answer::Begin { ports: ports.clone(), secret: secret() },
             Err(error) => Answer::End { why: error.to_string() },
         };
         for (socket, _) in sockets.iter().flatten() {
             // If one is gone, the others notice as soon as they are connected.
             let _ = send(socket, &answer);
         }
-        come.map(|()| sockets)
+        come.map(|_| sockets)
     }
 
-    fn next_greeting(
+    /// Fills in the sockets of all others, and returns their ports.
+    fn hear_greetings(&self, listener: &TcpListener, sockets: &mut Sockets) -> io::Result<Vec<u16>> {
+        let (until, mut ports) = (self.wait.map(|wait| Instant::now() + wait), vec![0; sockets.len()]);
+        for _ in 1..sockets.len() {
+            let Some((socket, greeting)) = self.next_caller::<Greeting>(listener, sockets, until)? else {
+                let missing = (1..sockets.len()).filter(|number| sockets[*number].is_none());
+                let missing = missing.map(|number| self.name(number)).collect::<Vec<_>>().join(", ");
+                return Err(timed_out(format!(
+                    "{missing} did not come within {:?}",
+                    self.wait.unwrap_or_default()
+                )));
+            };
+            send(&socket, &Answer::Wait)?;
+            let (number, difference) = (greeting.process, self.difference(&greeting));
+            if number == 0 || sockets.get(number).is_none_or(Option::is_some) {
+                // It is told here, since it has no place among the others.
+                let why = format!("two processes have the number {number}");
+                let _ = send(&socket, &Answer::End { why: why.clone() });
+                return Err(io::Error::other(difference.unwrap_or(why)));
+            }
+            (ports[number], sockets[number]) = (greeting.port, Some((socket, self.name(number))));
+            difference.map_or(Ok(()), |difference| Err(io::Error::other(difference)))?;
+        }
+        Ok(ports)
+    }
+
+    /// The next process that connects, and what it says first; `None` if none does in time. Fails if one that is `here` already is gone.
+    fn next_caller<T: DeserializeOwned>(
         &self,
         listener: &TcpListener,
         here: &Sockets,
         until: Option<Instant>,
-    ) -> io::Result<(TcpStream, Greeting)> {
+    ) -> io::Result<Option<(TcpStream, T)>> {
         loop {
-            if let Some(socket) = accept(listener)? {
-                // Whoever says something else is no process of a run, and is ignored.
-                if let Ok(greeting) = receive::<Greeting>(&socket) {
-                    send(&socket, &Answer::Wait)?;
-                    return Ok((socket, greeting));
+            match listener.accept() {
+                Ok((socket, _)) => {
+                    socket.set_nonblocking(false)?;
+                    // Whoever says something else is no process of a run, and is ignored.
+                    let Ok(text) = receive(&socket) else { continue };
+                    return Ok(Some((socket, text)));
                 }
-                continue;
+                Err(error) if is_pause(&error) => self.look_around()?,
+                Err(error) => return Err(error),
             }
-            self.look_around()?;
-            self.check(here)?;
+            if let Some((_, name)) = here.iter().flatten().find(|(socket, _)| is_closed(socket)) {
+                return Err(ended_early(name));
+            }
             if until.is_some_and(|until| Instant::now() >= until) {
-                let missing = (1..here.len()).filter(|number| here[*number].is_none());
-                let missing = missing.map(|number| self.name(number));
-                let missing = missing.collect::<Vec<_>>().join(", ");
-                let wait = self.wait.unwrap_or_default();
-                let why = format!("{missing} did not come within {wait:?}");
-                return Err(io::Error::new(io::ErrorKind::TimedOut, why));
+                return Ok(None);
             }
             thread::sleep(LOOK);
         }
@@ -226,22 +234,12 @@ impl Meeting<'_> {
         }
         let until = Instant::now() + LAST_STEPS;
         while let Some(missing) = (self.own + 1..sockets.len()).find(|number| sockets[*number].is_none()) {
-            if let Some(socket) = accept(listener)? {
-                if let Ok(other) = receive::<Introduction>(&socket)
-                    && other.secret == secret
-                    && other.process > self.own
-                {
-                    sockets[other.process] = Some((socket, self.name(other.process)));
-                }
-                continue;
+            let caller = self.next_caller::<Introduction>(listener, &sockets, Some(until))?;
+            let (socket, other) =
+                caller.ok_or_else(|| timed_out(format!("{} cannot reach this one", self.name(missing))))?;
+            if other.secret == secret && other.process > self.own {
+                sockets[other.process] = Some((socket, self.name(other.process)));
             }
-            self.look_around()?;
-            self.check(&sockets)?;
-            if Instant::now() >= until {
-                let why = format!("{} cannot reach this one", self.name(missing));
-                return Err(io::Error::new(io::ErrorKind::TimedOut, why));
-            }
-            thread::sleep(LOOK);
         }
         Ok(sockets)
     }
@@ -285,19 +283,15 @@ impl Meeting<'_> {
                 None => format!("{} cannot be reached: {error}", self.name(number)),
             };
             if Instant::now() >= until {
-                return Err(io::Error::new(io::ErrorKind::TimedOut, why));
+                return Err(timed_out(why));
             }
             thread::sleep(LOOK * 5);
         }
     }
+}
 
-    /// Fails if one of these processes is gone.
-    fn check(&self, here: &Sockets) -> io::Result<()> {
-        match here.iter().flatten().find(|(socket, _)| is_closed(socket)) {
-            Some((_, name)) => Err(ended_early(name)),
-            None => Ok(()),
-        }
-    }
+fn timed_out(why: String) -> io::Error {
+    io::Error::new(io::ErrorKind::TimedOut, why)
 }
 
 fn ended_early(name: &str) -> io::Error {
@@ -322,17 +316,6 @@ fn listen(address: &str) -> io::Result<TcpListener> {
     };
     TcpListener::bind(&own[..])
         .map_err(|error| io::Error::new(error.kind(), format!("cannot listen on {address}: {error}")))
-}
-
-fn accept(listener: &TcpListener) -> io::Result<Option<TcpStream>> {
-    match listener.accept() {
-        Ok((socket, _)) => {
-            socket.set_nonblocking(false)?;
-            Ok(Some(socket))
-        }
-        Err(error) if is_pause(&error) => Ok(None),
-        Err(error) => Err(error),
-    }
 }
 
 fn connect_once(address: &str) -> io::Result<TcpStream> {

@@ -9,17 +9,14 @@
 //! A run that is resumed first goes through the log again. Nothing is simulated meanwhile, but everything that all processes know of the run
 //! comes about as before, such as its course and its books. Then the nodes go on from their state.
 
-use std::fs::{self, File};
-use std::io::{self, BufWriter, Read, Write};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
+use std::{fs, io};
 
 use parking_lot::Mutex;
-use serde::Serialize;
 
 use crate::log::{Entries, Log};
-use crate::peers::Peers;
-use crate::share::{read, write, write_to};
+use crate::peers::{Peers, gather, read, write};
 
 /// Writing checkpoints takes at most one part in this many of the run's time.
 const SHARE_OF_TIME: u32 = 20;
@@ -34,10 +31,10 @@ pub struct Checkpoints {
     folder: PathBuf,
     key: String,
     interval: Duration,
-    progress: Mutex<Progress>,
+    progress: Mutex<SavedSoFar>,
 }
 
-struct Progress {
+struct SavedSoFar {
     log: Log,
     /// What is left of the log, while a run goes through it again.
     replay: Option<Entries>,
@@ -45,16 +42,6 @@ struct Progress {
     number: u64,
     saved: Instant,
     took: Duration,
-}
-
-/// What to do at the end of a turn after which all processes save their nodes.
-pub enum Step {
-    /// The run goes through the log, and this state is out of date.
-    Pass,
-    /// Save the nodes.
-    Save,
-    /// The nodes go on from this state.
-    Restore(Vec<u8>),
 }
 
 impl Checkpoints {
@@ -71,26 +58,24 @@ impl Checkpoints {
                 Vec::new()
             }
         };
-        let told = peers.exchange(vec![write(&own); peers.count()])?;
-        let told = told.iter().map(|bytes| read(&mut &bytes[..])).collect::<io::Result<Vec<Vec<u64>>>>()?;
+        let told = gather(peers, || own.clone())?;
         let all_have = |number: &u64| told.iter().all(|states| states.contains(number));
         let number = own.iter().copied().filter(all_have).max();
         for other in own.iter().filter(|other| Some(**other) != number) {
             fs::remove_file(state_file(folder, *other))?;
         }
-        let mut progress = Progress {
-            log: Log::new(Some(folder.join(LOG))),
-            replay: None,
+        let (mut log, mut replay) = (Log::new(Some(folder.join(LOG))), None);
+        if let Some(number) = number {
+            log.resume(open_state(folder, number)?.0)?;
+            replay = Some(log.entries()?);
+        }
+        let progress = SavedSoFar {
+            log,
+            replay,
             number: number.unwrap_or(0),
             saved: Instant::now(),
             took: Duration::ZERO,
         };
-        if let Some(number) = number {
-            let mut length = [0; 8];
-            File::open(state_file(folder, number))?.read_exact(&mut length)?;
-            progress.log = Log::resume(folder.join(LOG), u64::from_le_bytes(length))?;
-            progress.replay = Some(progress.log.entries()?);
-        }
         Ok(Self { folder: folder.to_owned(), key: key.to_owned(), interval, progress: Mutex::new(progress) })
     }
 
@@ -106,14 +91,17 @@ impl Checkpoints {
         progress.replay.is_none() && progress.saved.elapsed() >= least
     }
 
-    /// What all processes tell now: from the log, or by asking them.
-    pub(crate) fn told(&self, ask: impl FnOnce() -> io::Result<Vec<Vec<u8>>>) -> io::Result<Vec<Vec<u8>>> {
+    /// What all `processes` tell now: from the log, or by asking them.
+    pub(crate) fn told(
+        &self,
+        processes: usize,
+        ask: impl FnOnce() -> io::Result<Vec<Vec<u8>>>,
+    ) -> io::Result<Vec<Vec<u8>>> {
         if let Some(entries) = &mut self.progress.lock().replay {
-            let told = entries.next().ok_or(io::ErrorKind::UnexpectedEof)??;
-            return postcard::from_bytes(&told).map_err(io::Error::other);
+            return (0..processes).map(|_| entries.read()).collect();
         }
         let told = ask()?;
-        self.progress.lock().log.add(&postcard::to_stdvec(&told).map_err(io::Error::other)?)?;
+        told.iter().try_for_each(|bytes| self.progress.lock().log.add(bytes))?;
         Ok(told)
     }
 
@@ -122,35 +110,29 @@ impl Checkpoints {
         self.folder.join(EVENTS)
     }
 
-    /// What to do after a turn in which it was time to save the nodes.
-    pub(crate) fn step(&self) -> io::Result<Step> {
+    /// The state from which the nodes go on, if the run has come to the end of its log.
+    pub(crate) fn restore(&self) -> io::Result<Option<Entries>> {
         let mut progress = self.progress.lock();
-        match &progress.replay {
-            None => return Ok(Step::Save),
-            Some(entries) if !entries.is_over() => return Ok(Step::Pass),
-            Some(_) => progress.replay = None,
+        if progress.replay.take_if(|entries| entries.is_over()).is_none() {
+            return Ok(None);
         }
         progress.saved = Instant::now();
-        let mut state = fs::read(state_file(&self.folder, progress.number))?;
-        state.drain(..8);
-        Ok(Step::Restore(state))
+        Ok(Some(open_state(&self.folder, progress.number)?.1))
     }
 
-    /// Saves the nodes. The state before stays until all processes have this one.
-    pub(crate) fn save(&self, nodes: &impl Serialize) -> io::Result<()> {
+    /// Saves a state that consists of these entries. The state before stays until all processes have this one.
+    pub(crate) fn save(&self, mut entries: impl Iterator<Item = Vec<u8>>) -> io::Result<()> {
         let progress = &mut *self.progress.lock();
-        let started = Instant::now();
-        let length = progress.log.save()?;
-        let number = progress.number + 1;
+        let (started, number) = (Instant::now(), progress.number + 1);
+        let unfinished = self.folder.join("unfinished");
+        let mut state = Log::new(Some(unfinished.clone()));
+        state.add(&write(&progress.log.save()?))?;
+        entries.try_for_each(|entry| state.add(&entry))?;
+        state.save()?;
         if number == 1 {
             fs::write(self.folder.join(KEY), &self.key)?;
         }
-        let (part, whole) = (self.folder.join("part"), state_file(&self.folder, number));
-        let mut file = BufWriter::with_capacity(1 << 20, File::create(&part)?);
-        file.write_all(&length.to_le_bytes())?;
-        write_to(nodes, &mut file)?;
-        file.into_inner()?.sync_all()?;
-        fs::rename(part, whole)?;
+        fs::rename(unfinished, state_file(&self.folder, number))?;
         // All processes have the last state, since they have gone on from it.
         if let Some(former) = number.checked_sub(2).filter(|former| *former > 0) {
             let _ = fs::remove_file(state_file(&self.folder, former));
@@ -181,6 +163,15 @@ fn states_in(folder: &Path) -> io::Result<Vec<u64>> {
         numbers.extend(name.to_str().and_then(|name| name.strip_prefix("state-")?.parse::<u64>().ok()));
     }
     Ok(numbers)
+}
+
+/// The length that the log had when a state was saved, and the entries of the state.
+fn open_state(folder: &Path, number: u64) -> io::Result<(u64, Entries)> {
+    let path = state_file(folder, number);
+    let mut state = Log::new(Some(path.clone()));
+    state.resume(fs::metadata(path)?.len())?;
+    let mut entries = state.entries()?;
+    Ok((read(&mut &entries.read()?[..])?, entries))
 }
 
 fn state_file(folder: &Path, number: u64) -> PathBuf {

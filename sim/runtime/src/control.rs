@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use huddle_agent::Strategy;
 use huddle_problem::plan::Nanos;
 
 use super::follow::{Follower, JobsGlimpse, PausePoint};
@@ -20,6 +19,12 @@ pub struct Progress {
     pub delivered: u64,
     /// Messages in flight.
     pub in_flight: u64,
+}
+
+impl Progress {
+    pub(crate) fn of(at: Nanos, traffic: &Traffic) -> Self {
+        Self { at, delivered: traffic.delivered, in_flight: traffic.in_flight() }
+    }
 }
 
 /// A callback for progress reports.
@@ -113,13 +118,7 @@ impl Control {
     }
 
     /// Shows the run to its follower, which may hold it here.
-    pub(crate) fn pass<S: Strategy>(
-        &self,
-        place: PausePoint,
-        at: Nanos,
-        tracker: &Tracker<'_, S>,
-        traffic: Traffic,
-    ) {
+    pub(crate) fn pass(&self, place: PausePoint, at: Nanos, tracker: &Tracker, traffic: Traffic) {
         if let Some(follower) = &self.follower {
             let (holders, is_cancelled) = (tracker.holders(), || self.is_cancelled());
             follower.pass(place, at, holders, is_cancelled, || tracker.glimpse(at, traffic));

@@ -23,30 +23,24 @@ impl<'a> Durations<'a> {
 
     /// The travel time of the n-th message on a link.
     pub fn travel(&self, link: LinkId, number: u32) -> Nanos {
-        let differing = &self.network.impairment.links;
-        if !differing.is_empty()
-            && let Some(latency) = differing.get(&link).and_then(|link| link.latency)
-        {
-            let bits = draw(self.seed, Purpose::Latency, u64::from(link), u64::from(number));
-            return sample_distribution(&latency, bits);
-        }
-        match self.network.latency.on(link) {
-            Distribution::Constant(latency) => latency,
-            distribution => {
-                let bits = draw(self.seed, Purpose::Latency, u64::from(link), u64::from(number));
-                sample_distribution(&distribution, bits)
-            }
-        }
+        let own = self.network.impairment.links.get(&link).and_then(|link| link.latency);
+        self.draw(
+            &own.unwrap_or_else(|| self.network.latency.on(link)),
+            Purpose::Latency,
+            link,
+            number.into(),
+        )
     }
 
     /// The time that a node takes to process its n-th message.
     pub fn processing(&self, node: ContainerId, number: u64) -> Nanos {
-        match &self.network.processing {
+        self.draw(&self.network.processing, Purpose::Processing, node.0, number)
+    }
+
+    fn draw(&self, distribution: &Distribution, purpose: Purpose, place: u32, number: u64) -> Nanos {
+        match distribution {
             Distribution::Constant(duration) => *duration,
-            distribution => {
-                let bits = draw(self.seed, Purpose::Processing, u64::from(node.0), number);
-                sample_distribution(distribution, bits)
-            }
+            _ => sample_distribution(distribution, draw(self.seed, purpose, place.into(), number)),
         }
     }
 
@@ -58,9 +52,10 @@ impl<'a> Durations<'a> {
         faults: Option<&FaultTimeline>,
     ) -> Vec<(ContainerId, Nanos)> {
         match start {
-            Start::All(distribution) => {
-                container.nodes().map(|node| (node, self.start(node, distribution))).collect()
-            }
+            Start::All(distribution) => container
+                .nodes()
+                .map(|node| (node, self.draw(distribution, Purpose::Start, node.0, 0)))
+                .collect(),
             Start::Nodes(listed) => {
                 let listed: BTreeSet<ContainerId> = listed.iter().copied().collect();
                 let mut starts = Vec::new();
@@ -83,16 +78,13 @@ impl<'a> Durations<'a> {
         }
     }
 
-    fn start(&self, node: ContainerId, distribution: &Distribution) -> Nanos {
-        sample_distribution(distribution, draw(self.seed, Purpose::Start, u64::from(node.0), 0))
-    }
-
     /// Whether no duration is random per message.
     pub fn are_constant(&self) -> bool {
-        let impairment = &self.network.impairment;
-        let links = impairment.links.values().filter_map(|link| link.latency.as_ref());
-        let is_even = impairment.reordering.is_none() && links.into_iter().all(is_constant);
-        self.network.latency.is_constant() && is_even && is_constant(&self.network.processing)
+        let Network { latency, processing, impairment, .. } = self.network;
+        let mut others = impairment.links.values().filter_map(|link| link.latency).chain([*processing]);
+        latency.is_constant()
+            && impairment.reordering.is_none()
+            && others.all(|it| matches!(it, Distribution::Constant(_)))
     }
 
     /// Whether processing a message takes time.
@@ -102,41 +94,33 @@ impl<'a> Durations<'a> {
 
     /// The shortest possible travel time.
     pub fn least(&self) -> Nanos {
-        let differing = self.network.impairment.links.values().filter_map(|link| link.latency.as_ref());
-        let model = shortest(&self.network.latency);
-        differing.map(drawn_least).fold(model, Nanos::min)
+        self.latencies(0).min().unwrap_or(Nanos::MAX)
     }
 
-    /// The typical travel time, about the median. It sizes the event queue.
+    /// A usual travel time, or a shorter one. It sizes the event queue.
     pub fn typical(&self) -> Nanos {
-        typical(&self.network.latency)
+        self.latencies(1 << 63).next().unwrap_or(0)
+    }
+
+    /// The travel times that links have for these random bits, or at least the shortest and the longest. Times increase with the bits.
+    pub fn latencies(&self, bits: u64) -> impl Iterator<Item = Nanos> {
+        let differing = self.network.impairment.links.values().filter_map(|link| link.latency);
+        distributions(&self.network.latency)
+            .into_iter()
+            .chain(differing)
+            .map(move |it| sample_distribution(&it, bits))
     }
 }
 
-fn shortest(latency: &Latency) -> Nanos {
+fn distributions(latency: &Latency) -> Vec<Distribution> {
     match latency {
-        Latency::Drawn(distribution) => drawn_least(distribution),
-        Latency::PerLink(latencies) => latencies.iter().copied().min().unwrap_or(Nanos::MAX),
-        Latency::Overlaid { edges, shortcuts, .. } => shortest(edges).min(drawn_least(shortcuts)),
+        Latency::Drawn(distribution) => vec![*distribution],
+        Latency::PerLink(all) => [all.iter().min(), all.iter().max()]
+            .into_iter()
+            .flatten()
+            .copied()
+            .map(Distribution::Constant)
+            .collect(),
+        Latency::Overlaid { edges, shortcuts, .. } => [distributions(edges), vec![*shortcuts]].concat(),
     }
-}
-
-/// The shortest duration that a distribution can give: durations increase with the drawn bits.
-fn drawn_least(distribution: &Distribution) -> Nanos {
-    sample_distribution(distribution, 0)
-}
-
-fn typical(latency: &Latency) -> Nanos {
-    match latency {
-        Latency::Drawn(distribution) => sample_distribution(distribution, 1 << 63),
-        Latency::PerLink(latencies) => {
-            let sum: u128 = latencies.iter().map(|latency| u128::from(*latency)).sum();
-            (sum / latencies.len().max(1) as u128) as Nanos
-        }
-        Latency::Overlaid { edges, .. } => typical(edges),
-    }
-}
-
-fn is_constant(distribution: &Distribution) -> bool {
-    matches!(distribution, Distribution::Constant(_))
 }

@@ -3,14 +3,13 @@
 //! ```text
 //! plan::faults ──▶ churn (drawn) ──▶ FaultTimeline ──▶ engine, actors
 //!                                    (outages, problems, survivors)
-//! plan::Impairment ────────────────▶ Fates ─────▶ engine, actors
 //! ```
 //!
 //! A [`FaultTimeline`] knows every outage in advance. Runtimes ask it whether a link is cut, whether a node is down, and which nodes
-//! remain at the end. [`Fates`] decides when a message arrives, if at all.
+//! remain at the end. What happens to single messages is drawn when they are sent.
 
 mod churn;
-mod fates;
+mod draft;
 mod notices;
 mod outages;
 mod survivors;
@@ -19,7 +18,6 @@ mod tests;
 mod timeline;
 mod timing;
 
-pub use fates::{Fate, Fates};
 pub use notices::{FaultNotice, news};
 pub use survivors::Judged;
 pub use timeline::{FaultTimeline, NodeStep, Step};

@@ -99,7 +99,7 @@ enum Mode {
 
 /// What the user asked for.
 #[derive(Debug)]
-struct Wish {
+struct Steering {
     mode: Mode,
     /// Simulated time per second of wall-clock time.
     pace: Option<Nanos>,
@@ -113,11 +113,9 @@ struct Wish {
 struct Seen {
     hands: Reassignments,
     trail: Trail,
-    last_sight: Option<Instant>,
 }
 
-/// The callback.
-enum See {
+enum Callback {
     Request(Box<dyn Fn(Sight<'_>) + Send + Sync>),
     Jobs(Box<dyn Fn(JobsGlimpse, bool) + Send + Sync>),
 }
@@ -126,29 +124,31 @@ enum See {
 ///
 /// Live runs cannot be held. They ignore pauses, steps and the pace.
 pub struct Follower {
-    wish: Mutex<Wish>,
-    wished: Condvar,
+    steering: Mutex<Steering>,
+    steered: Condvar,
     seen: Mutex<Seen>,
-    see: See,
+    last_sight: Mutex<Option<Instant>>,
+    see: Callback,
 }
 
 impl Follower {
     /// Follows one run. `see` is called on the thread of the run. If `is_held`, the run waits before its first event.
     pub fn new(is_held: bool, see: impl Fn(Sight<'_>) + Send + Sync + 'static) -> Self {
-        Self::seeing(is_held, See::Request(Box::new(see)))
+        Self::seeing(is_held, Callback::Request(Box::new(see)))
     }
 
     /// The same for a run of jobs. `see` gets its state, and whether it is held.
     pub fn of_jobs(is_held: bool, see: impl Fn(JobsGlimpse, bool) + Send + Sync + 'static) -> Self {
-        Self::seeing(is_held, See::Jobs(Box::new(see)))
+        Self::seeing(is_held, Callback::Jobs(Box::new(see)))
     }
 
-    fn seeing(is_held: bool, see: See) -> Self {
+    fn seeing(is_held: bool, see: Callback) -> Self {
         let mode = if is_held { Mode::Held } else { Mode::Running };
         Self {
-            wish: Mutex::new(Wish { mode, pace: None, since: None, passed: 0 }),
-            wished: Condvar::new(),
+            steering: Mutex::new(Steering { mode, pace: None, since: None, passed: 0 }),
+            steered: Condvar::new(),
             seen: Mutex::default(),
+            last_sight: Mutex::default(),
             see,
         }
     }
@@ -170,9 +170,9 @@ impl Follower {
 
     /// Limits the simulated time that passes per second; `None` removes the limit.
     pub fn set_pace(&self, pace: Option<Nanos>) {
-        let mut wish = self.wish.lock();
-        (wish.pace, wish.since) = (pace, None);
-        self.wished.notify_all();
+        let mut steering = self.steering.lock();
+        (steering.pace, steering.since) = (pace, None);
+        self.steered.notify_all();
     }
 
     /// The last reassignments of a finished run, including those after the last sight.
@@ -187,53 +187,36 @@ impl Follower {
     }
 
     fn ask(&self, mode: Mode) {
-        let mut wish = self.wish.lock();
-        (wish.mode, wish.since) = (mode, None);
-        self.wished.notify_all();
+        let mut steering = self.steering.lock();
+        (steering.mode, steering.since) = (mode, None);
+        self.steered.notify_all();
     }
 
-    /// Called by the run: shows it if a sight is due, and waits while the run is held.
+    /// Called by a run of a request.
     pub(crate) fn pass(
         &self,
         place: PausePoint,
         at: Nanos,
         holders: &[Option<ContainerId>],
         is_cancelled: impl Fn() -> bool,
-        glimpse: impl FnOnce() -> Glimpse,
+        glimpse: impl Fn() -> Glimpse,
     ) {
-        let can_be_held = place != PausePoint::Unstoppable;
-        if can_be_held {
-            self.keep_pace(at, &is_cancelled);
-        }
+        let Callback::Request(see) = &self.see else { return };
         let mut seen = self.seen.lock();
         seen.hands.note(at, holders);
-        let is_held = can_be_held && self.is_held_at(place) && !is_cancelled();
-        let is_early = seen.last_sight.is_some_and(|last| last.elapsed() < SIGHT_INTERVAL);
-        if place != PausePoint::Sample && !is_held && is_early {
-            return;
+        if place == PausePoint::Sample {
+            seen.trail.add(&glimpse());
         }
-        let glimpse = glimpse();
-        if place != PausePoint::Between || seen.last_sight.is_none() {
-            seen.trail.add(&glimpse);
-        }
-        if !is_held && is_early {
-            return;
-        }
-        self.show(&mut seen, &glimpse, is_held);
-        if is_held {
-            self.wait(&is_cancelled);
-            self.show(&mut seen, &glimpse, false);
-        }
-    }
-
-    fn show(&self, seen: &mut Seen, glimpse: &Glimpse, is_held: bool) {
-        if let See::Request(see) = &self.see {
+        self.show_and_wait(place, at, is_cancelled, |is_held| {
+            let glimpse = &glimpse();
+            if place == PausePoint::Unstoppable || seen.trail.points().is_empty() {
+                seen.trail.add(glimpse);
+            }
             see(Sight { glimpse, is_held, hands: &seen.hands, trail: &seen.trail });
-        }
-        seen.last_sight = Some(Instant::now());
+        });
     }
 
-    /// Called by a run of jobs, as [`Follower::pass`] is by others. Something happened to a job at a `Sample`.
+    /// Called by a run of jobs. Something happened to a job at a `Sample`.
     pub(crate) fn pass_jobs(
         &self,
         place: PausePoint,
@@ -241,62 +224,71 @@ impl Follower {
         is_cancelled: impl Fn() -> bool,
         glimpse: impl Fn() -> JobsGlimpse,
     ) {
-        let See::Jobs(see) = &self.see else { return };
+        if let Callback::Jobs(see) = &self.see {
+            self.show_and_wait(place, at, is_cancelled, |is_held| see(glimpse(), is_held));
+        }
+    }
+
+    /// Shows the run if a sight is due, and waits while it is held. `show` is told whether it is.
+    fn show_and_wait(
+        &self,
+        place: PausePoint,
+        at: Nanos,
+        is_cancelled: impl Fn() -> bool,
+        mut show: impl FnMut(bool),
+    ) {
         let can_be_held = place != PausePoint::Unstoppable;
         if can_be_held {
             self.keep_pace(at, &is_cancelled);
         }
-        let is_held = can_be_held && self.is_held_at(place) && !is_cancelled();
-        let is_due = self.seen.lock().last_sight.is_none_or(|last| last.elapsed() >= SIGHT_INTERVAL);
-        if !is_held && !is_due {
+        if can_be_held && self.is_held_at(place) && !is_cancelled() {
+            show(true);
+            self.wait(&is_cancelled);
+        } else if self.last_sight.lock().is_some_and(|last| last.elapsed() < SIGHT_INTERVAL) {
             return;
         }
-        see(glimpse(), is_held);
-        self.seen.lock().last_sight = Some(Instant::now());
-        if is_held {
-            self.wait(&is_cancelled);
-            see(glimpse(), false);
-        }
+        show(false);
+        *self.last_sight.lock() = Some(Instant::now());
     }
 
     /// Shows the end of a run of jobs.
     pub(crate) fn end_jobs(&self, glimpse: JobsGlimpse) {
-        if let See::Jobs(see) = &self.see {
+        if let Callback::Jobs(see) = &self.see {
             see(glimpse, false);
         }
     }
 
     /// Whether to hold the run here. A step ends at a sample.
     fn is_held_at(&self, place: PausePoint) -> bool {
-        let mut wish = self.wish.lock();
-        if wish.mode == Mode::Stepping && place == PausePoint::Sample {
-            wish.mode = Mode::Held;
+        let mut steering = self.steering.lock();
+        if steering.mode == Mode::Stepping && place == PausePoint::Sample {
+            steering.mode = Mode::Held;
         }
-        wish.mode == Mode::Held
+        steering.mode == Mode::Held
     }
 
     /// Waits while the run is held and not cancelled.
     fn wait(&self, is_cancelled: &impl Fn() -> bool) {
-        let mut wish = self.wish.lock();
-        while wish.mode == Mode::Held && !is_cancelled() {
-            self.wished.wait_for(&mut wish, PATIENCE);
+        let mut steering = self.steering.lock();
+        while steering.mode == Mode::Held && !is_cancelled() {
+            self.steered.wait_for(&mut steering, PATIENCE);
         }
     }
 
     /// Waits until the pace allows this simulated time.
     fn keep_pace(&self, at: Nanos, is_cancelled: &impl Fn() -> bool) {
-        let mut wish = self.wish.lock();
-        while let (Mode::Running, Some(pace)) = (wish.mode, wish.pace) {
-            let passed = wish.passed;
-            let (since, from) = *wish.since.get_or_insert_with(|| (Instant::now(), passed));
+        let mut steering = self.steering.lock();
+        while let (Mode::Running, Some(pace)) = (steering.mode, steering.pace) {
+            let passed = steering.passed;
+            let (since, from) = *steering.since.get_or_insert_with(|| (Instant::now(), passed));
             let seconds = at.saturating_sub(from) as f64 / pace.max(1) as f64;
             let due = Duration::try_from_secs_f64(seconds).unwrap_or(Duration::MAX);
             let rest = due.saturating_sub(since.elapsed());
             if rest.is_zero() || is_cancelled() {
                 break;
             }
-            self.wished.wait_for(&mut wish, rest.min(PATIENCE));
+            self.steered.wait_for(&mut steering, rest.min(PATIENCE));
         }
-        wish.passed = at;
+        steering.passed = at;
     }
 }

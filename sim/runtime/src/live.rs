@@ -33,18 +33,18 @@ use std::time::{Duration, Instant};
 
 use actix::clock::sleep;
 use actix::{Actor, Addr, Arbiter, ArbiterHandle, System};
-use huddle_agent::{AnyStrategy, Insight, Strategy};
+use huddle_agent::AnyStrategy;
 use huddle_problem::event::Observer;
-use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::plan::{Distribution, Latency, Nanos, Plan};
 
 use self::log::Log;
 use self::node::{Arrival, Node};
 use self::recorder::Recorder;
 use crate::control::Control;
-use crate::durations::Durations;
-use crate::faults::FaultTimeline;
+use crate::environment::Environment;
+use crate::nodes::{Key, Pending, Scheduled};
 
 /// Runs a plan until it falls silent, reaches a limit or is cancelled.
 ///
@@ -63,52 +63,35 @@ pub fn run(
 ) -> io::Result<Outcome> {
     // Shortens the lifetime inside the trait object to that of the borrow.
     let observer = observer.map(|observer| observer as &mut dyn Observer);
-    let run = Arc::new(Run {
-        strategy,
-        plan: plan.clone(),
-        seed,
-        faults: if plan.runs_smoothly() { None } else { Some(FaultTimeline::new(plan, seed)?) },
-        log: Log::new(observer.is_some()),
-        actors: OnceLock::new(),
-    });
+    let mut environment = Environment::new(plan.clone(), seed)?;
+    environment.observed.set_range(.., observer.is_some());
+    let network = &mut environment.plan.network;
+    if !network.injected {
+        (network.latency, network.processing) =
+            (Latency::Drawn(Distribution::Constant(0)), Distribution::Constant(0));
+        network.impairment.links.values_mut().for_each(|link| link.latency = None);
+    }
+    let run = Arc::new(Run { strategy, environment, log: Log::default(), actors: OnceLock::new() });
     let actors = Actors::start(&run)?;
     let mut recorder = Recorder::new(&run, observer);
     let ending = recorder.follow(control)?;
     drop(actors);
-    Ok(recorder.finish(ending)?.outcome(run.strategy.notices()))
+    recorder.finish(ending)
 }
 
 /// What all nodes of a run share.
 struct Run {
     strategy: AnyStrategy,
-    plan: Plan,
-    seed: u64,
-    /// `None` if nothing happens to nodes, links and messages.
-    faults: Option<FaultTimeline>,
+    environment: Environment,
     log: Log,
     /// When the clock started, and the actors of all nodes.
     actors: OnceLock<(Instant, Vec<Addr<Node>>)>,
 }
 
 impl Run {
-    fn container(&self) -> &Container {
-        &self.plan.instance.container
-    }
-
     /// Time since the clock started.
     fn now(&self) -> Nanos {
         self.actors.get().map_or(0, |(begun, _)| begun.elapsed().as_nanos() as Nanos)
-    }
-
-    /// The durations to inject, if the plan asks for them.
-    fn injected(&self) -> Option<Durations<'_>> {
-        self.plan.network.injected.then(|| Durations::new(self.seed, &self.plan.network))
-    }
-
-    /// Whether a node goes down before it has processed what arrives now.
-    fn goes_down(&self, node: ContainerId, now: Nanos, processing: Nanos) -> bool {
-        let faults = self.faults.as_ref().filter(|_| processing > 0);
-        faults.is_some_and(|faults| faults.is_down_during(node, now, now.saturating_add(processing)))
     }
 
     /// Lets something arrive at a node after a delay. Call this on a thread of the run.
@@ -127,17 +110,22 @@ impl Run {
     /// Lets the agent of a node act. If it panics, the run ends with an error.
     fn guard<T>(&self, node: ContainerId, act: impl FnOnce() -> T) -> Option<T> {
         catch_unwind(AssertUnwindSafe(act))
-            .map_err(|panic| self.log.panicked(self.container().name(node), &*panic))
+            .map_err(|panic| self.log.panicked(self.environment.container().name(node), &*panic))
             .ok()
     }
 
     /// The starts and faults of the run, and when they happen.
     fn agenda(&self) -> Vec<(Nanos, ContainerId, Arrival)> {
-        let durations = Durations::new(self.seed, &self.plan.network);
-        let starts = durations.starts(self.container(), &self.plan.bidding.start, self.faults.as_ref());
-        let faults = self.faults.iter().flat_map(FaultTimeline::steps);
-        let faults = faults.map(|fault| (fault.at, fault.node, Arrival::Fault(fault.step)));
-        starts.into_iter().map(|(node, at)| (at, node, Arrival::Start)).chain(faults).collect()
+        let start = |(node, at)| {
+            let key = Key { at, receiver: node, sender: node, number: 0 };
+            (at, node, Arrival::Event(Scheduled { key, event: Pending::Start }))
+        };
+        let faults = self
+            .environment
+            .node_faults()
+            .iter()
+            .map(|fault| (fault.at, fault.node, Arrival::Fault(fault.step)));
+        self.environment.starts().into_iter().map(start).chain(faults).collect()
     }
 }
 
@@ -156,7 +144,7 @@ impl Actors {
     /// Fails if the system refuses a thread or an event loop.
     fn start(run: &Arc<Run>) -> io::Result<Self> {
         let cores = available_parallelism().map_or(1, usize::from);
-        let count = cores.min(run.container().len()).max(1);
+        let count = cores.min(run.environment.container().len()).max(1);
         let (ready, started) = channel();
         let thread = thread::Builder::new().name("huddle-live".to_owned()).spawn(move || {
             let runner = System::new();
@@ -179,13 +167,12 @@ impl Actors {
 
     /// An agent that cannot be created ends the run.
     fn begin(&self, arbiters: &[ArbiterHandle]) {
-        let run = &self.run;
-        let mut actors = Vec::with_capacity(run.container().len());
-        for node in run.container().nodes() {
-            let Some(agent) = run.guard(node, || run.strategy.agent(node, 0)) else { return };
-            let actor = Node::new(run, node, agent);
+        let (run, container) = (&self.run, self.run.environment.container());
+        let mut actors = Vec::with_capacity(container.len());
+        for node in container.nodes() {
+            let Some(actor) = run.guard(node, || Node::new(run, node)) else { return };
             // Neighbours often have numbers close to each other, and messages within an arbiter are faster.
-            let arbiter = node.index() * arbiters.len() / run.container().len();
+            let arbiter = node.index() * arbiters.len() / container.len();
             actors.push(Node::start_in_arbiter(&arbiters[arbiter], move |_| actor));
         }
         let (ready, started) = channel::<()>();

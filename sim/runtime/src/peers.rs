@@ -13,7 +13,10 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::{io, thread};
 
+use huddle_agent::strategy::coalition::sets_once;
 use parking_lot::Mutex;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 use crate::checkpoints::Checkpoints;
 
@@ -36,6 +39,43 @@ pub trait Peers: Send + Sync {
     fn checkpoints(&self) -> Option<&Checkpoints> {
         None
     }
+}
+
+/// What all processes tell: the result of `ask`, or that of the last time if the run is resumed.
+pub(crate) fn told(
+    peers: &dyn Peers,
+    ask: impl FnOnce() -> io::Result<Vec<Vec<u8>>>,
+) -> io::Result<Vec<Vec<u8>>> {
+    match peers.checkpoints() {
+        Some(checkpoints) => checkpoints.told(peers.count(), ask),
+        None => ask(),
+    }
+}
+
+/// Tells all processes the same, and returns what each of them tells.
+pub(crate) fn gather<T: Serialize + DeserializeOwned>(
+    peers: &dyn Peers,
+    own: impl FnOnce() -> T,
+) -> io::Result<Vec<T>> {
+    let told = told(peers, || peers.exchange(vec![write(&own()); peers.count()]))?;
+    told.iter().map(|bytes| read(&mut &bytes[..])).collect()
+}
+
+/// Writes something down for another process.
+pub(crate) fn write<T: Serialize>(value: &T) -> Vec<u8> {
+    sets_once(|| postcard::to_stdvec(value)).expect("memory takes every value")
+}
+
+/// Reads what another process wrote, from the front of these bytes.
+///
+/// # Errors
+/// If it is something else: the processes do not run the same program.
+pub(crate) fn read<T: DeserializeOwned>(bytes: &mut &[u8]) -> io::Result<T> {
+    let nonsense =
+        |error| io::Error::new(io::ErrorKind::InvalidData, format!("another process sent nonsense: {error}"));
+    let (value, rest) = sets_once(|| postcard::take_from_bytes(bytes)).map_err(nonsense)?;
+    *bytes = rest;
+    Ok(value)
 }
 
 /// The same processes for a run that is saved now and then.

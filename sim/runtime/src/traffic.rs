@@ -36,33 +36,19 @@ impl Traffic {
         *reached = hops.max(*reached);
     }
 
-    /// Counts what the network does to a message: it may duplicate it, and `copies` arrive.
-    pub fn forward(&mut self, copies: usize, is_doubled: bool) {
-        self.doubled += u64::from(is_doubled);
-        self.lost += 1 + u64::from(is_doubled) - copies as u64;
-    }
-
     /// Messages that were sent and neither processed nor lost.
     pub fn in_flight(&self) -> u64 {
-        (self.sent + self.doubled).saturating_sub(self.delivered + self.lost)
+        self.balance().max(0) as u64
+    }
+
+    /// The same for counts of some nodes or some time, in which more messages may arrive than are sent.
+    pub(crate) fn balance(&self) -> i64 {
+        (self.sent + self.doubled) as i64 - (self.delivered + self.lost) as i64
     }
 
     /// Updates the largest number of messages in flight.
     pub fn watch_in_flight(&mut self) {
         self.most_in_flight = self.most_in_flight.max(self.in_flight());
-    }
-
-    /// What was counted since another moment.
-    pub fn since(&self, before: &Self) -> Self {
-        Self {
-            sent: self.sent - before.sent,
-            delivered: self.delivered - before.delivered,
-            lost: self.lost - before.lost,
-            doubled: self.doubled - before.doubled,
-            bytes: self.bytes - before.bytes,
-            hops: self.hops,
-            most_in_flight: 0,
-        }
     }
 
     /// Adds what others counted.

@@ -1,29 +1,42 @@
 //! The virtual runtime: a deterministic discrete-event simulation.
 //!
-//! The same plan and seed give the same events on any machine. Time is counted in whole nanoseconds. Events are
-//! ordered by (time, receiver, sender, number). Every latency is a hash of (seed, directed link, number of the
-//! message on it).
+//! ```text
+//! engine ── turn ──▶ shards: Queue ──▶ Nodes ──▶ Queue, or the mailbox of another shard
+//!    ▲                                   │
+//!    ╰──── team of processes ◀── report ─╯
+//! ```
 //!
-//! Two engines give the same results: `engine` handles all events one by one, and `windows` handles those of large
-//! runs on several threads.
+//! The same plan and seed give the same events on any machine. Time is counted in whole nanoseconds. Events are ordered by (time,
+//! receiver, sender, number). Every latency is a hash of (seed, directed link, number of the message on it).
+//!
+//! A run goes on in *turns*, and its nodes are divided into *shards*. If there are several shards, a turn is no longer than the shortest
+//! latency. So shards cannot affect each other within a turn, and can be simulated on several threads and in several processes. Every node
+//! handles the same events in the same order, however a run is divided. (R. M. Fujimoto, "Parallel discrete event simulation", CACM
+//! 33(10), 1990: conservative windows.)
+//!
+//! Only `queue` and `shards` are compiled for each type of strategy.
 
 mod cycle;
-mod disruption;
+mod division;
 mod engine;
-mod inbox;
-pub(crate) mod queue;
+mod queue;
 mod recording;
-pub(crate) mod together;
-mod windows;
+mod shards;
+mod team;
+#[cfg(test)]
+mod tests;
+mod workers;
 
 use std::io;
 
-use huddle_agent::{Insight, Speed};
+use huddle_agent::Speed;
 use huddle_problem::event::Observer;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::Plan;
 
-use super::control::Control;
+use self::division::{Windows, obstacle};
+use self::shards::Shards;
+use crate::control::Control;
 
 /// Runs a plan until it falls silent, oscillates or reaches a limit.
 ///
@@ -31,7 +44,7 @@ use super::control::Control;
 /// events are created, which is faster.
 ///
 /// # Errors
-/// Fails if the observer fails or the plan's faults are impossible.
+/// Fails if the observer fails, the plan's faults are impossible, or the connection to another process is lost.
 pub fn run<S: Speed>(
     strategy: &S,
     plan: &Plan,
@@ -52,44 +65,39 @@ pub fn run_inspected<S: Speed>(
     seed: u64,
     observer: Option<&mut dyn Observer>,
     control: &Control,
-    inspect: impl FnOnce(&[S::Agent]),
+    mut inspect: impl FnMut(&[&S::Agent]),
 ) -> io::Result<Outcome> {
-    match windows::obstacle(plan, seed) {
-        // Shortens the lifetime inside the trait object to that of the borrow.
-        None if !strategy.can_fail() => windows::Windows::new(
-            strategy,
-            plan,
-            seed,
-            observer.map(|observer| observer as &mut dyn Observer),
-            control.peers(),
-        )?
-        .run(control, inspect),
-        _ => run_event_by_event(strategy, plan, seed, observer, control, inspect),
-    }
+    let windows = (obstacle(plan).is_none() && !strategy.can_fail()).then(|| Windows::of(plan));
+    simulate(strategy, (plan, seed), windows, observer, control, &mut inspect)
 }
 
-/// Like [`run_inspected`], but always handles events one by one, as small runs and runs with faults require.
+/// Like [`run_inspected`], but always handles events in time order and on one thread, as strategies need that keep books of a run.
 ///
 /// # Errors
 /// As for [`run`].
-pub fn run_event_by_event<S: Insight>(
+pub fn run_event_by_event<S: Speed>(
     strategy: &S,
     plan: &Plan,
     seed: u64,
     observer: Option<&mut dyn Observer>,
     control: &Control,
-    inspect: impl FnOnce(&[S::Agent]),
+    mut inspect: impl FnMut(&[&S::Agent]),
 ) -> io::Result<Outcome> {
-    let observer = observer.map(|observer| observer as &mut dyn Observer);
-    let mut outcome =
-        engine::Engine::new(strategy, plan, seed, observer, control.peers())?.run(control, inspect)?;
-    let threads = plan.run.threads;
-    if threads > 1
-        && let Some(obstacle) = windows::obstacle(plan, seed)
-    {
-        outcome.notices.push(format!(
-            "The run used one thread instead of {threads}, because {obstacle}. The outcome is the same."
-        ));
-    }
+    simulate(strategy, (plan, seed), None, observer, control, &mut inspect)
+}
+
+fn simulate<S: Speed>(
+    strategy: &S,
+    (plan, seed): (&Plan, u64),
+    windows: Option<Windows>,
+    observer: Option<&mut dyn Observer>,
+    control: &Control,
+    inspect: &mut dyn FnMut(&[&S::Agent]),
+) -> io::Result<Outcome> {
+    let (mut environment, division) = engine::prepare(plan, seed, windows, observer.as_deref(), control)?;
+    environment.reports_steps = strategy.can_fail() && !plan.needs_resilience();
+    let shards = Shards::new(strategy, &environment, &division);
+    let outcome = engine::run(&shards, &environment, &division, observer, control)?;
+    shards.inspect(inspect);
     Ok(outcome)
 }

@@ -196,6 +196,8 @@ impl<S: Speed> Strategy for Watched<S> {
 
 impl<S: Speed> Insight for Watched<S> {}
 
+impl<S: Speed> Speed for Watched<S> {}
+
 /// Runs a plan under watch, and returns how many request nodes are stitched at the end.
 fn watch<S: Speed>(strategy: S, plan: &Plan, seed: u64, all: bool) -> usize {
     let watched = Watched { strategy, instance: Arc::clone(&plan.instance), all };

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use huddle_sim::agent::strategy::Coalition;
 use huddle_sim::agent::strategy::coalition::CoalitionAgent;
-use huddle_sim::agent::{Input, Speed, Strategy, Timer, World};
+use huddle_sim::agent::{Input, Strategy, Timer, World};
 use huddle_sim::event::EventKind;
 use huddle_sim::instances::{self, Mix};
 use huddle_sim::model::ContainerId;
@@ -62,7 +62,8 @@ impl SlowRuntime<'_> {
         let container = &self.strategy.problem().instance().container;
         let target = container.neighbours(from)[neighbour];
         let back = container.neighbours(target).iter().position(|node| *node == from).unwrap();
-        let supersedes = self.strategy.superseding().expect("coalition supersedes");
+        // What matters at rest is the last message on each link.
+        let supersedes = |later: &Message, earlier: &Message| later.stamp.number > earlier.stamp.number;
         let unread = &mut self.unread[target.index()];
         match unread.iter_mut().find(|(sender, earlier)| *sender == back && supersedes(&message, earlier)) {
             Some(place) => {

@@ -22,7 +22,7 @@ use smallvec::SmallVec;
 
 use crate::Description;
 use crate::strategy::coalition::{Coalition, Retained};
-use crate::strategy::{Decision, Footprint, Input, Insight, Speed, Strategy, World};
+use crate::strategy::{Coming, Decision, Footprint, Input, Insight, Speed, Strategy, World};
 
 /// `contract_net` for one request.
 #[derive(Debug)]
@@ -249,4 +249,11 @@ impl Insight for AskAll {
     }
 }
 
-impl Speed for AskAll {}
+impl Speed for AskAll {
+    fn read_ahead(&self, agent: &Asked, _: Coming<'_, Message>) -> u64 {
+        let problem = self.rules.problem();
+        let neighbours = problem.instance().container.links(agent.node).len();
+        let bid = problem.ids_of(agent.node).first().map_or(0, |bid| bid.0);
+        (neighbours + agent.answers.len()) as u64 ^ u64::from(bid)
+    }
+}

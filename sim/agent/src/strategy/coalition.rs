@@ -47,7 +47,7 @@ use huddle_problem::plan::{Auction, Bidding, Nanos, Start};
 
 use crate::Description;
 use crate::clock::DutchClock;
-use crate::strategy::{Coming, Decision, Footprint, Input, Insight, Speed, Strategy, Supersedes, World};
+use crate::strategy::{Coming, Decision, Footprint, Input, Insight, Speed, Strategy, World};
 
 pub use bid::{Bid, BidId, ItemId};
 pub use gossip::CoalitionAgent;
@@ -284,13 +284,5 @@ impl Insight for Coalition {
 impl Speed for Coalition {
     fn read_ahead(&self, agent: &CoalitionAgent, coming: Coming<'_, CoalitionMessage>) -> u64 {
         agent.read_ahead(coming)
-    }
-
-    /// A later message always replaces an earlier one. What matters at rest is the last message on each link, which is
-    /// never superseded: its stamp says what the neighbour holds and which messages it had received. From one set of a
-    /// neighbour to the next, the highest bids only rise. If a bid that was dropped in between matters again, its owner
-    /// offers it again.
-    fn superseding(&self) -> Option<Supersedes<CoalitionMessage>> {
-        Some(|later, earlier| later.stamp.number > earlier.stamp.number)
     }
 }

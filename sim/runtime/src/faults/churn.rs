@@ -12,18 +12,18 @@ pub const MOST_DRAWN: usize = 1_000_000;
 pub const MOST_CUT_OFF: usize = 20_000_000;
 
 /// What is left of these limits.
-pub struct Room {
+pub struct Allowance {
     faults: usize,
     cut_off: usize,
 }
 
-impl Default for Room {
+impl Default for Allowance {
     fn default() -> Self {
         Self { faults: MOST_DRAWN, cut_off: MOST_CUT_OFF }
     }
 }
 
-impl Room {
+impl Allowance {
     /// Counts a fault.
     fn take(&mut self, fault: &Fault) -> Result<(), String> {
         let few = |most| format!("`events` draw more than {most}; use a lower rate");
@@ -45,7 +45,7 @@ pub fn faults(
     entry: usize,
     container: &Container,
     seed: u64,
-    room: &mut Room,
+    allowance: &mut Allowance,
 ) -> Result<Vec<FaultEvent>, String> {
     let mut events = Vec::new();
     let mut at = churn.from as f64;
@@ -59,7 +59,7 @@ pub fn faults(
         }
         let node = candidates[below(candidates.len() as u64, bits(1)) as usize];
         let Some(fault) = fault(&churn.kind, node, container, bits(2)) else { continue };
-        room.take(&fault)?;
+        allowance.take(&fault)?;
         let lasts = churn.lasts.as_ref().map(|lasts| sample_distribution(lasts, bits(3)));
         events.push(FaultEvent { at: at as Nanos, fault, lasts });
     }
@@ -105,25 +105,25 @@ mod tests {
     use super::*;
     use huddle_problem::model::ContainerBuilder;
 
-    fn drawn(kind: ChurnKind, mut room: Room) -> Result<usize, String> {
+    fn drawn(kind: ChurnKind, mut allowance: Allowance) -> Result<usize, String> {
         let mut builder = ContainerBuilder::default();
         let nodes: Vec<ContainerId> = (0..10).map(|node| builder.node(format!("n{node}"))).collect();
         nodes.windows(2).for_each(|pair| builder.undirected(pair[0], pair[1]));
         let churn = Churn { per_second: 100.0, from: 0, until: SECOND, kind, lasts: None, nodes: Vec::new() };
-        faults(&churn, 0, &builder.build(), 7, &mut room).map(|events| events.len())
+        faults(&churn, 0, &builder.build(), 7, &mut allowance).map(|events| events.len())
     }
 
     #[test]
     fn too_many_faults_are_refused_instead_of_truncated() {
         let crash = || ChurnKind::Crash { memory: false };
-        let count = drawn(crash(), Room::default()).unwrap();
+        let count = drawn(crash(), Allowance::default()).unwrap();
         assert!((50..200).contains(&count), "{count}");
-        assert_eq!(drawn(crash(), Room { faults: count, cut_off: 0 }), Ok(count));
-        let few = drawn(crash(), Room { faults: count - 1, cut_off: 0 }).unwrap_err();
+        assert_eq!(drawn(crash(), Allowance { faults: count, cut_off: 0 }), Ok(count));
+        let few = drawn(crash(), Allowance { faults: count - 1, cut_off: 0 }).unwrap_err();
         assert_eq!(few, "`events` draw more than 1000000 events; use a lower rate");
         let whole = ChurnKind::Partition { hops: 9 };
-        let count = drawn(whole.clone(), Room { faults: count, cut_off: 10 * count }).unwrap();
-        let wide = drawn(whole, Room { faults: count, cut_off: 10 * count - 1 }).unwrap_err();
+        let count = drawn(whole.clone(), Allowance { faults: count, cut_off: 10 * count }).unwrap();
+        let wide = drawn(whole, Allowance { faults: count, cut_off: 10 * count - 1 }).unwrap_err();
         assert_eq!(wide, "`events` draw more than 20000000 nodes into partitions; use a lower rate");
     }
 }

@@ -20,7 +20,7 @@ pub struct FaultNotice {
 
 /// What happens to a node, in the order in which it is told.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Change {
+enum NodeChange {
     Crashes,
     Leaves,
     /// It goes down after it was drained.
@@ -33,7 +33,7 @@ enum Change {
     Grows,
 }
 
-impl Change {
+impl NodeChange {
     /// After one name, and after several.
     fn words(self) -> [&'static str; 2] {
         match self {
@@ -67,15 +67,15 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
     let is_drained = |amounts: &[f64]| amounts.iter().all(|amount| *amount == 0.0);
     let mut all = Vec::new();
     for steps in schedule.steps().chunk_by(|one, other| one.at == other.at) {
-        let (at, mut changes) = (steps[0].at, BTreeMap::<Change, Vec<ContainerId>>::new());
+        let (at, mut changes) = (steps[0].at, BTreeMap::<NodeChange, Vec<ContainerId>>::new());
         for step in steps {
             let (node, before) = (step.node, amounts(known[step.node.index()], step.node));
             let change = match step.step {
-                Step::Down { .. } if !resources.is_empty() && is_drained(&before) => Change::Stops,
-                Step::Down { leaves: true } => Change::Leaves,
-                Step::Down { leaves: false } => Change::Crashes,
-                Step::Up { memory: true } => Change::Continues,
-                Step::Up { memory: false } => Change::Starts,
+                Step::Down { .. } if !resources.is_empty() && is_drained(&before) => NodeChange::Stops,
+                Step::Down { leaves: true } => NodeChange::Leaves,
+                Step::Down { leaves: false } => NodeChange::Crashes,
+                Step::Up { memory: true } => NodeChange::Continues,
+                Step::Up { memory: false } => NodeChange::Starts,
                 Step::ProblemChanged(problem) => {
                     known[node.index()] = problem as usize;
                     let now = amounts(problem as usize, node);
@@ -83,10 +83,10 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
                         steps.iter().any(|other| other.node == node && matches!(other.step, Step::Up { .. }));
                     match (is_drained(&before), is_drained(&now)) {
                         _ if has_returned || now == before => continue,
-                        (false, true) => Change::Drained,
-                        (true, false) => Change::Filled,
-                        _ if now.iter().zip(&before).any(|(now, before)| now < before) => Change::Shrinks,
-                        _ => Change::Grows,
+                        (false, true) => NodeChange::Drained,
+                        (true, false) => NodeChange::Filled,
+                        _ if now.iter().zip(&before).any(|(now, before)| now < before) => NodeChange::Shrinks,
+                        _ => NodeChange::Grows,
                     }
                 }
             };
@@ -98,7 +98,7 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
             changes.entry(change).or_default().push(node);
         }
         for (change, nodes) in changes {
-            let is_gone = matches!(change, Change::Crashes | Change::Leaves | Change::Stops);
+            let is_gone = matches!(change, NodeChange::Crashes | NodeChange::Leaves | NodeChange::Stops);
             let is_hit = |node: ContainerId| nodes.contains(&node) || (is_gone && down.contains(&node));
             let (who, is_one, count) = named(container, &nodes, resources, is_hit);
             let [one, many] = change.words();

@@ -4,7 +4,7 @@ use huddle_problem::model::{Container, ContainerId, LinkId};
 use petgraph::unionfind::UnionFind;
 
 /// The judged nodes, by part.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Judged {
     part_of: Vec<Option<u32>>,
     parts: Vec<Vec<ContainerId>>,

@@ -3,11 +3,12 @@
 use huddle_agent::contract_net::{ContractNet, Reliability};
 use huddle_agent::control_plane::ControlPlane;
 use huddle_agent::{HEADER_BYTES, Timing};
-use huddle_problem::plan::{Distribution, Latency, MILLISECOND, Nanos, Plan};
+use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
 use huddle_problem::random::sample_distribution;
 
-use super::fates::leaving;
 use super::timeline::FaultTimeline;
+use crate::durations::Durations;
+use crate::nodes::sending_time;
 
 /// Default time between two probes, unless a round trip takes longer.
 const PROBE_INTERVAL: Nanos = 100 * MILLISECOND;
@@ -24,6 +25,9 @@ const MOST_BACKOFF: u64 = 16;
 
 /// So many attempts more than loss explains, because nodes or links may be busy.
 const SPARE_ATTEMPTS: u32 = 10;
+
+/// The random bits that one draw in a thousand exceeds.
+const RARE: u64 = u64::MAX / 1000 * 999;
 
 /// Bytes of one bid on the wire, about.
 const BID_BYTES: u64 = 28;
@@ -105,7 +109,7 @@ fn rounds(loss: f64, chance: f64) -> u64 {
 
 /// How long some bytes take to leave on the slowest link.
 fn sending(plan: &Plan, bytes: u64) -> Nanos {
-    plan.network.impairment.least_bandwidth().map_or(0, |least| leaving(bytes, least))
+    plan.network.impairment.least_bandwidth().map_or(0, |least| sending_time(bytes, least))
 }
 
 /// The size of a long message: one bid for each request node from as many nodes as there are request nodes.
@@ -118,25 +122,10 @@ fn long_message(plan: &Plan) -> u64 {
 /// A long time for one message to arrive: latency, reordering delay, and the time in which a node processes a message from each of
 /// its neighbours. One drawn time in a thousand is longer.
 fn longest_way(plan: &Plan) -> Nanos {
-    let network = &plan.network;
-    let latency = longest(&network.latency);
-    let differing = network.impairment.links.values().filter_map(|link| link.latency.as_ref().map(rare));
-    let held_back = network.impairment.reordering.map_or(0, |reordering| rare(&reordering.delay));
-    let container = &plan.instance.container;
+    let (network, container) = (&plan.network, &plan.instance.container);
+    let latency = Durations::new(0, network).latencies(RARE).max().unwrap_or(0);
+    let held_back = network.impairment.reordering.map_or(0, |it| sample_distribution(&it.delay, RARE));
     let most_links = container.nodes().map(|node| container.neighbours(node).len()).max().unwrap_or(0) as u64;
-    let processing = rare(&network.processing).saturating_mul(most_links);
-    differing.fold(latency, Nanos::max).saturating_add(processing).saturating_add(held_back)
-}
-
-fn longest(latency: &Latency) -> Nanos {
-    match latency {
-        Latency::Drawn(distribution) => rare(distribution),
-        Latency::PerLink(latencies) => latencies.iter().copied().max().unwrap_or(0),
-        Latency::Overlaid { edges, shortcuts, .. } => longest(edges).max(rare(shortcuts)),
-    }
-}
-
-/// The value that one draw in a thousand exceeds.
-fn rare(distribution: &Distribution) -> Nanos {
-    sample_distribution(distribution, u64::MAX / 1000 * 999)
+    let processing = sample_distribution(&network.processing, RARE).saturating_mul(most_links);
+    latency.saturating_add(processing).saturating_add(held_back)
 }

@@ -6,23 +6,19 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use huddle_agent::{AnyValue, Footprint};
-use huddle_problem::event::Event;
-use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use parking_lot::{Condvar, Mutex};
 
-use super::node::Turn;
 use crate::ending::Footprints;
-use crate::tracker::Change;
+use crate::nodes::Report;
 use crate::traffic::Traffic;
 
 /// Entries that may wait for the recorder. If there are more, nodes wait: a slow observer slows the run down, but misses nothing.
 const MOST_WAITING: usize = 1 << 16;
 
 /// Every node writes down here what it does, before its messages leave. So each message is sent before it arrives.
+#[derive(Default)]
 pub struct Log {
-    /// Whether events are recorded.
-    pub is_observed: bool,
     is_closed: AtomicBool,
     state: Mutex<State>,
     /// Wakes the recorder when there is much to read or nothing left to do, and nodes when there is room again.
@@ -31,24 +27,14 @@ pub struct Log {
 
 #[derive(Default)]
 struct State {
-    entries: Vec<Entry>,
+    entries: Vec<LoggedReport>,
     status: Status,
     failure: Option<io::Error>,
 }
 
-/// What happened to the view of a node, with the fingerprint of its state and a snapshot.
-pub type StateChange = (Change, u64, AnyValue);
-
-/// Something that an observer or the tracker must know.
-pub struct Entry {
-    /// No earlier than the entry before it.
-    pub at: Nanos,
-    pub node: ContainerId,
-    pub events: Vec<Event>,
-    pub change: Option<StateChange>,
-    /// All messages of the run so far.
-    pub traffic: Traffic,
-}
+/// A report that an observer or the tracker must know, and a snapshot of its node if that has changed. The report is no earlier than the
+/// one before it, and has all traffic of the run so far.
+pub type LoggedReport = (Report, Option<AnyValue>);
 
 /// The state of a run after its last entry.
 #[derive(Clone, Copy, Default)]
@@ -63,34 +49,23 @@ pub struct Status {
 }
 
 impl Log {
-    pub fn new(is_observed: bool) -> Self {
-        Self {
-            is_observed,
-            is_closed: AtomicBool::new(false),
-            state: Mutex::default(),
-            changed: Condvar::new(),
-        }
-    }
-
     /// Counts starts and faults that nodes will have to handle.
     pub fn expect(&self, arrivals: usize) {
         self.state.lock().status.pending += arrivals;
     }
 
-    /// Enters what a node has done with an arrival, and how that changed its state. Call this before its messages leave.
-    pub fn enter(&self, node: ContainerId, turn: &mut Turn, change: Option<StateChange>) {
+    /// Enters what a node has done with an arrival, and how many events it has `scheduled`. Call this before these leave.
+    pub fn enter(&self, report: Report, snapshot: Option<AnyValue>, scheduled: usize) {
         let mut state = self.state.lock();
         while state.entries.len() >= MOST_WAITING && !self.is_closed() {
             self.changed.wait(&mut state);
         }
         let State { entries, status, .. } = &mut *state;
-        status.pending = status.pending + turn.sent.len() - 1;
-        status.traffic.add(&turn.traffic);
-        status.at = status.at.max(turn.now);
-        if !turn.events.is_empty() || change.is_some() {
-            let mut events = std::mem::take(&mut turn.events);
-            events.iter_mut().for_each(|event| event.at = status.at);
-            entries.push(Entry { at: status.at, node, events, change, traffic: status.traffic });
+        status.pending = status.pending + scheduled - 1;
+        status.traffic.add(&report.traffic);
+        status.at = status.at.max(report.latest);
+        if !report.notes.is_empty() || snapshot.is_some() {
+            entries.push((Report { latest: status.at, traffic: status.traffic, ..report }, snapshot));
         }
         if status.pending == 0 || entries.len() == MOST_WAITING {
             self.changed.notify_all();
@@ -120,7 +95,7 @@ impl Log {
     ///
     /// # Errors
     /// Fails if an agent has failed or panicked.
-    pub fn read(&self, patience: Duration) -> io::Result<(Vec<Entry>, Status)> {
+    pub fn read(&self, patience: Duration) -> io::Result<(Vec<LoggedReport>, Status)> {
         let mut state = self.state.lock();
         if state.status.pending > 0 && state.failure.is_none() && state.entries.len() < MOST_WAITING {
             self.changed.wait_for(&mut state, patience);

@@ -3,18 +3,18 @@
 use std::io;
 use std::time::{Duration, Instant};
 
-use huddle_agent::{AnyStrategy, AnyValue};
-use huddle_problem::event::Observer;
-use huddle_problem::model::ContainerId;
+use huddle_agent::{AnyValue, Decision, Insight, Strategy};
+use huddle_problem::event::{Event, Observer};
+use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{MILLISECOND, Nanos};
 
 use super::Run;
-use super::log::Entry;
+use super::log::{LoggedReport, Status};
 use crate::control::{Control, Progress};
 use crate::ending::{Ended, Ending};
-use crate::faults::Judged;
 use crate::follow::PausePoint;
-use crate::tracker::Tracker;
+use crate::nodes::Report;
+use crate::tracker::{ChangedState, Tracker};
 
 /// Time between two reports of progress.
 const PROGRESS_INTERVAL: Nanos = 100 * MILLISECOND;
@@ -31,9 +31,9 @@ const SAMPLING_FREE: Nanos = 50 * MILLISECOND;
 pub struct Recorder<'a> {
     run: &'a Run,
     observer: Option<&'a mut dyn Observer>,
-    tracker: Tracker<'a, AnyStrategy>,
-    /// By node, the last state that the tracker has not seen yet.
-    states: Vec<Option<(u64, AnyValue)>>,
+    tracker: Tracker,
+    /// By node, the last snapshot that it has reported.
+    snapshots: Vec<Option<AnyValue>>,
     /// Time of the last change that the tracker has seen.
     latest: Nanos,
     /// Time spent on samples so far.
@@ -42,19 +42,8 @@ pub struct Recorder<'a> {
 
 impl<'a> Recorder<'a> {
     pub fn new(run: &'a Run, observer: Option<&'a mut dyn Observer>) -> Self {
-        let (container, everything) = (run.container(), &run.plan.instance);
-        let tracker = match &run.faults {
-            None => Tracker::new(&run.strategy, everything, Judged::all(container)),
-            Some(faults) => {
-                let mut tracker =
-                    Tracker::new(&run.strategy, faults.final_problem(), faults.judged().clone());
-                let absent = container.nodes().filter(|node| !faults.is_present_at_start(*node));
-                absent.for_each(|node| tracker.gone(node));
-                tracker
-            }
-        };
-        let states = container.nodes().map(|_| None).collect();
-        Self { run, observer, tracker, states, latest: 0, sampling: 0 }
+        let snapshots = run.environment.container().nodes().map(|_| None).collect();
+        Self { run, observer, tracker: run.environment.tracker(), snapshots, latest: 0, sampling: 0 }
     }
 
     /// Waits until the run is over.
@@ -62,7 +51,7 @@ impl<'a> Recorder<'a> {
     /// # Errors
     /// Fails if the observer fails or an agent panics.
     pub fn follow(&mut self, control: &Control) -> io::Result<Ending> {
-        let until = &self.run.plan.run.until;
+        let until = &self.run.environment.plan.run.until;
         let mut next_report = 0;
         loop {
             let patience = PATIENCE.min(until.time.saturating_sub(self.run.now()));
@@ -71,8 +60,7 @@ impl<'a> Recorder<'a> {
             let (now, traffic) = (self.run.now(), status.traffic);
             if now >= next_report {
                 next_report = now + PROGRESS_INTERVAL;
-                let (delivered, in_flight) = (traffic.delivered, traffic.in_flight());
-                control.report(Progress { at: now, delivered, in_flight });
+                control.report(Progress::of(now, &traffic));
             }
             control.pass(PausePoint::Unstoppable, now, &self.tracker, traffic);
             if control.is_cancelled() {
@@ -91,37 +79,39 @@ impl<'a> Recorder<'a> {
     ///
     /// # Errors
     /// As [`Recorder::follow`].
-    pub fn finish(mut self, ending: Ending) -> io::Result<Ended> {
-        let (entries, status) = self.run.log.read(Duration::ZERO)?;
+    pub fn finish(mut self, ending: Ending) -> io::Result<Outcome> {
+        let (entries, Status { at, traffic, footprints, .. }) = self.run.log.read(Duration::ZERO)?;
         self.record(entries)?;
-        let mut states = self.states;
-        let tracked = self.tracker.finish(status.at, status.traffic, |node| newest(&mut states, node));
-        let (at, traffic, footprints) = (status.at, status.traffic, status.footprints);
-        Ok(Ended { ending, at, traffic, tracked, footprints, cycle: None })
+        let ended =
+            Ended { ending, at, traffic, footprints, cycle: None, notices: self.run.strategy.notices() };
+        self.tracker.finish(ended, &mut |states| Ok(decide(self.run, &self.snapshots, states)))
     }
 
-    fn record(&mut self, entries: Vec<Entry>) -> io::Result<()> {
-        for Entry { at, node, events, change, traffic } in entries {
+    fn record(&mut self, entries: Vec<LoggedReport>) -> io::Result<()> {
+        for (Report { latest: at, traffic, changes, notes, .. }, snapshot) in entries {
             if let Some(observer) = &mut self.observer {
-                events.iter().try_for_each(|event| observer.observe(event))?;
+                notes.into_iter().try_for_each(|event| observer.observe(&Event { at, ..event }))?;
             }
-            let Some((change, fingerprint, snapshot)) = change else { continue };
+            let Some((_, node, _)) = changes.first() else { continue };
             // States that a node holds only between two samples are never decided.
             let is_affordable = self.sampling <= SAMPLING_FREE + at / SAMPLING_SHARE;
-            if at > self.latest && is_affordable && self.tracker.is_due(self.latest, at) {
-                let (begun, states) = (Instant::now(), &mut self.states);
-                self.tracker.sample(self.latest, traffic, |node| newest(states, node));
+            if is_affordable && self.tracker.is_due(self.latest, at) {
+                let begun = Instant::now();
+                self.tracker.sample(self.latest, traffic, &mut |states| {
+                    Ok(decide(self.run, &self.snapshots, states))
+                })?;
                 self.sampling += begun.elapsed().as_nanos() as Nanos;
             }
             self.latest = at;
-            self.states[node.index()] = Some((fingerprint, snapshot));
-            self.tracker.enter(at, node, change);
+            self.snapshots[node.index()] = snapshot;
+            changes.into_iter().for_each(|(_, node, change)| self.tracker.enter(at, node, change));
         }
         Ok(())
     }
 }
 
-/// Takes the last state that a node reported.
-fn newest(states: &mut [Option<(u64, AnyValue)>], node: ContainerId) -> (u64, AnyValue) {
-    states[node.index()].take().expect("the tracker asks only for nodes that changed since it asked last")
+/// The view that follows from the first of these states.
+fn decide(run: &Run, snapshots: &[Option<AnyValue>], states: &[ChangedState]) -> Decision {
+    let snapshot = snapshots[states[0].node.index()].as_ref();
+    run.strategy.decide(snapshot.expect("every change comes with a snapshot"))
 }

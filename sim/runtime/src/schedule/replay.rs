@@ -18,7 +18,7 @@ use crate::explore::{
 };
 use crate::failure::AgentFailure;
 use crate::faults::Judged;
-use crate::tracker::Tracker;
+use crate::tracker::{ChangedState, Tracker, ViewChange};
 use crate::traffic::Traffic;
 
 /// Runs a plan in the order of a schedule. After the last step the run is silent, oscillates (two rounds of the schedule begin in
@@ -41,7 +41,7 @@ pub fn replay<S: Insight>(
     let mut replay = Replayer::new(strategy, plan, Rules { pruned: false, faults }, judged, observer);
     for (position, step) in schedule.steps.iter().enumerate() {
         if control.is_cancelled() {
-            return Ok(replay.finish(Ending::Cancelled));
+            return replay.finish(Ending::Cancelled);
         }
         replay.note_round(schedule, position);
         replay.take(*step, position)?;
@@ -50,7 +50,7 @@ pub fn replay<S: Insight>(
     }
     replay.note_round(schedule, schedule.steps.len());
     let ending = replay.ending();
-    Ok(replay.finish(ending))
+    replay.finish(ending)
 }
 
 struct Replayer<'a, S: Insight> {
@@ -58,7 +58,7 @@ struct Replayer<'a, S: Insight> {
     plan: &'a Plan,
     container: &'a Container,
     locals: Vec<Local<S>>,
-    tracker: Tracker<'a, S>,
+    tracker: Tracker,
     traffic: Traffic,
     /// Longest causal chain that has reached each node.
     hops: Vec<u32>,
@@ -90,7 +90,7 @@ impl<'a, S: Insight> Replayer<'a, S> {
             plan,
             container,
             locals: locals.collect(),
-            tracker: Tracker::new(strategy, &plan.instance, judged),
+            tracker: Tracker::new(&plan.instance, judged),
             traffic: Traffic::default(),
             hops: vec![0; container.len()],
             on_the_way: FxHashMap::default(),
@@ -131,12 +131,13 @@ impl<'a, S: Insight> Replayer<'a, S> {
             return Err(AgentFailure::error(self.plan, (node, self.now), reason, None));
         }
         if before != after {
-            self.tracker.changed(node, self.now);
+            self.tracker.enter(self.now, node, ViewChange::State(after));
             self.observe(node, EventKind::StateChanged { fingerprint: after })?;
         }
         if self.tracker.is_due(self.now, self.now + MILLISECOND) {
             let (strategy, locals) = (self.strategy, &self.locals);
-            self.tracker.sample(self.now, self.traffic, |node| state_of(strategy, locals, node));
+            self.tracker
+                .sample(self.now, self.traffic, &mut |states| Ok(decide(strategy, locals, states)))?;
             self.traffic.most_in_flight = self.traffic.in_flight();
         }
         Ok(())
@@ -217,19 +218,19 @@ impl<'a, S: Insight> Replayer<'a, S> {
         }
     }
 
-    fn finish(self, ending: Ending) -> Outcome {
+    fn finish(self, ending: Ending) -> io::Result<Outcome> {
         let (strategy, locals) = (self.strategy, &self.locals);
-        let tracked = self.tracker.finish(self.now, self.traffic, |node| state_of(strategy, locals, node));
         let mut footprints = Footprints::default();
         locals.iter().for_each(|local| footprints.add(&strategy.footprint(&local.agent)));
         let (at, traffic) = (self.now, self.traffic);
-        Ended { ending, at, traffic, tracked, footprints, cycle: None }.outcome(strategy.notices())
+        let ended = Ended { ending, at, traffic, footprints, cycle: None, notices: strategy.notices() };
+        self.tracker.finish(ended, &mut |states| Ok(decide(strategy, locals, states)))
     }
 }
 
-fn state_of<S: Insight>(strategy: &S, locals: &[Local<S>], node: ContainerId) -> (u64, S::Snapshot) {
-    let agent = &locals[node.index()].agent;
-    (strategy.fingerprint(agent), strategy.snapshot(agent))
+/// The view that follows from the first of these states.
+fn decide<S: Insight>(strategy: &S, locals: &[Local<S>], states: &[ChangedState]) -> huddle_agent::Decision {
+    strategy.decide(&strategy.snapshot(&locals[states[0].node.index()].agent))
 }
 
 fn misfit(container: &Container, step: Step, position: usize) -> io::Error {

@@ -1,99 +1,125 @@
-//! The views that nodes hold now. Each view is stored once, with the number of its holders per part.
+//! The views that nodes hold now. Each view is stored once, with the number of its holders per component.
 
-use std::hash::{Hash, Hasher};
+use std::hash::BuildHasher;
+use std::sync::Arc;
 
-use huddle_problem::model::{Credits, Instance, Stitching};
+use huddle_problem::model::{ContainerId, Credits, Instance, Stitching};
 use huddle_problem::random::mix;
-use rustc_hash::{FxHashMap, FxHasher};
+use rustc_hash::{FxBuildHasher, FxHashMap};
+use slab::Slab;
 
 /// Position of a view in the table. It is reused once no node holds the view.
-pub type ViewId = u32;
+type ViewId = u32;
 
 /// A hash of a stitching that is the same in every run.
 pub fn hash_of(stitching: &Stitching) -> u64 {
-    let mut hasher = FxHasher::default();
-    stitching.hash(&mut hasher);
-    mix(hasher.finish())
+    mix(FxBuildHasher.hash_one(stitching))
 }
 
-#[derive(Debug)]
-struct View {
-    stitching: Stitching,
-    welfare: Credits,
+#[derive(Clone)]
+pub struct View {
+    pub stitching: Stitching,
+    pub welfare: Credits,
     hash: u64,
     holders: u32,
 }
 
-#[derive(Debug, Default)]
+impl View {
+    /// Of equally common views, the one with the lowest rank leads.
+    fn rank(&self) -> impl Ord + use<> {
+        self.stitching.rank(self.welfare)
+    }
+}
+
+#[derive(Clone)]
 pub struct Views {
-    table: Vec<View>,
-    free: Vec<ViewId>,
+    instance: Arc<Instance>,
+    table: Slab<View>,
     ids: FxHashMap<Stitching, ViewId>,
+    /// By component and view.
     counts: FxHashMap<(u32, ViewId), u32>,
+    of_node: Vec<Option<ViewId>>,
 }
 
 impl Views {
+    /// No node holds a view yet.
+    pub fn new(instance: &Arc<Instance>) -> Self {
+        let (instance, of_node) = (Arc::clone(instance), vec![None; instance.container.len()]);
+        Self {
+            instance,
+            table: Slab::new(),
+            ids: FxHashMap::default(),
+            counts: FxHashMap::default(),
+            of_node,
+        }
+    }
+
+    /// Gives the empty view to nodes of a component that hold none. Returns how many hold it there now, or 0 without nodes.
+    pub fn add_empty<'a>(&mut self, component: u32, nodes: impl Iterator<Item = &'a ContainerId>) -> u32 {
+        let mut nodes = nodes.peekable();
+        if nodes.peek().is_none() {
+            return 0;
+        }
+        let (empty, mut added) = (self.enter(&Stitching::empty(self.instance.request.len())), 0);
+        for node in nodes {
+            self.of_node[node.index()] = Some(empty);
+            added += 1;
+        }
+        self.count(empty, component, added)
+    }
+
+    /// Sets the view of a node, and tells `counted` the hash of each view that this concerns, with its holders in the component. Returns
+    /// whether the view changed.
+    pub fn set(
+        &mut self,
+        node: ContainerId,
+        component: u32,
+        view: Option<&Stitching>,
+        mut counted: impl FnMut(u64, u32),
+    ) -> bool {
+        if self.of(node) == view {
+            return false;
+        }
+        let after = view.map(|stitching| self.enter(stitching));
+        let before = std::mem::replace(&mut self.of_node[node.index()], after);
+        for (id, change) in [(after, 1), (before, -1)] {
+            if let Some(id) = id {
+                counted(self.table[id as usize].hash, self.count(id, component, change));
+            }
+        }
+        true
+    }
+
+    pub fn of(&self, node: ContainerId) -> Option<&Stitching> {
+        self.of_node[node.index()].map(|id| &self.table[id as usize].stitching)
+    }
+
     /// The id of a view. Adds the view if it is new.
-    pub fn enter(&mut self, stitching: &Stitching, instance: &Instance) -> ViewId {
+    fn enter(&mut self, stitching: &Stitching) -> ViewId {
         if let Some(id) = self.ids.get(stitching) {
             return *id;
         }
-        let view = View {
-            welfare: instance.welfare(stitching),
-            hash: hash_of(stitching),
-            stitching: stitching.clone(),
-            holders: 0,
-        };
-        let id = match self.free.pop() {
-            Some(id) => {
-                self.table[id as usize] = view;
-                id
-            }
-            None => {
-                self.table.push(view);
-                self.table.len() as ViewId - 1
-            }
-        };
+        let (welfare, hash) = (self.instance.welfare(stitching), hash_of(stitching));
+        let id =
+            self.table.insert(View { stitching: stitching.clone(), welfare, hash, holders: 0 }) as ViewId;
         self.ids.insert(stitching.clone(), id);
         id
     }
 
-    /// Adds holders of a view in a part. Returns how many it has there now.
-    pub fn add(&mut self, id: ViewId, part: usize, holders: u32) -> u32 {
-        self.table[id as usize].holders += holders;
-        let count = self.counts.entry((part as u32, id)).or_default();
-        *count += holders;
-        *count
-    }
-
-    /// Removes one holder in a part. Returns how many are left there. A view without holders leaves the table.
-    pub fn remove(&mut self, id: ViewId, part: usize) -> u32 {
+    /// Changes the number of holders of a view in a component, and returns it. A view without holders leaves the table.
+    fn count(&mut self, id: ViewId, component: u32, change: i32) -> u32 {
         let view = &mut self.table[id as usize];
-        view.holders -= 1;
+        view.holders = view.holders.strict_add_signed(change);
         if view.holders == 0 {
-            self.ids.remove(&view.stitching);
-            self.free.push(id);
+            self.ids.remove(&self.table.remove(id as usize).stitching);
         }
-        let key = (part as u32, id);
-        let count = self.counts.get_mut(&key).expect("a holder is counted in its part");
-        *count -= 1;
-        let left = *count;
-        if left == 0 {
-            self.counts.remove(&key);
+        let count = self.counts.entry((component, id)).or_default();
+        *count = count.strict_add_signed(change);
+        let count = *count;
+        if count == 0 {
+            self.counts.remove(&(component, id));
         }
-        left
-    }
-
-    pub fn stitching(&self, id: ViewId) -> &Stitching {
-        &self.table[id as usize].stitching
-    }
-
-    pub fn welfare(&self, id: ViewId) -> Credits {
-        self.table[id as usize].welfare
-    }
-
-    pub fn hash(&self, id: ViewId) -> u64 {
-        self.table[id as usize].hash
+        count
     }
 
     /// Number of different views held.
@@ -101,31 +127,29 @@ impl Views {
         self.ids.len()
     }
 
-    /// Welfare, stitched request nodes and holders of the most common view; ties go to the better view.
+    /// Welfare, stitched request nodes and holders of the most common view.
     pub fn leading(&self) -> (Credits, usize, u32) {
-        let held = self.table.iter().filter(|view| view.holders > 0);
-        let leading = held.max_by(|left, right| {
-            left.holders
-                .cmp(&right.holders)
-                .then_with(|| right.stitching.rank(right.welfare).cmp(&left.stitching.rank(left.welfare)))
-        });
+        let views = || self.table.iter().map(|(_, view)| view);
+        let most = views().map(|view| view.holders).max();
+        let leading = views().filter(|view| Some(view.holders) == most).min_by_key(|view| view.rank());
         leading.map_or_else(Default::default, |view| (view.welfare, view.stitching.stitched(), view.holders))
     }
 
-    /// For each part, its most common view and how many nodes hold it; ties go to the better stitching. `None` if all
-    /// nodes of the part are down.
-    pub fn leading_of_parts(&self, parts: usize) -> Vec<Option<(ViewId, u32)>> {
-        let mut leading: Vec<Option<(ViewId, u32)>> = vec![None; parts];
-        for ((part, id), count) in &self.counts {
-            let best = &mut leading[*part as usize];
-            let is_better = best.is_none_or(|(other, most)| {
-                let rank = |id: ViewId| self.stitching(id).rank(self.welfare(id));
-                *count > most || (*count == most && rank(*id) < rank(other))
-            });
-            if is_better {
-                *best = Some((*id, *count));
+    /// For each component in which any node is up, its most common view and how many nodes hold it.
+    pub fn leading_by_component(&self) -> FxHashMap<u32, (&View, u32)> {
+        let mut leading = FxHashMap::default();
+        for (&(component, id), &count) in &self.counts {
+            let view = &self.table[id as usize];
+            let best = leading.entry(component).or_insert((view, count));
+            if count > best.1 || (count == best.1 && view.rank() < best.0.rank()) {
+                *best = (view, count);
             }
         }
         leading
+    }
+
+    /// The same components, with the hashes of these views.
+    pub fn leading_hashes(&self) -> Vec<(u32, u64)> {
+        self.leading_by_component().into_iter().map(|(component, (view, _))| (component, view.hash)).collect()
     }
 }

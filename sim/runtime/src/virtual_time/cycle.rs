@@ -1,14 +1,72 @@
-//! Records one period of an oscillating run: which request nodes change holders, and when.
+//! Finds out that a run goes in a cycle: its whole state recurs after views have changed.
 //!
-//! Once a state has recurred, the run continues for as long as it took, and every change of holders is recorded.
+//! To describe the cycle, the run then continues for one more period, and every change of holders is recorded.
 
 use huddle_problem::model::{ContainerId, RequestId};
 use huddle_problem::outcome::{Cycle, HolderChange};
-use huddle_problem::plan::Nanos;
+use huddle_problem::plan::{Auction, Nanos};
+use rustc_hash::FxHashMap;
+
+use crate::environment::Environment;
+
+/// Larger containers are not checked for recurrence.
+pub const MOST_WATCHED_NODES: usize = 2_000;
+
+/// States remembered to detect recurrence.
+const MOST_STATES: usize = 100_000;
 
 /// Most changes of holders recorded in one period. A cycle with more is not described.
 const MOST_CHANGES: usize = 10_000;
 
+/// Detects states that recur.
+#[derive(Debug)]
+pub struct Recurrence {
+    /// When no start, no fault and no fall of a Dutch clock is to come any more. Before, they may end a recurrence.
+    pub from: Nanos,
+    /// The number of deliveries after which states are compared again.
+    next_check: u64,
+    /// When each state was first seen, and the number of view changes until then.
+    seen: FxHashMap<u64, (Nanos, u64)>,
+}
+
+impl Recurrence {
+    /// `None` if the container is too large, or if anything is random per message: the run may then continue differently from the same state.
+    pub fn new(environment: &Environment) -> Option<Self> {
+        let plan = &environment.plan;
+        let is_fixed = environment.durations().are_constant() && plan.network.impairment.is_absent();
+        if !is_fixed || environment.container().len() > MOST_WATCHED_NODES {
+            return None;
+        }
+        let clock = match plan.bidding.auction {
+            Auction::English => 0,
+            Auction::Dutch { duration, .. } => duration + 1,
+        };
+        let faults = environment.faults.as_ref().map_or(0, |faults| faults.last() + 1);
+        let from = environment.starts().into_iter().map(|(_, at)| at).fold(clock.max(faults), Nanos::max);
+        Some(Self { from, next_check: 1, seen: FxHashMap::default() })
+    }
+
+    pub fn is_due(&self, now: Nanos, delivered: u64) -> bool {
+        now >= self.from && delivered >= self.next_check
+    }
+
+    /// Schedules the next check after at least as many deliveries as there are nodes and pending events, and after more in long
+    /// runs. So all checks together cost about as much as the run, and their number grows with the logarithm of its length.
+    pub fn put_off(&mut self, delivered: u64, size: usize) {
+        self.next_check = delivered + (size as u64).max(8) + delivered / 256;
+    }
+
+    /// The time since a state was first seen, if views have changed since.
+    pub fn enter(&mut self, state: u64, now: Nanos, view_changes: u64) -> Option<Nanos> {
+        if self.seen.len() >= MOST_STATES {
+            self.seen.clear();
+        }
+        let (since, before) = *self.seen.entry(state).or_insert((now, view_changes));
+        (view_changes > before).then(|| now - since)
+    }
+}
+
+/// Records one period: which request nodes change holders, and when.
 #[derive(Debug)]
 pub struct CycleWatch {
     since: Nanos,

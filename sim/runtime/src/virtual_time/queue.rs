@@ -1,212 +1,205 @@
-//! The event queue: a calendar of buckets, each sorted when its turn comes.
+//! The event queue: a calendar of buckets, each sorted when it is opened.
 //!
-//! Events are ordered by (time, receiver, sender, number). A ring of buckets covers the near future; later events
-//! wait in an ordered map. Pushing takes constant time, and popping a share of sorting one bucket, so the cost per
-//! event hardly grows with the number of events. (R. Brown, "Calendar queues", CACM 31(10), 1988.)
+//! Pushing takes constant time, and popping a share of sorting one bucket, so the cost per event hardly grows with the number of events.
+//! With a million pending events, a heap mostly waits for memory. (R. Brown, "Calendar queues", CACM 31(10), 1988.)
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BinaryHeap};
+use std::collections::BinaryHeap;
 
 use huddle_problem::plan::Nanos;
+use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
-/// The order of events: by time, receiver, sender, and the sender's own number.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
-pub struct Key {
-    pub at: Nanos,
-    /// Position of the receiving node.
-    pub receiver: u32,
-    /// Position of the sending node; the receiver itself for timers and starts.
-    pub sender: u32,
-    /// Number among the events from this sender to this receiver.
-    pub number: u32,
+use crate::nodes::{Key, Pending, Scheduled};
+
+/// The order in which the events of a bucket leave the queue.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Order {
+    /// By their keys.
+    Time,
+    /// By their receivers, and then by their keys. Only the node whose events are leaving may add events to the open bucket.
+    Node,
 }
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Entry<E> {
-    pub key: Key,
-    pub event: E,
-}
-
-impl<E> PartialEq for Entry<E> {
-    fn eq(&self, other: &Self) -> bool {
-        self.key == other.key
-    }
-}
-
-impl<E> Eq for Entry<E> {}
-
-impl<E> PartialOrd for Entry<E> {
-    fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl<E> Ord for Entry<E> {
-    fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        self.key.cmp(&other.key)
-    }
-}
-
-/// Number of buckets in the ring; a power of two.
-const BUCKETS: usize = 1 << 12;
-
-/// A calendar queue. No event may be earlier than the last one popped.
-#[derive(Debug)]
-pub struct Queue<E> {
-    /// Binary logarithm of the width of a bucket in nanoseconds.
+/// A calendar queue.
+#[derive(Serialize, Deserialize)]
+pub struct Queue<M> {
+    order: Order,
+    /// Binary logarithm of the width of a bucket in nanoseconds, at most 32.
     shift: u32,
-    /// Number of the current bucket.
-    turn: u64,
-    /// The current bucket, in reverse order.
-    present: Vec<Entry<E>>,
-    /// Events added to the current bucket after it was sorted.
-    late: BinaryHeap<Reverse<Entry<E>>>,
-    ring: Vec<Vec<Entry<E>>>,
-    /// Number of events in the ring.
-    near: usize,
-    /// Events beyond the ring, by bucket number.
-    far: BTreeMap<u64, Vec<Entry<E>>>,
-    /// The first of these buckets. Time passes many empty buckets, and asking the tree at each took 6 % of a run.
-    far_from: u64,
-    len: usize,
+    /// The buckets that are not open yet and contain events, by number.
+    buckets: FxHashMap<u64, Vec<Scheduled<M>>>,
+    numbers: BinaryHeap<Reverse<u64>>,
+    /// The number of the bucket that was opened last.
+    opened: Option<u64>,
+    /// The events of that bucket, in reverse order.
+    sorted: Vec<Scheduled<M>>,
+    /// Events that were added after their bucket was opened, with numbers that tell equal keys apart.
+    late: BinaryHeap<Reverse<(Key, u64)>>,
+    late_events: FxHashMap<u64, Pending<M>>,
+    late_count: u64,
 }
 
-impl<E> Queue<E> {
-    /// A queue for events that are mostly added about `ahead` nanoseconds before they happen.
-    pub fn new(ahead: Nanos) -> Self {
-        let width = (ahead / 256).max(1).next_power_of_two();
+impl<M> Queue<M> {
+    /// A queue whose buckets are at most `width` nanoseconds wide.
+    pub fn new(order: Order, width: Nanos) -> Self {
         Self {
-            shift: width.trailing_zeros(),
-            turn: 0,
-            present: Vec::new(),
+            order,
+            shift: width.clamp(1, 1 << 32).ilog2(),
+            buckets: FxHashMap::default(),
+            numbers: BinaryHeap::new(),
+            opened: None,
+            sorted: Vec::new(),
             late: BinaryHeap::new(),
-            ring: (0..BUCKETS).map(|_| Vec::new()).collect(),
-            near: 0,
-            far: BTreeMap::new(),
-            far_from: u64::MAX,
-            len: 0,
+            late_events: FxHashMap::default(),
+            late_count: 0,
         }
     }
 
-    pub fn len(&self) -> usize {
-        self.len
+    pub fn push(&mut self, scheduled: Scheduled<M>) {
+        let number = scheduled.key.at >> self.shift;
+        if Some(number) <= self.opened {
+            self.late_count += 1;
+            self.late_events.insert(self.late_count, scheduled.event);
+            return self.late.push(Reverse((scheduled.key, self.late_count)));
+        }
+        let bucket = self.buckets.entry(number).or_default();
+        if bucket.is_empty() {
+            self.numbers.push(Reverse(number));
+        }
+        bucket.push(scheduled);
     }
 
-    pub fn push(&mut self, key: Key, event: E) {
-        self.len += 1;
-        let bucket = key.at >> self.shift;
-        let entry = Entry { key, event };
-        if bucket <= self.turn {
-            self.late.push(Reverse(entry));
-        } else if bucket - self.turn < BUCKETS as u64 {
-            self.near += 1;
-            self.ring[bucket as usize % BUCKETS].push(entry);
-        } else {
-            self.far_from = self.far_from.min(bucket);
-            self.far.entry(bucket).or_default().push(entry);
-        }
-    }
-
-    /// The key of the next event.
-    pub fn peek(&mut self) -> Option<Key> {
-        if self.present.is_empty() && self.late.is_empty() {
-            self.advance()?;
-        }
-        let late = self.late.peek().map(|Reverse(entry)| entry.key);
-        let present = self.present.last().map(|entry| entry.key);
-        match (present, late) {
-            (Some(present), Some(late)) => Some(present.min(late)),
-            (present, late) => present.or(late),
+    /// Opens the next bucket, unless events are left in the open one.
+    pub fn open(&mut self) {
+        if self.sorted.is_empty()
+            && self.late.is_empty()
+            && let Some(Reverse(number)) = self.numbers.pop()
+        {
+            self.opened = Some(number);
+            self.sorted = self.buckets.remove(&number).unwrap_or_default();
+            let (order, start) = (self.order, number << self.shift);
+            self.sorted.sort_by_cached_key(|scheduled| Reverse(rank(order, start, scheduled.key)));
         }
     }
 
-    pub fn pop(&mut self) -> Option<Entry<E>> {
-        let next = self.peek()?;
-        self.len -= 1;
-        match self.present.last() {
-            Some(entry) if entry.key == next => self.present.pop(),
-            _ => self.late.pop().map(|Reverse(entry)| entry),
-        }
+    /// The key of the next event in the open bucket. If there is none, a key at the start of the next bucket.
+    pub fn peek(&self) -> Option<Key> {
+        let late = self.late.peek().map(|Reverse((key, _))| *key).filter(|_| self.is_late_next());
+        let start = || self.numbers.peek().map(|Reverse(number)| Key::first_at(number << self.shift));
+        late.or(self.sorted.last().map(|scheduled| scheduled.key)).or_else(start)
     }
 
-    /// Sorts the next bucket that contains events and makes it the current one.
-    fn advance(&mut self) -> Option<()> {
-        if self.len == 0 {
-            return None;
+    /// Takes the next event of the open bucket.
+    pub fn pop(&mut self) -> Option<Scheduled<M>> {
+        if !self.is_late_next() {
+            return self.sorted.pop();
         }
-        if self.near == 0 {
-            self.turn = self.far_from;
-        } else {
-            self.turn += 1;
-        }
-        self.refill();
-        while self.ring[self.turn as usize % BUCKETS].is_empty() {
-            self.turn += 1;
-            self.refill();
-        }
-        std::mem::swap(&mut self.present, &mut self.ring[self.turn as usize % BUCKETS]);
-        self.near -= self.present.len();
-        self.present.sort_unstable_by_key(|entry| Reverse(entry.key));
-        Some(())
+        let Reverse((key, number)) = self.late.pop()?;
+        Some(Scheduled { key, event: self.late_events.remove(&number)? })
     }
 
-    /// Moves events into the ring that it now covers.
-    fn refill(&mut self) {
-        while self.far_from < self.turn + BUCKETS as u64 {
-            let Some((bucket, mut entries)) = self.far.pop_first() else { break };
-            self.near += entries.len();
-            self.ring[bucket as usize % BUCKETS].append(&mut entries);
-            self.far_from = self.far.first_key_value().map_or(u64::MAX, |(bucket, _)| *bucket);
-        }
+    fn is_late_next(&self) -> bool {
+        let Some(Reverse((late, _))) = self.late.peek() else { return false };
+        let is_other_node = |key: Key| self.order == Order::Node && key.receiver != late.receiver;
+        self.sorted.last().is_none_or(|next| *late < next.key || is_other_node(next.key))
+    }
+
+    /// About the next `count` events of the open bucket.
+    pub fn upcoming(&self, count: usize) -> &[Scheduled<M>] {
+        &self.sorted[self.sorted.len().saturating_sub(count)..]
+    }
+
+    /// The events in the bucket of a moment, which is not open yet.
+    pub fn bucket(&self, at: Nanos) -> &[Scheduled<M>] {
+        self.buckets.get(&(at >> self.shift)).map_or(&[], Vec::as_slice)
     }
 
     /// All events, in no particular order.
-    pub fn iter(&self) -> impl Iterator<Item = &Entry<E>> {
-        let late = self.late.iter().map(|Reverse(entry)| entry);
-        let far = self.far.values().flatten();
-        self.present.iter().chain(late).chain(self.ring.iter().flatten()).chain(far)
+    pub fn iter(&self) -> impl Iterator<Item = (Key, &Pending<M>)> {
+        let late = self.late.iter().map(|Reverse((key, number))| (*key, &self.late_events[number]));
+        self.sorted.iter().chain(self.buckets.values().flatten()).map(|it| (it.key, &it.event)).chain(late)
     }
+}
+
+/// The place of an event in a bucket that begins at `start`, as one number: sorting these needs no branches.
+#[inline]
+fn rank(order: Order, start: Nanos, Key { at, receiver, sender, number }: Key) -> u128 {
+    let digits = match order {
+        Order::Time => [(at - start) as u32, receiver.0, sender.0, number],
+        Order::Node => [receiver.0, (at - start) as u32, sender.0, number],
+    };
+    digits.into_iter().fold(0, |rank, digit| rank << 32 | u128::from(digit))
 }
 
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
 
+    use huddle_problem::model::ContainerId;
     use proptest::prelude::*;
 
     use super::*;
 
-    fn key(at: Nanos, receiver: u32) -> Key {
-        Key { at, receiver, sender: receiver, number: 0 }
+    fn start(at: Nanos, node: u32) -> Scheduled<()> {
+        let key = Key { at, receiver: ContainerId(node), sender: ContainerId(node), number: 0 };
+        Scheduled { key, event: Pending::Start }
+    }
+
+    fn next(queue: &mut Queue<()>) -> Option<Key> {
+        queue.open();
+        let peeked = queue.peek();
+        assert_eq!(queue.pop().map(|scheduled| scheduled.key), peeked);
+        peeked
     }
 
     proptest! {
         #[test]
         fn events_leave_in_the_order_of_an_ordered_set(
-            ahead in 1_u64..1_000_000,
+            width in 0_u32..40,
             steps in prop::collection::vec((0_u64..3_000_000_000, 0_u32..50, any::<bool>()), 1..400),
         ) {
-            let mut queue = Queue::new(ahead);
+            let mut queue = Queue::new(Order::Time, 1 << width);
             let mut model = BTreeSet::new();
             let mut now = 0;
-            for (delay, receiver, pop) in steps {
-                let place = key(now + delay, receiver);
-                if model.insert(place) {
-                    queue.push(place, receiver);
+            for (delay, node, pop) in steps {
+                let scheduled = start(now + delay, node);
+                if model.insert(scheduled.key) {
+                    queue.push(scheduled);
                 }
                 if pop {
-                    let popped = queue.pop().map(|entry| entry.key);
+                    let popped = next(&mut queue);
                     prop_assert_eq!(popped, model.pop_first());
                     now = popped.map_or(now, |key| key.at);
                 }
             }
-            prop_assert_eq!(queue.len(), model.len());
             prop_assert_eq!(queue.iter().count(), model.len());
             while let Some(expected) = model.pop_first() {
-                prop_assert_eq!(queue.pop().map(|entry| entry.key), Some(expected));
+                prop_assert_eq!(next(&mut queue), Some(expected));
             }
-            prop_assert!(queue.pop().is_none());
+            prop_assert!(next(&mut queue).is_none());
         }
+
+        #[test]
+        fn every_event_leaves_in_its_window_node_by_node(
+            events in prop::collection::btree_set((0_u64..6_000, 0_u32..5), 1..300),
+        ) {
+            let mut queue = Queue::new(Order::Node, 1 << 10);
+            events.iter().for_each(|(at, node)| queue.push(start(*at, *node)));
+            let mut expected: Vec<_> = events.into_iter().collect();
+            expected.sort_by_key(|(at, node)| (at >> 10, *node, *at));
+            let left = std::iter::from_fn(|| next(&mut queue)).map(|key| (key.at, key.receiver.0));
+            prop_assert_eq!(left.collect::<Vec<_>>(), expected);
+        }
+    }
+
+    #[test]
+    fn a_timer_within_the_window_expires_before_the_next_node_has_its_turn() {
+        let mut queue = Queue::new(Order::Node, 100);
+        [start(10, 0), start(30, 0), start(5, 1)].into_iter().for_each(|event| queue.push(event));
+        next(&mut queue);
+        [start(40, 0), start(20, 0)].into_iter().for_each(|event| queue.push(event));
+        let times: Vec<Nanos> = std::iter::from_fn(|| next(&mut queue)).map(|key| key.at).collect();
+        assert_eq!(times, [20, 30, 40, 5]);
     }
 }

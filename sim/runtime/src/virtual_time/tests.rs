@@ -1,6 +1,7 @@
 //! Random runs give the same results in windows as one by one.
 
 use std::io;
+use std::sync::Arc;
 
 use huddle_agent::strategy::{Cbba, Coalition};
 use huddle_problem::event::{Event, Observer};
@@ -15,9 +16,8 @@ use huddle_scenario::generate::{self, Topology, generate};
 use huddle_solver::instances::{self, Mix};
 use proptest::prelude::*;
 
-use super::{Control, Division, Windows, obstacle};
+use super::{Control, Windows, obstacle, simulate};
 use crate::peers::{Peers, Threads};
-use crate::virtual_time::engine::Engine;
 
 /// A problem with too many nodes to sample after every change.
 fn mix(nodes: u32) -> Mix {
@@ -139,7 +139,7 @@ fn seen(collector: &mut Collector) -> &mut dyn Observer {
 
 /// How to divide and observe a run.
 struct Manner {
-    division: Division,
+    windows: Windows,
     threads: u32,
     processes: usize,
     /// Number of nodes whose events are observed.
@@ -153,7 +153,7 @@ fn both<S: huddle_agent::Speed>(
     seed: u64,
     manner: &Manner,
 ) -> ((String, Vec<Event>), (String, Vec<Event>)) {
-    let mut plan = plan.clone();
+    let (alone, mut plan) = (plan, plan.clone());
     plan.run.threads = manner.threads;
     type Run<'r> = &'r dyn Fn(Option<&mut Collector>) -> io::Result<Outcome>;
     let observed = |run: Run<'_>, observed: usize| {
@@ -162,15 +162,22 @@ fn both<S: huddle_agent::Speed>(
         (format!("{:#?}", Outcome { bytes_per_node: 0.0, ..outcome }), collector.events)
     };
     let one_by_one: Run<'_> = &|collector| {
-        Engine::new(strategy, &plan, seed, collector.map(seen), None)?.run(&Control::default(), |_| {})
+        simulate(strategy, (alone, seed), None, collector.map(seen), &Control::default(), &mut |_| {})
     };
     let in_windows = Threads::run(manner.processes, |peers| {
+        let wanted = if peers.own() == 0 { manner.observed } else { 0 };
+        let control = Control::default().among(Arc::new(peers));
         let run: Run<'_> = &|collector| {
-            let collector = collector.map(seen);
-            let windows = Windows::divided(strategy, &plan, seed, collector, Some(&peers), manner.division);
-            windows?.run(&Control::default(), |_| {})
+            simulate(
+                strategy,
+                (&plan, seed),
+                Some(manner.windows),
+                collector.map(seen),
+                &control,
+                &mut |_| {},
+            )
         };
-        observed(run, if peers.own() == 0 { manner.observed } else { 0 })
+        observed(run, wanted)
     });
     assert!(in_windows.iter().all(|(outcome, _)| *outcome == in_windows[0].0), "processes disagree");
     (observed(one_by_one, manner.observed), in_windows.into_iter().next().expect("there is a process"))
@@ -185,9 +192,9 @@ proptest! {
         few_events in prop::sample::select(vec![0, 512]), threads in 1_u32..4,
         observed in prop::sample::select(vec![0, 1, 20, usize::MAX]), processes in 1_usize..4,
     ) {
-        let widest = Division::of(&plan, seed).width;
-        let division = Division { width: widest >> narrower, shard: 1 << shard, few_events };
-        let manner = Manner { division, threads, processes, observed };
+        let widest = Windows::of(&plan).width;
+        let windows = Windows { width: widest >> narrower, shard: 1 << shard, few_events };
+        let manner = Manner { windows, threads, processes, observed };
         let strategy = Coalition::new(&plan.instance, &plan.bidding);
         let (one_by_one, in_windows) = both(&strategy, &plan, seed, &manner);
         // The values are too long to print.
@@ -199,8 +206,8 @@ proptest! {
     fn windows_do_not_change_runs_of_cbba(mut plan in plans(), seed in any::<u64>(), threads in 1_u32..4, processes in 1_usize..4) {
         plan.bidding.parameters.clear();
         let strategy = Cbba::new(&plan.instance, &plan.bidding);
-        let division = Division { shard: 64, few_events: 0, ..Division::of(&plan, seed) };
-        let manner = Manner { division, threads, processes, observed: usize::MAX };
+        let windows = Windows { shard: 64, few_events: 0, ..Windows::of(&plan) };
+        let manner = Manner { windows, threads, processes, observed: usize::MAX };
         let (one_by_one, in_windows) = both(&strategy, &plan, seed, &manner);
         prop_assert!(one_by_one == in_windows);
     }
@@ -211,10 +218,10 @@ fn threads_and_processes_do_not_change_a_run_with_too_many_nodes_to_watch() {
     let mut plan = Plan::new("large", large(20_000));
     plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
     let strategy = Coalition::new(&plan.instance, &plan.bidding);
-    assert_eq!(obstacle(&plan, 1), None);
+    assert_eq!(obstacle(&plan), None);
     let divided = |threads, processes| {
-        let division = Division::of(&plan, 1);
-        both(&strategy, &plan, 1, &Manner { division, threads, processes, observed: 100 })
+        let windows = Windows::of(&plan);
+        both(&strategy, &plan, 1, &Manner { windows, threads, processes, observed: 100 })
     };
     let (one_by_one, alone) = divided(1, 1);
     assert!(one_by_one == alone && alone == divided(3, 1).1 && alone == divided(1, 3).1);

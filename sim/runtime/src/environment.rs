@@ -1,0 +1,72 @@
+//! Everything about a run that is fixed before it begins, apart from the strategy.
+
+use std::io;
+
+use fixedbitset::FixedBitSet;
+use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::plan::{Nanos, Plan};
+
+use crate::durations::Durations;
+use crate::faults::{FaultTimeline, Judged, NodeStep};
+use crate::tracker::{Tracker, ViewChange};
+
+/// What all nodes of a run can read.
+pub struct Environment {
+    pub plan: Plan,
+    pub seed: u64,
+    /// `None` if nothing happens to nodes, links and messages.
+    pub faults: Option<FaultTimeline>,
+    /// The nodes whose events are recorded, with the messages to and from them. There are none at first.
+    pub observed: FixedBitSet,
+    /// Whether nodes report their steps, so that a schedule can lead to a failure.
+    pub reports_steps: bool,
+}
+
+impl Environment {
+    /// # Errors
+    /// As for [`FaultTimeline::new`].
+    pub fn new(plan: Plan, seed: u64) -> io::Result<Self> {
+        let faults = (!plan.runs_smoothly()).then(|| FaultTimeline::new(&plan, seed)).transpose()?;
+        let observed = FixedBitSet::with_capacity(plan.instance.container.len());
+        Ok(Self { plan, seed, faults, observed, reports_steps: false })
+    }
+
+    pub fn container(&self) -> &Container {
+        &self.plan.instance.container
+    }
+
+    pub fn durations(&self) -> Durations<'_> {
+        Durations::new(self.seed, &self.plan.network)
+    }
+
+    /// The nodes that start by themselves, and when.
+    pub fn starts(&self) -> Vec<(ContainerId, Nanos)> {
+        self.durations().starts(self.container(), &self.plan.bidding.start, self.faults.as_ref())
+    }
+
+    /// What happens to nodes, in time order.
+    pub fn node_faults(&self) -> &[NodeStep] {
+        self.faults.as_ref().map_or(&[], FaultTimeline::steps)
+    }
+
+    /// Whether a node has yet to join when the run begins.
+    pub fn is_absent(&self, node: ContainerId) -> bool {
+        self.faults.as_ref().is_some_and(|faults| !faults.is_present_at_start(node))
+    }
+
+    pub fn observes(&self, node: ContainerId) -> bool {
+        self.observed.contains(node.index())
+    }
+
+    /// A tracker for the beginning of the run.
+    pub fn tracker(&self) -> Tracker {
+        let mut tracker = match &self.faults {
+            None => Tracker::new(&self.plan.instance, Judged::all(self.container())),
+            Some(faults) => Tracker::new(faults.final_problem(), faults.judged().clone()),
+        };
+        for node in self.container().nodes().filter(|node| self.is_absent(*node)) {
+            tracker.enter(0, node, ViewChange::Gone);
+        }
+        tracker
+    }
+}

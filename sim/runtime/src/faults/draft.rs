@@ -1,0 +1,318 @@
+//! Makes the [`FaultTimeline`] of a run from the faults that are listed and drawn.
+//!
+//! A node can crash for a second time while it is down, and a partition can cut a link that has already failed. Each outage
+//! therefore keeps track of the faults that cause it, and ends when none of them is left.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use huddle_problem::model::{Container, ContainerId, Instance, LinkId, Value};
+use huddle_problem::plan::faults::Fault;
+use huddle_problem::plan::{Nanos, Plan};
+
+use super::churn;
+use super::outages::Outages;
+use super::survivors::Judged;
+use super::timeline::{FaultTimeline, NodeStep, Step};
+
+/// Most versions of the problem in one run.
+const MOST_PROBLEMS: usize = 1_024;
+
+/// Most container nodes in all versions together. Each version is a full copy; this many take some gigabytes.
+const MOST_PROBLEM_NODES: usize = 20_000_000;
+
+/// See [`FaultTimeline::new`].
+pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
+    let (mut events, mut allowance) = (plan.faults.events.clone(), churn::Allowance::default());
+    for (entry, churn) in plan.faults.churn.iter().enumerate() {
+        events.extend(churn::faults(churn, entry, &plan.instance.container, seed, &mut allowance)?);
+    }
+    // When each fault begins and ends. At the same time, faults keep the order of the scenario.
+    let mut moments = Vec::new();
+    for (number, event) in events.iter().enumerate() {
+        use Fault::{Crash, Drain, Leave, LinkDown, Partition, Pause};
+        let can_last =
+            matches!(event.fault, Crash(_) | Leave(_) | Pause(_) | Drain(_) | LinkDown(..) | Partition(_));
+        moments.push((event.at, number, false));
+        moments.extend(
+            event.lasts.filter(|_| can_last).map(|lasts| (event.at.saturating_add(lasts), number, true)),
+        );
+    }
+    moments.sort_unstable();
+    let mut draft = Draft::new(plan, moments.iter().map(|(_, number, _)| &events[*number].fault));
+    for (at, number, is_end) in moments {
+        draft.timeline.last = at;
+        let fault = &events[number].fault;
+        if is_end { draft.end(number, fault)? } else { draft.begin(number, fault)? }
+    }
+    draft.finish()
+}
+
+/// What a fault can take down until it ends.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Outage {
+    Node(ContainerId),
+    /// What a node gives to jobs.
+    Resources(ContainerId),
+    /// The lower of the two directed links of a pair.
+    Link(LinkId),
+}
+
+/// A timeline under construction, with the state of all nodes and links at its last moment.
+struct Draft<'a> {
+    plan: &'a Plan,
+    container: &'a Container,
+    timeline: FaultTimeline,
+    /// The present outages, with the numbers of the faults that cause them. A node that has yet to join has none.
+    causes: BTreeMap<Outage, BTreeSet<usize>>,
+    /// Nodes that are down, and whose memory was erased by a fault that has ended.
+    erased: BTreeSet<ContainerId>,
+    /// The links that each partition cuts.
+    partitions: BTreeMap<usize, Vec<LinkId>>,
+    /// What drained nodes will have of each resource afterwards.
+    drained: BTreeMap<ContainerId, BTreeMap<String, Option<Value>>>,
+    /// When the problem changed last, and the nodes that were told since.
+    changed: Option<Nanos>,
+    told: BTreeSet<ContainerId>,
+}
+
+impl<'a> Draft<'a> {
+    /// The beginning of a run with these faults, in time order. A node whose first fault is to join is absent.
+    fn new<'f>(plan: &'a Plan, faults: impl Iterator<Item = &'f Fault>) -> Self {
+        let mut timeline =
+            FaultTimeline { problems: vec![Arc::clone(&plan.instance)], ..FaultTimeline::default() };
+        let mut seen = BTreeSet::new();
+        for fault in faults {
+            use Fault::{Crash, Join, Leave, Pause, Restart};
+            if let Join(node) | Crash(node) | Pause(node) | Leave(node) | Restart { node, .. } = fault
+                && seen.insert(*node)
+                && matches!(fault, Join(_))
+            {
+                timeline.absent.insert(*node);
+                timeline.nodes.entry(*node).or_default().begin(0);
+            }
+        }
+        Self {
+            plan,
+            container: &plan.instance.container,
+            causes: timeline.absent.iter().map(|node| (Outage::Node(*node), BTreeSet::new())).collect(),
+            timeline,
+            erased: BTreeSet::new(),
+            partitions: BTreeMap::new(),
+            drained: BTreeMap::new(),
+            changed: None,
+            told: BTreeSet::new(),
+        }
+    }
+
+    fn begin(&mut self, number: usize, fault: &Fault) -> Result<(), String> {
+        match *fault {
+            Fault::Crash(node) | Fault::Pause(node) | Fault::Leave(node) => {
+                if self.add_cause(Outage::Node(node), number) {
+                    self.timeline.nodes.entry(node).or_default().begin(self.timeline.last);
+                    self.add_step(node, Step::Down { leaves: matches!(fault, Fault::Leave(_)) });
+                }
+            }
+            Fault::Restart { node, memory } => self.start(node, memory),
+            Fault::Join(node) => self.start(node, false),
+            Fault::LinkDown(from, to) => {
+                self.pair(from, to).into_iter().for_each(|pair| self.cut(pair, number))
+            }
+            Fault::LinkUp(from, to) => {
+                let Some(pair) = self.pair(from, to) else { return Ok(()) };
+                for cause in self.causes.get(&Outage::Link(pair)).cloned().unwrap_or_default() {
+                    if !self.partitions.contains_key(&cause) {
+                        self.mend(pair, cause);
+                    }
+                }
+            }
+            Fault::Partition(ref side) => {
+                let (container, side) = (self.container, BTreeSet::from_iter(side));
+                let links = side.iter().flat_map(|node| container.links(**node));
+                let border = links.filter(|link| !side.contains(&container.target(*link)));
+                let border: Vec<LinkId> = border.map(|link| link.min(container.reverse(link))).collect();
+                border.iter().for_each(|pair| self.cut(*pair, number));
+                self.partitions.insert(number, border);
+            }
+            Fault::Heal => {
+                for (number, border) in std::mem::take(&mut self.partitions) {
+                    border.into_iter().for_each(|pair| self.mend(pair, number));
+                }
+            }
+            Fault::Drain(node) if self.add_cause(Outage::Resources(node), number) => self.drain(node)?,
+            Fault::Drain(_) => {}
+            Fault::Attributes { node, ref values } => {
+                for (attribute, value) in values {
+                    // A drained node has its resources later.
+                    match self.drained.get_mut(&node).and_then(|amounts| amounts.get_mut(attribute)) {
+                        Some(kept) => kept.clone_from(value),
+                        None => self.problem()?.container.set_attribute(node, attribute, value.clone()),
+                    }
+                }
+                self.tell(node);
+            }
+            Fault::Request(ref change) => {
+                let problem = self.problem()?;
+                (problem.request, problem.conditions) = (change.request.clone(), change.conditions.clone());
+                self.container.nodes().for_each(|node| self.tell(node));
+            }
+        }
+        Ok(())
+    }
+
+    /// Ends the outage of a fault, unless other faults still cause it, or it was ended earlier.
+    fn end(&mut self, number: usize, fault: &Fault) -> Result<(), String> {
+        match *fault {
+            Fault::Crash(node) | Fault::Pause(node) | Fault::Leave(node) => {
+                let Some(causes) = self.causes.get_mut(&Outage::Node(node)) else { return Ok(()) };
+                let is_cause = causes.remove(&number);
+                if is_cause && !matches!(fault, Fault::Pause(_)) {
+                    self.erased.insert(node);
+                }
+                if is_cause && causes.is_empty() {
+                    self.start(node, !self.erased.contains(&node));
+                }
+            }
+            Fault::Drain(node) if self.remove_cause(Outage::Resources(node), number) => {
+                let amounts = self.drained.remove(&node).unwrap_or_default();
+                let container = &mut self.problem()?.container;
+                for (resource, amount) in amounts.into_iter().filter(|(_, amount)| amount.is_some()) {
+                    container.set_attribute(node, &resource, amount);
+                }
+                self.tell(node);
+            }
+            Fault::LinkDown(from, to) => {
+                self.pair(from, to).into_iter().for_each(|pair| self.mend(pair, number))
+            }
+            Fault::Partition(_) => {
+                self.partitions
+                    .remove(&number)
+                    .into_iter()
+                    .flatten()
+                    .for_each(|pair| self.mend(pair, number));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Returns whether the outage begins with this fault.
+    fn add_cause(&mut self, outage: Outage, number: usize) -> bool {
+        let is_new = !self.causes.contains_key(&outage);
+        self.causes.entry(outage).or_default().insert(number);
+        is_new
+    }
+
+    /// Returns whether the outage ends with this fault.
+    fn remove_cause(&mut self, outage: Outage, number: usize) -> bool {
+        let was_last =
+            self.causes.get_mut(&outage).is_some_and(|causes| causes.remove(&number) && causes.is_empty());
+        was_last && self.causes.remove(&outage).is_some()
+    }
+
+    fn add_step(&mut self, node: ContainerId, step: Step) {
+        self.timeline.steps.push(NodeStep { at: self.timeline.last, node, step });
+    }
+
+    /// Brings up a node that is down, whatever keeps it down.
+    fn start(&mut self, node: ContainerId, memory: bool) {
+        if self.causes.remove(&Outage::Node(node)).is_some() {
+            self.erased.remove(&node);
+            self.timeline.nodes.entry(node).or_default().end(self.timeline.last);
+            self.add_step(node, Step::Up { memory });
+            self.told.remove(&node);
+            self.tell(node);
+        }
+    }
+
+    /// The lower of the two directed links between two nodes, if they are neighbours.
+    fn pair(&self, from: ContainerId, to: ContainerId) -> Option<LinkId> {
+        self.container.link(from, to).map(|link| link.min(self.container.reverse(link)))
+    }
+
+    fn cut(&mut self, pair: LinkId, number: usize) {
+        if self.add_cause(Outage::Link(pair), number) {
+            self.timeline.links.entry(pair).or_default().begin(self.timeline.last);
+        }
+    }
+
+    fn mend(&mut self, pair: LinkId, number: usize) {
+        if self.remove_cause(Outage::Link(pair), number) {
+            self.timeline.links.entry(pair).or_default().end(self.timeline.last);
+        }
+    }
+
+    /// Takes all resources from a node.
+    fn drain(&mut self, node: ContainerId) -> Result<(), String> {
+        let resources = self.plan.workload().into_iter().flat_map(|workload| &workload.resources);
+        let (container, mut amounts) = (&mut self.problem()?.container, BTreeMap::new());
+        for resource in resources {
+            let amount = container.attribute(node, &resource.name).cloned();
+            if amount.is_some() {
+                container.set_attribute(node, &resource.name, None);
+            }
+            amounts.insert(resource.name.to_string(), amount);
+        }
+        self.drained.insert(node, amounts);
+        self.tell(node);
+        Ok(())
+    }
+
+    /// The problem from now on. All changes at one moment make one version.
+    fn problem(&mut self) -> Result<&mut Instance, String> {
+        let FaultTimeline { problems, last: now, .. } = &mut self.timeline;
+        if self.changed.replace(*now) != Some(*now) {
+            let nodes = self.container.len();
+            // The first problem is not a change.
+            let most = (MOST_PROBLEM_NODES / nodes.max(1)).clamp(2, MOST_PROBLEMS) - 1;
+            if problems.len() > most {
+                return Err(format!(
+                    "`events` change the problem at more than {most} moments, the limit for {nodes} container nodes"
+                ));
+            }
+            self.told.clear();
+            problems.extend(problems.last().cloned());
+        }
+        Ok(Arc::make_mut(problems.last_mut().expect("a run starts with a problem")))
+    }
+
+    /// Tells a node that is up about the latest problem, once.
+    fn tell(&mut self, node: ContainerId) {
+        let problem = self.timeline.problems.len() as u32 - 1;
+        if problem > 0 && !self.causes.contains_key(&Outage::Node(node)) && self.told.insert(node) {
+            self.add_step(node, Step::ProblemChanged(problem));
+        }
+    }
+
+    /// Finds out what is left at the end. Refuses timelines in which a node restarts more often than its incarnation number can count.
+    fn finish(self) -> Result<FaultTimeline, String> {
+        let Self { container, mut timeline, .. } = self;
+        let (mut restarts, most) = (BTreeMap::<ContainerId, usize>::new(), usize::from(u16::MAX));
+        for step in timeline.steps.iter().filter(|step| step.step == Step::Up { memory: false }) {
+            *restarts.entry(step.node).or_default() += 1;
+        }
+        if let Some((node, _)) = restarts.into_iter().find(|(_, count)| *count > most) {
+            return Err(format!(
+                "`events` restart `{}` without memory more than {most} times",
+                container.name(node)
+            ));
+        }
+        let is_alive = |node| !timeline.nodes.get(&node).is_some_and(Outages::last_for_ever);
+        let carries = |link: LinkId| {
+            !timeline.links.get(&link.min(container.reverse(link))).is_some_and(Outages::last_for_ever)
+        };
+        let judged = Judged::survivors(container, is_alive, carries);
+        if judged.parts().is_empty() && !container.is_empty() {
+            return Err(
+                "no container node is alive at the end of `events`: there is nothing to judge".to_owned()
+            );
+        }
+        timeline.problems.iter_mut().skip(1).for_each(|problem| Arc::make_mut(problem).find_places());
+        let mut left = Arc::clone(&timeline.problems[timeline.problems.len() - 1]);
+        if judged.parts() != container.parts() {
+            let problem = Arc::make_mut(&mut left);
+            problem.container = std::mem::take(&mut problem.container).reduced_to(judged.parts());
+        }
+        Ok(FaultTimeline { judged, left, ..timeline })
+    }
+}

@@ -1,0 +1,412 @@
+//! What nodes do with events and faults, in simulated time and in live runs alike.
+//!
+//! ```text
+//! event, fault ──▶ Nodes ──▶ Strategy::step ──▶ Outbox ──┬─▶ events that are scheduled: messages, timers
+//!                                                        ╰─▶ Report: traffic, changed states, events for observers
+//! ```
+//!
+//! A runtime only has to bring every scheduled event back to its node at the right time. The virtual runtime puts it into a queue, and
+//! the live runtime into the mailbox of an actor.
+
+mod inbox;
+mod links;
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use huddle_agent::strategy::Coming;
+use huddle_agent::{Disturbance, Input, Insight, Speed, Timer, World};
+use huddle_problem::event::{Event, EventKind};
+use huddle_problem::model::{ContainerId, LinkId};
+use huddle_problem::plan::Nanos;
+use serde::{Deserialize, Serialize};
+
+use self::inbox::Inbox;
+use self::links::Links;
+pub use self::links::sending_time;
+use crate::environment::Environment;
+use crate::faults::{NodeStep, Step};
+use crate::schedule::{self, StepKind};
+use crate::tracker::ViewChange;
+use crate::traffic::Traffic;
+
+/// The order of events: by time, receiver, sender, and the sender's own number.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+pub struct Key {
+    pub at: Nanos,
+    pub receiver: ContainerId,
+    /// The receiver itself for timers and starts.
+    pub sender: ContainerId,
+    /// Number among the events from this sender to this receiver.
+    pub number: u32,
+}
+
+impl Key {
+    /// No event of a moment comes before this.
+    pub fn first_at(at: Nanos) -> Self {
+        Self { at, receiver: ContainerId(0), sender: ContainerId(0), number: 0 }
+    }
+
+    /// Every event of a moment comes before this.
+    pub fn last_at(at: Nanos) -> Self {
+        Self { at, receiver: ContainerId(u32::MAX), sender: ContainerId(u32::MAX), number: u32::MAX }
+    }
+}
+
+/// Something that is going to happen at a node.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Scheduled<M> {
+    pub key: Key,
+    pub event: Pending<M>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub enum Pending<M> {
+    Start,
+    /// A timer, and the incarnation of the node that set it.
+    Timer(Timer, u16),
+    /// The node has processed its message with this number.
+    Processed(u64),
+    Delivery {
+        /// Position of the sender among the receiver's neighbours.
+        neighbour: u32,
+        /// Length of the causal chain that ends with this message.
+        hops: u32,
+        message: M,
+    },
+}
+
+/// What has happened at some nodes since their last report.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Report {
+    /// The time of the last event or fault.
+    pub latest: Nanos,
+    /// Number of events, including timers and starts.
+    pub events: u64,
+    pub traffic: Traffic,
+    /// The most by which the number of messages in flight had risen when one was sent.
+    pub peak: Option<i64>,
+    pub changes: Vec<(Nanos, ContainerId, ViewChange)>,
+    /// For observers. Other processes hear of them when the run is over.
+    #[serde(skip)]
+    pub notes: Vec<Event>,
+    /// See [`Environment::reports_steps`].
+    #[serde(skip)]
+    pub steps: Vec<schedule::Step>,
+    /// The first agent that could not go on: where, when and why.
+    #[serde(skip)]
+    pub failure: Option<((ContainerId, Nanos), String)>,
+}
+
+impl Report {
+    /// Adds the report of other nodes about the same time. Peaks cannot be added.
+    pub fn merge(mut self, other: Self) -> Self {
+        self.latest = self.latest.max(other.latest);
+        self.events += other.events;
+        self.traffic.add(&other.traffic);
+        self.changes.extend(other.changes);
+        self.notes.extend(other.notes);
+        self
+    }
+
+    fn note(&mut self, environment: &Environment, at: Nanos, node: ContainerId, kind: EventKind) {
+        if environment.observes(node) || kind.other_end().is_some_and(|other| environment.observes(other)) {
+            self.notes.push(Event { at, node, kind });
+        }
+    }
+}
+
+/// A range of nodes, with their agents and outgoing links.
+#[derive(Serialize, Deserialize)]
+#[serde(bound = "")]
+pub struct Nodes<S: Insight> {
+    first: usize,
+    nodes: Vec<(S::Agent, NodeState)>,
+    links: Links,
+    /// Empty unless nodes take time to process messages.
+    inboxes: Vec<Inbox<Scheduled<S::Message>>>,
+    /// Timers that expired while their node was down.
+    stashed: BTreeMap<ContainerId, Vec<Timer>>,
+    /// What the nodes have scheduled. The runtime takes it after every call.
+    #[serde(skip)]
+    pub scheduled: Vec<Scheduled<S::Message>>,
+    #[serde(skip)]
+    pub report: Report,
+}
+
+/// What a runtime knows about a node. It lies beside the agent, since in large runs every further place in memory is a cache miss.
+#[derive(Default, Serialize, Deserialize)]
+struct NodeState {
+    first_link: LinkId,
+    /// Longest causal chain that has reached the node.
+    hops: u32,
+    /// Number of events that the node has scheduled for itself.
+    own_events: u32,
+    /// How often the node has restarted without memory.
+    incarnation: u16,
+    is_down: bool,
+}
+
+impl NodeState {
+    /// The key of an event that the node causes itself.
+    fn own_key(&mut self, node: ContainerId, at: Nanos) -> Key {
+        self.own_events += 1;
+        Key { at, receiver: node, sender: node, number: self.own_events - 1 }
+    }
+}
+
+impl<S: Insight> Nodes<S> {
+    /// The nodes at these positions, before they start.
+    pub fn new(strategy: &S, environment: &Environment, range: Range<usize>) -> Self {
+        let node = |node| {
+            let (first_link, is_down) =
+                (environment.container().links(node).start, environment.is_absent(node));
+            (strategy.agent(node, 0), NodeState { first_link, is_down, ..NodeState::default() })
+        };
+        let inboxes = if environment.durations().has_processing() { range.len() } else { 0 };
+        Self {
+            first: range.start,
+            nodes: range.clone().map(ContainerId::at).map(node).collect(),
+            links: Links::new(environment, range),
+            inboxes: (0..inboxes).map(|_| Inbox::new()).collect(),
+            stashed: BTreeMap::new(),
+            scheduled: Vec::new(),
+            report: Report::default(),
+        }
+    }
+
+    pub fn agent(&self, node: ContainerId) -> &S::Agent {
+        &self.nodes[node.index() - self.first].0
+    }
+
+    pub fn agents(&self) -> impl Iterator<Item = &S::Agent> {
+        self.nodes.iter().map(|(agent, _)| agent)
+    }
+
+    /// The messages that have arrived and are not processed yet, by node and in order.
+    pub fn received(&self) -> impl Iterator<Item = &Scheduled<S::Message>> {
+        self.inboxes.iter().flat_map(Inbox::iter)
+    }
+
+    /// Schedules an event that a node causes itself.
+    pub fn schedule(&mut self, node: ContainerId, at: Nanos, event: Pending<S::Message>) {
+        let key = self.nodes[node.index() - self.first].1.own_key(node, at);
+        self.scheduled.push(Scheduled { key, event });
+    }
+
+    /// Handles an event. A node that takes time to process messages answers once it has processed one, unless it went down before.
+    pub fn handle(&mut self, strategy: &S, environment: &Environment, scheduled: Scheduled<S::Message>) {
+        let Key { at: now, receiver: node, .. } = scheduled.key;
+        self.report.latest = self.report.latest.max(now);
+        self.report.events += 1;
+        let position = node.index() - self.first;
+        match (&scheduled.event, self.inboxes.get_mut(position)) {
+            // In simulated time, the sender knows this beforehand. In a live run, a message can be late.
+            (Pending::Delivery { .. }, _) if self.nodes[position].1.is_down => {
+                self.lose(strategy, environment, now, scheduled);
+            }
+            (Pending::Delivery { .. }, Some(inbox)) => {
+                if inbox.arrive(scheduled) {
+                    self.begin_processing(environment, node, now);
+                }
+            }
+            (Pending::Processed(number), Some(inbox)) => {
+                if let Some(processed) = inbox.finish(*number) {
+                    self.deliver(strategy, environment, now, processed);
+                    self.begin_processing(environment, node, now);
+                }
+            }
+            _ => self.deliver(strategy, environment, now, scheduled),
+        }
+    }
+
+    /// Lets a node process the next message that waits for it, if any.
+    fn begin_processing(&mut self, environment: &Environment, node: ContainerId, now: Nanos) {
+        if let Some(number) = self.inboxes[node.index() - self.first].begin() {
+            let duration = environment.durations().processing(node, number);
+            self.schedule(node, now.saturating_add(duration), Pending::Processed(number));
+        }
+    }
+
+    /// Gives an event to the agent. A timer of an earlier incarnation is ignored; one at a node that is down waits.
+    fn deliver(&mut self, strategy: &S, environment: &Environment, now: Nanos, event: Scheduled<S::Message>) {
+        let Scheduled { key: Key { receiver: node, sender: from, number, .. }, event } = event;
+        let state = &mut self.nodes[node.index() - self.first].1;
+        let (kind, input) = match event {
+            Pending::Start if !state.is_down => (StepKind::Start, Input::Start),
+            Pending::Timer(timer, incarnation) if incarnation == state.incarnation => {
+                if state.is_down {
+                    return self.stashed.entry(node).or_default().push(timer);
+                }
+                (StepKind::Timer(timer), Input::Timer(timer))
+            }
+            Pending::Delivery { neighbour, hops, message } => {
+                self.report.traffic.deliver(hops, &mut state.hops);
+                if environment.observes(node) || environment.observes(from) {
+                    let (bytes, topic) = (strategy.wire_bytes(&message), strategy.topic(&message));
+                    self.report.note(
+                        environment,
+                        now,
+                        node,
+                        EventKind::Delivered { from, bytes, hops, topic },
+                    );
+                }
+                let input = Input::Message { neighbour: neighbour as usize, message };
+                (StepKind::Delivery { neighbour, number: number + 1 }, input)
+            }
+            _ => return,
+        };
+        if environment.reports_steps {
+            self.report.steps.push(schedule::Step { node, kind });
+        }
+        self.step(strategy, environment, (node, now), input);
+    }
+
+    /// Drops a message that its receiver will not process.
+    fn lose(&mut self, strategy: &S, environment: &Environment, now: Nanos, lost: Scheduled<S::Message>) {
+        if let Pending::Delivery { message, .. } = &lost.event {
+            self.report.traffic.lost += 1;
+            let kind = EventKind::Lost { to: lost.key.receiver, bytes: strategy.wire_bytes(message) };
+            self.report.note(environment, now, lost.key.sender, kind);
+        }
+    }
+
+    /// Lets a fault happen.
+    pub fn apply(&mut self, strategy: &S, environment: &Environment, fault: NodeStep) {
+        let NodeStep { at: now, node, step } = fault;
+        self.report.latest = self.report.latest.max(now);
+        let position = node.index() - self.first;
+        let disturb =
+            |nodes: &mut Self, how| nodes.step(strategy, environment, (node, now), Input::Disturbed(how));
+        match step {
+            Step::ProblemChanged(problem) => disturb(self, Disturbance::ProblemChanged(problem)),
+            Step::Down { leaves } => {
+                if leaves {
+                    disturb(self, Disturbance::Leaving);
+                }
+                self.nodes[position].1.is_down = true;
+                self.links.free(environment.container().links(node), now);
+                self.report.changes.push((now, node, ViewChange::Gone));
+                self.report.note(environment, now, node, EventKind::Stopped);
+                for received in self.inboxes.get_mut(position).map(Inbox::drop_all).unwrap_or_default() {
+                    self.lose(strategy, environment, now, received);
+                }
+            }
+            Step::Up { memory } => {
+                let (agent, state) = &mut self.nodes[position];
+                state.is_down = false;
+                if !memory {
+                    state.incarnation += 1;
+                    *agent = strategy.agent(node, state.incarnation);
+                }
+                let (incarnation, timers) = (state.incarnation, self.stashed.remove(&node));
+                self.report.changes.push((now, node, ViewChange::Back(strategy.fingerprint(agent))));
+                self.report.note(environment, now, node, EventKind::Restarted { incarnation });
+                if memory {
+                    for timer in timers.unwrap_or_default() {
+                        self.schedule(node, now, Pending::Timer(timer, incarnation));
+                    }
+                    disturb(self, Disturbance::Resumed);
+                }
+                self.step(strategy, environment, (node, now), Input::Start);
+            }
+        }
+    }
+
+    /// Steps an agent, and reports whether its state changed or it failed.
+    fn step(
+        &mut self,
+        strategy: &S,
+        environment: &Environment,
+        (node, now): (ContainerId, Nanos),
+        input: Input<S::Message>,
+    ) {
+        let Self { first, nodes, links, scheduled, report, .. } = self;
+        let (agent, state) = &mut nodes[node.index() - *first];
+        let before = strategy.fingerprint(agent);
+        // With one type of world for all runtimes, the steps of a strategy are compiled only once.
+        let mut world: &mut dyn World<S::Message> =
+            &mut Outbox { strategy, environment, node, now, state, links, scheduled, report };
+        strategy.step(agent, input, now, &mut world);
+        let fingerprint = strategy.fingerprint(agent);
+        if fingerprint != before {
+            report.changes.push((now, node, ViewChange::State(fingerprint)));
+            report.note(environment, now, node, EventKind::StateChanged { fingerprint });
+        }
+        if let Some(reason) = strategy.failure(agent) {
+            report.failure.get_or_insert(((node, now), reason));
+        }
+    }
+}
+
+impl<S: Speed> Nodes<S> {
+    /// Reads the memory that these events will need, so that their cache misses overlap. Prefetch instructions would need unsafe code.
+    pub fn read_ahead(&self, strategy: &S, upcoming: &[Scheduled<S::Message>]) {
+        let node =
+            |scheduled: &Scheduled<S::Message>| &self.nodes[scheduled.key.receiver.index() - self.first];
+        // This loop is short enough for the processor to wait for all nodes at once.
+        let mut read = upcoming
+            .iter()
+            .fold(0, |read, scheduled| read ^ self.links.read_ahead(node(scheduled).1.first_link));
+        for scheduled in upcoming {
+            let coming = match &scheduled.event {
+                Pending::Start | Pending::Processed(_) => Coming::Start,
+                Pending::Timer(timer, _) => Coming::Timer(*timer),
+                Pending::Delivery { neighbour, message, .. } => {
+                    Coming::Message { neighbour: *neighbour as usize, message }
+                }
+            };
+            read ^= strategy.read_ahead(&node(scheduled).0, coming);
+        }
+        std::hint::black_box(read);
+    }
+}
+
+/// The world of one agent during one step.
+struct Outbox<'a, S: Insight> {
+    strategy: &'a S,
+    environment: &'a Environment,
+    node: ContainerId,
+    now: Nanos,
+    state: &'a mut NodeState,
+    links: &'a mut Links,
+    scheduled: &'a mut Vec<Scheduled<S::Message>>,
+    report: &'a mut Report,
+}
+
+impl<S: Insight> World<S::Message> for Outbox<'_, S> {
+    fn send(&mut self, neighbour: usize, message: S::Message) {
+        let (link, bytes) = (self.state.first_link + neighbour as LinkId, self.strategy.wire_bytes(&message));
+        let (used, [original, copy]) =
+            self.links.send(self.environment, self.report, (self.node, self.now), link, bytes);
+        let delivery = |at, message| Scheduled {
+            key: Key { at, receiver: used.target, sender: self.node, number: used.sent },
+            event: Pending::Delivery { neighbour: used.back, hops: self.state.hops + 1, message },
+        };
+        if let Some(at) = copy {
+            self.scheduled.push(delivery(at, message.clone()));
+        }
+        if let Some(at) = original {
+            self.scheduled.push(delivery(at, message));
+        }
+    }
+
+    fn wake_after(&mut self, delay: Nanos, timer: Timer) {
+        let key = self.state.own_key(self.node, self.now + delay);
+        self.scheduled.push(Scheduled { key, event: Pending::Timer(timer, self.state.incarnation) });
+    }
+
+    fn busy_until(&self, neighbour: usize) -> Nanos {
+        self.links.busy_until(self.state.first_link + neighbour as LinkId)
+    }
+
+    fn is_recorded(&self) -> bool {
+        self.environment.observes(self.node)
+    }
+
+    fn note(&mut self, what: EventKind) {
+        if self.is_recorded() {
+            self.report.notes.push(Event { at: self.now, node: self.node, kind: what });
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! What the network does to a message: it is delayed, and may be lost, reordered or duplicated.
+
+use std::ops::Range;
+
+use huddle_problem::event::EventKind;
+use huddle_problem::model::{ContainerId, LinkId};
+use huddle_problem::plan::{Nanos, SECOND};
+use huddle_problem::random::{Purpose, draw, sample_distribution, unit};
+use serde::{Deserialize, Serialize};
+
+use super::Report;
+use crate::environment::Environment;
+use crate::faults::FaultTimeline;
+
+/// When a message arrives, and when a copy of it does, if at all.
+type Arrivals = [Option<Nanos>; 2];
+
+/// How long some bytes take to leave, at so many bytes per second.
+pub fn sending_time(bytes: u64, bandwidth: u64) -> Nanos {
+    (u128::from(bytes) * u128::from(SECOND) / u128::from(bandwidth.max(1))) as Nanos
+}
+
+/// A directed link. It repeats what the container knows, so that sending a message reads only one place in memory.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub struct Link {
+    pub target: ContainerId,
+    /// Position of the sender among the neighbours of the target.
+    pub back: u32,
+    /// Number of messages so far.
+    pub sent: u32,
+}
+
+/// The outgoing links of a range of nodes.
+#[derive(Serialize, Deserialize)]
+pub struct Links {
+    first: LinkId,
+    links: Vec<Link>,
+    /// When each link is free to send again; empty if no bandwidth is limited.
+    free_at: Vec<Nanos>,
+}
+
+impl Links {
+    /// The links of the nodes at these positions, of which there is at least one.
+    pub fn new(environment: &Environment, nodes: Range<usize>) -> Self {
+        let container = environment.container();
+        let [first, last] = [nodes.start, nodes.end - 1].map(|node| container.links(ContainerId::at(node)));
+        let link = |link| {
+            let target = container.target(link);
+            Link { target, back: container.reverse(link) - container.links(target).start, sent: 0 }
+        };
+        let links: Vec<Link> = (first.start..last.end).map(link).collect();
+        let is_limited = environment.plan.network.impairment.least_bandwidth().is_some();
+        Self { first: first.start, free_at: vec![0; if is_limited { links.len() } else { 0 }], links }
+    }
+
+    /// Sends a message and reports it. Returns the link as it was before, and when the message arrives.
+    pub fn send(
+        &mut self,
+        environment: &Environment,
+        report: &mut Report,
+        (node, now): (ContainerId, Nanos),
+        id: LinkId,
+        bytes: u32,
+    ) -> (Link, Arrivals) {
+        let position = (id - self.first) as usize;
+        let link @ Link { target: to, sent: number, .. } = self.links[position];
+        self.links[position].sent += 1;
+        report.traffic.send(bytes);
+        report.peak = report.peak.max(Some(report.traffic.balance()));
+        report.note(environment, now, node, EventKind::Sent { to, bytes });
+        let Some(faults) = &environment.faults else {
+            return (link, [Some(now + environment.durations().travel(id, number)), None]);
+        };
+        let left = self.depart(environment, id, bytes, now);
+        let drawn = draw_arrivals(environment, id, number, left);
+        let arrivals = drawn.map(|at| at.filter(|at| self.gets_through(environment, faults, id, now, *at)));
+        let is_doubled = drawn[1].is_some();
+        if is_doubled {
+            report.traffic.doubled += 1;
+            report.note(environment, now, node, EventKind::Doubled { to, bytes });
+        }
+        for _ in arrivals.iter().flatten().count()..1 + usize::from(is_doubled) {
+            report.traffic.lost += 1;
+            report.note(environment, now, node, EventKind::Lost { to, bytes });
+        }
+        (link, arrivals)
+    }
+
+    /// When the last byte has left, after all earlier messages on the link.
+    fn depart(&mut self, environment: &Environment, link: LinkId, bytes: u32, now: Nanos) -> Nanos {
+        let Some(free_at) = self.free_at.get_mut((link - self.first) as usize) else { return now };
+        let Some(bandwidth) = environment.plan.network.impairment.bandwidth_on(link) else { return now };
+        *free_at = now.max(*free_at).saturating_add(sending_time(bytes.into(), bandwidth));
+        *free_at
+    }
+
+    /// Whether no outage stops the last message on a link. It is lost if its sender goes down while it waits for the link, unless it
+    /// is what the sender says as it leaves.
+    fn gets_through(
+        &self,
+        environment: &Environment,
+        faults: &FaultTimeline,
+        link: LinkId,
+        sent: Nanos,
+        arrives: Nanos,
+    ) -> bool {
+        let (container, left) = (environment.container(), self.busy_until(link));
+        let is_stranded = |sender| !faults.is_down(sender, sent) && faults.is_down_during(sender, sent, left);
+        !(left > sent && is_stranded(container.target(container.reverse(link)))
+            || faults.is_cut(container, link, sent, arrives)
+            || faults.is_down(container.target(link), arrives))
+    }
+
+    /// When everything sent on a link so far has left. A time in the past, or 0, if the link is free.
+    pub fn busy_until(&self, link: LinkId) -> Nanos {
+        self.free_at.get((link - self.first) as usize).copied().unwrap_or(0)
+    }
+
+    /// Frees links whose sender goes down.
+    pub fn free(&mut self, links: Range<LinkId>, at: Nanos) {
+        let limited = self.free_at.iter_mut().skip((links.start - self.first) as usize).take(links.len());
+        limited.for_each(|free_at| *free_at = at.min(*free_at));
+    }
+
+    /// Brings a link into the processor's cache.
+    #[inline]
+    pub fn read_ahead(&self, link: LinkId) -> u64 {
+        self.links.get((link - self.first) as usize).map_or(0, |link| link.sent.into())
+    }
+}
+
+/// Draws when the message with this number arrives, which has `left` at this time.
+fn draw_arrivals(environment: &Environment, link: LinkId, number: u32, left: Nanos) -> Arrivals {
+    let impairment = &environment.plan.network.impairment;
+    let bits = |purpose, number: u32| draw(environment.seed, purpose, link.into(), number.into());
+    let happens = |purpose, number, chance: f64| chance > 0.0 && unit(bits(purpose, number)) < chance;
+    let arrival = |number| {
+        let reordering = impairment.reordering.filter(|it| happens(Purpose::Reordering, number, it.share));
+        let held_back =
+            reordering.map_or(0, |it| sample_distribution(&it.delay, bits(Purpose::Delay, number)));
+        left + environment.durations().travel(link, number) + held_back
+    };
+    if happens(Purpose::Loss, number, impairment.loss_on(link)) {
+        return [None, None];
+    }
+    // Copies use the upper half of the numbers.
+    let copy =
+        happens(Purpose::Duplication, number, impairment.duplication).then(|| arrival(number | 1 << 31));
+    [Some(arrival(number)), copy]
+}

@@ -1,0 +1,357 @@
+//! A shard is a range of nodes with their pending events. Shards send each other messages through mailboxes, on several threads at once.
+
+use std::hash::BuildHasher;
+use std::io;
+use std::ops::Range;
+
+use huddle_agent::{Decision, Speed};
+use huddle_problem::model::ContainerId;
+use huddle_problem::plan::Nanos;
+use huddle_problem::random::mix;
+use parking_lot::{Mutex, MutexGuard};
+use rustc_hash::FxBuildHasher;
+use serde::{Deserialize, Serialize};
+
+use super::division::Division;
+use super::queue::{Order, Queue};
+use crate::ending::Footprints;
+use crate::environment::Environment;
+use crate::faults::NodeStep;
+use crate::nodes::{Key, Nodes, Pending, Report, Scheduled};
+use crate::peers::{read, write};
+
+/// Number of events whose data is read ahead at once: as many memory accesses as can overlap.
+const AHEAD: usize = 16;
+
+/// Buckets of the queue within the typical latency, unless buckets are windows.
+const BUCKETS: Nanos = 16;
+
+/// Lists of mail keep no more room than this: some windows have far more mail than others.
+const KEPT_CAPACITY: usize = 256;
+
+/// How far shards go on by themselves.
+#[derive(Clone, Copy)]
+pub struct Turn {
+    /// No later event is handled, and nothing that this one causes.
+    pub last: Key,
+    /// A shard that goes in time order stops after so many events.
+    pub events_max: u64,
+}
+
+/// The shards of this process, with the type of their strategy hidden. Shards are given by their position among those of all processes.
+pub trait Simulation: Sync {
+    /// The next event in any of these shards, as far as this process knows. In windows, only the window is right.
+    fn next(&self, shards: Range<usize>) -> Option<Key>;
+
+    /// Simulates a turn in a shard.
+    fn advance(&self, shard: usize, turn: Turn);
+
+    /// Lets a fault happen in a shard.
+    fn apply(&self, shard: usize, fault: NodeStep);
+
+    /// What has happened in a shard since the last call.
+    fn take_report(&self, shard: usize) -> Report;
+
+    /// The messages that arrive in the next window, up to `last`.
+    fn deliveries(&self, last: Key) -> Vec<Key>;
+
+    /// The view of a node.
+    fn decide(&self, node: ContainerId) -> Decision;
+
+    /// Takes the messages for these shards of another process.
+    fn take_mail(&self, shards: Range<usize>) -> Vec<u8>;
+
+    /// Reads the messages for all own shards from the front of these bytes.
+    fn receive_mail(&self, bytes: &mut &[u8]) -> io::Result<()>;
+
+    /// Writes down the whole state of a shard.
+    fn save(&self, shard: usize) -> Vec<u8>;
+
+    /// Lets a shard go on from where it was saved.
+    fn restore(&self, shard: usize, saved: &[u8]) -> io::Result<()>;
+
+    /// Whether the strategy can run in cycles.
+    fn can_recur(&self) -> bool;
+
+    /// A hash of the state of the whole run, and the number of pending events. If the hash is the same again, the run continues as it did
+    /// before. If several processes simulate the run, the shards of all must be given as `saved`.
+    fn state(&self, now: Nanos, saved: Option<Vec<Vec<u8>>>) -> io::Result<Option<(u64, usize)>>;
+
+    fn footprints(&self) -> Footprints;
+
+    /// See [`Insight::take_reports`](huddle_agent::Insight::take_reports).
+    fn take_books(&self) -> Vec<u8>;
+
+    /// See [`Insight::hear_reports`](huddle_agent::Insight::hear_reports).
+    fn enter_books(&self, books: Vec<Vec<u8>>);
+
+    /// See [`Insight::notices`](huddle_agent::Insight::notices).
+    fn notices(&self) -> Vec<String>;
+}
+
+pub struct Shards<'a, S: Speed> {
+    strategy: &'a S,
+    environment: &'a Environment,
+    division: &'a Division,
+    own: Vec<Mutex<Shard<S>>>,
+    /// For the shards of all processes.
+    mailboxes: Vec<Mutex<Mailbox<S::Message>>>,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(bound = "")]
+struct Shard<S: Speed> {
+    nodes: Nodes<S>,
+    queue: Queue<S::Message>,
+    /// By receiving shard, the messages of this turn.
+    outboxes: Vec<Vec<Scheduled<S::Message>>>,
+}
+
+struct Mailbox<M> {
+    messages: Vec<Scheduled<M>>,
+    /// The first of these messages and of the events in the shard's queue. Both are behind one lock, so no mail is overlooked.
+    next: Option<Key>,
+}
+
+impl<M> Mailbox<M> {
+    fn expect(&mut self, key: Option<Key>) {
+        self.next = self.next.into_iter().chain(key).min();
+    }
+
+    fn add(&mut self, messages: &mut Vec<Scheduled<M>>) {
+        self.expect(messages.iter().map(|message| message.key).min());
+        self.messages.append(messages);
+        messages.shrink_to(KEPT_CAPACITY);
+    }
+}
+
+impl<'a, S: Speed> Shards<'a, S> {
+    /// The shards of this process, with the starts of their nodes.
+    pub fn new(strategy: &'a S, environment: &'a Environment, division: &'a Division) -> Self {
+        let (order, width) = match division.windows {
+            Some(windows) => (Order::Node, windows.width),
+            None => (Order::Time, environment.durations().typical() / BUCKETS),
+        };
+        let shard = |shard| {
+            let nodes = Nodes::new(strategy, environment, division.nodes_of(shard));
+            let outboxes = (0..division.shards()).map(|_| Vec::new()).collect();
+            Mutex::new(Shard { nodes, queue: Queue::new(order, width), outboxes })
+        };
+        let mailbox = |_| Mutex::new(Mailbox { messages: Vec::new(), next: None });
+        let (own, mailboxes) = (division.own.clone().map(shard), (0..division.shards()).map(mailbox));
+        let mut shards =
+            Self { strategy, environment, division, own: own.collect(), mailboxes: mailboxes.collect() };
+        for (node, at) in environment.starts().into_iter().filter(|(node, _)| division.holds(*node)) {
+            let position = division.shard_of(node);
+            let shard = shards.own[position - division.own.start].get_mut();
+            shard.nodes.schedule(node, at, Pending::Start);
+            shard.route(position, division);
+        }
+        division.own.clone().for_each(|shard| shards.visit(shard, |_| {}));
+        shards
+    }
+
+    /// Shows all agents, in node order.
+    pub fn inspect(&self, inspect: &mut dyn FnMut(&[&S::Agent])) {
+        let shards: Vec<_> = self.own.iter().map(Mutex::lock).collect();
+        inspect(&shards.iter().flat_map(|shard| shard.nodes.agents()).collect::<Vec<_>>());
+    }
+
+    fn lock(&self, shard: usize) -> MutexGuard<'_, Shard<S>> {
+        self.own[shard - self.division.own.start].lock()
+    }
+
+    /// Lets a shard take its mail, act, and send its messages. What other shards send meanwhile is for later turns.
+    fn visit<T>(&self, position: usize, act: impl FnOnce(&mut Shard<S>) -> T) -> T {
+        let mut shard = self.lock(position);
+        self.take_own_mail(position, &mut shard);
+        let result = act(&mut shard);
+        self.send_mail(position, &mut shard);
+        result
+    }
+
+    fn take_own_mail(&self, position: usize, shard: &mut Shard<S>) {
+        let mut mailbox = self.mailboxes[position].lock();
+        mailbox.next = None;
+        mailbox.messages.drain(..).for_each(|message| shard.queue.push(message));
+        mailbox.messages.shrink_to(KEPT_CAPACITY);
+    }
+
+    fn send_mail(&self, position: usize, shard: &mut Shard<S>) {
+        for (outbox, mailbox) in shard.outboxes.iter_mut().zip(&self.mailboxes) {
+            if !outbox.is_empty() {
+                mailbox.lock().add(outbox);
+            }
+        }
+        if self.division.windows.is_none() {
+            shard.queue.open();
+        }
+        self.mailboxes[position].lock().expect(shard.queue.peek());
+    }
+
+    fn handle(&self, position: usize, shard: &mut Shard<S>, scheduled: Scheduled<S::Message>) {
+        shard.nodes.handle(self.strategy, self.environment, scheduled);
+        shard.route(position, self.division);
+    }
+
+    fn advance_in_time_order(&self, position: usize, shard: &mut Shard<S>, turn: Turn) {
+        for _ in 0..turn.events_max {
+            shard.queue.open();
+            let Some(key) = shard.queue.peek().filter(|key| *key <= turn.last) else { return };
+            let Some(scheduled) = shard.queue.pop() else { return };
+            self.handle(position, shard, scheduled);
+            if key == turn.last || shard.nodes.report.failure.is_some() {
+                return;
+            }
+        }
+    }
+
+    /// Simulates a window. Events are left over only if a limit ends the run in this window.
+    fn advance_node_by_node(&self, position: usize, shard: &mut Shard<S>, last: Key) {
+        shard.queue.open();
+        let (mut left_over, mut finished_node) = (Vec::new(), None);
+        for count in 0_usize.. {
+            if count.is_multiple_of(AHEAD) {
+                shard.nodes.read_ahead(self.strategy, shard.queue.upcoming(AHEAD));
+            }
+            let Some(scheduled @ Scheduled { key, .. }) = shard.queue.pop() else { break };
+            if key > last || finished_node == Some(key.receiver) {
+                left_over.push(scheduled);
+                continue;
+            }
+            if key == last {
+                finished_node = Some(key.receiver);
+            }
+            self.handle(position, shard, scheduled);
+        }
+        left_over.into_iter().for_each(|scheduled| shard.queue.push(scheduled));
+    }
+
+    /// See [`Simulation::state`].
+    fn state_of(&self, shards: &[&Shard<S>], now: Nanos) -> Option<(u64, usize)> {
+        let agents: Vec<_> = shards.iter().flat_map(|shard| shard.nodes.agents()).collect();
+        let mut pending: Vec<_> = shards.iter().flat_map(|shard| shard.queue.iter()).collect();
+        pending.sort_by_cached_key(|(key, _)| *key);
+        let received = shards.iter().flat_map(|shard| shard.nodes.received()).map(|it| (it.key, &it.event));
+        let (mut messages, mut rest) = (Vec::new(), Vec::new());
+        for (key, event) in pending.iter().copied().chain(received) {
+            if let Pending::Delivery { neighbour, message, .. } = event {
+                messages.push((key.receiver, *neighbour as usize, message));
+            }
+        }
+        for (key, event) in &pending {
+            let timer = if let Pending::Timer(timer, _) = event { Some(*timer) } else { None };
+            rest.push((key.at - now, key.receiver, key.sender, timer));
+        }
+        let state = self.strategy.recurrence(&agents, &messages)?;
+        Some((mix(FxBuildHasher.hash_one((state, rest))), pending.len()))
+    }
+}
+
+impl<S: Speed> Shard<S> {
+    /// Puts what the nodes have scheduled into the queue, or into the outbox for another shard.
+    fn route(&mut self, own: usize, division: &Division) {
+        for scheduled in self.nodes.scheduled.drain(..) {
+            match division.shard_of(scheduled.key.receiver) {
+                shard if shard == own => self.queue.push(scheduled),
+                shard => self.outboxes[shard].push(scheduled),
+            }
+        }
+    }
+}
+
+impl<S: Speed> Simulation for Shards<'_, S> {
+    fn next(&self, shards: Range<usize>) -> Option<Key> {
+        self.mailboxes[shards].iter().filter_map(|mailbox| mailbox.lock().next).min()
+    }
+
+    fn advance(&self, position: usize, turn: Turn) {
+        self.visit(position, |shard| match self.division.windows {
+            Some(_) => self.advance_node_by_node(position, shard, turn.last),
+            None => self.advance_in_time_order(position, shard, turn),
+        });
+    }
+
+    fn apply(&self, position: usize, fault: NodeStep) {
+        self.visit(position, |shard| {
+            shard.nodes.apply(self.strategy, self.environment, fault);
+            shard.route(position, self.division);
+        });
+    }
+
+    fn take_report(&self, shard: usize) -> Report {
+        std::mem::take(&mut self.lock(shard).nodes.report)
+    }
+
+    fn deliveries(&self, last: Key) -> Vec<Key> {
+        let mut keys = Vec::new();
+        let is_due = |it: &&Scheduled<_>| it.key <= last && matches!(it.event, Pending::Delivery { .. });
+        for shard in self.division.own.clone() {
+            self.visit(shard, |shard| {
+                keys.extend(shard.queue.bucket(last.at).iter().filter(is_due).map(|it| it.key))
+            });
+        }
+        keys
+    }
+
+    fn decide(&self, node: ContainerId) -> Decision {
+        let shard = self.lock(self.division.shard_of(node));
+        self.strategy.decide(&self.strategy.snapshot(shard.nodes.agent(node)))
+    }
+
+    fn take_mail(&self, shards: Range<usize>) -> Vec<u8> {
+        let take = |mailbox: &Mutex<Mailbox<_>>| {
+            let mut mailbox = mailbox.lock();
+            mailbox.next = None;
+            std::mem::take(&mut mailbox.messages)
+        };
+        write(&self.mailboxes[shards].iter().map(take).collect::<Vec<_>>())
+    }
+
+    fn receive_mail(&self, bytes: &mut &[u8]) -> io::Result<()> {
+        let mail: Vec<Vec<_>> = read(bytes)?;
+        for (mut messages, mailbox) in mail.into_iter().zip(&self.mailboxes[self.division.own.clone()]) {
+            mailbox.lock().add(&mut messages);
+        }
+        Ok(())
+    }
+
+    fn save(&self, shard: usize) -> Vec<u8> {
+        self.visit(shard, |shard| write(shard))
+    }
+
+    fn restore(&self, shard: usize, mut saved: &[u8]) -> io::Result<()> {
+        self.visit(shard, |shard| read(&mut saved).map(|saved| *shard = saved))
+    }
+
+    fn can_recur(&self) -> bool {
+        self.strategy.recurrence(&[], &[]).is_some()
+    }
+
+    fn state(&self, now: Nanos, saved: Option<Vec<Vec<u8>>>) -> io::Result<Option<(u64, usize)>> {
+        let Some(saved) = saved else { return Ok(self.state_of(&[&self.lock(0)], now)) };
+        let shards =
+            saved.iter().map(|saved| read(&mut &saved[..])).collect::<io::Result<Vec<Shard<S>>>>()?;
+        Ok(self.state_of(&shards.iter().collect::<Vec<_>>(), now))
+    }
+
+    fn footprints(&self) -> Footprints {
+        let mut footprints = Footprints::default();
+        for shard in &self.own {
+            shard.lock().nodes.agents().for_each(|agent| footprints.add(&self.strategy.footprint(agent)));
+        }
+        footprints
+    }
+
+    fn take_books(&self) -> Vec<u8> {
+        self.strategy.take_reports()
+    }
+
+    fn enter_books(&self, books: Vec<Vec<u8>>) {
+        self.strategy.hear_reports(books);
+    }
+
+    fn notices(&self) -> Vec<String> {
+        self.strategy.notices()
+    }
+}

@@ -1,0 +1,202 @@
+//! Several processes that simulate a run together.
+//!
+//! ```text
+//! process 0: own shards ──╮            ╭── own shards ──╮
+//! process 1: own shards ──┴─ exchange ─┴── own shards ──┴─ exchange …
+//!            ├────── turn ──────┤├────── turn ──────┤ simulated time
+//! ```
+//!
+//! At the end of a turn, processes exchange their mail and tell each other what has happened. Each enters all of it in the order of the
+//! whole run. So every process knows the same of the run, and works out for itself when to sample, and when the run ends.
+
+use std::io;
+
+use huddle_agent::Decision;
+use huddle_problem::event::Observer;
+use huddle_problem::plan::Nanos;
+use rustc_hash::FxHashMap;
+use serde::{Deserialize, Serialize};
+
+use super::division::Division;
+use super::recording::Segment;
+use super::shards::Simulation;
+use crate::checkpoints::Checkpoints;
+use crate::ending::Footprints;
+use crate::environment::Environment;
+use crate::nodes::{Key, Report};
+use crate::peers::{Peers, gather, read, told, write};
+use crate::tracker::{ChangedState, MOST_DECISIONS, SAMPLE_STEPS, ViewChange};
+
+/// This process, as one of several.
+pub struct Team<'a> {
+    peers: &'a dyn Peers,
+    simulation: &'a dyn Simulation,
+    division: &'a Division,
+    /// For how long processes cannot affect each other; 0 if the order of all events matters at once.
+    pub lookahead: Nanos,
+    /// Whether any process was cancelled.
+    pub is_cancelled: bool,
+    segment: Segment,
+    /// By fingerprint, the decisions that all processes have heard, and those that they will hear at the end of this turn.
+    known: FxHashMap<u64, Decision>,
+    untold: FxHashMap<u64, Decision>,
+}
+
+/// What a process tells all others at the end of a turn.
+#[derive(Serialize, Deserialize)]
+struct TurnReport {
+    /// Its next event, or the first message that it sends to others.
+    next: Option<Key>,
+    reports: Vec<Report>,
+    decisions: FxHashMap<u64, Decision>,
+    /// See [`Simulation::take_books`].
+    books: Vec<u8>,
+    is_cancelled: bool,
+    /// Whether it is time to save all nodes.
+    is_saved: bool,
+}
+
+impl<'a> Team<'a> {
+    pub fn new(
+        peers: &'a dyn Peers,
+        simulation: &'a dyn Simulation,
+        environment: &Environment,
+        division: &'a Division,
+    ) -> Self {
+        // Frameworks number their hosts together.
+        let shards: Vec<_> =
+            environment.plan.frameworks().iter().map(|it| division.shard_of(it.entry)).collect();
+        let are_frameworks_apart = shards.iter().any(|shard| *shard != shards[0]);
+        Self {
+            peers,
+            simulation,
+            division,
+            lookahead: if are_frameworks_apart { 0 } else { environment.durations().least() },
+            is_cancelled: false,
+            segment: Segment::new(peers.checkpoints()),
+            known: FxHashMap::default(),
+            untold: FxHashMap::default(),
+        }
+    }
+
+    /// Whether the run is resumed, and nothing is simulated yet.
+    pub fn is_replaying(&self) -> bool {
+        self.peers.checkpoints().is_some_and(Checkpoints::is_replaying)
+    }
+
+    /// Ends a turn. Returns the next event of all processes, and their reports in node order.
+    pub fn exchange(
+        &mut self,
+        next: Option<Key>,
+        mut reports: Vec<Report>,
+        is_cancelled: bool,
+    ) -> io::Result<(Option<Key>, Vec<Report>)> {
+        self.segment.end_turn(reports.iter_mut().flat_map(|report| report.notes.drain(..)).collect())?;
+        let (decisions, books) = (std::mem::take(&mut self.untold), self.simulation.take_books());
+        let is_saved = self.peers.checkpoints().is_some_and(Checkpoints::is_due);
+        let own = write(&TurnReport { next, reports, decisions, books, is_cancelled, is_saved });
+        let (mut next, mut reports, mut books, mut is_saved) = (None, Vec::new(), Vec::new(), false);
+        for bytes in told(self.peers, || self.exchange_with_mail(&own))? {
+            let report: TurnReport = read(&mut &bytes[..])?;
+            next = next.into_iter().chain(report.next).min();
+            reports.extend(report.reports);
+            books.push(report.books);
+            is_saved |= report.is_saved;
+            self.known.extend(report.decisions);
+            self.is_cancelled |= report.is_cancelled;
+        }
+        self.simulation.enter_books(books);
+        if let Some(checkpoints) = self.peers.checkpoints().filter(|_| is_saved) {
+            self.save_or_restore(checkpoints)?;
+        }
+        Ok((next, reports))
+    }
+
+    /// Gives every process its mail and the same report. Returns the reports of all.
+    fn exchange_with_mail(&self, report: &[u8]) -> io::Result<Vec<Vec<u8>>> {
+        let give = |process| {
+            let shards = if process == self.peers.own() { 0..0 } else { self.division.shards_of(process) };
+            let mut bytes = self.simulation.take_mail(shards);
+            bytes.extend_from_slice(report);
+            bytes
+        };
+        let without_mail = |bytes: Vec<u8>| {
+            let mut rest = &bytes[..];
+            self.simulation.receive_mail(&mut rest)?;
+            Ok(rest.to_vec())
+        };
+        self.peers
+            .exchange((0..self.peers.count()).map(give).collect())?
+            .into_iter()
+            .map(without_mail)
+            .collect()
+    }
+
+    /// Saves the shards and what was recorded so far, or goes on from what was saved after the same turn.
+    fn save_or_restore(&mut self, checkpoints: &Checkpoints) -> io::Result<()> {
+        let mut shards = self.division.own.clone();
+        if !checkpoints.is_replaying() {
+            let recorded = write(&self.segment.log.save()?);
+            return checkpoints
+                .save([recorded].into_iter().chain(shards.map(|shard| self.simulation.save(shard))));
+        }
+        let Some(mut saved) = checkpoints.restore()? else { return Ok(()) };
+        self.segment.log.resume(read(&mut &saved.read()?[..])?)?;
+        shards.try_for_each(|shard| self.simulation.restore(shard, &saved.read()?))
+    }
+
+    /// Decides the view that a node has after this report, for a sample that is taken when the node has moved on.
+    pub fn decide_ahead(&mut self, report: &Report) {
+        if let Some(&(_, node, ViewChange::State(state) | ViewChange::Back(state))) = report.changes.last()
+            && !self.known.contains_key(&state)
+        {
+            self.untold.entry(state).or_insert_with(|| self.simulation.decide(node));
+        }
+    }
+
+    /// The view that follows from the first of these states. If it is new, every process decides as many of its own as a sample can use,
+    /// and tells the others. So all must ask for the same states, as they do: their trackers are equal.
+    pub fn decide(&mut self, states: &[ChangedState]) -> io::Result<Decision> {
+        if !self.known.contains_key(&states[0].fingerprint) {
+            if self.known.len() > MOST_DECISIONS {
+                self.known.clear();
+            }
+            let all = gather(self.peers, || self.decide_own(states))?;
+            self.known.extend(all.into_iter().flatten());
+        }
+        let decision = self.known.get(&states[0].fingerprint).cloned();
+        decision.ok_or_else(|| io::Error::other("no process simulates a node"))
+    }
+
+    fn decide_own(&self, states: &[ChangedState]) -> FxHashMap<u64, Decision> {
+        let (mut decisions, mut steps) = (FxHashMap::default(), 0);
+        for &ChangedState { node, fingerprint } in
+            states.iter().filter(|state| self.division.holds(state.node))
+        {
+            if steps <= SAMPLE_STEPS && !self.known.contains_key(&fingerprint) {
+                decisions.entry(fingerprint).or_insert_with(|| {
+                    let decision = self.simulation.decide(node);
+                    steps += decision.steps;
+                    decision
+                });
+            }
+        }
+        decisions
+    }
+
+    /// See [`Simulation::state`]. States are large, so they are exchanged only if the strategy can run in cycles.
+    pub fn state(&self, now: Nanos) -> io::Result<Option<(u64, usize)>> {
+        if !self.simulation.can_recur() {
+            return Ok(None);
+        }
+        let save = || self.division.own.clone().map(|shard| self.simulation.save(shard)).collect::<Vec<_>>();
+        self.simulation.state(now, Some(gather(self.peers, save)?.concat()))
+    }
+
+    /// Tells the observer all events of the run, which is over. Returns the memory of all agents.
+    pub fn finish(&mut self, observer: Option<&mut (dyn Observer + '_)>) -> io::Result<Footprints> {
+        self.segment.tell(self.peers, observer)?;
+        let all = gather(self.peers, || self.simulation.footprints())?;
+        Ok(all.into_iter().fold(Footprints::default(), Footprints::join))
+    }
+}
