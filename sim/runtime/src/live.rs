@@ -64,7 +64,9 @@ pub fn run(
     // Shortens the lifetime inside the trait object to that of the borrow.
     let observer = observer.map(|observer| observer as &mut dyn Observer);
     let mut environment = Environment::new(plan.clone(), seed)?;
-    environment.observed.set_range(.., observer.is_some());
+    if observer.is_some() {
+        environment.observed.extend(0..plan.instance.container.len());
+    }
     let network = &mut environment.plan.network;
     if !network.injected {
         (network.latency, network.processing) =

@@ -109,6 +109,7 @@ impl Report {
         self
     }
 
+    #[inline]
     fn note(&mut self, environment: &Environment, at: Nanos, node: ContainerId, kind: EventKind) {
         if environment.observes(node) || kind.other_end().is_some_and(|other| environment.observes(other)) {
             self.notes.push(Event { at, node, kind });

@@ -3,12 +3,13 @@
 //! A node can crash for a second time while it is down, and a partition can cut a link that has already failed. Each outage
 //! therefore keeps track of the faults that cause it, and ends when none of them is left.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_problem::model::{Container, ContainerId, Instance, LinkId, Value};
 use huddle_problem::plan::faults::Fault;
 use huddle_problem::plan::{Nanos, Plan};
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::churn;
 use super::outages::Outages;
@@ -38,7 +39,7 @@ pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
             event.lasts.filter(|_| can_last).map(|lasts| (event.at.saturating_add(lasts), number, true)),
         );
     }
-    moments.sort_unstable();
+    moments.sort_by_cached_key(|(at, ..)| *at);
     let mut draft = Draft::new(plan, moments.iter().map(|(_, number, _)| &events[*number].fault));
     for (at, number, is_end) in moments {
         draft.timeline.last = at;
@@ -49,7 +50,7 @@ pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
 }
 
 /// What a fault can take down until it ends.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Outage {
     Node(ContainerId),
     /// What a node gives to jobs.
@@ -64,16 +65,16 @@ struct Draft<'a> {
     container: &'a Container,
     timeline: FaultTimeline,
     /// The present outages, with the numbers of the faults that cause them. A node that has yet to join has none.
-    causes: BTreeMap<Outage, BTreeSet<usize>>,
+    causes: FxHashMap<Outage, FxHashSet<usize>>,
     /// Nodes that are down, and whose memory was erased by a fault that has ended.
-    erased: BTreeSet<ContainerId>,
+    erased: FxHashSet<ContainerId>,
     /// The links that each partition cuts.
-    partitions: BTreeMap<usize, Vec<LinkId>>,
+    partitions: FxHashMap<usize, Vec<LinkId>>,
     /// What drained nodes will have of each resource afterwards.
-    drained: BTreeMap<ContainerId, BTreeMap<String, Option<Value>>>,
+    drained: FxHashMap<ContainerId, BTreeMap<String, Option<Value>>>,
     /// When the problem changed last, and the nodes that were told since.
     changed: Option<Nanos>,
-    told: BTreeSet<ContainerId>,
+    told: FxHashSet<ContainerId>,
 }
 
 impl<'a> Draft<'a> {
@@ -81,7 +82,7 @@ impl<'a> Draft<'a> {
     fn new<'f>(plan: &'a Plan, faults: impl Iterator<Item = &'f Fault>) -> Self {
         let mut timeline =
             FaultTimeline { problems: vec![Arc::clone(&plan.instance)], ..FaultTimeline::default() };
-        let mut seen = BTreeSet::new();
+        let mut seen = FxHashSet::default();
         for fault in faults {
             use Fault::{Crash, Join, Leave, Pause, Restart};
             if let Join(node) | Crash(node) | Pause(node) | Leave(node) | Restart { node, .. } = fault
@@ -95,13 +96,13 @@ impl<'a> Draft<'a> {
         Self {
             plan,
             container: &plan.instance.container,
-            causes: timeline.absent.iter().map(|node| (Outage::Node(*node), BTreeSet::new())).collect(),
+            causes: timeline.absent.iter().map(|node| (Outage::Node(*node), FxHashSet::default())).collect(),
             timeline,
-            erased: BTreeSet::new(),
-            partitions: BTreeMap::new(),
-            drained: BTreeMap::new(),
+            erased: FxHashSet::default(),
+            partitions: FxHashMap::default(),
+            drained: FxHashMap::default(),
             changed: None,
-            told: BTreeSet::new(),
+            told: FxHashSet::default(),
         }
     }
 
@@ -127,7 +128,7 @@ impl<'a> Draft<'a> {
                 }
             }
             Fault::Partition(ref side) => {
-                let (container, side) = (self.container, BTreeSet::from_iter(side));
+                let (container, side) = (self.container, FxHashSet::from_iter(side));
                 let links = side.iter().flat_map(|node| container.links(**node));
                 let border = links.filter(|link| !side.contains(&container.target(*link)));
                 let border: Vec<LinkId> = border.map(|link| link.min(container.reverse(link))).collect();
@@ -287,11 +288,11 @@ impl<'a> Draft<'a> {
     /// Finds out what is left at the end. Refuses timelines in which a node restarts more often than its incarnation number can count.
     fn finish(self) -> Result<FaultTimeline, String> {
         let Self { container, mut timeline, .. } = self;
-        let (mut restarts, most) = (BTreeMap::<ContainerId, usize>::new(), usize::from(u16::MAX));
+        let (mut restarts, most) = (FxHashMap::<ContainerId, usize>::default(), usize::from(u16::MAX));
         for step in timeline.steps.iter().filter(|step| step.step == Step::Up { memory: false }) {
             *restarts.entry(step.node).or_default() += 1;
         }
-        if let Some((node, _)) = restarts.into_iter().find(|(_, count)| *count > most) {
+        if let Some((node, _)) = restarts.into_iter().filter(|(_, count)| *count > most).min() {
             return Err(format!(
                 "`events` restart `{}` without memory more than {most} times",
                 container.name(node)

@@ -272,17 +272,17 @@ impl Engine<'_> {
         if windows.is_some() {
             reports = Vec::from_iter(reports.into_iter().reduce(Report::merge));
             // Whatever an event causes at the same moment happens at the same node. So this restores the order of the run.
-            reports.iter_mut().for_each(|report| report.notes.sort_by_key(|event| event.at));
+            reports.iter_mut().for_each(|report| report.notes.sort_by_cached_key(|event| event.at));
         }
         self.next = self.simulation.next(0..self.division.shards());
         if let Some(team) = &mut self.team {
             (self.next, reports) = team.exchange(self.next, reports, self.control.is_cancelled())?;
             if self.reports_moments {
-                reports.sort_by_key(|report| report.latest);
+                reports.sort_by_cached_key(|report| report.latest);
             } else {
                 reports = Vec::from_iter(reports.into_iter().reduce(Report::merge));
                 let unordered = reports.iter_mut().filter(|_| windows.is_none());
-                unordered.for_each(|report| report.changes.sort_by_key(|(at, ..)| *at));
+                unordered.for_each(|report| report.changes.sort_by_cached_key(|(at, ..)| *at));
             }
         }
         if let (Some(windows), Some(next)) = (windows, &mut self.next) {

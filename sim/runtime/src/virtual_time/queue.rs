@@ -12,6 +12,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::nodes::{Key, Pending, Scheduled};
 
+/// So many buckets ahead reuse the memory of earlier ones. Later buckets mostly get few events, and would hold it for long.
+const NEAR: u64 = 64;
+
+/// Larger buckets are not reused: some windows have far more events than others.
+const SPARE_CAPACITY: usize = 1 << 10;
+
 /// The order in which the events of a bucket leave the queue.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Order {
@@ -38,6 +44,9 @@ pub struct Queue<M> {
     late: BinaryHeap<Reverse<(Key, u64)>>,
     late_events: FxHashMap<u64, Pending<M>>,
     late_count: u64,
+    /// Empty buckets. Without them, a large run spends a tenth of its time in the allocator.
+    #[serde(skip, default = "Vec::new")]
+    spare: Vec<Vec<Scheduled<M>>>,
 }
 
 impl<M> Queue<M> {
@@ -53,6 +62,7 @@ impl<M> Queue<M> {
             late: BinaryHeap::new(),
             late_events: FxHashMap::default(),
             late_count: 0,
+            spare: Vec::new(),
         }
     }
 
@@ -63,10 +73,10 @@ impl<M> Queue<M> {
             self.late_events.insert(self.late_count, scheduled.event);
             return self.late.push(Reverse((scheduled.key, self.late_count)));
         }
-        let bucket = self.buckets.entry(number).or_default();
-        if bucket.is_empty() {
+        let bucket = self.buckets.entry(number).or_insert_with(|| {
             self.numbers.push(Reverse(number));
-        }
+            self.spare.pop_if(|_| number - self.opened.unwrap_or(0) <= NEAR).unwrap_or_default()
+        });
         bucket.push(scheduled);
     }
 
@@ -77,7 +87,11 @@ impl<M> Queue<M> {
             && let Some(Reverse(number)) = self.numbers.pop()
         {
             self.opened = Some(number);
-            self.sorted = self.buckets.remove(&number).unwrap_or_default();
+            let emptied =
+                std::mem::replace(&mut self.sorted, self.buckets.remove(&number).unwrap_or_default());
+            if emptied.capacity() <= SPARE_CAPACITY && self.spare.len() < NEAR as usize {
+                self.spare.push(emptied);
+            }
             let (order, start) = (self.order, number << self.shift);
             self.sorted.sort_by_cached_key(|scheduled| Reverse(rank(order, start, scheduled.key)));
         }

@@ -49,7 +49,7 @@ impl Segment {
         let mut entries = self.log.entries()?;
         // By process, the last turn that it has told. By turn and process, the events that wait until all have come as far.
         let mut told = vec![0; peers.count()];
-        let mut waiting = BTreeMap::<u64, BTreeMap<usize, Vec<Event>>>::new();
+        let mut waiting = BTreeMap::<u64, Vec<Vec<Event>>>::new();
         while let Some(least) = told.iter().copied().min().filter(|least| *least < u64::MAX) {
             // Only those that are behind go on, so that little has to wait.
             let own = told[peers.own()];
@@ -62,7 +62,7 @@ impl Segment {
                 told[process] = read(bytes)?;
                 while !bytes.is_empty() {
                     let (turn, events) = read(bytes)?;
-                    waiting.entry(turn).or_default().insert(process, events);
+                    waiting.entry(turn).or_insert_with(|| vec![Vec::new(); told.len()])[process] = events;
                 }
             }
             let Some(observer) = &mut observer else { continue };
@@ -70,8 +70,8 @@ impl Segment {
                 waiting.first_entry().filter(|turn| told.iter().all(|last| turn.key() <= last))
             {
                 // Processes are in node order, so this is the order of the run.
-                let mut events: Vec<Event> = turn.remove().into_values().flatten().collect();
-                events.sort_by_key(|event| event.at);
+                let mut events = turn.remove().concat();
+                events.sort_by_cached_key(|event| event.at);
                 events.iter().try_for_each(|event| observer.observe(event))?;
             }
         }

@@ -96,15 +96,21 @@ pub struct Shards<'a, S: Speed> {
     own: Vec<Mutex<Shard<S>>>,
     /// For the shards of all processes.
     mailboxes: Vec<Mutex<Mailbox<S::Message>>>,
+    /// One set for each thread that works, and not for each shard, so that they stay in the cache.
+    spare_outboxes: Mutex<Vec<Outboxes<S::Message>>>,
 }
+
+/// By receiving shard, the messages of a turn.
+type Outboxes<M> = Vec<Vec<Scheduled<M>>>;
 
 #[derive(Serialize, Deserialize)]
 #[serde(bound = "")]
 struct Shard<S: Speed> {
     nodes: Nodes<S>,
     queue: Queue<S::Message>,
-    /// By receiving shard, the messages of this turn.
-    outboxes: Vec<Vec<Scheduled<S::Message>>>,
+    /// Only while the shard is visited.
+    #[serde(skip)]
+    outboxes: Outboxes<S::Message>,
 }
 
 struct Mailbox<M> {
@@ -134,13 +140,18 @@ impl<'a, S: Speed> Shards<'a, S> {
         };
         let shard = |shard| {
             let nodes = Nodes::new(strategy, environment, division.nodes_of(shard));
-            let outboxes = (0..division.shards()).map(|_| Vec::new()).collect();
-            Mutex::new(Shard { nodes, queue: Queue::new(order, width), outboxes })
+            Mutex::new(Shard { nodes, queue: Queue::new(order, width), outboxes: Vec::new() })
         };
         let mailbox = |_| Mutex::new(Mailbox { messages: Vec::new(), next: None });
         let (own, mailboxes) = (division.own.clone().map(shard), (0..division.shards()).map(mailbox));
-        let mut shards =
-            Self { strategy, environment, division, own: own.collect(), mailboxes: mailboxes.collect() };
+        let mut shards = Self {
+            strategy,
+            environment,
+            division,
+            own: own.collect(),
+            mailboxes: mailboxes.collect(),
+            spare_outboxes: Mutex::default(),
+        };
         for (node, at) in environment.starts().into_iter().filter(|(node, _)| division.holds(*node)) {
             let position = division.shard_of(node);
             let shard = shards.own[position - division.own.start].get_mut();
@@ -165,8 +176,11 @@ impl<'a, S: Speed> Shards<'a, S> {
     fn visit<T>(&self, position: usize, act: impl FnOnce(&mut Shard<S>) -> T) -> T {
         let mut shard = self.lock(position);
         self.take_own_mail(position, &mut shard);
+        shard.outboxes = self.spare_outboxes.lock().pop().unwrap_or_default();
+        shard.outboxes.resize_with(self.mailboxes.len(), Vec::new);
         let result = act(&mut shard);
         self.send_mail(position, &mut shard);
+        self.spare_outboxes.lock().push(std::mem::take(&mut shard.outboxes));
         result
     }
 
