@@ -45,7 +45,7 @@ use huddle_problem::plan::{Auction, Bidding, Nanos};
 
 use crate::clock::DutchClock;
 use crate::strategy::common::GossipSettings;
-use crate::strategy::{Coming, Speed, Supersedes, World};
+use crate::strategy::{Coming, Speed, World};
 
 pub use gossip::{CoalitionAgent, CoalitionMessage};
 pub use problem::{Bid, BidId, ItemId, Problem};
@@ -166,13 +166,5 @@ impl Coalition {
 impl Speed for Coalition {
     fn read_ahead(&self, agent: &CoalitionAgent, coming: Coming<'_, CoalitionMessage>) -> u64 {
         agent.read_ahead(coming)
-    }
-
-    /// A later message always replaces an earlier one. What matters at rest is the last message on each link, which is
-    /// never superseded: its stamp says what the neighbour holds and which messages it had received. From one set of a
-    /// neighbour to the next, the highest bids only rise. If a bid that was dropped in between matters again, its owner
-    /// offers it again.
-    fn superseding(&self) -> Option<Supersedes<CoalitionMessage>> {
-        Some(|later, earlier| later.stamp.number > earlier.stamp.number)
     }
 }
