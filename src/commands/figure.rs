@@ -90,7 +90,7 @@ fn millimetres(text: &str) -> Result<f64, String> {
 }
 
 /// A file to write, and what to say about it.
-struct Written {
+struct Output {
     file: PathBuf,
     content: Vec<u8>,
     about: String,
@@ -111,8 +111,8 @@ pub fn figure(arguments: &Arguments, verbosity: Verbosity, console: &mut Console
             Figure::new(&text, arguments.width, !arguments.no_title).map_err(|error| failed(&error))?;
         Ok(page(file.with_extension("pdf"), arguments.width, figure))
     };
-    let written: Vec<Written> = arguments.charts.iter().map(make).collect::<Result<_, Failure>>()?;
-    for Written { file, content, about } in written {
+    let written: Vec<Output> = arguments.charts.iter().map(make).collect::<Result<_, Failure>>()?;
+    for Output { file, content, about } in written {
         files::write(&file, &content)?;
         if !verbosity.quiet {
             console.result(&format!("{}{about}\n", printable(&file.display().to_string())))?;
@@ -121,12 +121,12 @@ pub fn figure(arguments: &Arguments, verbosity: Verbosity, console: &mut Console
     Ok(Exit::Done)
 }
 
-fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Written, PaperError> {
+fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, PaperError> {
     let Arguments { width, letters, format, .. } = *arguments;
     let paper = Paper::read(text, arguments.names.iter().cloned().collect())?;
     let table = |markup, extension| {
         let content = paper.table(&arguments.metric, markup)?.into_bytes();
-        Ok(Written { file: file.with_extension(extension), content, about: String::new() })
+        Ok(Output { file: file.with_extension(extension), content, about: String::new() })
     };
     let metric = arguments.metric.first().map_or("messages", String::as_str);
     let named = |extension: &str| file.with_file_name(format!("{metric}.{extension}"));
@@ -135,7 +135,7 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Written, P
         Format::Markdown => table(Markup::Markdown, "md"),
         Format::Svg => {
             let content = paper.svg(metric, width, letters)?.into_bytes();
-            Ok(Written { file: named("svg"), content, about: String::new() })
+            Ok(Output { file: named("svg"), content, about: String::new() })
         }
         Format::Pdf => {
             let figure = Figure::new(&paper.svg(metric, width, letters)?, width, true)?;
@@ -144,7 +144,7 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Written, P
     }
 }
 
-fn page(file: PathBuf, width: f64, figure: Figure) -> Written {
+fn page(file: PathBuf, width: f64, figure: Figure) -> Output {
     let letters = figure.letters_min;
     let advice = match width * LETTERS / letters {
         wide if letters > 0.0 && letters < LETTERS => format!("; {LETTERS} from {} mm on", wide.ceil()),
@@ -156,5 +156,5 @@ fn page(file: PathBuf, width: f64, figure: Figure) -> Written {
         decimal(figure.height_mm, 1),
         decimal(letters, 1)
     );
-    Written { file, content: figure.pdf, about }
+    Output { file, content: figure.pdf, about }
 }

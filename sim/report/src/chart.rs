@@ -8,5 +8,4 @@ pub mod ecdf;
 pub mod holders;
 pub mod seeds;
 pub mod stability;
-pub(crate) mod steps;
 pub mod stitching;

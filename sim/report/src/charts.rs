@@ -66,10 +66,8 @@ impl Chart {
     }
 
     pub(super) fn compose(self, recording: &Recording) -> Option<Scene> {
-        if recording.summary.has_jobs() {
-            return None;
-        }
         match self {
+            _ if recording.summary.has_jobs() => None,
             Self::Convergence => convergence::compose(recording),
             Self::Stability => stability::compose(recording),
             Self::Stitching => stitching::compose(recording),
@@ -113,9 +111,6 @@ pub fn draw_seeds(
 /// # Errors
 /// When a file cannot be written; other charts may already have been written.
 pub fn draw_all(recording: &Recording, folder: &Path) -> Result<Vec<PathBuf>, ChartError> {
-    if recording.summary.has_jobs() {
-        return Ok(Vec::new());
-    }
     let drawn = std::thread::scope(|scope| {
         let threads = Chart::ALL.map(|chart| scope.spawn(move || chart.draw(recording, folder)));
         threads.map(|thread| thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))

@@ -10,13 +10,17 @@
 use std::collections::BTreeSet;
 use std::io::Write;
 
+use ab_glyph::{Font, OutlineCurve};
 use flate2::Compression;
 use flate2::write::ZlibEncoder;
-use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, TextStr};
+use itertools::Itertools;
+use pdf_writer::writers::ExtGraphicsState;
+use pdf_writer::{Content, Filter, Name, Pdf, Rect, Ref, TextStr};
 use roxmltree::{Document, Node};
 
-use crate::font::{SVG_TOP_TO_BASELINE, bold, regular};
-use crate::scene::{Point, point};
+use crate::font::{ASCENT, Face, UNITS_PER_EM};
+use crate::geometry::{Point, point};
+use crate::style;
 
 /// PDF units in a millimetre.
 pub(crate) const UNITS_PER_MM: f64 = 72.0 / 25.4;
@@ -56,23 +60,21 @@ impl Figure {
         let document = Document::parse(svg)?;
         let root = document.root_element();
         let heading = number(root, "data-heading")?;
-        let view = root.attribute("viewBox").and_then(|view| view.strip_prefix("0 0 ")?.split_once(' '));
-        let (wide, high) = view
-            .and_then(|(wide, high)| Some((wide.parse::<f64>().ok()?, high.parse::<f64>().ok()?)))
+        let size = root.attribute("viewBox").and_then(|view| pair(view.strip_prefix("0 0 ")?, ' '));
+        let (wide, high) = size
             .filter(|(wide, high)| *wide > 0.0 && *high > heading)
             .ok_or_else(|| FigureError::Foreign("it has no size".to_owned()))?;
         let top = if with_title { 0.0 } else { heading };
         let scale = width_mm * UNITS_PER_MM / wide;
         let (width, height) = ((wide * scale) as f32, ((high - top) * scale) as f32);
-        let mut page =
-            Page { content: Content::new(), opacities: BTreeSet::new(), letters_min: f64::INFINITY };
+        let mut page = Page { content: Content::new(), opacities: BTreeSet::new(), sizes: Vec::new() };
         // The units and the direction of the chart.
         page.content.transform([scale as f32, 0.0, 0.0, -scale as f32, 0.0, (high * scale) as f32]);
         for element in root.children().filter(Node::is_element) {
             page.draw(element, top)?;
         }
         let title = root.children().find(|child| child.has_tag_name("title")).and_then(|title| title.text());
-        let letters_min = if page.letters_min.is_finite() { page.letters_min * scale } else { 0.0 };
+        let letters_min = page.sizes.iter().copied().reduce(f64::min).unwrap_or(0.0) * scale;
         let pdf = page.finish(Rect::new(0.0, 0.0, width, height), title.unwrap_or_default());
         Ok(Self { pdf, height_mm: f64::from(height) / UNITS_PER_MM, letters_min })
     }
@@ -80,11 +82,15 @@ impl Figure {
 
 /// The number in an attribute.
 fn number(element: Node<'_, '_>, attribute: &str) -> Result<f64, FigureError> {
-    let found =
-        element.attribute(attribute).and_then(|text| text.parse().ok()).filter(|it: &f64| it.is_finite());
-    found.ok_or_else(|| {
-        FigureError::Foreign(format!("<{}> has no number `{attribute}`", element.tag_name().name()))
-    })
+    let found = element.attribute(attribute).and_then(|text| text.parse::<f64>().ok());
+    let missing =
+        || FigureError::Foreign(format!("<{}> has no number `{attribute}`", element.tag_name().name()));
+    found.filter(|found| found.is_finite()).ok_or_else(missing)
+}
+
+/// Two numbers with a sign between them.
+fn pair(text: &str, between: char) -> Option<(f64, f64)> {
+    text.split(between).map(|number| number.parse().ok()).collect_tuple().and_then(|(x, y)| Option::zip(x, y))
 }
 
 /// The page while it is drawn.
@@ -92,8 +98,8 @@ struct Page {
     content: Content,
     /// The opacities in use, in thousandths.
     opacities: BTreeSet<u32>,
-    /// Size of the smallest letters in units of the chart.
-    letters_min: f64,
+    /// The sizes of its texts in units of the chart.
+    sizes: Vec<f64>,
 }
 
 impl Page {
@@ -102,53 +108,42 @@ impl Page {
         let get = |attribute| number(element, attribute);
         match element.tag_name().name() {
             "rect" => {
-                self.paint(element, "fill")?;
                 let [x, y, width, height] =
                     [get("x")?, get("y")?, get("width")?, get("height")?].map(|it| it as f32);
-                self.content.rect(x, y, width, height).fill_nonzero();
+                self.paint(element, "fill")?.content.rect(x, y, width, height).fill_nonzero();
             }
             "circle" => {
-                self.paint(element, "fill")?;
-                let (x, y, radius) = (get("cx")?, get("cy")?, get("r")?);
-                let turn = |(across, down): (f64, f64)| point(x + across * radius, y + down * radius);
-                let quarters = [(1.0, 0.0), (0.0, 1.0), (-1.0, 0.0), (0.0, -1.0)].map(|(a, b)| {
-                    [(a, b), (a - b * QUARTER, b + a * QUARTER), (a * QUARTER - b, b * QUARTER + a), (-b, a)]
-                        .map(turn)
+                let (centre, radius) = (point(get("cx")?, get("cy")?), get("r")?);
+                let ways =
+                    [(1.0, 0.0), (0.0, 1.0), (-1.0, 0.0), (0.0, -1.0)].map(|(x, y)| point(x, y) * radius);
+                let quarters = ways.into_iter().circular_tuple_windows().map(|(from, to): (Point, Point)| {
+                    [from, from + to * QUARTER, to + from * QUARTER, to].map(|way| centre + way)
                 });
-                self.fill(&quarters);
+                self.paint(element, "fill")?.fill(quarters);
             }
             "polyline" => {
-                self.paint(element, "stroke")?;
                 self.content.set_line_width(get("stroke-width")? as f32);
-                self.follow(element)?;
-                self.content.stroke();
+                self.paint(element, "stroke")?.follow(element)?.stroke();
             }
             "polygon" => {
-                self.paint(element, "fill")?;
-                self.follow(element)?;
-                self.content.close_path().fill_nonzero();
+                self.paint(element, "fill")?.follow(element)?.close_path().fill_nonzero();
             }
             "text" => {
-                let size = get("font-size")?;
-                let baseline = get("y")? + size * SVG_TOP_TO_BASELINE;
-                if baseline < top {
-                    return Ok(());
-                }
-                self.paint(element, "fill")?;
-                self.letters_min = self.letters_min.min(size);
-                let face =
-                    if element.attribute("font-weight") == Some("bold") { bold(size) } else { regular(size) };
+                let face = Face {
+                    is_bold: element.attribute("font-weight") == Some("bold"),
+                    ..Face::new(get("font-size")?)
+                };
                 let text = element.text().unwrap_or_default().trim();
                 let before = match element.attribute("text-anchor") {
                     Some("middle") => face.width(text) / 2.0,
                     Some("end") => face.width(text),
                     _ => 0.0,
                 };
-                let left = get("x")? - before;
-                let place = |at: Point| point(left + at.x * size, baseline + at.y * size);
-                let outlines: Vec<_> =
-                    face.outlines(text).into_iter().map(|curve| curve.map(place)).collect();
-                self.fill(&outlines);
+                let start = point(get("x")? - before, get("y")? + face.size * ASCENT);
+                if start.y >= top {
+                    self.sizes.push(face.size);
+                    self.paint(element, "fill")?.fill(outlines(text, start, face));
+                }
             }
             "title" => {}
             other => return Err(FigureError::Foreign(format!("<{other}> is unknown"))),
@@ -157,47 +152,42 @@ impl Page {
     }
 
     /// Sets colour and opacity.
-    fn paint(&mut self, element: Node<'_, '_>, attribute: &str) -> Result<(), FigureError> {
-        let color = element.attribute(attribute).and_then(|color| {
-            let rgb = u32::from_str_radix(color.strip_prefix('#')?, 16).ok()?;
-            Some([rgb >> 16, rgb >> 8, rgb].map(|channel| (channel & 0xff) as f32 / 255.0))
-        });
-        let [red, green, blue] =
-            color.ok_or_else(|| FigureError::Foreign(format!("`{attribute}` is no colour")))?;
+    fn paint(&mut self, element: Node<'_, '_>, attribute: &str) -> Result<&mut Self, FigureError> {
+        let hex = element
+            .attribute(attribute)
+            .and_then(|color| u32::from_str_radix(color.strip_prefix('#')?, 16).ok());
+        let color =
+            style::rgb(hex.ok_or_else(|| FigureError::Foreign(format!("`{attribute}` is no colour")))?);
+        let [red, green, blue] = [color.0, color.1, color.2].map(|channel| f32::from(channel) / 255.0);
         let opacity = (number(element, "opacity")? * 1e3).round() as u32;
         self.opacities.insert(opacity);
         self.content.set_parameters(Name(opacity_name(opacity).as_bytes()));
         self.content.set_fill_rgb(red, green, blue).set_stroke_rgb(red, green, blue);
-        Ok(())
+        Ok(self)
     }
 
     /// Adds the path through the points of an element.
-    fn follow(&mut self, element: Node<'_, '_>) -> Result<(), FigureError> {
-        let points = element.attribute("points").unwrap_or_default().split_whitespace();
-        for (position, place) in points.enumerate() {
-            let place = place.split_once(',').and_then(|(x, y)| Some((x.parse().ok()?, y.parse().ok()?)));
-            let (x, y) =
-                place.ok_or_else(|| FigureError::Foreign("a point is not two numbers".to_owned()))?;
-            if position == 0 {
-                self.content.move_to(x, y)
-            } else {
-                self.content.line_to(x, y)
-            };
+    fn follow(&mut self, element: Node<'_, '_>) -> Result<&mut Content, FigureError> {
+        for (position, place) in
+            element.attribute("points").unwrap_or_default().split_whitespace().enumerate()
+        {
+            let (x, y) = pair(place, ',')
+                .ok_or_else(|| FigureError::Foreign("a point is not two numbers".to_owned()))?;
+            let go = if position == 0 { Content::move_to } else { Content::line_to };
+            go(&mut self.content, x as f32, y as f32);
         }
-        Ok(())
+        Ok(&mut self.content)
     }
 
     /// Fills what curves enclose. Each one continues the one before, or starts a new outline.
-    fn fill(&mut self, curves: &[[Point; 4]]) {
+    fn fill(&mut self, curves: impl Iterator<Item = [Point; 4]>) {
         let mut end = None;
-        for [from, first, second, to] in curves {
-            if end != Some(*from) {
-                self.content.move_to(from.x as f32, from.y as f32);
+        for curve in curves {
+            let [from, first, second, to] = curve.map(|place| (place.x as f32, place.y as f32));
+            if end.replace(to) != Some(from) {
+                self.content.move_to(from.0, from.1);
             }
-            let [x1, y1, x2, y2, x3, y3] =
-                [first.x, first.y, second.x, second.y, to.x, to.y].map(|it| it as f32);
-            self.content.cubic_to(x1, y1, x2, y2, x3, y3);
-            end = Some(*to);
+            self.content.cubic_to(first.0, first.1, second.0, second.1, to.0, to.1);
         }
         if end.is_some() {
             self.content.fill_nonzero();
@@ -211,26 +201,42 @@ impl Page {
         pdf.catalog(catalog).pages(pages);
         pdf.document_info(about).title(TextStr(title));
         pdf.pages(pages).kids([page]).count(1);
-        let mut written = pdf.page(page);
-        written.parent(pages).media_box(area).contents(content);
-        let mut resources = written.resources();
-        let mut states = resources.ext_g_states();
-        for opacity in &self.opacities {
-            let share = *opacity as f32 / 1e3;
-            let mut state = states
-                .insert(Name(opacity_name(*opacity).as_bytes()))
-                .start::<pdf_writer::writers::ExtGraphicsState<'_>>();
-            state.non_stroking_alpha(share).stroking_alpha(share);
+        // Each writer ends its part of the file when it is dropped.
+        {
+            let mut written = pdf.page(page);
+            let mut resources = written.parent(pages).media_box(area).contents(content).resources();
+            let mut states = resources.ext_g_states();
+            for opacity in self.opacities {
+                let (state, share) =
+                    (states.insert(Name(opacity_name(opacity).as_bytes())), opacity as f32 / 1e3);
+                state.start::<ExtGraphicsState<'_>>().non_stroking_alpha(share).stroking_alpha(share);
+            }
         }
-        states.finish();
-        resources.finish();
-        written.finish();
         let mut compressed = ZlibEncoder::new(Vec::new(), Compression::default());
         let done = compressed.write_all(&self.content.finish()).and_then(|()| compressed.finish());
         let data = done.expect("writing to memory succeeds");
         pdf.stream(content, &data).filter(Filter::FlateDecode);
         pdf.finish()
     }
+}
+
+/// The outlines of the letters of a text whose baseline starts at a place, as cubic Bézier curves: two ends, with two control points
+/// between them.
+fn outlines(text: &str, start: Point, face: Face) -> impl Iterator<Item = [Point; 4]> {
+    face.glyphs(text).flat_map(move |(glyph, pen, _)| {
+        let at = move |place: ab_glyph::Point| {
+            start + point(pen, 0.0) + point(place.x.into(), (-place.y).into()) * (face.size / UNITS_PER_EM)
+        };
+        let curves = face.font().outline(glyph).into_iter().flat_map(|outline| outline.curves);
+        curves.map(move |curve| match curve {
+            OutlineCurve::Line(from, to) => [from, from, to, to].map(at),
+            OutlineCurve::Quad(from, control, to) => {
+                let [first, second] = [from, to].map(|end| (at(end) + at(control) * 2.0) * (1.0 / 3.0));
+                [at(from), first, second, at(to)]
+            }
+            OutlineCurve::Cubic(from, first, second, to) => [from, first, second, to].map(at),
+        })
+    })
 }
 
 fn opacity_name(thousandths: u32) -> String {
@@ -240,15 +246,19 @@ fn opacity_name(thousandths: u32) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::font::regular;
     use crate::paint;
-    use crate::scene::{Scene, Text};
+    use crate::scene::Scene;
 
     fn chart() -> String {
-        let mut scene =
-            Scene { title: "Who wins".to_owned(), height: 500.0, heading: 80.0, ..Scene::default() };
-        scene.text(Text::new("Who wins", point(24.0, 32.0), regular(19.0)));
-        scene.text(Text::new("axis", point(24.0, 200.0), regular(11.0)));
+        let mut scene = Scene {
+            title: "Who wins".to_owned(),
+            width: 960.0,
+            height: 500.0,
+            heading: 80.0,
+            ..Scene::default()
+        };
+        scene.text("Who wins", point(24.0, 32.0), Face::new(19.0));
+        scene.text("axis", point(24.0, 200.0), Face::new(11.0));
         paint::svg(&scene).unwrap()
     }
 

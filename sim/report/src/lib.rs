@@ -10,8 +10,8 @@
 //! fail and does not touch the disk. So tests can check the marks (does any text overlap another?), and files are written in one
 //! place.
 //!
-//! A chart of a single run goes into `chart` and [`charts::Chart`]. [`study`] has the charts over many runs, which are drawn from
-//! counts.
+//! All charts are made of the same pieces: a `heading`, then `plot`s with two `axis` each, a `legend`, and notes. A chart of a single
+//! run goes into `chart` and [`charts::Chart`]. [`study`] has the charts over many runs, which are drawn from counts.
 #![forbid(unsafe_code)]
 
 pub mod charts;
@@ -19,14 +19,19 @@ pub mod figure;
 pub mod page;
 pub mod study;
 
+mod adjacency;
 mod axis;
 mod chart;
-#[cfg(test)]
-mod example;
 mod font;
+mod geometry;
 mod heading;
 mod layout;
+mod legend;
 mod paint;
+mod plot;
 mod scene;
-mod spread;
+mod shape;
 mod style;
+#[cfg(test)]
+mod tests;
+mod wording;

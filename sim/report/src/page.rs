@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! Recording ──▶ what every page has: summary, colours, deliveries by time and stack (profile)
-//!          ├──▶ of a request: graph, course, traffic (data) ──▶ request.js, replay.js, curves.js ──╮
+//!          ├──▶ of a request: graph, course, traffic (request) ──▶ request.js, replay.js, curves.js ──╮
 //!          └──▶ of jobs: nodes, where each job ran, ways (jobs) ──▶ jobs.js, tiles.js, plane.js ──┴──▶ frame.js ──▶ one file
 //! ```
 //!
@@ -17,21 +17,21 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use huddle_problem::metric;
-use huddle_record::{Measured, PlacedSummary, Recording, Summary};
+use huddle_record::{Measured, Recording, Summary};
 use serde::Serialize;
+use serde_json::{Value, json};
 
-use crate::style;
+use crate::{heading, style};
 
 pub mod answer;
 pub mod comparison;
 pub mod profile;
 
-mod course;
-mod data;
 mod graph;
 mod groups;
 mod jobs;
 mod leaders;
+mod request;
 mod traffic;
 
 #[cfg(test)]
@@ -40,14 +40,12 @@ mod tests;
 /// Name of the file in the run's folder.
 pub const FILE_NAME: &str = "report.html";
 
-/// The head of every page, and the end of its body.
-const HEAD: &str = include_str!("page/head.html");
-const FOOT: &str = include_str!("page/foot.html");
 const BODY: &str = include_str!("page/page.html");
 const STYLE: &str = include_str!("page/style.css");
 /// The scripts of all pages. They share a scope, and each may use those before it.
-const SHARED_SCRIPTS: [&str; 4] = [
+const SHARED_SCRIPTS: [&str; 5] = [
     include_str!("page/basics.js"),
+    include_str!("page/canvas.js"),
     include_str!("page/tables.js"),
     include_str!("page/charts.js"),
     include_str!("page/print.js"),
@@ -92,55 +90,50 @@ struct Data<'r, T> {
     summary: Summary,
     /// The seed as text, as JavaScript numbers are not exact enough.
     seed: String,
+    /// The strategy in words.
+    strategy: String,
     /// The time of the last event.
     end: u64,
     /// Colours of unordered kinds.
     palette: Vec<String>,
     /// All metrics of the run.
-    figures: Vec<Figure>,
+    figures: Vec<Value>,
     /// Where messages went; `None` if no delivery was recorded.
     profile: Option<profile::Views>,
     #[serde(flatten)]
-    placed: Placed<'r>,
+    request: Option<Value>,
+    #[serde(flatten)]
+    jobs: Option<jobs::Data<'r>>,
     #[serde(flatten)]
     more: T,
 }
 
-/// A metric of a run. The scripts write its value in words.
-#[derive(Debug, Serialize)]
-struct Figure {
-    key: String,
-    name: String,
-    value: Option<f64>,
-    /// As in [`metric::Unit::sign`].
-    unit: &'static str,
-    about: &'static str,
-    is_main: bool,
-}
-
-impl Figure {
-    /// All metrics of a run, in the order in which they are declared.
-    fn all_of(summary: &Summary) -> Vec<Self> {
-        let mut figures = serde_json::to_value(summary).unwrap_or_default();
-        // The optimum is known where the scenario expects a share of it.
-        if let Some(judged) = summary.expectations.iter().find(|one| one.name == "optimality") {
-            figures["optimality"] = judged.found.clone();
-        }
-        let found = metric::read(&figures);
-        let figure = |(key, value): (String, Option<f64>)| {
-            let metric = metric::find(&key)?;
-            let (name, unit) = (metric.label(&key), metric.unit.sign());
-            Some(Self { key, name, value, unit, about: metric.about, is_main: metric.is_main })
-        };
-        found.into_iter().filter_map(figure).collect()
+/// All metrics of a run, in the order in which they are declared. The scripts write their values in words.
+fn metrics(summary: &Summary) -> Vec<Value> {
+    let mut values = serde_json::to_value(summary).unwrap_or_default();
+    // The optimum is known where the scenario expects a share of it.
+    if let Some(judged) = summary.expectations.iter().find(|one| one.name == "optimality") {
+        values["optimality"] = judged.found.clone();
     }
+    let described = |(key, value): (String, Option<f64>)| {
+        let metric = metric::find(&key)?;
+        let (name, unit, about) = (metric.label(&key), metric.unit.sign(), metric.about);
+        Some(
+            json!({"key": key, "name": name, "value": value, "unit": unit, "about": about, "is_main": metric.is_main}),
+        )
+    };
+    metric::read(&values).into_iter().filter_map(described).collect()
 }
 
-#[derive(Serialize)]
-#[serde(untagged)]
-enum Placed<'r> {
-    Request(Box<data::Data>),
-    Jobs(Box<jobs::Data<'r>>),
+/// The end of a run, or its last sample if that is later, in microseconds.
+fn end(recording: &Recording) -> u64 {
+    let ended_at_ms = recording.summary.ended_at_ms;
+    micros(recording.course.as_ref().map_or(ended_at_ms, |course| course.end_ms(ended_at_ms)))
+}
+
+/// Milliseconds as microseconds.
+fn micros(milliseconds: f64) -> u64 {
+    (milliseconds * 1e3).round() as u64
 }
 
 /// What a server adds to the page of a run that it follows.
@@ -167,32 +160,22 @@ pub fn live(recording: &Recording, live: &Live<'_, impl Serialize>) -> String {
 }
 
 fn of_run(recording: &Recording, live: &Live<'_, impl Serialize>, connect: &str) -> String {
-    let (placed, scripts, last_event) = match &recording.summary.placed {
-        PlacedSummary::Request(_) => {
-            let data = data::Data::of(recording);
-            let last_event = data.last_event();
-            (Placed::Request(Box::new(data)), &OF_REQUESTS[..], last_event)
-        }
-        PlacedSummary::Jobs(_) => (Placed::Jobs(Box::new(jobs::Data::of(recording))), &OF_JOBS[..], 0),
-    };
+    let (summary, has_jobs) = (&recording.summary, recording.summary.has_jobs());
     let data = Data {
-        summary: Summary { measured: Measured::default(), ..recording.summary.clone() },
-        seed: recording.summary.seed.to_string(),
-        end: data::end(recording).max(last_event),
-        palette: (0..COLORS).map(|position| data::css(style::kind(position))).collect(),
-        figures: Figure::all_of(&recording.summary),
+        summary: Summary { measured: Measured::default(), ..summary.clone() },
+        seed: summary.seed.to_string(),
+        strategy: heading::strategy(summary),
+        end: end(recording).max(if has_jobs { 0 } else { traffic::last_event(recording) }),
+        palette: (0..COLORS).map(style::kind).map(style::css).collect(),
+        figures: metrics(summary),
         profile: profile::Views::of_run(recording),
-        placed,
+        request: (!has_jobs).then(|| request::data(recording)),
+        jobs: has_jobs.then(|| jobs::Data::of(recording)),
         more: &live.data,
     };
-    let scripts = [
-        &[include_str!("page/time.js")][..],
-        scripts,
-        &[profile::SCRIPT, include_str!("page/frame.js")],
-        live.scripts,
-    ]
-    .concat();
-    let scripts = [&scripts[..], &["begin();"]].concat();
+    let (time, frame) = (include_str!("page/time.js"), include_str!("page/frame.js"));
+    let viewer = if has_jobs { &OF_JOBS[..] } else { &OF_REQUESTS[..] };
+    let scripts = [&[time], viewer, &[profile::SCRIPT, frame], live.scripts, &["begin();"]].concat();
     let body = BODY.replace("{{live}}", live.body);
     composed(&Sheet { title: "Huddle", body: &body, style: live.style, scripts: &scripts }, &data, connect)
 }
@@ -220,29 +203,13 @@ pub fn served(sheet: &Sheet<'_>, data: &impl Serialize) -> String {
 
 /// Assembles a page. `connect` is the content security policy's rule for requests.
 fn composed(sheet: &Sheet<'_>, data: &impl Serialize, connect: &str) -> String {
-    let template = [HEAD, sheet.body, FOOT].concat();
     let json = serde_json::to_string(data).expect("the data of a page is plain JSON");
-    let scripts = [&SHARED_SCRIPTS, sheet.scripts].concat().join("\n");
-    let style = [STYLE, sheet.style].concat();
-    let length = json.len() + 200_000;
-    let (mut page, mut rest) = (String::with_capacity(length), &*template);
-    let data = embedded(&json);
-    let parts = [
-        ("{{connect}}", connect),
-        ("{{title}}", sheet.title),
-        ("{{style}}", &*style),
-        ("{{data}}", &*data),
-        ("{{script}}", &*scripts),
-    ];
-    for (marker, part) in parts {
-        let (before, after) =
-            rest.split_once(marker).expect("the template has each marker once, in this order");
-        page.push_str(before);
-        page.push_str(part);
-        rest = after;
-    }
-    page.push_str(rest);
-    page
+    // Without characters that have a meaning in HTML.
+    let json = json.replace('<', "\\u003c").replace('>', "\\u003e").replace('&', "\\u0026");
+    let (style, script) =
+        ([STYLE, sheet.style].concat(), [&SHARED_SCRIPTS, sheet.scripts].concat().join("\n"));
+    let head = format!(include_str!("page/head.html"), connect = connect, title = sheet.title, style = style);
+    head + sheet.body + &format!(include_str!("page/foot.html"), data = json, script = script)
 }
 
 /// Writes a page into an existing folder and returns the file. Replaces an earlier page in one step.
@@ -254,24 +221,9 @@ pub fn write(page: &str, folder: &Path) -> Result<PathBuf, PageError> {
     let failed = |reason| PageError { path: path.clone(), reason };
     let mut file = tempfile::Builder::new().prefix(".report").tempfile_in(folder).map_err(failed)?;
     io::Write::write_all(&mut file, page.as_bytes()).map_err(failed)?;
-    readable_as_others(&file).map_err(failed)?;
+    // Temporary files can only be read by their owner; the page may be read by everyone with access to the folder.
+    #[cfg(unix)]
+    file.as_file().set_permissions(std::os::unix::fs::PermissionsExt::from_mode(0o644)).map_err(failed)?;
     file.persist(&path).map_err(|error| failed(error.error))?;
     Ok(path)
-}
-
-/// Temporary files can only be read by their owner; the page may be read by everyone with access to the folder.
-#[cfg(unix)]
-fn readable_as_others(file: &tempfile::NamedTempFile) -> io::Result<()> {
-    use std::os::unix::fs::PermissionsExt;
-    file.as_file().set_permissions(std::fs::Permissions::from_mode(0o644))
-}
-
-#[cfg(not(unix))]
-fn readable_as_others(_file: &tempfile::NamedTempFile) -> io::Result<()> {
-    Ok(())
-}
-
-/// JSON for a `<script>` element, without characters that have a meaning in HTML.
-fn embedded(json: &str) -> String {
-    json.replace('<', "\\u003c").replace('>', "\\u003e").replace('&', "\\u0026")
 }

@@ -1,24 +1,31 @@
 //! Paints a scene as SVG text or as a PNG file, with the backends of plotters.
 //!
 //! plotters only knows whole units. A point of the picture is [`SCALE`] units, so marks are placed to half a point. plotters draws
-//! slanted lines and circles with hard edges into a bitmap. So a PNG is painted [`FINER`] times as large and then averaged.
+//! slanted lines and circles with hard edges into a bitmap. So a PNG is painted twice as large and then averaged.
 //! Horizontal and vertical edges are on whole pixels, and stay sharp.
 
+use std::convert::Infallible;
 use std::fs::File;
 use std::io::BufWriter;
 use std::path::Path;
 
+use ab_glyph::Font;
 use plotters::backend::{BitMapBackend, SVGBackend};
-use plotters_backend::{BackendColor, BackendStyle, DrawingBackend, DrawingErrorKind};
+use plotters::style::Color as _;
+use plotters_backend::text_anchor::{HPos, Pos, VPos};
+use plotters_backend::{
+    BackendColor, BackendCoord, BackendTextStyle, DrawingBackend, DrawingErrorKind, FontFamily, FontStyle,
+};
 
-use super::font::Lettering;
-use super::scene::{Area, Color, Mark, Point, Scene};
-use super::style;
+use crate::font::{self, ASCENT, Face, MIDDLE, UNITS_PER_EM};
+use crate::geometry::{Area, Point, point};
+use crate::scene::{Mark, Scene, Text};
+use crate::style;
 
 /// Units of an SVG in a point, and pixels of a PNG.
 const SCALE: f64 = 2.0;
-/// The factor by which a PNG is painted larger.
-const FINER: u32 = 2;
+/// Bytes of a pixel: red, green, blue.
+const CHANNELS: usize = 3;
 
 /// An error of any backend.
 pub type PaintError = Box<dyn std::error::Error + Send + Sync>;
@@ -28,16 +35,14 @@ pub type PaintError = Box<dyn std::error::Error + Send + Sync>;
 /// # Errors
 /// When the backend refuses a mark.
 pub fn svg(scene: &Scene) -> Result<String, PaintError> {
-    let mut document = String::new();
-    paint(scene, 1, SVGBackend::with_string(&mut document, size(scene)))?;
+    let (mut document, (wide, high)) = (String::new(), size(scene));
+    paint(scene, 1, SVGBackend::with_string(&mut document, (wide, high)))?;
     let body = document.split_once('>').map_or("", |(_, body)| body);
-    let (width, height) = scene.size();
-    let (wide, high) = size(scene);
-    let heading = (scene.heading * SCALE) as u32;
+    let (width, height, heading) = (scene.width, scene.height.ceil(), (scene.heading * SCALE) as u32);
+    let title = font::clean(&scene.title).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     Ok(format!(
         "<svg width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {wide} {high}\" data-heading=\"{heading}\" role=\"img\" \
-         xmlns=\"http://www.w3.org/2000/svg\">\n<title>{}</title>{body}",
-        escape(&super::font::clean(&scene.title))
+         xmlns=\"http://www.w3.org/2000/svg\">\n<title>{title}</title>{body}"
     ))
 }
 
@@ -47,164 +52,90 @@ pub fn svg(scene: &Scene) -> Result<String, PaintError> {
 /// When the file cannot be written.
 pub fn png(scene: &Scene, path: &Path) -> Result<(), PaintError> {
     let (wide, high) = size(scene);
-    let (columns, rows) = (wide * FINER, high * FINER);
-    let mut large = vec![0; columns as usize * rows as usize * CHANNELS];
-    paint(scene, FINER, BitMapBackend::with_buffer(&mut large, (columns, rows)))?;
+    let mut large = vec![0; 4 * wide as usize * high as usize * CHANNELS];
+    paint(scene, 2, BitMapBackend::with_buffer(&mut large, (2 * wide, 2 * high)))?;
     let mut encoder = png::Encoder::new(BufWriter::new(File::create(path)?), wide, high);
     encoder.set_color(png::ColorType::Rgb);
     encoder.set_compression(png::Compression::Fast);
     // Most rows equal the one above. Trying every filter takes several times as long.
     encoder.set_filter(png::FilterType::Up);
     let mut picture = encoder.write_header()?;
-    picture.write_image_data(&averaged(&large, columns as usize))?;
+    picture.write_image_data(&halved(&large, 2 * wide as usize * CHANNELS))?;
     Ok(picture.finish()?)
 }
 
-/// Bytes of a pixel: red, green, blue.
-const CHANNELS: usize = 3;
-
-/// Shrinks a bitmap of this width by [`FINER`].
-fn averaged(large: &[u8], columns: usize) -> Vec<u8> {
-    let finer = FINER as usize;
-    let mut small = Vec::with_capacity(large.len() / (finer * finer));
-    let mut sums = vec![0_u16; columns / finer * CHANNELS];
-    for rows in large.chunks_exact(columns * CHANNELS * finer) {
-        sums.fill(0);
-        for row in rows.chunks_exact(columns * CHANNELS) {
-            for (sum, pixels) in sums.chunks_exact_mut(CHANNELS).zip(row.chunks_exact(CHANNELS * finer)) {
-                for pixel in pixels.chunks_exact(CHANNELS) {
-                    sum.iter_mut().zip(pixel).for_each(|(sum, channel)| *sum += u16::from(*channel));
-                }
+/// Shrinks a bitmap with rows of so many bytes: each pixel is the mean of four.
+fn halved(large: &[u8], row: usize) -> Vec<u8> {
+    let mut small = Vec::with_capacity(large.len() / 4);
+    for rows in large.chunks_exact(2 * row) {
+        for pixel in (0..row).step_by(2 * CHANNELS) {
+            for at in pixel..pixel + CHANNELS {
+                let upper = rows[at] as u16 + rows[at + CHANNELS] as u16;
+                let lower = rows[row + at] as u16 + rows[row + at + CHANNELS] as u16;
+                small.push(((upper + lower + 2) / 4) as u8);
             }
         }
-        let pixels = (finer * finer) as u16;
-        small.extend(sums.iter().map(|sum| ((sum + pixels / 2) / pixels) as u8));
     }
     small
 }
 
 fn size(scene: &Scene) -> (u32, u32) {
-    let (width, height) = scene.size();
-    ((width * SCALE) as u32, (height * SCALE) as u32)
-}
-
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+    ((scene.width * SCALE) as u32, (scene.height.ceil() * SCALE) as u32)
 }
 
 /// Paints a scene, with `finer` times [`SCALE`] units per point.
-fn paint<Backend>(scene: &Scene, finer: u32, mut backend: Backend) -> Result<(), PaintError>
-where
-    Backend: DrawingBackend,
-    Backend::ErrorType: 'static,
-{
-    backend.ensure_prepared().map_err(boxed)?;
-    let (wide, high) = backend.get_size();
-    backend
-        .draw_rect((0, 0), (wide as i32, high as i32), &Stroke { color: style::PAPER, width: 1 }, true)
-        .map_err(boxed)?;
-    let mut painter = Painter { finer, backend };
+fn paint<Backend: DrawingBackend>(
+    scene: &Scene,
+    finer: i32,
+    mut backend: Backend,
+) -> Result<(), DrawingErrorKind<Backend::ErrorType>> {
+    let units = SCALE * f64::from(finer);
+    let place = |at: &Point| ((at.x * units).round() as i32, (at.y * units).round() as i32);
+    let length = |points: f64| (points * units).round().max(1.0) as u32;
+    // Rectangles are on whole pixels, and at least one pixel wide and high.
+    let fill = |backend: &mut Backend, area: &Area, color: &style::Color| {
+        let [left, top, right, bottom] =
+            [area.left, area.top, area.right, area.bottom].map(|edge| (edge * SCALE).round() as i32 * finer);
+        backend.draw_rect((left, top), (right.max(left + finer), bottom.max(top + finer)), color, true)
+    };
+    backend.ensure_prepared()?;
+    fill(&mut backend, &Area::new(0.0, 0.0, scene.width, scene.height.ceil()), &style::PAPER)?;
     for mark in &scene.marks {
-        painter.paint(mark).map_err(boxed)?;
-    }
-    painter.backend.present().map_err(boxed)
-}
-
-fn boxed<E: std::error::Error + Send + Sync + 'static>(error: DrawingErrorKind<E>) -> PaintError {
-    match error {
-        DrawingErrorKind::DrawingError(inner) => Box::new(inner),
-        DrawingErrorKind::FontError(inner) => inner,
-    }
-}
-
-/// A backend and the resolution of its units.
-struct Painter<Backend> {
-    finer: u32,
-    backend: Backend,
-}
-
-impl<Backend: DrawingBackend> Painter<Backend> {
-    fn paint(&mut self, mark: &Mark) -> Result<(), DrawingErrorKind<Backend::ErrorType>> {
         match mark {
-            Mark::Filled(area, color) => {
-                let (upper_left, lower_right) = self.corners(area);
-                self.backend.draw_rect(upper_left, lower_right, &self.stroke(*color, 0.0), true)
+            Mark::Filled(area, color) => fill(&mut backend, area, color)?,
+            // Horizontal and vertical lines are filled as rectangles, which are sharp in both formats.
+            Mark::Line { points, width, color } if points.windows(2).all(is_upright) => {
+                let half = (width * SCALE).round().max(1.0) / SCALE / 2.0;
+                for piece in points.windows(2) {
+                    fill(&mut backend, &Area::of(piece).grown(half), color)?;
+                }
             }
-            Mark::Line { points, width, color } => self.paint_line(points, *width, *color),
-            Mark::Polygon(points, color) => {
-                let (corners, fill) = (self.places(points), self.stroke(*color, 0.0));
-                self.backend.fill_polygon(corners, &fill)
+            Mark::Line { points, width, color } => {
+                let mut places: Vec<BackendCoord> = points.iter().map(place).collect();
+                places.dedup();
+                for piece in without_sharp_turns(&places) {
+                    backend.draw_path(piece.iter().copied(), &color.stroke_width(length(*width)))?;
+                }
             }
+            Mark::Polygon(corners, color) => backend.fill_polygon(corners.iter().map(place), color)?,
             Mark::Disc { centre, radius, color } => {
-                let radius = (radius * self.units()).round().max(1.0) as u32;
-                self.backend.draw_circle(self.place(centre), radius, &self.stroke(*color, 0.0), true)
+                backend.draw_circle(place(centre), length(*radius), color, true)?;
             }
-            Mark::Text(text) => {
-                let lettering = Lettering { text, scale: self.units() };
-                self.backend.draw_text(&text.text, &lettering, lettering.place())
+            Mark::Text(Text { text, at, face }) => {
+                let top = point(at.x, at.y - face.size * (ASCENT - MIDDLE));
+                backend.draw_text(text, &Face { size: face.size * units, ..*face }, place(&top))?;
             }
         }
     }
+    backend.present()
+}
 
-    /// Horizontal and vertical lines are filled as rectangles, which are sharp in both formats; others are stroked.
-    fn paint_line(
-        &mut self,
-        points: &[Point],
-        width: f64,
-        color: Color,
-    ) -> Result<(), DrawingErrorKind<Backend::ErrorType>> {
-        let upright = |piece: &[Point]| piece[0].x == piece[1].x || piece[0].y == piece[1].y;
-        let stroke = self.stroke(color, width);
-        if !points.windows(2).all(upright) {
-            let mut places = self.places(points);
-            if self.finer == 1 {
-                return self.backend.draw_path(places, &stroke);
-            }
-            places.dedup();
-            return without_sharp_turns(&places)
-                .into_iter()
-                .try_for_each(|piece| self.backend.draw_path(piece.iter().copied(), &stroke));
-        }
-        let finer = self.finer as i32;
-        let thick = (width * SCALE).round().max(1.0) as i32;
-        for piece in points.windows(2) {
-            let ((x0, y0), (x1, y1)) = (whole(&piece[0]), whole(&piece[1]));
-            let upper_left = (x0.min(x1) - thick / 2, y0.min(y1) - thick / 2);
-            let lower_right = (x0.max(x1) - thick / 2 + thick, y0.max(y1) - thick / 2 + thick);
-            let times = |(x, y): (i32, i32)| (x * finer, y * finer);
-            self.backend.draw_rect(times(upper_left), times(lower_right), &stroke, true)?;
-        }
-        Ok(())
-    }
-
-    /// Units of the backend in a point.
-    fn units(&self) -> f64 {
-        SCALE * f64::from(self.finer)
-    }
-
-    fn place(&self, point: &Point) -> (i32, i32) {
-        ((point.x * self.units()).round() as i32, (point.y * self.units()).round() as i32)
-    }
-
-    fn places(&self, points: &[Point]) -> Vec<(i32, i32)> {
-        points.iter().map(|point| self.place(point)).collect()
-    }
-
-    /// The corners of an area, which is at least one pixel wide and high.
-    fn corners(&self, area: &Area) -> ((i32, i32), (i32, i32)) {
-        let (left, top) = whole(&Point { x: area.left, y: area.top });
-        let (right, bottom) = whole(&Point { x: area.right, y: area.bottom });
-        let finer = self.finer as i32;
-        ((left * finer, top * finer), (right.max(left + 1) * finer, bottom.max(top + 1) * finer))
-    }
-
-    fn stroke(&self, color: Color, width: f64) -> Stroke {
-        Stroke { color, width: (width * self.units()).round().max(1.0) as u32 }
-    }
+fn is_upright(piece: &[Point]) -> bool {
+    piece[0].x == piece[1].x || piece[0].y == piece[1].y
 }
 
 /// Cuts a line where it turns back, since plotters draws the corner of a sharp turn into a bitmap as a long spike.
-fn without_sharp_turns(places: &[(i32, i32)]) -> Vec<&[(i32, i32)]> {
+fn without_sharp_turns(places: &[BackendCoord]) -> Vec<&[BackendCoord]> {
     let (mut pieces, mut first) = (Vec::new(), 0);
     for (before, corner) in places.windows(3).enumerate() {
         let [(x0, y0), (x1, y1), (x2, y2)] = [corner[0], corner[1], corner[2]];
@@ -217,23 +148,58 @@ fn without_sharp_turns(places: &[(i32, i32)]) -> Vec<&[(i32, i32)]> {
     pieces
 }
 
-/// A place in whole pixels.
-fn whole(point: &Point) -> (i32, i32) {
-    ((point.x * SCALE).round() as i32, (point.y * SCALE).round() as i32)
-}
+/// Lets plotters write with the font of the program, anchored at the top of the letters.
+impl BackendTextStyle for Face {
+    type FontError = Infallible;
 
-struct Stroke {
-    color: Color,
-    width: u32,
-}
-
-impl BackendStyle for Stroke {
     fn color(&self) -> BackendColor {
-        BackendColor { rgb: self.color.rgb, alpha: self.color.alpha }
+        self.color.to_backend_color()
     }
 
-    fn stroke_width(&self) -> u32 {
-        self.width
+    fn size(&self) -> f64 {
+        // plotters divides the size of SVG text by this.
+        self.size * 1.24
+    }
+
+    fn style(&self) -> FontStyle {
+        if self.is_bold { FontStyle::Bold } else { FontStyle::Normal }
+    }
+
+    fn anchor(&self) -> Pos {
+        Pos::new([HPos::Left, HPos::Center, HPos::Right][(self.anchor * 2.0) as usize], VPos::Top)
+    }
+
+    fn family(&self) -> FontFamily<'_> {
+        // Verdana has almost the same widths.
+        FontFamily::Name("DejaVu Sans, Verdana, sans-serif")
+    }
+
+    fn layout_box(&self, text: &str) -> Result<(BackendCoord, BackendCoord), Infallible> {
+        Ok(((0, 0), (self.width(text).round() as i32, self.size.round() as i32)))
+    }
+
+    fn draw<E, DrawFunc: FnMut(i32, i32, BackendColor) -> Result<(), E>>(
+        &self,
+        text: &str,
+        (left, top): BackendCoord,
+        mut draw: DrawFunc,
+    ) -> Result<Result<(), E>, Infallible> {
+        let (font, color, mut drawn) = (self.font(), self.color.to_backend_color(), Ok(()));
+        // The scale of a glyph is the distance from the lowest descender to the highest ascender, not an em.
+        let scale = (self.size / UNITS_PER_EM) as f32 * font.height_unscaled();
+        for (glyph, pen, _) in self.glyphs(text) {
+            let glyph = glyph.with_scale_and_position(scale, (pen as f32, (self.size * ASCENT) as f32));
+            let Some(outline) = font.outline_glyph(glyph) else { continue };
+            let corner = outline.px_bounds().min;
+            let (left, top) = (left + corner.x as i32, top + corner.y as i32);
+            outline.draw(|x, y, cover| {
+                if cover > 0.0 && drawn.is_ok() {
+                    let alpha = color.alpha * f64::from(cover.min(1.0));
+                    drawn = draw(left + x as i32, top + y as i32, BackendColor { alpha, ..color });
+                }
+            });
+        }
+        Ok(drawn)
     }
 }
 

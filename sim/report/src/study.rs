@@ -22,7 +22,7 @@ pub use heat_maps::{Grid, HeatMap, HeatMaps};
 pub use lines::{Lines, Panel, Places, Point, Series};
 pub use paper::{Markup, Paper, PaperError};
 pub use power_law::PowerLaw;
-pub(crate) use results::{converging, which};
+pub(crate) use results::which;
 pub use results::{draw_candidates, draw_study};
 pub use scaling::{Growth, Measured, Scaling, ScalingPanel};
 
@@ -43,21 +43,19 @@ pub struct Words {
     pub notes: Vec<String>,
 }
 
-/// A chart over many runs: its own drawing between a heading and notes.
-pub trait StudyChart {
-    /// The texts around the drawing.
-    fn words(&self) -> &Words;
-
-    /// Draws everything between heading and notes, from `top` down. Returns where the drawing ends.
-    fn draw_body(&self, scene: &mut Scene, top: f64) -> f64;
-
-    /// The whole picture.
-    fn compose(&self) -> Scene {
-        let words = self.words();
-        let (mut scene, top) = heading::begin_of(&words.which, &words.title, &words.reading);
-        let bottom = self.draw_body(&mut scene, top);
-        heading::end(scene, bottom, &words.notes)
+impl Words {
+    /// A scene with these texts around what `draw` draws.
+    fn around(&self, draw: impl FnOnce(&mut Scene)) -> Scene {
+        let mut scene = heading::begin(&self.title, &self.which, &self.reading);
+        draw(&mut scene);
+        heading::end(scene, &self.notes)
     }
+}
+
+/// A chart over many runs.
+pub trait StudyChart {
+    /// The whole picture.
+    fn compose(&self) -> Scene;
 
     /// The chart as an SVG document.
     ///

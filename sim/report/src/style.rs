@@ -1,6 +1,11 @@
-//! Colours and sizes shared by all charts. Lengths are in points of the finished picture (CSS pixels in SVG).
+//! Colours, faces and sizes shared by all charts. Lengths are in points of the finished picture (CSS pixels in SVG).
 
-use super::scene::Color;
+use plotters::style::{Color as _, HSLColor};
+
+use crate::font::Face;
+
+/// Red, green, blue and opacity.
+pub type Color = plotters::style::RGBAColor;
 
 /// Width of every chart.
 pub const WIDTH: f64 = 960.0;
@@ -8,88 +13,93 @@ pub const WIDTH: f64 = 960.0;
 pub const MARGIN: f64 = 24.0;
 /// Where drawing ends on the right.
 pub const RIGHT: f64 = WIDTH - MARGIN;
+/// Space between panels.
+pub const GAP: f64 = 28.0;
 
-/// Size of titles.
-pub const TITLE: f64 = 19.0;
-/// Size of subtitles and panel headings.
-pub const SUBTITLE: f64 = 12.5;
-/// Size of axis labels, legends and direct labels.
-pub const LABEL: f64 = 11.0;
+/// The width of each of several panels side by side.
+pub fn column_width(columns: usize) -> f64 {
+    (RIGHT - MARGIN + GAP) / columns as f64 - GAP
+}
+
+/// Headings of panels.
+pub const HEADING: Face = Face::new(12.5).bold();
+/// Names in legends and beside marks.
+pub const LABEL: Face = Face::new(11.0);
+/// Labels of axes, and notes.
+pub const NOTE: Face = LABEL.color(MUTED);
 
 /// Background.
-pub const PAPER: Color = Color::rgb(0xff, 0xff, 0xff);
+pub const PAPER: Color = rgb(0xffffff);
 /// Titles and other important text.
-pub const INK: Color = Color::rgb(0x1a, 0x1a, 0x1a);
+pub const INK: Color = rgb(0x1a1a1a);
 /// Subtitles, axis labels.
-pub const MUTED: Color = Color::rgb(0x59, 0x59, 0x59);
+pub const MUTED: Color = rgb(0x595959);
 /// Axis lines and light outlines.
-pub const FRAME: Color = Color::rgb(0x9a, 0x9a, 0x9a);
+pub const FRAME: Color = rgb(0x9a9a9a);
 /// Grid lines.
-pub const GRID: Color = Color::rgb(0xe6, 0xe6, 0xe6);
+pub const GRID: Color = rgb(0xe6e6e6);
 
 /// Blue of the palette of Okabe and Ito: the main series.
-pub const BLUE: Color = Color::rgb(0x00, 0x72, 0xb2);
+pub const BLUE: Color = rgb(0x0072b2);
 /// Vermillion of the same palette: highlights.
-pub const VERMILLION: Color = Color::rgb(0xd5, 0x5e, 0x00);
-/// Bluish green of the same palette.
-pub const GREEN: Color = Color::rgb(0x00, 0x9e, 0x73);
-/// The same green, dark enough for text on white.
-pub const DARK_GREEN: Color = Color::rgb(0x00, 0x78, 0x58);
+pub const VERMILLION: Color = rgb(0xd55e00);
+/// Its green, made dark enough for text on white.
+pub const DARK_GREEN: Color = rgb(0x007858);
 /// Sky blue of the same palette.
-pub const SKY: Color = Color::rgb(0x56, 0xb4, 0xe9);
+pub const SKY: Color = rgb(0x56b4e9);
 
 /// Colours for unordered kinds: the palette of Okabe and Ito ("Color Universal Design", 2008) without black, the colour
 /// of text.
-pub const KINDS: [Color; 7] = [
-    BLUE,
-    Color::rgb(0xe6, 0x9f, 0x00),
-    GREEN,
-    Color::rgb(0xcc, 0x79, 0xa7),
-    SKY,
-    VERMILLION,
-    Color::rgb(0xf0, 0xe4, 0x42),
-];
+pub const KINDS: [Color; 7] =
+    [BLUE, rgb(0xe69f00), rgb(0x009e73), rgb(0xcc79a7), SKY, VERMILLION, rgb(0xf0e442)];
+
+/// Maximum number of distinguishable lines: the last of [`KINDS`] is too pale for one.
+pub const MOST_SERIES: usize = KINDS.len() - 1;
+
+/// Anchors of the sequential scale viridis (van der Walt and Smith, 2015), dark to bright: even in lightness, and
+/// readable with every common colour-vision deficiency.
+const VIRIDIS: [u32; 9] =
+    [0x440154, 0x472d7b, 0x3b528b, 0x2c728e, 0x21918c, 0x28ae80, 0x5ec962, 0xaddc30, 0xfde725];
+
+/// An opaque colour, written as in CSS.
+pub const fn rgb(hex: u32) -> Color {
+    let [_, red, green, blue] = hex.to_be_bytes();
+    plotters::style::RGBAColor(red, green, blue, 1.0)
+}
+
+/// A colour for style sheets and scripts.
+pub fn css(color: Color) -> String {
+    format!("#{:02x}{:02x}{:02x}", color.0, color.1, color.2)
+}
+
 /// The colour of an unordered kind: those of [`KINDS`] first, then others that all differ, though less clearly.
 pub fn kind(position: usize) -> Color {
     let Some(further) = position.checked_sub(KINDS.len()) else { return KINDS[position] };
     // Hues at the golden angle are spread evenly however many there are (V. Vogel, Mathematical Biosciences 44, 1979).
-    let hue = (further as f64 * 137.508 + 20.0) % 360.0 / 60.0;
-    let lightness = [0.42, 0.68, 0.3, 0.56][further % 4];
-    let chroma = (1.0 - (2.0 * lightness - 1.0_f64).abs()) * 0.6;
-    let between = chroma * (1.0 - (hue % 2.0 - 1.0).abs());
-    let (red, green, blue) = match hue as u32 {
-        0 => (chroma, between, 0.0),
-        1 => (between, chroma, 0.0),
-        2 => (0.0, chroma, between),
-        3 => (0.0, between, chroma),
-        4 => (between, 0.0, chroma),
-        _ => (chroma, 0.0, between),
-    };
-    let channel = |part: f64| ((part + lightness - chroma / 2.0) * 255.0).round() as u8;
-    Color::rgb(channel(red), channel(green), channel(blue))
+    let hue = (further as f64 * 137.508 + 20.0) % 360.0 / 360.0;
+    HSLColor(hue, 0.6, [0.42, 0.68, 0.3, 0.56][further % 4]).to_rgba()
 }
 
-/// Anchors of the sequential scale viridis (van der Walt and Smith, 2015), dark to bright: even in lightness, and
-/// readable with every common colour-vision deficiency.
-const VIRIDIS: [(u8, u8, u8); 9] = [
-    (0x44, 0x01, 0x54),
-    (0x47, 0x2d, 0x7b),
-    (0x3b, 0x52, 0x8b),
-    (0x2c, 0x72, 0x8e),
-    (0x21, 0x91, 0x8c),
-    (0x28, 0xae, 0x80),
-    (0x5e, 0xc9, 0x62),
-    (0xad, 0xdc, 0x30),
-    (0xfd, 0xe7, 0x25),
-];
-
-/// The colour of a value between 0 (dark) and 1 (bright) on the sequential scale.
-pub fn sequential(share: f64) -> Color {
+/// The colour of a value on the sequential scale, which is dark at `low` and bright at `high`.
+pub fn sequential(value: f64, (low, high): (f64, f64)) -> Color {
+    // Halving keeps the difference of two huge values finite.
+    let share = if high > low { (value / 2.0 - low / 2.0) / (high / 2.0 - low / 2.0) } else { 0.5 };
     let along = share.clamp(0.0, 1.0) * (VIRIDIS.len() - 1) as f64;
     let below = (along as usize).min(VIRIDIS.len() - 2);
-    let (from, to, rest) = (VIRIDIS[below], VIRIDIS[below + 1], along - below as f64);
+    let (from, to, rest) = (rgb(VIRIDIS[below]), rgb(VIRIDIS[below + 1]), along - below as f64);
     let mix = |from: u8, to: u8| (f64::from(from) + (f64::from(to) - f64::from(from)) * rest).round() as u8;
-    Color::rgb(mix(from.0, to.0), mix(from.1, to.1), mix(from.2, to.2))
+    plotters::style::RGBAColor(mix(from.0, to.0), mix(from.1, to.1), mix(from.2, to.2), 1.0)
+}
+
+/// The sequential scale in so many steps.
+pub fn sequential_steps(steps: usize) -> impl Iterator<Item = Color> {
+    (0..steps).map(move |step| sequential(step as f64, (0.0, (steps - 1) as f64)))
+}
+
+/// Black or white, whichever is easier to read on a colour (relative luminance as in WCAG 2, linearised by squares).
+pub fn readable_on(color: Color) -> Color {
+    let [red, green, blue] = [color.0, color.1, color.2].map(|channel| (f64::from(channel) / 255.0).powi(2));
+    if 0.2126 * red + 0.7152 * green + 0.0722 * blue > 0.2 { INK } else { PAPER }
 }
 
 #[cfg(test)]
@@ -132,7 +142,7 @@ mod tests {
             dark if dark <= 0.04045 => dark / 12.92,
             bright => ((bright + 0.055) / 1.055).powf(2.4),
         };
-        let (red, green, blue) = color.rgb;
+        let (red, green, blue) = color.rgb();
         let light = [red, green, blue].map(linear);
         let times = |row: &[f64; 3]| row.iter().zip(light).map(|(factor, part)| factor * part).sum::<f64>();
         let [red, green, blue] = [0, 1, 2].map(|row: usize| times(&by[row]).clamp(0.0, 1.0));
@@ -161,9 +171,9 @@ mod tests {
 
     #[test]
     fn hundreds_of_kinds_have_different_colours() {
-        let colors: std::collections::BTreeSet<_> = (0..700).map(|position| kind(position).rgb).collect();
+        let colors: std::collections::BTreeSet<_> = (0..700).map(|position| kind(position).rgb()).collect();
         assert!(colors.len() > 690, "{}", colors.len());
-        let first: std::collections::BTreeSet<_> = (0..300).map(|position| kind(position).rgb).collect();
+        let first: std::collections::BTreeSet<_> = (0..300).map(|position| kind(position).rgb()).collect();
         assert_eq!(first.len(), 300);
     }
 
@@ -171,7 +181,7 @@ mod tests {
     fn the_sequential_scale_grows_lighter_all_along_with_each_deficiency() {
         for (name, by) in &SEEN {
             let lightness: Vec<f64> =
-                (0..=50).map(|step| seen(sequential(f64::from(step) / 50.0), by)[0]).collect();
+                (0..=50).map(|step| seen(sequential(f64::from(step), (0.0, 50.0)), by)[0]).collect();
             assert!(lightness.is_sorted(), "{name}: {lightness:?}");
         }
     }

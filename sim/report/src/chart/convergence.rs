@@ -1,61 +1,67 @@
 //! The `convergence` chart: agreement, welfare and messages in flight over time. Dashed lines mark when the run converged and
 //! when it fell silent.
 
+use huddle_problem::wording::percent;
 use huddle_record::{CourseRecord, Recording, Summary};
 
-use super::captions::{Caption, Captions};
-use super::{disturbances, steps};
-use crate::axis::{Axis, TimeAxis, amount, count, number, time, whole_number};
-use crate::font::{bold, regular};
-use crate::scene::{Anchor, Area, Color, Dashes, Point, Scene, Text, point};
+use super::captions::Captions;
+use super::disturbances;
+use crate::axis::Axis;
+use crate::font::Face;
+use crate::geometry::{Area, point};
+use crate::plot::{Plot, wide_panel};
+use crate::scene::Scene;
+use crate::style::Color;
+use crate::wording::{amount, count, counted, credits, time};
 use crate::{heading, style};
 
-const LEFT: f64 = 92.0;
-const HEADING_HEIGHT: f64 = 32.0;
+/// The height of the label of a moment.
+const MOMENT_ROW: f64 = 18.0;
 
 /// The chart; `None` without a course.
 pub fn compose(recording: &Recording) -> Option<Scene> {
     let course = recording.course.as_ref().filter(|course| !course.time_ms.is_empty())?;
     let summary = &recording.summary;
-    let (mut scene, top) =
-        heading::begin(recording, &title(summary), &format!("{}.", heading::stitched(summary)));
-    let end_ms = course.end_ms(summary.ended_at_ms);
-    let time_axis = TimeAxis::until(end_ms, (LEFT, style::RIGHT - 12.0));
-    let moments = moments(summary);
-    let marks_end = if moments.is_empty() { top } else { top + 36.0 };
-    let agreement = panel(marks_end, 170.0);
-    let welfare = panel(agreement.bottom, 120.0);
-    let in_flight = panel(welfare.bottom, 80.0);
-    let captions = Captions::of(&[summary]);
-    let lines = Lines { time: &time_axis, at_ms: &course.time_ms, end_ms, captions };
-    draw_agreement(&mut scene, agreement, &lines, course);
-    draw_welfare(&mut scene, welfare, &lines, course);
-    draw_in_flight(&mut scene, in_flight, &lines, course);
-    let bottom = time_axis.draw(&mut scene, &in_flight, true);
-    disturbances::mark(&mut scene, &time_axis, &[agreement, welfare, in_flight], &summary.disturbances);
-    mark_moments(&mut scene, &time_axis, &moments, top, &[agreement, welfare, in_flight]);
-    Some(heading::end(scene, bottom, &notes(summary)))
-}
-
-fn panel(above: f64, height: f64) -> Area {
-    let top = above + HEADING_HEIGHT + 4.0;
-    Area::new(LEFT, top, style::RIGHT - 12.0, top + height)
+    let mut scene = heading::begin_run(summary, &title(summary), &stitched(summary));
+    let (end_ms, captions, moments) =
+        (course.end_ms(summary.ended_at_ms), Captions::of(&[summary]), moments(summary));
+    let labels = scene.row(MOMENT_ROW * moments.len() as f64);
+    let mut panel = |(name, meaning), height, upwards: Axis| {
+        let from =
+            if upwards.low == 0.0 { String::new() } else { format!(" (axis from {})", amount(upwards.low)) };
+        let area = wide_panel(&mut scene, &format!("{name}: {meaning}{from}"), height);
+        Plot::new(&mut scene, area, Axis::time(end_ms), upwards)
+    };
+    let agreement = panel(captions.agreement, 170.0, Axis::shares());
+    let welfare = panel(captions.welfare, 120.0, Axis::rounded(course.welfare.iter().copied(), 3));
+    let in_flight = panel(captions.in_flight, 80.0, Axis::counts(course.in_flight.iter().copied()));
+    let curves =
+        [(&agreement, &course.agreement, style::BLUE), (&welfare, &course.welfare, style::VERMILLION)];
+    for (plot, values, color) in curves {
+        let corners = plot.steps(course.time_ms.iter().copied().zip(values.iter().copied()), end_ms);
+        corners.last().into_iter().for_each(|last| scene.disc(*last, 3.0, color));
+        scene.line(corners, 2.0, color);
+    }
+    draw_in_flight(&mut scene, &in_flight, course);
+    in_flight.draw_axis_below(&mut scene);
+    let plots = [agreement, welfare, in_flight];
+    plots.iter().for_each(|plot| disturbances::mark(&mut scene, plot, &summary.disturbances));
+    mark_moments(&mut scene, &plots, &moments, labels);
+    Some(heading::end(scene, notes(summary)))
 }
 
 /// The result, in one sentence.
 fn title(summary: &Summary) -> String {
-    let share = percent(summary.request().agreement);
-    let ended = time(summary.ended_at_ms);
-    if summary.partial {
-        return format!("Interrupted after {ended}, at an agreement of {share}");
-    }
-    match (summary.verdict.as_str(), summary.request().converged_at_ms, summary.request().quiescent_at_ms) {
+    let (request, ended) = (summary.request(), time(summary.ended_at_ms));
+    let share = percent(request.agreement);
+    match (summary.verdict.as_str(), request.converged_at_ms.map(time), request.quiescent_at_ms.map(time)) {
+        _ if summary.partial => format!("Interrupted after {ended}, at an agreement of {share}"),
         ("converged", Some(agreed), Some(silent)) => {
-            format!("Agreement after {}, silent after {}", time(agreed), time(silent))
+            format!("Agreement after {agreed}, silent after {silent}")
         }
-        ("converged", Some(agreed), None) => format!("Agreement after {}", time(agreed)),
+        ("converged", Some(agreed), None) => format!("Agreement after {agreed}"),
         ("disagreement", _, Some(silent)) => {
-            format!("No agreement: silent after {}, but only {share} hold the final view", time(silent))
+            format!("No agreement: silent after {silent}, but only {share} hold the final view")
         }
         ("oscillating", ..) => format!("No agreement: oscillating until the end at {ended}"),
         ("exhausted", ..) => format!("No verdict: still busy at the limit of {ended}, agreement {share}"),
@@ -63,14 +69,18 @@ fn title(summary: &Summary) -> String {
     }
 }
 
-/// A share in percent with at most one decimal. Only 1 gives 100 %, and only 0 gives 0 %.
-fn percent(share: f64) -> String {
-    let tenths = match share {
-        share if share >= 1.0 => 1_000.0,
-        share if share > 0.0 => (share * 1_000.0).round().clamp(1.0, 999.0),
-        _ => 0.0,
+/// The number of stitched request nodes and the welfare, as a sentence.
+fn stitched(summary: &Summary) -> String {
+    let request = summary.request();
+    let how_many = match (request.stitching.len(), request.request_nodes) {
+        (_, 0) => "Nothing was requested".to_owned(),
+        (1, 1) => "The request node is stitched".to_owned(),
+        (2, 2) => "Both request nodes stitched".to_owned(),
+        (stitched, all) if stitched == all => format!("All {} stitched", counted(all, "request node")),
+        (stitched, all) => format!("{} of {} stitched", count(stitched), counted(all, "request node")),
     };
-    if tenths % 10.0 == 0.0 { format!("{} %", tenths / 10.0) } else { format!("{:.1} %", tenths / 10.0) }
+    let valid = if request.valid { "" } else { ", but the stitching is not valid" };
+    format!("{how_many}, welfare {}{valid}.", credits(request.welfare))
 }
 
 fn notes(summary: &Summary) -> Vec<String> {
@@ -84,7 +94,7 @@ fn notes(summary: &Summary) -> Vec<String> {
     if let Some(nodes) = summary.request().sampled_nodes {
         notes.push(format!(
             "The curves cover {} nodes, chosen at random: shares are accurate to about {:.1} percentage points.",
-            count(nodes as u64),
+            count(nodes),
             // Twice the standard error of a share of one half.
             100.0 / (nodes as f64).sqrt()
         ));
@@ -92,124 +102,64 @@ fn notes(summary: &Summary) -> Vec<String> {
     if summary.components > 1 {
         notes.push(format!(
             "The container has {} parts. Agreement is measured within each part; welfare is that of the view that most nodes hold.",
-            count(summary.components as u64)
+            count(summary.components)
         ));
     }
     notes
 }
 
-/// What all panels share: the time axis, the times of the samples, the end of the run, and captions.
-struct Lines<'a> {
-    time: &'a TimeAxis,
-    at_ms: &'a [f64],
-    end_ms: f64,
-    captions: Captions,
-}
-
-impl Lines<'_> {
-    /// The corners of a step line.
-    fn steps(&self, axis: &Axis, values: impl Iterator<Item = f64>) -> Vec<Point> {
-        steps::corners(self.at_ms.iter().copied().zip(values), self.time, axis, self.end_ms)
-    }
-
-    /// Left edge, right edge and value of the intervals between samples, without those of value 0. Intervals narrower than a
-    /// point are merged, with the greatest value.
-    fn intervals(&self, values: &[u64]) -> Vec<(f64, f64, u64)> {
-        let mut bars: Vec<(f64, f64, u64)> = Vec::new();
-        let mut left = self.time.at(0.0);
-        for (at, value) in self.at_ms.iter().zip(values).filter(|(at, _)| at.is_finite()) {
-            // Times only fall in damaged recordings.
-            let right = self.time.at(*at).max(left);
-            match bars.last_mut() {
-                Some(last) if last.1 - last.0 < 1.0 => (last.1, last.2) = (right, last.2.max(*value)),
-                _ => bars.push((left, right, *value)),
-            }
-            left = right;
-        }
-        bars.retain(|bar| bar.2 > 0 && bar.1 > bar.0);
-        bars
-    }
-}
-
-fn draw_agreement(scene: &mut Scene, area: Area, lines: &Lines<'_>, course: &CourseRecord) {
-    let axis = Axis::new((0.0, 100.0), (area.bottom, area.top));
-    panel_heading(scene, &area, lines.captions.agreement, "");
-    axis.draw_left(scene, &area, |value, step| format!("{} %", number(value, step)));
-    let shares = course.agreement.iter().map(|share| share * 100.0);
-    draw_steps(scene, &area, &axis, lines.steps(&axis, shares), style::BLUE);
-}
-
-fn draw_welfare(scene: &mut Scene, area: Area, lines: &Lines<'_>, course: &CourseRecord) {
-    let axis = Axis::over(course.welfare.iter().copied(), (area.bottom, area.top), 3);
-    let start =
-        if axis.begins_at_zero() { String::new() } else { format!(" (axis from {})", amount(axis.low())) };
-    panel_heading(scene, &area, lines.captions.welfare, &start);
-    axis.draw_left(scene, &area, number);
-    draw_steps(scene, &area, &axis, lines.steps(&axis, course.welfare.iter().copied()), style::VERMILLION);
-}
-
 /// Draws a bar from each sample to the next. Its height is the number of messages in flight at the second sample, or the maximum
-/// in between if the run recorded it.
-fn draw_in_flight(scene: &mut Scene, area: Area, lines: &Lines<'_>, course: &CourseRecord) {
-    let most = course.in_flight.iter().copied().max().unwrap_or(0) as f64;
-    let axis = Axis::over([0.0, most.max(1.0)].into_iter(), (area.bottom, area.top), 2);
-    panel_heading(scene, &area, lines.captions.in_flight, "");
-    axis.draw_left(scene, &area, whole_number);
-    for (left, right, messages) in lines.intervals(&course.in_flight) {
-        scene.fill(Area::new(left, axis.at(messages as f64), right, area.bottom), style::SKY);
+/// in between if the run recorded it. Bars narrower than a point are merged, with the greatest height.
+fn draw_in_flight(scene: &mut Scene, plot: &Plot, course: &CourseRecord) {
+    let mut bars = vec![plot.between((0.0, 0.0), (0.0, 0.0))];
+    for (at, messages) in course.time_ms.iter().zip(&course.in_flight).filter(|(at, _)| at.is_finite()) {
+        let last = bars.last_mut().expect("there is a first bar");
+        // Times only fall in damaged recordings.
+        let (left, right, top) = (last.right, plot.x(*at).max(last.right), plot.y(*messages as f64));
+        match last.width() < 1.0 {
+            true => (last.right, last.top) = (right, last.top.min(top)),
+            false => bars.push(Area::new(left, top, right, plot.area.bottom)),
+        }
     }
-}
-
-/// Draws a step line, and a base line if the axis starts at 0.
-fn draw_steps(scene: &mut Scene, area: &Area, axis: &Axis, corners: Vec<Point>, color: Color) {
-    if axis.begins_at_zero() {
-        scene.line(point(area.left, area.bottom), point(area.right, area.bottom), 1.0, style::FRAME);
-    }
-    if let Some(last) = corners.last().copied() {
-        scene.path(corners, 2.0, color);
-        scene.disc(last, 3.0, color);
-    }
-}
-
-fn panel_heading(scene: &mut Scene, area: &Area, (name, meaning): Caption, more: &str) {
-    let at = point(style::MARGIN, area.top - 11.0);
-    scene.text(Text::new(&format!("{name}: {meaning}{more}"), at, bold(style::LABEL)));
+    bars.retain(|bar| bar.width() > 0.0 && bar.height() > 0.0);
+    bars.into_iter().for_each(|bar| scene.fill(bar, style::SKY));
 }
 
 /// A moment that is marked over all panels.
 struct Moment {
     at_ms: f64,
-    label: String,
+    name: &'static str,
     color: Color,
-    dashes: Dashes,
+    /// The length of the dashes of its line.
+    dash: f64,
 }
 
 fn moments(summary: &Summary) -> Vec<Moment> {
-    let moment = |at: Option<f64>, what: &str, color, dash| {
-        let at_ms = at.filter(|at| at.is_finite())?;
-        let dashes = Dashes { dash, gap: 3.0, width: 1.5 };
-        Some(Moment { at_ms, label: format!("{what} {}", time(at_ms)), color, dashes })
+    let moment = |at: Option<f64>, name, color, dash| {
+        at.filter(|at| at.is_finite()).map(|at_ms| Moment { at_ms, name, color, dash })
     };
     let converged = moment(summary.request().converged_at_ms, "converged", style::DARK_GREEN, 9.0);
-    let silent = moment(summary.request().quiescent_at_ms, "silent", style::INK, 2.5);
-    converged.into_iter().chain(silent).collect()
+    converged
+        .into_iter()
+        .chain(moment(summary.request().quiescent_at_ms, "silent", style::INK, 2.5))
+        .collect()
 }
 
-/// Marks each moment by a dashed line through the panels, but not through their headings. The labels above are in separate rows,
+/// Marks each moment by a dashed line through the plots, but not through their headings. The labels above are in separate rows,
 /// in an order in which no line crosses a label.
-fn mark_moments(scene: &mut Scene, time_axis: &TimeAxis, moments: &[Moment], top: f64, panels: &[Area]) {
-    let (face, middle) = (regular(style::LABEL + 1.0), (panels[0].left + panels[0].right) / 2.0);
-    let leftwards = moments.iter().map(|moment| time_axis.at(moment.at_ms)).fold(0.0, f64::max) > middle;
-    for (position, moment) in moments.iter().enumerate() {
+fn mark_moments(scene: &mut Scene, plots: &[Plot], moments: &[Moment], labels: Area) {
+    let leftwards = moments.iter().any(|moment| plots[0].across.share(moment.at_ms) > 0.5);
+    for (position, Moment { at_ms, name, color, dash }) in moments.iter().enumerate() {
         let row = if leftwards { moments.len() - 1 - position } else { position };
-        let (x, baseline) = (time_axis.at(moment.at_ms), top + 12.0 + row as f64 * 18.0);
-        for panel in panels {
-            scene.dashes(point(x, panel.top - 4.0), point(x, panel.bottom), moment.dashes, moment.color);
+        let at = point(plots[0].x(*at_ms), labels.top + (row as f64 + 0.5) * MOMENT_ROW);
+        let through = plots.iter().map(|plot| [plot.area.top - 4.0, plot.area.bottom]);
+        for ends in through.chain([[at.y - 5.0, labels.bottom + 8.0]]) {
+            scene.dashes(ends.map(|y| point(at.x, y)), *dash, 1.5, *color);
         }
-        scene.dashes(point(x, baseline - 9.0), point(x, panels[0].top - 24.0), moment.dashes, moment.color);
-        let fits = x - face.width(&moment.label) > style::MARGIN;
-        let (anchor, shift) = if leftwards && fits { (Anchor::End, -4.0) } else { (Anchor::Start, 4.0) };
-        let text = Text::new(&moment.label, point(x + shift, baseline), face);
-        scene.text(text.anchor(anchor).color(moment.color));
+        let (label, face) = (format!("{name} {}", time(*at_ms)), Face::new(12.0).color(*color));
+        match leftwards && at.x - face.width(&label) > style::MARGIN {
+            true => scene.text(&label, at - point(4.0, 0.0), face.right_aligned()),
+            false => scene.text(&label, at + point(4.0, 0.0), face),
+        }
     }
 }

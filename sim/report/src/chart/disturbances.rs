@@ -3,29 +3,28 @@
 use std::collections::BTreeSet;
 
 use huddle_record::{Disturbance, Summary};
+use itertools::Itertools;
 
-use crate::axis::{TimeAxis, count, time};
-use crate::scene::{Area, Dashes, Scene, point};
+use crate::geometry::point;
+use crate::plot::Plot;
+use crate::scene::Scene;
 use crate::style;
+use crate::wording::{count, time};
 
 /// The most disturbances that a note names.
 const MOST_NAMED: usize = 6;
 
-/// Draws a vertical line through the panels for each disturbance: solid if something is lost, dashed if it returns.
-pub fn mark(scene: &mut Scene, time_axis: &TimeAxis, panels: &[Area], disturbances: &[Disturbance]) {
-    let mut last = [f64::NEG_INFINITY; 2];
-    for disturbance in disturbances {
-        let (x, is_loss) = (time_axis.at(disturbance.at_ms), disturbance.what.is_loss());
+/// Draws a vertical line through a plot for each disturbance: solid if something is lost, dashed if it returns.
+pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disturbance]) {
+    for is_loss in [true, false] {
+        let places =
+            disturbances.iter().filter(|one| one.what.is_loss() == is_loss).map(|one| plot.x(one.at_ms));
         // Lines that would touch are one line.
-        if x - last[usize::from(is_loss)] < 1.5 {
-            continue;
-        }
-        last[usize::from(is_loss)] = x;
-        for panel in panels {
-            let (from, to) = (point(x, panel.top - 3.0), point(x, panel.bottom));
+        for x in places.dedup_by(|last, next| next - last < 1.5) {
+            let ends = [point(x, plot.area.top - 3.0), point(x, plot.area.bottom)];
             match is_loss {
-                true => scene.line(from, to, 1.0, style::MUTED),
-                false => scene.dashes(from, to, Dashes { dash: 3.0, gap: 2.5, width: 1.0 }, style::MUTED),
+                true => scene.line(ends, 1.0, style::MUTED),
+                false => scene.dashes(ends, 3.0, 1.0, style::MUTED),
             }
         }
     }
@@ -34,26 +33,16 @@ pub fn mark(scene: &mut Scene, time_axis: &TimeAxis, panels: &[Area], disturbanc
 /// Says what the lines are; `None` without disturbances.
 pub fn note(summary: &Summary) -> Option<String> {
     let all = &summary.disturbances;
-    let named: Vec<String> =
-        all.iter().take(MOST_NAMED).map(|one| format!("{one} at {}", time(one.at_ms))).collect();
-    let more = match all.len().saturating_sub(MOST_NAMED) {
-        0 => String::new(),
-        more => format!(", and {} more", count(more as u64)),
-    };
-    (!all.is_empty()).then(|| format!("Vertical grey lines (dashed: a return): {}{more}.", named.join(", ")))
+    let named = all.iter().take(MOST_NAMED).map(|one| format!("{one} at {}", time(one.at_ms)));
+    let more = (all.len() > MOST_NAMED).then(|| format!("and {} more", count(all.len() - MOST_NAMED)));
+    (!all.is_empty())
+        .then(|| format!("Vertical grey lines (dashed: a return): {}.", named.chain(more).join(", ")))
 }
 
 /// The nodes that are down in the end.
 pub fn stopped(disturbances: &[Disturbance]) -> BTreeSet<&str> {
-    let mut stopped = BTreeSet::new();
-    for (one, node) in disturbances.iter().filter_map(|one| Some((one, one.node.as_deref()?))) {
-        if one.what.is_loss() {
-            stopped.insert(node)
-        } else {
-            stopped.remove(node)
-        };
-    }
-    stopped
+    let latest = disturbances.iter().rev().unique_by(|one| one.node.as_deref());
+    latest.filter(|one| one.what.is_loss()).filter_map(|one| one.node.as_deref()).collect()
 }
 
 #[cfg(test)]

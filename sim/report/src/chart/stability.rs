@@ -1,344 +1,274 @@
 //! The `stability` chart: the holder of each request node over time, and the number of reassignments.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use huddle_record::{CourseRecord, Recording, RequestCourse, Summary};
-
-use crate::axis::{Axis, TimeAxis, count, counted, time, whole_number};
-use crate::font::{bold, regular};
-use crate::scene::{Anchor, Area, Color, Scene, Text, point};
-use crate::{heading, style};
-
-mod legend;
+use itertools::Itertools;
 
 use super::disturbances;
-use super::holders::{Band, Row, Slice, is_reassigned};
+use super::holders::{Band, bands, is_reassigned, shares, unseen_reassignments};
+use crate::axis::Axis;
+use crate::font::Face;
+use crate::geometry::{Area, point};
+use crate::heading;
+use crate::legend::Legend;
+use crate::plot::{Plot, wide_panel};
+use crate::scene::Scene;
+use crate::style::{self, LABEL, NOTE};
+use crate::wording::{count, counted, number, time};
 
-/// The least and the most room for the names of request nodes, left of their bands.
-const NAMES: (f64, f64) = (118.0, 320.0);
 /// Maximum number of request nodes drawn.
 const MOST_ROWS: usize = 40;
+/// Maximum number of holders in the legend.
+const MOST_IN_LEGEND: usize = 21;
+/// A row with more bands than this is drawn in slices, as its bands would be only a few points wide.
+const MOST_BANDS: usize = 150;
+/// Number of slices in such a row.
+const SLICES: usize = 96;
+/// From the start of any run to its end.
+const ALWAYS: (f64, f64) = (0.0, f64::MAX);
+
+/// A request node and its holders.
+struct Row<'a> {
+    request: &'a RequestCourse,
+    bands: Vec<Band<'a>>,
+}
 
 /// The chart; `None` without a course.
 pub fn compose(recording: &Recording) -> Option<Scene> {
     let course = recording.course.as_ref().filter(|course| !course.time_ms.is_empty())?;
     let summary = &recording.summary;
     let end_ms = course.end_ms(summary.ended_at_ms);
-    let rows: Vec<Row<'_>> =
-        drawn(course).into_iter().map(|request| Row::of(request, &course.time_ms, end_ms)).collect();
-    let holders = Holders::of(&rows);
     let reading =
         "Each band is a request node, coloured by the container node that most nodes name as its holder.";
-    let (mut scene, top) = heading::begin(recording, &title(summary, course), reading);
-    let top = legend::draw(&mut scene, &holders, top);
-    let width = |row: &Row<'_>| regular(style::LABEL).width(&row.request.name);
-    let left = style::MARGIN + 8.0 + rows.iter().map(width).fold(0.0, f64::max).clamp(NAMES.0, NAMES.1);
-    let time_axis = TimeAxis::until(end_ms, (left, style::RIGHT - 12.0));
-    let bottom = draw_rows(&mut scene, &rows, &holders, &time_axis, top);
-    let changes = Area::new(left, bottom + 40.0, style::RIGHT - 12.0, bottom + 120.0);
-    draw_changes(&mut scene, &changes, &Changes::of(course, summary), &time_axis);
-    let bands = Area::new(left, top, changes.right, bottom - 4.0);
-    disturbances::mark(&mut scene, &time_axis, &[bands, changes], &summary.disturbances);
-    let bottom = time_axis.draw(&mut scene, &changes, true);
-    Some(heading::end(scene, bottom, &notes(course, summary, &rows)))
-}
-
-fn title(summary: &Summary, course: &CourseRecord) -> String {
-    if course.requests.is_empty() {
-        return "There are no request nodes".to_owned();
-    }
-    if course.requests.iter().all(|request| request.holder.iter().all(Option::is_none)) {
-        return "No request node ever had a holder".to_owned();
-    }
-    let Some(flips) = summary.request().flips else {
-        return "The request nodes never all had a holder at the same time".to_owned();
+    let mut scene = heading::begin_run(summary, &title(summary, course), reading);
+    let rows = rows(course, end_ms);
+    // The position of a holder is that of its colour.
+    let held = shares(rows.iter().flat_map(|row| &row.bands), ALWAYS);
+    let holders: Vec<&str> = held.iter().filter_map(|(holder, _)| *holder).collect();
+    draw_legend(&mut scene, &holders, held.len() > holders.len());
+    let names: Vec<&str> = rows.iter().map(|row| row.request.name.as_str()).collect();
+    let left = style::MARGIN + 8.0 + LABEL.widest(&names).clamp(118.0, 320.0);
+    let plot = |area: Area| Plot {
+        area: Area { left, right: area.right - 12.0, bottom: area.bottom - 4.0, ..area },
+        across: Axis::time(end_ms),
+        upwards: Axis::shares(),
     };
-    let all = course.requests.len();
-    let changed =
-        course.requests.iter().filter(|request| request.flips.last().is_some_and(|flips| *flips > 0));
-    let changed = changed.count();
-    if flips == 0 || changed == 0 {
-        return match all {
-            1 => "The request node was never reassigned".to_owned(),
-            _ => "No request node was reassigned after the first full placement".to_owned(),
-        };
-    }
-    let times = match flips {
-        1 => "once".to_owned(),
-        flips => format!("{} times", count(flips)),
-    };
-    let when = match (last_change(course), flips) {
-        (None, _) => String::new(),
-        (Some(last), 1) => format!(", at {}", time(last)),
-        (Some(last), _) => format!(", the last at {}", time(last)),
-    };
-    match (all, changed) {
-        (1, _) => format!("The request node was reassigned {times}{when}"),
-        (2, 2) => format!("Both request nodes were reassigned, {times} in all{when}"),
-        (all, changed) if all == changed => {
-            format!("All {} request nodes were reassigned, {times} in all{when}", count(all as u64))
-        }
-        (all, changed) => format!(
-            "{} of {} request nodes were reassigned, {times} in all{when}",
-            count(changed as u64),
-            count(all as u64)
-        ),
-    }
-}
-
-/// The time of the last reassignment.
-fn last_change(course: &CourseRecord) -> Option<f64> {
-    let last = |request: &RequestCourse| {
-        let changed = request.flips.windows(2).rposition(|pair| pair[0] != pair[1])?;
-        course.time_ms.get(changed + 1).copied()
-    };
-    course.requests.iter().filter_map(last).filter(|at| at.is_finite()).max_by(f64::total_cmp)
-}
-
-fn notes(course: &CourseRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<String> {
-    let mut notes = Vec::from_iter(disturbances::note(summary));
-    if course.requests.len() > MOST_ROWS {
-        notes.push(format!(
-            "{MOST_ROWS} of {} drawn: those with the most reassignments. The bars below count all.",
-            counted(course.requests.len(), "request node")
-        ));
-    }
-    if rows.iter().any(Row::is_sliced) {
-        notes.push(
-            "If holders change too fast to be drawn one by one, the height of a colour is the holder's share of the time, as sampled."
-                .to_owned(),
-        );
-    }
-    if rows.iter().any(|row| !row.unseen.is_empty()) {
-        notes.push(
-            "Underlined: there were more reassignments between samples than the band shows. The bars count all."
-                .to_owned(),
-        );
-    }
-    if summary.request().flips.is_none() {
-        notes.push(
-            "There was never a full placement, so the bars count the reassignments between samples."
-                .to_owned(),
-        );
-    } else if !course.requests.is_empty() {
-        notes.push(
-            "Reassignments are counted after the first full placement, when every request node had a holder."
-                .to_owned(),
-        );
-    }
-    notes
-}
-
-/// The request nodes to draw: all, or those with the most reassignments, in request order.
-fn drawn(course: &CourseRecord) -> Vec<&RequestCourse> {
-    let mut order: Vec<usize> = (0..course.requests.len()).collect();
-    let changes = |row: &usize| {
-        let holders = &course.requests[*row].holder;
-        holders.windows(2).filter(|pair| pair[0] != pair[1]).count()
-    };
-    order.sort_by_cached_key(|row| (std::cmp::Reverse(changes(row)), *row));
-    order.truncate(MOST_ROWS);
-    order.sort_unstable();
-    order.into_iter().map(|row| &course.requests[row]).collect()
-}
-
-/// The holders, those first that held request nodes for the longest time. Each has a colour of its own.
-struct Holders<'a> {
-    all: Vec<&'a str>,
-    nobody: bool,
-}
-
-impl<'a> Holders<'a> {
-    fn of(rows: &[Row<'a>]) -> Self {
-        let mut held: BTreeMap<&str, f64> = BTreeMap::new();
-        let bands = || rows.iter().flat_map(|row| &row.bands);
-        for band in bands() {
-            if let Some(holder) = band.holder {
-                *held.entry(holder).or_default() += band.end_ms - band.start_ms;
-            }
-        }
-        let nobody = bands().any(|band| band.holder.is_none());
-        let mut order: Vec<(&str, f64)> = held.into_iter().collect();
-        order.sort_by(|left, right| right.1.total_cmp(&left.1).then(left.0.cmp(right.0)));
-        Self { all: order.into_iter().map(|(holder, _)| holder).collect(), nobody }
-    }
-
-    fn color(&self, holder: &str) -> Color {
-        style::kind(self.all.iter().position(|known| *known == holder).unwrap_or(0))
-    }
-}
-
-fn draw_rows(
-    scene: &mut Scene,
-    rows: &[Row<'_>],
-    holders: &Holders<'_>,
-    time_axis: &TimeAxis,
-    top: f64,
-) -> f64 {
     let pitch = match rows.len() {
         ..=12 if rows.iter().any(Row::is_sliced) => 44.0,
         ..=20 => 26.0,
         _ => 16.0,
     };
-    let names: Vec<&str> = rows.iter().map(|row| row.request.name.as_str()).collect();
-    for (position, row) in rows.iter().enumerate() {
-        let upper = top + position as f64 * pitch;
-        let area = Area::new(time_axis.at(0.0), upper, style::RIGHT - 12.0, upper + pitch - 4.0);
-        draw_name(scene, &area, row, &names, &holders.all);
-        if row.is_sliced() {
-            row.slices().iter().for_each(|slice| draw_slice(scene, &area, slice, holders, time_axis));
-        } else {
-            row.bands.iter().for_each(|band| draw_band(scene, &area, band, holders, time_axis));
+    let above = scene.row(10.0);
+    for row in &rows {
+        let plot = plot(scene.row(pitch));
+        row.write_name(&mut scene, plot.area, &names, &holders);
+        match row.is_sliced() {
+            true => row.draw_slices(&mut scene, &plot, &holders),
+            false => row.bands.iter().for_each(|band| draw_band(&mut scene, &plot, band, &holders)),
         }
-        underline(scene, &area, row, time_axis);
+        row.underline(&mut scene, &plot, &course.time_ms);
     }
-    top + rows.len() as f64 * pitch
+    let all_rows = plot(Area { top: above.bottom, bottom: scene.height, ..above });
+    disturbances::mark(&mut scene, &all_rows, &summary.disturbances);
+    draw_changes(&mut scene, course, summary, left);
+    Some(heading::end(scene, notes(course, summary, &rows)))
 }
 
-/// Underlines a row where samples miss reassignments; merges lines with narrow gaps.
-fn underline(scene: &mut Scene, area: &Area, row: &Row<'_>, time_axis: &TimeAxis) {
-    let mut lines: Vec<(f64, f64)> = Vec::new();
-    for (from, until) in &row.unseen {
-        let (left, right) = (time_axis.at(*from), time_axis.at(*until));
-        match lines.last_mut() {
-            Some(last) if left - last.1 < 2.0 => last.1 = last.1.max(right),
-            _ => lines.push((left, right)),
-        }
+fn title(summary: &Summary, course: &CourseRecord) -> String {
+    let requests = &course.requests;
+    if requests.is_empty() {
+        return "There are no request nodes".to_owned();
     }
-    for (left, right) in lines {
-        scene.fill(Area::new(left, area.bottom, right, area.bottom + 2.0), style::INK);
+    if requests.iter().all(|request| request.holder.iter().all(Option::is_none)) {
+        return "No request node ever had a holder".to_owned();
     }
-}
-
-/// Writes the name of a request node beside its row and, if there is room, the main holders' shares of the time.
-fn draw_name(scene: &mut Scene, area: &Area, row: &Row<'_>, names: &[&str], holders: &[&str]) {
-    let face = regular(style::LABEL.min(area.height()));
-    let has_shares = row.is_sliced() && area.height() >= 30.0;
-    let (width, middle) =
-        (area.left - style::MARGIN - 8.0, (area.top + area.bottom) / 2.0 + face.size * 0.36);
-    let mut write = |text: &str, y: f64, color: Color| {
-        let text = Text::new(&face.cut(text, width), point(area.left - 8.0, y), face);
-        scene.text(text.anchor(Anchor::End).color(color));
+    let Some(flips) = summary.request().flips else {
+        return "The request nodes never all had a holder at the same time".to_owned();
     };
-    write(
-        &face.shorten_among(&row.request.name, names, width),
-        if has_shares { middle - 8.0 } else { middle },
-        style::INK,
-    );
-    if has_shares {
-        let share = |(holder, share): &(Option<&str>, f64)| {
-            let holder = face.shorten_among(holder.unwrap_or("nobody"), holders, width * 0.3);
-            format!("{holder} {:.0} %", share * 100.0)
+    let changed = requests.iter().filter(|request| request.flips.last() > Some(&0)).count();
+    let last = changes(course, summary).map(|(at_ms, _)| at_ms).max_by(f64::total_cmp);
+    let (times, at) = match flips {
+        1 => ("once".to_owned(), "at"),
+        _ => (format!("{} times", count(flips)), "the last at"),
+    };
+    let when = last.map_or(String::new(), |last| format!(", {at} {}", time(last)));
+    let who = match (if flips == 0 { 0 } else { changed }, requests.len()) {
+        (0, 1) => return "The request node was never reassigned".to_owned(),
+        (0, _) => return "No request node was reassigned after the first full placement".to_owned(),
+        (_, 1) => return format!("The request node was reassigned {times}{when}"),
+        (2, 2) => "Both".to_owned(),
+        (changed, all) if changed == all => format!("All {}", count(all)),
+        (changed, all) => format!("{} of {}", count(changed), count(all)),
+    };
+    format!("{who} request nodes were reassigned, {times} in all{when}")
+}
+
+fn notes(course: &CourseRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<String> {
+    let all = counted(course.requests.len(), "request node");
+    let left_out =
+        format!("{MOST_ROWS} of {all} drawn: those with the most reassignments. The bars below count all.");
+    let sliced = "If holders change too fast to be drawn one by one, the height of a colour is the holder's share of \
+                  the time, as sampled.";
+    let unseen =
+        "Underlined: there were more reassignments between samples than the band shows. The bars count all.";
+    let never_placed =
+        "There was never a full placement, so the bars count the reassignments between samples.";
+    let placed =
+        "Reassignments are counted after the first full placement, when every request node had a holder.";
+    let notes = [
+        (course.requests.len() > MOST_ROWS, left_out.as_str()),
+        (rows.iter().any(Row::is_sliced), sliced),
+        (rows.iter().flat_map(|row| unseen_reassignments(row.request)).any(|unseen| unseen > 0), unseen),
+        (summary.request().flips.is_none(), never_placed),
+        (summary.request().flips.is_some() && !rows.is_empty(), placed),
+    ];
+    let notes = notes.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned());
+    disturbances::note(summary).into_iter().chain(notes).collect()
+}
+
+/// The request nodes to draw: all, or those with the most reassignments, in request order.
+fn rows(course: &CourseRecord, end_ms: f64) -> Vec<Row<'_>> {
+    let rows =
+        course.requests.iter().map(|request| Row { request, bands: bands(request, &course.time_ms, end_ms) });
+    let most = rows.enumerate().sorted_by_key(|(_, row)| Reverse(row.bands.len())).take(MOST_ROWS);
+    most.sorted_by_key(|(position, _)| *position).map(|(_, row)| row).collect()
+}
+
+fn draw_legend(scene: &mut Scene, holders: &[&str], has_nobody: bool) {
+    let above = scene.row(0.0);
+    let mut legend = Legend::below(scene, above);
+    for (position, holder) in holders.iter().enumerate().take(MOST_IN_LEGEND) {
+        legend.add_color(&LABEL.shorten_among(holder, holders, 190.0), style::kind(position));
+    }
+    if has_nobody {
+        legend.add("nobody", 12.0, hatch);
+    }
+    if holders.len() > MOST_IN_LEGEND {
+        let more = counted(holders.len() - MOST_IN_LEGEND, "more holder");
+        legend.add(&format!("and {more} with colours of their own"), 0.0, |_, _| ());
+    }
+}
+
+impl Row<'_> {
+    fn is_sliced(&self) -> bool {
+        self.bands.len() > MOST_BANDS
+    }
+
+    /// Writes the name beside the row and, if there is room, the main holders' shares of the time.
+    fn write_name(&self, scene: &mut Scene, area: Area, names: &[&str], holders: &[&str]) {
+        let (mut at, width) = (point(area.left - 8.0, area.centre().y), area.left - style::MARGIN - 8.0);
+        if self.is_sliced() && area.height() >= 30.0 {
+            let mut main = shares(&self.bands, ALWAYS).into_iter().take(2).map(|(holder, share)| {
+                let holder = NOTE.shorten_among(holder.unwrap_or("nobody"), holders, width * 0.3);
+                format!("{holder} {:.0} %", share * 100.0)
+            });
+            scene.text(&NOTE.cut(&main.join(", "), width), at + point(0.0, 8.0), NOTE.right_aligned());
+            at.y -= 8.0;
+        }
+        scene.text(&LABEL.shorten_among(&self.request.name, names, width), at, LABEL.right_aligned());
+    }
+
+    /// Draws equal slices of time. In each, holders are stacked in the order of the legend, as high as their shares.
+    fn draw_slices(&self, scene: &mut Scene, plot: &Plot, holders: &[&str]) {
+        let (start_ms, end_ms) = (self.bands[0].start_ms, self.bands[self.bands.len() - 1].end_ms);
+        let edges = (0..=SLICES).map(|edge| start_ms + (end_ms - start_ms) * edge as f64 / SLICES as f64);
+        for slice in edges.tuple_windows() {
+            let stack = shares(&self.bands, slice)
+                .into_iter()
+                .map(|(holder, share)| (position(holder, holders), share));
+            let mut below = 0.0;
+            for (holder, share) in stack.sorted_by_key(|(holder, _)| holder.unwrap_or(usize::MAX)) {
+                match (holder, plot.between(slice, (below, below + share))) {
+                    _ if share == 0.0 => {}
+                    (Some(holder), area) => scene.fill(area, style::kind(holder)),
+                    (None, area) => hatch(scene, area),
+                }
+                below += share;
+            }
+        }
+    }
+
+    /// Underlines the row where samples miss reassignments; merges lines with narrow gaps.
+    fn underline(&self, scene: &mut Scene, plot: &Plot, time_ms: &[f64]) {
+        let stretches =
+            time_ms.windows(2).zip(unseen_reassignments(self.request)).filter(|(_, unseen)| *unseen > 0);
+        let lines = stretches.map(|(times, _)| (plot.x(times[0]), plot.x(times[1])));
+        let merge = |last: (f64, f64), next: (f64, f64)| {
+            if next.0 - last.1 < 2.0 { Ok((last.0, next.1)) } else { Err((last, next)) }
         };
-        let shares: Vec<String> = row.shares().iter().take(2).map(share).collect();
-        write(&shares.join(", "), middle + 8.0, style::MUTED);
+        for (left, right) in lines.coalesce(merge) {
+            scene.fill(Area::new(left, plot.area.bottom, right, plot.area.bottom + 2.0), style::INK);
+        }
     }
 }
 
-/// Draws a slice of time: stacked holders, as high as their shares, in the order of the legend.
-fn draw_slice(scene: &mut Scene, row: &Area, slice: &Slice<'_>, holders: &Holders<'_>, time_axis: &TimeAxis) {
-    let (left, right) = (time_axis.at(slice.start_ms), time_axis.at(slice.end_ms));
-    let mut bottom = row.bottom;
-    for holder in holders.all.iter().filter(|holder| slice.shares.contains_key(&Some(**holder))) {
-        let top = bottom - row.height() * slice.shares[&Some(*holder)];
-        scene.fill(Area::new(left, top, right, bottom), holders.color(holder));
-        bottom = top;
-    }
-    let nobody = slice.shares.get(&None).map_or(row.top, |share| row.top + row.height() * share);
-    if nobody > row.top {
-        hatch(scene, &Area::new(left, row.top, right, nobody.min(bottom)));
-    }
+fn position(holder: Option<&str>, holders: &[&str]) -> Option<usize> {
+    holders.iter().position(|known| Some(*known) == holder)
 }
 
-fn draw_band(scene: &mut Scene, row: &Area, band: &Band<'_>, holders: &Holders<'_>, time_axis: &TimeAxis) {
-    let area = Area { left: time_axis.at(band.start_ms), right: time_axis.at(band.end_ms), ..*row };
-    let Some(holder) = band.holder else {
-        hatch(scene, &area);
-        return;
-    };
-    let color = holders.color(holder);
-    scene.fill(area, color);
-    if area.width() > 3.0 {
-        // A thin gap separates neighbours of similar colours.
-        scene.fill(Area { left: area.right - 0.5, ..area }, style::PAPER);
-    }
-    let face = regular((style::LABEL).min(row.height() - 2.0));
-    let name = face.shorten_among(holder, &holders.all, (area.width() - 8.0).min(260.0));
-    let whole = !name.contains('…') || area.width() > 60.0;
-    if whole && !name.is_empty() {
-        let at = point(area.left + 4.0, (area.top + area.bottom) / 2.0 + face.size * 0.36);
-        scene.text(Text::new(&name, at, face).color(color.readable_on()));
+fn draw_band(scene: &mut Scene, plot: &Plot, band: &Band<'_>, holders: &[&str]) {
+    let area = plot.between((band.start_ms, band.end_ms), (0.0, 1.0));
+    let Some(holder) = position(band.holder, holders) else { return hatch(scene, area) };
+    // A thin gap separates neighbours of similar colours.
+    let (color, gap) = (style::kind(holder), if area.width() > 3.0 { 0.5 } else { 0.0 });
+    scene.fill(Area { right: area.right - gap, ..area }, color);
+    let face = Face::new(LABEL.size.min(area.height() - 2.0)).color(style::readable_on(color));
+    let name = face.shorten_among(holders[holder], holders, (area.width() - 8.0).min(260.0));
+    if !name.contains('…') || area.width() > 60.0 {
+        scene.text(&name, point(area.left + 4.0, area.centre().y), face);
     }
 }
 
 /// Hatches an area: no holder.
-fn hatch(scene: &mut Scene, area: &Area) {
-    scene.fill(Area { top: area.bottom - 0.5, ..*area }, style::FRAME);
-    scene.fill(Area { bottom: area.top + 0.5, ..*area }, style::FRAME);
-    let (pitch, height) = (5.0, area.height());
-    let first = (area.left / pitch).floor() as i64;
-    let last = ((area.right + height) / pitch).ceil() as i64;
-    for x in (first..=last).map(|line| line as f64 * pitch) {
+fn hatch(scene: &mut Scene, area: Area) {
+    const PITCH: f64 = 5.0;
+    scene.fill(Area { top: area.bottom - 0.5, ..area }, style::FRAME);
+    scene.fill(Area { bottom: area.top + 0.5, ..area }, style::FRAME);
+    for line in (area.left / PITCH) as i64..=((area.right + area.height()) / PITCH) as i64 {
         // The line falls from (x, top) to (x - height, bottom), clipped to the area.
-        let (above, below) = ((x - area.right).max(0.0), (x - area.left).min(height));
+        let x = line as f64 * PITCH;
+        let (above, below) = ((x - area.right).max(0.0), (x - area.left).min(area.height()));
         if above < below {
-            let (from, to) = (point(x - above, area.top + above), point(x - below, area.top + below));
-            scene.line(from, to, 0.5, style::FRAME);
+            scene.line([above, below].map(|down| point(x - down, area.top + down)), 0.5, style::FRAME);
         }
     }
 }
 
-/// Reassignments: times and numbers.
-struct Changes {
-    at_ms: Vec<(f64, u64)>,
+/// Times and numbers of reassignments: as recorded or, if there was never a full placement, those between samples.
+fn changes(course: &CourseRecord, summary: &Summary) -> impl Iterator<Item = (f64, u64)> {
+    let samples = course.time_ms.iter().enumerate().skip(1).filter(|(_, at)| at.is_finite());
+    let changes = course.requests.iter().cartesian_product(samples).map(|(request, (sample, at))| {
+        let flips = |sample: usize| request.flips.get(sample).copied().unwrap_or(0);
+        match summary.request().flips {
+            Some(_) => (*at, flips(sample).saturating_sub(flips(sample - 1))),
+            None => (*at, u64::from(is_reassigned(request, sample))),
+        }
+    });
+    changes.filter(|(_, changes)| *changes > 0)
 }
 
-impl Changes {
-    /// The recorded numbers, or, if there was never a full placement, the reassignments between samples.
-    fn of(course: &CourseRecord, summary: &Summary) -> Self {
-        let mut at_ms = Vec::new();
-        for request in &course.requests {
-            for (sample, at) in course.time_ms.iter().enumerate().skip(1).filter(|(_, at)| at.is_finite()) {
-                let changes = if summary.request().flips.is_some() {
-                    let flips = |sample: usize| request.flips.get(sample).copied().unwrap_or(0);
-                    flips(sample).saturating_sub(flips(sample - 1))
-                } else {
-                    u64::from(is_reassigned(request, sample))
-                };
-                if changes > 0 {
-                    at_ms.push((*at, changes));
-                }
-            }
-        }
-        Self { at_ms }
+/// Draws the number of reassignments in each of some 75 intervals.
+fn draw_changes(scene: &mut Scene, course: &CourseRecord, summary: &Summary, left: f64) {
+    let across = Axis::time(course.end_ms(summary.ended_at_ms));
+    let (step, interval_ms) = (across.step(75), across.step(75) * across.unit);
+    let mut counts: BTreeMap<u64, u64> = BTreeMap::new();
+    for (at_ms, changes) in changes(course, summary) {
+        let sum = counts.entry((at_ms / interval_ms) as u64).or_default();
+        *sum = sum.saturating_add(changes);
     }
-
-    /// The number in each interval of this length.
-    fn per_interval(&self, interval_ms: f64) -> BTreeMap<u64, u64> {
-        let mut counts = BTreeMap::new();
-        for (at, changes) in &self.at_ms {
-            let slot = counts.entry((at / interval_ms).max(0.0) as u64).or_insert(0_u64);
-            *slot = slot.saturating_add(*changes);
-        }
-        counts
-    }
-}
-
-fn draw_changes(scene: &mut Scene, area: &Area, changes: &Changes, time_axis: &TimeAxis) {
-    let interval_ms = time_axis.interval_ms(75);
-    let counts = changes.per_interval(interval_ms);
-    let most = counts.values().copied().max().unwrap_or(0);
-    let heading = match most {
-        0 => "Reassignments: none".to_owned(),
-        _ => format!("Reassignments per {}", time_axis.interval_text(interval_ms)),
+    let heading = match counts.is_empty() {
+        true => "Reassignments: none".to_owned(),
+        false => format!("Reassignments per {} {}", number(step, step), across.sign),
     };
-    scene.text(Text::new(&heading, point(style::MARGIN, area.top - 11.0), bold(style::LABEL)));
-    let axis = Axis::over([0.0, most.max(1) as f64].into_iter(), (area.bottom, area.top), 2);
-    axis.draw_left(scene, area, whole_number);
-    for (interval, count) in counts {
-        let left = time_axis.at(interval as f64 * interval_ms);
-        let right = time_axis.at((interval + 1) as f64 * interval_ms);
-        let gap = if right - left > 4.0 { 1.0 } else { 0.0 };
-        scene.fill(Area::new(left, axis.at(count as f64), right - gap, area.bottom), style::BLUE);
+    let area = Area { left, ..wide_panel(scene, &heading, 80.0) };
+    let plot = Plot::new(scene, area, across, Axis::counts(counts.values().copied()));
+    for (interval, changes) in counts {
+        let from = interval as f64 * interval_ms;
+        let bar = plot.between((from, from + interval_ms), (0.0, changes as f64));
+        scene.fill(Area { right: bar.right - if bar.width() > 4.0 { 1.0 } else { 0.0 }, ..bar }, style::BLUE);
     }
+    disturbances::mark(scene, &plot, &summary.disturbances);
+    plot.draw_axis_below(scene);
 }

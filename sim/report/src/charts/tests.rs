@@ -6,7 +6,7 @@ use huddle_record::{BidRecord, CourseRecord, GraphNode, GraphRecord, RecordedBid
 use proptest::prelude::*;
 
 use super::*;
-use crate::example::{self, clash};
+use crate::tests::example::{self, clash};
 
 fn texts_of(svg: &str) -> Vec<String> {
     let document = roxmltree::Document::parse(svg).expect("the SVG is XML");

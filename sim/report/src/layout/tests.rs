@@ -1,5 +1,5 @@
 use super::*;
-use crate::example;
+use crate::tests::example;
 
 fn distance(left: Point, right: Point) -> f64 {
     ((left.x - right.x) * (left.x - right.x) + (left.y - right.y) * (left.y - right.y)).sqrt()
@@ -41,7 +41,7 @@ fn parts_do_not_overlap() {
         let fold = |value: fn(&Point) -> f64, pick: fn(f64, f64) -> f64| {
             places.iter().map(value).reduce(pick).unwrap()
         };
-        crate::scene::Area::new(
+        crate::geometry::Area::new(
             fold(|place| place.x, f64::min),
             fold(|place| place.y, f64::min),
             fold(|place| place.x, f64::max),

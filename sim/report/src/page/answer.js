@@ -36,23 +36,19 @@ function zoneText(name, nodes, resources, resource) {
 }
 
 function drawMap({ resources, zones }, title, resource) {
-  const figure = element("figure"), all = zones.reduce((sum, [, nodes]) => sum + nodes.length, 0);
-  figure.append(element("figcaption", title));
-  figure.style.setProperty("--tile", `${SIZES.find(([most]) => all <= most)[1]}px`);
+  const all = sumOf(zones.map(([, nodes]) => nodes.length));
+  const figure = built("figure", { style: `--tile: ${SIZES.find(([most]) => all <= most)[1]}px` }, element("figcaption", title));
   for (const [name, nodes] of zones) {
-    const text = zoneText(name, nodes, resources, resource), tiles = element("div", undefined, "tiles");
-    tiles.setAttribute("aria-hidden", "true");
+    const tiles = built("div", { class: "tiles", "aria-hidden": true });
     for (const node of nodes) {
-      const tile = element("i", undefined, node.is_lost ? "lost" : undefined);
-      if (!node.is_lost) tile.style.background = SCALE[Math.round(Math.min(fullness(node), 1) * (SCALE.length - 1))];
-      tiles.append(tile);
+      const color = SCALE[Math.round(Math.min(fullness(node), 1) * (SCALE.length - 1))];
+      tiles.append(built("i", node.is_lost ? { class: "lost" } : { style: `background: ${color}` }));
     }
-    tiles.addEventListener("pointermove", (event) => {
+    addTip(tiles, (event) => {
       const node = nodes[[...tiles.children].indexOf(event.target)];
-      tip(event, node ? nodeText(node, resources) : "");
+      return node ? nodeText(node, resources) : "";
     });
-    tiles.addEventListener("pointerleave", (event) => tip(event, ""));
-    figure.append(element("p", text), tiles);
+    figure.append(element("p", zoneText(name, nodes, resources, resource)), tiles);
   }
   return figure;
 }
@@ -62,16 +58,10 @@ function podTable(groups) {
   const rows = groups.map(({ of, count, total, why, nearest, names }) => {
     const reason = element("td", why);
     if (nearest.length) reason.append(element("div", `nearest: ${nearest.join("; ")}`, "muted"));
-    if (names.length) {
-      const more = element("details");
-      more.append(element("summary", counted(names.length, "name")), element("div", names.join(" "), "small"));
-      reason.append(more);
-    }
+    if (names.length) reason.append(built("details", {}, element("summary", counted(names.length, "name")), element("div", names.join(" "), "small")));
     return [of, `${trimmed(count)} of ${trimmed(total)} ${ANSWER.counted}`, reason];
   });
-  const framing = element("div", undefined, "pods");
-  framing.append(table(["~workload", "~pods", "~reason"], rows.slice(0, MOST_ROWS), rows.length));
-  return framing;
+  return built("div", { class: "pods" }, table(["~workload", "~pods", "~reason"], rows.slice(0, MOST_ROWS), rows.length));
 }
 
 function showCase(one, [before, after]) {
@@ -86,10 +76,9 @@ function showCase(one, [before, after]) {
 }
 
 function showLegend() {
-  const scale = element("li"), lost = element("li"), colors = element("i", undefined, "scale");
-  colors.style.background = `linear-gradient(90deg, ${SCALE.join(", ")})`;
-  scale.append("empty", colors, "full: each node by the resource of which it has the least left");
-  lost.append(element("i", undefined, "lost"), "lost");
+  const colors = built("i", { class: "scale", style: `background: linear-gradient(90deg, ${SCALE.join(", ")})` });
+  const scale = built("li", {}, "empty", colors, "full: each node by the resource of which it has the least left");
+  const lost = built("li", {}, built("i", { class: "lost" }), "lost");
   const hasLost = MAPS.some(([, { zones }]) => zones.some(([, nodes]) => nodes.some((node) => node.is_lost)));
   byId("legend").append(scale, ...(hasLost ? [lost] : []));
 }

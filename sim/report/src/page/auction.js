@@ -56,48 +56,27 @@ function paintAuction() {
   const { record, time } = AUCTION, { context, width, height } = prepared(byId("auction-map")), { nodes, places, winners, started } = record;
   const across = Math.min(width / 2 - 16, 2.1 * (height / 2 - 16)), size = Math.min(6, Math.max(1.5, (0.9 * (across + height)) / nodes.length));
   const at = places.map(([x, y]) => [width / 2 + x * across, height / 2 + y * (height / 2 - 16)]);
-  const line = (from, to, color, wide) => {
-    context.strokeStyle = color;
-    context.lineWidth = wide;
-    context.beginPath();
-    context.moveTo(...from);
-    context.lineTo(...to);
-    context.stroke();
-  };
-  const disc = ([x, y], radius, color) => {
-    context.fillStyle = color;
-    context.beginPath();
-    context.arc(x, y, radius, 0, 2 * Math.PI);
-    context.fill();
-  };
-  for (const { from, to, sent } of record.messages) if (sent <= time) line(at[from], at[to], COLORS.grid, 1);
+  for (const { from, to, sent } of record.messages) if (sent <= time) paintLines(context, [[at[from], at[to]]], COLORS.grid, 1);
   for (const { from, to, sent, heard, step } of record.messages) {
     if (heard === null || sent > time || heard <= time) continue;
     const share = (time - sent) / (heard - sent), [[x, y], [toX, toY]] = [at[from], at[to]], now = [x + share * (toX - x), y + share * (toY - y)];
-    line(at[from], now, COLORS[STEP_COLORS[step]], 1.5);
-    disc(now, 2.5, COLORS[STEP_COLORS[step]]);
+    paintLines(context, [[at[from], now]], COLORS[STEP_COLORS[step]], 1.5);
+    paintDisc(context, now, 2.5, COLORS[STEP_COLORS[step]]);
   }
   const runs = started !== null && started <= time;
   nodes.forEach((_, node) => {
     const [color] = [["line2", record.bids], ["frame", record.answered], ["line1", record.asked]].find(([, since]) => since[node] <= time) ?? ["grid"];
-    disc(at[node], size, COLORS[color]);
+    paintDisc(context, at[node], size, COLORS[color]);
   });
   const named = [[0, "entry"], ...(runs ? winners.map((node) => [node, "runs here"]) : [])];
-  context.font = `600 12px ${FONT}`;
-  context.textBaseline = "middle";
-  context.lineJoin = "round";
+  useFont(context, 600, 12);
   for (const [node, what] of named) {
-    const isWinner = what !== "entry", [x, y] = at[node];
-    disc(at[node], size + 3, isWinner ? COLORS.line3 : COLORS.ink);
+    const isWinner = what !== "entry", [x, y] = at[node], color = isWinner ? COLORS.line3 : COLORS.ink;
+    paintDisc(context, at[node], size + 3, color);
     // A node that is both has one text.
     if (!isWinner && named.some(([other], position) => position > 0 && other === node)) continue;
     const text = `${shortened(context, nodes[node], 130)}: ${isWinner && node === 0 ? "entry, runs here" : what}`, wide = context.measureText(text).width;
-    const left = x + size + 8 + wide > width ? x - size - 8 - wide : x + size + 8;
-    context.strokeStyle = COLORS.paper;
-    context.lineWidth = 4;
-    context.strokeText(text, left, y);
-    context.fillStyle = isWinner ? COLORS.line3 : COLORS.ink;
-    context.fillText(text, left, y);
+    writeText(context, text, x + size + 8 + wide > width ? x - size - 8 - wide : x + size + 8, y, color, COLORS.paper);
   }
 }
 

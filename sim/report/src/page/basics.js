@@ -15,20 +15,40 @@ function element(tag, text, className) {
   return made;
 }
 
+/** An element with attributes, and with other elements or texts in it. */
+function built(tag, attributes, ...children) {
+  const made = element(tag);
+  for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
+  made.append(...children);
+  return made;
+}
+
+/** Lets an element tell its listener of an event, and returns the element. */
+function on(target, event, listener) {
+  target.addEventListener(event, listener);
+  return target;
+}
+
 /** Running sums of differences. */
 function summed(differences) {
   let sum = 0;
   return Float64Array.from(differences, (difference) => (sum += difference));
 }
 
-/** How many of the sorted numbers are at most `bound`. */
-function upTo(sorted, bound) {
+/** How many of the sorted items are at most `bound`; `of` gives the number of an item that is none. */
+function upTo(sorted, bound, of) {
   let low = 0, high = sorted.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (sorted[middle] <= bound) low = middle + 1; else high = middle;
+    if ((of ? of(sorted[middle]) : sorted[middle]) <= bound) low = middle + 1; else high = middle;
   }
   return low;
+}
+
+function sumOf(values) {
+  let sum = 0;
+  for (let position = 0; position < values.length; position++) sum += values[position];
+  return sum;
 }
 
 /** Formats by their number of decimals, since making one takes long. */
@@ -85,21 +105,6 @@ function readColors() {
   for (const name of ["paper", "ink", "muted", "frame", "grid", "panel", "edge", "outage", "free", "crumb", "stitch", "blue", "good", "bad", "dot", "data", "line1", "line2", "line3", "line4", "line5", "line6"]) {
     COLORS[name] = style.getPropertyValue(`--${name}`).trim();
   }
-}
-
-/** Clears a canvas and sets its resolution to that of the screen. Returns its context, and its width and height in CSS pixels. */
-function prepared(canvas) {
-  const ratio = sharpness();
-  const width = canvas.clientWidth, height = canvas.clientHeight;
-  const across = Math.round(width * ratio), down = Math.round(height * ratio);
-  if (canvas.width !== across || canvas.height !== down) {
-    canvas.width = across;
-    canvas.height = down;
-  }
-  const context = canvas.getContext("2d");
-  context.setTransform(ratio, 0, 0, ratio, 0, 0);
-  context.clearRect(0, 0, width, height);
-  return { context, width, height };
 }
 
 /** A text without line breaks and bidirectional control characters. */
@@ -181,4 +186,10 @@ function tip(event, text) {
   const { offsetWidth: wide, offsetHeight: high } = shown;
   shown.style.left = `${Math.min(event.clientX + 14, window.innerWidth - wide - 8)}px`;
   shown.style.top = `${event.clientY + 16 + high > window.innerHeight ? event.clientY - high - 10 : event.clientY + 16}px`;
+}
+
+/** Shows the tooltip that `textAt(event)` gives while the pointer is over an element. */
+function addTip(target, textAt) {
+  target.addEventListener("pointermove", (event) => tip(event, textAt(event)));
+  target.addEventListener("pointerleave", (event) => tip(event, ""));
 }

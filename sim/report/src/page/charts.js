@@ -54,25 +54,13 @@ function timeTicks(from, to, most) {
 
 /** Adds a chart. `paint(plot)` draws it, with the functions below. One that is not over time has an axis of its own (`axisBelow`). */
 function addChart(caption, note, height, paint, isOverTime = true) {
-  const figure = element("figure"), title = element("figcaption", caption), small = element("span", note ? ` · ${note}` : "");
-  const frame = element("div", undefined, "plot"), picture = element("div"), lane = element("div", undefined, "lane"), save = element("button", "SVG");
-  title.append(small);
-  title.id = `chart-${CHARTS.length + 1}`;
-  figure.setAttribute("aria-labelledby", title.id);
-  picture.style.height = `${height}px`;
-  picture.setAttribute("role", "img");
-  picture.setAttribute("aria-label", caption);
-  save.type = "button";
-  save.title = "Save this chart as an SVG file";
-  save.setAttribute("aria-label", `Save as SVG: ${caption}`);
-  lane.append(element("div"), element("div", undefined, "chosen"));
-  lane.firstChild.hidden = lane.lastChild.hidden = true;
-  frame.append(picture, lane);
-  figure.append(title, save, frame);
-  byId("charts").append(figure);
-  const chart = { title, small, picture, lane, height, paint, isOverTime, tells: [] };
+  const small = element("span", note ? ` · ${note}` : ""), title = built("figcaption", { id: `chart-${CHARTS.length + 1}` }, caption, small);
+  const picture = built("div", { role: "img", "aria-label": caption, style: `height: ${height}px` });
+  const lane = built("div", { class: "lane" }, built("div", { hidden: "" }), built("div", { class: "chosen", hidden: "" }));
+  const save = built("button", { type: "button", title: "Save this chart as an SVG file", "aria-label": `Save as SVG: ${caption}` }, "SVG");
+  const frame = built("div", { class: "plot" }, picture, lane), chart = { title, small, picture, lane, height, paint, isOverTime, tells: [] };
+  byId("charts").append(built("figure", { "aria-labelledby": title.id }, title, on(save, "click", () => saveChart(chart)), frame));
   CHARTS.push(chart);
-  save.addEventListener("click", () => saveChart(chart));
   bindChart(chart, frame);
   return chart;
 }
@@ -197,10 +185,8 @@ function saveChart({ title, picture, height }) {
   draw(whole, "text", { x: EDGE, y: 18, fill: COLORS.ink, "font-size": 14, "font-weight": 600 }, caption);
   shown.setAttribute("y", 30);
   whole.append(shown);
-  const link = element("a");
-  link.href = URL.createObjectURL(new Blob([new XMLSerializer().serializeToString(whole)], { type: "image/svg+xml" }));
-  link.download = `${caption}.svg`;
-  link.click();
+  const href = URL.createObjectURL(new Blob([new XMLSerializer().serializeToString(whole)], { type: "image/svg+xml" }));
+  built("a", { href, download: `${caption}.svg` }).click();
 }
 
 /** Marks a time on every chart; `null` hides the mark. */

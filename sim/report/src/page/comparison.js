@@ -6,7 +6,7 @@ const RUNS = DATA.runs;
 const DASHES = [[], [9, 4], [2, 3], [12, 3, 2, 3], [5, 2, 5, 8], [16, 6]];
 const LETTERS = RUNS.map((_, position) => String.fromCharCode(65 + position));
 /** Runs of jobs have no stitching. */
-const HAS_JOBS = RUNS.some((run) => run.summary.stitching === undefined);
+const HAS_JOBS = DATA.has_jobs;
 /** Whether the curves of each run are shown. */
 const SHOWN = RUNS.map(() => true);
 
@@ -17,23 +17,12 @@ function strokeOf(position) {
 }
 
 /** A sample of a run's stroke, for tables and check boxes. */
-function sampleOf(position) {
-  const canvas = element("canvas", undefined, "sample");
-  canvas.setAttribute("aria-hidden", "true");
-  canvas.dataset.run = position;
-  return canvas;
-}
+const sampleOf = (position) => built("canvas", { class: "sample", "aria-hidden": true, "data-run": position });
 
 function paintSamples() {
   for (const canvas of document.querySelectorAll("canvas.sample")) {
     const { context, width, height } = prepared(canvas), { color, dash, wide } = strokeOf(Number(canvas.dataset.run));
-    context.strokeStyle = color;
-    context.lineWidth = wide;
-    context.setLineDash(dash);
-    context.beginPath();
-    context.moveTo(1, height / 2);
-    context.lineTo(width - 1, height / 2);
-    context.stroke();
+    paintLines(context, [[[1, height / 2], [width - 1, height / 2]]], color, wide, dash);
   }
 }
 
@@ -46,23 +35,15 @@ function sideBySide(title, what, rows, more, isNumeric) {
 function showRuns() {
   byId("title").textContent = `Comparison of ${counted(RUNS.length, "run")}`;
   document.title = `${RUNS.map((run) => run.name).join(", ").slice(0, 100)} · Huddle comparison`;
-  const rows = RUNS.map(({ name, summary }, position) => {
-    const letter = element("td", `${LETTERS[position]} `, "mark");
-    letter.append(sampleOf(position));
-    return [letter, name, summary.scenario, summary.auction ? `${summary.strategy}, ${summary.auction} auction` : summary.strategy, `${summary.runtime}, seed ${RUNS[position].seed}`];
-  });
+  const letter = (position) => built("td", { class: "mark" }, `${LETTERS[position]} `, sampleOf(position));
+  const rows = RUNS.map(({ name, scenario, strategy, runtime }, position) => [letter(position), name, scenario, strategy, runtime]);
   byId("runs").append(framed("Runs", table(["~letter and line", "run", "scenario", "strategy", "runtime"], rows), "whole"));
 }
 
 /** The first two runs, each on its own page, with one time for both. */
 function showPanes() {
-  const end = Math.max(...RUNS.slice(0, DATA.panes.length).map((run) => run.end)), frames = DATA.panes.map((page, position) => {
-    const frame = element("iframe");
-    frame.title = `${LETTERS[position]}: ${RUNS[position].name}`;
-    frame.name = "pane";
-    frame.srcdoc = page;
-    return frame;
-  });
+  const end = Math.max(...RUNS.slice(0, DATA.panes.length).map((run) => run.end));
+  const frames = DATA.panes.map((srcdoc, position) => built("iframe", { title: `${LETTERS[position]}: ${RUNS[position].name}`, name: "pane", srcdoc }));
   /** When each page would begin by itself. Both begin where the first one does. */
   const begins = [];
   window.addEventListener("message", ({ source, data }) => {
@@ -109,7 +90,7 @@ function showFigures() {
   const row = (name, values, tell) => [name, ...values.map((value, position) => differing(`${tell(value)}${position > 0 ? changeText(value, values[0]) : ""}`, position > 0 && value !== values[0], "number"))];
   const metrics = new Map(RUNS.flatMap(({ figures }) => figures.map((metric) => [metric.key, metric])));
   const rows = [...metrics].map(([key, { name, unit }]) => row(name, RUNS.map(({ figures }) => figures.find((metric) => metric.key === key)?.value ?? null), (value) => inUnit(value, unit)));
-  rows.unshift(row("verdict", RUNS.map(({ summary }) => `${summary.verdict}${summary.partial ? ", interrupted" : ""}`), String));
+  rows.unshift(row("verdict", RUNS.map(({ verdict }) => verdict), String));
   byId("figures-note").textContent = "≠ and percentages compare with run A. – means no value, such as the time to converge of a run that did not. Measured times are left out.";
   byId("figures").append(sideBySide("Figures", "figure", rows, 0, true));
 }
@@ -170,15 +151,11 @@ function showCurves() {
   addCurves(captions.in_flight, 130, "in_flight", false, trimmed, { looksBack: true });
   RUNS.forEach((run, position) => {
     if (!run.course) return;
-    const label = element("label"), box = element("input");
-    box.type = "checkbox";
-    box.checked = true;
-    box.addEventListener("change", () => {
+    const box = on(built("input", { type: "checkbox", checked: "" }), "change", () => {
       SHOWN[position] = box.checked;
       drawCharts();
     });
-    label.append(box, sampleOf(position), element("span", `${LETTERS[position]} · ${run.name}`));
-    byId("shown").append(label);
+    byId("shown").append(built("label", {}, box, sampleOf(position), element("span", `${LETTERS[position]} · ${run.name}`)));
   });
 }
 

@@ -1,20 +1,19 @@
 //! A page that compares several runs: settings, results, differences and curves.
 
-mod folders;
-
 use std::collections::BTreeMap;
+use std::io::ErrorKind;
+use std::path::PathBuf;
 
-use huddle_record::{ConditionSummary, Measured, PlacedSummary, Recording, Summary};
-use huddle_scenario::Differing;
-use indexmap::IndexSet;
-use serde::Serialize;
+use huddle_problem::diagnostic::Diagnostics;
+use huddle_record::{ReadError, Recording};
+use huddle_results::RunWriter;
+use huddle_scenario::{Differing, differing, source};
+use itertools::Itertools;
+use serde_json::{Value, json};
 
-use super::course::Course;
-use super::data::{end, stitching};
-use super::{Sheet, composed};
+use super::{Sheet, composed, end, metrics, request};
 use crate::chart::captions::Captions;
-
-pub use folders::{CompareError, html_of_folders};
+use crate::heading;
 
 /// Name of the file where none is given.
 pub const FILE_NAME: &str = "comparison.html";
@@ -46,165 +45,110 @@ pub struct Compared {
 /// When there are no runs.
 pub fn html(runs: &[Compared], settings: Option<&Differing>) -> String {
     assert!(!runs.is_empty(), "there is something to compare");
-    let sheet = Sheet { title: "Huddle comparison", body: BODY, style: "", scripts: &SCRIPTS };
-    composed(&sheet, &Data::of(runs, settings), "")
+    let recordings = || runs.iter().map(|run| &run.recording);
+    // Runs of jobs have no stitching.
+    let has_jobs = recordings().any(|recording| recording.summary.has_jobs());
+    let requests = || recordings().filter(|_| !has_jobs);
+    // A holder is `null` if the request node is not stitched, and `false` if it was not requested.
+    let holders = requests().map(|run| {
+        request::stitching(run)
+            .into_iter()
+            .map(|(request, holder)| (request.clone(), json!(holder)))
+            .collect()
+    });
+    // A condition is met, not met, `null` if it does not apply, or absent from the run.
+    let conditions = requests().map(|run| {
+        let all = run.summary.request().conditions.iter();
+        all.map(|one| (format!("{}: {}", one.condition, one.nodes.join(", ")), json!(one.ok))).collect()
+    });
+    let mut conditions = side_by_side(conditions.collect(), &json!("absent"));
+    conditions.retain(|(_, values)| !values.iter().all_equal());
+    let settings = settings.map(|Differing { fields, more }| {
+        json!({"rows": fields.iter().map(|field| (&field.field, &field.values)).collect_vec(), "more": more})
+    });
+    let with_course = recordings().filter(|run| run.course.is_some()).map(|run| &run.summary);
+    let data = json!({
+        "runs": runs.iter().map(run).collect_vec(),
+        "has_jobs": has_jobs,
+        "settings": settings,
+        "captions": Captions::of(&with_course.collect_vec()),
+        "stitching": bounded(side_by_side(holders.collect(), &json!(false))),
+        "conditions": bounded(conditions),
+        "panes": recordings().take(PANES).map(super::html).collect_vec(),
+    });
+    composed(&Sheet { title: "Huddle comparison", body: BODY, style: "", scripts: &SCRIPTS }, &data, "")
 }
 
-/// The data for the page's script. Times are in microseconds since the start of each run; lists have an entry for each run.
-#[derive(Debug, Serialize)]
-struct Data {
-    runs: Vec<Run>,
-    /// `None` if a run's scenario is missing.
-    settings: Option<Rows<Option<String>>>,
-    captions: Captions,
-    stitching: Rows<Cell>,
-    conditions: Rows<Judged>,
-    /// The pages of the first runs, to be seen side by side.
-    panes: Vec<String>,
+/// What the page shows of one run. Times are in microseconds since its start.
+fn run(Compared { name, recording }: &Compared) -> Value {
+    let summary = &recording.summary;
+    json!({
+        "name": name,
+        "scenario": summary.scenario,
+        "strategy": heading::strategy(summary),
+        "runtime": format!("{}, seed {}", summary.runtime, summary.seed),
+        "verdict": format!("{}{}", summary.verdict, if summary.partial { ", interrupted" } else { "" }),
+        "figures": metrics(summary),
+        "end": end(recording).max(1),
+        "course": request::course(recording),
+    })
 }
 
-#[derive(Debug, Serialize)]
-struct Run {
-    name: String,
-    /// `summary.json` without measured figures, and without parts that are elsewhere on the page.
-    summary: Summary,
-    /// The seed as text, as JavaScript numbers are not exact enough.
-    seed: String,
-    /// All its metrics.
-    figures: Vec<super::Figure>,
-    /// When it ended.
-    end: u64,
-    course: Option<Course>,
+/// A name, and a value for each run.
+type Row = (String, Vec<Value>);
+
+/// One row for each name in any run, in order of appearance.
+fn side_by_side(columns: Vec<Vec<(String, Value)>>, absent: &Value) -> Vec<Row> {
+    let names = columns.iter().flatten().map(|(name, _)| name.clone()).unique().collect_vec();
+    let columns = columns.into_iter().map(BTreeMap::from_iter).collect_vec();
+    let values =
+        |name: &String| columns.iter().map(|column| column.get(name).unwrap_or(absent).clone()).collect();
+    names.iter().map(|name| (name.clone(), values(name))).collect()
 }
 
-/// A table with named rows.
-#[derive(Debug, Serialize)]
-struct Rows<T> {
-    rows: Vec<(String, Vec<T>)>,
-    /// Number of rows left out.
-    more: usize,
+/// A table with the number of rows left out; those that differ are kept.
+fn bounded(mut rows: Vec<Row>) -> Value {
+    let more = rows.len().saturating_sub(ROWS_MAX);
+    rows.sort_by_key(|(_, values)| more > 0 && values.iter().all_equal());
+    json!({"rows": rows[..rows.len() - more], "more": more})
 }
 
-/// The holder of a request node.
-#[derive(Clone, PartialEq, Debug, Serialize)]
-#[serde(untagged)]
-enum Cell {
-    Held(String),
-    /// It is not stitched; `null`.
-    Free(()),
-    /// It was not requested; `false`.
-    Absent(bool),
+/// Why runs cannot be compared.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum CompareError {
+    /// The scenario in a run's folder cannot be read.
+    #[error(transparent)]
+    Scenario(#[from] Diagnostics),
+    /// A recording cannot be read.
+    #[error(transparent)]
+    Recording(#[from] ReadError),
 }
 
-/// Whether a condition is met; `None` if it does not apply, `Absent` if the run does not have it.
-#[derive(Clone, PartialEq, Debug, Serialize)]
-#[serde(untagged)]
-enum Judged {
-    Is(Option<bool>),
-    Absent(&'static str),
-}
-
-impl Data {
-    fn of(runs: &[Compared], settings: Option<&Differing>) -> Self {
-        let with_course = runs.iter().map(|run| &run.recording).filter(|run| run.course.is_some());
-        let with_course = with_course.map(|run| &run.summary);
-        Self {
-            settings: settings.map(|differing| Rows {
-                rows: differing
-                    .fields
-                    .iter()
-                    .map(|field| (field.field.clone(), field.values.clone()))
-                    .collect(),
-                more: differing.more,
-            }),
-            captions: Captions::of(&with_course.collect::<Vec<_>>()),
-            stitching: stitchings(runs),
-            conditions: conditions(runs),
-            panes: runs.iter().take(PANES).map(|run| super::html(&run.recording)).collect(),
-            runs: runs.iter().map(Run::of).collect(),
-        }
-    }
-}
-
-impl Run {
-    fn of(run: &Compared) -> Self {
-        let summary = &run.recording.summary;
-        let course = run.recording.course.as_ref().map(|course| Course::of(course, summary));
-        Self {
-            name: run.name.clone(),
-            end: end(&run.recording).max(1),
-            course,
-            seed: summary.seed.to_string(),
-            figures: super::Figure::all_of(summary),
-            summary: without_parts(summary),
-        }
-    }
-}
-
-/// Leaves out what is elsewhere on the page, and what differs between machines.
-fn without_parts(summary: &Summary) -> Summary {
-    let mut summary = Summary { measured: Measured::default(), ..summary.clone() };
-    if let PlacedSummary::Request(request) = &mut summary.placed {
-        request.unstitched = Vec::new();
-        request.conditions = Vec::new();
-        request.parts = Vec::new();
-        request.cycle = None;
-    }
-    summary
-}
-
-impl<T: Clone + PartialEq> Rows<T> {
-    /// One row for each name in any run, in order of appearance.
-    fn of(columns: &[Vec<(String, T)>], absent: &T) -> Self {
-        let names: IndexSet<&String> = columns.iter().flatten().map(|(name, _)| name).collect();
-        let tables: Vec<BTreeMap<&String, &T>> =
-            columns.iter().map(|column| column.iter().map(|(name, value)| (name, value)).collect()).collect();
-        let row = |name: &&String| {
-            let values = tables.iter().map(|table| (*table.get(*name).unwrap_or(&absent)).clone());
-            ((*name).clone(), values.collect())
-        };
-        Self { rows: names.iter().map(row).collect(), more: 0 }
-    }
-
-    /// Limits the number of rows; keeps those that differ.
-    fn bounded(mut self) -> Self {
-        if self.rows.len() > ROWS_MAX {
-            self.rows.sort_by_key(|(_, values)| !differ(values));
-            self.more = self.rows.len() - ROWS_MAX;
-            self.rows.truncate(ROWS_MAX);
-        }
-        self
-    }
-}
-
-fn differ<T: PartialEq>(values: &[T]) -> bool {
-    values.windows(2).any(|pair| pair[0] != pair[1])
-}
-
-/// The recordings; none if any run had jobs, which have no stitching.
-fn requests(runs: &[Compared]) -> impl Iterator<Item = &Recording> {
-    let has_jobs = runs.iter().any(|run| run.recording.summary.has_jobs());
-    runs.iter().filter(move |_| !has_jobs).map(|run| &run.recording)
-}
-
-/// The holders of all request nodes.
-fn stitchings(runs: &[Compared]) -> Rows<Cell> {
-    let cell =
-        |(request, holder): (String, Option<String>)| (request, holder.map_or(Cell::Free(()), Cell::Held));
-    let columns: Vec<Vec<(String, Cell)>> =
-        requests(runs).map(|run| stitching(run).into_iter().map(cell).collect()).collect();
-    Rows::of(&columns, &Cell::Absent(false)).bounded()
-}
-
-/// The conditions on which not all runs agree.
-fn conditions(runs: &[Compared]) -> Rows<Judged> {
-    let named = |condition: &ConditionSummary| {
-        let name = format!("{}: {}", condition.condition, condition.nodes.join(", "));
-        (name, Judged::Is(condition.ok))
+/// The page of the runs in these folders, each under its own name.
+///
+/// # Errors
+/// The first file that cannot be read.
+pub fn html_of_folders(folders: &[PathBuf], names: Vec<String>) -> Result<String, CompareError> {
+    let settings = settings(folders)?;
+    let read = |(folder, name): (&PathBuf, String)| {
+        Recording::read_outline(folder).map(|recording| Compared { name, recording })
     };
-    let columns: Vec<Vec<(String, Judged)>> =
-        requests(runs).map(|run| run.summary.request().conditions.iter().map(named).collect()).collect();
-    let mut rows = Rows::of(&columns, &Judged::Absent("absent"));
-    rows.rows.retain(|(_, values)| differ(values));
-    rows.bounded()
+    let runs: Vec<Compared> = folders.iter().zip(names).map(read).collect::<Result<_, _>>()?;
+    Ok(html(&runs, settings.as_ref()))
+}
+
+/// The settings that differ between the runs; `None` if a run has no scenario file.
+fn settings(folders: &[PathBuf]) -> Result<Option<Differing>, Diagnostics> {
+    let mut texts = Vec::new();
+    for folder in folders {
+        let file = folder.join(RunWriter::SCENARIO_FILE_NAME);
+        if matches!(file.symlink_metadata(), Err(error) if error.kind() == ErrorKind::NotFound) {
+            return Ok(None);
+        }
+        let text = source::read_text(&file).map_err(|finding| Diagnostics::new(vec![finding]))?;
+        texts.push((file, text));
+    }
+    let documents: Vec<_> = texts.iter().map(|(file, text)| (file.as_path(), text.as_str())).collect();
+    differing(&documents).map(Some)
 }

@@ -55,13 +55,8 @@ function addCharts() {
   if (!BIDS || REQUESTS.length === 0) return;
   AUCTION.request = AUCTIONS.reduce((best, bids, request) => (bids.length > AUCTIONS[best].length ? request : best), 0);
   AUCTION.chart = addChart(`Bids on ${REQUESTS[AUCTION.request].name}`, "", 200, drawAuction);
-  const label = element("label", "Bids on "), choice = element("select");
-  choice.id = "auction";
-  choice.append(...REQUESTS.map(({ name }, request) => new Option(name, request)));
-  choice.value = AUCTION.request;
-  choice.addEventListener("change", () => showBidsOn(Number(choice.value)));
-  label.append(choice);
-  byId("chart-tools").append(label);
+  const options = REQUESTS.map(({ name }, request) => [request, name]);
+  addChoice("auction", "Bids on", options, AUCTION.request, (request) => showBidsOn(Number(request)), byId("chart-tools"));
 }
 
 function showBidsOn(request) {

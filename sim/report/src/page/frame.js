@@ -29,13 +29,7 @@ function showHeading() {
 /** Shows up to three numbers that answer the question of the run: their texts, and what they are. */
 function showNumbers(numbers) {
   const list = byId("numbers");
-  if (list.children.length !== numbers.length) {
-    list.replaceChildren(...numbers.map(() => {
-      const pair = element("div");
-      pair.append(element("dt"), element("dd"));
-      return pair;
-    }));
-  }
+  if (list.children.length !== numbers.length) list.replaceChildren(...numbers.map(() => built("div", {}, element("dt"), element("dd"))));
   numbers.forEach(([value, what], position) => {
     const [name, number] = list.children[position].children;
     if (name.textContent !== what) name.textContent = what;
@@ -46,11 +40,7 @@ function showNumbers(numbers) {
 /** The metrics of the run. Those of frameworks stand in a table; a 0 is only told where it matters. */
 function showFigures() {
   const told = RUN.figures.filter(({ key, value, is_main: isMain }) => !key.startsWith("frameworks.") && value !== null && (isMain || value !== 0));
-  for (const { name, value, unit, about } of told) {
-    const term = element("dt", name);
-    term.title = about;
-    byId("figures").append(term, element("dd", inUnit(value, unit)));
-  }
+  for (const { name, value, unit, about } of told) byId("figures").append(built("dt", { title: about }, name), element("dd", inUnit(value, unit)));
 }
 
 let INSPECTED = { key: "", at: 0 };
@@ -89,12 +79,8 @@ function lookAt(target) {
 
 /** Fills the list of what can be selected. */
 function fillLook() {
-  byId("look").replaceChildren(new Option("everything", ""), ...VIEWER.choices().map(([label, letter, names]) => {
-    const group = element("optgroup");
-    group.label = label;
-    group.append(...names.map((name, position) => new Option(name, `${letter}${position}`)));
-    return group;
-  }));
+  const group = ([label, letter, names]) => built("optgroup", { label }, ...names.map((name, position) => new Option(name, `${letter}${position}`)));
+  byId("look").replaceChildren(new Option("everything", ""), ...VIEWER.choices().map(group));
   for (const [id, text] of [["change-back", `◂◂ ${VIEWER.change}`], ["change-forward", `${VIEWER.change} ▸▸`]]) {
     byId(id).textContent = text;
     byId(id).hidden = VIEWER.changes().length === 0;
@@ -114,44 +100,23 @@ function lookFurther(direction) {
 }
 
 /** A button in a text or a table. */
-function linked(text, act, title = "") {
-  const button = element("button", text, "link");
-  button.type = "button";
-  button.title = title;
-  button.addEventListener("click", act);
-  return button;
-}
+const linked = (text, act, title = "") => on(built("button", { class: "link", type: "button", title }, text), "click", act);
 
 /** The same as a cell of a table. */
-function linkedCell(...button) {
-  const cell = element("td");
-  cell.append(linked(...button));
-  return cell;
-}
+const linkedCell = (...button) => built("td", {}, linked(...button));
 
-/** Adds a list of choices above the map; `changed` gets the value of the chosen one. */
-function addChoice(id, label, options, chosen, changed) {
-  const list = element("select"), named = element("label", `${label} `);
-  list.id = id;
-  list.append(...options.map(([value, text]) => new Option(text, value)));
+/** Adds a list of choices, by default above the map; `changed` gets the value of the chosen one. */
+function addChoice(id, label, options, chosen, changed, parent = byId("choices")) {
+  const list = built("select", { id }, ...options.map(([value, text]) => new Option(text, value)));
   list.value = chosen;
   list.addEventListener("change", () => {
     changed(list.value);
     touch();
   });
-  named.append(list);
-  byId("choices").append(named);
+  parent.append(built("label", {}, `${label} `, list));
 }
 
-function facts(pairs) {
-  const list = element("dl");
-  for (const [name, value] of pairs) {
-    const told = element("dd");
-    told.append(value);
-    list.append(element("dt", name), told);
-  }
-  return list;
-}
+const facts = (pairs) => built("dl", {}, ...pairs.flatMap(([name, value]) => [element("dt", name), built("dd", {}, value)]));
 
 const KEYS = {
   " ": () => play(!CLOCK.playing),
@@ -183,17 +148,15 @@ function bindFrame() {
     play(false);
     go((Number(event.target.value) / 1e6) * AXIS.end);
   });
-  byId("time").addEventListener("pointermove", (event) => {
+  addTip(byId("time"), (event) => {
     const time = ((event.offsetX - EDGE) / (event.target.clientWidth - 2 * EDGE)) * AXIS.end, gone = OUTAGES.filter(({ at, until }) => at <= time && time < (until ?? AXIS.end));
-    tip(event, [momentText(Math.max(time, 0)), ...gone.map(({ at, what }) => `since ${momentText(at)}: ${what}`)].join("\n"));
+    return [momentText(Math.max(time, 0)), ...gone.map(({ at, what }) => `since ${momentText(at)}: ${what}`)].join("\n");
   });
-  byId("time").addEventListener("pointerleave", (event) => tip(event, ""));
-  canvas.addEventListener("pointermove", (event) => {
+  addTip(canvas, (event) => {
     const target = VIEWER.hit(event.offsetX, event.offsetY);
     canvas.style.cursor = target ? "pointer" : "";
-    tip(event, target ? VIEWER.hint(target) : "");
+    return target ? VIEWER.hint(target) : "";
   });
-  canvas.addEventListener("pointerleave", (event) => tip(event, ""));
   canvas.addEventListener("click", (event) => lookAt(VIEWER.hit(event.offsetX, event.offsetY)));
   document.addEventListener("keydown", (event) => {
     const { target } = event, isTime = target === byId("time"), key = event.key.length === 1 ? event.key.toLowerCase() : event.key;

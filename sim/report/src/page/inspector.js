@@ -37,14 +37,7 @@ function receivedBy(place) {
 }
 
 /** How many of the positions, in time order, are not after a time. */
-function before(positions, times, time) {
-  let low = 0, high = positions.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (times[positions[middle]] <= time) low = middle + 1; else high = middle;
-  }
-  return low;
-}
+const before = (positions, times, time) => upTo(positions, time, (position) => times[position]);
 
 /** The bids that stand at a time, the latest of each bidder on each request node: {who, request, credits, at}. */
 function standing(positions, time) {

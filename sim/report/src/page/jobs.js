@@ -76,8 +76,7 @@ function jobBand(frame) {
     twice.forEach((count, sample) => count > 0 && context.fillRect(x(at[sample]), above.bottom - 5, Math.max(1, x(at[sample + 1] ?? AXIS.end) - x(at[sample])), 5));
   }
   if (hasRefused) {
-    context.fillStyle = COLORS.grid;
-    context.fillRect(0, bottom - 21, width, 1);
+    fillBox(context, [0, bottom - 21, width, 1], COLORS.grid);
     context.fillStyle = RUN.palette[5];
     for (let left = EDGE; left < width - EDGE; left += 3) {
       const time = (pixel) => ((pixel - EDGE) / (width - 2 * EDGE)) * AXIS.end, [from, to] = [left, left + 3].map((pixel) => upTo(at, time(pixel)) - 1);
@@ -172,10 +171,9 @@ function inspectJob(job) {
 /** The server can run the scenario again to record the auction of any job. */
 function otherAuction(job) {
   if (location.pathname !== "/report") return element("p", "Its auction is not on this page; huddle serve shows that of any job.", "muted small");
-  const link = element("a", "Run again to see its auction"), query = new URLSearchParams(location.search);
+  const query = new URLSearchParams(location.search);
   query.set("auction", job);
-  link.href = `?${query}#job=${job}`;
-  return link;
+  return built("a", { href: `?${query}#job=${job}` }, "Run again to see its auction");
 }
 
 function inspectTile(tile, time) {
@@ -330,12 +328,8 @@ const VIEWER = {
   repaint: () => AUCTION.record && paintAuction(),
   legend() {
     const legend = byId("legend"), kinds = HAS_KINDS && STAGE.kinds.length > 1 && JOBS.length > 0 ? STAGE.kinds.map(([name], kind) => [name, kindColor(kind)]) : [["in use", kindColor(0)]];
-    legend.replaceChildren(...[...kinds, ["free", freeColor()]].map(([name, color]) => {
-      const line = element("li"), sample = element("span", undefined, "sample");
-      sample.style.background = color;
-      line.append(sample, element("span", name));
-      return line;
-    }));
+    const sample = (color) => built("span", { class: "sample", style: `background: ${color}` });
+    legend.replaceChildren(...[...kinds, ["free", freeColor()]].map(([name, color]) => built("li", {}, sample(color), element("span", name))));
   },
   begin() {
     addChoice("by", "Group nodes by", GROUPINGS.map(([name]) => [name, name]), MAP.by, (name) => (MAP.by = name));

@@ -1,63 +1,33 @@
-//! What the page shows of jobs, frameworks and entities.
+//! What the page shows of jobs, frameworks and entities. Times are in microseconds since the start of the run.
+
+use std::collections::HashMap;
 
 use huddle_problem::workload::outcome::JobState;
 use huddle_record::Recording;
 use huddle_record::frameworks::MomentRecord;
-use huddle_record::jobs::{AuctionRecord, LoadRecord, Replay};
-use huddle_record::mobility::{MapRecord, Spot, Way};
+use huddle_record::jobs::{JobsRecording, LoadRecord, Replay};
+use huddle_record::mobility::{MapRecord, MobilityRecording, Spot, Way};
 use indexmap::IndexMap;
+use itertools::Itertools;
 use serde::Serialize;
+use serde_json::{Value, json};
 
-use super::data::{css, micros};
-use super::leaders::Colors;
+use super::{leaders, micros};
+use crate::adjacency::thinned;
 
 /// The most points of the curve of times to place.
 const MOST_WAITS: usize = 500;
 /// The most moments of a framework.
 const MOST_MOMENTS: usize = 4_000;
 
-/// Times are in microseconds since the start of the run.
+/// The data for the scripts. What can be large is not copied.
 #[derive(Serialize)]
 pub(super) struct Data<'r> {
     replay: &'r Replay,
-    /// The position of the resource that jobs ask for most; -1 if there is none.
-    scarcest: isize,
-    /// The moment that the page shows first.
-    shown: u64,
-    /// The states in which jobs end.
-    states: Vec<&'static str>,
-    /// The letters of levels.
-    letters: &'static str,
-    course: Course,
-    auctions: &'r [AuctionRecord],
-    /// Times from arrival to start, each with the share of jobs that had started by then.
-    waits: Vec<(u64, f64)>,
-    frameworks: IndexMap<&'r String, Queue>,
+    frameworks: IndexMap<&'r String, Value>,
     moved: Option<Moved<'r>>,
-}
-
-/// The load over time; the last two have a list for each resource.
-#[derive(Serialize)]
-struct Course {
-    at: Vec<u64>,
-    arrived: Vec<f64>,
-    running: Vec<f64>,
-    waiting: Vec<f64>,
-    refused: Vec<u64>,
-    twice: Vec<u64>,
-    requested: Vec<Vec<f64>>,
-    allocated: Vec<Vec<f64>>,
-}
-
-/// The jobs and hosts of a framework over time.
-#[derive(Serialize)]
-struct Queue {
-    at: Vec<u64>,
-    waiting: Vec<u32>,
-    running: Vec<u32>,
-    held: Vec<u32>,
-    wanted: Vec<u32>,
-    ratio: Vec<Option<f64>>,
+    #[serde(flatten)]
+    rest: Value,
 }
 
 /// Entities, and whom they obeyed.
@@ -75,105 +45,89 @@ struct Moved<'r> {
 
 impl<'r> Data<'r> {
     pub(super) fn of(recording: &'r Recording) -> Self {
-        let (summary, jobs) = (&recording.summary, &recording.jobs);
-        let resources = summary.jobs().allocated.len();
-        let scarcest = summary.jobs().scarcest().and_then(|name| summary.jobs().allocated.get_index_of(name));
-        Self {
-            replay: &jobs.replay,
-            scarcest: scarcest.map_or(-1, |position| position as isize),
-            shown: micros(match &jobs.mobility {
-                Some(moved) if !summary.jobs().has_jobs() => moved.map.at_ms,
-                _ => moment(recording, scarcest),
-            }),
-            states: JobState::ALL.iter().map(|state| state.name()).collect(),
-            letters: std::str::from_utf8(Replay::LETTERS).expect("they are letters"),
-            course: Course::of(&jobs.course, &jobs.replay, resources),
-            auctions: &jobs.auctions,
-            waits: waits(&jobs.waits_ms),
-            frameworks: jobs.frameworks.iter().map(|(name, course)| (name, Queue::of(course))).collect(),
-            moved: jobs.mobility.as_ref().map(|_| Moved::of(recording)),
-        }
+        let (summary, jobs) = (recording.summary.jobs(), &recording.jobs);
+        let scarcest = summary.scarcest().and_then(|name| summary.allocated.get_index_of(name));
+        let fullest = |resource: usize| {
+            jobs.course
+                .iter()
+                .rev()
+                .max_by(|one, other| one.allocated[resource].total_cmp(&other.allocated[resource]))
+        };
+        // A run is best seen at the end if jobs run on, otherwise when nodes are fullest.
+        let shown_ms = match (&jobs.mobility, scarcest.and_then(fullest)) {
+            (Some(moved), _) if !summary.has_jobs() => moved.map.at_ms,
+            (_, Some(load)) if summary.counts.running == 0 => load.at_ms,
+            _ => recording.summary.ended_at_ms,
+        };
+        let rest = json!({
+            // The position of the resource that jobs ask for most.
+            "scarcest": scarcest.unwrap_or(0),
+            "shown": micros(shown_ms),
+            "states": JobState::ALL.iter().map(|state| state.name()).collect_vec(),
+            "letters": String::from_utf8_lossy(Replay::LETTERS),
+            "course": load(jobs, summary.allocated.len()),
+            "auctions": jobs.auctions,
+            "waits": waits(&jobs.waits_ms),
+        });
+        let frameworks = jobs.frameworks.iter().map(|(name, course)| (name, queue(course))).collect();
+        Self { replay: &jobs.replay, frameworks, moved: jobs.mobility.as_ref().map(Moved::of), rest }
     }
 }
 
-impl Course {
-    fn of(course: &[LoadRecord], replay: &Replay, resources: usize) -> Self {
-        let all = |of: &dyn Fn(&LoadRecord) -> f64| course.iter().map(of).collect::<Vec<f64>>();
-        // Four decimals are a hundredth of a percent.
-        let rounded = |share: f64| (share * 1e4).round() / 1e4;
-        Self {
-            at: course.iter().map(|load| micros(load.at_ms)).collect(),
-            arrived: all(&|load| load.arrived),
-            running: all(&|load| load.running),
-            waiting: all(&|load| load.waiting),
-            refused: replay.refused.clone(),
-            twice: replay.twice.clone(),
-            requested: (0..resources)
-                .map(|position| all(&|load| rounded(load.requested[position])))
-                .collect(),
-            allocated: (0..resources)
-                .map(|position| all(&|load| rounded(load.allocated[position])))
-                .collect(),
-        }
-    }
+/// Four decimals are a hundredth of a percent.
+fn rounded(share: f64) -> f64 {
+    (share * 1e4).round() / 1e4
 }
 
-impl Queue {
-    fn of(course: &[MomentRecord]) -> Self {
-        let step = course.len().div_ceil(MOST_MOMENTS).max(1);
-        let kept: Vec<&MomentRecord> = course.iter().step_by(step).collect();
-        let all = |of: fn(&MomentRecord) -> u32| kept.iter().map(|moment| of(moment)).collect();
-        Self {
-            at: kept.iter().map(|moment| micros(moment.time_ms)).collect(),
-            waiting: all(|moment| moment.waiting),
-            running: all(|moment| moment.running),
-            held: all(|moment| moment.held),
-            wanted: all(|moment| moment.wanted),
-            ratio: kept.iter().map(|moment| moment.ratio.map(|ratio| (ratio * 1e4).round() / 1e4)).collect(),
-        }
-    }
+/// The load over time; the last two columns have a list for each resource.
+fn load(jobs: &JobsRecording, resources: usize) -> Value {
+    let column = |of: fn(&LoadRecord) -> f64| jobs.course.iter().map(of).collect_vec();
+    let by_resource = |of: fn(&LoadRecord) -> &[f64]| {
+        let shares =
+            |resource: usize| jobs.course.iter().map(|load| rounded(of(load)[resource])).collect_vec();
+        (0..resources).map(shares).collect_vec()
+    };
+    json!({
+        "at": jobs.course.iter().map(|load| micros(load.at_ms)).collect_vec(),
+        "arrived": column(|load| load.arrived),
+        "running": column(|load| load.running),
+        "waiting": column(|load| load.waiting),
+        "refused": jobs.replay.refused,
+        "twice": jobs.replay.twice,
+        "requested": by_resource(|load| &load.requested),
+        "allocated": by_resource(|load| &load.allocated),
+    })
+}
+
+/// The jobs and hosts of a framework over time.
+fn queue(course: &[MomentRecord]) -> Value {
+    let column = |of: fn(&MomentRecord) -> Value| thinned(course, MOST_MOMENTS).map(of).collect_vec();
+    json!({
+        "at": column(|moment| micros(moment.time_ms).into()),
+        "waiting": column(|moment| moment.waiting.into()),
+        "running": column(|moment| moment.running.into()),
+        "held": column(|moment| moment.held.into()),
+        "wanted": column(|moment| moment.wanted.into()),
+        "ratio": column(|moment| moment.ratio.map(rounded).into()),
+    })
+}
+
+/// Times from arrival to start, each with the share of jobs that had started by then.
+fn waits(sorted_ms: &[f64]) -> Vec<(u64, f64)> {
+    let all = sorted_ms.len();
+    let ranks = (0..all).step_by(all.div_ceil(MOST_WAITS).max(1)).chain(all.checked_sub(1));
+    ranks.map(|rank| (micros(sorted_ms[rank]), (rank + 1) as f64 / all as f64)).collect()
 }
 
 impl<'r> Moved<'r> {
-    fn of(recording: &'r Recording) -> Self {
-        let moved = recording.jobs.mobility.as_ref().expect("the run has entities");
+    fn of(moved: &'r MobilityRecording) -> Self {
         let MapRecord { nodes, links, ways, leaders, .. } = &moved.map;
-        let entities: IndexMap<&str, usize> =
-            ways.iter().enumerate().map(|(position, way)| (way.name.as_str(), position)).collect();
-        let places: IndexMap<&str, usize> =
-            nodes.iter().enumerate().map(|(position, node)| (node.name.as_str(), position)).collect();
+        let entities: HashMap<&str, usize> = ways.iter().map(|way| &*way.name).zip(0..).collect();
+        let positions: HashMap<&str, usize> = nodes.iter().map(|node| &*node.name).zip(0..).collect();
         let terms = moved.terms.iter().filter_map(|term| {
-            let (entity, leader) = (entities.get(term.entity.as_str())?, places.get(term.leader.as_str())?);
+            let (entity, leader) = (entities.get(&*term.entity)?, positions.get(&*term.leader)?);
             Some((*entity, *leader, micros(term.from_ms), micros(term.to_ms)))
         });
-        let colors = Colors::of(recording);
-        Self {
-            terms: terms.collect(),
-            colors: nodes.iter().map(|node| css(colors.get(Some(&node.name)))).collect(),
-            nodes,
-            links,
-            ways,
-            leaders,
-        }
+        Self { nodes, links, ways, leaders, terms: terms.collect(), colors: leaders::colors(moved) }
     }
-}
-
-/// When a run is best seen, in milliseconds: at the end if jobs run on, otherwise when nodes are fullest.
-fn moment(recording: &Recording, scarcest: Option<usize>) -> f64 {
-    let (course, summary) = (&recording.jobs.course, &recording.summary);
-    let Some(resource) = scarcest.filter(|_| summary.jobs().counts.running == 0) else {
-        return summary.ended_at_ms;
-    };
-    let fullest = course
-        .iter()
-        .rev()
-        .max_by(|one, other| one.allocated[resource].total_cmp(&other.allocated[resource]));
-    fullest.map_or(summary.ended_at_ms, |load| load.at_ms)
-}
-
-fn waits(sorted_ms: &[f64]) -> Vec<(u64, f64)> {
-    let all = sorted_ms.len();
-    let step = all.div_ceil(MOST_WAITS).max(1);
-    let ranks = (0..all).step_by(step).chain(all.checked_sub(1));
-    ranks.map(|rank| (micros(sorted_ms[rank]), (rank + 1) as f64 / all as f64)).collect()
 }

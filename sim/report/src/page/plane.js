@@ -78,16 +78,11 @@ function paintAreas(context, leaders, down) {
     context.beginPath();
     areas.forEach((area, node) => {
       if (leaders[node] !== leader || !isLed(node)) return;
-      area.forEach((corner, position) => context[position ? "lineTo" : "moveTo"](...corner));
+      traceLine(context, area);
       context.closePath();
     });
-    context.strokeStyle = COLORS.paper;
-    context.lineWidth = 5;
-    context.stroke();
-    context.globalAlpha = 0.25;
-    context.fillStyle = leaderColor(leader);
-    context.fill();
-    context.globalAlpha = 1;
+    strokePath(context, COLORS.paper, 5);
+    faded(context, 0.25, () => fillPath(context, leaderColor(leader)));
   }
 }
 
@@ -95,65 +90,30 @@ function paintPlane(canvas, time, span) {
   if (canvas.clientWidth === 0) return;
   surveyPlane(canvas);
   const { context } = prepared(canvas), { at } = GROUND, leaders = leadersAt(time), down = DOWN(time), isCrowded = PLANE.nodes.length > 200;
-  const disc = ([x, y], radius, color) => {
-    context.beginPath();
-    context.arc(x, y, radius, 0, 2 * Math.PI);
-    context.fillStyle = color;
-    context.fill();
-  };
-  const line = (from, to, color, wide) => {
-    context.beginPath();
-    context.moveTo(...from);
-    context.lineTo(...to);
-    context.strokeStyle = color;
-    context.lineWidth = wide;
-    context.stroke();
-  };
   paintAreas(context, leaders, down);
-  for (const [from, to] of PLANE.links) line(at[from], at[to], COLORS.edge, 1);
-  if (VIEW.entity !== null) {
-    context.beginPath();
-    for (const trip of PLANE.ways[VIEW.entity].trips) trip.forEach(([, x, y], point) => context[point ? "lineTo" : "moveTo"](...GROUND.place(x, y)));
-    context.strokeStyle = COLORS.muted;
-    context.lineWidth = 1;
-    context.stroke();
-  }
+  paintLines(context, PLANE.links.map(([from, to]) => [at[from], at[to]]), COLORS.edge, 1);
+  const trips = PLANE.ways[VIEW.entity]?.trips ?? [];
+  paintLines(context, trips.map((trip) => trip.map(([, x, y]) => GROUND.place(x, y))), COLORS.muted, 1);
   PLANE.nodes.forEach(({ name }, node) => {
-    const size = isCrowded ? 2 : 4;
-    if (leaders[node] === node && !down.has(name)) disc(at[node], size * 2.1, COLORS.ink), disc(at[node], size * 2.1 - 1.5, COLORS.paper);
-    disc(at[node], size, down.has(name) ? COLORS.paper : leaderColor(leaders[node]));
-    if (!down.has(name)) return;
-    context.beginPath();
-    cross(context, [at[node][0] - 9, at[node][1] - 9, 18, 18]);
-    context.strokeStyle = COLORS.bad;
-    context.lineWidth = 2.5;
-    context.stroke();
+    const size = isCrowded ? 2 : 4, disc = (radius, color) => paintDisc(context, at[node], radius, color);
+    if (leaders[node] === node && !down.has(name)) disc(size * 2.1, COLORS.ink), disc(size * 2.1 - 1.5, COLORS.paper);
+    disc(size, down.has(name) ? COLORS.paper : leaderColor(leaders[node]));
+    if (down.has(name)) paintCross(context, at[node], 5, 5, 2.5);
   });
   GROUND.moving = PLANE.ways.map((way) => whereAt(way, time));
   GROUND.moving.forEach((place, entity) => {
     if (!place) return;
     const leader = termAt(entity, time)?.leader ?? null, size = PLANE.ways.length > 200 ? 2 : 4.5;
-    if (leader !== null && PLANE.ways.length <= MOST_NAMED) {
-      context.globalAlpha = 0.7;
-      line(place, at[leader], leaderColor(leader), 1.6);
-      context.globalAlpha = 1;
-    }
-    context.fillStyle = VIEW.entity === entity ? COLORS.dot : COLORS.ink;
-    context.fillRect(place[0] - size - 1.5, place[1] - size - 1.5, 2 * size + 3, 2 * size + 3);
-    context.fillStyle = leaderColor(leader);
-    context.fillRect(place[0] - size, place[1] - size, 2 * size, 2 * size);
+    const square = (half, color) => fillBox(context, [place[0] - half, place[1] - half, 2 * half, 2 * half], color);
+    if (leader !== null && PLANE.ways.length <= MOST_NAMED) faded(context, 0.7, () => paintLines(context, [[place, at[leader]]], leaderColor(leader), 1.6));
+    square(size + 1.5, VIEW.entity === entity ? COLORS.dot : COLORS.ink);
+    square(size, leaderColor(leader));
   });
   const last = CLOCK.playing ? upTo(HAND_OFFS_AT, time) : 0;
   for (let number = Math.max(upTo(HAND_OFFS_AT, time - span), last - 200); number < last; number++) {
     const { x, y, at: since } = HAND_OFFS[number], age = (time - since) / span;
-    context.globalAlpha = 1 - age;
-    context.beginPath();
-    context.arc(...GROUND.place(x, y), 7 + age * 12, 0, 2 * Math.PI);
-    context.strokeStyle = COLORS.dot;
-    context.lineWidth = 2;
-    context.stroke();
+    faded(context, 1 - age, () => paintRing(context, GROUND.place(x, y), 7 + age * 12, COLORS.dot, 2));
   }
-  context.globalAlpha = 1;
   paintPlaneNames(context, leaders, down);
 }
 
@@ -163,22 +123,14 @@ function paintPlaneNames(context, leaders, down) {
   if (PLANE.ways.length <= 12) GROUND.moving.forEach((place, entity) => place && named.push([PLANE.ways[entity].name, place, 400]));
   if (named.length > MOST_NAMED) return;
   const taken = [];
-  context.textAlign = "center";
-  context.textBaseline = "middle";
   for (const [name, [x, y], weight] of named) {
-    context.font = `${weight} 12px ${FONT}`;
+    useFont(context, weight, 12, "center");
     const half = context.measureText(name).width / 2 + 2, centre = Math.min(Math.max(x, half), GROUND.width - half);
     const free = [y - 18, y + 18].find((middle) => !taken.some(([left, top, right, bottom]) => centre - half < right && left < centre + half && middle - 8 < bottom && top < middle + 8));
     if (free === undefined) continue;
     taken.push([centre - half, free - 8, centre + half, free + 8]);
-    context.lineJoin = "round";
-    context.lineWidth = 3;
-    context.strokeStyle = COLORS.paper;
-    context.strokeText(name, centre, free);
-    context.fillStyle = COLORS.ink;
-    context.fillText(name, centre, free);
+    writeText(context, name, centre, free, COLORS.ink, COLORS.paper);
   }
-  context.textAlign = "left";
 }
 
 const nodeName = (node) => (node === null || node === undefined ? "nobody" : PLANE.nodes[node].name);

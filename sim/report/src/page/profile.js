@@ -95,8 +95,7 @@ function drawHeat(view) {
   const isWide = most > least * WIDE_RANGE, shown = (count) => (isWide ? Math.log10(count) : count), lowest = isWide ? shown(least) : 0, range = Math.max(shown(most) - lowest, 1e-9);
   const [weak, strong] = [mixed(COLORS.panel, COLORS.stitch, 0.2), mixed(COLORS.stitch, COLORS.ink, 0.3)], shades = Array.from({ length: 65 }, (_, shade) => mixed(weak, strong, shade / 64));
   const wide = width - left - AROUND.r, high = height - top - AROUND.b, [across, up] = [wide / columns, high / CELLS], gap = columns <= FEW_COLUMNS ? 1 : 0;
-  context.fillStyle = COLORS.panel;
-  context.fillRect(left, top, wide, high);
+  fillBox(context, [left, top, wide, high], COLORS.panel);
   rows.forEach((row, cell) => row.forEach((count, column) => {
     if (count === null) return;
     context.fillStyle = shades[Math.round(((shown(count) - lowest) / range) * 64)];
@@ -109,10 +108,7 @@ function drawHeat(view) {
   for (let cell = 0; cell <= CELLS; cell += 10) context.fillText(timeText(cellTime(cell)), left - 6, top + high - cell * up);
   const steps = isWide ? Array.from({ length: 20 }, (_, digits) => 10 ** digits).filter((step) => step >= least && step <= most) : [...new Set([0, Math.round(most / 2), most])];
   context.textAlign = "left";
-  shades.forEach((shade, position) => {
-    context.fillStyle = shade;
-    context.fillRect(left + wide + 12, top + high - ((position + 1) * high) / 65, 12, high / 65 + 0.3);
-  });
+  shades.forEach((shade, position) => fillBox(context, [left + wide + 12, top + high - ((position + 1) * high) / 65, 12, high / 65 + 0.3], shade));
   context.fillStyle = COLORS.muted;
   for (const step of steps) context.fillText(trimmed(step), left + wide + 28, top + high - ((step === 0 ? 0 : shown(step) - lowest) / range) * high);
 }
@@ -133,14 +129,13 @@ function addKinds(view) {
     if (!kinds.has(kind)) kinds.set(kind, new Array(buckets).fill(0));
     kinds.get(kind)[Math.floor((cell / length) * buckets)] += view.weights[entry];
   });
-  const shown = [...kinds].sort((one, other) => sumOfAll(other[1]) - sumOfAll(one[1])).slice(0, 6), at = Array.from({ length: buckets }, (_, bucket) => cellTime((bucket / buckets) * length)), each = timeText(at[1]);
+  const shown = [...kinds].sort((one, other) => sumOf(other[1]) - sumOf(one[1])).slice(0, 6), at = Array.from({ length: buckets }, (_, bucket) => cellTime((bucket / buckets) * length)), each = timeText(at[1]);
   addChart("Messages by kind", `delivered in each ${each}`, 170, (plot) => {
     addNames(plot, shown.map(([kind], position) => [kind, COLORS[`line${position + 1}`]]));
     axisUpwards(plot, 0, Math.max(1, ...shown.flatMap(([, counts]) => counts)));
     shown.forEach(([kind, counts], position) => addLine(plot, at, counts, { color: COLORS[`line${position + 1}`], wide: 1.5 }, (count) => `${kind}: ${trimmed(count)} in ${each}`));
   });
 }
-const sumOfAll = (values) => values.reduce((sum, value) => sum + value, 0);
 
 /** Dims what is not selected, and frames the cell of the cursor. */
 function paintSelection(view) {
@@ -150,23 +145,17 @@ function paintSelection(view) {
   if (first > 0 || view.until < view.columns * CELLS) {
     const corners = from === until ? [[from, low], [from, top], [from + 1, top], [from + 1, low]]
       : [[from, low], [from, CELLS], [until, CELLS], [until, top], [until + 1, top], [until + 1, 0], [from + 1, 0], [from + 1, low]];
-    const outline = new Path2D();
-    corners.forEach(([column, cell], corner) => outline[corner ? "lineTo" : "moveTo"](x(column), y(cell)));
-    outline.closePath();
-    const outside = new Path2D(outline);
-    outside.rect(0, 0, width, height);
-    context.globalAlpha = 0.72;
-    context.fillStyle = COLORS.paper;
-    context.fill(outside, "evenodd");
-    context.globalAlpha = 1;
-    context.strokeStyle = COLORS.ink;
-    context.lineWidth = 1.5;
-    context.stroke(outline);
+    context.beginPath();
+    traceLine(context, corners.map(([column, cell]) => [x(column), y(cell)]));
+    context.closePath();
+    faded(context, 0.72, () => fillBox(context, [0, 0, width, height], COLORS.paper));
+    context.globalCompositeOperation = "destination-out";
+    context.fill();
+    context.globalCompositeOperation = "source-over";
+    strokePath(context, COLORS.ink, 1.5);
   }
-  if (document.activeElement !== view.cover) return;
-  context.strokeStyle = COLORS.stitch;
-  context.lineWidth = 2.5;
-  context.strokeRect(x(Math.floor(view.cursor / CELLS)) - 1, y((view.cursor % CELLS) + 1) - 1, Math.max(wide, 4) + 2, high + 2);
+  const cursor = [x(Math.floor(view.cursor / CELLS)) - 1, y((view.cursor % CELLS) + 1) - 1, Math.max(wide, 4) + 2, high + 2];
+  if (document.activeElement === view.cover) strokeBox(context, cursor, COLORS.stitch, 2.5);
 }
 
 /** Selects all cells between two, and both. */
@@ -345,11 +334,10 @@ function bindFlames() {
     const { left, top, width } = plot.getBoundingClientRect(), x = (clientX - left) / width, depth = Math.floor((clientY - top) / BAR_HEIGHT);
     return FLAME.bars.find((bar) => tree.depths[bar.stack] === depth && x >= bar.x && x < bar.x + bar.width);
   };
-  area.addEventListener("pointermove", (event) => {
+  addTip(area, (event) => {
     const bar = barAt(event);
-    tip(event, bar ? stackText(bar.stack) : "");
+    return bar ? stackText(bar.stack) : "";
   });
-  area.addEventListener("pointerleave", (event) => tip(event, ""));
   area.addEventListener("click", (event) => {
     const bar = barAt(event);
     if (bar) zoomInto(bar.stack);
@@ -372,13 +360,9 @@ function bindFlames() {
 // ---- both
 
 /** A figure with a caption, in which something is drawn that takes keys. */
-function profileFigure(caption, drawn) {
-  const figure = element("figure"), title = element("figcaption", caption), note = element("span");
-  title.append(note);
-  title.id = `profile-${document.querySelectorAll("#profile figure").length + 1}`;
-  figure.setAttribute("aria-labelledby", title.id);
-  figure.append(title, drawn);
-  return { figure, note };
+function profileFigure(caption, note, drawn) {
+  const id = `profile-${document.querySelectorAll("#profile figure").length + 1}`;
+  return built("figure", { "aria-labelledby": id }, built("figcaption", { id }, caption, note), drawn);
 }
 
 /** Adds the views of one or two profiles to the page, if there are any. */
@@ -401,49 +385,30 @@ function addProfile(data) {
     view.heat = heat(view);
     const values = view.heat.flat().filter((count) => count !== null);
     [view.least, view.most] = values.reduce(([least, most], count) => [Math.min(least, count), Math.max(most, count)], [Infinity, 0]);
-    const frame = element("div", undefined, "heat"), [plot, cover] = [element("canvas"), element("canvas")];
-    Object.assign(plot.style, { position: "static", display: "block", width: "100%", height: `${HEAT_HEIGHT}px` });
-    plot.setAttribute("aria-hidden", "true");
-    cover.tabIndex = 0;
-    cover.setAttribute("role", "img");
-    cover.setAttribute("aria-label", `${letterOf(position)}heat map of ${weightText(view.weights.reduce((sum, weight) => sum + weight, 0), view)}. The arrow keys move over its cells, with Shift they select, Escape selects everything.`);
-    Object.assign(cover.style, { left: `${AROUND.l}px`, top: `${AROUND.t}px`, width: `calc(100% - ${AROUND.l + AROUND.r}px)`, height: `${HEAT_HEIGHT - AROUND.t - AROUND.b}px` });
-    frame.append(plot, cover);
-    const { figure, note } = profileFigure(isCompared() ? `${letterOf(position)}${view.name}` : "When", frame);
-    note.textContent = notes ? ` · ${notes}` : "";
-    where.append(figure);
-    Object.assign(view, { plot, cover });
+    const keys = "The arrow keys move over its cells, with Shift they select, Escape selects everything.";
+    const label = `${letterOf(position)}heat map of ${weightText(sumOf(view.weights), view)}. ${keys}`;
+    view.plot = built("canvas", { "aria-hidden": true, style: `position: static; display: block; width: 100%; height: ${HEAT_HEIGHT}px` });
+    view.cover = built("canvas", { tabindex: 0, role: "img", "aria-label": label });
+    Object.assign(view.cover.style, { left: `${AROUND.l}px`, top: `${AROUND.t}px`, width: `calc(100% - ${AROUND.l + AROUND.r}px)`, height: `${HEAT_HEIGHT - AROUND.t - AROUND.b}px` });
+    const frame = built("div", { class: "heat" }, view.plot, view.cover);
+    where.append(profileFigure(isCompared() ? `${letterOf(position)}${view.name}` : "When", element("span", notes && ` · ${notes}`), frame));
     return bindHeat(view);
   });
-  const tools = element("div", undefined, "transport"), search = element("input"), label = element("label", "Search "), whole = element("button", "Whole graph");
-  [FLAME.found, FLAME.told] = [element("span", "", "muted small"), element("p", "", "small told")];
-  search.type = "search";
-  search.size = 24;
-  label.append(search);
-  whole.type = "button";
-  FLAME.found.setAttribute("role", "status");
-  FLAME.told.setAttribute("aria-live", "polite");
-  tools.append(label, whole);
+  const search = on(built("input", { type: "search", size: 24 }), "input", () => ((FLAME.wanted = search.value.trim().toLowerCase()), drawFlames()));
+  const whole = on(built("button", { type: "button" }, "Whole graph"), "click", () => zoomInto(0));
+  const tools = built("div", { class: "transport" }, built("label", {}, "Search ", search), whole);
   if (isCompared()) {
-    const shares = element("label"), box = element("input");
-    box.type = "checkbox";
+    const box = on(built("input", { type: "checkbox" }), "change", () => ((FLAME.shares = box.checked), drawFlames()));
     box.checked = FLAME.shares = !PROFILE.views[0].is_run;
-    box.addEventListener("change", () => ((FLAME.shares = box.checked), drawFlames()));
-    shares.append(box, " Compare shares, not numbers");
-    tools.append(shares);
+    tools.append(built("label", {}, box, " Compare shares, not numbers"));
   }
+  [FLAME.found, FLAME.told] = [built("span", { class: "muted small", role: "status" }), built("p", { class: "small told", "aria-live": "polite" })];
+  [FLAME.plot, FLAME.frame] = [built("div", { "aria-hidden": true }), built("div", { class: "focus" })];
+  [FLAME.note, FLAME.changes] = [element("span"), element("div")];
+  const label = "Flame graph. The arrow keys go to callers, called frames and neighbours, Enter zooms in, Escape zooms out.";
+  FLAME.area = built("div", { class: "flames", tabindex: 0, role: "img", "aria-label": label }, FLAME.plot, FLAME.frame);
   tools.append(FLAME.found);
-  [FLAME.area, FLAME.plot, FLAME.frame, FLAME.changes] = [element("div", undefined, "flames"), element("div"), element("div", undefined, "focus"), element("div")];
-  FLAME.area.tabIndex = 0;
-  FLAME.area.setAttribute("role", "img");
-  FLAME.area.setAttribute("aria-label", "Flame graph. The arrow keys go to callers, called frames and neighbours, Enter zooms in, Escape zooms out.");
-  FLAME.plot.setAttribute("aria-hidden", "true");
-  FLAME.area.append(FLAME.plot, FLAME.frame);
-  const { figure, note } = profileFigure(isCompared() ? "Where: orange grew from A to B, blue shrank" : "Where", FLAME.area);
-  FLAME.note = note;
-  where.append(tools, figure, FLAME.told, FLAME.changes);
-  search.addEventListener("input", () => ((FLAME.wanted = search.value.trim().toLowerCase()), drawFlames()));
-  whole.addEventListener("click", () => zoomInto(0));
+  where.append(tools, profileFigure(isCompared() ? "Where: orange grew from A to B, blue shrank" : "Where", FLAME.note, FLAME.area), FLAME.told, FLAME.changes);
   bindFlames();
   weighSelected();
   window.addEventListener("resize", drawProfile);

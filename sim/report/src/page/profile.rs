@@ -95,11 +95,8 @@ struct View {
 /// # Panics
 /// When there are no profiles, or more than two.
 pub fn html(profiles: &[Shown<'_>]) -> String {
-    composed(&sheet(), &Views::of(profiles), "")
-}
-
-fn sheet() -> Sheet<'static> {
-    Sheet { title: "Huddle profile", body: BODY, style: "", scripts: &[SCRIPT, "beginProfilePage();"] }
+    let scripts = &[SCRIPT, "beginProfilePage();"];
+    composed(&Sheet { title: "Huddle profile", body: BODY, style: "", scripts }, &Views::of(profiles), "")
 }
 
 impl<'a> Shown<'a> {

@@ -1,12 +1,23 @@
 // Paints the replay at one moment: request nodes as boxes above, the container graph below.
 
-function trace(context, kind, x, y, radius) {
-  const corners = RUN.shapes[Math.min(kind, RUN.shapes.length - 1)];
+/** Starts a path with the shape of a type of nodes. */
+function traceShape(context, kind, [x, y], radius) {
+  const corners = RUN.shapes[kind];
   context.beginPath();
   if (corners.length === 0) context.arc(x, y, radius, 0, 2 * Math.PI);
-  else corners.forEach(([cx, cy], index) => context[index ? "lineTo" : "moveTo"](x + cx * radius, y + cy * radius));
+  else traceLine(context, corners.map(([across, down]) => [x + across * radius, y + down * radius]));
   context.closePath();
 }
+
+function fillShape(context, kind, at, radius, color) {
+  traceShape(context, kind, at, radius);
+  fillPath(context, color);
+}
+
+/** The box of a request node, if it has one. */
+const chipOf = (request) => CHIPS.find((chip) => chip.request === request);
+/** Where lines leave a box. */
+const footOf = (chip) => [chip.x, chip.y + CHIP / 2];
 
 const NO_COLOR = "#c4c4c4";
 /** What the colours of nodes show: an attribute, its value at each place, the range of numbers or the kinds, and the colours. */
@@ -34,33 +45,18 @@ function paintBy(name) {
 
 /** Dashed lines for shortcuts, which are not edges. */
 const SHORTCUT_DASH = [3, 4];
+const STITCH_DASH = [0.5, 5.5];
 
 /** Edges only change with size, zoom and colours, so they are painted once and copied. */
 function edgeLayer() {
   const key = [FRAME.width, FRAME.height, ZOOM.zoom, ZOOM.x, ZOOM.y, COLORS.edge, sharpness()].join(" ");
   if (EDGE_LAYER && EDGE_LAYER.key === key) return EDGE_LAYER.canvas;
-  const canvas = document.createElement("canvas"), ratio = sharpness();
-  canvas.width = Math.round(FRAME.width * ratio);
-  canvas.height = Math.round(FRAME.height * ratio);
-  const context = canvas.getContext("2d");
-  context.setTransform(ratio, 0, 0, ratio, 0, 0);
-  context.strokeStyle = COLORS.edge;
-  context.lineWidth = PLACES.length <= 60 ? 1.5 : GRAPH.edges.length <= 600 ? 1 : 0.6;
+  const canvas = element("canvas"), { context } = prepared(canvas, FRAME.width, FRAME.height);
+  const wide = PLACES.length <= 60 ? 1.5 : GRAPH.edges.length <= 600 ? 1 : 0.6;
   // Many lines together are as dark as few.
   context.globalAlpha = Math.min(1, Math.max(0.15, (900 * ZOOM.zoom) / GRAPH.edges.length));
-  context.beginPath();
-  for (const [from, to] of GRAPH.edges) {
-    context.moveTo(...seen(from));
-    context.lineTo(...seen(to));
-  }
-  context.stroke();
-  context.setLineDash(SHORTCUT_DASH);
-  context.beginPath();
-  for (const [from, to] of GRAPH.shortcuts || []) {
-    context.moveTo(...seen(from));
-    context.lineTo(...seen(to));
-  }
-  context.stroke();
+  paintLines(context, GRAPH.edges.map((ends) => ends.map(seen)), COLORS.edge, wide);
+  paintLines(context, (GRAPH.shortcuts ?? []).map((ends) => ends.map(seen)), COLORS.edge, wide, SHORTCUT_DASH);
   EDGE_LAYER = { key, canvas };
   return canvas;
 }
@@ -70,23 +66,15 @@ function paintGraph(canvas, time, span) {
   if (canvas.clientWidth === 0) return;
   if (!FRAME || FRAME.width !== canvas.clientWidth) arrange(canvas);
   const { context, width, height } = prepared(canvas);
+  const holders = REQUESTS.map((_, request) => holderAt(request, time));
+  const held = new Set(holders.filter((holder) => holder !== null).map(placeOf));
+  const divergent = divergentAt(time).flatMap((request) => (headlineHolder(request) === null ? [] : [[request, placeOf(headlineHolder(request))]]));
+  const named = new Set([...held, ...divergent.map(([, place]) => place)]);
   context.save();
   context.beginPath();
   context.rect(0, FRAME.top - 14, width, height - FRAME.top + 14);
   context.clip();
   context.drawImage(edgeLayer(), 0, 0, width, height);
-  context.restore();
-  const holders = REQUESTS.map((_, request) => holderAt(request, time));
-  const held = new Map();
-  holders.forEach((holder, request) => {
-    if (holder !== null) held.set(placeOf(holder), (held.get(placeOf(holder)) || []).concat(request));
-  });
-  const divergent = divergentAt(time).flatMap((request) => (headlineHolder(request) === null ? [] : [[request, placeOf(headlineHolder(request))]]));
-  const named = new Set([...held.keys(), ...divergent.map(([, place]) => place)]);
-  context.save();
-  context.beginPath();
-  context.rect(0, FRAME.top - 14, width, height - FRAME.top + 14);
-  context.clip();
   // Nodes are above messages, which would bury dense clusters.
   paintMessages(context, time);
   paintNodes(context, time, held);
@@ -103,59 +91,29 @@ function paintGraph(canvas, time, span) {
 function paintNodes(context, time, held) {
   const thin = PLACES.length > 200 ? 0.6 : 1.2;
   for (let place = 0; place < PLACES.length; place++) {
-    const [x, y] = seen(place), radius = radiusOf(place) * (held.has(place) && !GRAPH.grouped ? 1.3 : 1), status = statusAt(place, time);
+    const at = seen(place), radius = radiusOf(place) * (held.has(place) && !GRAPH.grouped ? 1.3 : 1), status = statusAt(place, time);
     const { kind } = PLACES[place];
     if (place === VIEW.node) {
-      trace(context, kind, x, y, radius + 8);
-      context.strokeStyle = COLORS.ink;
-      context.lineWidth = 2;
-      context.stroke();
+      traceShape(context, kind, at, radius + 8);
+      strokePath(context, COLORS.ink, 2);
     }
     if (held.has(place)) {
-      trace(context, kind, x, y, radius + 4);
-      context.fillStyle = COLORS.stitch;
-      context.fill();
-      trace(context, kind, x, y, radius + 1.5);
-      context.fillStyle = COLORS.paper;
-      context.fill();
+      fillShape(context, kind, at, radius + 4, COLORS.stitch);
+      fillShape(context, kind, at, radius + 1.5, COLORS.paper);
     }
-    trace(context, kind, x, y, radius);
-    context.fillStyle = status === "up" ? PAINT.colors[place] : COLORS.paper;
-    context.fill();
-    context.strokeStyle = status === "up" ? COLORS.ink : COLORS.frame;
-    context.lineWidth = thin;
-    context.stroke();
-    if (status === "down") cross(context, x, y, radius * 0.8 + 1, COLORS.bad);
+    fillShape(context, kind, at, radius, status === "up" ? PAINT.colors[place] : COLORS.paper);
+    strokePath(context, status === "up" ? COLORS.ink : COLORS.frame, thin);
+    if (status === "down") paintCross(context, at, radius * 0.8 + 1);
   }
 }
 
 /** The number of nodes in a group, if the mark is large enough. */
 function paintCounts(context) {
-  context.font = `600 11px ${FONT}`;
-  context.textAlign = "center";
-  context.textBaseline = "middle";
-  for (let place = 0; place < PLACES.length; place++) {
-    const text = trimmed(PLACES[place].nodes);
-    if (radiusOf(place) * 1.8 < context.measureText(text).width) continue;
-    const [x, y] = seen(place);
-    const color = PAINT.colors[place];
-    context.lineWidth = 3;
-    context.strokeStyle = color;
-    context.strokeText(text, x, y + 0.5);
-    context.fillStyle = readableOn(color);
-    context.fillText(text, x, y + 0.5);
-  }
-}
-
-function cross(context, x, y, radius, color) {
-  context.beginPath();
-  context.moveTo(x - radius, y - radius);
-  context.lineTo(x + radius, y + radius);
-  context.moveTo(x + radius, y - radius);
-  context.lineTo(x - radius, y + radius);
-  context.strokeStyle = color;
-  context.lineWidth = 2;
-  context.stroke();
+  useFont(context, 600, 11, "center");
+  PLACES.forEach(({ nodes }, place) => {
+    const text = trimmed(nodes), [x, y] = seen(place), color = PAINT.colors[place];
+    if (radiusOf(place) * 1.8 >= context.measureText(text).width) writeText(context, text, x, y + 0.5, readableOn(color), color);
+  });
 }
 
 /** Calls a function for every message in flight at a time, with its position and its progress from 0 to 1. */
@@ -186,39 +144,21 @@ function paintMessages(context, time) {
       context.arc(x, y, size, 0, 2 * Math.PI);
     }
   });
-  context.fillStyle = COLORS.dot;
-  context.fill();
-  if (PLACES.length <= 300 && !GRAPH.grouped) {
-    context.strokeStyle = COLORS.paper;
-    context.lineWidth = 1;
-    context.stroke();
-  }
-  for (const [x, y] of lost) cross(context, x, y, size + 0.5, COLORS.bad);
+  fillPath(context, COLORS.dot);
+  if (PLACES.length <= 300 && !GRAPH.grouped) strokePath(context, COLORS.paper, 1);
+  for (const at of lost) paintCross(context, at, size + 0.5);
 }
 
 /** Paints recent bids: a growing ring and a line to the request node, which fade. */
 function paintBids(context, time, span) {
   if (!BIDS) return;
-  const chips = new Map(CHIPS.map((chip) => [chip.request, chip]));
   const first = upTo(BIDS.at, time - span), to = upTo(BIDS.at, time);
   for (let index = Math.max(first, to - 1500); index < to; index++) {
-    const age = (time - BIDS.at[index]) / span, place = placeOf(BIDS.who[index]), [x, y] = seen(place);
-    context.globalAlpha = 1 - age * 0.85;
-    context.strokeStyle = BIDS.credits[index] === null ? COLORS.bad : COLORS.blue;
-    context.lineWidth = 2;
-    context.beginPath();
-    context.arc(x, y, radiusOf(place) + 4 + (CALM.matches ? 4 : age * 12), 0, 2 * Math.PI);
-    context.stroke();
-    const chip = chips.get(BIDS.request[index]);
-    if (!chip || PLACES.length > 200) continue;
-    context.lineWidth = 1;
-    context.globalAlpha *= 0.6;
-    context.beginPath();
-    context.moveTo(chip.x, chip.y + CHIP / 2);
-    context.lineTo(...inSight(place));
-    context.stroke();
+    const age = (time - BIDS.at[index]) / span, place = placeOf(BIDS.who[index]), chip = chipOf(BIDS.request[index]);
+    const color = BIDS.credits[index] === null ? COLORS.bad : COLORS.blue, opacity = 1 - age * 0.85;
+    faded(context, opacity, () => paintRing(context, seen(place), radiusOf(place) + 4 + (CALM.matches ? 4 : age * 12), color, 2));
+    if (chip && PLACES.length <= 200) faded(context, opacity * 0.6, () => paintLines(context, [[footOf(chip), inSight(place)]], color, 1));
   }
-  context.globalAlpha = 1;
 }
 
 /** Dashed lines for reported stitches that differ from the view of most nodes. */
@@ -226,32 +166,17 @@ const DIVERGENT_DASH = [6, 4];
 
 /** Rings around nodes that are holders only in the reported stitching. */
 function paintRims(context, divergent, held) {
-  context.setLineDash(DIVERGENT_DASH);
-  context.strokeStyle = COLORS.stitch;
-  context.lineWidth = 1.8;
   for (const place of new Set(divergent.map(([, place]) => place))) {
     if (held.has(place)) continue;
-    trace(context, PLACES[place].kind, ...seen(place), radiusOf(place) + 5);
-    context.stroke();
+    traceShape(context, PLACES[place].kind, seen(place), radiusOf(place) + 5);
+    strokePath(context, COLORS.stitch, 1.8, DIVERGENT_DASH);
   }
-  context.setLineDash([]);
 }
 
 /** Paints reported stitches that differ from the view of most nodes. */
 function paintDivergent(context, divergent) {
-  const chips = new Map(CHIPS.map((chip) => [chip.request, chip]));
-  context.setLineDash(DIVERGENT_DASH);
-  context.strokeStyle = COLORS.stitch;
-  context.lineWidth = 1.4;
-  context.beginPath();
-  for (const [request, place] of divergent) {
-    const chip = chips.get(request);
-    if (!chip) continue;
-    context.moveTo(chip.x, chip.y + CHIP / 2);
-    context.lineTo(...edgeOf(place, chip));
-  }
-  context.stroke();
-  context.setLineDash([]);
+  const drawn = divergent.map(([request, place]) => [chipOf(request), place]).filter(([chip]) => chip);
+  paintLines(context, drawn.map(([chip, place]) => [footOf(chip), edgeOf(place, chip)]), COLORS.stitch, 1.4, DIVERGENT_DASH);
 }
 
 /** The position of a place on the screen, or the nearest point on the edge of the picture. */
@@ -290,24 +215,12 @@ function paintStitches(context, time, span, holders) {
     const [x, y] = edgeOf(placeOf(holder), chip), held = HOLDERS[chip.request];
     const since = time - held.at[upTo(held.at, time) - 1];
     const fresh = (RUN.course && since < span) || chip.request === VIEW.request;
-    const from = [chip.x, chip.y + CHIP / 2];
     context.beginPath();
-    context.moveTo(...from);
-    context.quadraticCurveTo(...detour(from, [x, y], placeOf(holder)), x, y);
-    if (fresh) {
-      context.setLineDash([]);
-      context.globalAlpha = 0.3;
-      context.lineWidth = 7;
-      context.strokeStyle = COLORS.stitch;
-      context.stroke();
-      context.globalAlpha = 1;
-    }
-    context.setLineDash([0.5, 5.5]);
-    context.lineWidth = 2.6;
-    context.strokeStyle = COLORS.stitch;
-    context.stroke();
+    context.moveTo(...footOf(chip));
+    context.quadraticCurveTo(...detour(footOf(chip), [x, y], placeOf(holder)), x, y);
+    if (fresh) faded(context, 0.3, () => strokePath(context, COLORS.stitch, 7));
+    strokePath(context, COLORS.stitch, 2.6, STITCH_DASH);
   }
-  context.setLineDash([]);
   context.lineCap = "butt";
 }
 
@@ -337,14 +250,12 @@ function paintLabels(context, holders) {
     const [x, y] = seen(place), radius = radiusOf(place) + 1;
     return [x - radius, y - radius, x + radius, y + radius];
   });
-  context.textBaseline = "middle";
-  context.textAlign = "center";
   let count = 0;
   for (const place of order) {
     if (done.has(place) || count > 150) continue;
     done.add(place);
     const important = place === VIEW.node || place === ZOOM.hover || holders.has(place);
-    context.font = `${important ? 600 : 400} 12px ${FONT}`;
+    useFont(context, important ? 600 : 400, 12, "center");
     const [x, y] = seen(place), away = radiusOf(place) * (holders.has(place) ? 1.3 : 1) + 14;
     if (y < FRAME.top - 14) continue;
     // Names are only shortened where the whole name finds no room.
@@ -361,12 +272,9 @@ function paintLabels(context, holders) {
     if (!area) continue;
     taken.push(area);
     count++;
-    context.globalAlpha = 0.82;
-    context.fillStyle = COLORS.paper;
-    context.fillRect(area[0], area[1], area[2] - area[0], area[3] - area[1]);
-    context.globalAlpha = 1;
-    context.fillStyle = important ? COLORS.ink : COLORS.muted;
-    context.fillText(text, (area[0] + area[2]) / 2, (area[1] + area[3]) / 2 + 0.5);
+    const [left, top, right, bottom] = area;
+    faded(context, 0.82, () => fillBox(context, [left, top, right - left, bottom - top], COLORS.paper));
+    writeText(context, text, (left + right) / 2, (top + bottom) / 2 + 0.5, important ? COLORS.ink : COLORS.muted);
   }
 }
 
@@ -383,8 +291,6 @@ function overlap(one, other) {
 
 function paintChips(context, time) {
   const at = new Map(CHIPS.map((chip) => [chip.request, chip]));
-  context.strokeStyle = COLORS.frame;
-  context.lineWidth = 1.2;
   context.beginPath();
   for (const [from, to] of GRAPH.request_edges) {
     const a = at.get(from), b = at.get(to);
@@ -393,25 +299,18 @@ function paintChips(context, time) {
     if (a.y === b.y) context.quadraticCurveTo((a.x + b.x) / 2, a.y - CHIP / 2 - 10, b.x, b.y - CHIP / 2);
     else context.lineTo(b.x, b.y);
   }
-  context.stroke();
-  context.textAlign = "center";
-  context.textBaseline = "middle";
-  context.font = `600 12.5px ${FONT}`;
+  strokePath(context, COLORS.frame, 1.2);
+  useFont(context, 600, 12.5, "center");
   for (const chip of CHIPS) {
     const held = holderName(chip.request, time) !== null, text = shortened(context, REQUESTS[chip.request].name, chip.room - 14, REQUESTS.map(({ name }) => name));
     chip.wide = Math.max(CHIP, context.measureText(text).width + 16);
     context.beginPath();
     const box = [chip.x - chip.wide / 2, chip.y - CHIP / 2, chip.wide, CHIP];
     if (context.roundRect) context.roundRect(...box, 6); else context.rect(...box);
-    context.fillStyle = COLORS.panel;
-    context.fill();
-    context.setLineDash(held ? [] : [4, 3]);
-    context.lineWidth = chip.request === VIEW.request ? 3.5 : held ? 2 : 1.3;
-    context.strokeStyle = chip.request === VIEW.request ? COLORS.ink : held ? COLORS.stitch : COLORS.frame;
-    context.stroke();
-    context.setLineDash([]);
-    context.fillStyle = COLORS.ink;
-    context.fillText(text, chip.x, chip.y + 0.5);
+    fillPath(context, COLORS.panel);
+    const [color, wide] = chip.request === VIEW.request ? [COLORS.ink, 3.5] : held ? [COLORS.stitch, 2] : [COLORS.frame, 1.3];
+    strokePath(context, color, wide, held ? [] : [4, 3]);
+    writeText(context, text, chip.x, chip.y + 0.5, COLORS.ink);
   }
 }
 

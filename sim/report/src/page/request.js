@@ -77,7 +77,7 @@ RUN.isStill = !((RUN.course || TRAFFIC) && RUN.end > 0) && !RUN.isLive;
 
 const VIEWER = {
   which: [
-    `${SUMMARY.strategy}, ${SUMMARY.auction} auction`, `seed ${RUN.seed}`, `${SUMMARY.runtime} runtime`, `${counted(SUMMARY.nodes, "container node")}, ${counted(SUMMARY.edges, "edge")}`,
+    RUN.strategy, `seed ${RUN.seed}`, `${SUMMARY.runtime} runtime`, `${counted(SUMMARY.nodes, "container node")}, ${counted(SUMMARY.edges, "edge")}`,
     SUMMARY.shortcuts > 0 && counted(SUMMARY.shortcuts, "shortcut"), SUMMARY.components > 1 && `${trimmed(SUMMARY.components)} connected parts`, counted(SUMMARY.request_nodes, "request node"),
   ],
   verdict: () => [
@@ -101,16 +101,13 @@ const VIEWER = {
     context.fillStyle = COLORS.stitch;
     for (const time of REASSIGNMENTS) context.fillRect(x(time) - 0.8, bottom - 16, 1.6, 16);
     let last = -20;
-    context.font = `700 14px ${FONT}`;
-    context.textAlign = "center";
+    useFont(context, 700, 14, "center", "top");
     for (const [moment, sign] of [[SUMMARY.converged_at_ms, "✓"], [SUMMARY.quiescent_at_ms, "■"]]) {
       if (moment === null || moment === undefined) continue;
       const at = Math.min(Math.max(x(moment * 1e3), last + 14, 7), frame.width - 7);
-      context.fillStyle = COLORS.ink;
-      context.fillText(sign, at, top + 18);
+      writeText(context, sign, at, top + 18, COLORS.ink);
       last = at;
     }
-    context.textAlign = "left";
     paintNames(frame, [["agreement", RUN.palette[4]], ["changes of a holder", COLORS.stitch]]);
   },
   hit: (x, y) => (FRAME ? hit(x, y) : null),

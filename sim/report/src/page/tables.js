@@ -5,10 +5,7 @@ const MOST_ROWS = 500;
 /** ✓, ✗ or –, with a text for screen readers. */
 function mark(ok) {
   const [sign, word, className] = ok === null ? ["–", "does not apply", "muted"] : ok ? ["✓", "met", "good"] : ["✗", "violated", "bad"];
-  const cell = element("td", sign, `mark ${className}`);
-  cell.setAttribute("aria-label", word);
-  cell.title = word;
-  return cell;
+  return built("td", { class: `mark ${className}`, "aria-label": word, title: word }, sign);
 }
 
 /** Tables with more rows have their own scroll bar. */
@@ -33,9 +30,7 @@ function table(headings, rows, total = rows.length) {
     });
   }
   if (total > rows.length) {
-    const cell = element("td", `and ${trimmed(total - rows.length)} more`, "muted");
-    cell.colSpan = headings.length;
-    body.insertRow().append(cell);
+    body.insertRow().append(built("td", { class: "muted", colspan: headings.length }, `and ${trimmed(total - rows.length)} more`));
   }
   return made;
 }
@@ -49,12 +44,7 @@ function titledTable(title, headings, rows, total = rows.length) {
 
 /** A frame that scrolls if its content is too large, also with the keyboard. */
 function framed(title, content, className = "") {
-  const frame = element("div", undefined, `scrolling ${className}`);
-  frame.tabIndex = 0;
-  frame.setAttribute("role", "region");
-  frame.setAttribute("aria-label", `Table: ${title}`);
-  frame.append(content);
-  return frame;
+  return built("div", { class: `scrolling ${className}`, tabindex: 0, role: "region", "aria-label": `Table: ${title}` }, content);
 }
 
 const worded = (key) => key.replaceAll("_", " ");

@@ -1,7 +1,7 @@
 use huddle_record::{ConditionSummary, Flight, FlightEnd, TrafficRecord};
 
 use super::*;
-use crate::example;
+use crate::tests::example;
 
 /// The JSON in the page, exactly as between its tags.
 fn data_of(page: &str) -> serde_json::Value {

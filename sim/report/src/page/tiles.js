@@ -12,7 +12,7 @@ const MOST_HEIGHTS = [430, 640], NARROW = 700;
 /** How much wider than high a group may be; that with the largest tiles is chosen. */
 const RATIOS = [1e9, 60, 20, 8, 4, 2, 1];
 const MOST_UNITS = 32;
-const MAP = { resource: Math.max(RUN.scarcest, 0), by: null, laid: null, key: "" };
+const MAP = { resource: RUN.scarcest, by: null, laid: null, key: "" };
 
 /** What each job held where, by time. */
 const STAYS = JOBS.flatMap(([kind, , , , stays], job) => stays.map(([from, to, places]) => ({ job, kind, from, to: to ?? Infinity, places }))).sort((one, other) => one.from - other.from);
@@ -73,11 +73,6 @@ function sceneAt(time) {
   return (SCENE = scene);
 }
 
-function sumOf(values) {
-  let sum = 0;
-  for (let position = 0; position < values.length; position++) sum += values[position];
-  return sum;
-}
 /** What all nodes have of a resource at the start. */
 const TOTALS = RESOURCES.map((_, resource) => sumOf(STAGE.amounts.map((amounts) => amounts[resource])));
 
@@ -170,12 +165,9 @@ function boxOf(tile) {
   return [x, y, wide(tile) - gap, high - gap];
 }
 
-function cross(context, [x, y, wide, high]) {
-  const [dx, dy] = [wide * 0.22, high * 0.22];
-  context.moveTo(x + dx, y + dy);
-  context.lineTo(x + wide - dx, y + high - dy);
-  context.moveTo(x + wide - dx, y + dy);
-  context.lineTo(x + dx, y + high - dy);
+function middleOf(tile) {
+  const [x, y, wide, high] = boxOf(tile);
+  return [x + wide / 2, y + high / 2];
 }
 
 /** Each unit is a square, filled as far as jobs use it. Small ones have no gaps, so that every light spot in a node is free room. */
@@ -230,19 +222,16 @@ function paintFillings(context, { used, has, states, parts }) {
 
 /** A large tile shows each job, the links of its node, and its name. */
 function paintLarge(context, scene) {
-  const middle = (tile) => (([x, y, wide, high]) => [x + wide / 2, y + high / 2])(boxOf(tile));
-  context.strokeStyle = COLORS.edge;
-  context.lineWidth = 1.2;
   context.beginPath();
-  for (const [from, to] of STAGE.links) if (scene.states[from] !== "d" && scene.states[to] !== "d") curve(context, middle(from), middle(to));
-  context.stroke();
+  for (const [from, to] of STAGE.links) if (scene.states[from] !== "d" && scene.states[to] !== "d") curve(context, middleOf(from), middleOf(to));
+  strokePath(context, COLORS.edge, 1.2);
   STAGE.names.forEach((name, tile) => {
     const [x, y, wide, high] = boxOf(tile), state = scene.states[tile], has = scene.has[tile][MAP.resource];
+    useFont(context, 400, 12, "center");
     context.save();
     context.beginPath();
     context.roundRect(x, y, wide, high, 5);
-    context.fillStyle = state === "u" ? COLORS.free : COLORS.paper;
-    context.fill();
+    fillPath(context, state === "u" ? COLORS.free : COLORS.paper);
     context.clip();
     let top = y + high;
     const jobs = state === "d" || has === 0 ? [] : scene.on[tile];
@@ -250,45 +239,19 @@ function paintLarge(context, scene) {
     for (const [job, kind, amount] of jobs) {
       const tall = (amount / has) * high;
       top -= tall;
-      context.fillStyle = kindColor(kind);
-      context.fillRect(x, top, wide, tall - (jobs.length > 1 && tall > 3 ? 1 : 0));
-      if (VIEW.job !== null && job === VIEW.job) {
-        context.strokeStyle = COLORS.ink;
-        context.lineWidth = 3;
-        context.strokeRect(x + 1.5, top + 1.5, wide - 3, tall - 4);
-      }
+      fillBox(context, [x, top, wide, tall - (jobs.length > 1 && tall > 3 ? 1 : 0)], kindColor(kind));
+      if (VIEW.job !== null && job === VIEW.job) strokeBox(context, [x + 1.5, top + 1.5, wide - 3, tall - 4], COLORS.ink, 3);
       if (tall < 14 || job === null) continue;
-      context.fillStyle = readableOn(kindColor(kind));
-      context.font = `400 12px ${FONT}`;
-      context.textBaseline = "middle";
-      context.textAlign = "center";
-      context.fillText(shortened(context, STAGE.kinds[kind][0], wide - 6), x + wide / 2, top + tall / 2);
+      writeText(context, shortened(context, STAGE.kinds[kind][0], wide - 6), x + wide / 2, top + tall / 2, readableOn(kindColor(kind)));
     }
     context.restore();
-    context.textAlign = "center";
-    context.textBaseline = "top";
-    context.font = `400 12px ${FONT}`;
     const shown = shortened(context, name, wide + 10, STAGE.names), room = context.measureText(shown).width / 2 + 3;
-    context.globalAlpha = 0.85;
-    context.fillStyle = COLORS.paper;
-    context.fillRect(x + wide / 2 - room, y + high + 1, 2 * room, 15);
-    context.globalAlpha = 1;
-    context.fillStyle = state === "u" ? COLORS.ink : COLORS.muted;
-    context.fillText(shown, x + wide / 2, y + high + 3);
-    context.setLineDash(state === "u" ? [] : [4, 3]);
-    context.strokeStyle = state === "d" ? COLORS.bad : COLORS.frame;
-    context.lineWidth = 1.2;
-    context.beginPath();
-    context.roundRect(x, y, wide, high, 5);
-    context.stroke();
-    context.setLineDash([]);
-    if (state === "c") {
-      context.textBaseline = "middle";
-      context.fillStyle = COLORS.ink;
-      context.fillText("drained", x + wide / 2, y + high / 2);
-    }
+    faded(context, 0.85, () => fillBox(context, [x + wide / 2 - room, y + high + 1, 2 * room, 15], COLORS.paper));
+    writeText(context, shown, x + wide / 2, y + high + 9, state === "u" ? COLORS.ink : COLORS.muted);
+    // The outline of the tile is still the current path.
+    strokePath(context, state === "d" ? COLORS.bad : COLORS.frame, 1.2, state === "u" ? [] : [4, 3]);
+    if (state === "c") writeText(context, "drained", ...middleOf(tile), COLORS.ink);
   });
-  context.textAlign = "left";
 }
 
 /** A bent line, or its first part; returns where it ends. */
@@ -302,19 +265,14 @@ function curve(context, [ax, ay], [bx, by], share = 1) {
 
 /** Jobs on their way to a new node. */
 function paintMoves(context, time, span) {
-  const middle = (tile) => (([x, y, wide, high]) => [x + wide / 2, y + high / 2])(boxOf(tile));
   for (const { from, to, at } of MOVES) {
     const age = (time - at) / span;
     if (age < 0 || age >= 1 || from === to || from === undefined || to === undefined) continue;
     context.globalAlpha = 1 - age * 0.6;
-    context.strokeStyle = context.fillStyle = COLORS.dot;
-    context.lineWidth = 2;
     context.beginPath();
-    const [x, y] = curve(context, middle(from), middle(to), CALM.matches || (!CLOCK.playing && !RUN.isLive) ? 1 : Math.min(1, age * 1.6));
-    context.stroke();
-    context.beginPath();
-    context.arc(x, y, IS_FEW ? 5 : 3, 0, 2 * Math.PI);
-    context.fill();
+    const end = curve(context, middleOf(from), middleOf(to), CALM.matches || (!CLOCK.playing && !RUN.isLive) ? 1 : Math.min(1, age * 1.6));
+    strokePath(context, COLORS.dot, 2);
+    paintDisc(context, end, IS_FEW ? 5 : 3, COLORS.dot);
   }
   context.globalAlpha = 1;
 }
@@ -337,26 +295,20 @@ function paintTiles(canvas, time, span) {
   if (isDivided()) paintUnits(context, scene);
   else if (IS_FEW) paintLarge(context, scene);
   else paintFillings(context, scene);
-  context.strokeStyle = COLORS.bad;
-  context.lineWidth = IS_FEW ? 2.5 : 1;
-  context.beginPath();
-  scene.states.forEach((state, tile) => state === "d" && cross(context, boxOf(tile)));
-  context.stroke();
-  context.textBaseline = "top";
+  scene.states.forEach((state, tile) => {
+    if (state === "d") paintCross(context, middleOf(tile), boxOf(tile)[2] * 0.28, boxOf(tile)[3] * 0.28, IS_FEW ? 2.5 : 1);
+  });
   for (const { group, x, y, room } of MAP.laid.heads) {
-    context.fillStyle = COLORS.ink;
-    context.font = `600 13px ${FONT}`;
+    useFont(context, 600, 13, "left", "top");
     const name = shortened(context, group.name, Math.max(room - 60, 60)), wide = context.measureText(name).width;
-    context.fillText(name, x, y + 3);
-    context.font = `400 13px ${FONT}`;
-    context.fillText(groupText(group, scene), x + wide + 8, y + 3);
+    writeText(context, name, x, y + 3, COLORS.ink);
+    useFont(context, 400, 13, "left", "top");
+    writeText(context, groupText(group, scene), x + wide + 8, y + 3, COLORS.ink);
   }
   paintMoves(context, time, span);
-  context.lineWidth = 2.5;
   for (const [tile, color] of [...(VIEWER.near?.() ?? []).map((tile) => [tile, COLORS.dot]), ...(VIEW.node === null ? [] : [[VIEW.node, COLORS.ink]])]) {
     const [x, y, wide, high] = boxOf(tile);
-    context.strokeStyle = color;
-    context.strokeRect(x - 2, y - 2, wide + 4, high + 4);
+    strokeBox(context, [x - 2, y - 2, wide + 4, high + 4], color, 2.5);
   }
 }
 

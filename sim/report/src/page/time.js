@@ -64,77 +64,47 @@ function stepTo(moments, direction) {
 function paintBand() {
   const { context, width, height } = prepared(byId("band")), x = (time) => EDGE + (time / AXIS.end) * (width - 2 * EDGE);
   const top = OUTAGES.length > 0 ? 20 : 4, bottom = height - 20, ends = [...OUTAGES.map(({ at }) => x(at)), width];
-  context.font = `400 12px ${FONT}`;
-  context.textBaseline = "top";
+  useFont(context, 400, 12, "left", "top");
   let free = 0;
   OUTAGES.forEach(({ at, until, what }, position) => {
     const from = x(at), next = ends.slice(position + 1).find((end) => end > from + 8) ?? width;
-    context.fillStyle = COLORS.outage;
-    context.fillRect(from, 0, Math.max(x(Math.min(until ?? AXIS.end, AXIS.end)) - from, 2), bottom);
+    fillBox(context, [from, 0, Math.max(x(Math.min(until ?? AXIS.end, AXIS.end)) - from, 2), bottom], COLORS.outage);
     // As much of the text as there is room for: the whole, without the number of nodes, or only who it is.
     const texts = from < free ? [] : [what, what.replace(/ \(.*/, ""), what.replace(/ (crash|is|are|leave|go|ha|fail).*/, "")];
     const text = texts.find((one) => context.measureText(one).width <= next - from - 8) ?? "";
-    context.fillStyle = COLORS.ink;
-    context.fillText(text, from + 4, 4);
+    writeText(context, text, from + 4, 4, COLORS.ink);
     if (text) free = from + context.measureText(text).width + 10;
   });
   VIEWER.band({ context, x, top, bottom, width });
-  context.strokeStyle = context.fillStyle = COLORS.muted;
-  context.lineWidth = 1;
-  context.strokeRect(-1, -1, width + 2, bottom + 1.5);
-  context.font = `400 12px ${FONT}`;
-  context.textBaseline = "top";
+  strokeBox(context, [-1, -1, width + 2, bottom + 1.5], COLORS.muted, 1);
+  useFont(context, 400, 12, "center", "top");
   for (const [at, text] of timeTicks(0, AXIS.end, width / 90)) {
     const half = context.measureText(text).width / 2;
-    context.textAlign = "center";
-    context.fillText(text, Math.min(Math.max(x(at), half), width - half), bottom + 5);
+    writeText(context, text, Math.min(Math.max(x(at), half), width - half), bottom + 5, COLORS.muted);
   }
-  if (AXIS.to - AXIS.from < AXIS.end) {
-    // The window of the charts below.
-    context.strokeStyle = COLORS.blue;
-    context.lineWidth = 2;
-    context.strokeRect(x(AXIS.from), 1, x(AXIS.to) - x(AXIS.from), bottom - 2);
-  }
-  context.textAlign = "left";
+  // The window of the charts below.
+  if (AXIS.to - AXIS.from < AXIS.end) strokeBox(context, [x(AXIS.from), 1, x(AXIS.to) - x(AXIS.from), bottom - 2], COLORS.blue, 2);
 }
 
 /** Fills the area between two lines of steps. */
 function paintArea({ context, x, top, bottom }, at, upper, lower, most, color) {
   const y = (value) => bottom - (value / Math.max(most, 1e-9)) * (bottom - top - 4);
+  const steps = (value) => at.flatMap((time, sample) => [time, at[sample + 1] ?? AXIS.end].map((end) => [x(end), y(value(sample))]));
   context.beginPath();
-  context.moveTo(x(at[0] ?? 0), y(lower(0)));
-  at.forEach((time, sample) => {
-    context.lineTo(x(time), y(upper(Math.max(sample - 1, 0))));
-    context.lineTo(x(time), y(upper(sample)));
-  });
-  const last = at.length - 1;
-  context.lineTo(x(AXIS.end), y(upper(last)));
-  context.lineTo(x(AXIS.end), y(lower(last)));
-  for (let sample = last; sample >= 0; sample--) {
-    context.lineTo(x(at[sample]), y(lower(sample)));
-    context.lineTo(x(at[sample]), y(lower(Math.max(sample - 1, 0))));
-  }
-  context.closePath();
-  context.fillStyle = color;
-  context.fill();
+  traceLine(context, steps(upper).concat(steps(lower).reverse()));
+  fillPath(context, color);
 }
 
 /** Small squares with names in the upper left corner of the band. */
 function paintNames({ context, top, width }, names) {
   let x = EDGE;
-  context.font = `600 12px ${FONT}`;
-  context.textBaseline = "top";
+  useFont(context, 600, 12, "left", "top");
   for (const [name, color] of names) {
     const wide = context.measureText(name).width;
     if (x + wide + 14 > width) return;
-    context.globalAlpha = 0.8;
-    context.fillStyle = COLORS.paper;
-    context.fillRect(x - 2, top - 1, wide + 20, 16);
-    context.globalAlpha = 1;
-    context.fillStyle = color;
-    context.fillRect(x, top + 2, 10, 10);
-    context.fillStyle = COLORS.ink;
-    context.fillText(name, x + 14, top + 1);
+    faded(context, 0.8, () => fillBox(context, [x - 2, top - 1, wide + 20, 16], COLORS.paper));
+    fillBox(context, [x, top + 2, 10, 10], color);
+    writeText(context, name, x + 14, top + 1, COLORS.ink);
     x += wide + 30;
   }
 }

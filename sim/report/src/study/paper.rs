@@ -2,22 +2,22 @@
 
 use std::collections::HashMap;
 
-use huddle_problem::metric::{self, Metric, Unit};
+use huddle_problem::metric::{self, Unit};
 use huddle_problem::wording::{whole_percent, with_interval};
-use huddle_results::experiment::{
-    Estimate, Factor, Levels, MetricSummary, Results, Study, StudySummary, VariantSummary,
-};
+use huddle_results::experiment::{Estimate, Factor, Levels, Results, Study, StudySummary, VariantSummary};
 use indexmap::IndexMap;
+use itertools::Itertools;
 use serde::Deserialize;
 
-use super::results::{Shape, Shown, drawing, shape};
-use super::{Lines, Places, Words};
-use crate::axis::with_half;
+use super::Places;
+use super::lines::HEIGHT;
+use super::results::{Column, Shape, lines, shape};
 use crate::charts::{self, ChartError};
 use crate::figure::{FigureError, UNITS_PER_MM};
-use crate::font::regular;
-use crate::scene::{Scene, Text, point};
-use crate::style;
+use crate::geometry::{Area, point};
+use crate::scene::Scene;
+use crate::style::LABEL;
+use crate::wording::with_half;
 
 /// Why a study has no such figure or table.
 #[derive(Debug, thiserror::Error)]
@@ -57,7 +57,7 @@ pub enum Markup {
 
 /// The parts of `study.json` that are needed.
 #[derive(Deserialize)]
-struct Found {
+struct StudyFile {
     fields: IndexMap<String, Vec<String>>,
     variants: Vec<VariantSummary>,
 }
@@ -68,7 +68,7 @@ impl Paper {
     /// # Errors
     /// When it is no study of a grid.
     pub fn read(text: &str, names: HashMap<String, String>) -> Result<Self, PaperError> {
-        let Found { fields, variants } = serde_json::from_str(text)?;
+        let StudyFile { fields, variants } = serde_json::from_str(text)?;
         let factors =
             fields.into_iter().map(|(field, values)| Factor { field, levels: Levels::List(values) });
         let study = Study { factors: factors.collect(), seeds: 1, ..Study::default() };
@@ -76,30 +76,26 @@ impl Paper {
         Ok(Self { results: Results { study, summary, runs: Vec::new() }, names })
     }
 
-    /// The name of a field, a value or a metric.
-    fn name(&self, key: &str, own: &str) -> String {
-        self.names.get(key).map_or(own, String::as_str).to_owned()
+    /// The name of a field or a value.
+    fn name(&self, own: &str) -> String {
+        self.names.get(own).map_or(own, String::as_str).to_owned()
     }
 
-    fn metric<'k>(&self, key: &'k str) -> Result<(&'k str, &'static Metric), PaperError> {
+    /// The metrics that some variant has, with the names asked for.
+    fn columns(&self) -> impl Iterator<Item = Column<'_>> {
         let variants = &self.results.summary.variants;
-        let has = |variant: &VariantSummary| variant.metrics.contains_key(key);
-        let found = metric::find(key).filter(|_| variants.iter().any(has));
-        found.map(|metric| (key, metric)).ok_or_else(|| {
-            let known: Vec<&str> = self.main().into_iter().map(|(key, _)| key).collect();
-            PaperError::UnknownMetric(key.to_owned(), known.join(", "))
+        variants.iter().flat_map(|variant| variant.metrics.keys()).unique().filter_map(|key| {
+            let mut column = Column::of(key, metric::find(key)?, variants);
+            column.name = self.names.get(key).cloned().unwrap_or(column.name);
+            Some(column)
         })
     }
 
-    /// The metrics that tables show by themselves.
-    fn main(&self) -> Vec<(&str, &'static Metric)> {
-        let mut found: IndexMap<&str, &'static Metric> = IndexMap::new();
-        for key in self.results.summary.variants.iter().flat_map(|variant| variant.metrics.keys()) {
-            found.extend(
-                metric::find(key).filter(|metric| metric.is_main).map(|metric| (key.as_str(), metric)),
-            );
-        }
-        found.into_iter().collect()
+    fn column(&self, key: &str) -> Result<Column<'_>, PaperError> {
+        self.columns().find(|column| column.key == key).ok_or_else(|| {
+            let mut main = self.columns().filter(|column| column.metric.is_main).map(|column| column.key);
+            PaperError::UnknownMetric(key.to_owned(), main.join(", "))
+        })
     }
 
     /// One panel as an SVG document of this width in millimetres, with letters of this size in points.
@@ -107,40 +103,28 @@ impl Paper {
     /// # Errors
     /// When no variant has the metric, or more fields vary than lines can show.
     pub fn svg(&self, metric: &str, width_mm: f64, letters: f64) -> Result<String, PaperError> {
-        let metric = self.metric(metric)?;
+        let column = self.column(metric)?;
         let Some(Shape::Lines { along, series }) = shape(&self.results) else {
             return Err(PaperError::Fields);
         };
-        let (mut parameter, places, mut panels) = drawing(&self.results, along, series, vec![metric]);
-        let Some(mut panel) = panels.pop() else { return Err(PaperError::Fields) };
-        let name = self.shown(metric).title();
-        for line in &mut panel.series {
-            line.name = self.name(&line.name, &line.name);
+        let (mut lines, field) =
+            (lines(&self.results, along, series, &[column]), &self.results.study.factors[along].field);
+        lines.parameter = lines.parameter.replacen(field, &self.name(field), 1);
+        lines.panels[0].series.iter_mut().for_each(|line| line.name = self.name(&line.name));
+        if let Places::Names(names) = &mut lines.places {
+            names.iter_mut().for_each(|name| *name = self.name(name));
         }
-        panel.name = String::new();
-        let field = &self.results.study.factors[along].field;
-        parameter = parameter.replacen(field, &self.name(field, field), 1);
-        let places = match places {
-            Places::Names(all) => Places::Names(all.iter().map(|name| self.name(name, name)).collect()),
-            numbers => numbers,
-        };
-        let lines = Lines { words: Words::default(), parameter, places, panels: vec![panel] };
-        let units_per_mm = UNITS_PER_MM * style::LABEL / letters;
-        let mut scene = Scene { title: name.clone(), width: width_mm * units_per_mm, ..Scene::default() };
-        let face = regular(style::LABEL);
-        scene.text(Text::new(&name, point(0.0, style::LABEL), face));
-        scene.height = lines.draw_alone(&mut scene, style::LABEL + 10.0);
-        let svg = charts::svg(&scene, "figure")?;
-        let own = format!("<svg width=\"{}\" height=\"{}\"", scene.width, scene.height.ceil());
-        let height_mm = scene.height.ceil() / units_per_mm;
-        Ok(svg.replacen(&own, &format!("<svg width=\"{width_mm}mm\" height=\"{height_mm:.2}mm\""), 1))
-    }
-
-    /// How a metric is shown, with the name asked for.
-    fn shown(&self, (key, metric): (&str, &'static Metric)) -> Shown {
-        let mut shown = Shown::of(key, metric, &self.results.summary.variants);
-        shown.name = self.name(key, &shown.name);
-        shown
+        let (panel, units_per_mm) = (&lines.panels[0], UNITS_PER_MM * LABEL.size / letters);
+        let width = width_mm * units_per_mm;
+        let mut scene = Scene { title: panel.name.clone(), width, ..Scene::default() };
+        scene.text(&panel.name, point(0.0, 7.0), LABEL);
+        lines.draw_panel(&mut scene, panel, Area::new(0.0, 23.0, width, 23.0 + HEIGHT), width * 0.4 - 20.0);
+        let (height, height_mm) = (scene.height.ceil(), scene.height.ceil() / units_per_mm);
+        let (own, asked) = (
+            format!("\"{width}\" height=\"{height}\""),
+            format!("\"{width_mm}mm\" height=\"{height_mm:.2}mm\""),
+        );
+        Ok(charts::svg(&scene, "figure")?.replacen(&own, &asked, 1))
     }
 
     /// A table with a row for each variant. Without metrics, it has the main ones that differ between variants.
@@ -149,33 +133,20 @@ impl Paper {
     /// When no variant has one of the metrics.
     pub fn table(&self, metrics: &[String], markup: Markup) -> Result<String, PaperError> {
         let (fields, variants) = (&self.results.study.factors, &self.results.summary.variants);
-        let mean =
-            |variant: &VariantSummary, key: &str| variant.metrics.get(key).map(|found| found.estimate.mean);
-        let mut chosen = metrics.iter().map(|key| self.metric(key)).collect::<Result<Vec<_>, _>>()?;
-        if chosen.is_empty() {
-            chosen = self.main();
-            chosen.retain(|(key, _)| {
-                variants.windows(2).any(|pair| mean(&pair[0], key) != mean(&pair[1], key))
-            });
+        let mut columns: Vec<Column<'_>> = metrics.iter().map(|key| self.column(key)).try_collect()?;
+        if columns.is_empty() {
+            columns.extend(self.columns().filter(|column| column.metric.is_main && column.differs(variants)));
         }
-        let columns: Vec<(&str, &Metric, Shown)> =
-            chosen.iter().map(|(key, metric)| (*key, *metric, self.shown((*key, *metric)))).collect();
-        let heads = fields.iter().map(|factor| self.name(&factor.field, &factor.field));
-        let heads = heads.chain(columns.iter().map(|(_, metric, shown)| match metric.unit {
-            Unit::Truth => format!("{} (%)", shown.name),
-            _ if shown.unit.is_empty() => shown.name.clone(),
-            _ => format!("{} ({})", shown.name, shown.unit),
-        }));
-        let mut rows = vec![heads.collect::<Vec<String>>()];
-        rows.extend(variants.iter().map(|variant| {
-            let values = variant.values.iter().map(|value| self.name(value, value));
-            let written = |(key, metric, shown): &(&str, &Metric, Shown)| {
-                let least = if variant.has_waiting(key) { "≥ " } else { "" };
-                let text = |found| format!("{least}{}", cell(found, metric, shown));
-                variant.metrics.get(*key).map_or("–".to_owned(), text)
-            };
-            values.chain(columns.iter().map(written)).collect()
-        }));
+        let heads = columns.iter().map(|column| match (column.metric.unit, column.unit) {
+            (Unit::Truth, _) => format!("{} (%)", column.name),
+            (_, "") => column.name.clone(),
+            (_, unit) => format!("{} ({unit})", column.name),
+        });
+        let mut rows = vec![fields.iter().map(|factor| self.name(&factor.field)).chain(heads).collect_vec()];
+        for variant in variants {
+            let values = variant.values.iter().map(|value| self.name(value));
+            rows.push(values.chain(columns.iter().map(|column| cell(variant, column))).collect());
+        }
         Ok(match markup {
             Markup::Latex => latex(&rows, fields.len()),
             Markup::Markdown => markdown(&rows, fields.len()),
@@ -184,63 +155,59 @@ impl Paper {
 }
 
 /// The mean with half of its interval: `89.4 ± 3.8`. The interval of a share of runs has different halves: `90 [70–97]`.
-fn cell(found: &MetricSummary, metric: &Metric, shown: &Shown) -> String {
+fn cell(variant: &VariantSummary, column: &Column<'_>) -> String {
+    let Some(found) = variant.metrics.get(column.key) else { return "–".to_owned() };
     let Estimate { mean, low, high, .. } = found.estimate;
-    match (metric.unit, low.zip(high)) {
-        (Unit::Truth, ends) => with_interval(mean, ends, whole_percent),
-        (_, ends) => {
-            let half = ends.map(|(low, high)| (shown.value(high) - shown.value(low)).abs() / 2.0);
-            with_half(shown.value(mean), half)
-        }
-    }
+    let half = low.zip(high).map(|(low, high)| (column.value(high) - column.value(low)).abs() / 2.0);
+    let text = match column.metric.unit {
+        Unit::Truth => with_interval(mean, low.zip(high), whole_percent),
+        _ => with_half(column.value(mean), half),
+    };
+    if variant.has_waiting(column.key) { format!("≥ {text}") } else { text }
 }
 
 /// Names that a row shares with the one above are left out.
 fn latex(rows: &[Vec<String>], names: usize) -> String {
-    let escape = |cell: &String| -> String {
-        let letter = |letter| match letter {
-            '%' | '&' | '_' | '#' | '$' | '{' | '}' => format!("\\{letter}"),
-            '–' => "--".to_owned(),
-            '−' => "$-$".to_owned(),
-            '±' => "$\\pm$".to_owned(),
-            'µ' => "$\\mu$".to_owned(),
-            '≥' => "$\\geq$".to_owned(),
-            '<' | '>' => format!("${letter}$"),
-            '^' => "\\textasciicircum{}".to_owned(),
-            '~' => "\\textasciitilde{}".to_owned(),
-            '\\' => "\\textbackslash{}".to_owned(),
-            other => other.to_string(),
-        };
-        cell.chars().map(letter).collect()
+    let row = |cells: &[String], left_out: usize| {
+        let mut written = cells[left_out..].iter().map(|cell| cell.chars().map(latex_letter).join(""));
+        format!("{}{} \\\\\n", " & ".repeat(left_out), written.join(" & "))
     };
-    let row =
-        |cells: Vec<String>| format!("{} \\\\\n", cells.iter().map(escape).collect::<Vec<_>>().join(" & "));
     let columns = "l".repeat(names) + &"r".repeat(rows[0].len() - names);
-    let mut body = String::new();
-    for (above, cells) in rows.iter().zip(&rows[1..]) {
+    let (head, mut body) = (row(&rows[0], 0), String::new());
+    for (above, cells) in rows.iter().tuple_windows() {
         // The last name differs in every row.
-        let alike =
-            above.iter().zip(cells).take(names.saturating_sub(1)).take_while(|(one, other)| one == other);
-        let alike = alike.count();
+        let alike = (0..names.saturating_sub(1)).take_while(|name| above[*name] == cells[*name]).count();
         if names > 1 && alike == 0 && !body.is_empty() {
             body += "\\addlinespace\n";
         }
-        let cells = cells.iter().enumerate();
-        body += &row(cells.map(|(at, cell)| if at < alike { String::new() } else { cell.clone() }).collect());
+        body += &row(cells, alike);
     }
     format!(
-        "\\begin{{tabular}}{{{columns}}}\n\\toprule\n{}\\midrule\n{body}\\bottomrule\n\\end{{tabular}}\n",
-        row(rows[0].clone())
+        "\\begin{{tabular}}{{{columns}}}\n\\toprule\n{head}\\midrule\n{body}\\bottomrule\n\\end{{tabular}}\n"
     )
 }
 
+fn latex_letter(letter: char) -> String {
+    match letter {
+        '%' | '&' | '_' | '#' | '$' | '{' | '}' => format!("\\{letter}"),
+        '–' => "--".to_owned(),
+        '−' => "$-$".to_owned(),
+        '±' => "$\\pm$".to_owned(),
+        'µ' => "$\\mu$".to_owned(),
+        '≥' => "$\\geq$".to_owned(),
+        '<' | '>' => format!("${letter}$"),
+        '^' => "\\textasciicircum{}".to_owned(),
+        '~' => "\\textasciitilde{}".to_owned(),
+        '\\' => "\\textbackslash{}".to_owned(),
+        other => other.to_string(),
+    }
+}
+
 fn markdown(rows: &[Vec<String>], names: usize) -> String {
-    let row = |cells: &Vec<String>| {
-        let cells: Vec<String> = cells.iter().map(|cell| cell.replace('|', "\\|")).collect();
-        format!("| {} |\n", cells.join(" | "))
-    };
+    let row =
+        |cells: &Vec<String>| format!("| {} |\n", cells.iter().map(|it| it.replace('|', "\\|")).join(" | "));
     let rule = "|---".repeat(names) + &"|---:".repeat(rows[0].len() - names) + "|\n";
-    row(&rows[0]) + &rule + &rows[1..].iter().map(row).collect::<String>()
+    row(&rows[0]) + &rule + &rows[1..].iter().map(row).join("")
 }
 
 #[cfg(test)]

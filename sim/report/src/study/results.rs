@@ -4,15 +4,15 @@ use std::path::{Path, PathBuf};
 
 use huddle_problem::metric::{Metric, Unit};
 use huddle_record::GraphRecord;
-use huddle_results::experiment::{
-    Design, Factor, Levels, MetricSummary, Results, Run, StudySummary, VariantSummary,
-};
+use huddle_results::experiment::{Design, Factor, Levels, Results, Run, StudySummary, VariantSummary};
+use itertools::Itertools;
 
 use super::{Grid, HeatMap, HeatMaps, Lines, Panel, Places, Point, Series, StudyChart, Words};
-use crate::axis::{TimeUnit, count, counted};
-use crate::chart::candidates;
-use crate::chart::ecdf::{Named, Overlay};
+use crate::chart::{candidates, ecdf};
 use crate::charts::{self, ChartError};
+use crate::scene::Scene;
+use crate::style::MOST_SERIES;
+use crate::wording::{counted, time_unit};
 
 /// Maximum number of variants in a chart.
 const MOST_VARIANTS: u64 = 10_000;
@@ -24,13 +24,20 @@ const MOST_VARIANTS: u64 = 10_000;
 /// # Errors
 /// When a file cannot be written.
 pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, ChartError> {
-    let mut files = match shape(results) {
-        Some(Shape::Lines { along, series }) => lines(results, along, series).draw(folder, "study")?,
-        Some(Shape::HeatMaps) => heat_maps(results).draw(folder, "study")?,
-        None => Vec::new(),
+    let study = match shape(results) {
+        Some(Shape::Lines { along, series }) => {
+            let reading = "Each panel has its own scale; shares of runs range from 0 to 100 %.";
+            let (columns, mut words) = differing(results, reading);
+            if results.summary.drawn {
+                let intervals = "Bands and bars: 95 % intervals, after Wilson for shares of runs and after Student for means.";
+                words.notes.insert(0, intervals.to_owned());
+            }
+            Some(Lines { words, ..lines(results, along, series, &columns) }.compose())
+        }
+        Some(Shape::HeatMaps) => Some(heat_maps(results).compose()),
+        None => None,
     };
-    files.extend(charts::write(ecdf(results).map(|ecdf| ecdf.compose()), folder, "ecdf")?);
-    Ok(files)
+    Ok([charts::write(study, folder, "study")?, charts::write(ecdf(results), folder, "ecdf")?].concat())
 }
 
 /// Draws the candidates of the solver `exhaustive`: `candidates.svg`, a grid of them, and `layers.svg`, the best one. Returns the files written.
@@ -49,52 +56,47 @@ pub fn draw_candidates(
 
 /// Which runs these are, in one line.
 pub fn which(summary: &StudySummary) -> String {
-    let strategy = summary.about.strategy.iter().cloned();
-    let several = |number: u64, noun: &str| (number > 1).then(|| counted(number as usize, noun));
-    let runs = format!("{} from seed {}", counted(summary.runs as usize, "run"), summary.about.first_seed);
-    let nodes = (summary.problems == 1).then(|| counted(summary.about.nodes, "node"));
-    let parts = std::iter::once(summary.name.clone())
-        .chain(strategy)
-        .chain(several(summary.variants_total, "variant"));
-    let parts = parts.chain(several(summary.problems, "problem")).chain([runs]).chain(nodes);
-    parts.chain([format!("{} runtime", summary.about.runtime)]).collect::<Vec<String>>().join(" · ")
+    let about = &summary.about;
+    let several = |number: u64, noun: &str| (number > 1).then(|| counted(number, noun));
+    let mut parts = vec![summary.name.clone()];
+    parts.extend(about.strategy.clone());
+    parts.extend(
+        several(summary.variants_total, "variant").into_iter().chain(several(summary.problems, "problem")),
+    );
+    parts.push(format!("{} from seed {}", counted(summary.runs, "run"), about.first_seed));
+    parts.extend((summary.problems == 1).then(|| counted(about.nodes, "node")));
+    format!("{} · {} runtime", parts.join(" · "), about.runtime)
 }
 
 /// A curve for each variant. If there are too many, they are chosen evenly.
-fn ecdf(results: &Results) -> Option<Overlay> {
+fn ecdf(results: &Results) -> Option<Scene> {
     let (study, variants) = (&results.study, &results.summary.variants);
     let time = study.position("converged_at_ms")?;
     if study.factors.len() > 1 || study.runs_each() < 2 || results.runs.is_empty() {
         return None;
     }
-    let shown = variants.len().min(Overlay::MOST_CURVES);
-    let chosen = |number: usize| if shown < 2 { 0 } else { number * (variants.len() - 1) / (shown - 1) };
-    let curve = |number: usize| {
-        let variant = chosen(number);
+    let shown = variants.len().min(MOST_SERIES);
+    let chosen = (0..shown).map(|number| number * (variants.len() - 1) / (shown - 1).max(1));
+    let curve = |variant: usize| {
         let own = || results.runs.iter().filter(|run| study.place(run.run).variant == variant as u64);
-        let converged = |run: &Run| Some((run.values[time]?, study.value(run, "messages")?));
-        Named {
-            name: variants[variant].name.clone(),
-            kind: number,
-            runs: own().count(),
-            converged: own().filter_map(converged).collect(),
-        }
+        let converged =
+            own().filter_map(|run: &Run| run.values[time].zip(study.value(run, "messages"))).collect();
+        // If nothing varies, the only variant has no name.
+        let name = if study.factors.is_empty() { "all runs" } else { &variants[variant].name };
+        ecdf::Curve { name: name.to_owned(), runs: own().count(), converged }
     };
     // Solvers have no simulated time.
-    let is_strategy = |curve: &Named| {
-        let variant = variants.iter().find(|variant| variant.name == curve.name);
-        variant.is_some_and(|variant| variant.metrics.contains_key("converged"))
-    };
-    let curves: Vec<Named> = (0..shown).map(curve).filter(is_strategy).collect();
+    let curves = chosen
+        .filter(|variant| variants[*variant].metrics.contains_key("converged"))
+        .map(curve)
+        .collect_vec();
     let mut notes = notes(results);
     if shown < variants.len() {
-        notes.push(format!(
-            "{shown} of {} drawn, evenly chosen; runs.csv has all.",
-            counted(variants.len(), "variant")
-        ));
+        let all = counted(variants.len(), "variant");
+        notes.push(format!("{shown} of {all} drawn, evenly chosen; runs.csv has all."));
     }
     let title = results.summary.headline(&["converged", "converged_at_ms", "messages"]);
-    (!curves.is_empty()).then(|| Overlay { which: which(&results.summary), title, curves, notes })
+    (!curves.is_empty()).then(|| ecdf::compose(&title, &which(&results.summary), &curves, notes))
 }
 
 pub(super) enum Shape {
@@ -111,7 +113,7 @@ pub(super) fn shape(results: &Results) -> Option<Shape> {
         return None;
     }
     let is_number = |position: usize| study.factors[position].quantities().is_some();
-    let few = |position: usize| study.factors[position].levels.len() <= Some(Lines::MOST_SERIES);
+    let few = |position: usize| study.factors[position].levels.len() <= Some(MOST_SERIES);
     match study.factors.len() {
         1 => Some(Shape::Lines { along: 0, series: None }),
         2 if !is_number(0) && few(0) => Some(Shape::Lines { along: 1, series: Some(0) }),
@@ -128,10 +130,12 @@ fn names(factor: &Factor) -> Vec<String> {
     }
 }
 
-/// What charts and tables show of a metric: in a unit that suits all variants, and of shares that are better if higher, what is missing, since
+/// A metric as charts and tables show it: in a unit that suits all variants, and of shares that are better if higher, what is missing, since
 /// small gaps are then easy to see.
-pub(super) struct Shown {
-    /// Its name, as that of the gap.
+pub(super) struct Column<'a> {
+    pub key: &'a str,
+    pub metric: &'static Metric,
+    /// Its name, or that of the gap.
     pub name: String,
     /// The unit; may be empty.
     pub unit: &'static str,
@@ -139,30 +143,26 @@ pub(super) struct Shown {
     is_gap: bool,
 }
 
-impl Shown {
-    pub fn of(key: &str, metric: &Metric, variants: &[VariantSummary]) -> Self {
-        let means = variants.iter().filter_map(|variant| Some(variant.metrics.get(key)?.estimate.mean.abs()));
-        let most = means.fold(0.0, f64::max);
+impl<'a> Column<'a> {
+    pub fn of(key: &'a str, metric: &'static Metric, variants: &[VariantSummary]) -> Self {
+        let most = variants.iter().filter_map(|variant| mean(variant, key)).map(f64::abs).fold(0.0, f64::max);
         let time = |milliseconds: f64| {
-            let unit = TimeUnit::up_to(most * milliseconds);
-            (unit.sign, milliseconds / unit.milliseconds)
+            let (sign, unit) = time_unit(most * milliseconds);
+            (sign, milliseconds / unit)
         };
-        let (unit, factor) = match metric.unit {
-            Unit::Share => ("%", 100.0),
-            Unit::Milliseconds => time(1.0),
-            Unit::Seconds => time(1e3),
-            Unit::Bytes => match most {
-                most if most >= 1e9 => ("GB", 1e-9),
-                most if most >= 1e6 => ("MB", 1e-6),
-                most if most >= 1e3 => ("kB", 1e-3),
-                _ => ("", 1.0),
-            },
-            other => (other.sign(), 1.0),
+        let (unit, factor) = match (metric.unit, most) {
+            (Unit::Share, _) => ("%", 100.0),
+            (Unit::Milliseconds, _) => time(1.0),
+            (Unit::Seconds, _) => time(1e3),
+            (Unit::Bytes, 1e9..) => ("GB", 1e-9),
+            (Unit::Bytes, 1e6..) => ("MB", 1e-6),
+            (Unit::Bytes, 1e3..) => ("kB", 1e-3),
+            (Unit::Bytes, _) => ("", 1.0),
+            (other, _) => (other.sign(), 1.0),
         };
         let gap = metric.gap.filter(|_| metric.unit == Unit::Share);
-        let name = metric.label(key);
-        let name = gap.map_or(name.clone(), |gap| name.replace(metric.name, gap));
-        Self { name, unit, factor, is_gap: gap.is_some() }
+        let name = metric.label(key).replace(metric.name, gap.unwrap_or(metric.name));
+        Self { key, metric, name, unit, factor, is_gap: gap.is_some() }
     }
 
     /// A value in this unit.
@@ -174,106 +174,79 @@ impl Shown {
     pub fn title(&self) -> String {
         with_unit(&self.name, self.unit)
     }
+
+    /// Whether the means of variants differ.
+    pub fn differs(&self, variants: &[VariantSummary]) -> bool {
+        !variants.iter().map(|variant| mean(variant, self.key)).all_equal()
+    }
+
+    fn point(&self, variant: &VariantSummary) -> Option<Point> {
+        let estimate = &variant.metrics.get(self.key)?.estimate;
+        let ends = estimate.low.zip(estimate.high).map(|(low, high)| (self.value(low), self.value(high)));
+        // The band of a mean is symmetric, and could reach impossible values below 0.
+        let least = if self.metric.can_be_negative() { f64::NEG_INFINITY } else { 0.0 };
+        let interval = ends.map(|(one, other)| (one.min(other).max(least), one.max(other)));
+        Some(Point { mean: self.value(estimate.mean), interval })
+    }
+}
+
+fn mean(variant: &VariantSummary, key: &str) -> Option<f64> {
+    variant.metrics.get(key).map(|found| found.estimate.mean)
 }
 
 fn with_unit(name: &str, unit: &str) -> String {
     if unit.is_empty() { name.to_owned() } else { format!("{name}, {unit}") }
 }
 
-fn point(found: &MetricSummary, metric: &Metric, shown: &Shown) -> Point {
-    let ends = found.estimate.low.zip(found.estimate.high).map(|(low, high)| {
-        let (one, other) = (shown.value(low), shown.value(high));
-        // The band of a mean is symmetric, and could reach impossible values below 0.
-        let least = if metric.can_be_negative() { f64::NEG_INFINITY } else { 0.0 };
-        (one.min(other).max(least), one.max(other))
-    });
-    Point { mean: shown.value(found.estimate.mean), interval: ends }
-}
-
-/// The metrics that differ between variants, and a sentence for each of the others.
-fn differing(results: &Results) -> (Vec<(&str, &'static Metric)>, Vec<String>) {
-    let variants = &results.summary.variants;
-    let known = results.study.main_metrics().map(|(_, key, metric)| (key, metric));
-    let known = known.filter(|(key, _)| variants.iter().any(|variant| variant.metrics.contains_key(*key)));
-    let mean =
-        |variant: &VariantSummary, key: &str| variant.metrics.get(key).map(|found| found.estimate.mean);
-    let is_same = |key: &str| {
-        variants.len() > 1 && variants.windows(2).all(|pair| mean(&pair[0], key) == mean(&pair[1], key))
-    };
-    let (same, differing): (Vec<_>, Vec<_>) = known.partition(|(key, _)| is_same(key));
-    let told = same.into_iter().filter_map(|(key, metric)| {
+/// The metrics that differ between variants, and the texts of their chart, with a note for each of the others.
+fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words) {
+    let (summary, variants) = (&results.summary, &results.summary.variants);
+    let (differing, same): (Vec<_>, Vec<_>) = (results.study.main_metrics())
+        .filter(|(_, key, _)| variants.iter().any(|variant| variant.metrics.contains_key(*key)))
+        .map(|(_, key, metric)| Column::of(key, metric, variants))
+        .partition(|column| variants.len() < 2 || column.differs(variants));
+    let same = same.into_iter().filter_map(|Column { key, metric, .. }| {
         let value = metric.unit.text(mean(variants.first()?, key)?);
         Some(format!("{}: {value} with every variant, so it has no panel.", metric.label(key)))
     });
-    (differing, told.collect())
+    let notes = same.chain(notes(results)).collect();
+    (
+        differing,
+        Words { title: summary.headline(&[]), which: which(summary), reading: reading.to_owned(), notes },
+    )
 }
 
 fn notes(results: &Results) -> Vec<String> {
-    let summary = &results.summary;
-    let limited: u64 = summary.variants.iter().map(|variant| variant.limit_reached).sum();
-    let limited = (limited > 0).then(|| {
-        format!(
-            "A search reached its limit in {}, so results may be worse than without it.",
-            counted(limited as usize, "run")
-        )
+    let limited: u64 = results.summary.variants.iter().map(|variant| variant.limit_reached).sum();
+    let runs = (limited > 0).then(|| counted(limited, "run"));
+    let limited = runs.map(|runs| {
+        format!("A search reached its limit in {runs}, so results may be worse than without it.")
     });
-    summary.about.notices.iter().cloned().chain(limited).collect()
+    results.summary.about.notices.iter().cloned().chain(limited).collect()
 }
 
-/// The name and the places of the field `along`, and a panel for each metric.
-pub(super) fn drawing(
-    results: &Results,
-    along: usize,
-    series: Option<usize>,
-    metrics: Vec<(&str, &'static Metric)>,
-) -> (String, Places, Vec<Panel>) {
-    let (study, variants) = (&results.study, &results.summary.variants);
-    let factor = &study.factors[along];
-    let values = names(factor);
-    let of = |position: usize, line: usize| match series {
-        Some(0) => &variants[line * values.len() + position],
-        Some(_) => &variants[position * names(&study.factors[1]).len() + line],
-        None => &variants[position],
-    };
-    let drawn = series.map_or(vec![String::new()], |other| names(&study.factors[other]));
-    let panels = metrics.into_iter().map(|(key, metric)| {
-        let shown = Shown::of(key, metric, variants);
-        let line = |(line, name): (usize, &String)| Series {
-            name: name.clone(),
-            points: (0..values.len())
-                .map(|position| of(position, line).metrics.get(key).map(|found| point(found, metric, &shown)))
-                .collect(),
+/// A panel for each metric, with lines along the field `along`, one for each value of the field `series`. It has no texts around it.
+pub(super) fn lines(results: &Results, along: usize, series: Option<usize>, columns: &[Column<'_>]) -> Lines {
+    let (factors, variants) = (&results.study.factors, &results.summary.variants);
+    let (factor, values) = (&factors[along], names(&factors[along]));
+    let lines = series.map_or(vec![String::new()], |other| names(&factors[other]));
+    // The last field changes fastest.
+    let (per_line, per_value) = if series == Some(0) { (values.len(), 1) } else { (1, lines.len()) };
+    let panel = |column: &Column<'_>| {
+        let line = |(line, name): (usize, &String)| {
+            let own = (0..values.len()).map(|value| &variants[line * per_line + value * per_value]);
+            Series { name: name.clone(), points: own.map(|variant| column.point(variant)).collect() }
         };
-        Panel {
-            name: shown.title(),
-            is_share: metric.unit == Unit::Truth,
-            series: drawn.iter().enumerate().map(line).collect(),
+        let series = lines.iter().enumerate().map(line).collect();
+        Panel { name: column.title(), is_share: column.metric.unit == Unit::Truth, series }
+    };
+    let (parameter, places) = match factor.quantities() {
+        Some((numbers, unit)) => (with_unit(&factor.field, unit), Places::Numbers(numbers)),
+        None => {
+            (factor.field.clone(), Places::Names(values.iter().map(|name| short(name, &values)).collect()))
         }
-    });
-    let parameter = match factor.quantities() {
-        Some((_, unit)) => with_unit(&factor.field, unit),
-        None => factor.field.clone(),
     };
-    let places = match factor.quantities() {
-        Some((numbers, _)) => Places::Numbers(numbers),
-        None => Places::Names(values.iter().map(|name| short(name, &values)).collect()),
-    };
-    (parameter, places, panels.collect())
-}
-
-fn lines(results: &Results, along: usize, series: Option<usize>) -> Lines {
-    let (metrics, same) = differing(results);
-    let (parameter, places, panels) = drawing(results, along, series, metrics);
-    let intervals =
-        "Bands and bars: 95 % intervals, after Wilson for shares of runs and after Student for means.";
-    let intervals = results.summary.drawn.then(|| intervals.to_owned());
-    let words = Words {
-        title: results.summary.headline(&[]),
-        which: which(&results.summary),
-        reading: "Each panel has its own scale; shares of runs range from 0 to 100 %.".to_owned(),
-        notes: intervals.into_iter().chain(same).chain(notes(results)).collect(),
-    };
-    Lines { words, parameter, places, panels }
+    Lines { words: Words::default(), parameter, places, panels: columns.iter().map(panel).collect() }
 }
 
 /// The settings of a contender that has some, or the key of a value such as `{fixed: 40}`, unless others have the same: the whole name would not
@@ -288,43 +261,14 @@ fn short(name: &str, all: &[String]) -> String {
 }
 
 fn heat_maps(results: &Results) -> HeatMaps {
-    let (study, variants) = (&results.study, &results.summary.variants);
-    let [upwards, across] = [&study.factors[0], &study.factors[1]];
-    let (metrics, same) = differing(results);
-    let maps = metrics.into_iter().map(|(key, metric)| {
-        let shown = Shown::of(key, metric, variants);
-        let cell =
-            |variant: &VariantSummary| variant.metrics.get(key).map(|found| shown.value(found.estimate.mean));
-        HeatMap {
-            name: shown.title(),
-            is_share: metric.unit == Unit::Truth,
-            cells: variants.iter().map(cell).collect(),
-        }
-    });
-    HeatMaps {
-        words: Words {
-            title: results.summary.headline(&[]),
-            which: which(&results.summary),
-            reading: "Each cell is a pair of values; its colour and number are the mean of its runs."
-                .to_owned(),
-            notes: same.into_iter().chain(notes(results)).collect(),
-        },
-        grid: Grid {
-            across: (across.field.clone(), names(across)),
-            upwards: (upwards.field.clone(), names(upwards)),
-        },
-        maps: maps.collect(),
-    }
-}
-
-/// How many runs converge, for a title.
-pub fn converging(converged: u64, runs: u64) -> String {
-    let all = counted(runs as usize, "run");
-    match converged {
-        0 => format!("None of {all} converges"),
-        1 if runs == 1 => "The run converges".to_owned(),
-        _ if converged == runs => format!("All {all} converge"),
-        1 => format!("1 of {all} converges"),
-        _ => format!("{} of {all} converge", count(converged)),
-    }
+    let (columns, words) =
+        differing(results, "Each cell is a pair of values; its colour and number are the mean of its runs.");
+    let map = |column: &Column<'_>| {
+        let cells =
+            results.summary.variants.iter().map(|variant| Some(column.point(variant)?.mean)).collect();
+        HeatMap { name: column.title(), is_share: column.metric.unit == Unit::Truth, cells }
+    };
+    let [upwards, across] =
+        [0, 1].map(|field| &results.study.factors[field]).map(|it| (it.field.clone(), names(it)));
+    HeatMaps { words, grid: Grid { across, upwards }, maps: columns.iter().map(map).collect() }
 }

@@ -2,20 +2,15 @@
 
 use super::power_law::PowerLaw;
 use super::{StudyChart, Words};
-use crate::axis::{LogAxis, number};
-use crate::font::{bold, regular};
-use crate::scene::{Area, Dashes, Scene, Text, point};
-use crate::style;
+use crate::axis::Axis;
+use crate::geometry::{Area, point};
+use crate::legend::Legend;
+use crate::plot::{HEADING_HEIGHT, Plot, below_heading};
+use crate::scene::Scene;
+use crate::style::{self, LABEL};
 
-const GAP: f64 = 28.0;
-const LEFT: f64 = 62.0;
+/// The height of a plot.
 const HEIGHT: f64 = 230.0;
-const HEADING: f64 = 30.0;
-const BELOW: f64 = 46.0;
-const LEGEND_LINE: f64 = 17.0;
-
-/// The line of a fitted power law.
-const LAW: Dashes = Dashes { dash: 5.0, gap: 4.0, width: 1.0 };
 
 /// The measurements at one size.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -44,7 +39,7 @@ pub struct Growth {
 pub struct ScalingPanel {
     /// What is measured, with its unit.
     pub name: String,
-    /// The lines; at most [`Scaling::MOST_SERIES`].
+    /// The lines; the first six are drawn.
     pub series: Vec<Growth>,
 }
 
@@ -60,75 +55,40 @@ pub struct Scaling {
 }
 
 impl StudyChart for Scaling {
-    fn words(&self) -> &Words {
-        &self.words
+    fn compose(&self) -> Scene {
+        let draw = |scene: &mut Scene, panel: &ScalingPanel, cell| panel.draw(scene, cell, &self.size);
+        self.words.around(|scene| scene.grid(&self.panels, 2, HEADING_HEIGHT + HEIGHT, draw))
     }
+}
 
-    fn draw_body(&self, scene: &mut Scene, mut top: f64) -> f64 {
-        let width = (style::RIGHT - style::MARGIN - GAP) / 2.0;
-        for pair in self.panels.chunks(2) {
-            let lines = pair.iter().map(|panel| panel.series.len()).max().unwrap_or(0);
-            for (position, panel) in pair.iter().enumerate() {
-                let left = style::MARGIN + position as f64 * (width + GAP);
-                let area = Area::new(left + LEFT, top + HEADING, left + width - 8.0, top + HEADING + HEIGHT);
-                self.draw_panel(scene, panel, &area);
+impl ScalingPanel {
+    fn draw(&self, scene: &mut Scene, cell: Area, size: &str) {
+        let points = || self.series.iter().flat_map(|series| &series.points);
+        let across = Axis::logarithmic(points().map(|point| point.size)).titled(size);
+        let upwards =
+            Axis::logarithmic(points().flat_map(|point| [point.range.0, point.median, point.range.1]));
+        let area =
+            Area { left: cell.left + upwards.room_left(HEIGHT), ..below_heading(scene, cell, &self.name) };
+        let plot = Plot::new(scene, area, across, upwards);
+        let bottom = plot.draw_axis_below(scene);
+        let drawn = || self.series.iter().zip(style::KINDS).take(style::MOST_SERIES);
+        for (series, color) in drawn() {
+            if let Some((law, (from, to))) = series.law {
+                scene.dashes([from, to].map(|size| plot.at(size, law.at(size))), 5.0, 1.0, color);
             }
-            top += HEADING + HEIGHT + BELOW + lines as f64 * LEGEND_LINE;
+            for found in &series.points {
+                plot.error_bar(scene, plot.x(found.size), found.range, color);
+                scene.disc(plot.at(found.size, found.median), 3.2, color);
+            }
         }
-        top
-    }
-}
-
-impl Scaling {
-    /// Maximum number of distinguishable series.
-    pub const MOST_SERIES: usize = style::KINDS.len() - 1;
-
-    fn draw_panel(&self, scene: &mut Scene, panel: &ScalingPanel, area: &Area) {
-        let heading = bold(style::SUBTITLE);
-        let name = heading.cut(&panel.name, area.width() + LEFT);
-        scene.text(Text::new(&name, point(area.left - LEFT, area.top - 14.0), heading));
-        let points = || panel.series.iter().flat_map(|series| &series.points);
-        let across = LogAxis::over(points().map(|point| point.size), (area.left + 8.0, area.right - 8.0));
-        let ends = points().flat_map(|point| [point.range.0, point.median, point.range.1]);
-        let upwards = LogAxis::over(ends, (area.bottom, area.top));
-        let label = |value| number(value, value);
-        across.draw_below(scene, area, &self.size, label);
-        upwards.draw_left(scene, area, label);
-        for (position, series) in panel.series.iter().take(Self::MOST_SERIES).enumerate() {
-            draw_series(scene, series, &across, &upwards, position);
-        }
-        let mut y = area.bottom + BELOW + 4.0;
-        for (position, series) in panel.series.iter().take(Self::MOST_SERIES).enumerate() {
-            draw_legend(scene, series, area, y, position);
-            y += LEGEND_LINE;
+        let mut legend = Legend::below(scene, Area { bottom, ..cell });
+        for (series, color) in drawn() {
+            let slope = series.law.map_or(String::new(), |(law, _)| format!(": slope {:.2}", law.slope));
+            let name = LABEL.shorten(&series.name, cell.width() - 28.0 - LABEL.width(&slope));
+            legend.add(&(name + &slope), 21.0, |scene, key| {
+                scene.dashes([key.left, key.right].map(|x| point(x, key.centre().y)), 5.0, 1.0, color);
+                scene.disc(key.centre(), 3.2, color);
+            });
         }
     }
-}
-
-fn draw_series(scene: &mut Scene, series: &Growth, across: &LogAxis, upwards: &LogAxis, position: usize) {
-    let color = style::KINDS[position];
-    if let Some((law, (from, to))) = series.law {
-        let place = |size| point(across.at(size), upwards.at(law.at(size)));
-        scene.dashes(place(from), place(to), LAW, color);
-    }
-    for found in &series.points {
-        let (x, (low, high)) = (across.at(found.size), found.range);
-        scene.line(point(x, upwards.at(low)), point(x, upwards.at(high)), 1.4, color);
-        scene.disc(point(x, upwards.at(found.median)), 3.2, color);
-    }
-}
-
-/// Draws a line of the legend: mark, name and exponent.
-fn draw_legend(scene: &mut Scene, series: &Growth, area: &Area, y: f64, position: usize) {
-    let (face, color) = (regular(style::LABEL), style::KINDS[position]);
-    let left = area.left - LEFT;
-    scene.dashes(point(left, y), point(left + 18.0, y), LAW, color);
-    scene.disc(point(left + 9.0, y), 3.2, color);
-    let slope = match series.law {
-        Some((law, _)) => format!(": slope {:.2}", law.slope),
-        None => String::new(),
-    };
-    let room = area.right - left - 24.0 - face.width(&slope);
-    let text = face.shorten(&series.name, room) + &slope;
-    scene.text(Text::new(&text, point(left + 24.0, y + style::LABEL * 0.36), face));
 }

@@ -1,6 +1,7 @@
 use super::*;
-use crate::example::clash;
-use crate::scene::{self, Mark};
+use crate::geometry;
+use crate::scene::Mark;
+use crate::tests::example::clash;
 
 fn words() -> Words {
     Words {
@@ -15,7 +16,7 @@ fn heat_maps(steps: usize) -> HeatMaps {
     let values: Vec<String> = (0..steps).map(|step| format!("{}", 1.0 + step as f64 / 20.0)).collect();
     let (across, upwards) = (("assigned_boost".to_owned(), values.clone()), ("bid_boost".to_owned(), values));
     let grid = Grid { across, upwards };
-    let all = grid.cells();
+    let all = steps * steps;
     let map = |name: &str, is_share: bool, most: f64| HeatMap {
         name: name.to_owned(),
         is_share,
@@ -83,7 +84,7 @@ fn texts_of_heat_maps_with_long_names_never_overlap() {
         let map = |(name, is_share, value): (&str, bool, f64)| HeatMap {
             name: name.to_owned(),
             is_share,
-            cells: vec![Some(value); grid.cells()],
+            cells: vec![Some(value); across * upwards],
         };
         let maps = [("converged", true, 0.4), ("valid", true, 1.0), ("welfare, credits", false, 1e9)]
             .map(map)
@@ -132,7 +133,7 @@ fn equal_slopes_are_equally_steep_and_in_the_legend() {
         Mark::Disc { centre, .. } => Some(*centre),
         _ => None,
     });
-    let discs: Vec<scene::Point> = discs.take(4).collect();
+    let discs: Vec<geometry::Point> = discs.take(4).collect();
     let steps: Vec<(f64, f64)> =
         discs.windows(2).map(|pair| (pair[1].x - pair[0].x, pair[0].y - pair[1].y)).collect();
     assert!(steps.iter().all(|(x, y)| (x - steps[0].0).abs() < 1e-6 && (y - steps[0].1).abs() < 1e-6));

@@ -1,333 +1,322 @@
-//! The container graph in the `stitching` chart: edges, nodes by shape and colour, labels.
+//! A drawing of the container graph: edges, nodes by shape and colour, their names, and the legend.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_record::{GraphNode, GraphRecord};
+use itertools::Itertools;
+use plotters::style::Color as _;
 
-use super::Stitches;
-use super::excerpt::Excerpt;
-use super::labels::{Labels, Need, Place, baseline, nearest};
-use super::shape::Kinds;
-use crate::font::{Face, bold, regular};
-use crate::layout::map;
-use crate::scene::{Area, Color, Point, Scene, Text, point};
-use crate::style;
+use super::labels::Labels;
+use super::{Stitches, excerpt, request};
+use crate::adjacency::{Edge, renumbered, thinned};
+use crate::font::Face;
+use crate::geometry::{Area, Point, point, range};
+use crate::layout::{self, map};
+use crate::legend::{self, Legend};
+use crate::scene::Scene;
+use crate::shape::{self, SHAPES, Types};
+use crate::style::{self, Color, LABEL};
+use crate::wording::{amount, count};
 
 /// The colour of nodes without the attribute that colours the others.
-pub const WITHOUT_AMOUNT: Color = Color::rgb(0xc4, 0xc4, 0xc4);
-/// The face of what a holder gives away, below its name.
-const IN_USE: Face = regular(style::LABEL - 1.0);
-const EDGE: Color = Color::rgb(0xbd, 0xc3, 0xc9);
-/// Maximum number of other nodes to label, those with the most edges first.
-const MOST_LABELS: usize = 60;
-/// The same for large graphs, where many names would clutter the picture.
-const FEW_LABELS: usize = 10;
-/// Up to this number of nodes, there is room for labels.
-const SMALL: usize = 60;
-/// Up to this number of nodes, stitches avoid other nodes.
-const CROWD: usize = 200;
+const WITHOUT_AMOUNT: Color = style::rgb(0xc4c4c4);
+const EDGE: Color = style::rgb(0xbdc3c9);
+/// The face of nodes that hold nothing, and of what a holder gives away.
+const SMALL_NOTE: Face = Face::new(10.0).color(style::MUTED);
+/// Maximum number of edges drawn.
+const MOST_EDGES: usize = 6_000;
 
-/// The drawing of the container graph.
+/// The maximum size of a drawing.
+pub struct Format {
+    /// Up to this number of nodes, a container is drawn as a whole.
+    pub whole: usize,
+    /// Number of nodes in an excerpt, unless the holders and the paths between them need more.
+    pub excerpt: usize,
+    /// Number of neighbours in an excerpt for each holder.
+    pub neighbours: usize,
+    /// Width and height.
+    pub size: Point,
+    /// Approximate length of an edge, so that a small graph stays small.
+    pub longest_edge: f64,
+    /// The factor by which the scales across and down may differ.
+    pub stretch: f64,
+    /// The size of nodes, relative to that in a picture of a single graph.
+    pub node_scale: f64,
+}
+
+/// A container node in a drawing.
+#[derive(Clone)]
+pub struct Node<'a> {
+    pub record: &'a GraphNode,
+    /// Its position in the whole graph.
+    position: usize,
+    pub at: Point,
+    pub radius: f64,
+    /// If it is a holder: what it gives away of its resources, in words, which may be none.
+    held: Option<String>,
+    /// Whether it is down in the end.
+    pub is_stopped: bool,
+    has_loop: bool,
+}
+
+/// The container graph or an excerpt of it.
+#[derive(Clone)]
 pub struct Drawing<'a> {
     graph: &'a GraphRecord,
-    excerpt: &'a Excerpt,
-    places: &'a [Point],
-    area: &'a Area,
-    held: BTreeSet<u32>,
-    /// What holders give away of their resources, in words.
-    in_use: BTreeMap<u32, String>,
-    /// Positions of the nodes that are down.
-    stopped: BTreeSet<usize>,
-    /// The names of all nodes drawn; shortened names must differ.
-    names: Vec<&'a str>,
-    /// Shapes of types.
-    pub kinds: Kinds<'a>,
+    pub nodes: Vec<Node<'a>>,
+    /// Positions in `nodes`.
+    pub edges: Vec<Edge>,
+    /// Whether there were too many edges to draw all.
+    pub lacks_edges: bool,
+    /// From the highest node to the lowest.
+    pub height: f64,
+    pub types: Types<'a>,
     /// The attribute that colours nodes: `rank`, or the first one with numbers that are no coordinates.
-    pub attribute: Option<&'a str>,
+    attribute: &'a str,
     /// Its least and greatest amount, if any node has one.
-    pub amounts: Option<(f64, f64)>,
-    /// Whether only some nodes have it.
-    pub some_without: bool,
-    radius: f64,
+    amounts: Option<(f64, f64)>,
 }
 
 impl<'a> Drawing<'a> {
-    /// Chooses shapes, colours and sizes.
-    pub fn new(
-        graph: &'a GraphRecord,
-        excerpt: &'a Excerpt,
-        places: &'a [Point],
-        stitches: &Stitches,
-        area: &'a Area,
-    ) -> Self {
-        let nodes = || excerpt.drawn(graph);
-        let places_nodes =
-            |name: &str| map::coordinates(nodes()).is_some_and(|(x, y)| name == x || name == y);
-        let numeric = nodes().flat_map(|node| &node.attributes).filter(|(_, value)| value.is_number());
-        let attribute = match nodes().any(|node| node.rank.is_some()) {
-            true => Some("rank"),
-            false => numeric
-                .map(|(name, _)| name.as_str())
-                .collect::<BTreeSet<_>>()
-                .into_iter()
-                .find(|name| !places_nodes(name)),
+    /// Chooses nodes and lays them out, left and right of x = 0 and below y = 0. `holders` are never left out.
+    pub fn new(graph: &'a GraphRecord, holders: &BTreeSet<usize>, format: &Format, seed: u64) -> Self {
+        let chosen = excerpt::choose(graph, holders, format, seed);
+        let records: Vec<&GraphNode> = chosen.iter().map(|node| &graph.container[*node]).collect();
+        let all_edges = renumbered(&graph.container_edges, |node| {
+            Some(chosen.binary_search(&(node as usize)).ok()? as u32)
+        });
+        let edges: Vec<Edge> = thinned(&all_edges, MOST_EDGES).copied().collect();
+        let loops: BTreeSet<_> = graph.container_edges.iter().filter(|(from, to)| from == to).collect();
+        let layout = layout::of(&records, &edges, format.size.x / format.size.y, seed);
+        let fit = |room: f64, need: f64| (room / need.max(1e-9)).min(format.longest_edge);
+        let (across, down) = (fit(format.size.x, layout.width), fit(format.size.y, layout.height));
+        let (across, down) = (across.min(down * format.stretch), down.min(across * format.stretch));
+        let radius = match chosen.len() {
+            0..=12 => 10.0,
+            13..=60 => 7.0,
+            61..=200 => 5.0,
+            201..=500 => 3.5,
+            _ => 2.5,
         };
-        let amounts = || nodes().filter_map(|node| amount_of(node, attribute));
-        let low = amounts().fold(f64::INFINITY, f64::min);
-        let high = amounts().fold(f64::NEG_INFINITY, f64::max);
+        let nodes = chosen.into_iter().zip(&layout.places).map(|(position, place)| Node {
+            record: &graph.container[position],
+            position,
+            at: point((place.x - layout.width / 2.0) * across, place.y * down),
+            radius: radius * format.node_scale,
+            held: None,
+            is_stopped: false,
+            has_loop: loops.contains(&(position as u32, position as u32)),
+        });
+        let attribute = coloring_attribute(&records);
         Self {
-            kinds: Kinds::of(nodes().map(|node| node.kind.as_str())),
-            attribute,
-            amounts: (low <= high).then_some((low, high)),
-            some_without: low <= high && nodes().any(|node| amount_of(node, attribute).is_none()),
-            held: stitches.held(),
-            in_use: stitches.in_use(graph),
-            stopped: BTreeSet::new(),
-            names: nodes().map(|node| node.name.as_str()).collect(),
-            radius: radius(excerpt.nodes.len()),
             graph,
-            excerpt,
-            places,
-            area,
+            nodes: nodes.collect(),
+            lacks_edges: edges.len() < all_edges.len(),
+            edges,
+            height: layout.height * down,
+            types: Types::of(records.iter().map(|node| node.kind.as_str())),
+            attribute,
+            amounts: range(records.iter().filter_map(|node| amount_of(node, attribute))),
         }
     }
 
-    /// Changes the size of nodes; holders are larger.
-    pub fn with_radius(mut self, radius: f64) -> Self {
-        self.radius = radius;
-        self
-    }
-
-    /// Marks nodes that are down.
-    pub fn with_stopped(mut self, names: &BTreeSet<&str>) -> Self {
-        self.stopped =
-            (0..self.names.len()).filter(|position| names.contains(self.names[*position])).collect();
-        self
-    }
-
-    /// Whether some node drawn is down.
-    pub fn some_stopped(&self) -> bool {
-        !self.stopped.is_empty()
-    }
-
-    fn node(&self, position: usize) -> &'a GraphNode {
-        &self.graph.container[self.excerpt.nodes[position] as usize]
-    }
-
-    fn is_held(&self, position: usize) -> bool {
-        self.held.contains(&self.excerpt.nodes[position])
-    }
-
-    fn radius_of(&self, position: usize) -> f64 {
-        if self.is_held(position) { (self.radius * 1.4).max(6.0) } else { self.radius }
-    }
-
-    /// The place and radius of a container node; `None` if it is not in the excerpt.
-    pub fn place(&self, container: u32) -> Option<(Point, f64)> {
-        let position = self.excerpt.nodes.binary_search(&container).ok()?;
-        Some((self.places[position], self.radius_of(position)))
-    }
-
-    /// The number of nodes that a straight line crosses, without the one at `target`; always 0 in large graphs, where it cannot be
-    /// avoided.
-    pub fn crossed(&self, from: Point, to: Point, target: Point) -> usize {
-        if self.places.len() > CROWD {
-            return 0;
+    /// A copy with the holders of a stitching, in the middle of an area and so far below its top.
+    pub fn stitched(&self, stitches: &Stitches, area: Area, below_top: f64) -> Self {
+        let mut drawing = self.clone();
+        let held = stitches.0.iter().zip(&self.graph.request).into_group_map_by(|(holder, _)| **holder);
+        for node in &mut drawing.nodes {
+            node.at = node.at + point(area.centre().x, area.top + below_top);
+            if let Some(held) = held.get(&Some(node.position)) {
+                node.held = Some(in_use(node.record, held.iter().map(|(_, request)| *request)));
+                node.radius = (node.radius * 1.4).max(6.0);
+            }
         }
-        let touched = |position: &usize| {
-            let (place, room) = (self.places[*position], self.radius_of(*position) + 6.0);
-            place != target && Area::around(place, room).meets_line(from, to)
-        };
-        (0..self.places.len()).filter(touched).count()
+        drawing
     }
 
-    /// The colour of a node by its attribute.
-    fn color(&self, node: &GraphNode) -> Color {
-        let (Some((low, high)), Some(amount)) = (self.amounts, amount_of(node, self.attribute)) else {
-            return WITHOUT_AMOUNT;
-        };
-        if high > low {
-            style::sequential((amount / 2.0 - low / 2.0) / (high / 2.0 - low / 2.0))
-        } else {
-            style::sequential(0.5)
-        }
+    /// The node at a position in the whole graph; `None` if it is not in the excerpt.
+    pub fn node(&self, position: usize) -> Option<&Node<'a>> {
+        Some(&self.nodes[self.nodes.binary_search_by_key(&position, |node| node.position).ok()?])
     }
 
-    fn lines(&self) -> impl Iterator<Item = (Point, Point)> + '_ {
-        let place = |node: u32| self.places[node as usize];
-        self.excerpt.edges.iter().map(move |(from, to)| (place(*from), place(*to)))
+    /// Whether there is room for the names of all nodes.
+    pub fn is_small(&self) -> bool {
+        self.nodes.len() <= 60
+    }
+
+    fn lines(&self) -> impl Iterator<Item = [Point; 2]> {
+        self.edges.iter().map(|(from, to)| [from, to].map(|end| self.nodes[*end as usize].at))
     }
 
     /// Draws edges as lines and self-loops as small rings.
     pub fn draw_edges(&self, scene: &mut Scene) {
-        let width = if self.excerpt.nodes.len() <= 60 {
-            1.5
-        } else if self.excerpt.edges.len() <= 600 {
-            1.0
-        } else {
-            0.5
+        let width = match self.edges.len() {
+            _ if self.is_small() => 1.5,
+            ..=600 => 1.0,
+            _ => 0.5,
         };
-        for (from, to) in self.lines() {
-            scene.line(from, to, width, EDGE);
-        }
-        for node in &self.excerpt.loops {
-            let (place, radius) = (self.places[*node as usize], self.radius_of(*node as usize));
-            let centre = point(place.x + radius, place.y - radius);
+        self.lines().for_each(|line| scene.line(line, width, EDGE));
+        for Node { at, radius, .. } in self.nodes.iter().filter(|node| node.has_loop) {
+            let centre = *at + point(*radius, -radius);
             scene.disc(centre, radius + width, EDGE);
             scene.disc(centre, (radius - width * 0.5).max(0.5), style::PAPER);
         }
     }
 
-    /// Draws the nodes; holders come last and have a ring.
+    /// Draws the nodes; holders come last.
     pub fn draw_nodes(&self, scene: &mut Scene) {
-        let outline = if self.radius >= 4.0 { (0.75, style::INK) } else { (0.5, style::PAPER) };
-        let mut order: Vec<usize> = (0..self.places.len()).collect();
-        order.sort_by_key(|position| self.is_held(*position));
-        for position in order {
-            let (node, place, radius) =
-                (self.node(position), self.places[position], self.radius_of(position));
-            let shape = self.kinds.shape(&node.kind);
-            if self.is_held(position) {
-                shape.draw(scene, place, radius + 1.5, style::PAPER, (2.0, style::VERMILLION));
+        for node in self.nodes.iter().sorted_by_key(|node| node.held.is_some()) {
+            let amount = amount_of(node.record, self.attribute).zip(self.amounts);
+            let color = amount.map_or(WITHOUT_AMOUNT, |(amount, range)| style::sequential(amount, range));
+            let shape = self.types.shape(&node.record.kind);
+            if node.held.is_some() {
+                draw_ring(scene, shape, node.at, node.radius);
             }
-            if self.stopped.contains(&position) {
-                shape.draw(scene, place, radius, style::PAPER, outline);
-                cross(scene, place, radius);
-            } else {
-                shape.draw(scene, place, radius, self.color(node), outline);
+            let (outline, ink) = if node.radius >= 4.0 { (0.75, style::INK) } else { (0.5, style::PAPER) };
+            shape::draw(scene, shape, node.at, node.radius + outline, ink);
+            match node.is_stopped {
+                true => draw_stopped(scene, shape, node.at, node.radius),
+                false => shape::draw(scene, shape, node.at, node.radius, color),
             }
         }
     }
 
-    /// Labels the holders, and other nodes if there is room.
-    pub fn draw_labels(&self, scene: &mut Scene, stitches: &[(Point, Point)]) {
-        self.write_names(scene, &mut self.labels(stitches));
-    }
-
-    /// Does the same, but keeps off places that are already taken.
-    pub fn write_names(&self, scene: &mut Scene, labels: &mut Labels) {
-        for position in self.label_order() {
-            let widths: &[f64] = if self.is_held(position) { &[180.0, 100.0, 50.0] } else { &[110.0] };
-            let tries = widths.iter().filter_map(|width| self.label(position, *width, labels));
-            let mut tries: Vec<(String, Place)> = tries.collect();
-            let best =
-                tries.iter().position(|(_, place)| place.clear).unwrap_or(tries.len().saturating_sub(1));
-            if best < tries.len() {
-                let (name, place) = tries.swap_remove(best);
-                labels.take(self.places[position], &place);
-                self.write_label(scene, position, &name, &place);
-            }
-        }
-    }
-
-    fn in_use(&self, position: usize) -> Option<&str> {
-        self.in_use.get(&self.excerpt.nodes[position]).map(String::as_str)
-    }
-
-    fn face_of(&self, position: usize) -> Face {
-        if self.is_held(position) { bold(style::LABEL) } else { regular(style::LABEL - 1.0) }
-    }
-
-    /// A node's name, shortened if necessary, and the best place for it.
-    fn label(&self, position: usize, width: f64, labels: &Labels) -> Option<(String, Place)> {
-        let face = self.face_of(position);
-        let name = face.shorten_among(&self.node(position).name, &self.names, width);
-        let below = self.in_use(position).map_or((0.0, 0.0), |text| (IN_USE.width(text), IN_USE.size + 2.0));
-        let size = (face.width(&name).max(below.0) + 4.0, face.size + 3.0 + below.1);
-        let need = if self.is_held(position) { Need::Always } else { Need::WhereRoom };
-        let place = labels.find(self.places[position], self.radius_of(position) + 2.0, size, need)?;
-        Some((name, place))
-    }
-
-    fn write_label(&self, scene: &mut Scene, position: usize, name: &str, place: &Place) {
-        if place.far {
-            lead(scene, self.places[position], self.radius_of(position), &place.area);
-        }
-        let held = self.is_held(position);
-        if held {
-            scene.fill(place.area, style::PAPER.alpha(0.8));
-        }
-        let color = if held { style::INK } else { style::MUTED };
-        let mut start = baseline(&place.area);
-        if let Some(text) = self.in_use(position) {
-            scene.text(Text::new(text, start, IN_USE).color(style::MUTED));
-            start.y -= IN_USE.size + 2.0;
-        }
-        scene.text(Text::new(name, start, self.face_of(position)).color(color));
-    }
-
-    /// The obstacles for labels.
-    pub fn labels(&self, stitches: &[(Point, Point)]) -> Labels {
+    /// The obstacles for labels within an area.
+    pub fn labels(&self, bounds: Area) -> Labels {
         // Labels avoid all nodes of a small graph, but only the holders in a large one.
-        let keep_off = |at: &usize| self.places.len() <= SMALL || self.is_held(*at);
-        let (kept, free): (Vec<usize>, Vec<usize>) = (0..self.places.len()).partition(keep_off);
-        let area = |at: usize| Area::around(self.places[at], self.radius_of(at) + 1.0);
+        let (kept, free): (Vec<_>, Vec<_>) =
+            self.nodes.iter().partition(|node| self.is_small() || node.held.is_some());
         Labels {
-            bounds: Area {
-                top: self.area.top - 10.0,
-                bottom: self.area.bottom,
-                left: style::MARGIN,
-                right: style::RIGHT,
-            },
-            nodes: free.into_iter().map(area).collect(),
-            taken: kept.into_iter().map(|at| area(at).grown(3.0)).collect(),
-            stitches: stitches.to_vec(),
+            bounds,
+            nodes: free.iter().map(|node| Area::around(node.at, node.radius + 1.0)).collect(),
+            taken: kept.iter().map(|node| Area::around(node.at, node.radius + 4.0)).collect(),
+            stitches: Vec::new(),
             edges: self.lines().collect(),
-            most_edges: if self.places.len() <= SMALL { 3 } else { 1 },
-            edge_cost: if self.places.len() <= SMALL { 2.0 } else { 0.1 },
+            is_crowded: !self.is_small(),
         }
     }
 
-    /// Holders first, then nodes with the most edges.
-    fn label_order(&self) -> Vec<usize> {
-        let mut edges = vec![0_usize; self.places.len()];
-        for (from, to) in &self.excerpt.edges {
-            edges[*from as usize] += 1;
-            edges[*to as usize] += 1;
+    /// Labels the holders, and then other nodes if there is room, those with the most edges first.
+    pub fn write_names(&self, scene: &mut Scene, labels: &mut Labels) {
+        let names: Vec<&str> = self.nodes.iter().map(|node| node.record.name.as_str()).collect();
+        let edges = self.edges.iter().flat_map(|(from, to)| [*from as usize, *to as usize]).counts();
+        let (holders, mut others): (Vec<_>, Vec<_>) = (0..names.len())
+            .sorted_by_key(|node| Reverse(edges.get(node)))
+            .map(|node| &self.nodes[node])
+            .partition(|node| node.held.is_some());
+        // In large graphs, many names would clutter the picture.
+        others.truncate(if names.len() <= 250 { 60 } else { 10 });
+        for node in holders.into_iter().chain(others) {
+            let (face, widths, in_use) = match &node.held {
+                Some(in_use) => (LABEL.bold(), &[180.0, 100.0, 50.0][..], in_use.as_str()),
+                None => (SMALL_NOTE, &[110.0][..], ""),
+            };
+            let height = face.size + if in_use.is_empty() { 3.0 } else { 15.0 };
+            let tries = widths.iter().filter_map(|width| {
+                let name = face.shorten_among(&node.record.name, &names, *width);
+                let size = point(face.width(&name).max(SMALL_NOTE.width(in_use)) + 4.0, height);
+                Some((name, labels.find(node.at, node.radius + 2.0, size, node.held.is_some())?))
+            });
+            let Some((name, label)) = tries.find_or_last(|(_, label)| label.is_clear) else { continue };
+            labels.take(node.at, &label);
+            if label.is_far {
+                let end = label.area.nearest(node.at);
+                scene.line([node.at.towards(end, node.radius + 4.0), end], 1.0, style::INK);
+            }
+            if node.held.is_some() {
+                scene.fill(label.area, style::PAPER.mix(0.8));
+            }
+            let at = point(label.area.left + 2.0, label.area.top + 6.0);
+            scene.text(&name, at, face);
+            scene.text(in_use, at + point(0.0, 12.5), SMALL_NOTE);
         }
-        let mut order: Vec<usize> = (0..self.places.len()).collect();
-        order.sort_by_key(|at| (!self.is_held(*at), std::cmp::Reverse(edges[*at]), *at));
-        let held = order.iter().filter(|at| self.is_held(**at)).count();
-        order.truncate(held + if self.places.len() <= 250 { MOST_LABELS } else { FEW_LABELS });
-        order
+    }
+
+    /// Adds the legend: lines and colours, then shapes.
+    pub fn draw_legend(&self, scene: &mut Scene) {
+        let above = scene.row(4.0);
+        let mut legend = Legend::below(scene, above);
+        for (meaning, is_stitched) in [("stitched request node", true), ("not stitched", false)] {
+            legend.add(meaning, 14.0, |scene, key| request::draw_node(scene, key.centre(), is_stitched));
+        }
+        legend.add("its container node", 14.0, |scene, key| {
+            draw_ring(scene, 0, key.centre(), 3.0);
+            scene.disc(key.centre(), 3.0, style::MUTED);
+        });
+        legend.add("stitch", 30.0, |scene, key| {
+            request::draw_dots(scene, &[key.left, key.right].map(|x| point(x, key.centre().y)), 0.0);
+        });
+        if self.nodes.iter().any(|node| node.is_stopped) {
+            legend.add("stopped", 14.0, |scene, key| {
+                scene.disc(key.centre(), 6.75, style::INK);
+                draw_stopped(scene, 0, key.centre(), 6.0);
+            });
+        }
+        if let Some((low, high)) = self.amounts {
+            let name = LABEL.shorten(self.attribute, 150.0);
+            let ends = [format!("{name} {}", amount(low)), amount(high)];
+            match low < high {
+                true => legend
+                    .add("", legend::scale_width(&ends), |scene, key| legend::draw_scale(scene, key, &ends)),
+                false => legend.add_color(&ends[0], style::sequential(low, (low, high))),
+            }
+            if self.nodes.iter().any(|node| amount_of(node.record, self.attribute).is_none()) {
+                legend.add_color(&format!("no {name}"), WITHOUT_AMOUNT);
+            }
+        }
+        legend.break_line();
+        let own = self.types.own.iter().map(|(name, nodes)| match *name {
+            "" => format!("no type ({})", count(*nodes)),
+            name => format!("{} ({})", LABEL.shorten(name, 150.0), count(*nodes)),
+        });
+        let others = (self.types.others > 0).then(|| format!("{} other types", count(self.types.others)));
+        for (meaning, shape) in own.chain(others).zip(0..SHAPES.len()) {
+            legend
+                .add(&meaning, 12.0, |scene, key| shape::draw(scene, shape, key.centre(), 5.0, style::MUTED));
+        }
     }
 }
 
-/// The mark of a node that is down.
-pub fn cross(scene: &mut Scene, at: Point, radius: f64) {
-    for down in [radius, -radius] {
-        scene.line(
-            point(at.x - radius, at.y - down),
-            point(at.x + radius, at.y + down),
-            1.5,
-            style::VERMILLION,
-        );
+/// Draws the ring around a holder.
+fn draw_ring(scene: &mut Scene, shape: usize, at: Point, radius: f64) {
+    shape::draw(scene, shape, at, radius + 3.5, style::VERMILLION);
+    shape::draw(scene, shape, at, radius + 1.5, style::PAPER);
+}
+
+/// Draws a node that is down: empty and crossed out.
+fn draw_stopped(scene: &mut Scene, shape: usize, at: Point, radius: f64) {
+    shape::draw(scene, shape, at, radius, style::PAPER);
+    for corner in [point(radius, radius), point(radius, -radius)] {
+        scene.line([at - corner, at + corner], 1.5, style::VERMILLION);
     }
 }
 
-/// Draws a thin line from a node to its label.
-fn lead(scene: &mut Scene, node: Point, radius: f64, label: &Area) {
-    let end = nearest(node, label);
-    let (dx, dy) = (end.x - node.x, end.y - node.y);
-    let length = (dx * dx + dy * dy).sqrt().max(1e-9);
-    let reach = (radius + 4.0) / length;
-    scene.line(point(node.x + dx * reach, node.y + dy * reach), end, 1.0, style::INK);
+fn coloring_attribute<'a>(nodes: &[&'a GraphNode]) -> &'a str {
+    let coordinates = map::coordinates(nodes).map(|(names, _)| names.to_vec()).unwrap_or_default();
+    let numeric = nodes.iter().flat_map(|node| &node.attributes).filter(|(_, value)| value.is_number());
+    let first = numeric.map(|(name, _)| name.as_str()).filter(|name| !coordinates.contains(name)).min();
+    first.filter(|_| nodes.iter().all(|node| node.rank.is_none())).unwrap_or("rank")
 }
 
-fn amount_of(node: &GraphNode, attribute: Option<&str>) -> Option<f64> {
-    let amount = match attribute? {
-        "rank" => node.rank,
-        other => node.attributes.get(other)?.as_f64(),
-    };
+fn amount_of(node: &GraphNode, attribute: &str) -> Option<f64> {
+    let amount = if attribute == "rank" { node.rank } else { node.attributes.get(attribute)?.as_f64() };
     amount.filter(|amount| amount.is_finite())
 }
 
-fn radius(nodes: usize) -> f64 {
-    match nodes {
-        0..=12 => 10.0,
-        13..=60 => 7.0,
-        61..=200 => 5.0,
-        201..=500 => 3.5,
-        _ => 2.5,
+/// What a holder gives away of its resources, such as `cpu 14 of 16`; nothing if its request nodes have no demands.
+fn in_use<'a>(holder: &GraphNode, held: impl Iterator<Item = &'a GraphNode>) -> String {
+    let mut taken: BTreeMap<&str, f64> = BTreeMap::new();
+    for (resource, demand) in held.flat_map(|request| &request.attributes) {
+        *taken.entry(resource).or_default() += demand.as_f64().unwrap_or(0.0);
     }
+    let in_words = |(resource, taken): (&str, f64)| {
+        // Demands are whole millionths.
+        format!(
+            "{resource} {} of {}",
+            (taken * 1e6).round() / 1e6,
+            amount_of(holder, resource).unwrap_or(0.0)
+        )
+    };
+    taken.into_iter().map(in_words).join(", ")
 }

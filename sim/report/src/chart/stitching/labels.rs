@@ -1,31 +1,22 @@
 //! Places labels beside their nodes. A label should not cover nodes, labels or stitches, and few edges.
 
-use crate::scene::{Area, Point, point};
-
-/// How important a label is.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Need {
-    /// It is always written, in the best place available.
-    Always,
-    /// It is only written if it covers nothing and crosses few edges.
-    WhereRoom,
-}
+use crate::geometry::{Area, Point, point};
 
 /// Cost of covering a label or a holder: more than everything else together.
 const COVERING: f64 = 100_000.0;
-
 /// Cost of covering another node: much more than crossing lines.
 const COVERING_FREE: f64 = 1_000.0;
+/// Distances from its node that are tried for a label; only the first if it may be left out.
+const REACHES: [f64; 8] = [3.0, 14.0, 28.0, 44.0, 62.0, 84.0, 110.0, 140.0];
 
-/// A label beside its node.
+/// The place of a label beside its node.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Place {
-    /// The area of the label.
+pub struct Label {
     pub area: Area,
     /// Whether it is so far from its node that it needs a connecting line.
-    pub far: bool,
+    pub is_far: bool,
     /// Whether it covers no other label and no node.
-    pub clear: bool,
+    pub is_clear: bool,
 }
 
 /// Finds places for labels, and remembers which are taken.
@@ -36,132 +27,91 @@ pub struct Labels {
     pub nodes: Vec<Area>,
     /// Nodes and labels that no label should cover.
     pub taken: Vec<Area>,
-    /// Stitches.
-    pub stitches: Vec<(Point, Point)>,
+    pub stitches: Vec<[Point; 2]>,
     /// Edges of the container.
-    pub edges: Vec<(Point, Point)>,
-    /// Maximum number of edges that an optional label may cross.
-    pub most_edges: usize,
-    /// Cost of crossing an edge.
-    pub edge_cost: f64,
+    pub edges: Vec<[Point; 2]>,
+    /// Whether there are so many edges that labels cannot keep off them, and are hard to read on more than one.
+    pub is_crowded: bool,
 }
 
 impl Labels {
-    /// Finds the best place beside a node for a label of this size.
-    pub fn find(&self, node: Point, radius: f64, (width, height): (f64, f64), need: Need) -> Option<Place> {
-        const REACHES: [f64; 8] = [3.0, 14.0, 28.0, 44.0, 62.0, 84.0, 110.0, 140.0];
-        let reaches = if need == Need::Always { &REACHES[..] } else { &REACHES[..1] };
-        let mut best: Option<(f64, Place)> = None;
-        for (order, reach) in reaches.iter().enumerate() {
-            for (turn, area) in around(node, radius + reach, width, height).into_iter().enumerate() {
-                let Some(cost) = self.cost(&area, node, need) else { continue };
+    /// Finds the best place beside a node for a label of this width and height. One that is not needed only gets a place where it
+    /// covers nothing and crosses few edges.
+    pub fn find(&self, node: Point, radius: f64, size: Point, is_needed: bool) -> Option<Label> {
+        let reaches = REACHES.iter().enumerate().take(if is_needed { REACHES.len() } else { 1 });
+        let places = reaches.flat_map(|(order, reach)| {
+            around(node, radius + reach, size).enumerate().filter_map(move |(turn, area)| {
                 let lead = if order > 0 { self.cost_of_lead(node, &area) } else { 0.0 };
-                let cost = cost + lead + order as f64 * 5.0 + turn as f64 * 0.1;
-                if best.as_ref().is_none_or(|(least, _)| cost < *least) {
-                    best = Some((cost, Place { area, far: order > 0, clear: cost < COVERING_FREE }));
-                }
-            }
-        }
-        best.map(|(_, place)| place)
+                let cost = self.cost(&area, node, is_needed)? + lead + order as f64 * 5.0 + turn as f64 * 0.1;
+                Some((cost, Label { area, is_far: order > 0, is_clear: cost < COVERING_FREE }))
+            })
+        });
+        places.min_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, label)| label)
     }
 
     /// The cost of a place; `None` if it is not acceptable.
-    fn cost(&self, area: &Area, node: Point, need: Need) -> Option<f64> {
-        let covered = |areas: &[Area]| others(areas, node).filter(|taken| taken.overlaps(area)).count();
-        let (taken, nodes) = (covered(&self.taken), covered(&self.nodes));
-        let stitches = meets(&self.stitches, area);
-        let inside = self.bounds.contains(area);
-        if need == Need::WhereRoom && (taken + nodes + stitches > 0 || !inside) {
-            return None;
-        }
-        let edges = meets(&self.edges, area);
-        if need == Need::WhereRoom && edges > self.most_edges {
-            return None;
-        }
-        let outside = if inside { 0.0 } else { 20.0 * COVERING };
-        let lines = stitches as f64 * 25.0 + edges as f64 * self.edge_cost;
-        Some(outside + taken as f64 * COVERING + nodes as f64 * COVERING_FREE + lines)
+    fn cost(&self, area: &Area, node: Point, is_needed: bool) -> Option<f64> {
+        let covered = |areas| others(areas, node).filter(|taken| taken.overlaps(area)).count() as f64;
+        let met = |lines: &[[Point; 2]]| {
+            lines.iter().filter(|[from, to]| area.meets_line(*from, *to)).count() as f64
+        };
+        let outside = if self.bounds.contains(area) { 0.0 } else { 20.0 * COVERING };
+        let cost = outside
+            + covered(&self.taken) * COVERING
+            + covered(&self.nodes) * COVERING_FREE
+            + met(&self.stitches) * 25.0;
+        let edges = (is_needed || cost == 0.0).then(|| met(&self.edges))?;
+        let (most_edges, edge_cost) = if self.is_crowded { (1.0, 0.1) } else { (3.0, 2.0) };
+        (is_needed || edges <= most_edges).then_some(cost + edges * edge_cost)
     }
 
     /// The cost of the line from a node to its label. If it crosses another node or label, it seems to name that one.
     fn cost_of_lead(&self, node: Point, label: &Area) -> f64 {
-        let end = nearest(node, label);
-        let met = |areas: &[Area]| others(areas, node).filter(|area| area.meets_line(node, end)).count();
-        (met(&self.taken) + met(&self.nodes)) as f64 * COVERING_FREE
+        let (end, areas) = (label.nearest(node), others(&self.taken, node).chain(others(&self.nodes, node)));
+        areas.filter(|area| area.meets_line(node, end)).count() as f64 * COVERING_FREE
     }
 
-    /// Marks a place and its connecting line as taken.
-    pub fn take(&mut self, node: Point, place: &Place) {
-        self.taken.push(place.area);
-        if place.far {
-            self.stitches.push((node, nearest(node, &place.area)));
-        }
+    /// Marks a label and its connecting line as taken.
+    pub fn take(&mut self, node: Point, label: &Label) {
+        self.taken.push(label.area);
+        self.stitches.extend(label.is_far.then(|| [node, label.area.nearest(node)]));
     }
 }
 
 /// The areas without the node's own.
 fn others(areas: &[Area], node: Point) -> impl Iterator<Item = &Area> {
-    let is_own = move |area: &&Area| {
-        ((area.left + area.right) / 2.0 - node.x).abs() < 0.01
-            && ((area.top + area.bottom) / 2.0 - node.y).abs() < 0.01
-    };
-    areas.iter().filter(move |area| !is_own(area))
+    areas.iter().filter(move |area| {
+        (area.left + area.right - 2.0 * node.x).abs() > 0.02 || (area.centre() - node).length() > 0.01
+    })
 }
 
-/// The point of an area that is nearest to a node.
-pub fn nearest(node: Point, area: &Area) -> Point {
-    point(node.x.clamp(area.left, area.right), node.y.clamp(area.top, area.bottom))
-}
-
-fn meets(lines: &[(Point, Point)], area: &Area) -> usize {
-    lines.iter().filter(|(from, to)| area.meets_line(*from, *to)).count()
-}
-
-/// Areas around a node: right, left, below, above, the corners, and between.
-fn around(node: Point, reach: f64, width: f64, height: f64) -> [Area; 16] {
-    let beside = |x: f64, y: f64| Area::new(node.x + x, node.y + y, node.x + x + width, node.y + y + height);
-    let (slant, steep) = (reach * 0.7, reach * 0.9);
-    let (right, left) = (|out: f64| out, |out: f64| -out - width);
-    let (below, above) = (|out: f64| out, |out: f64| -out - height);
-    [
-        beside(right(reach), -height / 2.0),
-        beside(left(reach), -height / 2.0),
-        beside(-width / 2.0, below(reach)),
-        beside(-width / 2.0, above(reach)),
-        beside(right(slant), below(slant)),
-        beside(left(slant), below(slant)),
-        beside(right(slant), above(slant)),
-        beside(left(slant), above(slant)),
-        // Shifted along the side of the node, so that a label can avoid a neighbour.
-        beside(-width * 0.25, below(reach)),
-        beside(-width * 0.75, below(reach)),
-        beside(-width * 0.25, above(reach)),
-        beside(-width * 0.75, above(reach)),
-        beside(right(steep), below(reach * 0.4) - height / 2.0),
-        beside(left(steep), below(reach * 0.4) - height / 2.0),
-        beside(right(steep), above(reach * 0.4) + height / 2.0),
-        beside(left(steep), above(reach * 0.4) + height / 2.0),
-    ]
-}
-
-/// The start of a label's baseline in its area.
-pub fn baseline(area: &Area) -> Point {
-    point(area.left + 2.0, area.bottom - 3.5)
+/// Areas of a size around a node: right, left, below, above, at the corners, and between, so that a label can avoid a neighbour.
+fn around(node: Point, reach: f64, size: Point) -> impl Iterator<Item = Area> {
+    let (across, down) = (size.x / 2.0, size.y / 2.0);
+    let (side, below) = (point(reach + across, 0.0), point(0.0, reach + down));
+    let slanted = [
+        point(reach * 0.7 + across, reach * 0.7 + down),
+        point(across / 2.0, reach + down),
+        point(reach * 0.9 + across, reach * 0.4),
+    ];
+    let mirrored = |Point { x, y }| [point(x, y), point(-x, y), point(x, -y), point(-x, -y)];
+    let ways =
+        [side, side * -1.0, below, below * -1.0].into_iter().chain(slanted.into_iter().flat_map(mirrored));
+    ways.map(move |way| Area::of(&[node + way - size * 0.5, node + way + size * 0.5]))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn labels(nodes: &[Point], stitches: Vec<(Point, Point)>) -> Labels {
+    fn labels(nodes: &[Point], stitches: Vec<[Point; 2]>) -> Labels {
         Labels {
             bounds: Area::new(0.0, 0.0, 600.0, 400.0),
             nodes: nodes.iter().map(|node| Area::around(*node, 8.0)).collect(),
             taken: Vec::new(),
             stitches,
             edges: Vec::new(),
-            most_edges: 3,
-            edge_cost: 2.0,
+            is_crowded: false,
         }
     }
 
@@ -179,11 +129,11 @@ mod tests {
             (50.0, -30.0),
         ];
         let nodes: Vec<Point> = around.iter().map(|(x, y)| point(node.x + x, node.y + y)).collect();
-        let stitch = |x: f64| (point(node.x + x, 0.0), point(node.x + x, 400.0));
+        let stitch = |x: f64| [point(node.x + x, 0.0), point(node.x + x, 400.0)];
         let labels = labels(&nodes, (0..5).map(|line| stitch(20.0 + 10.0 * f64::from(line))).collect());
-        let place = labels.find(node, 7.0, (70.0, 14.0), Need::Always).unwrap();
+        let place = labels.find(node, 7.0, point(70.0, 14.0), true).unwrap();
         assert!(!labels.nodes.iter().any(|other| other.overlaps(&place.area)), "{place:?}");
-        assert!(place.clear);
+        assert!(place.is_clear);
     }
 
     #[test]
@@ -196,9 +146,9 @@ mod tests {
             Area::new(290.0, 100.0, 420.0, 185.0),
             Area::new(290.0, 215.0, 420.0, 300.0),
         ];
-        let place = labels.find(node, 7.0, (40.0, 13.0), Need::Always).unwrap();
-        let end = nearest(node, &place.area);
-        assert!(!place.far || !labels.nodes[0].meets_line(node, end), "{place:?}");
+        let place = labels.find(node, 7.0, point(40.0, 13.0), true).unwrap();
+        let end = place.area.nearest(node);
+        assert!(!place.is_far || !labels.nodes[0].meets_line(node, end), "{place:?}");
     }
 
     #[test]
@@ -207,7 +157,7 @@ mod tests {
         let mut labels = labels(&nodes, Vec::new());
         let mut written: Vec<Area> = Vec::new();
         for node in &nodes {
-            let place = labels.find(*node, 7.0, (90.0, 14.0), Need::Always).unwrap();
+            let place = labels.find(*node, 7.0, point(90.0, 14.0), true).unwrap();
             assert!(
                 !written.iter().chain(&labels.nodes).any(|other| other.overlaps(&place.area)),
                 "{place:?}"

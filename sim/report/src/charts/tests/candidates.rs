@@ -38,7 +38,7 @@ fn every_candidate_has_its_verdict_and_a_note_counts_the_rest() {
         let valid = told.shown.iter().filter(|candidate| candidate.is_valid()).count();
         assert_eq!((with("valid, "), with("invalid, ")), (valid, told.shown.len() - valid), "seed {seed}");
         let left_out = told.judged - told.shown.len() as u64;
-        let note = format!("; {} left out.", crate::axis::count(left_out));
+        let note = format!("; {} left out.", crate::wording::count(left_out));
         assert_eq!(texts.iter().any(|text| text.ends_with(&note)), left_out > 0, "seed {seed}: {texts:?}");
     }
 }
@@ -49,8 +49,8 @@ fn the_title_of_candidates_counts_the_valid_ones() {
     let told = of(&mut summary).clone();
     let title = |summary: &StudySummary| candidates::compose(summary, &graph).unwrap().title;
     assert!(told.valid > 1 && told.valid < told.all, "{told:?}");
-    let all = crate::axis::count(told.all);
-    let counted = format!("{} of {all} candidates are valid", crate::axis::count(told.valid));
+    let all = crate::wording::count(told.all);
+    let counted = format!("{} of {all} candidates are valid", crate::wording::count(told.valid));
     assert!(title(&summary).starts_with(&counted), "{}", title(&summary));
     let worth = told.shown[0].welfare;
     assert!(title(&summary).ends_with(&format!("the best is worth {worth} credits")), "{}", title(&summary));

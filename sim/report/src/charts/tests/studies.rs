@@ -6,24 +6,22 @@ use huddle_record::{CourseRecord, RequestCourse};
 use huddle_results::experiment::Results;
 
 use super::clash;
-use crate::chart::ecdf::{Named, Overlay};
+use crate::chart::ecdf::{self, Curve};
 use crate::chart::seeds;
 use crate::charts::draw_seeds;
-use crate::example;
 use crate::scene::Scene;
 use crate::study::draw_study;
+use crate::tests::example;
 
 /// Curves `a`, `b`, ... with the times of those of ten runs that converged.
 fn overlay(times: &[Vec<f64>], runs: usize) -> Scene {
-    let named = |(position, times): (usize, &Vec<f64>)| Named {
+    let named = |(position, times): (usize, &Vec<f64>)| Curve {
         name: char::from(b'a' + position as u8).to_string(),
-        kind: position,
         runs,
         converged: times.iter().map(|time| (*time, time * 3.0)).collect(),
     };
-    let (which, title) = ("ten runs each".to_owned(), "who converges".to_owned());
-    Overlay { which, title, curves: times.iter().enumerate().map(named).collect(), notes: Vec::new() }
-        .compose()
+    let curves: Vec<Curve> = times.iter().enumerate().map(named).collect();
+    ecdf::compose("who converges", "ten runs each", &curves, Vec::new())
 }
 
 #[test]
@@ -112,7 +110,7 @@ fn the_first_seeds_have_panels_and_a_note_counts_the_rest() {
         let texts: Vec<&str> = scene.texts().map(|text| text.text.as_str()).collect();
         let panels = texts.iter().filter(|text| text.starts_with("seed ")).count() as u64;
         assert_eq!(panels, runs.min(seeds::MOST_PANELS as u64));
-        let left_out = format!("{} left out.", crate::axis::count(runs - panels));
+        let left_out = format!("{} left out.", crate::wording::count(runs - panels));
         assert_eq!(texts.iter().any(|text| text.ends_with(&left_out)), runs > panels, "{texts:?}");
     }
 }

@@ -22,14 +22,14 @@ fn changed(flips: &[u64]) -> Recording {
 #[test]
 fn the_title_on_stability_counts_reassignments() {
     let title = |flips: &[u64]| title(Chart::Stability, &changed(flips));
-    let last = crate::axis::time(*changed(&[1]).course.unwrap().time_ms.last().unwrap());
+    let last = crate::wording::time(*changed(&[1]).course.unwrap().time_ms.last().unwrap());
     assert_eq!(title(&[0]), "The request node was never reassigned");
     assert_eq!(title(&[0, 0]), "No request node was reassigned after the first full placement");
     assert_eq!(title(&[1]), format!("The request node was reassigned once, at {last}"));
     assert_eq!(title(&[2]), format!("The request node was reassigned 2 times, the last at {last}"));
     for flips in [&[3, 0, 1, 4][..], &[1, 1], &[0, 0, 9], &[1_000, 0, 0, 1]] {
         let (title, last) =
-            (title(flips), crate::axis::time(*changed(flips).course.unwrap().time_ms.last().unwrap()));
+            (title(flips), crate::wording::time(*changed(flips).course.unwrap().time_ms.last().unwrap()));
         let (who, times) = (flips.iter().filter(|flips| **flips > 0).count(), flips.iter().sum::<u64>());
         let who = match who {
             2 if flips.len() == 2 => "Both request nodes".to_owned(),
@@ -37,7 +37,7 @@ fn the_title_on_stability_counts_reassignments() {
             some => format!("{some} of {} request nodes", flips.len()),
         };
         assert!(title.starts_with(&who), "{title}");
-        let times = format!("{} times", crate::axis::count(times));
+        let times = format!("{} times", crate::wording::count(times));
         assert!(title.contains(&times), "{title}");
         assert!(title.ends_with(&format!("the last at {last}")), "{title}");
     }

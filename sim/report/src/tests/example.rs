@@ -14,7 +14,8 @@ use huddle_results::experiment::{
     About, CONTENDER, Factor, Levels, Results, Run as StudyRun, Study, StudySummary,
 };
 
-use crate::scene::{Area, Scene, Text};
+use crate::geometry::Area;
+use crate::scene::{Scene, Text};
 use crate::style;
 
 pub type Edges = Vec<(u32, u32)>;
@@ -22,7 +23,8 @@ pub type Edges = Vec<(u32, u32)>;
 /// Describes the first text of a scene that overlaps another or leaves the picture.
 pub fn clash(scene: &Scene) -> Option<String> {
     let page = Area::new(0.0, 0.0, style::WIDTH, scene.height);
-    let texts: Vec<(&Text, Area)> = scene.texts().map(|text| (text, text.area())).collect();
+    let texts: Vec<(&Text, Area)> =
+        scene.texts().map(|text| (text, text.face.area(&text.text, text.at))).collect();
     for (position, (text, area)) in texts.iter().enumerate() {
         if !page.contains(area) {
             return Some(format!("{:?} leaves the picture: {area:?}", text.text));

@@ -1,0 +1,159 @@
+//! A plot: an area with two axes. Charts give it values, and it knows their places.
+
+use crate::axis::{Axis, Scale};
+use crate::geometry::{Area, Point, point};
+use crate::scene::Scene;
+use crate::shape;
+use crate::style::{self, Color, HEADING, LABEL, NOTE};
+
+/// The height of the heading of a panel.
+pub const HEADING_HEIGHT: f64 = 34.0;
+/// The room right of a plot for the key of a series, before its name.
+pub const KEY_WIDTH: f64 = 26.0;
+
+/// An area with two axes.
+pub struct Plot {
+    pub area: Area,
+    pub across: Axis,
+    pub upwards: Axis,
+}
+
+/// Writes a heading into the cell of a panel. Returns the area below it.
+pub fn below_heading(scene: &mut Scene, cell: Area, heading: &str) -> Area {
+    scene.text(&HEADING.cut(heading, cell.width()), point(cell.left, cell.top + 16.0), HEADING);
+    Area { top: cell.top + HEADING_HEIGHT, ..cell }
+}
+
+/// Adds a panel over the whole width. Returns the area for its plot, which is in line with those above and below.
+pub fn wide_panel(scene: &mut Scene, heading: &str, height: f64) -> Area {
+    let row = scene.row(HEADING_HEIGHT + height);
+    Area { left: 92.0, right: row.right - 12.0, ..below_heading(scene, row, heading) }
+}
+
+/// How much wider than the last line of a plot another one is, so that it remains visible under those drawn later.
+pub fn extra_width(position: usize, lines: usize) -> f64 {
+    (1.2 * (lines - 1 - position) as f64).min(4.0)
+}
+
+impl Plot {
+    /// Starts a plot: draws the labels at its left and their grid lines.
+    pub fn new(scene: &mut Scene, area: Area, across: Axis, upwards: Axis) -> Self {
+        let plot = Self { area, across, upwards };
+        for (value, label) in plot.upwards.ticks(area.height(), true) {
+            let y = plot.y(value);
+            let is_base = value == 0.0 && !matches!(plot.upwards.scale, Scale::Names(_));
+            let (width, color) = if is_base { (1.0, style::FRAME) } else { (0.5, style::GRID) };
+            scene.line([point(area.left, y), point(area.right, y)], width, color);
+            scene.text(&label, point(area.left - 8.0, y), NOTE.right_aligned());
+        }
+        plot
+    }
+
+    /// Draws the axis below the plot, with its labels and its title. Returns where they end.
+    pub fn draw_axis_below(&self, scene: &mut Scene) -> f64 {
+        let (Self { area, across, .. }, face) = (self, NOTE.centred());
+        scene.line([point(area.left, area.bottom), point(area.right, area.bottom)], 1.0, style::FRAME);
+        for (value, label) in across.ticks(area.width(), false) {
+            let (x, half) = (self.x(value), face.width(&label) / 2.0);
+            if matches!(across.scale, Scale::Linear | Scale::Logarithmic) {
+                scene.line([point(x, area.top), point(x, area.bottom - 1.0)], 0.5, style::GRID);
+            }
+            scene.line([point(x, area.bottom), point(x, area.bottom + 4.0)], 1.0, style::FRAME);
+            scene.text(&label, point(x.min(scene.width - half - 1.0).max(half), area.bottom + 13.0), face);
+        }
+        let mut at = point(area.centre().x, area.bottom + 29.0);
+        if !across.title.is_empty() {
+            scene.text(&face.shorten(&across.title, area.width()), at, face);
+        }
+        if across.scale == Scale::Logarithmic {
+            at.y += 14.0;
+            scene.text(&face.cut("(every factor of ten has the same length)", area.width()), at, face);
+        }
+        at.y + 8.0
+    }
+
+    pub fn x(&self, value: f64) -> f64 {
+        self.area.left + self.area.width() * self.across.share(value)
+    }
+
+    pub fn y(&self, value: f64) -> f64 {
+        self.area.bottom - self.area.height() * self.upwards.share(value)
+    }
+
+    pub fn at(&self, across: f64, upwards: f64) -> Point {
+        point(self.x(across), self.y(upwards))
+    }
+
+    /// The area between two values across and two values upwards.
+    pub fn between(&self, (from, to): (f64, f64), (low, high): (f64, f64)) -> Area {
+        Area::new(self.x(from), self.y(high), self.x(to), self.y(low))
+    }
+
+    /// The corners of a line on which each value holds until the next sample, and the last one until `end`. Samples that are not
+    /// finite are left out.
+    pub fn steps(&self, samples: impl Iterator<Item = (f64, f64)>, end: f64) -> Vec<Point> {
+        let mut corners: Vec<Point> = Vec::new();
+        for (across, upwards) in samples.filter(|(across, upwards)| across.is_finite() && upwards.is_finite())
+        {
+            let place = self.at(across, upwards);
+            match corners.last().copied() {
+                Some(before) if before.y == place.y => {}
+                Some(before) => corners.extend([point(place.x, before.y), place]),
+                None => corners.push(place),
+            }
+        }
+        corners.extend(corners.last().map(|last| point(self.x(end), last.y)));
+        corners
+    }
+
+    /// Draws an error bar between two values, at a place across.
+    pub fn error_bar(&self, scene: &mut Scene, x: f64, (low, high): (f64, f64), color: Color) {
+        let ends = [low, high].map(|end| point(x, self.y(end)));
+        scene.line(ends, 1.5, color);
+        for end in ends {
+            scene.line([end - point(3.0, 0.0), end + point(3.0, 0.0)], 1.5, color);
+        }
+    }
+
+    /// Writes the names of series right of the plot, connected to the values at which their lines end. Each has its position among
+    /// the series, its name and that value.
+    pub fn name_series(&self, scene: &mut Scene, mut series: Vec<(usize, String, f64)>) {
+        series.sort_by(|one, other| other.2.total_cmp(&one.2));
+        let ends: Vec<f64> = series.iter().map(|(_, _, last)| self.y(*last)).collect();
+        let right = self.area.right;
+        for ((kind, name, last), y) in series.iter().zip(spread(&ends, 14.0, self.area.bottom)) {
+            let [from, to] = [point(right + 10.0, y), point(right + KEY_WIDTH - 4.0, y)];
+            scene.line([point(right, self.y(*last)), from], 1.0, style::kind(*kind));
+            scene.line([from, to], 1.8, style::kind(*kind));
+            shape::mark_series(scene, *kind, (from + to) * 0.5, 3.0);
+            scene.text(name, point(right + KEY_WIDTH, y), LABEL);
+        }
+    }
+}
+
+/// Heights for labels that are at least `pitch` apart and above `bottom`, and as close as possible to the heights in `named`, which rise.
+fn spread(named: &[f64], pitch: f64, bottom: f64) -> Vec<f64> {
+    let mut heights = named.to_vec();
+    for label in 1..heights.len() {
+        heights[label] = heights[label].max(heights[label - 1] + pitch);
+    }
+    let mut limit = bottom;
+    for height in heights.iter_mut().rev() {
+        *height = height.min(limit);
+        limit = *height - pitch;
+    }
+    heights
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn labels_keep_apart_and_stay_above_the_bottom() {
+        assert_eq!(spread(&[10.0, 50.0], 13.0, 100.0), [10.0, 50.0]);
+        assert_eq!(spread(&[10.0, 10.0, 12.0], 13.0, 100.0), [10.0, 23.0, 36.0]);
+        assert_eq!(spread(&[95.0, 100.0, 100.0], 13.0, 100.0), [74.0, 87.0, 100.0]);
+        assert!(spread(&[], 13.0, 100.0).is_empty());
+    }
+}

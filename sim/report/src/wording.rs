@@ -1,0 +1,135 @@
+//! Numbers and times as charts write them.
+//!
+//! The last bit of logarithms and powers differs between machines. So powers of ten are parsed from text.
+
+use huddle_problem::wording::{self, decimal};
+
+/// Milliseconds in an hour.
+const HOUR: f64 = 3_600e3;
+
+/// A count with grouped thousands.
+pub fn count(number: impl TryInto<u64>) -> String {
+    wording::count(number.try_into().unwrap_or_default())
+}
+
+/// `1 node`, `2 nodes`.
+pub fn counted(number: impl TryInto<u64>, noun: &str) -> String {
+    wording::counted(number.try_into().unwrap_or_default(), noun)
+}
+
+/// `1 credit`, `2.5 credits`.
+pub fn credits(welfare: f64) -> String {
+    format!("{} {}", amount(welfare), if welfare == 1.0 { "credit" } else { "credits" })
+}
+
+/// A number in a sentence, with at most three decimals.
+pub fn amount(value: f64) -> String {
+    let is_plain = value == 0.0 || (1e-3..1e9).contains(&value.abs());
+    if is_plain { grouped(&decimal(value, 3)) } else { exponential(value) }
+}
+
+/// The label of a tick: with as many decimals as the step needs and grouped thousands, or as a power of ten if huge or tiny.
+pub fn number(value: f64, step: f64) -> String {
+    let size = value.abs().max(step.abs());
+    if !value.is_finite() || size >= 1e9 || (size > 0.0 && size < 1e-6) {
+        return exponential(value);
+    }
+    grouped(&format!("{value:.*}", (-exponent(step)).clamp(0, 9) as usize))
+}
+
+/// A mean with half of its interval, both with as many decimals as two digits of the interval need: `89.4 ± 3.8`. Without an interval, it has
+/// three digits or more.
+pub fn with_half(mean: f64, half: Option<f64>) -> String {
+    match half.filter(|half| *half > 0.0) {
+        Some(half) => [mean, half].map(|value| number(value, power_of_ten(exponent(half) - 1))).join(" ± "),
+        None if mean.fract() == 0.0 => number(mean, 1.0),
+        None => number(mean, power_of_ten(exponent(mean) - 2)),
+    }
+}
+
+/// An amount with three digits and a suffix: `1.23k`.
+pub fn brief(amount: f64) -> String {
+    let (scaled, suffix) = match amount.abs() {
+        999_950_000.0.. => return format!("{amount:.0e}"),
+        999_950.0.. => (amount / 1e6, "M"),
+        999.5.. => (amount / 1e3, "k"),
+        _ => (amount, ""),
+    };
+    let decimals = [99.95, 9.995, 0.0995].into_iter().filter(|limit| scaled.abs() < *limit).count();
+    decimal(scaled, decimals).replace('-', "−") + suffix
+}
+
+/// The sign of the unit for times up to this number of milliseconds, and the milliseconds in it.
+pub fn time_unit(most_ms: f64) -> (&'static str, f64) {
+    match most_ms {
+        ..1.0 => ("µs", 1e-3),
+        ..10_000.0 => ("ms", 1.0),
+        most if most < 2.0 * HOUR => ("s", 1e3),
+        most if most < 100.0 * HOUR => ("h", HOUR),
+        _ => ("days", 24.0 * HOUR),
+    }
+}
+
+/// A time in a sentence, to four digits: `14.2 ms`, `60 s`, `7.56 h`.
+pub fn time(milliseconds: f64) -> String {
+    let (sign, unit) = match milliseconds.abs() {
+        0.0 => ("ms", 1.0),
+        1_000.0..10_000.0 => ("s", 1e3),
+        size @ ..1e12 => time_unit(size),
+        _ => return format!("{} s", exponential(milliseconds / 1e3)),
+    };
+    let value = milliseconds / unit;
+    let decimals = [1_000.0, 100.0].into_iter().filter(|limit| value.abs() < *limit).count();
+    format!("{} {sign}", grouped(&decimal(value, decimals)))
+}
+
+/// The exponent of the power of ten at or below the size of a number.
+pub fn exponent(number: f64) -> i32 {
+    format!("{number:e}").split_once('e').and_then(|(_, digits)| digits.parse().ok()).unwrap_or(0)
+}
+
+/// Ten to this power.
+pub fn power_of_ten(exponent: i32) -> f64 {
+    format!("1e{exponent}").parse().unwrap_or(1.0)
+}
+
+/// `2.5e12`.
+fn exponential(value: f64) -> String {
+    let text = format!("{value:.2e}");
+    let Some((digits, exponent)) = text.split_once('e') else { return text };
+    format!("{}e{exponent}", digits.trim_end_matches('0').trim_end_matches('.'))
+}
+
+/// A decimal number with grouped thousands and a real minus sign, which 0 does not have.
+fn grouped(decimal: &str) -> String {
+    let digits = decimal.trim_start_matches('-');
+    let is_negative = digits != decimal && digits.contains(|digit| ('1'..='9').contains(&digit));
+    let (whole, fraction) = digits.split_at(digits.find('.').unwrap_or(digits.len()));
+    format!("{}{}{fraction}", if is_negative { "−" } else { "" }, count(whole.parse::<u64>().unwrap_or(0)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_have_the_decimals_that_their_step_needs() {
+        assert_eq!(number(0.30000000000000004, 0.1), "0.3");
+        assert_eq!(number(-0.0, 0.5), "0.0");
+        assert_eq!(number(25_000.0, 5_000.0), "25,000");
+        assert_eq!(number(2.5e12, 5e11), "2.5e12");
+        assert_eq!(amount(-12.5), "−12.5");
+        assert_eq!(
+            [with_half(2_243.2, Some(34.1)), with_half(89.36, Some(3.81))],
+            ["2,243 ± 34", "89.4 ± 3.8"]
+        );
+        assert_eq!([with_half(100.0, None), with_half(0.12345, None)], ["100", "0.123"]);
+    }
+
+    #[test]
+    fn times_have_a_suitable_unit() {
+        assert_eq!([time(14.2), time(60_000.0), time(0.05), time(0.0)], ["14.2 ms", "60 s", "50 µs", "0 ms"]);
+        assert_eq!([time(999.99), time(1_234.5)], ["1000 ms".replace("1000", "1,000"), "1.23 s".into()]);
+        assert_eq!([time(27_220e3), time(864_000e3)], ["7.56 h", "10 days"]);
+    }
+}
