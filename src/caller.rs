@@ -6,9 +6,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
 
-/// What has been done so far: of how many runs, and in words.
-pub type Told = (Option<(u64, u64)>, String);
-
 thread_local! {
     /// Who called the command on this thread.
     static CALLER: RefCell<Option<Caller>> = const { RefCell::new(None) };
@@ -16,24 +13,24 @@ thread_local! {
 
 /// Follows a command, and can stop it. Clones stand for the same command.
 #[derive(Clone, Default)]
-pub struct Caller(Arc<Call>);
+pub struct Caller(Arc<Mutex<Call>>);
 
 #[derive(Default)]
 struct Call {
-    is_stopped: AtomicBool,
     /// What the command looks at to find out whether it is to stop.
-    flag: Mutex<Option<Arc<AtomicBool>>>,
-    told: Mutex<Option<Told>>,
+    is_stopped: Arc<AtomicBool>,
+    runs: Option<(u64, u64)>,
+    text: Option<String>,
 }
 
 impl Caller {
     /// The caller of the command on this thread, if it is not a terminal.
-    pub fn current() -> Option<Self> {
+    pub(crate) fn current() -> Option<Self> {
         CALLER.with_borrow(Clone::clone)
     }
 
     /// Runs a command on this thread for the caller.
-    pub fn during<T>(&self, command: impl FnOnce() -> T) -> T {
+    pub(crate) fn during<T>(&self, command: impl FnOnce() -> T) -> T {
         let before = CALLER.replace(Some(self.clone()));
         let result = command();
         CALLER.set(before);
@@ -42,28 +39,24 @@ impl Caller {
 
     /// Stops the command, as the first Ctrl-C in a terminal does.
     pub fn stop(&self) {
-        self.0.is_stopped.store(true, Ordering::SeqCst);
-        if let Some(flag) = &*self.0.flag.lock() {
-            flag.store(true, Ordering::SeqCst);
-        }
+        self.0.lock().is_stopped.store(true, Ordering::SeqCst);
     }
 
-    /// Takes the flag that stops the command.
+    /// Takes the flag that stops the command, and sets it if the command has been stopped already.
     pub(crate) fn watch(&self, flag: Arc<AtomicBool>) {
-        *self.0.flag.lock() = Some(flag);
-        if self.0.is_stopped.load(Ordering::SeqCst) {
-            self.stop();
-        }
+        let mut call = self.0.lock();
+        flag.fetch_or(call.is_stopped.load(Ordering::SeqCst), Ordering::SeqCst);
+        call.is_stopped = flag;
     }
 
-    /// How far the command is, once it has said so.
-    pub fn progress(&self) -> Option<Told> {
-        self.0.told.lock().clone()
+    /// How far the command is, once it has said so: the runs done and all runs, and a text.
+    pub fn progress(&self) -> Option<(Option<(u64, u64)>, String)> {
+        let call = self.0.lock();
+        Some((call.runs, call.text.clone()?))
     }
 
     pub(crate) fn tell(&self, runs: Option<(u64, u64)>, text: String) {
-        let mut told = self.0.told.lock();
-        let before = told.take().and_then(|(runs, _)| runs);
-        *told = Some((runs.or(before), text));
+        let mut call = self.0.lock();
+        (call.runs, call.text) = (runs.or(call.runs), Some(text));
     }
 }

@@ -4,8 +4,6 @@ mod ask;
 mod check;
 mod compare;
 mod completions;
-#[cfg(test)]
-mod documented;
 mod explain;
 mod figure;
 mod generate;
@@ -134,13 +132,13 @@ fn with_exit_codes(help: &str) -> String {
     format!("{help}\n\n{EXIT_CODES}")
 }
 
-/// Runs a command line for a terminal, and prints why it failed if it did.
-pub fn dispatch(Cli { verbosity, command }: Cli) -> Exit {
+/// Runs a command line for a terminal.
+///
+/// # Errors
+/// Why it failed, which is not printed yet.
+pub fn dispatch(Cli { verbosity, command }: Cli) -> Result<Exit, Failure> {
     log::start(verbosity);
-    command.run(verbosity, &mut Console::new()).unwrap_or_else(|failure| {
-        failure.print();
-        failure.exit()
-    })
+    command.run(verbosity, &mut Console::default())
 }
 
 /// Runs a command line for a caller in this process. Returns what it would print.
@@ -149,9 +147,9 @@ pub fn dispatch(Cli { verbosity, command }: Cli) -> Exit {
 /// Why it failed. Nothing is printed.
 pub fn call(arguments: &[OsString]) -> Result<(Exit, String), Failure> {
     let Cli { verbosity, command } = Cli::try_parse_from(arguments).map_err(Failure::input)?;
-    let mut console = Console::keeping();
+    let mut console = Console { kept: Some(String::new()), is_muted: false };
     let exit = command.run(verbosity, &mut console)?;
-    Ok((exit, console.into_kept()))
+    Ok((exit, console.kept.unwrap_or_default()))
 }
 
 impl Command {
@@ -181,11 +179,4 @@ impl Command {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn clap_accepts_the_definition_of_the_command_line() {
-        <Cli as clap::CommandFactory>::command().debug_assert();
-    }
-}
+mod tests;

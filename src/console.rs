@@ -8,7 +8,9 @@ use std::path::Path;
 
 use anstream::{AutoStream, ColorChoice};
 use anstyle::{AnsiColor, Style};
-use huddle_sim::diagnostic::{Diagnostics, escaped, escaped_json};
+pub use huddle_sim::diagnostic::escaped as printable;
+use huddle_sim::diagnostic::escaped_json;
+use itertools::Itertools;
 use serde::Serialize;
 
 use crate::exit::Failure;
@@ -32,62 +34,71 @@ pub fn styled(style: Style, text: impl std::fmt::Display) -> String {
     format!("{style}{text}{style:#}")
 }
 
-/// Standard output and standard error of the command.
+/// A name from a scenario in a style. It is [`printable`], so it cannot control the terminal or imitate a line of output.
+pub fn styled_name(style: Style, name: &str) -> String {
+    styled(style, printable(name))
+}
+
+/// As [`printable`], but keeps line ends.
+pub fn printable_lines(text: &str) -> String {
+    text.split('\n').map(printable).join("\n")
+}
+
+/// A path for the screen.
+pub fn printable_path(path: &Path) -> String {
+    printable(&path.to_string_lossy())
+}
+
+/// A value as one line of JSON.
+pub fn json_line(value: &impl Serialize) -> String {
+    serde_json::to_string(value).expect("results have text keys and plain values only") + "\n"
+}
+
+/// A JSON object with one more key at its end, as one line: `output`, the folder with the files of a result.
+pub fn json_line_with_folder(result: &impl Serialize, folder: &Path) -> String {
+    #[derive(Serialize)]
+    struct Line<'a, T> {
+        #[serde(flatten)]
+        result: T,
+        output: &'a str,
+    }
+    json_line(&Line { result, output: &folder.to_string_lossy() })
+}
+
+/// Where the results of a command go.
+#[derive(Default)]
 pub struct Console {
-    output: AutoStream<io::Stdout>,
     /// Results for a caller in this process, in place of standard output.
-    kept: Option<String>,
+    pub kept: Option<String>,
     /// The reader of standard output has gone, or nobody is to read results.
-    closed: bool,
+    pub is_muted: bool,
 }
 
 impl Console {
-    /// The console of this process.
-    pub fn new() -> Self {
-        Self { output: AutoStream::auto(io::stdout()), kept: None, closed: false }
-    }
-
-    /// A console that keeps all results.
-    pub fn keeping() -> Self {
-        Self { output: AutoStream::never(io::stdout()), kept: Some(String::new()), closed: false }
-    }
-
-    /// The results that it has kept.
-    pub fn into_kept(self) -> String {
-        self.kept.unwrap_or_default()
-    }
-
-    /// Drops all results from now on.
-    pub fn mute(&mut self) {
-        self.closed = true;
-    }
-
     /// Writes a result to standard output and flushes it. If the reader has gone (`| head`), results are dropped, but the
     /// command goes on, because it also writes files.
     ///
     /// # Errors
     /// When standard output cannot be written for any other reason, such as a full disk.
     pub fn result(&mut self, text: &str) -> Result<(), Failure> {
-        if self.closed {
-            return Ok(());
+        let mut output = AutoStream::auto(io::stdout());
+        match &mut self.kept {
+            _ if self.is_muted => {}
+            Some(kept) => kept.push_str(text),
+            None => match output.write_all(escaped_json(text).as_bytes()).and_then(|()| output.flush()) {
+                Ok(()) => {}
+                Err(error) if error.kind() == io::ErrorKind::BrokenPipe => self.is_muted = true,
+                Err(error) => {
+                    return Err(Failure::System(format!("cannot write to standard output: {error}")));
+                }
+            },
         }
-        if let Some(kept) = &mut self.kept {
-            kept.push_str(text);
-            return Ok(());
-        }
-        match self.output.write_all(escaped_json(text).as_bytes()).and_then(|()| self.output.flush()) {
-            Ok(()) => Ok(()),
-            Err(error) if error.kind() == io::ErrorKind::BrokenPipe => {
-                self.closed = true;
-                Ok(())
-            }
-            Err(error) => Err(Failure::System(format!("cannot write to standard output: {error}"))),
-        }
+        Ok(())
     }
 
-    /// Whether standard output shows colours.
+    /// Whether results are shown with colours.
     pub fn is_output_coloured(&self) -> bool {
-        is_coloured(self.output.current_choice())
+        self.kept.is_none() && AutoStream::choice(&io::stdout()) != ColorChoice::Never
     }
 }
 
@@ -100,44 +111,12 @@ pub fn width() -> Option<usize> {
 
 /// Whether standard error shows colours.
 pub fn is_error_coloured() -> bool {
-    is_coloured(AutoStream::choice(&io::stderr()))
-}
-
-fn is_coloured(choice: ColorChoice) -> bool {
-    choice != ColorChoice::Never
+    AutoStream::choice(&io::stderr()) != ColorChoice::Never
 }
 
 /// Writes a message to standard error, if it is open.
 pub fn message(text: &str) {
     let _ = AutoStream::auto(io::stderr()).write_all(escaped_json(text).as_bytes());
-}
-
-/// Writes an error to standard error.
-pub fn error(text: &str) {
-    message(&format!("{}: {}\n", styled(WRONG, "error"), printable_lines(text)));
-}
-
-/// Writes the findings on a file to standard error.
-pub fn findings(findings: &Diagnostics) {
-    message(&findings.render(is_error_coloured()));
-}
-
-/// A summary and the folder of its files as one line of JSON: `{"KEY": summary, "output": folder}`.
-pub fn json_line(key: &str, summary: &impl Serialize, folder: &Path) -> String {
-    let summary = serde_json::to_string(summary).expect("a summary has text keys and plain values only");
-    let folder = serde_json::Value::from(folder.display().to_string());
-    format!("{{\"{key}\":{summary},\"output\":{folder}}}\n")
-}
-
-/// Escapes line ends, other control characters and bidirectional control characters, so that a name from a scenario cannot
-/// control the terminal or imitate a line of output.
-pub fn printable(text: &str) -> String {
-    escaped(text)
-}
-
-/// As [`printable`], but keeps line ends.
-pub fn printable_lines(text: &str) -> String {
-    text.split('\n').map(escaped).collect::<Vec<_>>().join("\n")
 }
 
 #[cfg(test)]

@@ -1,29 +1,29 @@
 //! How a command ends: its exit code, and the failure that it reports.
 
-use std::io;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
+use std::{fs, io};
 
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::recorder::in_a_name;
 use huddle_sim::results::experiment::RunError;
 use huddle_sim::runtime::AgentFailure;
 
-use crate::{console, shell};
+use crate::console::{self, WRONG, printable_lines, styled};
+use crate::shell;
 
 /// How a command ended. Later variants take precedence over earlier ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Exit {
     /// Success, and every expectation is met.
-    Done,
+    Done = 0,
     /// An expectation does not hold.
-    Unmet,
+    Unmet = 1,
     /// Wrong usage or input.
-    BadInput,
+    BadInput = 2,
     /// The system refused something: disk, permission, port.
-    Refused,
+    Refused = 3,
     /// Interrupted.
-    Interrupted,
+    Interrupted = 130,
 }
 
 impl Exit {
@@ -35,21 +35,21 @@ impl Exit {
 
     /// The exit code.
     pub fn code(self) -> u8 {
-        match self {
-            Self::Done => 0,
-            Self::Unmet => 1,
-            Self::BadInput => 2,
-            Self::Refused => 3,
-            Self::Interrupted => 130,
-        }
+        self as u8
     }
 }
 
-impl From<Exit> for ExitCode {
-    fn from(exit: Exit) -> Self {
-        exit.code().into()
-    }
+/// Returns [`Failure::Input`] with a message, which is written as for `format!`.
+macro_rules! bail {
+    ($($message:tt)+) => { return Err($crate::exit::Failure::Input(format!($($message)+))) };
 }
+
+/// Unless a condition holds, does the same as [`bail`].
+macro_rules! ensure {
+    ($condition:expr, $($message:tt)+) => { if !$condition { $crate::exit::bail!($($message)+) } };
+}
+
+pub(crate) use {bail, ensure};
 
 /// Why a command cannot go on.
 #[derive(Debug, thiserror::Error)]
@@ -83,6 +83,16 @@ impl Failure {
         Self::System(error.to_string())
     }
 
+    /// The system refused to do something with a file: `cannot write FILE: ...`.
+    pub fn cannot(action: &str, path: &Path, error: &io::Error) -> Self {
+        Self::System(format!("cannot {action} {}: {error}", path.display()))
+    }
+
+    /// A file that the user named cannot be read.
+    pub fn unreadable(path: &Path, error: impl std::fmt::Display) -> Self {
+        Self::Input(format!("cannot read {}: {error}", path.display()))
+    }
+
     /// The exit of a command that fails like this.
     pub fn exit(&self) -> Exit {
         match self {
@@ -94,21 +104,18 @@ impl Failure {
 
     /// Writes the failure to standard error.
     pub fn print(&self) {
-        match self {
-            Self::Findings(findings) => console::findings(findings),
-            Self::Input(message) | Self::System(message) => console::error(message),
-            Self::Strategy(..) => console::error(&self.to_string()),
-        }
+        console::message(&match self {
+            Self::Findings(findings) => findings.render(console::is_error_coloured()),
+            other => format!("{}: {}\n", styled(WRONG, "error"), printable_lines(&other.to_string())),
+        });
     }
 
     /// Writes the schedule that leads to a failure of a strategy to a file in the folder for results.
     pub fn keep_schedule(self, output: &Path) -> Self {
         let Self::Strategy(failure, None) = self else { return self };
-        let file =
-            output.join(&failure.scenario).join(format!("failed-{}.yaml", in_a_name(&failure.strategy)));
-        let write = |text: &String| {
-            std::fs::create_dir_all(file.parent()?).and_then(|()| std::fs::write(&file, text)).ok()
-        };
+        let folder = output.join(&failure.scenario);
+        let file = folder.join(format!("failed-{}.yaml", in_a_name(&failure.strategy)));
+        let write = |text| fs::create_dir_all(&folder).and_then(|()| fs::write(&file, text)).ok();
         // Without the file, the failure itself is still reported.
         let is_written = failure.schedule.as_ref().and_then(write).is_some();
         Self::Strategy(failure, is_written.then_some(file))

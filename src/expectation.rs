@@ -1,10 +1,11 @@
 //! Unmet expectations in words: what was expected, and what was found.
 
 use huddle_sim::record::ExpectationSummary;
+use itertools::Itertools;
 use serde_json::{Map, Value as Json};
 
 use crate::console::{FAINT, GOOD, WRONG, printable, styled};
-use crate::wording::count;
+use crate::wording::{count, only_if};
 
 /// Stitchings with more stitches than this are shown without those that are as expected.
 const COMPLETE_MAX: usize = 12;
@@ -14,121 +15,79 @@ const ROWS_MAX: usize = 20;
 
 /// The rows for an unmet expectation: for a stitching one per request node, otherwise one sentence.
 pub fn rows(expectation: &ExpectationSummary) -> Vec<String> {
-    let (nearest, choices) = nearest(&expectation.expected, &expectation.found);
-    match (nearest, &expectation.found) {
-        (Json::Object(wanted), Json::Object(found)) if expectation.name == "stitching" => {
-            stitching(wanted, found, choices)
+    match (nearest(expectation), &expectation.found) {
+        ((Json::Object(wanted), note), Json::Object(found)) if expectation.name == "stitching" => {
+            stitching(wanted, found, &note)
         }
         _ => vec![described(expectation)],
     }
 }
 
-/// An unmet expectation in one sentence.
+/// An unmet expectation in one sentence. Of objects, it has only the entries that differ.
 pub fn described(expectation: &ExpectationSummary) -> String {
-    let (nearest, choices) = nearest(&expectation.expected, &expectation.found);
-    let (expected, found) = match nearest {
-        Json::Object(_) if choices > 1 => {
-            let (expected, found) = differing(nearest, &expectation.found);
-            (format!("{} (the nearest of {choices})", in_words(&expected)), found)
+    let (expected, found) = match (nearest(expectation), &expectation.found) {
+        ((Json::Object(wanted), note), Json::Object(found)) => {
+            let differs = |key: &String| wanted.contains_key(key) && wanted.get(key) != found.get(key);
+            let differing =
+                |all: &Map<_, _>| all.clone().into_iter().filter(|(key, _)| differs(key)).collect();
+            (in_words(&Json::Object(differing(wanted))) + &note, in_words(&Json::Object(differing(found))))
         }
-        _ if choices > 1 => (in_words(&expectation.expected), expectation.found.clone()),
-        _ => {
-            let (expected, found) = differing(nearest, &expectation.found);
-            (in_words(&expected), found)
-        }
+        ((wanted @ Json::Object(_), note), found) => (in_words(wanted) + &note, in_words(found)),
+        (_, found) => (in_words(&expectation.expected), in_words(found)),
     };
-    format!("expected {}, found {}", printable(&expected), printable(&in_words(&found)))
+    printable(&format!("expected {expected}, found {found}"))
 }
 
-/// The choice with the fewest differences, and the number of choices.
-fn nearest<'e>(expected: &'e Json, found: &Json) -> (&'e Json, usize) {
-    let Json::Array(choices) = expected else { return (expected, 1) };
-    let far = |choice: &&Json| match choice {
+/// The choice with the fewest differences, and a note on it if there are several.
+fn nearest(ExpectationSummary { expected, found, .. }: &ExpectationSummary) -> (&Json, String) {
+    let Json::Array(choices) = expected else { return (expected, String::new()) };
+    let differences = |choice: &&Json| match choice {
         Json::Object(wanted) => wanted.iter().filter(|(key, value)| found.get(key) != Some(value)).count(),
         _ => usize::MAX,
     };
-    (choices.iter().min_by_key(far).unwrap_or(expected), choices.len())
+    let note = only_if(choices.len() > 1, format!(" (the nearest of {})", choices.len()));
+    (choices.iter().min_by_key(differences).unwrap_or(expected), note)
 }
 
-fn stitching(wanted: &Map<String, Json>, found: &Map<String, Json>, choices: usize) -> Vec<String> {
-    let differs = |(request, node): &(&String, &Json)| found.get(*request) != Some(node);
-    let differing = wanted.iter().filter(differs).count();
-    let hides_equal = wanted.len() > COMPLETE_MAX;
-    let head = match choices {
-        1 => "- expected, + found".to_owned(),
-        choices => format!("- expected (the nearest of {choices}), + found"),
-    };
-    let mut rows = vec![styled(FAINT, head)];
-    let mut shown = 0;
+fn stitching(wanted: &Map<String, Json>, found: &Map<String, Json>, note: &str) -> Vec<String> {
+    let mut rows = vec![styled(FAINT, format!("- expected{note}, + found"))];
+    let (mut differing, mut hidden) = (0, 0);
     for (request, node) in wanted {
         let stitch = |node: &Json| printable(&format!("{request} → {}", in_words(node)));
-        if !differs(&(request, node)) {
-            if !hides_equal {
-                rows.push(format!("  {}", stitch(node)));
+        if found.get(request) != Some(node) {
+            differing += 1;
+            if differing <= ROWS_MAX {
+                rows.push(styled(WRONG, format!("- {}", stitch(node))));
+                rows.push(styled(GOOD, format!("+ {}", stitch(found.get(request).unwrap_or(&Json::Null)))));
             }
-        } else if shown < ROWS_MAX {
-            shown += 1;
-            rows.push(styled(WRONG, format!("- {}", stitch(node))));
-            let actual = found.get(request).unwrap_or(&Json::Null);
-            rows.push(styled(GOOD, format!("+ {}", stitch(actual))));
+        } else if wanted.len() > COMPLETE_MAX {
+            hidden += 1;
+        } else {
+            rows.push(format!("  {}", stitch(node)));
         }
     }
-    if differing > shown {
-        rows.push(format!("  and {} more that differ", count((differing - shown) as u64)));
-    }
-    if hides_equal && wanted.len() > differing {
-        rows.push(format!("  {} stitches as expected", count((wanted.len() - differing) as u64)));
-    }
+    let more = differing.saturating_sub(ROWS_MAX) as u64;
+    rows.extend((more > 0).then(|| format!("  and {} more that differ", count(more))));
+    rows.extend((hidden > 0).then(|| format!("  {} stitches as expected", count(hidden))));
     rows
 }
 
-/// Reduces two objects to the entries that differ. Other values stay as they are.
-fn differing(expected: &Json, found: &Json) -> (Json, Json) {
-    let (Json::Object(wanted), Json::Object(actual)) = (expected, found) else {
-        return (expected.clone(), found.clone());
-    };
-    let differs = |key: &String| wanted.get(key) != actual.get(key);
-    let only = |map: &Map<String, Json>| {
-        let named = map.iter().filter(|(key, _)| wanted.contains_key(*key) && differs(key));
-        named.map(|(key, value)| (key.clone(), value.clone())).collect()
-    };
-    (Json::Object(only(wanted)), Json::Object(only(actual)))
-}
-
 fn in_words(value: &Json) -> String {
+    let entry = |(key, value): (&String, &Json)| match (key.as_str(), value) {
+        ("at_least" | "at_most", _) => format!("{} {}", key.replace('_', " "), in_words(value)),
+        (_, Json::Bool(passes)) => format!("{key} {}", if *passes { "passes" } else { "fails" }),
+        _ => format!("{key} → {}", in_words(value)),
+    };
     match value {
         Json::Null => "none".to_owned(),
         Json::String(text) => text.clone(),
-        Json::Array(choices) => choices.iter().map(in_words).collect::<Vec<_>>().join(" or "),
-        Json::Object(entries) if is_exact(entries) => in_words(&entries["at_least"]),
-        Json::Object(entries) => {
-            let entries = entries.iter().map(|(key, value)| match (key.as_str(), value) {
-                ("at_least" | "at_most", _) => format!("{} {}", key.replace('_', " "), in_words(value)),
-                (_, Json::Bool(passes)) => format!("{key} {}", if *passes { "passes" } else { "fails" }),
-                _ => format!("{key} → {}", in_words(value)),
-            });
-            entries.collect::<Vec<_>>().join(", ")
-        }
+        Json::Array(choices) => choices.iter().map(in_words).join(" or "),
+        Json::Object(entries) => match entries.get("at_least") {
+            Some(only) if entries.get("at_most") == Some(only) => in_words(only),
+            _ => entries.iter().map(entry).join(", "),
+        },
         other => other.to_string(),
     }
-}
-
-/// Whether the bounds allow only one number.
-fn is_exact(bounds: &Map<String, Json>) -> bool {
-    bounds.get("at_least").is_some_and(|least| bounds.get("at_most") == Some(least))
-}
-
-/// Colours the difference between two texts: removed lines red, added lines green.
-pub fn coloured(difference: &str) -> String {
-    let lines = difference.lines().map(|line| {
-        let shown = printable(line);
-        match line.as_bytes().first() {
-            Some(b'-') => format!("  {}\n", styled(WRONG, shown)),
-            Some(b'+') => format!("  {}\n", styled(GOOD, shown)),
-            _ => format!("  {shown}\n"),
-        }
-    });
-    lines.collect()
 }
 
 #[cfg(test)]

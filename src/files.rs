@@ -1,155 +1,95 @@
 //! Writes files so that readers always find the complete old text or the complete new one.
 
-use std::fs::{self, File, Metadata, OpenOptions, Permissions};
+use std::fs::{self, Metadata, OpenOptions};
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+#[cfg(unix)]
+use std::os::unix::fs::{MetadataExt, PermissionsExt, fchown};
+use std::path::Path;
 
 use tempfile::{Builder, NamedTempFile};
 
-use crate::exit::Failure;
+use crate::exit::{Failure, ensure};
 
 /// Checks before any work that [`write_new`] can write a file; `alternative` says what to do without one.
 ///
 /// # Errors
 /// When it is a folder or another special file, or exists and must not be replaced.
 pub fn check_new(file: &Path, force: bool, alternative: &str) -> Result<(), Failure> {
-    let shown = file.display();
-    match file.metadata() {
-        Ok(metadata) if metadata.is_dir() => {
-            Err(Failure::Input(format!("{shown} is a folder; name a file in it")))
-        }
-        Ok(metadata) if !metadata.is_file() => {
-            Err(Failure::Input(format!("{shown} is not a regular file; {alternative}")))
-        }
-        Ok(_) if !force => Err(Failure::Input(format!("{shown} already exists; --force replaces it"))),
-        _ => Ok(()),
-    }
+    let (Ok(metadata), shown) = (file.metadata(), file.display()) else { return Ok(()) };
+    ensure!(!metadata.is_dir(), "{shown} is a folder; name a file in it");
+    ensure!(metadata.is_file(), "{shown} is not a regular file; {alternative}");
+    ensure!(force, "{shown} already exists; --force replaces it");
+    Ok(())
 }
 
-/// Writes a new file, or replaces an existing one if `force` is set.
+/// Writes a new file and, if necessary, its folder; or replaces an existing one if `force` is set.
 ///
 /// # Errors
-/// When it exists and must not be replaced, or the system refuses.
-pub fn write_new(file: &Path, text: &str, force: bool) -> Result<(), Failure> {
-    if force && file.is_file() { replace(file, text) } else { create(file, text) }
+/// When it exists and must not be replaced, or the system refuses; nothing is left behind then.
+pub fn write_new(path: &Path, text: &str, force: bool) -> Result<(), Failure> {
+    if force && path.is_file() {
+        return replace(path, text);
+    }
+    let created = temporary(path, text.as_bytes(), None).and_then(|file| Ok(file.persist_noclobber(path)?));
+    created.map(drop).map_err(|error| match error.kind() {
+        io::ErrorKind::AlreadyExists => Failure::Input(format!("{} already exists", path.display())),
+        _ => Failure::cannot("write", path, &error),
+    })
 }
 
-/// Replaces a file that belongs to the user. It must exist and be writable. It keeps its permissions and, if the system allows,
-/// its owner. A symbolic link to it stays a link; hard links keep the old text.
+/// Replaces a file that belongs to the user. It must exist and be writable.
 ///
 /// # Errors
 /// When the system refuses; the file is then unchanged.
 pub fn replace(path: &Path, text: &str) -> Result<(), Failure> {
-    try_replace(path, text).map_err(|error| cannot_write(path, &error))
-}
-
-fn cannot_write(path: &Path, error: &io::Error) -> Failure {
-    Failure::System(format!("cannot write {}: {error}", path.display()))
-}
-
-fn try_replace(path: &Path, text: &str) -> io::Result<()> {
-    let path = fs::canonicalize(path)?;
-    let metadata = fs::metadata(&path)?;
     // Renaming ignores whether the old file is writable, so this is checked here. Root may write despite the mode.
-    if metadata.permissions().readonly() {
-        return Err(io::Error::new(io::ErrorKind::PermissionDenied, "the file is read-only"));
-    }
-    drop(OpenOptions::new().write(true).open(&path)?);
-    let file = temporary(&path, text.as_bytes(), metadata.permissions())?;
-    keep_owner(file.as_file(), &metadata)?;
-    file.persist(&path)?;
-    Ok(())
+    let replaced = fs::metadata(path).and_then(|old| match old.permissions().readonly() {
+        true => Err(io::Error::new(io::ErrorKind::PermissionDenied, "the file is read-only")),
+        false => OpenOptions::new().write(true).open(path).and_then(|_| swap(path, text.as_bytes(), &old)),
+    });
+    replaced.map_err(|error| Failure::cannot("write", path, &error))
 }
 
-/// Writes a file that must not exist yet, and creates its folder if necessary.
-///
-/// # Errors
-/// When it exists, or the system refuses; nothing is left behind then.
-fn create(path: &Path, text: &str) -> Result<(), Failure> {
-    try_create(path, text).map_err(|error| match error.kind() {
-        io::ErrorKind::AlreadyExists => Failure::Input(format!("{} already exists", path.display())),
-        _ => cannot_write(path, &error),
-    })
-}
-
-fn try_create(path: &Path, text: &str) -> io::Result<()> {
-    let folder = folder_of(path);
-    fs::create_dir_all(&folder)?;
-    temporary(path, text.as_bytes(), default_permissions(&folder)?)?.persist_noclobber(path)?;
-    Ok(())
-}
-
-/// Writes a file that huddle generates, over an earlier one. If the path is not a regular file, they are appended to it. That
-/// also applies to paths in `/dev`, because `/dev/stdout` may lead to a file that others write to.
+/// Writes a file that huddle generates, over an earlier one. If the path is not a regular file, the contents are appended to
+/// it. That also applies to paths in `/dev`, because `/dev/stdout` may lead to a file that others write to.
 ///
 /// # Errors
 /// When the system refuses; an earlier file is then unchanged.
 pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> Result<(), Failure> {
-    try_write(path, contents.as_ref()).map_err(|error| cannot_write(path, &error))
+    let contents = contents.as_ref();
+    let written = match fs::metadata(path) {
+        Ok(old) if old.is_file() && !path.starts_with("/dev") => swap(path, contents, &old),
+        Ok(_) => OpenOptions::new().append(true).open(path).and_then(|mut file| file.write_all(contents)),
+        Err(_) => temporary(path, contents, None).and_then(|file| Ok(file.into_temp_path().persist(path)?)),
+    };
+    written.map_err(|error| Failure::cannot("write", path, &error))
 }
 
-fn try_write(path: &Path, contents: &[u8]) -> io::Result<()> {
-    match fs::metadata(path) {
-        Ok(metadata) if !metadata.is_file() || path.starts_with("/dev") => {
-            let mut file = OpenOptions::new().append(true).open(path)?;
-            file.write_all(contents).and_then(|()| file.flush())
-        }
-        Ok(metadata) => {
-            let path = fs::canonicalize(path)?;
-            temporary(&path, contents, metadata.permissions())?.persist(&path)?;
-            Ok(())
-        }
-        Err(_) => {
-            let folder = folder_of(path);
-            fs::create_dir_all(&folder)?;
-            temporary(path, contents, default_permissions(&folder)?)?.persist(path)?;
-            Ok(())
-        }
-    }
+/// Puts new contents in place of a file. A symbolic link to it stays a link; hard links keep the old text.
+fn swap(path: &Path, contents: &[u8], old: &Metadata) -> io::Result<()> {
+    let path = fs::canonicalize(path)?;
+    Ok(temporary(&path, contents, Some(old))?.into_temp_path().persist(&path)?)
 }
 
-/// A temporary file in the same folder with these contents, synced to disk.
-fn temporary(path: &Path, contents: &[u8], permissions: Permissions) -> io::Result<NamedTempFile> {
-    let mut file =
-        Builder::new().prefix(".huddle-").permissions(permissions.clone()).tempfile_in(folder_of(path))?;
-    file.write_all(contents)?;
-    // Again, because the umask may have removed some when the file was opened.
-    file.as_file().set_permissions(permissions)?;
-    file.as_file().sync_all()?;
-    Ok(file)
-}
-
-fn folder_of(path: &Path) -> PathBuf {
-    match path.parent() {
-        Some(folder) if !folder.as_os_str().is_empty() => folder.to_owned(),
-        _ => PathBuf::from("."),
-    }
-}
-
-/// The permissions that the system gives to new files in a folder.
-fn default_permissions(folder: &Path) -> io::Result<Permissions> {
+/// A temporary file in the folder of `path` with these contents, synced to disk. It has the permissions and, if the system
+/// allows, the owner of the `old` file; without one, those of any new file.
+fn temporary(path: &Path, contents: &[u8], old: Option<&Metadata>) -> io::Result<NamedTempFile> {
+    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    fs::create_dir_all(folder)?;
     let mut builder = Builder::new();
     #[cfg(unix)]
-    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
-    Ok(builder.prefix(".huddle-").tempfile_in(folder)?.as_file().metadata()?.permissions())
-}
-
-/// Gives the new file the owner of the old one.
-#[cfg(unix)]
-fn keep_owner(file: &File, old: &Metadata) -> io::Result<()> {
-    use std::os::unix::fs::{MetadataExt, fchown};
-    let new = file.metadata()?;
-    if (new.uid(), new.gid()) != (old.uid(), old.gid()) {
+    builder.permissions(fs::Permissions::from_mode(old.map_or(0o666, MetadataExt::mode)));
+    let mut file = builder.prefix(".huddle-").tempfile_in(folder)?;
+    file.write_all(contents)?;
+    if let Some(old) = old {
+        // Again, because the umask may have removed some when the file was opened.
+        file.as_file().set_permissions(old.permissions())?;
         // Only root may do this. Otherwise the file belongs to the user who changed it, as with most editors.
-        let _ = fchown(file, Some(old.uid()), Some(old.gid()));
+        #[cfg(unix)]
+        let _ = fchown(file.as_file(), Some(old.uid()), Some(old.gid()));
     }
-    Ok(())
-}
-
-/// Other systems take the owner from the folder.
-#[cfg(not(unix))]
-fn keep_owner(_file: &File, _old: &Metadata) -> io::Result<()> {
-    Ok(())
+    file.as_file().sync_all()?;
+    Ok(file)
 }
 
 #[cfg(test)]
@@ -163,7 +103,7 @@ mod tests {
         let place = tempfile::tempdir().unwrap();
         let [file, link] = ["a.yaml", "link.yaml"].map(|name| place.path().join(name));
         fs::write(&file, "old").unwrap();
-        fs::set_permissions(&file, Permissions::from_mode(0o640)).unwrap();
+        fs::set_permissions(&file, fs::Permissions::from_mode(0o640)).unwrap();
         symlink("a.yaml", &link).unwrap();
         replace(&link, "new").unwrap();
         assert_eq!(fs::read_to_string(&file).unwrap(), "new");
@@ -189,8 +129,8 @@ mod tests {
     fn a_new_file_never_replaces_an_existing_one() {
         let place = tempfile::tempdir().unwrap();
         let file = place.path().join("deep/a.yaml");
-        create(&file, "first").unwrap();
-        let failure = create(&file, "second").unwrap_err();
+        write_new(&file, "first", false).unwrap();
+        let failure = write_new(&file, "second", false).unwrap_err();
         assert!(failure.to_string().ends_with("a.yaml already exists"), "{failure}");
         assert_eq!(failure.exit().code(), 2);
         assert_eq!(fs::read_to_string(&file).unwrap(), "first");

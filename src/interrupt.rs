@@ -7,8 +7,10 @@
 //! SIGHUP was ignored. So `nohup` does not protect a run from a closed terminal; `setsid` and terminal multiplexers do.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
+
+use parking_lot::{RwLock, RwLockReadGuard};
 
 use crate::caller::Caller;
 use crate::console;
@@ -17,22 +19,12 @@ use crate::exit::{Exit, Failure};
 /// How long an interrupted step may go on.
 const PATIENCE: Duration = Duration::from_secs(3);
 
-/// How many results are being saved.
-static SAVING: AtomicUsize = AtomicUsize::new(0);
+/// Held for reading while a result is being saved.
+static SAVING: RwLock<()> = RwLock::new(());
 
-/// While this exists, the first signal does not end the program.
-pub struct Saving;
-
-/// Says that a result is being saved from now on.
-pub fn saving() -> Saving {
-    SAVING.fetch_add(1, Ordering::SeqCst);
-    Saving
-}
-
-impl Drop for Saving {
-    fn drop(&mut self) {
-        SAVING.fetch_sub(1, Ordering::SeqCst);
-    }
+/// Says that a result is being saved: as long as the guard exists, the first signal does not end the program.
+pub fn saving() -> RwLockReadGuard<'static, ()> {
+    SAVING.read_recursive()
 }
 
 /// Sets `flag` at the first signal, and exits at the second. A caller in this process handles signals itself.
@@ -48,9 +40,8 @@ pub fn watch(flag: Arc<AtomicBool>) -> Result<(), Failure> {
         if flag.swap(true, Ordering::Relaxed) {
             std::process::exit(Exit::Interrupted.code().into());
         }
-        console::message(
-            "\ninterrupted: saving the partial result; press Ctrl-C again to exit immediately\n",
-        );
+        let text = "\ninterrupted: saving the partial result; press Ctrl-C again to exit immediately\n";
+        console::message(text);
         std::thread::spawn(end_long_steps);
     };
     ctrlc::set_handler(handler).map_err(|error| Failure::System(format!("cannot handle Ctrl-C: {error}")))
@@ -58,9 +49,7 @@ pub fn watch(flag: Arc<AtomicBool>) -> Result<(), Failure> {
 
 fn end_long_steps() {
     std::thread::sleep(PATIENCE);
-    while SAVING.load(Ordering::SeqCst) > 0 {
-        std::thread::sleep(Duration::from_millis(50));
-    }
+    drop(SAVING.write());
     console::message("the step under way takes too long: it is given up, and nothing more is saved\n");
     std::process::exit(Exit::Interrupted.code().into());
 }

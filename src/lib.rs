@@ -1,26 +1,26 @@
 //! The command line of Huddle, for the program `huddle` and the Python package.
 //!
 //! ```text
-//! arguments ──▶ commands/NAME ──▶ load ──▶ huddle_sim ──▶ commands/NAME/screen ──▶ console
-//!             (options, help)  (scenarios)  (runs, records, draws)
+//!                 load       read files, and check them: plans
+//!                 pipeline   run them in parallel, until Ctrl-C
+//! commands/NAME   recorder   write the folder of a run (in `huddle_sim`, for the server too)
+//!                 console    print the screen of the command, or its JSON
 //! ```
 //!
-//! Each command has a module under `commands`; the other modules are shared. Everything about bidding is in the library
-//! `huddle_sim`, and the server is in `huddle_serve`.
+//! Each command has a module under `commands` with its options, its help and its screen, and goes through the stages that it
+//! needs. Everything about bidding is in the library `huddle_sim`, and the server is in `huddle_serve`.
 #![forbid(unsafe_code)]
 
 use std::ffi::OsString;
 use std::path::Path;
 
 use huddle_sim::plan::Plan;
-use huddle_sim::results::parallel;
-use huddle_sim::scenario::{self, Overrides};
 
-mod browser;
 mod bug;
 mod caller;
 mod commands;
 mod console;
+mod destination;
 mod exit;
 mod expectation;
 mod files;
@@ -29,16 +29,13 @@ mod load;
 mod log;
 mod options;
 mod own;
-mod page_output;
+mod pipeline;
 mod progress;
-mod run_folder;
-mod seeds;
 mod shell;
 mod table;
 mod wording;
-mod write_scenario;
 
-pub use caller::{Caller, Told};
+pub use caller::Caller;
 pub use exit::{Exit, Failure};
 pub use own::{Python, Registration, set_python};
 
@@ -46,8 +43,8 @@ pub use own::{Python, Registration, set_python};
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     bug::install_hook();
     let arguments: Vec<OsString> = arguments.into_iter().collect();
-    let run = || Ok(commands::dispatch(clap::Parser::parse_from(&arguments)));
-    own::remember(&arguments);
+    let run = || commands::dispatch(clap::Parser::parse_from(&arguments));
+    own::ARGUMENTS.get_or_init(|| arguments.clone());
     own::with_strategies(Vec::new(), &arguments, run).unwrap_or_else(|failure| {
         failure.print();
         failure.exit()
@@ -70,11 +67,8 @@ pub fn call(
 ///
 /// # Errors
 /// All findings, or what is wrong with a strategy that it names.
-pub fn read(file: &Path, set: Vec<(String, String)>, strategies: Vec<Registration>) -> Result<Plan, Failure> {
+pub fn read(file: &Path, set: Vec<(String, String)>) -> Result<Plan, Failure> {
     let values = set.iter().map(|(_, value)| value.into());
     let arguments: Vec<OsString> = [OsString::new(), file.into()].into_iter().chain(values).collect();
-    let overrides = Overrides { set, ..Overrides::default() };
-    own::with_strategies(strategies, &arguments, || {
-        Ok(scenario::load(file, &overrides, &own::registry().specs())?)
-    })
+    own::with_strategies(Vec::new(), &arguments, || load::load_one(file, None, set))
 }

@@ -1,58 +1,81 @@
-//! Reads scenario files into plans.
+//! The first stage of commands: reads scenario files into plans, and finds the folders of recorded runs.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::time::Instant;
 
 use huddle_sim::Registry;
 use huddle_sim::diagnostic::{Diagnostics, Finding};
 use huddle_sim::plan::Plan;
+use huddle_sim::record::Summary;
 use huddle_sim::scenario::{self, Overrides};
+use itertools::Itertools;
 use serde_json::{Value as Json, json};
 
-use crate::console;
-use crate::exit::Failure;
+use crate::exit::{Failure, bail, ensure};
+use crate::own::registry;
+use crate::wording::at_most;
 
-/// Reads each file: its plan, or its mistakes.
-pub fn load(
-    files: &[PathBuf],
-    overrides: &Overrides,
-    registry: &Registry,
-) -> impl Iterator<Item = (PathBuf, Result<Plan, Diagnostics>)> {
-    let specs = registry.specs();
-    files.iter().map(move |file| {
-        let started = std::time::Instant::now();
-        let plan = scenario::load(file, overrides, &specs);
-        tracing::info!(file = %file.display(), took = ?started.elapsed(), "scenario read");
-        (file.clone(), plan)
-    })
+/// The most runs that an error lists.
+const LISTED_MAX: usize = 10;
+
+/// Reads a file: its plan, or its mistakes.
+pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<Plan, Diagnostics> {
+    let started = Instant::now();
+    let mut plan = scenario::load(file, overrides, &registry.specs())?;
+    tracing::info!(file = %file.display(), took = ?started.elapsed(), "scenario read");
+    if overrides.threads > Some(1) && plan.jobs().is_some() {
+        plan.notices.push("--threads has no effect here: one thread simulates jobs".to_owned());
+    }
+    Ok(plan)
+}
+
+/// The plan of a file, with this seed and these values in place of its own.
+pub fn load_one(file: &Path, seed: Option<u64>, set: Vec<(String, String)>) -> Result<Plan, Failure> {
+    Ok(load(file, &Overrides { seed, set, ..Overrides::default() }, &registry())?)
 }
 
 /// The plans of all files.
 ///
 /// # Errors
-/// When any file has mistakes. Those of all files are printed.
+/// When any file has mistakes. Those of all files are reported.
 pub fn load_all(
     files: &[PathBuf],
     overrides: &Overrides,
     registry: &Registry,
 ) -> Result<Vec<(PathBuf, Plan)>, Failure> {
-    let (mut plans, mut invalid) = (Vec::new(), Vec::new());
-    for (file, plan) in load(files, overrides, registry) {
-        match plan {
-            Ok(plan) => plans.push((file, plan)),
-            Err(findings) => invalid.push(findings),
-        }
+    let loaded = files.iter().map(|file| Ok((file.clone(), load(file, overrides, registry)?)));
+    let (plans, invalid): (Vec<_>, Vec<Diagnostics>) = loaded.partition_result();
+    let (wrong, all) = (invalid.len(), files.len());
+    let mixed = format!("{wrong} of {all} scenarios cannot be run, so none was run");
+    let mixed = (0 < wrong && wrong < all).then_some(Failure::Input(mixed));
+    report_all(invalid.into_iter().map(Failure::from).chain(mixed))?;
+    Ok(plans)
+}
+
+/// Prints all failures but the last one, which is returned.
+pub fn report_all(failures: impl Iterator<Item = Failure>) -> Result<(), Failure> {
+    let last = failures.reduce(|earlier, later| {
+        earlier.print();
+        later
+    });
+    last.map_or(Ok(()), Err)
+}
+
+/// Refuses two plans with the same name whose results would go to the same folder. `also` says what else they have in common.
+pub fn refuse_clashes(
+    plans: &[(PathBuf, Plan)],
+    clash: impl Fn(&Plan, &Plan) -> bool,
+    also: &str,
+) -> Result<(), Failure> {
+    for ((one, plan), (other, other_plan)) in plans.iter().tuple_combinations() {
+        let (one, other, name) = (one.display(), other.display(), &plan.name);
+        ensure!(
+            *name != other_plan.name || !clash(plan, other_plan),
+            "{one} and {other} would write to the same folder: both are named `{name}`{also}; rename one, or run them \
+             separately with different --output"
+        );
     }
-    if !plans.is_empty() && !invalid.is_empty() {
-        invalid.iter().for_each(console::findings);
-        return Err(Failure::Input(format!(
-            "{} of {} scenarios cannot be run, so none was run",
-            invalid.len(),
-            files.len()
-        )));
-    }
-    let Some(last) = invalid.pop() else { return Ok(plans) };
-    invalid.iter().for_each(console::findings);
-    Err(last.into())
+    Ok(())
 }
 
 /// A finding as JSON.
@@ -66,4 +89,27 @@ pub fn finding_json(finding: &Finding) -> Json {
         "message": finding.message,
         "hint": finding.hint,
     })
+}
+
+/// The folder of the run at `path`, which may be that folder, a file in it, or a folder that contains only that run.
+///
+/// # Errors
+/// When there is no run, or more than one.
+pub fn run_folder(path: &Path) -> Result<PathBuf, Failure> {
+    let (is_run, shown) = (|folder: &Path| folder.join(Summary::FILE_NAME).is_file(), path.display());
+    let folder = path.parent().filter(|_| path.is_file()).unwrap_or(path);
+    if is_run(folder) {
+        return Ok(folder.to_owned());
+    }
+    ensure!(!path.is_file(), "{shown} is not a run; run the scenario first, then name the folder of the run");
+    let hint = "name the folder of a run, such as output/NAME";
+    let entries = path.read_dir().map_err(|error| Failure::unreadable(path, format!("{error}; {hint}")))?;
+    let mut runs = entries.flatten().map(|entry| entry.path()).filter(|folder| is_run(folder)).sorted();
+    if runs.len() > 1 {
+        let names = runs.map(|run| run.display().to_string());
+        let names = at_most(LISTED_MAX, names, |more| format!("and {more} more"));
+        bail!("{shown} contains several runs; name one of them:\n  {}", names.join("\n  "));
+    }
+    let missing = format!("{shown} is not the folder of a run: it has no {}", Summary::FILE_NAME);
+    runs.next().ok_or(Failure::Input(missing))
 }

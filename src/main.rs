@@ -2,5 +2,5 @@
 #![forbid(unsafe_code)]
 
 fn main() -> std::process::ExitCode {
-    huddle::main(std::env::args_os()).into()
+    huddle::main(std::env::args_os()).code().into()
 }

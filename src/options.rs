@@ -8,6 +8,7 @@ use clap::{ArgAction, Args, ValueEnum};
 use huddle_sim::plan::RuntimeKind;
 use huddle_sim::scenario::{Overrides, parse_duration};
 
+use crate::exit::{Failure, bail};
 use crate::own::registry;
 
 /// How much huddle prints besides results.
@@ -58,60 +59,78 @@ pub enum Printing {
     Json,
 }
 
-/// Options that override a scenario.
+/// Where the results of runs go, and how they are shown.
 #[derive(Debug, Args)]
+pub struct ResultOptions {
+    /// The folder for the results, which has a folder for each scenario or study
+    #[arg(short, long, value_name = "DIR", default_value = "output")]
+    pub output: PathBuf,
+    /// How to print results
+    #[arg(long, value_enum, default_value_t)]
+    pub format: Format,
+    /// Do not draw charts or write pages
+    #[arg(long)]
+    pub no_charts: bool,
+}
+
+/// Options that override a scenario.
+#[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Overrides of the scenario")]
 pub struct Changes {
     /// The seed of the run: a different order of messages on the same container (to draw a different container, use
     /// --set container.seed=NUMBER)
     #[arg(long, value_name = "NUMBER")]
     pub seed: Option<u64>,
+    /// How nodes bid
+    #[arg(long, value_name = "NAME", value_parser = strategy_names())]
+    pub strategy: Option<String>,
+    /// Set any field, such as network.latency=3ms; the value is YAML; can be given several times
+    #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = assignment)]
+    pub assignments: Vec<(String, String)>,
+}
+
+/// The same, and the options that only matter if the scenario is run.
+#[derive(Clone, Debug, Args)]
+pub struct RunChanges {
+    #[command(flatten)]
+    changes: Changes,
     /// What drives the nodes
     #[arg(long, value_parser = choice([
         ("virtual", "Deterministic discrete-event simulation", RuntimeKind::Virtual),
         ("live", "Concurrent actors in wall-clock time", RuntimeKind::Live),
     ]))]
     pub runtime: Option<RuntimeKind>,
-    /// How nodes bid
-    #[arg(long, value_name = "NAME", value_parser = strategy_names())]
-    pub strategy: Option<String>,
     /// The number of threads of a virtual run
-    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, value_name = "NUMBER", value_parser = positive())]
     pub threads: Option<u32>,
     /// Run this many times on the same container, with the seeds SEED, SEED + 1, ...; --seed repeats one of these runs
-    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, value_name = "NUMBER", value_parser = positive())]
     pub repeat: Option<u32>,
-    /// Set any field, such as network.latency=3ms; the value is YAML; can be given several times
-    #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = assignment)]
-    pub assignments: Vec<(String, String)>,
 }
 
 impl From<Changes> for Overrides {
-    fn from(changes: Changes) -> Self {
-        Self {
-            seed: changes.seed,
-            runtime: changes.runtime.map(|runtime| runtime.name().to_owned()),
-            strategy: changes.strategy,
-            threads: changes.threads,
-            repeat: changes.repeat,
-            set: changes.assignments,
-            ..Self::default()
-        }
+    fn from(Changes { seed, strategy, assignments: set }: Changes) -> Self {
+        Self { seed, strategy, set, ..Self::default() }
     }
 }
 
-/// Where to write a new scenario.
-#[derive(Debug, Args)]
-pub struct Target {
-    /// Write the scenario to a new file, and name it after the file [default: standard output]
-    #[arg(short, long, value_name = "FILE")]
-    pub output: Option<PathBuf>,
-    /// Replace the file if it exists
-    #[arg(long, requires = "output")]
-    pub force: bool,
-    /// The name of the scenario
-    #[arg(long, value_name = "NAME")]
-    pub name: Option<String>,
+impl From<RunChanges> for Overrides {
+    fn from(RunChanges { changes, runtime, threads, repeat }: RunChanges) -> Self {
+        Self { runtime: runtime.map(|runtime| runtime.name().to_owned()), threads, repeat, ..changes.into() }
+    }
+}
+
+/// If these options would have no effect, refuses the first one that is given.
+pub fn refuse_given(are_unused: bool, options: &[(&str, bool)], reason: &str) -> Result<(), Failure> {
+    let Some((option, _)) = options.iter().find(|(_, is_given)| are_unused && *is_given) else {
+        return Ok(());
+    };
+    bail!("{option} has no effect here: {reason}")
+}
+
+/// Parses a whole number from 1.
+pub fn positive() -> impl TypedValueParser<Value = u32> {
+    clap::value_parser!(u32).range(1..)
 }
 
 /// Parses one of several names, each given with its help text and its value.

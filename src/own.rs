@@ -11,13 +11,13 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use huddle_sim::Registry;
 
-use crate::exit::Failure;
+use crate::exit::{Failure, bail};
 
 /// Adds a strategy to a registry.
 pub type Registration = Arc<dyn Fn(&mut Registry) + Send + Sync>;
@@ -34,7 +34,8 @@ pub struct Python {
 
 static PYTHON: OnceLock<Python> = OnceLock::new();
 
-static ARGUMENTS: OnceLock<Vec<OsString>> = OnceLock::new();
+/// The arguments of this process, for others that it starts.
+pub static ARGUMENTS: OnceLock<Vec<OsString>> = OnceLock::new();
 
 thread_local! {
     /// The strategies that commands on this thread know beside the built-in ones.
@@ -47,16 +48,6 @@ const FILE_END: &str = ".py:";
 /// Lets this process load strategies in Python. Only the first call counts.
 pub fn set_python(python: Python) {
     let _ = PYTHON.set(python);
-}
-
-/// Keeps the arguments of this process, for others that it starts.
-pub fn remember(arguments: &[OsString]) {
-    let _ = ARGUMENTS.set(arguments.to_vec());
-}
-
-/// The arguments of this process, without the name of the program.
-pub fn arguments() -> &'static [OsString] {
-    ARGUMENTS.get().and_then(|arguments| arguments.get(1..)).unwrap_or_default()
 }
 
 /// All strategies that commands on this thread know.
@@ -88,10 +79,10 @@ pub fn with_strategies<T>(
     let mut all = more;
     for name in named(arguments) {
         let Some(python) = PYTHON.get() else {
-            return Err(Failure::Input(format!(
+            bail!(
                 "`{name}` is written in Python, and this program has none; install the Python package, whose command \
                  `huddle` has it (docs/guide/python.md): pip install ./python"
-            )));
+            );
         };
         all.push((python.load)(&name).map_err(Failure::Input)?);
     }
@@ -106,10 +97,8 @@ fn named(arguments: &[OsString]) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for argument in arguments.iter().skip(1) {
         names.extend(names_in(&argument.to_string_lossy()));
-        names.extend(scenario(argument).iter().flat_map(|text| {
-            let lines = text.lines().filter(|line| line.contains("strategy"));
-            lines.flat_map(names_in).collect::<Vec<_>>()
-        }));
+        let text = scenario(Path::new(argument)).unwrap_or_default();
+        names.extend(text.lines().filter(|line| line.contains("strategy")).flat_map(names_in));
     }
     names
 }
@@ -126,17 +115,12 @@ fn names_in(text: &str) -> Vec<String> {
 }
 
 /// The text of the scenario that an argument names: its file, or the folder of a recorded run.
-fn scenario(argument: &OsStr) -> Option<String> {
-    let path = Path::new(argument);
-    let file = match path.is_dir() {
-        true if PYTHON.get().is_none() => return None,
-        true => path.join("scenario.yaml"),
-        false => path.to_owned(),
-    };
-    let is_scenario =
-        file.extension().is_some_and(|ending| ["yaml", "yml"].iter().any(|known| ending == *known));
+fn scenario(path: &Path) -> Option<String> {
+    let is_run = path.is_dir() && PYTHON.get().is_some();
+    let file = if is_run { &path.join("scenario.yaml") } else { path };
+    let is_scenario = matches!(file.extension()?.to_str()?, "yaml" | "yml") && file.is_file();
     // What cannot be read here is reported where it is needed.
-    (is_scenario && file.is_file()).then(|| std::fs::read_to_string(file).ok()).flatten()
+    is_scenario.then(|| std::fs::read_to_string(file).ok())?
 }
 
 #[cfg(test)]

@@ -1,19 +1,15 @@
-//! Progress on standard error, if that is a terminal: one line for a long run, or [`Lines`] for scenarios that run in parallel.
-
-mod lines;
+//! Progress on standard error, if that is a terminal: one line for a command, or a line for each of several runs.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use huddle_sim::plan::SECOND;
-use huddle_sim::runtime::{Progress, Watcher};
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use huddle_sim::runtime::{Control, Progress, Watcher};
+use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
 use parking_lot::Mutex;
 
 use crate::caller::Caller;
 use crate::wording::count;
-
-pub use lines::Lines;
 
 /// Shorter runs show no progress.
 const PATIENCE: Duration = Duration::from_secs(1);
@@ -23,11 +19,9 @@ const REFRESH: Duration = Duration::from_millis(100);
 
 /// The line of the current run.
 #[derive(Clone)]
-pub struct ProgressLine {
-    shown: Arc<Mutex<Shown>>,
-}
+pub struct ProgressLine(Arc<Mutex<LineState>>);
 
-struct Shown {
+struct LineState {
     due: Instant,
     label: String,
     bar: Option<ProgressBar>,
@@ -38,35 +32,28 @@ struct Shown {
 impl ProgressLine {
     /// A line that is not shown yet.
     pub fn new() -> Self {
-        let caller = Caller::current();
-        let shown = Shown { due: Instant::now() + PATIENCE, label: String::new(), bar: None, caller };
-        Self { shown: Arc::new(Mutex::new(shown)) }
+        let (due, caller) = (Instant::now() + PATIENCE, Caller::current());
+        Self(Arc::new(Mutex::new(LineState { due, label: String::new(), bar: None, caller })))
     }
 
     /// Begins a new run.
     pub fn begin(&self, label: String) {
-        let mut shown = self.shown.lock();
-        (shown.due, shown.label, shown.bar) = (Instant::now() + PATIENCE, label, None);
+        let mut line = self.0.lock();
+        (line.due, line.label, line.bar) = (Instant::now() + PATIENCE, label, None);
     }
 
-    /// Changes the label of the run.
-    pub fn rename(&self, label: String) {
-        self.shown.lock().label = label;
-    }
-
-    /// Changes the label, and says that so many runs are done.
-    pub fn count(&self, label: String, done: u64, all: u64) {
-        if let Some(caller) = &self.shown.lock().caller {
+    /// Says that so many runs are done; the first call begins them. A single run keeps its `name` as the label.
+    pub fn count(&self, name: &str, done: u64, all: u64) {
+        let label = if all > 1 { format!("{name}, {done} of {all} runs done") } else { name.to_owned() };
+        if let Some(caller) = Caller::current() {
             caller.tell(Some((done, all)), label.clone());
         }
-        self.rename(label);
+        if done == 0 { self.begin(label) } else { self.0.lock().label = label }
     }
 
     /// Removes the line.
     pub fn end(&self) {
-        if let Some(bar) = self.shown.lock().bar.take() {
-            bar.finish_and_clear();
-        }
+        self.0.lock().bar.take().inspect(|bar| bar.finish_and_clear());
     }
 
     /// Updates this line with the progress of a run.
@@ -77,37 +64,51 @@ impl ProgressLine {
 
     /// Updates the line, unless the last update was a moment ago.
     pub fn update(&self, describe: impl FnOnce(&str) -> String) {
-        let now = Instant::now();
-        let mut shown = self.shown.lock();
-        if now >= shown.due {
-            shown.due = now + REFRESH;
-            let message = describe(&shown.label);
-            if let Some(caller) = &shown.caller {
+        let (now, mut line) = (Instant::now(), self.0.lock());
+        if now >= line.due {
+            line.due = now + REFRESH;
+            let message = describe(&line.label);
+            if let Some(caller) = &line.caller {
                 return caller.tell(None, message);
             }
-            let bar = shown.bar.get_or_insert_with(line);
+            let bar = line.bar.get_or_insert_with(spinner);
             bar.set_message(message);
             bar.tick();
         }
     }
 }
 
-/// A line that is only drawn on a terminal.
-fn line() -> ProgressBar {
-    let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::stderr());
-    match ProgressStyle::with_template("{spinner} {wide_msg}") {
-        Ok(style) => bar.with_style(style),
-        Err(_) => bar,
+/// Does a run that has a line of its own among `lines` as long as it takes.
+pub fn with_line<T>(
+    lines: &MultiProgress,
+    label: String,
+    control: &Control,
+    run: impl Fn(&Control) -> T,
+) -> T {
+    if lines.is_hidden() {
+        return run(control);
     }
+    let bar = lines.add(spinner().with_message(label.clone()));
+    bar.enable_steady_tick(REFRESH);
+    let shown = bar.clone();
+    let watcher = Arc::new(move |progress| shown.set_message(describe(&label, progress)));
+    let result = run(&control.with_watcher(watcher));
+    bar.finish_and_clear();
+    result
 }
 
-fn describe(label: &str, progress: Progress) -> String {
-    format!(
-        "{label}: {} messages delivered, {} in flight, at {:.3} s",
-        count(progress.delivered),
-        count(progress.in_flight),
-        progress.at as f64 / SECOND as f64,
-    )
+fn spinner() -> ProgressBar {
+    ProgressBar::no_length().with_style(style("{spinner} {wide_msg}"))
+}
+
+/// The style of a bar, from a template of `indicatif`.
+pub fn style(template: &'static str) -> ProgressStyle {
+    ProgressStyle::with_template(template).expect("the templates of this program are valid")
+}
+
+fn describe(label: &str, Progress { at, delivered, in_flight }: Progress) -> String {
+    let (delivered, in_flight, seconds) = (count(delivered), count(in_flight), at as f64 / SECOND as f64);
+    format!("{label}: {delivered} messages delivered, {in_flight} in flight, at {seconds:.3} s")
 }
 
 #[cfg(test)]
@@ -126,6 +127,6 @@ mod tests {
         let line = ProgressLine::new();
         line.begin("pair".to_owned());
         line.watcher()(Progress { at: 0, delivered: 1, in_flight: 1 });
-        assert!(line.shown.lock().bar.is_none());
+        assert!(line.0.lock().bar.is_none());
     }
 }

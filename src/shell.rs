@@ -2,7 +2,9 @@
 
 use std::path::Path;
 
+use huddle_sim::diagnostic::drives_terminals;
 use huddle_sim::scenario::Overrides;
+use itertools::Itertools;
 
 /// Quotes a word for a shell. Control characters, which must not reach the screen, are escaped in `$'...'`, which bash, zsh and
 /// POSIX 2024 support.
@@ -11,54 +13,43 @@ pub fn word(text: &str) -> String {
     if !text.is_empty() && text.chars().all(is_plain) {
         return text.to_owned();
     }
-    if !text.chars().any(is_hidden) {
+    if !text.chars().any(drives_terminals) {
         return format!("'{}'", text.replace('\'', "'\\''"));
     }
-    let mut quoted = String::from("$'");
-    for character in text.chars() {
-        match character {
-            '\'' | '\\' => quoted.extend(['\\', character]),
-            _ if is_hidden(character) => {
-                character.to_string().bytes().for_each(|byte| quoted.push_str(&format!("\\x{byte:02x}")));
-            }
-            _ => quoted.push(character),
-        }
-    }
-    quoted + "'"
+    let quoted = text.chars().map(|character| match character {
+        '\'' | '\\' => format!("\\{character}"),
+        _ if drives_terminals(character) => hexadecimal(character.to_string().as_bytes()),
+        _ => character.to_string(),
+    });
+    format!("$'{}'", quoted.format(""))
 }
 
-/// Whether the character controls a terminal instead of being shown.
-fn is_hidden(character: char) -> bool {
-    huddle_sim::diagnostic::drives_terminals(character)
+fn hexadecimal(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("\\x{byte:02x}")).join("")
 }
 
 /// Quotes a path. The command never mistakes it for an option.
 pub fn path(path: &Path) -> String {
-    let here = if path.as_os_str().as_encoded_bytes().starts_with(b"-") { "./" } else { "" };
+    let bytes = path.as_os_str().as_encoded_bytes();
+    let here = if bytes.starts_with(b"-") { "./" } else { "" };
     match path.to_str() {
         Some(text) => word(&format!("{here}{text}")),
-        None => {
-            let bytes = path.as_os_str().as_encoded_bytes().iter();
-            let escaped: String = bytes.map(|byte| format!("\\x{byte:02x}")).collect();
-            format!("$'{here}{escaped}'")
-        }
+        None => format!("$'{here}{}'", hexadecimal(bytes)),
     }
 }
 
 /// The options that override a scenario, each preceded by a space.
 pub fn options(overrides: &Overrides) -> String {
-    let option = |name: &str, value: Option<String>| value.map(|value| format!(" --{name} {}", word(&value)));
-    let number = |number: Option<u32>| number.map(|number| number.to_string());
     let named = [
-        option("strategy", overrides.strategy.clone()),
-        option("runtime", overrides.runtime.clone()),
-        option("seed", overrides.seed.map(|seed| seed.to_string())),
-        option("threads", number(overrides.threads)),
-        option("repeat", number(overrides.repeat)),
+        ("strategy", overrides.strategy.clone()),
+        ("runtime", overrides.runtime.clone()),
+        ("seed", overrides.seed.map(|seed| seed.to_string())),
+        ("threads", overrides.threads.map(|threads| threads.to_string())),
+        ("repeat", overrides.repeat.map(|runs| runs.to_string())),
     ];
-    let set =
-        overrides.set.iter().map(|(field, value)| format!(" --set {}", word(&format!("{field}={value}"))));
-    named.into_iter().flatten().chain(set).collect()
+    let set = overrides.set.iter().map(|(field, value)| ("set", Some(format!("{field}={value}"))));
+    let all = named.into_iter().chain(set);
+    all.filter_map(|(name, value)| Some(format!(" --{name} {}", word(&value?)))).collect()
 }
 
 #[cfg(test)]

@@ -4,10 +4,10 @@ use crate::console::{self, FAINT, styled};
 use crate::wording::{broken, columns};
 
 /// The width of the labels of [`Rows`].
-pub const LABEL_WIDTH: usize = 12;
+const LABEL_WIDTH: usize = 12;
 
 /// How far rows stand from the left.
-pub const INDENT: usize = 2;
+const INDENT: usize = 2;
 
 /// What stands between columns.
 const GAP: &str = "  ";
@@ -21,18 +21,23 @@ pub struct Rows {
 
 impl Rows {
     /// Adds rows with one label; without rows, adds nothing. Rows that are too long for the terminal are broken.
-    pub fn add(&mut self, label: &str, rows: Vec<String>) {
-        let room = console::width().map_or(usize::MAX, |width| width - INDENT - LABEL_WIDTH);
-        let lines = rows.iter().flat_map(|row| match columns(row) > room {
-            true => broken(row, room),
-            false => vec![row.clone()],
-        });
-        for (position, row) in lines.enumerate() {
+    pub fn add(&mut self, label: &str, rows: impl IntoIterator<Item = String>) {
+        for (position, row) in rows.into_iter().flat_map(|row| broken(&row, room_for_rows())).enumerate() {
             let label = if position == 0 { label } else { "" };
             let gap = if label.len() < LABEL_WIDTH { "" } else { " " };
-            self.text.push_str(&format!("  {}{row}\n", styled(FAINT, format!("{label:<LABEL_WIDTH$}{gap}"))));
+            self.text += &format!("  {}{row}\n", styled(FAINT, format!("{label:<LABEL_WIDTH$}{gap}")));
         }
     }
+}
+
+/// The columns of the screen beside the labels of [`Rows`].
+pub fn room_for_rows() -> usize {
+    console::width().map_or(usize::MAX, |width| width - INDENT - LABEL_WIDTH)
+}
+
+/// The first row of a table.
+pub fn heads(names: &[&str]) -> Vec<String> {
+    names.iter().map(|name| (*name).to_owned()).collect()
 }
 
 /// Aligns cells in columns: the first `left` columns to the left, the others to the right. The first row is the head.
@@ -57,17 +62,12 @@ pub fn aligned_within(table: &[Vec<String>], left: usize, room: usize) -> String
             false => format!("{cell:>width$}"),
         };
         let mut cells: Vec<String> = row.iter().zip(&widths).enumerate().map(cell).collect();
-        let mut lines = Vec::new();
-        if ends_with_text && let Some(last) = cells.pop() {
-            lines = broken(last.trim_end(), room - before);
-            cells.push(lines.remove(0));
-        }
+        let last = cells.pop().unwrap_or_default();
+        let mut lines = broken(last.trim_end(), if ends_with_text { room - before } else { usize::MAX });
+        cells.push(lines.remove(0));
         let first = cells.join(GAP).trim_end().to_owned();
-        let first = if position == 0 { styled(FAINT, first) } else { first };
-        text.push_str(&format!("{:INDENT$}{first}\n", ""));
-        for line in lines {
-            text.push_str(&format!("{:INDENT$}{:before$}{line}\n", "", ""));
-        }
+        text += &format!("{:INDENT$}{}\n", "", if position == 0 { styled(FAINT, first) } else { first });
+        text.extend(lines.iter().map(|line| format!("{:INDENT$}{:before$}{line}\n", "", "")));
     }
     text
 }

@@ -4,15 +4,29 @@ use anstream::adapter::strip_str;
 pub use huddle_sim::wording::*;
 
 use crate::console;
-use crate::table::LABEL_WIDTH;
+use crate::table::room_for_rows;
 
 /// The width of texts beside the labels of rows, on a screen of 100 columns.
 const ROW_WIDTH: usize = 86;
 
+/// A piece of a sentence that is only there if a condition holds.
+pub fn only_if(condition: bool, text: impl Into<String>) -> String {
+    if condition { text.into() } else { String::new() }
+}
+
+/// The first `most` items. If there are more, what `rest` says about their number follows.
+pub fn at_most(
+    most: usize,
+    items: impl ExactSizeIterator<Item = String>,
+    rest: impl FnOnce(u64) -> String,
+) -> Vec<String> {
+    let more = items.len().saturating_sub(most) as u64;
+    items.take(most).chain((more > 0).then(|| rest(more))).collect()
+}
+
 /// Breaks a text into lines that fit the screen beside the labels of rows. All but the first line are indented.
 pub fn wrapped(text: &str) -> Vec<String> {
-    let room = console::width().map_or(ROW_WIDTH, |width| width.saturating_sub(LABEL_WIDTH + 2));
-    broken(text, room.min(ROW_WIDTH))
+    broken(text, room_for_rows().min(ROW_WIDTH))
 }
 
 /// Breaks a text that is longer than the terminal is wide.

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from huddle.command import Folder, Strategies, Strategy, call, option, settings
+from huddle.command import Folder, Strategies, Strategy, call, options, settings
 from huddle.scenario import Scenario
 
 
@@ -61,17 +61,11 @@ def check(
     An exception in a strategy of your own is a counterexample, too.
     """
     known, folder = Strategies(), Folder()
-    options = [
-        *option("losses", losses or None),
-        *option("crashes", crashes or None),
-        *option("restarts", restarts),
-        *option("false-alarms", false_alarms or None),
-        *option("states", states),
-        *option("random", random),
-        *option("links", "fifo" if in_order else None),
+    name = None if strategy is None else known.add(strategy)
+    arguments = [
+        *options(format="json", output=folder.path, strategy=name, links="fifo" if in_order else None),
+        *options(losses=losses, crashes=crashes or None, restarts=restarts, false_alarms=false_alarms),
+        *options(states=states, random=random),
         *settings(scenario._set),
     ]
-    if strategy is not None:
-        options += option("strategy", known.add(strategy))
-    arguments = ["check", "--format=json", f"--output={folder.path}", *options, scenario._file]
-    return Check(call(*arguments, strategies=known, progress=progress)[1])
+    return Check(call("check", *arguments, scenario._file, strategies=known, progress=progress)[1])

@@ -74,11 +74,11 @@ def call(
     return code, json.loads(text.splitlines()[0]) if text.startswith("{") else {}
 
 
-def option(name: str, value: object) -> list[str]:
-    """An option, unless its value is `None` or false."""
-    if value is None or value is False:
-        return []
-    return [f"--{name}"] if value is True else [f"--{name}={value}"]
+def options(**values: object) -> list[str]:
+    """An option for each value that is neither `None` nor false: `false_alarms=1` is `--false-alarms=1`."""
+    named = {name.replace("_", "-"): value for name, value in values.items()}
+    given = {name: value for name, value in named.items() if value is not None and value is not False}
+    return [f"--{name}" if value is True else f"--{name}={value}" for name, value in given.items()]
 
 
 def yaml(value: object) -> str:

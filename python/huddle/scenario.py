@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from huddle import _huddle
-from huddle.command import Folder, Strategies, Strategy, call, option, scalar, settings, yaml
+from huddle.command import Folder, Strategies, Strategy, call, options, scalar, settings, yaml
 from huddle.run import Run
 
 if TYPE_CHECKING:
@@ -153,17 +153,15 @@ class Scenario:
         Raises `StrategyError` if a strategy of your own raises an exception, and `KeyboardInterrupt` on
         Ctrl-C.
         """
-        strategies, folder = Strategies(), Folder(output)
-        options = [*option("seed", seed), *option("record", record), *settings(self._set)]
-        if strategy is not None:
-            options += option("strategy", strategies.add(strategy))
-        scratch = Folder()
+        known, folder, scratch = Strategies(), Folder(output), Folder()
+        name = None if strategy is None else known.add(strategy)
+        arguments = options(format="json", no_charts=True, output=folder.path, seed=seed, record=record)
+        arguments += options(strategy=name) + settings(self._set)
         if schedule is not None:
             file = scratch.path / "schedule.yaml"
             file.write_text(schedule, encoding="utf-8")
-            options += option("schedule", file)
-        arguments = ["run", "--format=json", "--no-charts", f"--output={folder.path}", *options, self._file]
-        _, summary = call(*arguments, strategies=strategies, progress=progress)
+            arguments += options(schedule=file)
+        _, summary = call("run", *arguments, self._file, strategies=known, progress=progress)
         return Run(summary, folder, self._nodes)
 
     def __repr__(self) -> str:
@@ -245,21 +243,16 @@ def _attributes(values: Mapping[Any, Any], dropped: set[str]) -> dict[str, Any]:
 
 def _yaml(value: Any, indent: str = "") -> str:
     """A value after its key, with a line for each entry that has entries itself."""
-    is_nested = isinstance(value, (dict, list)) and any(
-        isinstance(one, (dict, list)) for one in _entries(value)
-    )
-    if not is_nested:
-        return json.dumps(value, default=scalar, ensure_ascii=False) + "\n"
+    entries = value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
+    if not any(isinstance(one, (dict, list)) for one in entries):
+        return _line(value)
     indent += "  "
-    if isinstance(value, dict):
-        lines = [
-            f"{indent}{json.dumps(str(key), ensure_ascii=False)}: {_yaml(one, indent)}"
-            for key, one in value.items()
-        ]
-    else:
-        lines = [f"{indent}- {json.dumps(one, default=scalar, ensure_ascii=False)}\n" for one in value]
+    if isinstance(value, list):
+        return "\n" + "".join(f"{indent}- {_line(one)}" for one in value)
+    keys = (json.dumps(str(key), ensure_ascii=False) for key in value)
+    lines = (f"{indent}{key}: {_yaml(one, indent)}" for key, one in zip(keys, entries, strict=True))
     return "\n" + "".join(lines)
 
 
-def _entries(value: dict[Any, Any] | list[Any]) -> Iterable[Any]:
-    return value.values() if isinstance(value, dict) else value
+def _line(value: Any) -> str:
+    return json.dumps(value, default=scalar, ensure_ascii=False) + "\n"

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from huddle.command import Folder, Strategies, Strategy, call, option, seed_options, settings, yaml
+from huddle.command import Folder, Strategies, Strategy, call, options, seed_options, settings, yaml
 from huddle.run import read_table
 from huddle.scenario import Scenario
 
@@ -66,15 +66,10 @@ class Study:
         renamed = {**self._labels, **(names or {})}
         scratch = Folder()
         copy = shutil.copytree(self.folder, scratch.path / "study")
-        options = [
-            f"--metric={metric}",
-            f"--width={width}mm",
-            f"--letters={letters}",
-            f"--format={kind}",
-            *(f"--name={old}={new}" for old, new in renamed.items() if old != new),
-        ]
+        arguments = options(metric=metric, width=f"{width}mm", letters=letters, format=kind)
+        arguments += [f"--name={old}={new}" for old, new in renamed.items() if old != new]
         before = set(copy.iterdir())
-        call("figure", *options, copy / "study.json", progress=False)
+        call("figure", *arguments, copy / "study.json", progress=False)
         [written] = set(copy.iterdir()) - before
         file.parent.mkdir(parents=True, exist_ok=True)
         return Path(shutil.move(written, file))
@@ -110,15 +105,10 @@ def compare(
     for label, strategy in named:
         name = known.add(strategy, label)
         labels[name] = label or name
-    options = [
-        *option("problems", problems),
-        *seed_options(seeds),
-        *settings(scenario._set),
-        f"--output={folder.path}",
-    ]
+    arguments = options(format="json", output=folder.path, problems=problems) + seed_options(seeds)
     # A comma in the settings of a contender stands in brackets, so this list can be split again.
-    arguments = ["compare", "--format=json", f"--with={','.join(labels)}", *options, scenario._file]
-    return Study(call(*arguments, strategies=known, progress=progress)[1], folder, labels)
+    arguments += [f"--with={','.join(labels)}", *settings(scenario._set), str(scenario._file)]
+    return Study(call("compare", *arguments, strategies=known, progress=progress)[1], folder, labels)
 
 
 def sweep(
@@ -140,18 +130,14 @@ def sweep(
     Raises `StrategyError` if a strategy of your own raises an exception.
     """
     known, folder = Strategies(), Folder(output)
-    options = [
-        *option("problems", problems),
-        f"--seeds={seeds}",
-        *settings(scenario._set),
-        f"--output={folder.path}",
-    ]
+    arguments = options(format="json", output=folder.path, name=scenario.name, problems=problems, seeds=seeds)
+    arguments += settings(scenario._set)
     if strategy is not None:
-        options += settings({"bidding.strategy": known.add(strategy)})
+        arguments += settings({"bidding.strategy": known.add(strategy)})
     for field, values in vary.items():
         if not isinstance(values, str):
             listed = [known.add(value) if field == "bidding.strategy" else yaml(value) for value in values]
             values = ",".join(listed)
-        options.append(f"--vary={field}={values}")
-    arguments = ["sweep", "--format=json", f"--name={scenario.name}", *options, scenario._file]
-    return Study(call(*arguments, strategies=known, progress=progress)[1], folder, {})
+        arguments.append(f"--vary={field}={values}")
+    _, printed = call("sweep", *arguments, scenario._file, strategies=known, progress=progress)
+    return Study(printed, folder, {})

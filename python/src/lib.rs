@@ -11,7 +11,7 @@ mod value;
 use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::PathBuf;
-use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::sync::mpsc::channel;
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
@@ -77,17 +77,10 @@ fn call(
     });
     let mut interrupt = None;
     let result = loop {
-        let heard;
-        (receiver, heard) = py.detach(move || {
-            let heard = receiver.recv_timeout(GLANCE);
-            (receiver, heard)
-        });
-        match heard {
-            Ok(result) => break result.unwrap_or_else(|panic| resume_unwind(panic)),
-            Err(RecvTimeoutError::Disconnected) => {
-                unreachable!("the thread sends a result, whatever happens")
-            }
-            Err(RecvTimeoutError::Timeout) => {}
+        // The thread sends a result, whatever happens. A receiver can only go to another thread by a unique reference.
+        let receiver = &mut receiver;
+        if let Ok(result) = py.detach(move || receiver.recv_timeout(GLANCE)) {
+            break result.unwrap_or_else(|panic| resume_unwind(panic));
         }
         let shown = match (&show, caller.progress()) {
             (Some(show), Some((runs, text))) => show.call1(py, (runs, text)).map(drop),
@@ -108,7 +101,7 @@ fn call(
 /// Reads a scenario file with other values of some fields. Returns its name, its text, and its graphs as JSON.
 #[pyfunction]
 fn read(py: Python<'_>, file: PathBuf, values: Vec<(String, String)>) -> PyResult<(String, String, String)> {
-    let plan = py.detach(|| huddle::read(&file, values, Vec::new()));
+    let plan = py.detach(|| huddle::read(&file, values));
     let plan = plan.map_err(|failure| exception(py, &failure, &Raised::default()))?;
     let graphs = serde_json::to_string(&GraphRecord::of(&plan.instance)).unwrap_or_default();
     Ok((plan.name, plan.source.to_string(), graphs))
@@ -144,19 +137,28 @@ fn error_of<'py>(py: Python<'py>, class: &str, arguments: impl PyCallArgs<'py>) 
 
 /// A strategy that is an object.
 fn registration_of((name, prototype): Named, raised: &Raised) -> Registration {
-    let (raised, prototype) = (Arc::clone(raised), Arc::new(prototype));
+    let spec = spec(name, "a strategy in Python".to_owned(), Vec::new());
+    registration(spec, Arc::clone(raised), move |py, _| Ok(prototype.clone_ref(py)))
+}
+
+/// A strategy whose nodes are copies of the object that `prototype` makes from its parameters.
+fn registration(
+    spec: StrategySpec,
+    raised: Raised,
+    prototype: impl Fn(Python<'_>, &Parameters) -> PyResult<Py<PyAny>> + Send + Sync + 'static,
+) -> Registration {
+    let prototype = Arc::new(prototype);
     Arc::new(move |registry| {
         let (raised, prototype) = (Arc::clone(&raised), Arc::clone(&prototype));
-        registry.register(spec(&name, "a strategy in Python", Vec::new()), move |instance, _| {
+        registry.register(spec.clone(), move |instance, bidding| {
             Python::attach(|py| {
-                PythonStrategy::new(py, instance, Ok(prototype.clone_ref(py)), Arc::clone(&raised))
+                PythonStrategy::new(py, instance, prototype(py, &bidding.parameters), raised.clone())
             })
         });
     })
 }
 
-fn spec(name: &str, summary: &str, parameters: Vec<ParameterSpec>) -> StrategySpec {
-    let (name, summary) = (name.to_owned(), summary.to_owned());
+fn spec(name: String, summary: String, parameters: Vec<ParameterSpec>) -> StrategySpec {
     StrategySpec { name, summary, parameters, one_outcome: false, takes: Takes::Request }
 }
 
@@ -169,18 +171,9 @@ fn load(name: &str) -> Result<Registration, String> {
             let traceback = error.traceback(py).and_then(|traceback| traceback.format().ok());
             format!("cannot load `{name}`: {error}\n{}", traceback.unwrap_or_default())
         })?;
-        let parameters: Vec<ParameterSpec> =
-            defaults.iter().filter_map(|(name, default)| parameter(name, default.bind(py))).collect();
-        let (name, class) = (name.to_owned(), Arc::new(class));
-        Ok(Arc::new(move |registry: &mut huddle_sim::Registry| {
-            let class = Arc::clone(&class);
-            registry.register(spec(&name, &summary, parameters.clone()), move |instance, bidding| {
-                Python::attach(|py| {
-                    let prototype = made(class.bind(py), &bidding.parameters);
-                    PythonStrategy::new(py, instance, prototype, Raised::default())
-                })
-            });
-        }) as Registration)
+        let parameters = defaults.iter().filter_map(|(name, default)| parameter(name, default.bind(py)));
+        let spec = spec(name.to_owned(), summary, parameters.collect());
+        Ok(registration(spec, Raised::default(), move |py, parameters| made(class.bind(py), parameters)))
     })
 }
 
@@ -202,12 +195,7 @@ fn parameter(name: &str, default: &Bound<'_, PyAny>) -> Option<ParameterSpec> {
 fn made(class: &Bound<'_, PyAny>, parameters: &Parameters) -> PyResult<Py<PyAny>> {
     let arguments = PyDict::new(class.py());
     for (name, value) in parameters {
-        match value {
-            Value::Boolean(truth) => arguments.set_item(name, truth)?,
-            Value::Integer(number) => arguments.set_item(name, number)?,
-            Value::Float(number) => arguments.set_item(name, number)?,
-            Value::Text(text) => arguments.set_item(name, &**text)?,
-        }
+        value::set_item(&arguments, name, value)?;
     }
     Ok(class.call((), Some(&arguments))?.unbind())
 }

@@ -1,12 +1,14 @@
 //! The class `huddle.Node`: what a strategy in Python sees of its node.
 
-use huddle_sim::model::{ContainerId, Instance, Value};
+use std::sync::Arc;
+
+use huddle_sim::model::{ContainerId, Instance};
 use pyo3::exceptions::{PyNotImplementedError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::types::{PyDict, PyMappingProxy, PyString, PyTuple};
 
 use crate::strategy::Names;
-use crate::value::copied;
+use crate::value::{copied, set_item};
 
 /// A container node under a strategy of your own.
 ///
@@ -19,7 +21,8 @@ use crate::value::copied;
 #[pyclass(subclass, module = "huddle")]
 #[derive(Default)]
 pub struct Node {
-    place: Option<Place>,
+    /// `None` until it is in a container.
+    pub site: Option<Arc<Site>>,
     /// The time in seconds, and whether the strategy has looked at it.
     pub now: f64,
     pub has_read_clock: bool,
@@ -37,7 +40,7 @@ pub enum Effect {
 }
 
 /// What never changes about a node.
-struct Place {
+pub struct Site {
     name: Py<PyString>,
     neighbours: Py<PyTuple>,
     attributes: Py<PyMappingProxy>,
@@ -45,37 +48,13 @@ struct Place {
     capacity: Option<u32>,
 }
 
-impl Place {
-    fn clone_ref(&self, py: Python<'_>) -> Self {
-        Self {
-            name: self.name.clone_ref(py),
-            neighbours: self.neighbours.clone_ref(py),
-            attributes: self.attributes.clone_ref(py),
-            bids: self.bids.clone_ref(py),
-            capacity: self.capacity,
-        }
-    }
-}
-
-impl Node {
-    /// Puts a new node into its place in the container.
-    pub fn settle(
-        &mut self,
-        py: Python<'_>,
-        instance: &Instance,
-        node: ContainerId,
-        names: &Names,
-    ) -> PyResult<()> {
+impl Site {
+    /// What a node of the container sees.
+    pub fn new(py: Python<'_>, instance: &Instance, node: ContainerId, names: &Names) -> PyResult<Arc<Self>> {
         let container = &instance.container;
         let (attributes, bids) = (PyDict::new(py), PyDict::new(py));
         for name in container.attributes() {
-            match container.attribute(node, name) {
-                Some(Value::Integer(number)) => attributes.set_item(name, number)?,
-                Some(Value::Float(number)) => attributes.set_item(name, number)?,
-                Some(Value::Boolean(truth)) => attributes.set_item(name, truth)?,
-                Some(Value::Text(text)) => attributes.set_item(name, &**text)?,
-                None => {}
-            }
+            container.attribute(node, name).map(|value| set_item(&attributes, name, value)).transpose()?;
         }
         for request in instance.request.requested() {
             if let Ok(credits) = instance.base_credits(node, request) {
@@ -83,32 +62,21 @@ impl Node {
             }
         }
         let neighbours = container.neighbours(node).iter().map(|neighbour| &names.all[neighbour.index()]);
-        self.place = Some(Place {
+        Ok(Arc::new(Self {
             name: names.all[node.index()].clone_ref(py),
             neighbours: PyTuple::new(py, neighbours.collect::<Vec<_>>())?.unbind(),
             attributes: PyMappingProxy::new(py, attributes.as_mapping()).unbind(),
             bids: PyMappingProxy::new(py, bids.as_mapping()).unbind(),
             capacity: instance.slots(node),
-        });
-        Ok(())
+        }))
     }
+}
 
-    /// Whether it is in a container.
-    pub fn is_settled(&self) -> bool {
-        self.place.is_some()
-    }
-
-    /// Puts a copy of a node into the same place.
-    pub fn settle_like(&mut self, py: Python<'_>, other: &Self) {
-        self.place = other.place.as_ref().map(|place| place.clone_ref(py));
-    }
-
-    fn place(&self) -> PyResult<&Place> {
-        self.place.as_ref().ok_or_else(|| {
-            PyValueError::new_err(
-                "this object is not in a container yet: only `start`, `receive` and `holders` can use this",
-            )
-        })
+impl Node {
+    fn site(&self) -> PyResult<&Site> {
+        let text =
+            "this object is not in a container yet: only `start`, `receive` and `holders` can use this";
+        self.site.as_deref().ok_or_else(|| PyValueError::new_err(text))
     }
 }
 
@@ -124,31 +92,31 @@ impl Node {
     /// The name of this container node.
     #[getter]
     fn name(&self, py: Python<'_>) -> PyResult<Py<PyString>> {
-        Ok(self.place()?.name.clone_ref(py))
+        Ok(self.site()?.name.clone_ref(py))
     }
 
     /// The names of the neighbours, to which it can send messages.
     #[getter]
     fn neighbours(&self, py: Python<'_>) -> PyResult<Py<PyTuple>> {
-        Ok(self.place()?.neighbours.clone_ref(py))
+        Ok(self.site()?.neighbours.clone_ref(py))
     }
 
     /// The attributes of this container node in the scenario.
     #[getter]
     fn attributes(&self, py: Python<'_>) -> PyResult<Py<PyMappingProxy>> {
-        Ok(self.place()?.attributes.clone_ref(py))
+        Ok(self.site()?.attributes.clone_ref(py))
     }
 
     /// The request nodes that this container node can take by itself, and the credits that each is worth to it.
     #[getter]
     fn bids(&self, py: Python<'_>) -> PyResult<Py<PyMappingProxy>> {
-        Ok(self.place()?.bids.clone_ref(py))
+        Ok(self.site()?.bids.clone_ref(py))
     }
 
     /// The most request nodes that this container node can take at once; `None` without a limit.
     #[getter]
     fn capacity(&self) -> PyResult<Option<u32>> {
-        Ok(self.place()?.capacity)
+        Ok(self.site()?.capacity)
     }
 
     /// The simulated time in seconds. `huddle.check` proves nothing about strategies that use it, as it explores all latencies at once.
@@ -162,20 +130,16 @@ impl Node {
     ///
     /// Raises `ValueError` if `to` is not the name of a neighbour.
     fn send(&mut self, to: &Bound<'_, PyAny>, message: &Bound<'_, PyAny>) -> PyResult<()> {
-        let neighbours = self.place()?.neighbours.bind(to.py());
-        let position = neighbours.index(to).map_err(|_| {
-            PyValueError::new_err(format!(
-                "`{to}` is not a neighbour of `{}`",
-                self.place.as_ref().map_or(String::new(), |place| place.name.to_string())
-            ))
-        })?;
+        let Site { name, neighbours, .. } = self.site()?;
+        let unknown = |_| PyValueError::new_err(format!("`{to}` is not a neighbour of `{name}`"));
+        let position = neighbours.bind(to.py()).index(to).map_err(unknown)?;
         self.effects.push(Effect::Send(position, copied(message)?.unbind()));
         Ok(())
     }
 
     /// Sends a message to every neighbour.
     fn broadcast(&mut self, message: &Bound<'_, PyAny>) -> PyResult<()> {
-        self.place()?;
+        self.site()?;
         self.effects.push(Effect::Broadcast(copied(message)?.unbind()));
         Ok(())
     }
@@ -184,11 +148,10 @@ impl Node {
     ///
     /// Raises `ValueError` if the time is negative or not finite.
     fn after(&mut self, seconds: f64, message: &Bound<'_, PyAny>) -> PyResult<()> {
-        self.place()?;
+        self.site()?;
         if !(0.0..=1e9).contains(&seconds) {
-            return Err(PyValueError::new_err(format!(
-                "`after` needs a time from 0 to 1e9 seconds, not {seconds}"
-            )));
+            let text = format!("`after` needs a time from 0 to 1e9 seconds, not {seconds}");
+            return Err(PyValueError::new_err(text));
         }
         self.effects.push(Effect::After(seconds, copied(message)?.unbind()));
         Ok(())

@@ -16,7 +16,7 @@ use serde::de::Error as _;
 use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::node::{Effect, Node};
+use crate::node::{Effect, Node, Site};
 use crate::value::{copied, deep_copy, describe, pickled, size, unpickled};
 
 /// The longest text of a message in a story.
@@ -102,11 +102,9 @@ impl PythonStrategy {
         }
     }
 
-    fn object(&self, py: Python<'_>, id: ContainerId) -> PyResult<Object> {
+    fn object(&self, py: Python<'_>) -> PyResult<Object> {
         let prototype = self.prototype.as_ref().map_err(|error| error.clone_ref(py))?;
-        let object = duplicate(prototype.bind(py))?;
-        object.cast::<Node>()?.borrow_mut().settle(py, &self.instance, id, &self.nodes)?;
-        Ok(Object(Some(Arc::new(object.unbind()))))
+        Ok(Object(Some(Arc::new(duplicate(prototype.bind(py))?.unbind()))))
     }
 
     /// Lets the object act, and applies what it does.
@@ -121,15 +119,15 @@ impl PythonStrategy {
         let Some(shared) = &mut agent.object.0 else { return Ok(()) };
         if Arc::get_mut(shared).is_none() {
             let copy = duplicate(shared.bind(py))?;
-            copy.cast::<Node>()?.borrow_mut().settle_like(py, &shared.bind(py).cast::<Node>()?.borrow());
+            copy.cast::<Node>()?.borrow_mut().site = shared.bind(py).cast::<Node>()?.borrow().site.clone();
             *shared = Arc::new(copy.unbind());
         }
         let object = shared.bind(py).clone();
         let node = object.cast::<Node>()?;
         node.borrow_mut().now = now as f64 / SECOND as f64;
-        if !node.borrow().is_settled() {
-            // It comes from another process.
-            node.borrow_mut().settle(py, &self.instance, agent.id, &self.nodes)?;
+        if node.borrow().site.is_none() {
+            // It is new, or comes from another process.
+            node.borrow_mut().site = Some(Site::new(py, &self.instance, agent.id, &self.nodes)?);
         }
         if !std::mem::replace(&mut agent.has_started, true) {
             for request in self.instance.request.requested() {
@@ -139,11 +137,9 @@ impl PythonStrategy {
             }
             object.call_method0(intern!(py, "start"))?;
         }
+        let neighbours = self.instance.container.neighbours(agent.id);
         let heard = match input {
-            Input::Message { neighbour, message } => {
-                let neighbour = self.instance.container.neighbours(agent.id)[neighbour];
-                Some((neighbour, message))
-            }
+            Input::Message { neighbour, message } => Some((neighbours[neighbour], message)),
             Input::Timer(Timer(number)) => agent.delayed.remove(&number).map(|message| (agent.id, message)),
             Input::Start | Input::Disturbed(_) => None,
         };
@@ -152,15 +148,24 @@ impl PythonStrategy {
             object.call_method1(intern!(py, "receive"), (&self.nodes.all[sender.index()], content))?;
         }
         let view = self.view(&object.call_method0(intern!(py, "holders"))?)?;
-        let effects = {
-            let mut node = node.borrow_mut();
-            if node.has_read_clock {
-                self.has_read_clock.store(true, Ordering::Relaxed);
-            }
-            std::mem::take(&mut node.effects)
-        };
+        if node.borrow().has_read_clock {
+            self.has_read_clock.store(true, Ordering::Relaxed);
+        }
+        let effects = std::mem::take(&mut node.borrow_mut().effects);
         for effect in effects {
-            self.apply(py, agent, effect, world)?;
+            match effect {
+                Effect::Send(neighbour, content) => world.send(neighbour, Message::new(py, content)?),
+                Effect::Broadcast(content) => {
+                    let message = Message::new(py, content)?;
+                    (0..neighbours.len()).for_each(|neighbour| world.send(neighbour, message.clone()));
+                }
+                Effect::After(seconds, content) => {
+                    let number =
+                        (0..).find(|free| !agent.delayed.contains_key(free)).expect("there are enough");
+                    agent.delayed.insert(number, Message::new(py, content)?);
+                    world.wake_after((seconds * SECOND as f64).round() as Nanos, Timer(number));
+                }
+            }
         }
         for request in self.instance.request.ids() {
             let holder = view.get(request);
@@ -171,30 +176,6 @@ impl PythonStrategy {
             }
         }
         agent.view = view;
-        Ok(())
-    }
-
-    fn apply<W: World<Message>>(
-        &self,
-        py: Python<'_>,
-        agent: &mut Agent,
-        effect: Effect,
-        world: &mut W,
-    ) -> PyResult<()> {
-        match effect {
-            Effect::Send(neighbour, content) => world.send(neighbour, Message::new(py, content)?),
-            Effect::Broadcast(content) => {
-                let message = Message::new(py, content)?;
-                let neighbours = self.instance.container.neighbours(agent.id).len();
-                (0..neighbours).for_each(|neighbour| world.send(neighbour, message.clone()));
-            }
-            Effect::After(seconds, content) => {
-                let number =
-                    (0..).find(|number| !agent.delayed.contains_key(number)).expect("there are enough");
-                agent.delayed.insert(number, Message::new(py, content)?);
-                world.wake_after((seconds * SECOND as f64).round() as Nanos, Timer(number));
-            }
-        }
         Ok(())
     }
 
@@ -228,9 +209,7 @@ fn unknown(graph: &str, name: &Bound<'_, PyAny>) -> PyErr {
 
 /// An object of the same class with copies of all attributes.
 fn duplicate<'py>(object: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyAny>> {
-    let py = object.py();
-    let class = object.get_type();
-    made(&class, &deep_copy(&object.getattr(intern!(py, "__dict__"))?)?)
+    made(&object.get_type(), &deep_copy(&object.getattr(intern!(object.py(), "__dict__"))?)?)
 }
 
 /// An object with these attributes.
@@ -254,7 +233,7 @@ impl Strategy for PythonStrategy {
     type Snapshot = Stitching;
 
     fn agent(&self, id: ContainerId, _incarnation: u16) -> Agent {
-        let (object, failure) = Python::attach(|py| match self.object(py, id) {
+        let (object, failure) = Python::attach(|py| match self.object(py) {
             Ok(object) => (object, None),
             Err(error) => (Object(None), Some(self.failure_of(py, error))),
         });

@@ -1,6 +1,7 @@
 //! Python objects as messages and states: copied, so that nodes share nothing, measured, and described for checks.
 
 use huddle_sim::agent::Description;
+use huddle_sim::model::Value;
 use pyo3::exceptions::PyRecursionError;
 use pyo3::intern;
 use pyo3::prelude::*;
@@ -10,6 +11,16 @@ use pyo3::types::{
 
 /// Containers that are nested more deeply are left to Python's own functions, which know objects that contain themselves.
 const DEPTH_MAX: u32 = 32;
+
+/// Puts a value of a scenario into a dict.
+pub fn set_item(dict: &Bound<'_, PyDict>, key: &str, value: &Value) -> PyResult<()> {
+    match value {
+        Value::Boolean(truth) => dict.set_item(key, truth),
+        Value::Integer(number) => dict.set_item(key, number),
+        Value::Float(number) => dict.set_item(key, number),
+        Value::Text(text) => dict.set_item(key, &**text),
+    }
+}
 
 /// A copy that shares nothing that can change.
 pub fn copied<'py>(value: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyAny>> {
@@ -71,27 +82,22 @@ fn is_constant(value: &Bound<'_, PyAny>) -> bool {
 /// holds. Other objects have the size of their pickle.
 pub fn size(value: &Bound<'_, PyAny>) -> PyResult<usize> {
     if value.is_exact_instance_of::<PyFloat>() || value.is_exact_instance_of::<PyInt>() {
-        return Ok(8);
+        Ok(8)
+    } else if let Ok(text) = value.cast_exact::<PyString>() {
+        Ok(text.to_str().map_or(0, str::len))
+    } else if value.is_none() || value.is_exact_instance_of::<PyBool>() {
+        Ok(1)
+    } else if let Ok(dict) = value.cast_exact::<PyDict>() {
+        dict.iter().map(|(key, item)| PyResult::Ok(size(&key)? + size(&item)?)).sum()
+    } else if let Ok(tuple) = value.cast_exact::<PyTuple>() {
+        tuple.iter().map(|item| size(&item)).sum()
+    } else if let Ok(list) = value.cast_exact::<PyList>() {
+        list.iter().map(|item| size(&item)).sum()
+    } else if value.is_exact_instance_of::<PySet>() || value.is_exact_instance_of::<PyFrozenSet>() {
+        value.try_iter()?.map(|item| size(&item?)).sum()
+    } else {
+        pickled(value).map(|bytes| bytes.len())
     }
-    if let Ok(text) = value.cast_exact::<PyString>() {
-        return Ok(text.to_str().map_or(0, str::len));
-    }
-    if value.is_none() || value.is_exact_instance_of::<PyBool>() {
-        return Ok(1);
-    }
-    if let Ok(dict) = value.cast_exact::<PyDict>() {
-        return dict.iter().map(|(key, item)| PyResult::Ok(size(&key)? + size(&item)?)).sum();
-    }
-    if let Ok(tuple) = value.cast_exact::<PyTuple>() {
-        return tuple.iter().map(|item| size(&item)).sum();
-    }
-    if let Ok(list) = value.cast_exact::<PyList>() {
-        return list.iter().map(|item| size(&item)).sum();
-    }
-    if value.is_exact_instance_of::<PySet>() || value.is_exact_instance_of::<PyFrozenSet>() {
-        return value.try_iter()?.map(|item| size(&item?)).sum();
-    }
-    pickled(value).map(|bytes| bytes.len())
 }
 
 /// The bytes from which [`unpickled`] makes an equal object.
@@ -122,24 +128,23 @@ fn describe_at(value: &Bound<'_, PyAny>, state: &mut Description, depth: u32) ->
     } else if value.is_exact_instance_of::<PyBool>() {
         state.word(2 + u64::from(value.is_truthy()?));
     } else if value.is_exact_instance_of::<PyFloat>() {
-        state.word(4);
-        state.word(value.extract::<f64>()?.to_bits());
+        words([4, value.extract::<f64>()?.to_bits()], state);
     } else if value.is_exact_instance_of::<PyInt>() {
         match value.extract::<i64>() {
-            Ok(number) => [5, number as u64].into_iter().for_each(|word| state.word(word)),
-            Err(_) => text(6, &value.str()?.to_string_lossy(), state),
+            Ok(number) => words([5, number as u64], state),
+            Err(_) => bytes(6, value.str()?.to_string_lossy().as_bytes(), state),
         }
     } else if let Ok(content) = value.cast_exact::<PyString>() {
-        text(7, &content.to_string_lossy(), state);
+        bytes(7, content.to_string_lossy().as_bytes(), state);
     } else if let Ok(dict) = value.cast_exact::<PyDict>() {
-        [8, dict.len() as u64].into_iter().for_each(|word| state.word(word));
+        words([8, dict.len() as u64], state);
         for (key, item) in dict {
             describe_at(&key, state, depth)?;
             describe_at(&item, state, depth)?;
         }
     } else if value.is_exact_instance_of::<PyTuple>() || value.is_exact_instance_of::<PyList>() {
         let kind = 9 + u64::from(value.is_exact_instance_of::<PyList>());
-        [kind, value.len()? as u64].into_iter().for_each(|word| state.word(word));
+        words([kind, value.len()? as u64], state);
         for item in value.try_iter()? {
             describe_at(&item?, state, depth)?;
         }
@@ -151,47 +156,38 @@ fn describe_at(value: &Bound<'_, PyAny>, state: &mut Description, depth: u32) ->
             items.push(described.plain());
         }
         items.sort_unstable();
-        [11, items.len() as u64].into_iter().for_each(|word| state.word(word));
-        items
-            .into_iter()
-            .flat_map(|item| [item as u64, (item >> 64) as u64])
-            .for_each(|word| state.word(word));
+        words([11, items.len() as u64], state);
+        items.into_iter().for_each(|item| words([item as u64, (item >> 64) as u64], state));
     } else if let Ok(name) = value.getattr(intern!(py, "__qualname__")) {
         // A class or a function.
-        text(12, &format!("{}.{name}", value.getattr(intern!(py, "__module__"))?), state);
+        bytes(12, format!("{}.{name}", value.getattr(intern!(py, "__module__"))?).as_bytes(), state);
     } else if let Ok(content) = value.cast::<PyBytes>() {
-        state.word(13);
-        bytes(content.as_bytes(), state);
+        bytes(13, content.as_bytes(), state);
     } else {
         // What `pickle` would write down: how to make the object, and its attributes, items and entries.
         let parts = value.call_method1(intern!(py, "__reduce_ex__"), (2,))?;
         state.word(14);
         if let Ok(name) = parts.cast::<PyString>() {
-            text(15, &name.to_string_lossy(), state);
+            bytes(15, name.to_string_lossy().as_bytes(), state);
             return Ok(());
         }
         for part in parts.try_iter()? {
-            let part = part?;
-            match part.hasattr(intern!(py, "__next__"))? {
-                true => describe_at(
-                    PyList::new(py, part.try_iter()?.collect::<PyResult<Vec<_>>>()?)?.as_any(),
-                    state,
-                    depth,
-                )?,
-                false => describe_at(&part, state, depth)?,
+            let mut part = part?;
+            if part.hasattr(intern!(py, "__next__"))? {
+                part = py.get_type::<PyList>().call1((part,))?;
             }
+            describe_at(&part, state, depth)?;
         }
     }
     Ok(())
 }
 
-fn text(kind: u64, text: &str, state: &mut Description) {
-    state.word(kind);
-    bytes(text.as_bytes(), state);
+fn words(words: [u64; 2], state: &mut Description) {
+    words.into_iter().for_each(|word| state.word(word));
 }
 
-fn bytes(bytes: &[u8], state: &mut Description) {
-    state.word(bytes.len() as u64);
+fn bytes(kind: u64, bytes: &[u8], state: &mut Description) {
+    words([kind, bytes.len() as u64], state);
     for part in bytes.chunks(8) {
         let mut word = [0; 8];
         word[..part.len()].copy_from_slice(part);

@@ -7,15 +7,16 @@
 
 use std::net::IpAddr;
 
+use actix_web::Error;
 use actix_web::body::{BoxBody, MessageBody};
 use actix_web::dev::{ServiceRequest, ServiceResponse};
 use actix_web::http::header::{self, HeaderMap, HeaderName, HeaderValue};
 use actix_web::http::{Method, StatusCode};
 use actix_web::middleware::Next;
 use actix_web::web::Data;
-use actix_web::{Error, HttpResponse};
 
 use super::Shared;
+use super::refusal::text;
 
 /// What a page of this server may do. The pages contain these rules too, except the one on frames, which only works in a header.
 pub const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:; \
@@ -46,11 +47,7 @@ pub async fn guard(
 ) -> Result<ServiceResponse<BoxBody>, Error> {
     let host = request.app_data::<Data<Shared>>().map_or("", |shared| &shared.host);
     let mut response = match refusal(request.headers(), request.method(), host) {
-        Some(reason) => {
-            let mut refused = HttpResponse::build(StatusCode::FORBIDDEN);
-            let refused = refused.content_type("text/plain; charset=utf-8").body(format!("{reason}\n"));
-            request.into_response(refused)
-        }
+        Some(reason) => request.into_response(text(StatusCode::FORBIDDEN, reason)),
         None => next.call(request).await?.map_into_boxed_body(),
     };
     for (name, value) in HEADERS {
@@ -63,23 +60,19 @@ pub async fn guard(
 }
 
 /// Why a request is refused, if it is.
-fn refusal(headers: &HeaderMap, method: &Method, served: &str) -> Option<String> {
+fn refusal(headers: &HeaderMap, method: &Method, served: &str) -> Option<&'static str> {
     let text = |name| headers.get(name).map(|value: &HeaderValue| value.to_str().unwrap_or("\u{fffd}"));
     let host = text(header::HOST).unwrap_or_default();
     if !is_own(host, served) {
         return Some(
-            "This server only answers to localhost, addresses such as 127.0.0.1, and the name given with --host."
-                .to_owned(),
+            "This server only answers to localhost, addresses such as 127.0.0.1, and the name given with --host.",
         );
     }
     // Requests for a socket have this header, however they spell the path.
     let is_open = method.is_safe() && !headers.contains_key(header::UPGRADE);
-    match text(header::ORIGIN) {
-        Some(origin) if !is_open && !origin.eq_ignore_ascii_case(&format!("http://{host}")) => {
-            Some("Only pages of this server may do this.".to_owned())
-        }
-        _ => None,
-    }
+    let is_foreign = |origin: &str| !origin.eq_ignore_ascii_case(&format!("http://{host}"));
+    (!is_open && text(header::ORIGIN).is_some_and(is_foreign))
+        .then_some("Only pages of this server may do this.")
 }
 
 /// Whether a `Host` names this server. Its port does not matter, because ports may be forwarded.

@@ -19,13 +19,11 @@
 #![forbid(unsafe_code)]
 
 mod guard;
-mod message;
 mod metrics;
-mod pages;
+mod refusal;
 mod routes;
 mod run_handle;
 mod run_list;
-mod run_result;
 mod run_status;
 mod runs;
 mod scene;
@@ -44,11 +42,13 @@ use actix_web::rt::time::sleep;
 use actix_web::rt::{System, spawn};
 use actix_web::web::{Data, block};
 use actix_web::{App, HttpServer};
+use huddle_sim::plan::Nanos;
 use huddle_sim::scenario::files::{self, FindError};
 use tokio::sync::Semaphore;
 
+use refusal::Refusal;
 use run_list::RunList;
-use runs::{Refusal, Runs, StartRequest};
+use runs::Runs;
 use traces::Traces;
 
 /// Threads that answer requests. They only read files and forward what runs report.
@@ -138,14 +138,10 @@ impl Server {
     /// When the host has no address, or the system does not allow listening on any.
     pub fn bind(settings: Settings) -> Result<Self, ServeError> {
         let Settings { folder, scenarios, host, port } = settings;
-        let addresses: Vec<SocketAddr> = match (&*host, port).to_socket_addrs() {
-            Ok(addresses) => addresses.collect(),
-            Err(source) => return Err(ServeError::Host { host, source }),
-        };
-        let listener = match TcpListener::bind(&*addresses) {
-            Ok(listener) => listener,
-            Err(source) => return Err(ServeError::Listen { host, port, source }),
-        };
+        let addresses = (&*host, port).to_socket_addrs();
+        let addresses = addresses.map_err(|source| ServeError::Host { host: host.clone(), source })?;
+        let listener = TcpListener::bind(addresses.as_slice());
+        let listener = listener.map_err(|source| ServeError::Listen { host: host.clone(), port, source })?;
         let shared = Shared {
             run_list: RunList::new(folder.clone()),
             traces: Traces::new(&folder),
@@ -172,12 +168,12 @@ impl Server {
     /// # Errors
     /// When the scenario is wrong or cannot be run.
     pub fn start(&self, scenario: &Path) -> Result<String, ServeError> {
-        let request = StartRequest::to_watch(scenario);
-        let run = self.shared.runs.start(&request, &Data::clone(&self.shared).into_inner());
-        match run {
+        match self.shared.runs.start_watched(scenario) {
             Ok(run) => Ok(format!("{}live?run={run}", self.address())),
-            Err(Refusal::Invalid(reason) | Refusal::Busy(reason)) => Err(ServeError::Start(reason)),
-            Err(Refusal::System(reason)) => Err(ServeError::System(io::Error::other(reason))),
+            Err(Refusal { status, reason }) if status.is_server_error() => {
+                Err(io::Error::other(reason).into())
+            }
+            Err(Refusal { reason, .. }) => Err(ServeError::Start(reason)),
         }
     }
 
@@ -192,20 +188,13 @@ impl Server {
     /// When the system refuses something, or the server stops without an interrupt.
     pub fn run(self, interrupted: &AtomicBool) -> Result<(), ServeError> {
         let Self { listener, shared, .. } = self;
-        let app = {
-            let shared = Data::clone(&shared);
-            move || {
-                let app = App::new().app_data(Data::clone(&shared));
-                app.wrap(from_fn(guard::guard)).configure(routes::configure)
-            }
+        let data = Data::clone(&shared);
+        let app = move || {
+            App::new().app_data(data.clone()).wrap(from_fn(guard::guard)).configure(routes::configure)
         };
         System::new().block_on(async {
-            let serving = HttpServer::new(app)
-                .workers(WORKERS)
-                .max_connections(CONNECTIONS_MAX)
-                .disable_signals()
-                .listen(listener)?
-                .run();
+            let server = HttpServer::new(app).workers(WORKERS).max_connections(CONNECTIONS_MAX);
+            let serving = server.disable_signals().listen(listener)?.run();
             let handle = serving.handle();
             let serving = spawn(serving);
             while !interrupted.load(Ordering::Relaxed) && !serving.is_finished() {
@@ -215,7 +204,7 @@ impl Server {
             block(move || closing.runs.close()).await.map_err(io::Error::other)?;
             // Browsers that follow a run still receive its result.
             let closed = Instant::now();
-            while shared.runs.are_followed() && closed.elapsed() < FAREWELL {
+            while shared.runs.all().iter().any(|run| run.is_followed()) && closed.elapsed() < FAREWELL {
                 sleep(CHECK_INTERVAL).await;
             }
             handle.stop(false).await;
@@ -238,17 +227,18 @@ struct Shared {
 }
 
 impl Shared {
-    /// The scenarios that can be started: the name that pages show, and the file.
+    /// The scenarios that can be started. Pages show them by their paths.
     ///
     /// # Errors
     /// When none exists any more.
-    fn scenarios(&self) -> Result<Vec<(String, PathBuf)>, FindError> {
-        if self.scenarios.is_empty() {
-            return Ok(Vec::new());
-        }
-        let files = files::find(&self.scenarios, &[])?;
-        Ok(files.into_iter().map(|file| (file.display().to_string(), file)).collect())
+    fn scenarios(&self) -> Result<Vec<PathBuf>, FindError> {
+        if self.scenarios.is_empty() { Ok(Vec::new()) } else { files::find(&self.scenarios, &[]) }
     }
+}
+
+/// Microseconds, the unit of time on pages.
+fn micros(nanos: Nanos) -> u64 {
+    nanos / 1_000
 }
 
 /// Milliseconds since 1970.

@@ -17,6 +17,7 @@
 
 use std::collections::HashSet;
 use std::fmt;
+use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
 use huddle_sim::metric;
@@ -26,6 +27,7 @@ use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::metrics::info::Info;
 use prometheus_client::registry::{Registry, Unit};
+use serde_json::{Value as Json, json};
 
 use super::run_handle::RunHandle;
 use super::scene::Scene;
@@ -57,13 +59,13 @@ struct Metrics {
 ///
 /// # Errors
 /// Never: text can always be written.
-pub fn text<'r>(runs: impl DoubleEndedIterator<Item = &'r RunHandle>) -> Result<String, fmt::Error> {
+pub fn text(runs: &[Arc<RunHandle>]) -> Result<String, fmt::Error> {
     let (metrics, mut seen) = (Metrics::default(), HashSet::new());
-    for run in runs.rev() {
+    let label = |name, value: &Json| (name, value.as_str().unwrap_or_default().to_owned());
+    for run in runs.iter().rev() {
         let status = run.status();
-        let phase = vec![("phase", status.phase.name().to_owned())];
-        metrics.runs.get_or_create(&phase).inc();
-        let labels = run.about.labels();
+        metrics.runs.get_or_create(&vec![label("phase", &json!(status.phase))]).inc();
+        let labels = ["scenario", "strategy", "seed"].map(|name| label(name, &run.about[name])).to_vec();
         if !seen.insert(labels.clone()) {
             continue;
         }
@@ -71,9 +73,9 @@ pub fn text<'r>(runs: impl DoubleEndedIterator<Item = &'r RunHandle>) -> Result<
             metrics.add_jobs(&labels, scene);
         }
         if let Some(now) = &status.now {
-            metrics.time.get_or_create(&labels).set(now.seconds());
-            metrics.messages.get_or_create(&labels).inc_by(now.sent());
-            metrics.agreement.get_or_create(&labels).set(now.agreement());
+            metrics.time.get_or_create(&labels).set(now.at as f64 / 1e6);
+            metrics.messages.get_or_create(&labels).inc_by(now.sent);
+            metrics.agreement.get_or_create(&labels).set(now.agreement);
         }
     }
     let mut text = String::new();
@@ -91,15 +93,7 @@ impl Metrics {
         self.time.get_or_create(labels).set(seen.at as f64 / 1e9);
         self.messages.get_or_create(labels).inc_by(seen.messages);
         self.interruptions.get_or_create(labels).inc_by(seen.outages.len() as u64);
-        let jobs = [
-            ("running", seen.running),
-            ("waiting", seen.waiting),
-            ("moving", seen.moving),
-            ("finished", seen.finished),
-            ("refused", seen.refused),
-            ("lost", seen.lost),
-        ];
-        for (state, jobs) in jobs {
+        for (state, jobs) in scene.jobs() {
             self.jobs.get_or_create(&with(&[("state", state)])).set(jobs as i64);
         }
         for (state, count) in scene.states() {
@@ -124,23 +118,16 @@ impl Metrics {
         let mut registry = Registry::with_prefix("huddle");
         registry.register("build", "The server", Info::new(vec![("version", env!("CARGO_PKG_VERSION"))]));
         registry.register("runs", "Runs that were started from the page, by phase", self.runs);
-        let help = "How far the run is";
-        registry.register_with_unit("simulated_time", help, Unit::Seconds, self.time);
+        registry.register_with_unit("simulated_time", "How far the run is", Unit::Seconds, self.time);
         let about = |key: &str| metric::find(key).map_or("", |metric| metric.about);
         registry.register("messages", about("messages"), self.messages);
-        registry.register_with_unit(
-            "agreement",
-            about("agreement"),
-            Unit::Other("ratio".to_owned()),
-            self.agreement,
-        );
+        let ratio = || Unit::Other("ratio".to_owned());
+        registry.register_with_unit("agreement", about("agreement"), ratio(), self.agreement);
         registry.register("jobs", "Jobs that have arrived, by what became of them so far", self.jobs);
         registry.register("interruptions", about("disturbed.interrupted"), self.interruptions);
         registry.register("nodes", "Container nodes that are up, drained or down", self.nodes);
-        let help = metric::about_group("allocated");
-        registry.register_with_unit("allocated", help, Unit::Other("ratio".to_owned()), self.allocated);
-        let help = "What jobs hold of a resource on a node";
-        registry.register("node_allocated", help, self.node_allocated);
+        registry.register_with_unit("allocated", metric::about_group("allocated"), ratio(), self.allocated);
+        registry.register("node_allocated", "What jobs hold of a resource on a node", self.node_allocated);
         registry.register("node_capacity", "What a node has of a resource", self.node_capacity);
         registry
     }

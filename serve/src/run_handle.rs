@@ -4,51 +4,26 @@ use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, JoinHandle};
 
 use huddle_sim::Registry;
 use huddle_sim::outcome::Placed;
 use huddle_sim::plan::{Nanos, Plan, RecordLevel, RuntimeKind};
-use huddle_sim::record::{EventFormat, Recording};
-use huddle_sim::recorder::{Recorder, run_name};
+use huddle_sim::record::Recording;
+use huddle_sim::recorder::{Recorder, default_level, run_name};
 use huddle_sim::results::begun;
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::runtime::Control;
 use huddle_sim::runtime::follow::Follower;
 use parking_lot::Mutex;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
+use serde_json::{Value as Json, json};
 use tokio::sync::watch;
 
-use super::run_status::{REQUESTS_MAX, RunStatus};
-use super::runs::{Refusal, check_pace};
+use super::refusal::Refusal;
+use super::run_list;
+use super::run_status::{Phase, REQUESTS_MAX, RunStatus};
 use super::scene::Scene;
-
-/// What is known about a run before it begins.
-#[derive(Clone, Debug, Default, Serialize)]
-pub struct RunDescription {
-    /// Names the run in addresses of this server.
-    pub id: String,
-    scenario: String,
-    description: String,
-    /// As text, because numbers in a script are not exact enough for all seeds.
-    seed: String,
-    strategy: String,
-    auction: &'static str,
-    runtime: &'static str,
-    nodes: usize,
-    edges: usize,
-    parts: usize,
-    /// The names of the first [`REQUESTS_MAX`] request nodes.
-    requests: Vec<String>,
-    requests_total: usize,
-    can_be_paused: bool,
-    /// Whether it places jobs, and does not stitch a request.
-    has_jobs: bool,
-    /// Whether entities only move. All their ways are found at once, so there is nothing to follow before the end.
-    only_moves: bool,
-    notices: Vec<String>,
-}
 
 /// A command to a run.
 #[derive(Clone, Debug, Deserialize)]
@@ -71,92 +46,58 @@ pub enum Command {
 
 /// A run that was started from the page.
 pub struct RunHandle {
-    /// What the run is.
-    pub about: RunDescription,
-    /// What was known of it before it began, for its page.
+    /// What is known about it before it begins, for pages: see [`describe`].
+    pub about: Json,
+    /// The same as a recording, for its page.
     pub begun: Recording,
-    /// The name of its folder below the scenario's.
-    folder: String,
-    status: Arc<watch::Sender<Arc<RunStatus>>>,
+    /// Its folder below that of all runs.
+    pub folder: PathBuf,
+    status: watch::Sender<Arc<RunStatus>>,
     follower: Arc<Follower>,
-    cancelled: Arc<AtomicBool>,
+    control: Control,
     thread: Mutex<Option<JoinHandle<()>>>,
 }
 
-/// What a run is started with.
-pub struct Start {
-    /// Names the run in addresses of this server.
-    pub id: String,
-    /// What to run.
-    pub plan: Plan,
-    /// How much to record.
-    pub level: RecordLevel,
-    /// The folder of all runs.
-    pub output: PathBuf,
-    /// Whether the run pauses before its first event.
-    pub is_paused: bool,
-    /// Simulated time per second, in nanoseconds.
-    pub pace: Option<Nanos>,
-}
-
 impl RunHandle {
-    /// Starts a run in a thread of its own. `list_id` gives the id of a run's folder in the list of runs; `on_end` is called
-    /// when the run is over.
+    /// Starts a run in a thread of its own, which records it under `output` and then calls `on_end`. The `pace` is simulated
+    /// time per second.
     ///
     /// # Errors
     /// When the system refuses a thread.
     pub fn start(
-        start: Start,
-        registry: Arc<Registry>,
-        list_id: impl FnOnce(&Path) -> String + Send + 'static,
+        id: &str,
+        mut plan: Plan,
+        output: PathBuf,
+        is_paused: bool,
+        pace: Option<Nanos>,
         on_end: impl FnOnce() + Send + 'static,
     ) -> io::Result<Arc<Self>> {
-        let Start { id, plan, level, output, is_paused, pace } = start;
-        let status = Arc::new(watch::Sender::new(Arc::new(RunStatus { pace, ..RunStatus::default() })));
-        let (followed, problem) = (Arc::clone(&status), Arc::clone(&plan.instance));
-        let begun = begun(&plan, plan.run.seed);
-        let follower = match plan.workload() {
-            Some(_) => {
-                let stage = Arc::new(begun.jobs.replay.stage.clone());
-                Follower::of_jobs(is_paused, move |seen, is_held| {
-                    let scene = Scene::new(&stage, seen);
-                    followed.send_modify(|status| Arc::make_mut(status).show(scene, is_held));
-                })
-            }
+        let (level, begun) = (default_level(&mut plan), begun(&plan, plan.run.seed));
+        let status = watch::Sender::new(Arc::new(RunStatus::new(pace)));
+        let (followed, problem) = (status.clone(), Arc::clone(&plan.instance));
+        let stage = Arc::new(begun.jobs.replay.stage.clone());
+        let follower = Arc::new(match plan.workload() {
+            Some(_) => Follower::of_jobs(is_paused, move |seen, is_held| {
+                let scene = Scene::new(&stage, seen);
+                followed.send_modify(|status| Arc::make_mut(status).show(scene, is_held));
+            }),
             None => Follower::new(is_paused, move |sight| {
                 followed.send_modify(|status| Arc::make_mut(status).update(&sight, &problem));
             }),
-        };
-        follower.set_pace(pace);
-        let follower = Arc::new(follower);
-        let control = Control::followed(Arc::clone(&follower));
-        let handle = Arc::new(Self {
-            about: RunDescription::new(id, &plan),
-            begun,
-            folder: run_name(&plan, plan.run.seed),
-            status,
-            follower,
-            cancelled: control.cancel_flag(),
-            thread: Mutex::default(),
         });
+        follower.set_pace(pace);
+        let (about, folder, control) =
+            (describe(id, &plan), folder(&plan), Control::followed(follower.clone()));
+        let handle =
+            Arc::new(Self { about, begun, folder, status, follower, control, thread: Mutex::default() });
         let running = Arc::clone(&handle);
         let run = move || {
-            let recorder = Recorder {
-                registry: &registry,
-                control: &control,
-                schedule: None,
-                output: &output,
-                level,
-                events: EventFormat::default(),
-                scope: None,
-                charts: true,
-            };
-            let failure = match catch_unwind(AssertUnwindSafe(|| running.run(&plan, recorder, list_id))) {
-                Ok(result) => result.err().map(|error| error.to_string()),
-                Err(_) => Some("This is a bug in huddle; see the terminal of huddle serve.".to_owned()),
-            };
-            if let Some(failure) = failure {
-                running.update(|status| status.fail(failure));
+            let bug = |_| Err(io::Error::other("This is a bug in huddle; see the terminal of huddle serve."));
+            let ended = catch_unwind(AssertUnwindSafe(|| running.run(&plan, level, &output)));
+            if let Err(error) = ended.unwrap_or_else(bug) {
+                running.update(|status| {
+                    (status.phase, status.failure) = (Phase::Failed, Some(error.to_string()))
+                });
             }
             on_end();
         };
@@ -164,20 +105,15 @@ impl RunHandle {
         Ok(handle)
     }
 
-    fn run(
-        &self,
-        plan: &Plan,
-        recorder: Recorder<'_>,
-        list_id: impl FnOnce(&Path) -> String,
-    ) -> io::Result<()> {
-        let seed = plan.run.seed;
-        let finished = recorder.run(plan, seed, &Arc::new(Judge::new(plan)))?;
+    fn run(&self, plan: &Plan, level: RecordLevel, output: &Path) -> io::Result<()> {
+        let (registry, seed, judge) = (Registry::default(), plan.run.seed, Arc::new(Judge::new(plan)));
+        let finished = Recorder::new(&registry, &self.control, output, level).run(plan, seed, &judge)?;
         if let Placed::Request(request) = &finished.outcome.placed {
             let hands = self.follower.hands(&finished.outcome);
             self.update(|status| status.finish(&finished.outcome, request, &hands));
         }
         let saved = finished.save(plan, seed)?;
-        self.update(|status| status.save(&saved.summary, list_id(&saved.folder)));
+        self.update(|status| status.save(&saved.summary, run_list::id(output, &saved.folder)));
         Ok(())
     }
 
@@ -200,24 +136,17 @@ impl RunHandle {
         Arc::clone(&self.status.borrow())
     }
 
-    /// Whether the run is recorded in the folder that `plan` would use.
-    pub fn has_same_folder(&self, plan: &Plan) -> bool {
-        self.about.scenario == plan.name && self.folder == run_name(plan, plan.run.seed)
-    }
-
     /// Carries out a command.
     ///
     /// # Errors
     /// When the run is over, or cannot do this.
     pub fn command(&self, command: &Command) -> Result<(), Refusal> {
-        if !self.about.can_be_paused && !matches!(command, Command::Stop) {
-            let message = "A run of the live runtime happens in wall-clock time; it can only be stopped.";
-            return Err(Refusal::Busy(message.to_owned()));
-        }
-        if self.status().is_over() {
-            return Err(Refusal::Busy("The run is over.".to_owned()));
-        }
+        let live = "A run of the live runtime happens in wall-clock time; it can only be stopped.";
         match command {
+            _ if self.about["can_be_paused"] == false && !matches!(command, Command::Stop) => {
+                return Err(Refusal::busy(live));
+            }
+            _ if self.status().is_over() => return Err(Refusal::busy("The run is over.")),
             Command::Pause => self.follower.pause(),
             Command::Step => self.follower.step(),
             Command::Resume => self.follower.resume(),
@@ -234,7 +163,7 @@ impl RunHandle {
     /// Ends the run early.
     pub fn stop(&self) {
         self.update(|status| status.is_stopping = true);
-        self.cancelled.store(true, Ordering::Relaxed);
+        self.control.cancel();
     }
 
     /// Waits until the run is over.
@@ -245,34 +174,47 @@ impl RunHandle {
     }
 }
 
-impl RunDescription {
-    /// What tells its figures from those of other runs.
-    pub fn labels(&self) -> Vec<(&'static str, String)> {
-        let Self { scenario, strategy, seed, .. } = self.clone();
-        vec![("scenario", scenario), ("strategy", strategy), ("seed", seed)]
-    }
+/// The folder of the run of a plan, below that of all runs.
+pub fn folder(plan: &Plan) -> PathBuf {
+    Path::new(&plan.name).join(run_name(plan, plan.run.seed))
+}
 
-    fn new(id: String, plan: &Plan) -> Self {
-        let (container, request) = (&plan.instance.container, &plan.instance.request);
-        Self {
-            id,
-            scenario: plan.name.clone(),
-            description: plan.description.clone(),
-            seed: plan.run.seed.to_string(),
-            strategy: plan.bidding.strategy.clone(),
-            auction: plan.bidding.auction.name(),
-            runtime: plan.run.runtime.name(),
-            nodes: container.len(),
-            edges: container.edges().len(),
-            parts: container.parts().len(),
-            requests: request.ids().take(REQUESTS_MAX).map(|id| request.name(id).to_owned()).collect(),
-            requests_total: request.len(),
-            can_be_paused: plan.run.runtime == RuntimeKind::Virtual,
-            has_jobs: plan.workload().is_some(),
-            only_moves: plan.mobility().is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty()),
-            notices: plan.notices.clone(),
-        }
+/// Refuses a pace of 0, at which a run would never go on.
+///
+/// # Errors
+/// When the pace is 0.
+pub fn check_pace(pace: Option<Nanos>) -> Result<(), Refusal> {
+    if pace != Some(0) {
+        return Ok(());
     }
+    let message = "With a `pace` of 0 a run would never go on. A pace is the simulated time per second in nanoseconds, at least \
+                   1; without one, a run goes as fast as it can. To pause a run, send `pause`.";
+    Err(Refusal::invalid(message))
+}
+
+/// What pages know about a run before it begins. The `id` names it in addresses of this server.
+fn describe(id: &str, plan: &Plan) -> Json {
+    let (container, request) = (&plan.instance.container, &plan.instance.request);
+    json!({
+        "id": id,
+        "scenario": plan.name,
+        "description": plan.description,
+        // As text, because numbers in a script are not exact enough for all seeds.
+        "seed": plan.run.seed.to_string(),
+        "strategy": plan.bidding.strategy,
+        "auction": plan.bidding.auction.name(),
+        "runtime": plan.run.runtime.name(),
+        "nodes": container.len(),
+        "edges": container.edges().len(),
+        "parts": container.parts().len(),
+        "requests": request.ids().take(REQUESTS_MAX).map(|id| request.name(id)).collect::<Vec<_>>(),
+        "requests_total": request.len(),
+        "can_be_paused": plan.run.runtime == RuntimeKind::Virtual,
+        "has_jobs": plan.workload().is_some(),
+        // All ways of entities are found at once, so there is nothing to follow before the end.
+        "only_moves": plan.mobility().is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty()),
+        "notices": plan.notices,
+    })
 }
 
 #[cfg(test)]
@@ -280,7 +222,6 @@ mod tests {
     use huddle_sim::plan::SECOND;
     use huddle_sim::scenario::{Overrides, load_text};
 
-    use super::super::run_status::Phase;
     use super::*;
 
     const SCENARIO: &str = "\
@@ -293,18 +234,9 @@ network: {latency: 5ms}
 ";
 
     fn start(output: &Path, is_paused: bool) -> Arc<RunHandle> {
-        let registry = Arc::new(Registry::default());
-        let plan =
-            load_text(SCENARIO, "ring.yaml".as_ref(), &Overrides::default(), &registry.specs()).unwrap();
-        let start = Start {
-            id: "1".to_owned(),
-            plan,
-            level: RecordLevel::Metrics,
-            output: output.to_owned(),
-            is_paused,
-            pace: None,
-        };
-        RunHandle::start(start, registry, |folder| folder.display().to_string(), || {}).unwrap()
+        let specs = Registry::default().specs();
+        let plan = load_text(SCENARIO, "ring.yaml".as_ref(), &Overrides::default(), &specs).unwrap();
+        RunHandle::start("1", plan, output.to_owned(), is_paused, None, || {}).unwrap()
     }
 
     #[test]
@@ -336,10 +268,10 @@ network: {latency: 5ms}
         run.command(&Command::Pace { pace: Some(SECOND) }).unwrap();
         assert_eq!(run.status().pace, Some(SECOND));
         let never = run.command(&Command::Pace { pace: Some(0) });
-        assert!(matches!(never, Err(Refusal::Invalid(why)) if why.contains("would never go on")));
+        assert!(never.is_err_and(|why| why.status == 422 && why.reason.contains("would never go on")));
         assert_eq!(run.status().pace, Some(SECOND));
         run.command(&Command::Stop).unwrap();
         run.wait();
-        assert_eq!(run.command(&Command::Resume), Err(Refusal::Busy("The run is over.".to_owned())));
+        assert_eq!(run.command(&Command::Resume), Err(Refusal::busy("The run is over.")));
     }
 }

@@ -5,18 +5,20 @@
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
-use std::fs::{self, Metadata};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use huddle_sim::record::Summary;
+use actix_web::http::StatusCode;
+use huddle_sim::record::{PlacedSummary, Summary};
+use huddle_sim::results::experiment::StudySummary;
 use parking_lot::Mutex;
 use serde::Serialize;
+use serde_json::{Value as Json, json};
 use walkdir::{DirEntry, WalkDir};
 
 use super::milliseconds;
-use super::run_result::RunResult;
-use super::study::{Study, summary_file};
+use super::refusal::Refusal;
+use super::study::Study;
 
 /// The most runs that a page lists.
 const LISTED_MAX: usize = 1_000;
@@ -27,63 +29,26 @@ const DEPTH_MAX: usize = 32;
 /// The runs under a folder.
 pub struct RunList {
     folder: PathBuf,
-    cache: Mutex<HashMap<PathBuf, CachedSummary>>,
-}
-
-/// A summary, with the time and size of the file that it was read from.
-#[derive(Clone)]
-struct CachedSummary {
-    written: Option<SystemTime>,
-    bytes: u64,
-    entry: Result<Entry, String>,
-}
-
-/// The list as pages show it.
-#[derive(Debug, Serialize)]
-pub struct Listing {
-    /// The folder.
-    folder: String,
-    /// The newest runs.
-    runs: Vec<Listed>,
-    /// The number of older runs.
-    more: usize,
+    /// The lines of the last listing, by folder.
+    cache: Mutex<HashMap<PathBuf, Listed>>,
 }
 
 /// One line of the list.
-#[derive(Debug, Serialize)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct Listed {
     /// The path of its folder below the folder of the list.
     id: String,
     /// When it was recorded, in milliseconds since 1970.
     when: Option<u64>,
-    /// The run, if it is one and its summary can be read.
-    run: Option<Run>,
+    /// The run, if it is one and its summary can be read: see [`describe`].
+    pub run: Option<Json>,
     /// The repetition, comparison or sweep.
-    study: Option<Study>,
+    pub study: Option<Study>,
     /// Why the summary cannot be read.
     wrong: Option<String>,
+    /// The time and the size of the summary when it was read.
     #[serde(skip)]
-    folder: PathBuf,
-}
-
-/// What a folder holds.
-#[derive(Clone)]
-enum Entry {
-    Run(Run),
-    Study(Study),
-}
-
-/// What the list shows of a run.
-#[derive(Clone, Debug, Serialize)]
-struct Run {
-    scenario: String,
-    /// As text, because numbers in a script are not exact enough for all seeds.
-    seed: String,
-    strategy: String,
-    runtime: String,
-    nodes: usize,
-    #[serde(flatten)]
-    result: RunResult,
+    stamp: Option<(SystemTime, u64)>,
 }
 
 impl RunList {
@@ -92,114 +57,104 @@ impl RunList {
         Self { folder, cache: Mutex::default() }
     }
 
-    /// The list for a page.
-    pub fn listing(&self) -> Listing {
-        let mut runs = self.runs();
-        let more = runs.len().saturating_sub(LISTED_MAX);
-        runs.truncate(LISTED_MAX);
-        Listing { folder: self.folder.display().to_string(), runs, more }
+    /// The list for a page: the folder, the newest runs, and the number of older ones.
+    pub fn listing(&self) -> Json {
+        let mut runs: Vec<Listed> = self.search().into_values().collect();
+        runs.sort_by(|one, other| (Reverse(one.when), &one.id).cmp(&(Reverse(other.when), &other.id)));
+        let (newest, older) = runs.split_at(runs.len().min(LISTED_MAX));
+        json!({"folder": self.folder.to_string_lossy(), "runs": newest, "more": older.len()})
     }
 
-    /// The folder of the run with this id, if the run can be read.
-    pub fn find(&self, id: &str) -> Option<PathBuf> {
-        self.runs().into_iter().find(|run| run.id == id && run.run.is_some()).map(|run| run.folder)
+    /// The folder with this id, if it holds what is wanted.
+    ///
+    /// # Errors
+    /// When there is none.
+    pub fn find(&self, id: &str, is_wanted: impl Fn(&Listed) -> bool) -> Result<PathBuf, Refusal> {
+        let found = self.search().into_iter().find(|(_, listed)| listed.id == id && is_wanted(listed));
+        let reason = "There is no such run, or it cannot be read. The runs are listed at /.";
+        found.map(|(folder, _)| folder).ok_or_else(|| Refusal::new(StatusCode::NOT_FOUND, reason))
     }
 
-    /// The folder of the repetition, comparison or sweep with this id.
-    pub fn find_study(&self, id: &str) -> Option<PathBuf> {
-        self.runs().into_iter().find(|run| run.id == id && run.study.is_some()).map(|run| run.folder)
-    }
-
-    /// The id of the run in this folder.
-    pub fn id(&self, folder: &Path) -> String {
-        let inside = folder.strip_prefix(&self.folder).unwrap_or(folder).to_string_lossy().into_owned();
-        if inside.is_empty() { ".".to_owned() } else { inside }
-    }
-
-    fn runs(&self) -> Vec<Listed> {
-        let mut cache = self.cache.lock();
-        let mut seen = HashMap::new();
-        let mut runs = Vec::new();
-        let walk = WalkDir::new(&self.folder).max_depth(DEPTH_MAX);
-        let mut walk = walk.into_iter().filter_entry(|entry| entry.depth() == 0 || !is_hidden(entry));
+    fn search(&self) -> HashMap<PathBuf, Listed> {
+        let (mut cache, mut found) = (self.cache.lock(), HashMap::new());
+        let is_shown =
+            |entry: &DirEntry| entry.depth() == 0 || !entry.file_name().as_encoded_bytes().starts_with(b".");
+        let mut walk = WalkDir::new(&self.folder).max_depth(DEPTH_MAX).into_iter().filter_entry(is_shown);
         while let Some(entry) = walk.next() {
             match entry {
                 Ok(entry) if !entry.file_type().is_dir() => {}
                 Ok(entry) => {
-                    let run = entry.path().join(Summary::FILE_NAME);
-                    let name =
-                        if run.is_file() { Some(Summary::FILE_NAME) } else { summary_file(entry.path()) };
-                    let Some(name) = name else { continue };
-                    let file = entry.path().join(name);
-                    let Ok(metadata) = fs::metadata(&file) else { continue };
+                    let Some(listed) = self.read(entry.path(), cache.remove(entry.path())) else { continue };
                     walk.skip_current_dir();
-                    let cached = cache.remove(&file).filter(|cached| cached.is_current(&metadata));
-                    let summary =
-                        cached.unwrap_or_else(|| CachedSummary::read(entry.path(), name, &metadata));
-                    runs.push(self.listed(entry.into_path(), &summary));
-                    seen.insert(file, summary);
+                    found.insert(entry.into_path(), listed);
                 }
                 Err(error) if error.depth() == 0 && !self.folder.exists() => {}
                 Err(error) => {
-                    let folder = error.path().unwrap_or(&self.folder).to_owned();
-                    let wrong = Some(format!("cannot search it: {error}"));
-                    runs.push(Listed {
-                        id: self.id(&folder),
-                        when: None,
-                        run: None,
-                        study: None,
-                        wrong,
-                        folder,
-                    });
+                    let folder = error.path().unwrap_or(&self.folder);
+                    let (id, wrong) = (id(&self.folder, folder), Some(format!("cannot search it: {error}")));
+                    found.insert(folder.to_owned(), Listed { id, wrong, ..Listed::default() });
                 }
             }
         }
-        *cache = seen;
-        runs.sort_by(|left, right| {
-            Reverse(left.when).cmp(&Reverse(right.when)).then_with(|| left.id.cmp(&right.id))
-        });
-        runs
+        cache.clone_from(&found);
+        found
     }
 
-    fn listed(&self, folder: PathBuf, summary: &CachedSummary) -> Listed {
-        let (run, study, wrong) = match summary.entry.clone() {
-            Ok(Entry::Run(run)) => (Some(run), None, None),
-            Ok(Entry::Study(study)) => (None, Some(study), None),
-            Err(wrong) => (None, None, Some(wrong)),
-        };
-        Listed { id: self.id(&folder), when: summary.written.map(milliseconds), run, study, wrong, folder }
-    }
-}
-
-fn is_hidden(entry: &DirEntry) -> bool {
-    entry.file_name().as_encoded_bytes().starts_with(b".")
-}
-
-impl CachedSummary {
-    fn read(folder: &Path, file: &str, metadata: &Metadata) -> Self {
-        let entry = match file {
-            Summary::FILE_NAME => Summary::read(folder)
-                .map(|summary| Entry::Run(Run::new(&summary)))
-                .map_err(|error| error.to_string()),
-            _ => Study::read(folder, file).map(Entry::Study),
-        };
-        Self { written: metadata.modified().ok(), bytes: metadata.len(), entry }
-    }
-
-    fn is_current(&self, metadata: &Metadata) -> bool {
-        self.written.is_some() && self.written == metadata.modified().ok() && self.bytes == metadata.len()
-    }
-}
-
-impl Run {
-    fn new(summary: &Summary) -> Self {
-        Self {
-            scenario: summary.scenario.clone(),
-            seed: summary.seed.to_string(),
-            strategy: summary.strategy.clone(),
-            runtime: summary.runtime.clone(),
-            nodes: summary.nodes,
-            result: RunResult::from(summary),
+    /// The line of a folder, which is the `cached` one unless its summary has changed; `None` if it has no summary.
+    fn read(&self, folder: &Path, cached: Option<Listed>) -> Option<Listed> {
+        let file = |name| folder.join(name).metadata().ok().filter(|metadata| metadata.is_file());
+        let run = file(Summary::FILE_NAME);
+        let (is_run, metadata) = (run.is_some(), run.or_else(|| file(StudySummary::FILE_NAME))?);
+        let stamp = metadata.modified().ok().map(|time| (time, metadata.len()));
+        if let Some(cached) = cached.filter(|cached| stamp.is_some() && cached.stamp == stamp) {
+            return Some(cached);
         }
+        let (id, when) = (id(&self.folder, folder), stamp.map(|(time, _)| milliseconds(time)));
+        let mut listed = Listed { id, when, stamp, ..Listed::default() };
+        listed.wrong = match is_run {
+            true => Summary::read(folder)
+                .map(|run| listed.run = Some(describe(&run)))
+                .err()
+                .map(|why| why.to_string()),
+            false => Study::read(folder).map(|study| listed.study = Some(study)).err(),
+        };
+        Some(listed)
     }
+}
+
+/// The id of the run in a `folder` below that of `all` runs.
+pub fn id(all: &Path, folder: &Path) -> String {
+    let inside = folder.strip_prefix(all).unwrap_or(folder).to_string_lossy().into_owned();
+    if inside.is_empty() { ".".to_owned() } else { inside }
+}
+
+/// A run and its result, as the list and the live page show them.
+pub fn describe(summary: &Summary) -> Json {
+    let mut run = match &summary.placed {
+        PlacedSummary::Request(request) => json!({
+            "complete": request.complete,
+            "valid": request.valid,
+            "stitched": request.stitching.len(),
+            "requests": request.request_nodes,
+            "welfare": request.welfare,
+        }),
+        PlacedSummary::Jobs(jobs) => json!({
+            "sound": summary.keeps_properties(),
+            "arrived": jobs.counts.arrived,
+            "refused": jobs.counts.refused,
+            "lost": jobs.counts.lost,
+            "allocated": Vec::from_iter(&jobs.allocated),
+        }),
+    };
+    run["scenario"] = json!(summary.scenario);
+    // As text, because numbers in a script are not exact enough for all seeds.
+    run["seed"] = json!(summary.seed.to_string());
+    run["strategy"] = json!(summary.strategy);
+    run["runtime"] = json!(summary.runtime);
+    run["nodes"] = json!(summary.nodes);
+    run["verdict"] = json!(summary.verdict);
+    run["partial"] = json!(summary.partial);
+    let met = summary.expectations.iter().filter(|expectation| expectation.ok).count();
+    run["expectations"] = json!([met, summary.expectations.len()]);
+    run
 }

@@ -1,16 +1,20 @@
 //! The status of a run that browsers follow: its latest state and a thinned history, both of bounded size.
+//!
+//! A message to a browser has the latest state, and the part of the history that the browser lacks. The first message on a
+//! connection contains everything, so a browser that reconnects misses nothing. Times are in microseconds.
 
 use std::sync::Arc;
 
 use huddle_sim::model::{ContainerId, Instance};
-use huddle_sim::outcome::{Course, HolderChange, Outcome, RequestOutcome};
-use huddle_sim::plan::{MILLISECOND, Nanos};
+use huddle_sim::outcome::{Outcome, RequestOutcome};
+use huddle_sim::plan::Nanos;
 use huddle_sim::record::{PlacedSummary, Summary};
-use huddle_sim::runtime::follow::{self, Glimpse, Sight};
+use huddle_sim::runtime::follow::{Reassignments, Sight};
 use serde::Serialize;
+use serde_json::{Value as Json, json};
 
-use super::run_result::RunResult;
 use super::scene::Scene;
+use super::{micros, run_list};
 
 /// The most request nodes whose holders are shown.
 pub const REQUESTS_MAX: usize = 500;
@@ -32,19 +36,6 @@ pub enum Phase {
     Failed,
 }
 
-impl Phase {
-    /// Its name in figures.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Running => "running",
-            Self::Paused => "paused",
-            Self::Recording => "recording",
-            Self::Recorded => "recorded",
-            Self::Failed => "failed",
-        }
-    }
-}
-
 /// The status of a run.
 #[derive(Clone, Debug, Default)]
 pub struct RunStatus {
@@ -58,83 +49,77 @@ pub struct RunStatus {
     pub scene: Option<Arc<Scene>>,
     /// The latest state; `None` before the run begins, and for runs of jobs.
     pub now: Option<Now>,
-    /// The history of the run.
-    pub trail: Trail,
-    /// The last reassignments.
-    pub reassignments: Reassignments,
-    /// The result.
-    pub ended: Option<Ended>,
+    /// Time, agreement, welfare, messages sent and in flight, in time order.
+    trail: Vec<(u64, f64, f64, u64, u64)>,
+    /// Grows when earlier points of the trail change, so that all have to be sent again.
+    trail_version: u32,
+    /// The last request nodes that passed to another holder, or to none: time, position, holder before and after.
+    reassignments: Vec<(u64, usize, Option<String>, Option<String>)>,
+    reassignments_total: u64,
+    /// The result, and where it is recorded.
+    ended: Option<Json>,
     /// Why it failed.
     pub failure: Option<String>,
 }
 
-/// The latest state of a run. Times are in microseconds.
+/// The latest state of the run of a request.
 #[derive(Clone, Debug, Serialize)]
 pub struct Now {
-    at: u64,
-    agreement: f64,
+    /// Simulated time.
+    pub at: u64,
+    /// The share of live nodes with the most common view of their component.
+    pub agreement: f64,
     live: u32,
     views: usize,
     welfare: f64,
     stitched: usize,
     /// The holder of each request node.
     holders: Vec<Option<String>>,
-    sent: u64,
+    /// Messages sent.
+    pub sent: u64,
     delivered: u64,
     lost: u64,
     bytes: u64,
     in_flight: u64,
 }
 
-/// Time, agreement, welfare, messages sent and in flight.
-pub type Point = (u64, f64, f64, u64, u64);
-
-/// The history of a run.
-#[derive(Clone, Debug, Default)]
-pub struct Trail {
-    /// Grows when earlier points change, so that all have to be sent again.
-    pub version: u32,
-    /// The points in time order.
-    pub points: Vec<Point>,
-}
-
-/// Time, position of the request node, holder before and after.
-pub type Reassignment = (u64, usize, Option<String>, Option<String>);
-
-/// The reassignments: request nodes that passed to another holder, or to none.
-#[derive(Clone, Debug, Default)]
-pub struct Reassignments {
-    /// The number of all.
-    pub total: u64,
-    /// The last ones, in time order.
-    pub last: Vec<Reassignment>,
-}
-
-/// The result of a run, and where it is recorded.
-#[derive(Clone, Debug, Serialize)]
-pub struct Ended {
-    #[serde(flatten)]
-    result: RunResult,
-    converged_at: Option<u64>,
-    /// The id of the run in the list of runs.
-    run: String,
+/// What a browser has received.
+#[derive(Debug, Default)]
+pub struct Received {
+    /// `None` before the first message.
+    trail_version: Option<u32>,
+    points: usize,
+    reassignments: u64,
 }
 
 impl RunStatus {
+    /// The status of a run that has not begun.
+    pub fn new(pace: Option<Nanos>) -> Self {
+        Self { pace, ..Self::default() }
+    }
+
     /// Takes over the state of a run in progress.
-    pub fn update(&mut self, sight: &Sight<'_>, problem: &Instance) {
-        self.phase = if sight.is_held { Phase::Paused } else { Phase::Running };
-        self.now = Some(Now::of(sight.glimpse, problem));
-        self.trail = Trail {
-            version: sight.trail.thinned(),
-            points: sight
-                .trail
-                .points()
-                .iter()
-                .map(|it| (micros(it.at), it.agreement, it.welfare.to_f64(), it.sent, it.in_flight))
-                .collect(),
-        };
-        self.reassignments = Reassignments::of(sight.hands, problem);
+    pub fn update(&mut self, Sight { glimpse, is_held, hands, trail }: &Sight<'_>, problem: &Instance) {
+        self.phase = if *is_held { Phase::Paused } else { Phase::Running };
+        let points = trail.points().iter();
+        let points =
+            points.map(|it| (micros(it.at), it.agreement, it.welfare.to_f64(), it.sent, it.in_flight));
+        (self.trail, self.trail_version) = (points.collect(), trail.thinned());
+        self.reassign(hands, problem);
+        self.now = Some(Now {
+            at: micros(glimpse.at),
+            agreement: glimpse.agreement(),
+            live: glimpse.live,
+            views: glimpse.views,
+            welfare: glimpse.welfare.to_f64(),
+            stitched: glimpse.stitched,
+            holders: holders(problem, &glimpse.holders),
+            sent: glimpse.traffic.sent,
+            delivered: glimpse.traffic.delivered,
+            lost: glimpse.traffic.lost,
+            bytes: glimpse.traffic.bytes,
+            in_flight: glimpse.traffic.in_flight(),
+        });
     }
 
     /// Takes over the state of a run of jobs.
@@ -144,23 +129,23 @@ impl RunStatus {
     }
 
     /// The run has ended: from now on, agreement is measured against the final stitching.
-    pub fn finish(&mut self, outcome: &Outcome, request: &RequestOutcome, hands: &follow::Reassignments) {
+    pub fn finish(&mut self, outcome: &Outcome, request: &RequestOutcome, reassignments: &Reassignments) {
         self.phase = Phase::Recording;
-        self.reassignments = Reassignments::of(hands, &request.problem);
-        self.trail = Trail { version: self.trail.version + 1, points: points(&request.course) };
-        let last = request.course.samples.last();
-        let in_flight = request.quiescent_at.map_or_else(|| last.map_or(0, |last| last.in_flight), |_| 0);
-        let stitching = request.parts.get(request.headline).map(|part| part.stitching.entries());
-        let holders = stitching.unwrap_or_default().iter().take(REQUESTS_MAX);
-        let live = request.parts.iter().map(|part| part.nodes as u32).sum();
+        self.reassign(reassignments, &request.problem);
+        let points = request.course.samples.iter();
+        let points =
+            points.map(|it| (micros(it.at), it.agreement, it.welfare.to_f64(), it.messages, it.in_flight));
+        (self.trail, self.trail_version) = (points.collect(), self.trail_version + 1);
+        let (last, best) = (request.course.samples.last(), request.headline_part());
+        let in_flight = last.filter(|_| request.quiescent_at.is_none()).map_or(0, |last| last.in_flight);
         self.now = Some(Now {
             at: micros(outcome.ended_at),
             agreement: request.agreement,
-            live,
+            live: request.parts.iter().map(|component| component.nodes as u32).sum(),
             views: last.map_or(0, |last| last.views),
-            welfare: request.parts.get(request.headline).map_or(0.0, |part| part.welfare.to_f64()),
-            stitched: request.parts.get(request.headline).map_or(0, |part| part.stitching.stitched()),
-            holders: holders.map(|node| node.map(|node| named(&request.problem, node))).collect(),
+            welfare: best.map_or(0.0, |best| best.welfare.to_f64()),
+            stitched: best.map_or(0, |best| best.stitching.stitched()),
+            holders: holders(&request.problem, best.map_or(&[], |best| best.stitching.entries())),
             sent: outcome.messages,
             delivered: (outcome.messages + outcome.doubled).saturating_sub(outcome.lost + in_flight),
             lost: outcome.lost,
@@ -169,83 +154,105 @@ impl RunStatus {
         });
     }
 
-    /// The folder of the run is complete; `run` is its id in the list of runs.
-    pub fn save(&mut self, summary: &Summary, run: String) {
-        self.phase = Phase::Recorded;
-        let converged_at = match &summary.placed {
-            PlacedSummary::Request(request) => request.converged_at_ms.map(|at| (at * 1e3).round() as u64),
-            PlacedSummary::Jobs(_) => None,
-        };
-        self.ended = Some(Ended { result: RunResult::from(summary), converged_at, run });
+    fn reassign(&mut self, all: &Reassignments, problem: &Instance) {
+        let name = |node| name(problem, node);
+        let last = all.last().map(|it| (micros(it.at), it.request.index(), name(it.from), name(it.to)));
+        (self.reassignments, self.reassignments_total) = (last.collect(), all.total());
     }
 
-    /// The run could not be run or recorded.
-    pub fn fail(&mut self, reason: String) {
-        self.phase = Phase::Failed;
-        self.failure = Some(reason);
+    /// The folder of the run is complete; `run` is its id in the list of runs.
+    pub fn save(&mut self, summary: &Summary, run: String) {
+        let mut ended = run_list::describe(summary);
+        ended["run"] = run.into();
+        ended["converged_at"] = match &summary.placed {
+            PlacedSummary::Request(request) => {
+                request.converged_at_ms.map(|at| (at * 1e3).round() as u64).into()
+            }
+            PlacedSummary::Jobs(_) => Json::Null,
+        };
+        (self.phase, self.ended) = (Phase::Recorded, Some(ended));
     }
 
     /// Whether the status is final.
     pub fn is_over(&self) -> bool {
         matches!(self.phase, Phase::Recorded | Phase::Failed)
     }
-}
 
-impl Reassignments {
-    fn of(hands: &follow::Reassignments, problem: &Instance) -> Self {
-        let change = |change: &HolderChange| {
-            let name = |node: Option<ContainerId>| node.map(|node| named(problem, node));
-            (micros(change.at), change.request.index(), name(change.from), name(change.to))
-        };
-        Self { total: hands.total(), last: hands.last().map(change).collect() }
+    /// The next message to a browser. Only the first one says what the run is `about`.
+    pub fn message(&self, about: &Json, received: &mut Received) -> String {
+        let Self { trail, reassignments: last, reassignments_total: total, .. } = self;
+        let trail_version = Some(self.trail_version);
+        let from = if received.trail_version == trail_version { received.points.min(trail.len()) } else { 0 };
+        let new = total.saturating_sub(received.reassignments).min(last.len() as u64) as usize;
+        let mut message = json!({
+            "phase": self.phase,
+            "is_stopping": self.is_stopping,
+            // As text, because numbers in a script are not exact enough.
+            "pace": self.pace.map(|pace| pace.to_string()),
+            "scene": self.scene.as_deref().map(Scene::picture),
+            "now": self.now,
+            "trail": {"from": from, "points": trail[from..]},
+            "reassignments": {"total": total, "last": last[last.len() - new..]},
+            "ended": self.ended,
+            "failure": self.failure,
+        });
+        if received.trail_version.is_none() {
+            message["about"] = about.clone();
+        }
+        *received = Received { trail_version, points: trail.len(), reassignments: *total };
+        message.to_string()
     }
 }
 
-impl Now {
-    /// Simulated time.
-    pub fn seconds(&self) -> f64 {
-        self.at as f64 / 1e6
-    }
+fn holders(problem: &Instance, nodes: &[Option<ContainerId>]) -> Vec<Option<String>> {
+    nodes.iter().take(REQUESTS_MAX).map(|node| name(problem, *node)).collect()
+}
 
-    /// Messages sent.
-    pub fn sent(&self) -> u64 {
-        self.sent
-    }
+fn name(problem: &Instance, node: Option<ContainerId>) -> Option<String> {
+    node.map(|node| problem.container.name(node).to_owned())
+}
 
-    /// The share of live nodes with the most common view of their part.
-    pub fn agreement(&self) -> f64 {
-        self.agreement
-    }
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-    fn of(glimpse: &Glimpse, problem: &Instance) -> Self {
-        let Glimpse { traffic, .. } = glimpse;
-        let holders = glimpse.holders.iter().take(REQUESTS_MAX);
-        Self {
-            at: micros(glimpse.at),
-            agreement: glimpse.agreement(),
-            live: glimpse.live,
-            views: glimpse.views,
-            welfare: glimpse.welfare.to_f64(),
-            stitched: glimpse.stitched,
-            holders: holders.map(|node| node.map(|node| named(problem, node))).collect(),
-            sent: traffic.sent,
-            delivered: traffic.delivered,
-            lost: traffic.lost,
-            bytes: traffic.bytes,
-            in_flight: traffic.in_flight(),
+    fn status(version: u32, points: u64, total: u64, kept: u64) -> RunStatus {
+        RunStatus {
+            trail_version: version,
+            trail: (0..points).map(|at| (at, 0.5, 0.0, at, 0)).collect(),
+            reassignments_total: total,
+            reassignments: (total - kept..total).map(|at| (at, 0, None, Some("A".to_owned()))).collect(),
+            ..RunStatus::default()
         }
     }
-}
 
-fn points(course: &Course) -> Vec<Point> {
-    let samples = course.samples.iter();
-    samples.map(|it| (micros(it.at), it.agreement, it.welfare.to_f64(), it.messages, it.in_flight)).collect()
-}
+    /// Applies a message as the page does.
+    fn apply(message: &str, points: &mut Vec<Json>, changes: &mut Vec<Json>) {
+        let message: Json = serde_json::from_str(message).unwrap();
+        points.truncate(message["trail"]["from"].as_u64().unwrap() as usize);
+        points.extend(message["trail"]["points"].as_array().unwrap().iter().cloned());
+        changes.extend(message["reassignments"]["last"].as_array().unwrap().iter().cloned());
+    }
 
-fn named(problem: &Instance, node: ContainerId) -> String {
-    problem.container.name(node).to_owned()
-}
+    #[test]
+    fn a_browser_that_skipped_states_and_one_that_connects_late_have_the_same_data() {
+        let about = Json::Null;
+        let (mut received, mut points, mut changes) = (Received::default(), Vec::new(), Vec::new());
+        for state in [status(0, 3, 2, 2), status(0, 3, 2, 2), status(0, 9, 50, 20), status(1, 5, 51, 20)] {
+            apply(&state.message(&about, &mut received), &mut points, &mut changes);
+            let (mut late_points, mut late_changes) = (Vec::new(), Vec::new());
+            apply(&state.message(&about, &mut Received::default()), &mut late_points, &mut late_changes);
+            assert_eq!(points, late_points);
+            assert!(changes.ends_with(&late_changes), "{changes:?}");
+        }
+        assert_eq!(changes.len(), 2 + 20 + 1, "20 of the 48 new changes were kept");
+    }
 
-fn micros(nanos: Nanos) -> u64 {
-    nanos / (MILLISECOND / 1_000)
+    #[test]
+    fn only_the_first_message_describes_the_run() {
+        let mut received = Received::default();
+        let mut has_description =
+            || RunStatus::default().message(&Json::Null, &mut received).contains("\"about\"");
+        assert_eq!([has_description(), has_description()], [true, false]);
+    }
 }

@@ -6,15 +6,15 @@ use std::time::SystemTime;
 
 use huddle_sim::Registry;
 use huddle_sim::plan::{MILLISECOND, Nanos, Plan, SECOND};
-use huddle_sim::recorder::default_level;
 use huddle_sim::scenario::{self, Overrides};
 use huddle_sim::workload::Workload;
 use parking_lot::Mutex;
 use serde::Deserialize;
 use tokio::sync::watch;
 
-use super::run_handle::{RunDescription, RunHandle, Start};
-use super::{Shared, milliseconds};
+use super::milliseconds;
+use super::refusal::Refusal;
+use super::run_handle::{self, RunHandle, check_pace};
 
 /// The most runs in progress at once.
 const RUNNING_MAX: usize = 4;
@@ -28,25 +28,19 @@ const FASTEST_PACE: Nanos = 1_000 * SECOND;
 /// All runs that were started from the page.
 pub struct Runs {
     output: PathBuf,
-    registry: Arc<Registry>,
     handles: Mutex<Handles>,
-    /// How many runs were started so far, and how many of these have ended.
-    counts: watch::Sender<(u64, u64)>,
+    /// How many runs have ended. It also tells its receivers when one starts.
+    pub ended: watch::Sender<u64>,
     /// When the server started; distinguishes its runs from those of an earlier server at the same address.
-    started: u64,
+    since: u64,
 }
 
 #[derive(Default)]
 struct Handles {
     runs: Vec<Arc<RunHandle>>,
+    started: u64,
     /// The server is stopping, and starts no more runs.
     is_closed: bool,
-}
-
-impl Handles {
-    fn in_progress(&self) -> impl Iterator<Item = &Arc<RunHandle>> {
-        self.runs.iter().filter(|run| !run.status().is_over())
-    }
 }
 
 /// A request to start a run.
@@ -56,115 +50,81 @@ pub struct StartRequest {
     /// The scenario, by the name that the page shows.
     scenario: String,
     /// The seed; by default the scenario's.
-    #[serde(default)]
     seed: Option<String>,
     /// The strategy; by default the scenario's.
-    #[serde(default)]
     strategy: Option<String>,
     /// Whether the run pauses before its first event.
     #[serde(default)]
     paused: bool,
     /// Simulated time per second, in nanoseconds.
-    #[serde(default)]
     pace: Option<Nanos>,
-    /// Whether the run chooses its pace, so that it can be followed.
-    #[serde(skip)]
-    is_watched: bool,
-}
-
-/// Why a run is not started, or a command to it is not carried out.
-#[derive(Debug, PartialEq, Eq)]
-pub enum Refusal {
-    /// The request is wrong.
-    Invalid(String),
-    /// The request does not fit the current state.
-    Busy(String),
-    /// The system refused.
-    System(String),
 }
 
 impl Runs {
     /// No runs yet; they will be recorded under `output`.
     pub fn new(output: PathBuf) -> Self {
-        Self {
-            output,
-            registry: Arc::default(),
-            handles: Mutex::default(),
-            counts: watch::Sender::new((0, 0)),
-            started: milliseconds(SystemTime::now()),
-        }
+        let since = milliseconds(SystemTime::now());
+        Self { output, handles: Mutex::default(), ended: watch::Sender::new(0), since }
     }
 
-    /// The names of the strategies.
-    pub fn strategies(&self) -> Vec<String> {
-        self.registry.specs().into_iter().map(|spec| spec.name).collect()
-    }
-
-    /// Starts a run and returns its id. Reads the scenario first, which may take a while.
+    /// Starts a run of one of the offered scenarios and returns its id. Reads the scenario first, which may take a while.
     ///
     /// # Errors
     /// When the request or the scenario is wrong, too many runs are in progress, or the system refuses.
-    pub fn start(&self, request: &StartRequest, shared: &Arc<Shared>) -> Result<String, Refusal> {
-        let scenarios = shared.scenarios().map_err(|error| Refusal::Invalid(error.to_string()))?;
-        let (_, file) = scenarios
-            .iter()
-            .find(|(name, _)| *name == request.scenario)
-            .ok_or_else(|| Refusal::Invalid("This scenario is not offered (any more).".to_owned()))?;
-        let overrides = request.overrides()?;
+    pub fn start(&self, request: &StartRequest, offered: &[PathBuf]) -> Result<String, Refusal> {
+        let file = offered.iter().find(|file| file.to_string_lossy() == request.scenario);
+        let file = file.ok_or_else(|| Refusal::invalid("This scenario is not offered (any more)."))?;
+        let seed = request.seed.as_deref().map(str::trim).filter(|text| !text.is_empty());
+        let no_seed = |text| format!("`{text}` is not a seed; use a whole number from 0 to {}.", u64::MAX);
+        let seed = seed.map(|text| text.parse().map_err(|_| Refusal::invalid(no_seed(text)))).transpose()?;
         check_pace(request.pace)?;
-        let plan = scenario::load(file, &overrides, &self.registry.specs());
-        let mut plan = plan.map_err(|findings| Refusal::Invalid(findings.render(false)))?;
-        let level = default_level(&mut plan);
-        let mut handles = self.handles.lock();
-        if handles.is_closed {
-            return Err(Refusal::Busy("The server is stopping.".to_owned()));
+        let strategy = request.strategy.clone().filter(|name| !name.is_empty());
+        let overrides = Overrides { seed, strategy, ..Overrides::default() };
+        self.add(
+            scenario::load(file, &overrides, &Registry::default().specs())?,
+            request.paused,
+            request.pace,
+        )
+    }
+
+    /// As [`Runs::start`], with the seed and strategy of the scenario, and slowly enough to be followed.
+    pub fn start_watched(&self, file: &Path) -> Result<String, Refusal> {
+        let plan = scenario::load(file, &Overrides::default(), &Registry::default().specs())?;
+        let pace = plan.workload().and_then(|workload| pace_to_watch(&plan, workload));
+        // The run of a request would be over in an instant.
+        let is_paused = plan.workload().is_none();
+        self.add(plan, is_paused, pace)
+    }
+
+    fn add(&self, plan: Plan, is_paused: bool, pace: Option<Nanos>) -> Result<String, Refusal> {
+        let Handles { runs, started, is_closed } = &mut *self.handles.lock();
+        let in_progress = || runs.iter().filter(|run| !run.status().is_over());
+        if *is_closed {
+            return Err(Refusal::busy("The server is stopping."));
         }
-        if handles.in_progress().any(|run| run.has_same_folder(&plan)) {
-            let message = "The same run is already in progress; both would be recorded in one folder.";
-            return Err(Refusal::Busy(message.to_owned()));
+        if in_progress().any(|run| run.folder == run_handle::folder(&plan)) {
+            return Err(Refusal::busy(
+                "The same run is already in progress; both would be recorded in one folder.",
+            ));
         }
-        if handles.in_progress().count() >= RUNNING_MAX {
-            let message = format!("{RUNNING_MAX} runs are in progress; wait for one to end, or stop one.");
-            return Err(Refusal::Busy(message));
+        if in_progress().count() >= RUNNING_MAX {
+            let reason = format!("{RUNNING_MAX} runs are in progress; wait for one to end, or stop one.");
+            return Err(Refusal::busy(reason));
         }
-        let number = self.counts.borrow().0 + 1;
-        let (is_paused, pace) = match plan.workload() {
-            _ if !request.is_watched => (request.paused, request.pace),
-            Some(workload) => (false, pace_to_watch(&plan, workload)),
-            // It would be over in an instant.
-            None => (true, None),
-        };
-        let start = Start {
-            id: format!("{number}-{:x}", self.started),
-            plan,
-            level,
-            output: self.output.clone(),
-            is_paused,
-            pace,
-        };
-        let (lister, counter) = (Arc::clone(shared), Arc::clone(shared));
-        let run = RunHandle::start(
-            start,
-            Arc::clone(&self.registry),
-            move |folder| lister.run_list.id(folder),
-            move || counter.runs.counts.send_modify(|(_, ended)| *ended += 1),
-        );
-        let run = run.map_err(|error| Refusal::System(error.to_string()))?;
-        let id = run.about.id.clone();
-        let runs = &mut handles.runs;
-        runs.push(run);
-        while runs.len() > RUNNING_MAX + ENDED_MAX
-            && let Some(oldest) = runs.iter().position(|run| run.status().is_over())
-        {
-            runs.remove(oldest);
-        }
-        self.counts.send_modify(|(started, _)| *started = number);
+        *started += 1;
+        let (id, ended) = (format!("{started}-{:x}", self.since), self.ended.clone());
+        let on_end = move || ended.send_modify(|ended| *ended += 1);
+        let run = RunHandle::start(&id, plan, self.output.clone(), is_paused, pace, on_end);
+        runs.push(run.map_err(Refusal::system)?);
+        let too_many = runs.len().saturating_sub(RUNNING_MAX + ENDED_MAX);
+        runs.extract_if(.., |run| run.status().is_over()).take(too_many).for_each(drop);
+        self.ended.send_modify(|_| {});
         Ok(id)
     }
 
     /// The run with this id.
     pub fn find(&self, id: &str) -> Option<Arc<RunHandle>> {
-        self.handles.lock().runs.iter().find(|run| run.about.id == id).cloned()
+        self.all().into_iter().find(|run| run.about["id"] == id)
     }
 
     /// The runs that can still be viewed live, the oldest first.
@@ -172,29 +132,11 @@ impl Runs {
         self.handles.lock().runs.clone()
     }
 
-    /// The runs in progress.
-    pub fn in_progress(&self) -> Vec<RunDescription> {
-        self.handles.lock().in_progress().map(|run| run.about.clone()).collect()
-    }
-
-    /// How many runs were started and how many have ended, now and after every change.
-    pub fn follow_counts(&self) -> watch::Receiver<(u64, u64)> {
-        self.counts.subscribe()
-    }
-
     /// Starts no more runs, stops those in progress, and waits until all are recorded.
     pub fn close(&self) {
-        let mut handles = self.handles.lock();
-        handles.is_closed = true;
-        handles.in_progress().for_each(|run| run.stop());
-        let runs = handles.runs.clone();
-        drop(handles);
-        runs.iter().for_each(|run| run.wait());
-    }
-
-    /// Whether a browser still follows a run.
-    pub fn are_followed(&self) -> bool {
-        self.handles.lock().runs.iter().any(|run| run.is_followed())
+        self.handles.lock().is_closed = true;
+        self.all().iter().filter(|run| !run.status().is_over()).for_each(|run| run.stop());
+        self.all().iter().for_each(|run| run.wait());
     }
 }
 
@@ -206,39 +148,4 @@ fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
     let ends = ends.chain(jobs.last().map(|job| job.arrives)).max().unwrap_or(0).min(plan.run.until.time);
     let paces = std::iter::successors(Some(MILLISECOND / 10), |pace| Some(pace * 10));
     paces.take_while(|pace| *pace <= FASTEST_PACE).find(|pace| ends / pace <= 60)
-}
-
-/// Refuses a pace of 0, at which a run would never go on.
-///
-/// # Errors
-/// When the pace is 0.
-pub fn check_pace(pace: Option<Nanos>) -> Result<(), Refusal> {
-    if pace != Some(0) {
-        return Ok(());
-    }
-    let message = "With a `pace` of 0 a run would never go on. A pace is the simulated time per second in nanoseconds, at least \
-                   1; without one, a run goes as fast as it can. To pause a run, send `pause`.";
-    Err(Refusal::Invalid(message.to_owned()))
-}
-
-impl StartRequest {
-    /// Runs a scenario with its own seed and strategy, slowly enough to be followed.
-    pub fn to_watch(scenario: &Path) -> Self {
-        let scenario = scenario.display().to_string();
-        Self { scenario, seed: None, strategy: None, paused: false, pace: None, is_watched: true }
-    }
-
-    fn overrides(&self) -> Result<Overrides, Refusal> {
-        let seed = match self.seed.as_deref().map(str::trim) {
-            None | Some("") => None,
-            Some(text) => Some(text.parse().map_err(|_| {
-                Refusal::Invalid(format!(
-                    "`{text}` is not a seed; use a whole number from 0 to {}.",
-                    u64::MAX
-                ))
-            })?),
-        };
-        let strategy = self.strategy.clone().filter(|name| !name.is_empty());
-        Ok(Overrides { seed, strategy, ..Overrides::default() })
-    }
 }

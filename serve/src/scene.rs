@@ -2,18 +2,15 @@
 
 use std::sync::Arc;
 
-use huddle_sim::plan::{MILLISECOND, Nanos};
 use huddle_sim::record::jobs::{Replay, Stage};
 use huddle_sim::runtime::follow::{JobsGlimpse, Move};
 use huddle_sim::workload::WHOLE;
-use serde::Serialize;
+use serde_json::{Value as Json, json};
+
+use super::micros;
 
 /// Containers with more nodes are not drawn live.
 const NODES_MAX: usize = 5_000;
-
-fn micros(nanos: Nanos) -> u64 {
-    nanos / (MILLISECOND / 1_000)
-}
 
 /// A run of jobs at one moment.
 #[derive(Clone, Debug)]
@@ -24,28 +21,6 @@ pub struct Scene {
     pub stage: Arc<Stage>,
     /// The state of each node, as in [`Stage::turns`], and what it has of each resource.
     pub nodes: Vec<(char, Vec<f64>)>,
-}
-
-/// A job that lost its node, for the page: job, kind, when it lost its node, when it ran again or was given up, where it was, where it is.
-type Moved = (u32, u32, u64, Option<u64>, u32, Option<u32>);
-
-/// A scene in a message.
-#[derive(Serialize)]
-pub struct Picture {
-    at: u64,
-    arrived: u64,
-    running: u64,
-    waiting: u64,
-    moving: u64,
-    finished: u64,
-    refused: u64,
-    lost: u64,
-    messages: u64,
-    /// For each resource, a letter for each node: how much of it is in use, as in [`Replay`]. Empty if there are too many nodes.
-    levels: Vec<String>,
-    /// The share of each resource that jobs hold, of what all nodes had at the start.
-    allocated: Vec<f64>,
-    moves: Vec<Moved>,
 }
 
 impl Scene {
@@ -65,33 +40,37 @@ impl Scene {
     }
 
     /// What the page shows.
-    pub fn picture(&self) -> Picture {
-        let JobsGlimpse { at, arrived, running, waiting, moving, finished, refused, lost, messages, .. } =
-            self.seen;
+    pub fn picture(&self) -> Json {
+        let seen = &self.seen;
         let is_drawn = self.stage.each == 1 && self.nodes.len() <= NODES_MAX;
         let letter = |node: usize, resource: usize| {
             let has = self.nodes[node].1[resource];
             Replay::letter(if has == 0.0 { 0.0 } else { self.used(node, resource) / has })
         };
         let levels = |resource| (0..self.nodes.len()).map(|node| letter(node, resource)).collect();
-        let shown = |it: &Move| {
+        let levels: Vec<String> = (0..self.stage.resources.len()).filter(|_| is_drawn).map(levels).collect();
+        let moved = |it: &Move| {
             (it.job, it.kind, micros(it.lost), it.settled.map(micros), it.from.0, it.to.map(|to| to.0))
         };
-        let resources = 0..self.stage.resources.len();
-        Picture {
-            at: micros(at),
-            arrived,
-            running,
-            waiting,
-            moving,
-            finished,
-            refused,
-            lost,
-            messages,
-            levels: resources.filter(|_| is_drawn).map(levels).collect(),
-            allocated: self.allocated(),
-            moves: self.seen.moves.iter().map(shown).collect(),
-        }
+        let mut picture = json!({
+            "at": micros(seen.at),
+            "arrived": seen.arrived,
+            "messages": seen.messages,
+            // For each resource, a letter for each node: how much of it is in use. Empty if there are too many nodes.
+            "levels": levels,
+            "allocated": self.allocated(),
+            // Job, kind, when it lost its node, when it ran again or was given up, where it was, where it is.
+            "moves": seen.moves.iter().map(moved).collect::<Vec<_>>(),
+        });
+        self.jobs().for_each(|(state, jobs)| picture[state] = jobs.into());
+        picture
+    }
+
+    /// How many jobs are in each state.
+    pub fn jobs(&self) -> impl Iterator<Item = (&'static str, u64)> {
+        let JobsGlimpse { running, waiting, moving, finished, refused, lost, .. } = self.seen;
+        let states = ["running", "waiting", "moving", "finished", "refused", "lost"];
+        states.into_iter().zip([running, waiting, moving, finished, refused, lost])
     }
 
     /// How many nodes are up, drained and down.

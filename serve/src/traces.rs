@@ -19,6 +19,7 @@ use serde::Serialize;
 use tempfile::{Builder, NamedTempFile};
 
 use super::milliseconds;
+use super::refusal::Refusal;
 
 /// The most traces that are kept.
 const TRACES_MAX: usize = 100;
@@ -61,9 +62,6 @@ pub struct Listed {
     bytes: u64,
 }
 
-/// Why a request fails.
-pub type Refusal = (StatusCode, String);
-
 impl Traces {
     /// The traces beside the runs in a folder, which need not exist yet.
     pub fn new(runs: &Path) -> Self {
@@ -85,16 +83,15 @@ impl Traces {
     pub async fn receive(&self, mut body: Payload) -> Result<NamedTempFile, Refusal> {
         let mut file = self.place()?;
         let mut bytes = 0;
-        while let Some(part) = body.next().await {
-            let part = part.map_err(|error| {
-                (StatusCode::BAD_REQUEST, format!("The trace did not arrive as a whole: {error}."))
-            })?;
-            bytes += part.len() as u64;
+        let cut = |error| format!("The trace did not arrive as a whole: {error}.");
+        while let Some(chunk) = body.next().await {
+            let chunk = chunk.map_err(|error| Refusal::new(StatusCode::BAD_REQUEST, cut(error)))?;
+            bytes += chunk.len() as u64;
             if bytes > TRACE_BYTES_MAX {
                 let reason = format!("The trace is too large; the limit is {} MiB.", TRACE_BYTES_MAX >> 20);
-                return Err((StatusCode::PAYLOAD_TOO_LARGE, reason));
+                return Err(Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, reason));
             }
-            file.write_all(&part).map_err(|error| refused(&error))?;
+            file.write_all(&chunk).map_err(refused)?;
         }
         Ok(file)
     }
@@ -102,15 +99,14 @@ impl Traces {
     /// An empty file for a trace, if there are not too many, counting those that are still arriving.
     fn place(&self) -> Result<NamedTempFile, Refusal> {
         let _placing = self.placing.lock();
-        fs::create_dir_all(&self.folder).map_err(|error| refused(&error))?;
-        if fs::read_dir(&self.folder).map_err(|error| refused(&error))?.count() >= TRACES_MAX {
+        fs::create_dir_all(&self.folder).map_err(refused)?;
+        if fs::read_dir(&self.folder).map_err(refused)?.count() >= TRACES_MAX {
             let folder = self.folder.display();
             let reason =
                 format!("{TRACES_MAX} traces are kept, and no more. To make room, delete files in {folder}.");
-            return Err((StatusCode::INSUFFICIENT_STORAGE, reason));
+            return Err(Refusal::new(StatusCode::INSUFFICIENT_STORAGE, reason));
         }
-        let file = Builder::new().prefix(TEMPORARY_PREFIX).suffix(SUFFIX).tempfile_in(&self.folder);
-        file.map_err(|error| refused(&error))
+        Builder::new().prefix(TEMPORARY_PREFIX).suffix(SUFFIX).tempfile_in(&self.folder).map_err(refused)
     }
 
     /// Keeps a trace under a name, if it can be read, and returns its id.
@@ -118,9 +114,8 @@ impl Traces {
     /// # Errors
     /// When it is no trace, or the system refuses. Nothing is left of it then.
     pub fn keep(&self, file: NamedTempFile, name: &str) -> Result<String, Refusal> {
-        let fits = |(at, letter): &(usize, char)| at + letter.len_utf8() <= NAME_BYTES_MAX;
-        let shown: String = name.trim().char_indices().take_while(fits).map(|(_, letter)| letter).collect();
-        let shown = if shown.is_empty() { "trace" } else { &shown };
+        let shown = &name.trim()[..name.trim().floor_char_boundary(NAME_BYTES_MAX)];
+        let shown = if shown.is_empty() { "trace" } else { shown };
         let _checking = self.checking.lock();
         read(file.path(), shown)?;
         let name = utf8_percent_encode(shown, ENCODED);
@@ -128,7 +123,7 @@ impl Traces {
         // Two traces of the same name may arrive in the same moment.
         let free = (first..).map(|when| format!("{when}-{name}")).find(|id| !self.file(id).exists());
         let id = free.expect("there are more moments than traces");
-        file.persist_noclobber(self.file(&id)).map_err(|error| refused(&error.error))?;
+        file.persist_noclobber(self.file(&id)).map_err(|error| refused(error.error))?;
         Ok(id)
     }
 
@@ -138,19 +133,15 @@ impl Traces {
     /// When there is no such trace, or it cannot be read any more.
     pub fn page(&self, ids: &[String]) -> Result<String, Refusal> {
         if !(1..=2).contains(&ids.len()) {
-            return Err((StatusCode::BAD_REQUEST, "One trace can be shown, or two compared.".to_owned()));
+            return Err(Refusal::new(StatusCode::BAD_REQUEST, "One trace can be shown, or two compared."));
         }
-        let traces: Vec<(String, Trace)> = ids
-            .iter()
-            .map(|id| {
-                let listed = self.find(id)?;
-                let trace = read(&self.file(&listed.id), &listed.name)?;
-                Ok((listed.name, trace))
-            })
-            .collect::<Result<_, _>>()?;
-        let shown: Vec<Shown<'_>> =
-            traces.iter().map(|(name, trace)| Shown::of_trace(name.clone(), trace)).collect();
-        Ok(profile::html(&shown))
+        let mut traces = Vec::new();
+        for id in ids {
+            let Listed { id, name, .. } = self.find(id)?;
+            traces.push((read(&self.file(&id), &name)?, name));
+        }
+        let shown = traces.iter().map(|(trace, name)| Shown::of_trace(name.clone(), trace));
+        Ok(profile::html(&shown.collect::<Vec<_>>()))
     }
 
     /// A trace as it was posted.
@@ -158,14 +149,14 @@ impl Traces {
     /// # Errors
     /// When there is no such trace, or the system refuses.
     pub fn posted(&self, id: &str) -> Result<Vec<u8>, Refusal> {
-        fs::read(self.file(&self.find(id)?.id)).map_err(|error| refused(&error))
+        fs::read(self.file(&self.find(id)?.id)).map_err(refused)
     }
 
     /// Looks a trace up among all, so that no path is made of what a browser sends.
     fn find(&self, id: &str) -> Result<Listed, Refusal> {
         let found = self.list().into_iter().find(|listed| listed.id == id);
         found.ok_or_else(|| {
-            (StatusCode::NOT_FOUND, "There is no such trace. Traces are listed at /.".to_owned())
+            Refusal::new(StatusCode::NOT_FOUND, "There is no such trace. Traces are listed at /.")
         })
     }
 
@@ -185,13 +176,12 @@ fn listed(entry: &DirEntry) -> Option<Listed> {
 }
 
 fn read(file: &Path, name: &str) -> Result<Trace, Refusal> {
-    let source = File::open(file).map_err(|error| refused(&error))?;
-    let trace = perf::read(Path::new(name), BufReader::with_capacity(1 << 16, source), None);
-    trace.map_err(|findings| (StatusCode::UNPROCESSABLE_ENTITY, findings.render(false)))
+    let source = File::open(file).map_err(refused)?;
+    Ok(perf::read(Path::new(name), BufReader::with_capacity(1 << 16, source), None)?)
 }
 
-fn refused(error: &io::Error) -> Refusal {
-    (StatusCode::INTERNAL_SERVER_ERROR, format!("The system refuses to keep the trace: {error}."))
+fn refused(error: io::Error) -> Refusal {
+    Refusal::system(format!("The system refuses to keep the trace: {error}."))
 }
 
 #[cfg(test)]
@@ -229,7 +219,7 @@ mod tests {
     fn what_is_no_trace_is_refused_and_leaves_nothing() {
         let place = tempfile::tempdir().unwrap();
         let traces = Traces::new(place.path());
-        let (status, reason) = traces.keep(posted(&traces, "<html>"), "x").unwrap_err();
+        let Refusal { status, reason } = traces.keep(posted(&traces, "<html>"), "x").unwrap_err();
         assert_eq!(status, StatusCode::UNPROCESSABLE_ENTITY);
         assert!(reason.contains("x:1:1"), "{reason}");
         assert_eq!(fs::read_dir(&traces.folder).unwrap().count(), 0);
@@ -244,9 +234,9 @@ mod tests {
             traces.keep(posted(&traces, text), "x").unwrap();
         }
         let arriving = posted(&traces, text);
-        assert_eq!(traces.place().unwrap_err().0, StatusCode::INSUFFICIENT_STORAGE);
+        assert_eq!(traces.place().unwrap_err().status, StatusCode::INSUFFICIENT_STORAGE);
         traces.keep(arriving, "x").unwrap();
         assert_eq!(traces.list().len(), TRACES_MAX);
-        assert_eq!(traces.place().unwrap_err().0, StatusCode::INSUFFICIENT_STORAGE);
+        assert_eq!(traces.place().unwrap_err().status, StatusCode::INSUFFICIENT_STORAGE);
     }
 }

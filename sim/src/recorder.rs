@@ -77,7 +77,13 @@ pub struct SavedRun {
     pub has_replaced: bool,
 }
 
-impl Recorder<'_> {
+impl<'a> Recorder<'a> {
+    /// Records the events of all nodes as Parquet, if the level has events, and draws charts.
+    pub fn new(registry: &'a Registry, control: &'a Control, output: &'a Path, level: RecordLevel) -> Self {
+        let events = EventFormat::default();
+        Self { registry, control, schedule: None, output, level, events, scope: None, charts: true }
+    }
+
     /// Runs a plan once. An earlier folder of the same run stays until [`FinishedRun::save`] replaces it.
     ///
     /// # Errors

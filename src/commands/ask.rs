@@ -2,7 +2,6 @@
 
 mod screen;
 
-use std::fmt;
 use std::io::{self, IsTerminal};
 use std::path::{Path, PathBuf};
 
@@ -12,18 +11,18 @@ use huddle_sim::model::ContainerId;
 use huddle_sim::plan::Plan;
 use huddle_sim::report::page::answer::html;
 use huddle_sim::results::question::{self, Answer, Cluster};
-use huddle_sim::runtime::Control;
 use huddle_sim::scenario::directory::{self, Directory};
 use huddle_sim::scenario::kubernetes::{self, Source};
 use huddle_sim::scenario::{self, Overrides};
+use itertools::Itertools;
 
 use super::import::sources;
 use crate::console::Console;
-use crate::exit::{Exit, Failure};
-use crate::options::{Format, Verbosity};
-use crate::own::registry;
+use crate::exit::{Exit, Failure, bail, ensure};
+use crate::files;
+use crate::options::{Format, Verbosity, positive};
+use crate::pipeline::Pipeline;
 use crate::wording::list;
-use crate::{files, interrupt};
 
 pub const HELP: &str = "\
 Examples:
@@ -77,7 +76,14 @@ pub struct Arguments {
 #[derive(Debug, Subcommand)]
 enum Question {
     /// Which pods wait, and why?
-    Pending(Pods),
+    Pending {
+        /// Only pods of this namespace
+        #[arg(short, long, value_name = "NAME")]
+        namespace: Option<String>,
+        /// Only pods with these labels, such as app=web
+        #[arg(short = 'l', long, value_name = "SELECTOR")]
+        selector: Option<String>,
+    },
     /// How many more copies fit, and what runs out first?
     Fit {
         /// What to copy, such as deployment/checkout; in a scenario, a kind of job
@@ -109,72 +115,28 @@ enum Question {
     /// Which copies stay up while all nodes are upgraded?
     Upgrade {
         /// So many nodes are down at once
-        #[arg(long, value_name = "NUMBER", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
+        #[arg(long, value_name = "NUMBER", default_value_t = 1, value_parser = positive())]
         at_once: u32,
     },
-}
-
-/// As it was asked, without files and formats.
-impl fmt::Display for Question {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let option = |name: &str, value: &Option<String>| {
-            value.as_ref().map_or(String::new(), |value| format!(" {name} {value}"))
-        };
-        match self {
-            Self::Pending(Pods { namespace, selector }) => {
-                write!(formatter, "pending{}{}", option("-n", namespace), option("-l", selector))
-            }
-            Self::Fit { object, namespace } => {
-                write!(formatter, "fit {}{}", object.join(" "), option("-n", namespace))
-            }
-            Self::Lose { nodes, selector, each } => {
-                let nodes: String = nodes.iter().map(|node| format!(" {node}")).collect();
-                write!(formatter, "lose{nodes}{}{}", option("-l", selector), option("--each", each))
-            }
-            Self::Shrink { keep } => write!(formatter, "shrink{}", option("--keep", keep)),
-            Self::Upgrade { at_once } => write!(formatter, "upgrade --at-once {at_once}"),
-        }
-    }
-}
-
-/// Which pods are meant.
-#[derive(Debug, Args)]
-struct Pods {
-    /// Only pods of this namespace
-    #[arg(short, long, value_name = "NAME")]
-    namespace: Option<String>,
-    /// Only pods with these labels, such as app=web
-    #[arg(short = 'l', long, value_name = "SELECTOR")]
-    selector: Option<String>,
 }
 
 /// Reads the cluster, and answers the question.
 pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { question, files, format, against, page } = arguments;
-    if let Some(page) = &page {
-        files::check_new(page, true, "name a file for the page")?;
-    }
+    page.iter().try_for_each(|page| files::check_new(page, true, "name a file for the page"))?;
     let earlier = against.as_deref().map(read_answer).transpose()?;
-    let (registry, control) = (registry(), Control::default());
-    interrupt::watch(control.cancel_flag())?;
-    let (plan, directory) = read_cluster(files, &registry)?;
+    let pipeline = Pipeline::start(false)?;
+    let (plan, directory) = read_cluster(files, &pipeline.registry)?;
     let notices = plan.notices.clone();
-    let cluster = Cluster::new(plan, directory, &registry, &control)?;
-    let answer = match answer(&question, &cluster) {
-        Err(Problem::Stopped(error)) if error.kind() == io::ErrorKind::Interrupted => {
-            return Ok(Exit::Interrupted);
-        }
-        Err(Problem::Stopped(error)) => return Err(error.into()),
-        Err(Problem::Unclear(message)) => return Err(Failure::Input(message)),
-        Ok(answer) => Answer { question: question.to_string(), ..answer },
+    let cluster = Cluster::new(plan, directory, &pipeline.registry, &pipeline.control)?;
+    let answer = match question.answer(&cluster).map_err(Failure::Input)? {
+        Err(error) if error.kind() == io::ErrorKind::Interrupted => return Ok(Exit::Interrupted),
+        answer => Answer { question: question.as_asked(), ..answer? },
     };
-    let changes = match &earlier {
-        Some(earlier) if earlier.question != answer.question => {
-            let message = format!("--against: that answer is to `huddle ask {}`", earlier.question);
-            return Err(Failure::Input(message));
-        }
-        earlier => earlier.as_ref().map(|earlier| answer.changes(earlier)),
-    };
+    if let Some(other) = earlier.as_ref().filter(|earlier| earlier.question != answer.question) {
+        bail!("--against: that answer is to `huddle ask {}`", other.question);
+    }
+    let changes = earlier.map(|earlier| answer.changes(&earlier));
     console.result(&match format {
         Format::Json => screen::json_line(&answer, changes.as_deref()),
         Format::Text if verbosity.quiet => format!("{}\n", screen::sentence(&answer)),
@@ -188,91 +150,87 @@ pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
     Ok(if answer.yes { Exit::Done } else { Exit::Unmet })
 }
 
-/// Why there is no answer.
-enum Problem {
-    /// Names or labels that mean nothing here.
-    Unclear(String),
-    Stopped(io::Error),
-}
-
-impl From<String> for Problem {
-    fn from(message: String) -> Self {
-        Self::Unclear(message)
+impl Question {
+    /// The command line, without files and formats.
+    fn as_asked(&self) -> String {
+        let option = |name: &str, value: &Option<String>| {
+            value.iter().map(|value| format!(" {name} {value}")).join("")
+        };
+        match self {
+            Self::Pending { namespace, selector } => {
+                format!("pending{}{}", option("-n", namespace), option("-l", selector))
+            }
+            Self::Fit { object, namespace } => format!("fit {}{}", object.join(" "), option("-n", namespace)),
+            Self::Lose { nodes, .. } if !nodes.is_empty() => format!("lose {}", nodes.join(" ")),
+            Self::Lose { selector, each, .. } => {
+                format!("lose{}{}", option("-l", selector), option("--each", each))
+            }
+            Self::Shrink { keep } => format!("shrink{}", option("--keep", keep)),
+            Self::Upgrade { at_once } => format!("upgrade --at-once {at_once}"),
+        }
     }
-}
 
-impl From<io::Error> for Problem {
-    fn from(error: io::Error) -> Self {
-        Self::Stopped(error)
+    /// The answer, or why its runs have stopped. The outer error is about names or labels that mean nothing here.
+    fn answer(&self, cluster: &Cluster) -> Result<io::Result<Answer>, String> {
+        let directory = cluster.directory();
+        let ids = |nodes: Vec<usize>| nodes.into_iter().map(ContainerId::at).collect_vec();
+        Ok(match self {
+            Self::Pending { namespace, selector } => {
+                let selected =
+                    selector.as_ref().map(|selector| directory.kinds_with(selector)).transpose()?;
+                question::pending(cluster, |kind| {
+                    namespace.as_ref().is_none_or(|namespace| cluster.owner(kind).namespace == *namespace)
+                        && selected.as_ref().is_none_or(|selected| selected.contains(cluster.kind(kind)))
+                })
+            }
+            Self::Fit { object, namespace } => {
+                let kinds = directory.kinds_of(&object.join("/"), namespace.as_deref())?;
+                question::fit(cluster, cluster.first_of(&kinds).expect("an object has a kind"))
+            }
+            Self::Lose { selector: Some(selector), .. } => {
+                question::lose(cluster, &[(selector.clone(), ids(directory.nodes_with(selector)?))])
+            }
+            Self::Lose { each: Some(label), .. } => {
+                let group = |(value, nodes)| (format!("{label} {value}"), ids(nodes));
+                question::lose(cluster, &directory.nodes_by(label)?.into_iter().map(group).collect_vec())
+            }
+            Self::Lose { nodes, .. } => question::lose(cluster, &[named(nodes, cluster)?]),
+            Self::Shrink { keep } => {
+                let groups = keep.as_ref().map(|label| directory.nodes_by(label)).transpose()?;
+                question::shrink(
+                    cluster,
+                    &groups.into_iter().flatten().map(|(_, nodes)| ids(nodes)).collect_vec(),
+                )
+            }
+            Self::Upgrade { at_once } => question::upgrade(cluster, *at_once as usize),
+        })
     }
-}
-
-fn answer(question: &Question, cluster: &Cluster) -> Result<Answer, Problem> {
-    let directory = cluster.directory();
-    let ids = |nodes: Vec<usize>| nodes.into_iter().map(ContainerId::at).collect::<Vec<_>>();
-    Ok(match question {
-        Question::Pending(Pods { namespace, selector }) => {
-            let selected = selector.as_ref().map(|selector| directory.kinds_with(selector)).transpose()?;
-            question::pending(cluster, |kind| {
-                namespace.as_ref().is_none_or(|namespace| cluster.owner(kind).namespace == *namespace)
-                    && selected.as_ref().is_none_or(|selected| selected.contains(cluster.kind(kind)))
-            })?
-        }
-        Question::Fit { object, namespace } => {
-            let kinds = directory.kinds_of(&object.join("/"), namespace.as_deref())?;
-            question::fit(cluster, cluster.first_of(&kinds).expect("an object has a kind"))?
-        }
-        Question::Lose { nodes, selector, each } => {
-            let places = match (selector, each) {
-                (Some(selector), _) => vec![(selector.clone(), ids(directory.nodes_with(selector)?))],
-                (_, Some(label)) => {
-                    let nodes = directory.nodes_by(label)?;
-                    nodes.into_iter().map(|(value, nodes)| (format!("{label} {value}"), ids(nodes))).collect()
-                }
-                _ => vec![named(nodes, cluster)?],
-            };
-            question::lose(cluster, &places)?
-        }
-        Question::Shrink { keep } => {
-            let keep = keep.as_ref().map(|label| directory.nodes_by(label)).transpose()?;
-            question::shrink(
-                cluster,
-                &keep.into_iter().flatten().map(|(_, nodes)| ids(nodes)).collect::<Vec<_>>(),
-            )?
-        }
-        Question::Upgrade { at_once } => question::upgrade(cluster, *at_once as usize)?,
-    })
 }
 
 /// The nodes that are named, as in `node/a node/b`, `node a b` or `a b`.
 fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId>), String> {
-    let is_node = |word: &str| directory::kind(word) == Some("node");
+    let (is_node, container) = (|word: &str| directory::kind(word) == Some("node"), cluster.container());
     let words = if words.len() > 1 && is_node(&words[0]) { &words[1..] } else { words };
-    let find = |word: &String| {
-        let name =
-            word.split_once('/').filter(|(kind, _)| is_node(kind)).map_or(word.as_str(), |(_, name)| name);
-        cluster.container().find(name).ok_or_else(|| {
-            let known: Vec<&str> =
-                cluster.container().nodes().map(|node| cluster.container().name(node)).collect();
-            let hint =
-                scenario::hint(name, known.into_iter()).map_or(String::new(), |hint| format!("; {hint}"));
-            format!("there is no node `{name}`{hint}")
-        })
-    };
-    let nodes: Vec<ContainerId> = words.iter().map(find).collect::<Result<_, _>>()?;
-    let names: Vec<String> = nodes.iter().map(|node| cluster.container().name(*node).to_owned()).collect();
-    let noun = if names.len() == 1 { "node" } else { "nodes" };
-    Ok((format!("{noun} {}", list(&names)), nodes))
+    let (mut names, mut nodes) = (Vec::new(), Vec::new());
+    for word in words {
+        let name = word.split_once('/').filter(|(kind, _)| is_node(kind)).map_or(&**word, |(_, name)| name);
+        nodes.push(container.find(name).ok_or_else(|| {
+            let hint = scenario::hint(
+                name,
+                container.nodes().map(|node| container.name(node)).collect_vec().into_iter(),
+            );
+            format!("there is no node `{name}`{}", hint.map_or(String::new(), |hint| format!("; {hint}")))
+        })?);
+        names.push(name.to_owned());
+    }
+    Ok((format!("{} {}", if names.len() == 1 { "node" } else { "nodes" }, list(&names)), nodes))
 }
 
 /// What the files describe: a cluster of Kubernetes, or a scenario.
 fn read_cluster(mut files: Vec<PathBuf>, registry: &Registry) -> Result<(Plan, Directory), Failure> {
     if files.is_empty() {
-        if io::stdin().is_terminal() {
-            let hint =
-                "name a file with -f, or pipe what `kubectl get nodes,pods,deployments -A -o json` prints";
-            return Err(Failure::Input(format!("there is no cluster to ask about; {hint}")));
-        }
+        let hint = "name a file with -f, or pipe what `kubectl get nodes,pods,deployments -A -o json` prints";
+        ensure!(!io::stdin().is_terminal(), "there is no cluster to ask about; {hint}");
         files.push("-".into());
     }
     let (sources, strategies) = (sources(&files)?, registry.specs());
@@ -280,9 +238,7 @@ fn read_cluster(mut files: Vec<PathBuf>, registry: &Registry) -> Result<(Plan, D
         return Ok(kubernetes::read(&sources, "cluster", &strategies)?);
     }
     let [Source { file, text }] = &sources[..] else {
-        return Err(Failure::Input(
-            "there are no Kubernetes objects in these files, and only one can be a scenario".to_owned(),
-        ));
+        bail!("there are no Kubernetes objects in these files, and only one can be a scenario");
     };
     let plan = scenario::load_text(text, file, &Overrides::default(), &strategies)?;
     let directory = Directory::of_plan(&plan);
@@ -290,9 +246,8 @@ fn read_cluster(mut files: Vec<PathBuf>, registry: &Registry) -> Result<(Plan, D
 }
 
 fn read_answer(file: &Path) -> Result<Answer, Failure> {
-    let failed =
-        |error: &dyn std::fmt::Display| Failure::Input(format!("--against: {}: {error}", file.display()));
-    let text = std::fs::read_to_string(file).map_err(|error| failed(&error))?;
+    let failed = |why: String| Failure::Input(format!("--against: {}: {why}", file.display()));
+    let text = std::fs::read_to_string(file).map_err(|error| failed(error.to_string()))?;
     serde_json::from_str(&text)
-        .map_err(|error| failed(&format!("this is no answer of --format json: {error}")))
+        .map_err(|error| failed(format!("this is no answer of --format json: {error}")))
 }

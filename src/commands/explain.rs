@@ -6,17 +6,14 @@ mod screen;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use huddle_sim::model::RequestId;
 use huddle_sim::record::Recording;
 use huddle_sim::results::RunWriter;
 use huddle_sim::results::explanation::{Explainer, Settings};
-use huddle_sim::scenario::{self, Overrides};
 
-use crate::console::Console;
-use crate::exit::{Exit, Failure};
+use crate::console::{Console, json_line};
+use crate::exit::{Exit, Failure, ensure};
+use crate::load::{load_one, run_folder};
 use crate::options::{Format, assignment, duration};
-use crate::own::registry;
-use crate::run_folder::run_folder;
 
 pub const HELP: &str = "\
 Examples:
@@ -49,12 +46,12 @@ pub struct Arguments {
     /// The most rivals to show per request node: container nodes that could hold it, those with the most credits first
     #[arg(long, value_name = "NUMBER", default_value_t = 10)]
     rivals: usize,
-    /// The number of rivals for which to find the best stitching in which they hold the request node
-    #[arg(long, value_name = "NUMBER", default_value_t = 5)]
-    alternatives: usize,
-    /// The most wall-clock time to find each such stitching, and to find demands that conflict
-    #[arg(long, value_name = "TIME", default_value = "2s", value_parser = duration)]
-    limit: Duration,
+    /// The number of rivals for which to find the best stitching in which they hold the request node [default: 5]
+    #[arg(long, value_name = "NUMBER")]
+    alternatives: Option<usize>,
+    /// The most wall-clock time to find each such stitching, and to find demands that conflict [default: 2s]
+    #[arg(long, value_name = "TIME", value_parser = duration)]
+    limit: Option<Duration>,
     /// For jobs: set any field of the scenario; the value is YAML; can be given several times
     #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = assignment)]
     assignments: Vec<(String, String)>,
@@ -65,44 +62,31 @@ pub struct Arguments {
 
 /// Reads the run and explains it.
 pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let folder = match run_folder(&arguments.run) {
-        Err(_) if arguments.run.is_file() => {
-            let Arguments { run, assignments, requests, rivals, format, .. } = arguments;
-            let overrides = Overrides { set: assignments.clone(), ..Overrides::default() };
-            return jobs::explain(run, &overrides, requests, (*rivals, *format), console);
+    let Arguments { run, assignments, rivals, format, .. } = arguments;
+    let folder = match run_folder(run) {
+        Err(_) if run.is_file() => {
+            return jobs::explain(&load_one(run, None, assignments.clone())?, arguments, console);
         }
         found => found?,
     };
-    if !arguments.assignments.is_empty() {
-        return Err(Failure::Input("--set goes with a scenario, not with a run".to_owned()));
-    }
+    ensure!(assignments.is_empty(), "--set goes with a scenario, not with a run");
     let recording = Recording::read(&folder).map_err(Failure::input)?;
-    let scenario = folder.join(RunWriter::SCENARIO_FILE_NAME);
+    let seed = recording.summary.has_jobs().then_some(recording.summary.seed);
+    let plan = load_one(&folder.join(RunWriter::SCENARIO_FILE_NAME), seed, Vec::new())?;
     if recording.summary.has_jobs() {
-        let overrides = Overrides { seed: Some(recording.summary.seed), ..Overrides::default() };
-        let Arguments { requests, rivals, format, .. } = arguments;
-        return jobs::explain(&scenario, &overrides, requests, (*rivals, *format), console);
+        return jobs::explain(&plan, arguments, console);
     }
-    let plan = scenario::load(&scenario, &Overrides::default(), &registry().specs())?;
-    let Arguments { rivals, alternatives, limit: time, .. } = *arguments;
-    let explainer = Explainer::new(&plan, &recording, Settings { rivals, alternatives, time });
-    let explainer = explainer.map_err(Failure::input)?;
-    let requests: Vec<RequestId> = match arguments.requests.as_slice() {
-        [] => explainer.requests().collect(),
-        names => {
-            names.iter().map(|name| explainer.find(name)).collect::<Result<_, _>>().map_err(Failure::input)?
-        }
-    };
-    if arguments.format == Format::Text {
+    let time = arguments.limit.unwrap_or(Duration::from_secs(2));
+    let settings = Settings { rivals: *rivals, alternatives: arguments.alternatives.unwrap_or(5), time };
+    let explainer = Explainer::new(&plan, &recording, settings).map_err(Failure::input)?;
+    let named: Result<Vec<_>, _> = arguments.requests.iter().map(|name| explainer.find(name)).collect();
+    let named = named.map_err(Failure::input)?;
+    if *format == Format::Text {
         console.result(&screen::heading(&recording.summary, recording.bids.is_some()))?;
     }
-    for request in requests {
-        let explanation = explainer.explain(request);
-        let text = match arguments.format {
-            Format::Json => screen::json_line(&explanation),
-            Format::Text => screen::whole(&explanation),
-        };
-        console.result(&text)?;
+    let write = if *format == Format::Json { json_line } else { screen::whole };
+    for request in if named.is_empty() { explainer.requests().collect() } else { named } {
+        console.result(&write(&explainer.explain(request)))?;
     }
     Ok(Exit::Done)
 }

@@ -9,7 +9,7 @@ use huddle_sim::report::study::{Markup, Paper, PaperError};
 use crate::console::{Console, printable};
 use crate::exit::{Exit, Failure};
 use crate::files;
-use crate::options::Verbosity;
+use crate::options::{Verbosity, refuse_given};
 use crate::wording::decimal;
 
 pub const HELP: &str = "\
@@ -62,6 +62,20 @@ pub struct Arguments {
     format: Format,
 }
 
+impl Arguments {
+    /// Refuses options that none of the files has a use for.
+    fn refuse_unused(&self) -> Result<(), Failure> {
+        let studies = self.charts.iter().filter(|file| file.extension() == Some("json".as_ref())).count();
+        let is_table = matches!(self.format, Format::Latex | Format::Markdown);
+        let letters = ("--letters", self.letters != 8.0);
+        let of_studies = [("--metric", !self.metric.is_empty()), ("--name", !self.names.is_empty()), letters];
+        refuse_given(studies == 0, &of_studies, "a chart is printed as it is; give the study.json")?;
+        refuse_given(studies == self.charts.len(), &[("--no-title", self.no_title)], "a panel has no title")?;
+        refuse_given(is_table, &[("--width", self.width != 180.0), letters], "a table has no size")?;
+        refuse_given(!is_table, &[("a second --metric", self.metric.len() > 1)], "a panel shows one")
+    }
+}
+
 /// What a study can become.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 enum Format {
@@ -98,6 +112,7 @@ struct Written {
 
 /// Makes all figures before it writes the first.
 pub fn figure(arguments: &Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+    arguments.refuse_unused()?;
     let make = |file: &PathBuf| {
         let failed = |error: &dyn std::fmt::Display| Failure::Input(format!("{}: {error}", file.display()));
         let text = fs::read_to_string(file).map_err(|error| failed(&error))?;

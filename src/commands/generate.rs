@@ -2,12 +2,14 @@
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use huddle_sim::scenario::drawn::{self, CompositionKind, Recipe, TestKind, draw};
+use itertools::Itertools;
 
 use crate::console::Console;
+use crate::destination::ScenarioOutput;
 use crate::exit::{Exit, Failure};
-use crate::options::{Target, Verbosity, choice};
+use crate::options::{Verbosity, choice, positive};
 use crate::own::registry;
-use crate::write_scenario::Destination;
+use crate::wording::only_if;
 
 pub const HELP: &str = "\
 Examples:
@@ -61,7 +63,7 @@ pub struct Arguments {
     ]))]
     compositions: Vec<CompositionKind>,
     /// The most request nodes that a container node can take; each node draws its own limit from 1 to this
-    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, value_name = "NUMBER", value_parser = positive())]
     capacity: Option<u32>,
     /// Only generate conditions that allow a complete valid stitching, which the scenario shows
     #[arg(long)]
@@ -70,7 +72,7 @@ pub struct Arguments {
     #[arg(long, value_name = "NUMBER", default_value_t = 0)]
     seed: u64,
     #[command(flatten)]
-    target: Target,
+    output: ScenarioOutput,
 }
 
 /// The names of the topologies with hyphens, as is usual on a command line; those with underscores work too.
@@ -93,50 +95,36 @@ fn kind(text: &str) -> Result<(TestKind, u32), String> {
 
 /// Generates the scenario and writes it.
 pub fn generate(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
-    let destination = Destination::new(arguments.target, &format!("random-{}", arguments.seed))?;
-    let tests = match arguments.kinds.is_empty() {
-        true => TestKind::ALL.map(|kind| (kind, 1)).to_vec(),
-        false => arguments.kinds,
-    };
-    let recipe = Recipe {
-        seed: arguments.seed,
-        nodes: arguments.nodes,
-        topology: arguments.topology,
-        requests: arguments.requests,
-        types: arguments.types,
-        groups: arguments.groups,
-        conditions: arguments.conditions,
-        tests,
-        soft: arguments.soft,
-        compositions: arguments.compositions,
-        capacity: arguments.capacity,
-        feasible: arguments.feasible,
-    };
-    let specs = registry().specs();
-    let text = draw(&recipe, &destination.name, &command(&recipe), &specs).map_err(Failure::input)?;
-    destination.write_scenario(&text, verbosity, console)
-}
-
-/// The command line that generates the same scenario.
-fn command(recipe: &Recipe) -> String {
-    let Recipe { nodes, topology, requests, types, groups, conditions, soft, seed, .. } = recipe;
+    let Arguments { nodes, topology, requests, types, groups, conditions, soft, seed, .. } = arguments;
+    let Arguments { kinds, compositions, capacity, feasible, output, .. } = arguments;
+    let name = output.checked_name(&format!("random-{seed}"))?;
+    let all_kinds = TestKind::ALL.map(|kind| (kind, 1));
+    let tests = if kinds.is_empty() { all_kinds.to_vec() } else { kinds };
+    // The scenario begins with the command line that generates it again.
     let mut command = format!(
         "huddle generate --nodes {nodes} --topology {topology} --requests {requests} --types {types} --groups {groups} \
          --conditions {conditions} --soft {soft} --seed {seed}"
     );
-    if recipe.tests != TestKind::ALL.map(|kind| (kind, 1)) {
-        let kinds = recipe.tests.iter().map(|(kind, weight)| format!("{}={weight}", kind.key()));
-        command += &format!(" --kinds {}", kinds.collect::<Vec<_>>().join(","));
-    }
-    if !recipe.compositions.is_empty() {
-        let compositions: Vec<&str> = recipe.compositions.iter().map(|kind| kind.key()).collect();
-        command += &format!(" --compositions {}", compositions.join(","));
-    }
-    if let Some(capacity) = recipe.capacity {
-        command += &format!(" --capacity {capacity}");
-    }
-    if recipe.feasible {
-        command += " --feasible";
-    }
-    command
+    let kinds = tests.iter().map(|(kind, weight)| format!("{}={weight}", kind.key())).join(",");
+    command += &only_if(tests != all_kinds, format!(" --kinds {kinds}"));
+    let keys = compositions.iter().map(|kind| kind.key()).join(",");
+    command += &only_if(!compositions.is_empty(), format!(" --compositions {keys}"));
+    command.extend(capacity.map(|capacity| format!(" --capacity {capacity}")));
+    command += &only_if(feasible, " --feasible");
+    let recipe = Recipe {
+        seed,
+        nodes,
+        topology,
+        requests,
+        types,
+        groups,
+        conditions,
+        tests,
+        soft,
+        compositions,
+        capacity,
+        feasible,
+    };
+    let text = draw(&recipe, &name, &command, &registry().specs()).map_err(Failure::input)?;
+    output.write(&text, verbosity, console)
 }

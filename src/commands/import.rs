@@ -1,6 +1,6 @@
 //! `huddle import`: converts Kubernetes objects, or the files of graph_stitcher, to one scenario.
 
-use std::io::{self, Read};
+use std::io;
 use std::path::PathBuf;
 
 use huddle_sim::diagnostic::Diagnostics;
@@ -8,10 +8,10 @@ use huddle_sim::scenario::graph_stitcher::{self, Adopted, Files};
 use huddle_sim::scenario::kubernetes::{self, Source};
 
 use crate::console::{self, Console, STRONG, printable, styled};
-use crate::exit::{Exit, Failure};
-use crate::options::{Target, Verbosity};
+use crate::destination::ScenarioOutput;
+use crate::exit::{Exit, Failure, bail};
+use crate::options::Verbosity;
 use crate::own::registry;
-use crate::write_scenario::Destination;
 
 pub const HELP: &str = "\
 Examples:
@@ -52,52 +52,37 @@ pub struct Arguments {
     #[arg(long, value_name = "FILE")]
     conditions: Option<PathBuf>,
     #[command(flatten)]
-    target: Target,
+    output: ScenarioOutput,
 }
 
 /// Converts the files and writes the scenario; nothing is written if a file has mistakes.
 pub fn import(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { files, conditions, target } = arguments;
+    let Arguments { files, conditions, output } = arguments;
     let sources = if conditions.is_none() { sources(&files)? } else { Vec::new() };
-    let sources = Some(sources).filter(|sources| sources.iter().any(Source::has_objects));
-    let usual_name = if sources.is_some() { "cluster" } else { "graph-stitcher" };
-    let destination = Destination::new(target, usual_name)?;
-    let strategies = registry().specs();
-    let Adopted { text, notices } = match sources {
-        Some(sources) => kubernetes::adopt(&sources, &destination.name, &strategies)?,
-        None => graph_stitcher::adopt(&graphs(files, conditions)?, &destination.name, &strategies)?,
-    };
-    if !verbosity.quiet {
-        for notice in &notices {
-            console::message(&format!("{} {}\n", styled(STRONG, "notice"), printable(notice)));
+    let (is_cluster, strategies) = (sources.iter().any(Source::has_objects), registry().specs());
+    let name = output.checked_name(if is_cluster { "cluster" } else { "graph-stitcher" })?;
+    let Adopted { text, notices } = match <[PathBuf; 3]>::try_from(files) {
+        _ if is_cluster => kubernetes::adopt(&sources, &name, &strategies)?,
+        Ok([container, request, mapping]) => {
+            graph_stitcher::adopt(&Files { container, request, mapping, conditions }, &name, &strategies)?
         }
+        Err(files) => bail!(
+            "there are no Kubernetes objects in {}; graph_stitcher has three files: CONTAINER REQUEST MAPPING",
+            if files.len() == 1 { "this file" } else { "these files" }
+        ),
+    };
+    for notice in notices.iter().filter(|_| !verbosity.quiet) {
+        console::message(&format!("{} {}\n", styled(STRONG, "notice"), printable(notice)));
     }
-    destination.write_scenario(&text, verbosity, console)
+    output.write(&text, verbosity, console)
 }
 
 /// What is in the files; `-` is standard input.
 pub(super) fn sources(files: &[PathBuf]) -> Result<Vec<Source>, Failure> {
-    let mut sources = Vec::new();
-    for file in files {
-        if file.as_os_str() == "-" {
-            let mut text = String::new();
-            io::stdin()
-                .read_to_string(&mut text)
-                .map_err(|error| Failure::Input(format!("standard input: {error}")))?;
-            sources.push(Source { file: "standard input".into(), text });
-            continue;
-        }
-        sources.push(Source::read(file).map_err(|finding| Diagnostics::new(vec![finding]))?);
-    }
-    Ok(sources)
-}
-
-fn graphs(files: Vec<PathBuf>, conditions: Option<PathBuf>) -> Result<Files, Failure> {
-    match <[PathBuf; 3]>::try_from(files) {
-        Ok([container, request, mapping]) => Ok(Files { container, request, mapping, conditions }),
-        Err(files) => Err(Failure::Input(format!(
-            "there are no Kubernetes objects in {}; graph_stitcher has three files: CONTAINER REQUEST MAPPING",
-            if files.len() == 1 { "this file" } else { "these files" }
-        ))),
-    }
+    let read = |file: &PathBuf| match (file.as_os_str() == "-").then(|| io::read_to_string(io::stdin())) {
+        Some(Ok(text)) => Ok(Source { file: "standard input".into(), text }),
+        Some(Err(error)) => bail!("standard input: {error}"),
+        None => Ok(Source::read(file).map_err(|finding| Diagnostics::new(vec![finding]))?),
+    };
+    files.iter().map(read).collect()
 }

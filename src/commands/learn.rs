@@ -2,8 +2,6 @@
 
 mod picture;
 
-use std::fmt::Write as _;
-use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Instant;
@@ -11,21 +9,18 @@ use std::time::Instant;
 use huddle_sim::learning::{Evolution, Learner, Training, reward_in_words};
 use huddle_sim::metric::Unit;
 use huddle_sim::results::experiment::{Difference, change, holm};
-use huddle_sim::runtime::Control;
 use huddle_sim::scenario::learned::{self, TrainedOn};
-use huddle_sim::scenario::{Overrides, load};
 use huddle_sim::workload::{Learned, Rule, Workload};
+use itertools::{Itertools, chain, izip};
 
 use crate::console::Console;
-use crate::exit::{Exit, Failure};
-use crate::options::{Verbosity, assignment};
-use crate::own::registry;
-use crate::parallel::in_order;
-use crate::progress::ProgressLine;
-use crate::seeds::virtual_threads;
-use crate::table::aligned;
+use crate::exit::{Exit, Failure, bail, ensure};
+use crate::files;
+use crate::load::load_one;
+use crate::options::{Verbosity, assignment, positive};
+use crate::pipeline::{Pipeline, threads};
+use crate::table::{aligned, heads};
 use crate::wording::{count, decimal, list, percent};
-use crate::{files, interrupt};
 
 pub const HELP: &str = "\
 Examples:
@@ -74,7 +69,7 @@ pub struct Arguments {
     #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = assignment)]
     assignments: Vec<(String, String)>,
     /// The number of parallel episodes [default: one per core]
-    #[arg(short = 'j', long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(short = 'j', long, value_name = "NUMBER", value_parser = positive())]
     parallel: Option<u32>,
 }
 
@@ -99,218 +94,155 @@ struct Round {
 
 /// Learns, and writes the table.
 pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
-    let output = &arguments.output;
-    if output.is_dir() {
-        return Err(Failure::Input(format!("{} is a folder; name a file in it", output.display())));
-    }
+    let Arguments { file, episodes, seed, output, from, assignments, parallel } = arguments;
+    ensure!(!output.is_dir(), "{} is a folder; name a file in it", output.display());
     // The scenario may name the table that is about to be learned.
-    let mut set = vec![("credits".to_owned(), Rule::BestFit.name().unwrap_or_default().to_owned())];
-    set.extend(arguments.assignments);
-    let plan = load(&arguments.file, &Overrides { set, ..Overrides::default() }, &registry().specs())?;
+    let credits = ("credits".to_owned(), Rule::BestFit.name().unwrap_or_default().to_owned());
+    let plan = load_one(&file, None, chain([credits], assignments).collect())?;
     let Some(workload) = plan.workload().filter(|workload| !workload.kinds.is_empty()) else {
-        let file = arguments.file.display();
-        return Err(Failure::Input(format!("{file} has no `workload`, so there is nothing to learn from")));
+        bail!("{} has no `workload`, so there is nothing to learn from", file.display());
     };
-    let (base, before) = match &arguments.from {
-        Some(from) => {
-            let refuse = |(message, hint)| Failure::Input(format!("{}: {message} ({hint})", from.display()));
-            let (base, trained_on) =
-                learned::read(from, workload, &plan.instance.container).map_err(refuse)?;
-            (base, trained_on.episodes)
-        }
+    let (name, container) = (&plan.name, &plan.instance.container);
+    let (base, before) = match from {
+        Some(from) => match learned::read(&from, workload, container) {
+            Ok((base, trained_on)) => (base, trained_on.episodes),
+            Err((message, hint)) => bail!("{}: {message} ({hint})", from.display()),
+        },
         None => (Learned::untrained(workload), 0),
     };
-    let control = Control::default();
-    interrupt::watch(control.cancel_flag())?;
-    let training = Training::new(&plan, base, arguments.seed);
-    let session = Session {
-        training: &training,
-        control: &control,
-        threads: virtual_threads(plan.instance.container.len(), arguments.episodes, arguments.parallel),
-        shows_progress: verbosity.shows_progress(),
-    };
+    let (pipeline, training) = (&Pipeline::start(false)?, &Training::new(&plan, base, seed));
+    let trainer = Trainer { training, pipeline, threads: threads(&plan, episodes, parallel) };
+    pipeline.progress.begin(name.clone());
     let started = Instant::now();
-    let (settings, rounds) = session.learn(&plan.name, arguments.episodes, arguments.seed)?;
-    let took = started.elapsed();
-    let Some(last) = rounds.last() else { return Ok(Exit::Interrupted) };
-    let table = training.table(&settings);
-    let trained_on = TrainedOn {
-        scenario: plan.name.clone(),
-        episodes: before + last.episodes,
-        seed: arguments.seed,
-        reward: reward_in_words(&plan),
-        nodes: learned::largest(workload, &plan.instance.container),
-    };
-    files::write_new(output, &learned::write(&table, workload, trained_on), true)?;
-    let pictures = picture::draw(&plan, &table, &rounds, output)?;
-    if control.is_cancelled() {
-        return Ok(Exit::Interrupted);
+    let (settings, rounds) = trainer.learn(episodes, seed, verbosity.shows_progress())?;
+    let seconds = started.elapsed().as_secs_f64();
+    let Some(&Round { episodes, .. }) = rounds.last() else { return Ok(Exit::Interrupted) };
+    let (table, nodes) = (training.table(&settings), learned::largest(workload, container));
+    let (scenario, reward) = (name.clone(), reward_in_words(&plan));
+    let mut text =
+        format!("{name}: {} episodes in {seconds:.0} s\n  reward      {reward}\n", count(episodes));
+    let trained_on = TrainedOn { scenario, episodes: before + episodes, seed, reward, nodes };
+    files::write_new(&output, &learned::write(&table, workload, trained_on), true)?;
+    let pictures = picture::draw(&plan, &table, &rounds, &output)?;
+    if !pipeline.is_interrupted() && !verbosity.quiet {
+        let shown = |file: PathBuf| file.strip_prefix(".").unwrap_or(&file).display().to_string();
+        text += &format!("  output      {}\n\n", list(&chain([output], pictures).map(shown).collect_vec()));
+        console.result(&(text + &trainer.compare(workload, &settings)?))?;
     }
-    if verbosity.quiet {
-        return Ok(Exit::Done);
-    }
-    let mut text = format!(
-        "{}: {} episodes in {:.0} s\n  reward      {}\n",
-        plan.name,
-        count(last.episodes),
-        took.as_secs_f64(),
-        reward_in_words(&plan),
-    );
-    let shown = |file: &PathBuf| file.strip_prefix(".").unwrap_or(file).display().to_string();
-    let files: Vec<String> = std::iter::once(output).chain(&pictures).map(shown).collect();
-    let _ = writeln!(text, "  output      {}\n", list(&files));
-    text += &session.compare(workload, &table)?;
-    console.result(&text)?;
-    Ok(if control.is_cancelled() { Exit::Interrupted } else { Exit::Done })
+    Ok(pipeline.exit(Exit::Done))
 }
 
-struct Session<'a> {
+/// Runs the episodes of a training.
+struct Trainer<'a> {
     training: &'a Training,
-    control: &'a Control,
+    pipeline: &'a Pipeline,
     threads: usize,
-    shows_progress: bool,
 }
 
-impl Session<'_> {
+impl Trainer<'_> {
     /// The settings found, and what each round brought.
-    fn learn(&self, name: &str, episodes: u64, seed: u64) -> Result<(Vec<f64>, Vec<Round>), Failure> {
+    fn learn(
+        &self,
+        episodes: u64,
+        seed: u64,
+        shows_progress: bool,
+    ) -> Result<(Vec<f64>, Vec<Round>), Failure> {
         let pairs = (TRIES / 2).min(episodes / 8).max(2);
         let mut learner = Evolution::new(self.training.settings(), pairs as usize, seed);
-        let progress = ProgressLine::new();
-        progress.begin(name.to_owned());
-        let mut rounds: Vec<Round> = Vec::new();
-        let count_of_rounds = (episodes / (2 * pairs)).max(1);
-        let start = vec![0.0; self.training.settings()];
-        let mut best = (self.checked(&start)?, start.clone());
-        for round in 0..count_of_rounds {
-            let tries = learner.tries();
-            let compared = [learner.settings().to_vec(), start.clone()];
-            let settings: Vec<&Vec<f64>> = tries.iter().chain(&compared).collect();
-            let work = |number| (self.training.table(settings[number as usize]), round);
-            let rewards = self.rewards(settings.len() as u64, work)?;
-            if self.control.is_cancelled() {
+        let (all_rounds, start) = ((episodes / (2 * pairs)).max(1), vec![0.0; self.training.settings()]);
+        let (mut best, mut rounds) = ((self.checked(&start)?, start.clone()), Vec::new());
+        for round in 1..=all_rounds {
+            let tries = chain(learner.tries(), [learner.settings().to_vec(), start.clone()]);
+            let rewards = self.rewards(tries.map(|settings| (self.rule(&settings), round - 1)))?;
+            let (false, [tried @ .., learned, untrained]) = (self.pipeline.is_interrupted(), &rewards[..])
+            else {
                 break;
-            }
-            let (rewards, compared) = rewards.split_at(tries.len());
-            learner.learn(rewards);
-            let highest = rewards.iter().copied().fold(f64::MIN, f64::max);
-            rounds.push(Round { episodes: (round + 1) * 2 * pairs, gain: compared[0] - compared[1] });
-            if (round + 1).is_multiple_of(count_of_rounds.div_ceil(CHECKS)) || round + 1 == count_of_rounds {
+            };
+            learner.learn(tried);
+            rounds.push(Round { episodes: round * 2 * pairs, gain: learned - untrained });
+            if round.is_multiple_of(all_rounds.div_ceil(CHECKS)) || round == all_rounds {
                 let reward = self.checked(learner.settings())?;
-                if reward > best.0 && !self.control.is_cancelled() {
+                if reward > best.0 && !self.pipeline.is_interrupted() {
                     best = (reward, learner.settings().to_vec());
                 }
             }
-            if self.shows_progress {
-                let done = (round + 1) * 2 * pairs;
-                progress.update(|name| {
-                    format!(
-                        "{name}: {} of {} episodes, reward up to {}",
-                        count(done),
-                        count(episodes),
-                        percent(highest)
-                    )
-                });
+            if shows_progress {
+                let highest = percent(tried.iter().copied().fold(f64::MIN, f64::max));
+                let done = format!("{} of {} episodes", count(round * 2 * pairs), count(episodes));
+                self.pipeline.progress.update(|name| format!("{name}: {done}, reward up to {highest}"));
             }
         }
-        progress.end();
+        self.pipeline.progress.end();
         Ok((best.1, rounds))
+    }
+
+    fn rule(&self, settings: &[f64]) -> Rule {
+        Rule::Learned(Arc::new(self.training.table(settings)))
     }
 
     /// The mean reward of settings on draws of jobs that are not learned from.
     fn checked(&self, settings: &[f64]) -> Result<f64, Failure> {
-        let rewards =
-            self.rewards(CHECK_DRAWS, |draw| (self.training.table(settings), u64::MAX / 2 - draw))?;
-        Ok(rewards.iter().sum::<f64>() / CHECK_DRAWS as f64)
+        Ok(mean(&self.rewards((0..CHECK_DRAWS).map(|draw| (self.rule(settings), u64::MAX / 2 - draw)))?))
     }
 
-    /// The rewards of episodes, each with a table and the number of its round.
-    fn rewards(
-        &self,
-        episodes: u64,
-        work: impl Fn(u64) -> (Learned, u64) + Sync,
-    ) -> Result<Vec<f64>, Failure> {
+    /// The rewards of episodes, each with a rule and the number of its draw of jobs. After an interrupt, some are missing.
+    fn rewards(&self, episodes: impl Iterator<Item = (Rule, u64)>) -> Result<Vec<f64>, Failure> {
+        let (episodes, mut rewards) = (episodes.collect_vec(), Vec::new());
         let episode = |number| {
-            let (table, round) = work(number);
-            self.training.episode(Rule::Learned(Arc::new(table)), round, self.control)
+            let (rule, draw) = episodes[number as usize].clone();
+            Ok(self.training.episode(rule, draw, &self.pipeline.control)?)
         };
-        self.all(episodes, episode)
-    }
-
-    fn all(
-        &self,
-        episodes: u64,
-        episode: impl Fn(u64) -> std::io::Result<f64> + Sync,
-    ) -> Result<Vec<f64>, Failure> {
-        let mut rewards = Vec::new();
-        in_order(
-            episodes,
-            self.threads,
-            || self.control.is_cancelled(),
-            episode,
-            |reward| {
-                rewards.push(reward);
-                ControlFlow::Continue(())
-            },
-        );
-        Ok(rewards.into_iter().collect::<Result<_, _>>()?)
+        self.pipeline.run(episodes.len() as u64, self.threads, episode, |reward| {
+            rewards.push(reward);
+            Ok(())
+        })?;
+        Ok(rewards)
     }
 
     /// Whether learning helped: the table beside the one from which it started and the named rules, on draws of jobs that no episode had.
-    fn compare(&self, workload: &Workload, table: &Learned) -> Result<String, Failure> {
+    fn compare(&self, workload: &Workload, settings: &[f64]) -> Result<String, Failure> {
         let has_units = workload.resources.iter().any(|resource| resource.in_units);
         let named = Rule::NAMES.into_iter().filter_map(Rule::named);
         let named = named.filter(|rule| has_units || !matches!(rule, Rule::Fragmentation));
-        let start = self.training.table(&vec![0.0; self.training.settings()]);
-        let tables = [("learned", table.clone()), ("untrained", start)];
-        let tables = tables.map(|(name, table)| (name, Rule::Learned(Arc::new(table))));
-        let named = named.map(|rule| (rule.name().unwrap_or_default(), rule.clone()));
-        let rules: Vec<(&str, Rule)> = tables.into_iter().chain(named).collect();
-        let episode = |number: u64| {
-            let (rule, draw) = (number / DRAWS, number % DRAWS);
-            self.training.episode(rules[rule as usize].1.clone(), u64::MAX - draw, self.control)
-        };
-        let rewards = self.all(rules.len() as u64 * DRAWS, episode)?;
-        let rewards: Vec<&[f64]> = rewards.chunks_exact(DRAWS as usize).collect();
-        let Some((learned, others)) =
-            rewards.split_first().filter(|(_, others)| others.len() + 1 == rules.len())
-        else {
-            return Ok(String::new());
-        };
+        let tables = [("learned", self.rule(settings)), ("untrained", self.rule(&vec![0.0; settings.len()]))];
+        let named = named.map(|rule| (rule.name().unwrap_or_default(), rule));
+        let (names, rules): (Vec<&str>, Vec<Rule>) = chain(tables, named).unzip();
         // All rules get the same jobs.
-        let compared = others.iter().filter_map(|other| {
-            let differences: Vec<f64> =
-                learned.iter().zip(*other).map(|(learned, other)| learned - other).collect();
-            Difference::of_numbers(&differences, true)
-        });
-        let mut compared: Vec<Difference> = compared.collect();
+        let rewards =
+            self.rewards(rules.into_iter().cartesian_product((0..DRAWS).map(|draw| u64::MAX - draw)))?;
+        if self.pipeline.is_interrupted() {
+            return Ok(String::new());
+        }
+        let (learned, others) = rewards.split_at(DRAWS as usize);
+        let others = others.chunks(DRAWS as usize).collect_vec();
+        let differences =
+            |other: &&[f64]| learned.iter().zip(*other).map(|(own, other)| own - other).collect_vec();
+        let compared = others.iter().filter_map(|other| Difference::of_numbers(&differences(other), true));
+        let mut compared = compared.collect_vec();
         holm(compared.iter_mut().filter_map(|found| found.p.as_mut()));
-        let mean = |rewards: &[f64]| rewards.iter().sum::<f64>() / DRAWS as f64;
-        let best = (1..others.len()).max_by(|one, other| mean(others[*one]).total_cmp(&mean(others[*other])));
-        let against = |position: usize, what: &str| {
-            let found = &compared[position];
-            match found.is_certain() {
-                true => format!("{} compared with {what}", change(Unit::Share, found)),
-                false => format!("no difference shown to {what} ({})", change(Unit::Share, found)),
-            }
+        let against = |found: &Difference, what: &str| match found.is_certain() {
+            true => format!("{} compared with {what}", change(Unit::Share, found)),
+            false => format!("no difference shown to {what} ({})", change(Unit::Share, found)),
         };
-        let verdict = match compared[0].is_certain() && compared[0].estimate.mean > 0.0 {
-            true => "Learning helped",
-            false => "Learning did not help",
-        };
-        let mut told = vec![against(0, "the untrained table")];
-        told.extend(best.map(|best| against(best, &format!("{}, the best named rule", rules[best + 1].0))));
-        let mut rows = vec![["credits", "reward", "learned less this", "p"].map(str::to_owned).to_vec()];
-        rows.push(vec![rules[0].0.to_owned(), percent(mean(learned)), String::new(), String::new()]);
-        rows.extend(others.iter().zip(&compared).zip(&rules[1..]).map(|((rewards, found), (name, _))| {
-            let p = found
-                .p
-                .map_or(String::new(), |p| if p < 0.001 { "<0.001".to_owned() } else { decimal(p, 3) });
-            vec![(*name).to_owned(), percent(mean(rewards)), change(Unit::Share, found), p]
+        let has_helped = compared[0].is_certain() && compared[0].estimate.mean > 0.0;
+        let verdict = if has_helped { "helped" } else { "did not help" };
+        let mut text = format!("Learning {verdict}: {}", against(&compared[0], "the untrained table"));
+        let others = izip!(&names[1..], others.into_iter().map(mean), &compared);
+        if let Some((name, _, found)) = others.clone().skip(1).max_by(|one, other| one.1.total_cmp(&other.1))
+        {
+            text += &format!("; {}", against(found, &format!("{name}, the best named rule")));
+        }
+        let own = heads(&[names[0], &percent(mean(learned)), "", ""]);
+        let mut rows = vec![heads(&["credits", "reward", "learned less this", "p"]), own];
+        rows.extend(others.map(|(name, reward, found)| {
+            let p = found.p.map(|p| if p < 0.001 { "<0.001".to_owned() } else { decimal(p, 3) });
+            vec![(*name).to_owned(), percent(reward), change(Unit::Share, found), p.unwrap_or_default()]
         }));
-        let note = format!(
-            "means of {DRAWS} draws of jobs that were not learned from; paired t-tests, corrected after Holm"
-        );
-        Ok(format!("{verdict}: {}\n\n{}  {note}\n", told.join("; "), aligned(&rows, 1)))
+        let note = "draws of jobs that were not learned from; paired t-tests, corrected after Holm";
+        Ok(format!("{text}\n\n{}  means of {DRAWS} {note}\n", aligned(&rows, 1)))
     }
+}
+
+fn mean(rewards: &[f64]) -> f64 {
+    rewards.iter().sum::<f64>() / rewards.len() as f64
 }

@@ -8,7 +8,7 @@ use huddle_sim::results::experiment::{InOrder, Journal, Results, StudySummary};
 use crate::commands::study;
 use crate::console::Console;
 use crate::exit::{Exit, Failure};
-use crate::options::{Format, Verbosity};
+use crate::options::{ResultOptions, Verbosity};
 
 /// The folder of results in the folder of the study.
 pub const RESULTS: &str = "sweep";
@@ -21,20 +21,6 @@ pub struct Arguments {
     journals: Vec<PathBuf>,
     #[command(flatten)]
     results: ResultOptions,
-}
-
-/// Where the results of a sweep go, and how they are shown.
-#[derive(Debug, clap::Args)]
-pub struct ResultOptions {
-    /// The folder for the results, which go to NAME/sweep/ in it
-    #[arg(short, long, value_name = "DIR", default_value = "output")]
-    pub output: PathBuf,
-    /// How to print results
-    #[arg(long, value_enum, default_value_t)]
-    pub format: Format,
-    /// Do not draw charts
-    #[arg(long)]
-    pub no_charts: bool,
 }
 
 /// Merges the journals of all parts.
@@ -56,6 +42,6 @@ pub fn finish(
     let study = runs.heading().study.clone();
     let folder = RunFolder::create(&options.output, &study.name, RESULTS)?;
     let results = Results::of(&study, runs, known, Some(folder.path()))?;
-    study::finish(&results, folder, !options.no_charts, verbosity.printing(options.format), console)?;
+    study::finish(&results, folder, options, verbosity, console)?;
     Ok(Exit::Done)
 }

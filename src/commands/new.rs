@@ -5,10 +5,10 @@ use std::path::PathBuf;
 use huddle_sim::scenario::{Overrides, load_text};
 
 use crate::console::Console;
-use crate::exit::{Exit, Failure};
-use crate::options::{Target, Verbosity};
+use crate::destination::{ScenarioOutput, name_of};
+use crate::exit::{Exit, Failure, ensure};
+use crate::options::Verbosity;
 use crate::own::registry;
-use crate::write_scenario::{Destination, name_of};
 
 /// The scenario, named `NAME`.
 const STARTER: &str = include_str!("new/starter.yaml");
@@ -39,12 +39,11 @@ pub fn new(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
     if file.extension().is_none() && !file.is_dir() {
         file.set_extension("yaml");
     }
-    if file.is_file() {
-        return Err(Failure::Input(format!("{} already exists; it was not changed", file.display())));
-    }
+    ensure!(!file.is_file(), "{} already exists; it was not changed", file.display());
     // Quotes, because a name may look like a number.
     let text = STARTER.replace("name: NAME", &format!("name: \"{name}\"")).replace("NAME", &name);
     load_text(&text, &file, &Overrides::default(), &registry().specs())?;
-    let target = Target { output: Some(file), force: false, name: Some(name) };
-    Destination::new(target, "")?.write_scenario(&text, verbosity, console)
+    let output = ScenarioOutput { output: Some(file), force: false, name: None };
+    output.checked_name(&name)?;
+    output.write(&text, verbosity, console)
 }

@@ -1,21 +1,21 @@
 //! `huddle profile`: shows where the messages of a run go, or the time of a program, as a page, as folded stacks or as JSON.
 
 use std::fs::File;
-use std::io::{self, BufRead, BufReader};
+use std::io::{self, BufReader};
 use std::path::{Path, PathBuf};
 
 use huddle_sim::profile::perf::{self, Trace};
 use huddle_sim::profile::{Profile, SAMPLES_MAX};
 use huddle_sim::record::{Recording, Summary};
 use huddle_sim::report::page::profile::{self, Shown};
+use itertools::Itertools;
 use serde_json::json;
 
-use crate::console::Console;
-use crate::exit::{Exit, Failure};
-use crate::files;
-use crate::options::{Format, Verbosity};
-use crate::page_output::PageOutput;
-use crate::run_folder::run_folder;
+use crate::console::{Console, json_line};
+use crate::destination::PageOutput;
+use crate::exit::{Exit, Failure, bail, ensure};
+use crate::load::run_folder;
+use crate::options::{Format, Verbosity, refuse_given};
 
 pub const HELP: &str = "\
 Examples:
@@ -74,85 +74,55 @@ pub fn profile(arguments: &Arguments, verbosity: Verbosity, console: &mut Consol
     let Arguments { sources, folded, format, event, output } = arguments;
     output.check("omit --output to write the page to its usual place")?;
     let prints = *folded || *format == Format::Json;
-    if prints && sources.len() > 1 {
-        return Err(Failure::Input("only one profile can be printed; two are compared on a page".to_owned()));
-    }
-    let sources: Vec<Source> =
-        sources.iter().map(|path| read(path, event.as_deref())).collect::<Result<_, _>>()?;
+    ensure!(!prints || sources.len() == 1, "only one profile can be printed; two are compared on a page");
+    let are_runs = sources.iter().all(|path| path.is_dir());
+    refuse_given(are_runs, &[("--event", event.is_some())], "the profile of a run has deliveries alone")?;
+    let sources: Vec<Source> = sources.iter().map(|path| read(path, event.as_deref())).try_collect()?;
     if prints {
-        let text = if *folded { sources[0].profile().folded() } else { json_line(&sources[0]) };
-        console.result(&text)?;
-        return Ok(Exit::Done);
-    }
-    let page = profile::html(&sources.iter().map(Source::shown).collect::<Vec<_>>());
-    let file = match (&output.file, sources.as_slice()) {
-        (Some(file), _) => output.write_new(file, &page)?,
-        (None, [Source::Run { folder, .. }]) => written(folder.join(FILE_NAME), &page)?,
-        (None, _) => written(PathBuf::from(FILE_NAME), &page)?,
-    };
-    output.show(&file, verbosity, console)?;
-    Ok(Exit::Done)
-}
-
-fn written(file: PathBuf, page: &str) -> Result<PathBuf, Failure> {
-    files::write(&file, page)?;
-    Ok(file)
-}
-
-/// One JSON object: the numbers of samples, and the cells of the heat map.
-fn json_line(source: &Source) -> String {
-    let profile = source.profile();
-    let (samples, cells) = (profile.samples().len(), profile.cells());
-    let object = match source {
-        Source::Run { .. } => json!({"samples": samples, "idle": 0, "cells": cells}),
-        Source::Trace { trace: Trace { event, idle, others, .. }, .. } => {
-            json!({"samples": samples, "idle": idle, "event": event, "other_events": others, "cells": cells})
+        let (profile, mut json) = match &sources[0] {
+            Source::Run { deliveries, .. } => (deliveries, json!({"idle": 0})),
+            Source::Trace { trace: Trace { profile, event, idle, others, .. }, .. } => {
+                (profile, json!({"idle": idle, "event": event, "other_events": others}))
+            }
+        };
+        if !folded {
+            (json["samples"], json["cells"]) = (profile.samples().len().into(), json!(profile.cells()));
         }
-    };
-    format!("{object}\n")
+        return console
+            .result(&if *folded { profile.folded() } else { json_line(&json) })
+            .map(|()| Exit::Done);
+    }
+    let shown = sources.iter().map(|source| match source {
+        Source::Run { folder, summary, deliveries } => {
+            Shown::of_run(folder.display().to_string(), summary, deliveries)
+        }
+        Source::Trace { name, trace } => Shown::of_trace(name.clone(), trace),
+    });
+    let usual = if let [Source::Run { folder, .. }] = &sources[..] { folder } else { Path::new("") };
+    let file = output.write(&profile::html(&shown.collect_vec()), usual.join(FILE_NAME))?;
+    output.show(&file, verbosity, console)
 }
 
 fn read(path: &Path, event: Option<&str>) -> Result<Source, Failure> {
     if path == Path::new("-") {
-        return trace(path, io::stdin().lock(), event);
+        return Ok(Source::Trace {
+            name: "trace".to_owned(),
+            trace: perf::read(path, io::stdin().lock(), event)?,
+        });
     }
     if !path.is_dir() {
-        let file = File::open(path);
-        let file =
-            file.map_err(|error| Failure::Input(format!("cannot read {}: {error}", path.display())))?;
-        return trace(path, BufReader::with_capacity(1 << 16, file), event);
+        let file = File::open(path).map_err(|error| Failure::unreadable(path, error))?;
+        let name = path.file_name().unwrap_or_default().display().to_string();
+        return Ok(Source::Trace {
+            name,
+            trace: perf::read(path, BufReader::with_capacity(1 << 16, file), event)?,
+        });
     }
     let folder = run_folder(path)?;
     let Recording { summary, deliveries, .. } = Recording::read(&folder).map_err(Failure::input)?;
-    let deliveries = deliveries.ok_or_else(|| {
-        let folder = folder.display();
-        Failure::Input(format!(
-            "{folder} has no events, which `huddle run --record events` records, or more than {SAMPLES_MAX} deliveries"
-        ))
-    })?;
+    let Some(deliveries) = deliveries else {
+        let events = "events, which `huddle run --record events` records";
+        bail!("{} has no {events}, or more than {SAMPLES_MAX} deliveries", folder.display());
+    };
     Ok(Source::Run { summary: Box::new(summary), folder, deliveries })
-}
-
-fn trace(path: &Path, source: impl BufRead, event: Option<&str>) -> Result<Source, Failure> {
-    let name = path.file_name().filter(|name| *name != "-").unwrap_or("trace".as_ref());
-    let name = name.to_string_lossy().into_owned();
-    Ok(Source::Trace { name, trace: perf::read(path, source, event)? })
-}
-
-impl Source {
-    fn profile(&self) -> &Profile {
-        match self {
-            Self::Run { deliveries, .. } => deliveries,
-            Self::Trace { trace, .. } => &trace.profile,
-        }
-    }
-
-    fn shown(&self) -> Shown<'_> {
-        match self {
-            Self::Run { folder, summary, deliveries } => {
-                Shown::of_run(folder.display().to_string(), summary, deliveries)
-            }
-            Self::Trace { name, trace } => Shown::of_trace(name.clone(), trace),
-        }
-    }
 }

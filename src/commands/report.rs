@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 use huddle_sim::record::Recording;
 use huddle_sim::report::page;
 use huddle_sim::report::page::comparison::{self, CompareError, RUNS_MAX};
+use itertools::Itertools;
 
 use crate::console::Console;
-use crate::exit::{Exit, Failure};
-use crate::files;
+use crate::destination::PageOutput;
+use crate::exit::{Exit, Failure, bail, ensure};
+use crate::load::run_folder;
 use crate::options::Verbosity;
-use crate::page_output::PageOutput;
-use crate::run_folder::run_folder;
 
 pub const HELP: &str = "\
 Examples:
@@ -50,42 +50,25 @@ pub struct Arguments {
 /// Writes the page of one run or of several, and opens it if requested.
 pub fn report(arguments: &Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { runs, output } = arguments;
-    if runs.len() > RUNS_MAX {
-        return Err(Failure::Input(format!(
-            "one page can compare {RUNS_MAX} runs, not {}; to summarise many runs, use huddle compare or huddle sweep",
-            runs.len()
-        )));
-    }
+    let (given, hint) = (runs.len(), "to summarise many runs, use huddle compare or huddle sweep");
+    ensure!(given <= RUNS_MAX, "one page can compare {RUNS_MAX} runs, not {given}; {hint}");
     output.check("omit --output to write the page beside the recording")?;
-    let folders: Vec<PathBuf> = runs.iter().map(|run| run_folder(run)).collect::<Result<_, _>>()?;
-    let file = match (folders.as_slice(), &output.file) {
-        ([run], None) => page::write(&html(run)?, run).map_err(Failure::system)?,
-        (runs, None) => {
-            let (file, text) = compare(runs, false)?;
-            files::write(&file, &text)?;
-            file
+    let runs: Vec<PathBuf> = runs.iter().map(|run| run_folder(run)).try_collect()?;
+    let file = if let [run] = &runs[..] {
+        let html = page::html(&Recording::read(run).map_err(Failure::input)?);
+        match output.file {
+            None => page::write(&html, run).map_err(Failure::system)?,
+            Some(_) => output.write(&html, run.join(page::FILE_NAME))?,
         }
-        (runs, Some(file)) => {
-            let text = if let [run] = runs { html(run)? } else { compare(runs, true)?.1 };
-            output.write_new(file, &text)?
-        }
+    } else {
+        let (folder, names) = common_folder(&runs, output.file.is_some())?;
+        let html = comparison::html_of_folders(&runs, names).map_err(|error| match error {
+            CompareError::Scenario(findings) => findings.into(),
+            other => Failure::input(other),
+        })?;
+        output.write(&html, folder.join(comparison::FILE_NAME))?
     };
-    output.show(&file, verbosity, console)?;
-    Ok(Exit::Done)
-}
-
-fn html(run: &Path) -> Result<String, Failure> {
-    Ok(page::html(&Recording::read(run).map_err(Failure::input)?))
-}
-
-/// The page of several runs, and its default file.
-fn compare(runs: &[PathBuf], has_output: bool) -> Result<(PathBuf, String), Failure> {
-    let (folder, names) = common_folder(runs, has_output)?;
-    let text = comparison::html_of_folders(runs, names).map_err(|error| match error {
-        CompareError::Scenario(findings) => findings.into(),
-        other => Failure::input(other),
-    })?;
-    Ok((folder.join(comparison::FILE_NAME), text))
+    output.show(&file, verbosity, console)
 }
 
 /// The folder that contains the runs, as `huddle run` writes them: the folder of their scenario, or the one above it. Also the
@@ -94,44 +77,22 @@ fn compare(runs: &[PathBuf], has_output: bool) -> Result<(PathBuf, String), Fail
 /// # Errors
 /// When a run is named twice, or when there is no such folder and no output file either.
 fn common_folder(runs: &[PathBuf], has_output: bool) -> Result<(PathBuf, Vec<String>), Failure> {
-    let whole: Vec<PathBuf> = runs.iter().map(|run| canonical(run)).collect::<Result<_, _>>()?;
-    for (position, run) in whole.iter().enumerate() {
-        if whole[..position].contains(run) {
-            return Err(Failure::Input(format!("{} is named twice", runs[position].display())));
-        }
+    let canonical = |run: &PathBuf| fs::canonicalize(run).map_err(|error| Failure::unreadable(run, error));
+    let whole: Vec<PathBuf> = runs.iter().map(canonical).try_collect()?;
+    if let Some((twice, _)) = runs.iter().zip(&whole).duplicates_by(|(_, whole)| *whole).next() {
+        bail!("{} is named twice", twice.display());
     }
-    let above = |levels: usize| {
-        let mut parents = whole.iter().map(|run| run.ancestors().nth(levels));
-        let first = parents.next().flatten()?;
-        parents.all(|parent| parent == Some(first)).then(|| first.to_owned())
+    let above = |levels| whole.iter().map(|run| run.ancestors().nth(levels)).all_equal_value().ok()?;
+    let Some(folder) = above(1).or_else(|| above(2)) else {
+        let (one, other) = (runs[0].display(), runs[1].display());
+        ensure!(
+            has_output,
+            "{one} and {other} are in different folders; name a file for the page with --output"
+        );
+        return Ok((PathBuf::new(), runs.iter().map(|run| run.display().to_string()).collect()));
     };
-    let names =
-        |paths: &mut dyn Iterator<Item = &Path>| paths.map(|path| path.display().to_string()).collect();
-    match above(1).or_else(|| above(2)) {
-        Some(folder) => {
-            let names = names(&mut whole.iter().map(|run| run.strip_prefix(&folder).unwrap_or(run)));
-            Ok((relative(folder), names))
-        }
-        None if has_output => Ok((PathBuf::new(), names(&mut runs.iter().map(PathBuf::as_path)))),
-        None => Err(Failure::Input(format!(
-            "{} and {} are in different folders; name a file for the page with --output",
-            runs[0].display(),
-            runs[1].display()
-        ))),
-    }
-}
-
-fn canonical(folder: &Path) -> Result<PathBuf, Failure> {
-    fs::canonicalize(folder)
-        .map_err(|error| Failure::Input(format!("cannot read {}: {error}", folder.display())))
-}
-
-/// The path relative to the working directory, if it is inside.
-fn relative(path: PathBuf) -> PathBuf {
-    let here = std::env::current_dir().and_then(fs::canonicalize);
-    match here.ok().and_then(|here| path.strip_prefix(here).ok().map(Path::to_owned)) {
-        Some(inside) if inside.as_os_str().is_empty() => PathBuf::from("."),
-        Some(inside) => inside,
-        None => path,
-    }
+    let names = whole.iter().map(|run| run.strip_prefix(folder).unwrap_or(run).display().to_string());
+    // The folder is shown relative to the working directory, if it is inside.
+    let shown = fs::canonicalize(".").ok().and_then(|here| folder.strip_prefix(here).ok()).unwrap_or(folder);
+    Ok((if shown == Path::new("") { ".".into() } else { shown.into() }, names.collect()))
 }

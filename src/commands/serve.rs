@@ -8,9 +8,10 @@ use huddle_serve::{ServeError, Server, Settings};
 use huddle_sim::scenario::files::find;
 
 use crate::console::{self, Console};
-use crate::exit::{Exit, Failure};
+use crate::destination::open_in_browser;
+use crate::exit::{Exit, Failure, ensure};
+use crate::interrupt;
 use crate::options::Verbosity;
-use crate::{browser, interrupt};
 
 pub const HELP: &str = "\
 Examples:
@@ -61,22 +62,15 @@ pub fn serve(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
     let is_scenario = !folder.is_dir() && folder.extension().is_some_and(|ending| ending == "yaml");
     let run_now = is_scenario.then(|| std::mem::replace(&mut folder, PathBuf::from("output")));
     scenarios.splice(0..0, run_now.clone());
-    if folder.exists() && !folder.is_dir() {
-        return Err(Failure::Input(format!(
-            "{} is not a folder; name a folder that contains runs, or a scenario (*.yaml)",
-            folder.display()
-        )));
-    }
+    let hint = "name a folder that contains runs, or a scenario (*.yaml)";
+    ensure!(folder.is_dir() || !folder.exists(), "{} is not a folder; {hint}", folder.display());
     if !scenarios.is_empty() {
         find(&scenarios, &[]).map_err(Failure::input)?;
     }
     let server = Server::bind(Settings { folder, scenarios, host, port })?;
     let interrupted = Arc::new(AtomicBool::new(false));
     interrupt::watch(Arc::clone(&interrupted))?;
-    let address = match run_now {
-        Some(scenario) => server.start(&scenario)?,
-        None => server.address(),
-    };
+    let address = run_now.map_or_else(|| Ok(server.address()), |scenario| server.start(&scenario))?;
     if !verbosity.quiet {
         console.result(&format!("{address}\n"))?;
     }
@@ -86,7 +80,7 @@ pub fn serve(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
         );
     }
     if open {
-        browser::open(&address)?;
+        open_in_browser(address.as_ref())?;
     }
     let _saving = interrupt::saving();
     server.run(&interrupted)?;

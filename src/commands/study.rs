@@ -1,21 +1,26 @@
 //! What `compare`, `sweep`, `merge` and `run --repeat` leave and print: files, charts, and one screen for all studies.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
-use huddle_sim::metric;
+use huddle_sim::metric::{self, Metric, Unit};
 use huddle_sim::record::RunFolder;
 use huddle_sim::report::study::draw_study;
 use huddle_sim::results::experiment::{
-    CandidatesSummary, ConflictSummary, MetricSummary, OptimumSummary, OutcomeCount, Results, StudySummary,
-    VariantSummary,
+    CandidatesSummary, ConflictSummary, Factor, Levels, MetricSummary, OptimumSummary, OutcomeCount, Results,
+    StudySummary, VariantSummary,
 };
+use itertools::{Itertools, chain};
 
-use super::run::cycle_rows;
-use crate::console::{Console, FAINT, GOOD, REMARKABLE, STRONG, WRONG, json_line, printable, styled};
+use super::run::{cycle_rows, quality};
+use crate::console::{self, Console, FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
 use crate::exit::Failure;
-use crate::options::Printing;
-use crate::table::{Rows, aligned};
-use crate::wording::{count, counted, decimal, list, with_interval, wrapped};
+use crate::options::{Printing, ResultOptions, Verbosity, assignment};
+use crate::table::{Rows, aligned, heads};
+use crate::wording::{at_most, count, counted, decimal, list, only_if, with_interval, wrapped};
+
+/// Why options about the exact solver are refused for jobs.
+pub const NO_OPTIMUM: &str = "solvers find the optimum of a request, and this scenario has jobs";
 
 /// With more variants than this, no table is shown.
 const VARIANTS_MAX: usize = 24;
@@ -31,37 +36,44 @@ const STITCHES_MAX: usize = 6;
 const WIDTH: usize = 98;
 const NAME_WIDTH: usize = 32;
 
+/// Parses a field and its values, for `--vary`.
+pub fn factor(text: &str) -> Result<Factor, String> {
+    let expected = "expected a field and its values, such as network.latency=1ms,10ms";
+    let (field, values) = assignment(text).map_err(|_| expected)?;
+    Ok(Factor { field, levels: Levels::parse(&values).map_err(|error| error.to_string())? })
+}
+
 /// Writes `study.json` and the charts, puts the folder in place, and prints the results.
 pub fn finish(
     results: &Results,
     folder: RunFolder,
-    charts: bool,
-    printing: Printing,
+    options: &ResultOptions,
+    verbosity: Verbosity,
     console: &mut Console,
 ) -> Result<(), Failure> {
     results.write(folder.path())?;
-    if charts {
+    if !options.no_charts {
         draw_study(results, folder.path()).map_err(Failure::system)?;
     }
     let folder = folder.commit()?;
-    match printing {
-        Printing::Json => console.result(&json_line("study", &results.summary, &folder)),
-        Printing::Problems => Ok(()),
-        Printing::Screen => console.result(&screen(results, &folder)),
-    }
+    console.result(&match verbosity.printing(options.format) {
+        Printing::Json => {
+            console::json_line_with_folder(&BTreeMap::from([("study", &results.summary)]), &folder)
+        }
+        Printing::Problems => String::new(),
+        Printing::Screen => screen(results, &folder),
+    })
 }
 
 fn screen(results: &Results, folder: &Path) -> String {
     let summary = &results.summary;
     let sentences = summary.contrasts.iter().take(SENTENCES_MAX).map(|contrast| contrast.sentence());
     let facts = summary.problem.iter().flat_map(|problem| {
-        let optimum = problem.optimum.iter().map(optimum);
-        optimum.chain(problem.conflict.iter().map(conflict)).chain(problem.candidates.iter().map(candidates))
+        let (best, none) = (problem.optimum.as_ref().map(optimum), problem.conflict.as_ref().map(conflict));
+        chain![best, none, problem.candidates.as_ref().map(candidates)]
     });
-    let told: String =
-        facts.chain(sentences).map(|text| wrapped(&printable(&text)).join("\n") + "\n").collect();
+    let told = facts.chain(sentences).map(|text| wrapped(&printable(&text)).join("\n") + "\n").join("");
     let table = match summary.variants.as_slice() {
-        [] => String::new(),
         [only] => distribution(only),
         variants if variants.len() <= VARIANTS_MAX => tables(results, variants),
         _ => String::new(),
@@ -70,112 +82,76 @@ fn screen(results: &Results, folder: &Path) -> String {
 }
 
 fn heading(summary: &StudySummary) -> String {
-    let variants = match summary.variants_total {
-        1 => String::new(),
-        variants => format!(" of {}", counted(variants, "variant")),
-    };
-    let problems = if summary.problems > 1 {
-        format!(" on {} problems", count(summary.problems))
-    } else {
-        String::new()
-    };
-    let interrupted = match summary.interrupted {
-        0 => String::new(),
-        runs => format!("; {} interrupted and not counted", counted(runs, "run")),
-    };
-    format!(
-        "{}: {}{variants}{problems} from seed {}; {}{interrupted}",
-        styled(STRONG, printable(&summary.name)),
-        counted(summary.runs, "run"),
-        summary.about.first_seed,
-        summary.about.runtime,
-    )
+    let StudySummary { variants_total: variants, problems, interrupted, ref about, .. } = *summary;
+    let variants = only_if(variants != 1, format!(" of {}", counted(variants, "variant")));
+    let problems = only_if(problems > 1, format!(" on {} problems", count(problems)));
+    let cut =
+        only_if(interrupted > 0, format!("; {} interrupted and not counted", counted(interrupted, "run")));
+    let (name, runs) = (styled_name(STRONG, &summary.name), counted(summary.runs, "run"));
+    format!("{name}: {runs}{variants}{problems} from seed {}; {}{cut}", about.first_seed, about.runtime)
 }
 
-fn optimum(optimum: &OptimumSummary) -> String {
-    let what = if optimum.proven { "optimum" } else { "optimum at most" };
-    format!(
-        "{what} {} with {} stitched",
-        decimal(optimum.welfare, 6),
-        counted(optimum.stitched as u64, "request node")
-    )
+fn optimum(&OptimumSummary { stitched, welfare, proven }: &OptimumSummary) -> String {
+    let what = if proven { "optimum" } else { "optimum at most" };
+    format!("{what} {} with {} stitched", decimal(welfare, 6), counted(stitched as u64, "request node"))
 }
 
 /// How many candidates `exhaustive` has checked, and how many of them are valid.
-fn candidates(found: &CandidatesSummary) -> String {
-    let judged = match found.judged {
-        all if all == found.all => counted(all, "candidate"),
-        judged => format!("the first {} of {} candidates", count(judged), count(found.all)),
-    };
-    let passing = match found.passing {
-        all if all == found.valid => String::new(),
-        passing => format!(", {} of them pass every validator", count(passing)),
-    };
-    let verb = if found.valid == 1 { "is" } else { "are" };
-    format!("{} of {judged} {verb} valid{passing}", count(found.valid))
+fn candidates(&CandidatesSummary { all, judged, valid, passing, .. }: &CandidatesSummary) -> String {
+    let first = only_if(judged != all, format!("the first {} of ", count(judged)));
+    let passing = only_if(passing != valid, format!(", {} of them pass every validator", count(passing)));
+    let verb = if valid == 1 { "is" } else { "are" };
+    format!("{} of {first}{} {verb} valid{passing}", count(valid), counted(all, "candidate"))
 }
 
 /// Why no stitching is complete.
-fn conflict(found: &ConflictSummary) -> String {
-    let what = match found.demands.as_slice() {
-        [] => return "no container node can hold any request node, even without conditions".to_owned(),
-        [one] => format!("no stitching can meet: {one}"),
-        demands => format!("no stitching can meet all of: {}", demands.join("; ")),
-    };
-    let size = found.demands.len();
-    let proof = match (found.minimal, found.smallest) {
-        (_, true) if size == 1 => String::new(),
-        (_, true) => " (the smallest conflict)".to_owned(),
-        (true, false) => {
-            format!(" (minimal; the smallest conflict has {} to {size} demands)", found.at_least)
+fn conflict(ConflictSummary { demands, minimal, smallest, at_least }: &ConflictSummary) -> String {
+    let size = demands.len();
+    let proof = match (minimal, smallest) {
+        _ if size == 0 => {
+            return "no container node can hold any request node, even without conditions".into();
         }
+        (_, true) => only_if(size > 1, " (the smallest conflict)"),
+        (true, false) => format!(" (minimal; the smallest conflict has {at_least} to {size} demands)"),
         (false, false) => " (perhaps not minimal: --conflict-limit has expired)".to_owned(),
     };
-    format!("{what}{proof}")
+    format!("no stitching can meet{}: {}{proof}", only_if(size > 1, " all of"), demands.join("; "))
+}
+
+/// What stands for a variant in tables if its name is too long.
+fn short_name(number: usize, variant: &VariantSummary) -> Option<String> {
+    (variant.name.chars().count() > NAME_WIDTH).then(|| format!("#{}", number + 1))
 }
 
 /// The main metrics of all variants, in as many tables as it takes to fit the screen.
-fn tables(results: &Results, variants: &[VariantSummary]) -> String {
-    let fields =
-        results.study.factors.iter().map(|factor| factor.field.rsplit('.').next().unwrap_or(&factor.field));
-    let name = |(number, variant): (usize, &VariantSummary)| match variant.name.chars().count() {
-        0..=NAME_WIDTH => printable(&variant.name),
-        _ => format!("#{}", number + 1),
-    };
-    let names: Vec<String> = std::iter::once(fields.collect::<Vec<_>>().join(", "))
-        .map(|head| head.chars().take(NAME_WIDTH).collect())
-        .chain(variants.iter().enumerate().map(name))
-        .collect();
-    let columns = results.study.main_metrics().filter_map(|(_, key, metric)| {
-        let has = variants.iter().any(|variant| variant.metrics.contains_key(key));
+fn tables(Results { study, .. }: &Results, variants: &[VariantSummary]) -> String {
+    let fields = study.factors.iter().filter_map(|factor| factor.field.rsplit('.').next()).join(", ");
+    let name = |(number, variant)| short_name(number, variant).unwrap_or_else(|| printable(&variant.name));
+    let names =
+        chain([format!("{fields:.NAME_WIDTH$}")], variants.iter().enumerate().map(name)).collect_vec();
+    let width = |column: &[String]| column.iter().map(|cell| cell.chars().count()).max().unwrap_or(0) + 2;
+    let (mut tables, mut room) = (Vec::<Vec<Vec<String>>>::new(), 0);
+    for (_, key, metric) in study.main_metrics() {
+        if !variants.iter().any(|variant| variant.metrics.contains_key(key)) {
+            continue;
+        }
         let cell = |variant: &VariantSummary| match variant.metrics.get(key) {
-            Some(found) if variant.has_waiting(key) => format!("≥ {}", mean(found, metric)),
-            Some(found) => mean(found, metric),
+            Some(found) => only_if(variant.has_waiting(key), "≥ ") + &mean(found, metric),
             None => "–".to_owned(),
         };
-        let head = printable(&metric.label(key));
-        has.then(|| std::iter::once(head).chain(variants.iter().map(cell)).collect::<Vec<String>>())
-    });
-    let width = |column: &[String]| column.iter().map(|cell| cell.chars().count()).max().unwrap_or(0) + 2;
-    let mut groups: Vec<Vec<Vec<String>>> = Vec::new();
-    let mut room = 0;
-    for column in columns {
-        if groups.is_empty() || width(&column) > room {
-            groups.push(vec![names.clone()]);
+        let column = chain([printable(&metric.label(key))], variants.iter().map(cell)).collect_vec();
+        if width(&column) > room {
+            tables.push(names.iter().map(|name| vec![name.clone()]).collect());
             room = WIDTH.saturating_sub(width(&names));
         }
         room = room.saturating_sub(width(&column));
-        groups.last_mut().expect("there is one").push(column);
+        tables.last_mut().into_iter().flatten().zip(column).for_each(|(row, cell)| row.push(cell));
     }
-    let rows = |columns: &Vec<Vec<String>>| -> Vec<Vec<String>> {
-        (0..names.len()).map(|row| columns.iter().map(|column| column[row].clone()).collect()).collect()
-    };
-    groups.iter().map(|columns| aligned(&rows(columns), 1) + "\n").collect()
+    tables.iter().map(|table| aligned(table, 1) + "\n").collect()
 }
 
 /// The mean with its interval. No metric but credits is below 0, though its interval may be.
-fn mean(found: &MetricSummary, metric: &metric::Metric) -> String {
-    let estimate = found.estimate;
+fn mean(MetricSummary { estimate, .. }: &MetricSummary, metric: &Metric) -> String {
     let least = if metric.can_be_negative() { f64::MIN } else { 0.0 };
     let ends = estimate.low.zip(estimate.high).map(|(low, high)| (low.max(least), high));
     with_interval(estimate.mean, ends, |value| metric.unit.text(value))
@@ -183,117 +159,74 @@ fn mean(found: &MetricSummary, metric: &metric::Metric) -> String {
 
 /// The metrics of a single variant, with their distributions.
 fn distribution(variant: &VariantSummary) -> String {
-    let mut table = vec![["", "mean", "median", "90 % up to", "range"].map(str::to_owned).to_vec()];
-    table.extend(variant.metrics.iter().filter_map(|(key, found)| {
+    let mut table = vec![heads(&["", "mean", "median", "90 % up to", "range"])];
+    table.extend(variant.metrics.iter().filter_map(|(key, found @ MetricSummary { spread, .. })| {
         let metric = metric::find(key).filter(|metric| metric.is_main || metric.key == "flips")?;
         let text = |value| metric.unit.text(value);
-        let (spread, name) = (found.spread, printable(&metric.label(key)));
-        let mean = mean(found, metric);
-        Some(match metric.unit {
-            metric::Unit::Truth => vec![name, mean, String::new(), String::new(), String::new()],
-            _ => {
-                let range = format!("{} to {}", text(spread.least), text(spread.most));
-                vec![name, mean, text(spread.median), text(spread.ninth_decile), range]
-            }
-        })
+        let range = format!("{} to {}", text(spread.least), text(spread.most));
+        let spread = [text(spread.median), text(spread.ninth_decile), range];
+        let spread = spread.map(|cell| only_if(!matches!(metric.unit, Unit::Truth), cell));
+        Some(chain([printable(&metric.label(key)), mean(found, metric)], spread).collect())
     }));
     aligned(&table, 1) + "\n"
 }
 
 fn outcome(outcome: &OutcomeCount, all: u64) -> String {
-    let stitches = outcome.stitching.as_object().into_iter().flatten();
-    let mut stitches: Vec<String> = stitches
-        .map(|(request, node)| printable(&format!("{request} → {}", node.as_str().unwrap_or_default())))
-        .collect();
-    if stitches.len() > STITCHES_MAX {
-        stitches.truncate(STITCHES_MAX);
-        stitches.push("...".to_owned());
-    }
-    if stitches.is_empty() {
-        stitches.push("nothing stitched".to_owned());
-    }
-    let mark = |is: bool, yes: &str, no: &str| if is { yes.to_owned() } else { styled(REMARKABLE, no) };
+    let stitches = outcome.stitching.as_object().cloned().unwrap_or_default().into_iter();
+    let stitches =
+        stitches.map(|(request, node)| format!("{request} → {}", node.as_str().unwrap_or_default()));
+    let stitches = printable(&at_most(STITCHES_MAX, stitches, |_| "...".to_owned()).join(", "));
+    let stitches = if stitches.is_empty() { "nothing stitched" } else { &stitches };
+    let runs =
+        format!("{} of {}, first with seed {}", count(outcome.runs), counted(all, "run"), outcome.first_seed);
+    let welfare = decimal(outcome.welfare.as_f64().unwrap_or_default(), 6);
     format!(
-        "{} of {}, first with seed {}: {}; welfare {}, {}, {}",
-        count(outcome.runs),
-        counted(all, "run"),
-        outcome.first_seed,
-        stitches.join(", "),
-        decimal(outcome.welfare.as_f64().unwrap_or_default(), 6),
-        mark(outcome.complete == true, "complete", "incomplete"),
-        mark(outcome.valid == true, "valid", "invalid"),
+        "{runs}: {stitches}; welfare {welfare}, {}",
+        quality(outcome.complete == true, outcome.valid == true)
     )
 }
 
 fn notes(summary: &StudySummary, folder: &Path) -> String {
-    let mut rows = Rows::default();
-    let (variants, runs) = (&summary.variants, summary.runs);
+    let (mut rows, variants) = (Rows::default(), &summary.variants);
     for (number, variant) in variants.iter().enumerate().filter(|_| variants.len() <= VARIANTS_MAX) {
-        if variant.name.chars().count() > NAME_WIDTH {
-            rows.add(&format!("#{}", number + 1), wrapped(&printable(&variant.name)));
-        }
+        short_name(number, variant).inspect(|short| rows.add(short, wrapped(&printable(&variant.name))));
     }
-    let outcomes = summary.outcomes.iter().take(OUTCOMES_MAX).map(|one| outcome(one, runs));
-    rows.add("outcomes", outcomes.collect());
-    let cycles = summary.cycles.iter().take(3);
-    let cycles = cycles.flat_map(|(seed, cycle)| {
-        cycle_rows(cycle).into_iter().map(move |row| format!("seed {seed}: {row}"))
-    });
-    rows.add("cycles", cycles.collect());
-    let verdicts = |variant: &VariantSummary| {
-        let all: Vec<String> =
-            variant.verdicts.iter().map(|(verdict, runs)| format!("{} {verdict}", count(*runs))).collect();
-        list(&all)
-    };
-    if let [only] = variants.as_slice() {
-        rows.add("verdicts", vec![verdicts(only)]);
+    rows.add("outcomes", summary.outcomes.iter().take(OUTCOMES_MAX).map(|one| outcome(one, summary.runs)));
+    let cycle = |(seed, cycle)| cycle_rows(cycle).into_iter().map(move |row| format!("seed {seed}: {row}"));
+    rows.add("cycles", summary.cycles.iter().take(3).flat_map(cycle));
+    let only = variants.iter().exactly_one().ok();
+    if let Some(only) = only {
+        let verdicts = only.verdicts.iter().map(|(verdict, runs)| format!("{} {verdict}", count(*runs)));
+        rows.add("verdicts", [list(&verdicts.collect_vec())]);
     }
-    let limited: u64 = variants.iter().map(|variant| variant.limit_reached).sum();
-    if limited > 0 {
-        let note = format!(
-            "a search reached its limit in {}, so results may be worse than without it",
-            counted(limited, "run")
-        );
-        rows.add("limits", vec![styled(REMARKABLE, note)]);
+    if let limited @ 1.. = variants.iter().map(|variant| variant.limit_reached).sum::<u64>() {
+        let runs = counted(limited, "run");
+        let note = format!("a search reached its limit in {runs}, so results may be worse than without it");
+        rows.add("limits", [styled(REMARKABLE, note)]);
     }
     let broken = variants.iter().filter(|variant| !variant.broken.is_empty());
-    let broken = broken.map(|variant| {
-        let properties: Vec<String> = variant.broken.iter().cloned().collect();
-        format!("{}: {}", printable(&variant.name), styled(WRONG, printable(&properties.join(", "))))
-    });
-    rows.add("broken", broken.collect());
-    if let [only] = variants.as_slice()
-        && let Some(met) = only.expectations_met
-    {
-        let style = if met == only.runs { GOOD } else { REMARKABLE };
+    let properties = |variant: &VariantSummary| styled_name(WRONG, &variant.broken.iter().join(", "));
+    rows.add(
+        "broken",
+        broken.map(|variant| format!("{}: {}", printable(&variant.name), properties(variant))),
+    );
+    if let Some(&VariantSummary { expectations_met: Some(met), runs, .. }) = only {
+        let style = if met == runs { GOOD } else { REMARKABLE };
         rows.add(
             "expected",
-            vec![styled(style, format!("all met in {} of {}", count(met), counted(only.runs, "run")))],
+            [styled(style, format!("all met in {} of {}", count(met), counted(runs, "run")))],
         );
     }
-    if summary.drawn {
-        let about =
-            if summary.problems > 1 { "problems of this kind" } else { "this one problem; see --problems" };
-        rows.add(
-            "figures",
-            vec![styled(FAINT, format!("means with [95 % intervals], which are about {about}"))],
-        );
-    }
+    let about =
+        if summary.problems > 1 { "problems of this kind" } else { "this one problem; see --problems" };
+    let note = format!("means with [95 % intervals], which are about {about}");
+    rows.add("figures", summary.drawn.then(|| styled(FAINT, note)));
     if variants.iter().any(|variant| variant.metrics.keys().any(|key| variant.has_waiting(key))) {
-        rows.add("≥", vec![styled(FAINT, "some jobs still wait, and count with their wait so far")]);
+        rows.add("≥", [styled(FAINT, "some jobs still wait, and count with their wait so far")]);
     }
-    rows.add(
-        "tests",
-        summary
-            .tests()
-            .map(|tests| wrapped(tests).iter().map(|line| styled(FAINT, line)).collect())
-            .unwrap_or_default(),
-    );
-    rows.add(
-        "notices",
-        summary.about.notices.iter().flat_map(|notice| wrapped(&printable(notice))).collect(),
-    );
-    rows.add("output", vec![printable(&folder.display().to_string())]);
+    rows.add("tests", summary.tests().into_iter().flat_map(wrapped).map(|line| styled(FAINT, line)));
+    rows.add("notices", summary.about.notices.iter().flat_map(|notice| wrapped(&printable(notice))));
+    rows.add("output", [console::printable_path(folder)]);
     rows.text
 }
 

@@ -3,30 +3,29 @@
 //! Every run is appended to a journal when it ends. A sweep that starts again skips the runs in its journal.
 
 use std::fs;
-use std::ops::ControlFlow;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use clap::ArgGroup;
 use huddle_sim::record::RunFolder;
 use huddle_sim::results::experiment::{
-    CONTAINER_SEED, Design, Factor, Heading, Journal, Levels, Runner, Shard, Study, Todo, read_study,
+    CONTAINER_SEED, Design, Factor, Heading, Journal, Runner, Shard, Study, Todo, read_study,
 };
-use huddle_sim::runtime::Control;
 use huddle_sim::solver::Limits;
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
+use itertools::Itertools;
 use parking_lot::Mutex;
 
-use super::merge::{self, RESULTS, ResultOptions};
+use super::merge::{self, RESULTS};
+use super::study::{NO_OPTIMUM, factor};
 use crate::caller::Caller;
 use crate::console::{self, Console};
 use crate::exit::{Exit, Failure};
-use crate::interrupt;
-use crate::options::{Printing, Verbosity, assignment, duration};
+use crate::options::{Printing, ResultOptions, Verbosity, assignment, duration, positive, refuse_given};
 use crate::own::registry;
-use crate::parallel::in_order;
-use crate::seeds::threads;
-use crate::wording::{count, counted};
+use crate::pipeline::{Pipeline, threads};
+use crate::progress::style;
+use crate::wording::{count, counted, only_if};
 
 pub const HELP: &str = "\
 Examples:
@@ -73,8 +72,8 @@ pub struct Arguments {
     #[arg(value_name = "FILE")]
     file: PathBuf,
     /// A field of the scenario and its values; can be given several times, to run every combination
-    #[arg(long, value_name = "FIELD=VALUES", value_parser = variation)]
-    vary: Vec<(String, Levels)>,
+    #[arg(long, value_name = "FIELD=VALUES", value_parser = factor)]
+    vary: Vec<Factor>,
     /// The number of runs of each combination, with the scenario's seed and the following ones [default: 1, or the study's]
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     seeds: Option<u64>,
@@ -106,7 +105,7 @@ pub struct Arguments {
     #[arg(long)]
     fresh: bool,
     /// The number of parallel runs [default: one per core]
-    #[arg(short = 'j', long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(short = 'j', long, value_name = "NUMBER", value_parser = positive())]
     parallel: Option<u32>,
     #[command(flatten)]
     results: ResultOptions,
@@ -114,17 +113,6 @@ pub struct Arguments {
 
 /// The time between two times at which the journal is forced to disk.
 const SYNC_INTERVAL: Duration = Duration::from_secs(1);
-
-/// Reads a field and its values.
-pub fn variation(text: &str) -> Result<(String, Levels), String> {
-    match text.split_once('=') {
-        Some((field, values)) if !field.trim().is_empty() => {
-            let levels = Levels::parse(values).map_err(|error| error.to_string())?;
-            Ok((field.trim().to_owned(), levels))
-        }
-        _ => Err("expected a field and its values, such as network.latency=1ms,10ms".to_owned()),
-    }
-}
 
 fn shard(text: &str) -> Result<Shard, String> {
     let parts = text.split_once('/').and_then(|(part, of)| {
@@ -139,28 +127,20 @@ impl Arguments {
     fn study(&self) -> Result<Study, Failure> {
         let mut study = if self.vary.is_empty() { read_study(&self.file)? } else { self.study_of_options() };
         study.set.extend(self.assignments.iter().cloned());
-        if let Some(seeds) = self.seeds {
-            study.seeds = seeds;
-        }
-        if let Some(name) = &self.name {
-            study.name.clone_from(name);
-        }
+        study.seeds = self.seeds.unwrap_or(study.seeds);
+        study.name = self.name.clone().unwrap_or(study.name);
         study.problems = self.problems.or(study.problems);
         study.check().map_err(Failure::input)?;
         Ok(study)
     }
 
     fn study_of_options(&self) -> Study {
-        let factor =
-            |(field, levels): &(String, Levels)| Factor { field: field.clone(), levels: levels.clone() };
-        let last = |field: &str| field.rsplit('.').next().unwrap_or(field).replace(['[', ']', '/'], "");
-        let fields: Vec<String> = self.vary.iter().map(|(field, _)| last(field)).collect();
-        let stem = self.file.file_stem().unwrap_or_default().to_string_lossy();
-        let seed = self.design_seed;
+        let keys = self.vary.iter().filter_map(|factor| factor.field.rsplit('.').next()).join("-");
+        let (stem, seed) = (self.file.file_stem().unwrap_or_default().display(), self.design_seed);
         Study {
-            name: format!("{stem}-by-{}", fields.join("-")),
+            name: format!("{stem}-by-{}", keys.replace(['[', ']', '/'], "")),
             scenarios: vec![self.file.clone()],
-            factors: self.vary.iter().map(factor).collect(),
+            factors: self.vary.clone(),
             design: match (self.random, self.latin_hypercube) {
                 (Some(points), _) => Design::Random { points, seed },
                 (None, Some(points)) => Design::LatinHypercube { points, seed },
@@ -175,127 +155,76 @@ impl Arguments {
 
 /// Makes the runs of a study that are not in its journal yet. After the last one, writes and prints the results.
 pub fn sweep(arguments: &Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
-    let study = arguments.study()?;
-    let registry = registry();
+    let Arguments { exact_limit, results, .. } = arguments;
+    let (registry, shard) = (registry(), arguments.shard.unwrap_or(Shard::WHOLE));
     let varied_by = if arguments.vary.is_empty() { "vary" } else { "--vary" };
-    let runner = Runner::new(study, varied_by, &registry, arguments.exact_limit.map(Limits::time))?;
-    let shard = arguments.shard.unwrap_or(Shard::WHOLE);
+    let runner = Runner::new(arguments.study()?, varied_by, &registry, exact_limit.map(Limits::time))?;
+    refuse_given(runner.first().jobs().is_some(), &[("--exact-limit", exact_limit.is_some())], NO_OPTIMUM)?;
+    let (study, part, parts) = (runner.study(), shard.index + 1, shard.of);
     // Creates the folder of the study, and checks its name as for the results.
-    let folder = RunFolder::create(&arguments.results.output, &runner.study().name, RESULTS)?;
-    let folder = folder.target().with_file_name(journal_name(shard));
-    fs::create_dir_all(&folder).map_err(|error| refused("create", &folder, &error))?;
+    let name = format!("journal{}", only_if(shard != Shard::WHOLE, format!("-{part}of{parts}")));
+    let folder = RunFolder::create(&results.output, &study.name, RESULTS)?.target().with_file_name(name);
+    fs::create_dir_all(&folder).map_err(|error| Failure::cannot("create", &folder, &error))?;
     let path = folder.join(Journal::FILE_NAME);
     if arguments.fresh && path.exists() {
-        fs::remove_file(&path).map_err(|error| refused("remove", &path, &error))?;
+        fs::remove_file(&path).map_err(|error| Failure::cannot("remove", &path, &error))?;
     }
-    let limit_ms = arguments.exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
-    let heading =
-        Heading::new(runner.study(), runner.texts(), runner.checksum(), limit_ms, shard, runner.about());
+    let limit_ms = exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
+    let heading = Heading::new(study, runner.texts(), runner.checksum(), limit_ms, shard, runner.about());
     let (journal, todo) = Journal::open(&folder, &heading)?;
-    let control = Control::default();
-    interrupt::watch(control.cancel_flag())?;
-    let threads = threads(runner.first(), todo.len(), arguments.parallel);
-    let is_shown = verbosity.shows_progress() && Caller::current().is_none();
-    let bar = if is_shown { progress_bar(runner.study(), &todo) } else { ProgressBar::hidden() };
-    let runs = Runs { runner: &runner, control: &control, journal: Mutex::new(journal) };
-    let made = runs.make(&todo, threads, &bar);
-    let left = made.map_err(|failure| failure.keep_schedule(&arguments.results.output))?;
-    if left > 0 {
-        let done = todo.done() + todo.len() - left;
+    let done = run(&runner, journal, &todo, arguments.parallel, verbosity);
+    let (done, all) =
+        (done.map_err(|failure| failure.keep_schedule(&results.output))?, todo.done() + todo.len());
+    if done < all {
+        let runs = format!("{} of {} runs", count(done), count(all));
         console::message(&format!(
-            "{} of {} runs are in {}; to resume, run the same command again\n",
-            count(done),
-            count(done + left),
+            "{runs} are in {}; to resume, run the same command again\n",
             path.display()
         ));
         return Ok(Exit::Interrupted);
     }
     if shard == Shard::WHOLE {
-        return merge::finish(&[path], &arguments.results, verbosity, console);
+        return merge::finish(&[path], results, verbosity, console);
     }
-    if verbosity.printing(arguments.results.format) == Printing::Screen {
-        let runs = counted(shard.share_of(runner.study().runs()), "run");
-        console.result(&format!(
-            "part {} of {}: {runs} in {}\n",
-            shard.index + 1,
-            shard.of,
-            path.display()
-        ))?;
+    if verbosity.printing(results.format) == Printing::Screen {
+        let runs = counted(shard.share_of(study.runs()), "run");
+        console.result(&format!("part {part} of {parts}: {runs} in {}\n", path.display()))?;
     }
     Ok(Exit::Done)
 }
 
-fn refused(action: &str, path: &Path, error: &std::io::Error) -> Failure {
-    Failure::System(format!("cannot {action} {}: {error}", path.display()))
-}
-
-fn journal_name(shard: Shard) -> String {
-    match shard {
-        Shard::WHOLE => "journal".to_owned(),
-        shard => format!("journal-{}of{}", shard.index + 1, shard.of),
-    }
-}
-
-fn progress_bar(study: &Study, todo: &Todo) -> ProgressBar {
-    let bar = ProgressBar::new(todo.done() + todo.len()).with_position(todo.done());
-    let template = "{msg} {bar:30} {human_pos} of {human_len} runs, {per_sec}, {eta} left";
-    if let Ok(style) = ProgressStyle::with_template(template) {
-        bar.set_style(style);
-    }
-    bar.set_message(study.name.clone());
+/// Makes runs in parallel, and appends each to the journal as soon as it ends. Returns how many the journal has then.
+fn run(
+    runner: &Runner,
+    journal: Journal,
+    todo: &Todo,
+    parallel: Option<u32>,
+    verbosity: Verbosity,
+) -> Result<u64, Failure> {
+    let (pipeline, journal, caller) = (Pipeline::start(false)?, Mutex::new(journal), Caller::current());
+    let all = todo.done() + todo.len();
+    let is_shown = verbosity.shows_progress() && caller.is_none();
+    let bar = if is_shown { ProgressBar::new(all) } else { ProgressBar::hidden() };
+    bar.set_style(style("{msg} {bar:30} {human_pos} of {human_len} runs, {per_sec}, {eta} left"));
+    let bar = bar.with_position(todo.done()).with_message(runner.study().name.clone());
     bar.reset_eta();
-    bar
-}
-
-/// What the runs of a sweep share.
-struct Runs<'a> {
-    runner: &'a Runner<'a>,
-    control: &'a Control,
-    journal: Mutex<Journal>,
-}
-
-impl Runs<'_> {
-    /// Makes runs in parallel, and appends each to the journal as soon as it ends. Returns how many are left.
-    fn make(self, todo: &Todo, threads: usize, bar: &ProgressBar) -> Result<u64, Failure> {
-        let mut synced = Instant::now();
-        let (mut made, mut failed) = (0, None);
-        let mut take = |ended: bool| {
-            made += u64::from(ended);
-            bar.inc(1);
-            if let Some(caller) = Caller::current() {
-                caller.tell(Some((bar.position(), todo.done() + todo.len())), bar.message());
-            }
-            if synced.elapsed() >= SYNC_INTERVAL {
-                synced = Instant::now();
-                self.journal.lock().sync()?;
-            }
-            Ok(())
-        };
-        in_order(
-            todo.len(),
-            threads,
-            || self.control.is_cancelled(),
-            |number| self.run(todo.run(number)),
-            |result| match result.and_then(&mut take) {
-                Ok(()) => ControlFlow::Continue(()),
-                Err(failure) => {
-                    failed = Some(failure);
-                    ControlFlow::Break(())
-                }
-            },
-        );
-        bar.finish_and_clear();
-        if let Some(failure) = failed {
-            return Err(failure);
+    let work = |number| match runner.run(todo.run(number), &pipeline.control)? {
+        Some(row) => Ok(journal.lock().append(&row).map(|()| 1)?),
+        None => Ok(0),
+    };
+    let mut synced = Instant::now();
+    let ran = pipeline.run(todo.len(), threads(runner.first(), todo.len(), parallel), work, |ended| {
+        bar.inc(ended);
+        caller.iter().for_each(|caller| caller.tell(Some((bar.position(), all)), bar.message()));
+        if synced.elapsed() >= SYNC_INTERVAL {
+            synced = Instant::now();
+            journal.lock().sync()?;
         }
-        self.journal.lock().sync()?;
-        Ok(todo.len() - made)
-    }
-
-    /// Makes a run and appends it to the journal. Returns whether it ended; an interrupted run does not.
-    fn run(&self, run: u64) -> Result<bool, Failure> {
-        let Some(row) = self.runner.run(run, self.control)? else { return Ok(false) };
-        self.journal.lock().append(&row)?;
-        Ok(true)
-    }
+        Ok(())
+    });
+    let done = bar.position();
+    bar.finish_and_clear();
+    ran?;
+    journal.lock().sync()?;
+    Ok(done)
 }

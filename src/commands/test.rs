@@ -1,39 +1,30 @@
 //! `huddle test`: runs scenarios in parallel and compares the results with their expectations.
 
-mod bless;
 mod case;
-mod json;
-mod junit;
-mod result;
+mod report;
 
 use std::ffi::OsStr;
-use std::io;
-use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use huddle_sim::Registry;
-use huddle_sim::plan::Plan;
-use huddle_sim::plan::RuntimeKind;
+use huddle_sim::plan::{Plan, Quota, RuntimeKind};
 use huddle_sim::record::{Measured, Summary};
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::results::summarise_by;
-use huddle_sim::runtime::Control;
+use huddle_sim::scenario::Overrides;
 use huddle_sim::scenario::files::find;
+use indicatif::{MultiProgress, ProgressDrawTarget};
 
 use crate::console::Console;
-use crate::exit::{Exit, Failure};
-use crate::options::{Changes, Format, Printing, Verbosity};
-use crate::own::registry;
-use crate::parallel::in_order;
-use crate::progress::Lines;
-use crate::seeds::virtual_threads;
-use crate::wording::count;
-use crate::{files, interrupt};
+use crate::exit::{Exit, Failure, bail, ensure};
+use crate::files;
+use crate::options::{Format, RunChanges, Verbosity, positive};
+use crate::pipeline::{Pipeline, threads};
+use crate::progress::with_line;
+use crate::wording::{count, only_if};
 
-use case::{Case, Options};
-use result::{Ending, TestResult, Total};
+use case::{Case, Ending};
 
 pub const HELP: &str = "\
 Examples:
@@ -68,7 +59,7 @@ pub struct Arguments {
     #[arg(long, value_name = "TEXT")]
     filter: Vec<String>,
     /// The number of parallel runs [default: one per core]
-    #[arg(short = 'j', long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(short = 'j', long, value_name = "NUMBER", value_parser = positive())]
     parallel: Option<u32>,
     /// Start no more runs after a scenario has failed
     #[arg(long)]
@@ -86,36 +77,69 @@ pub struct Arguments {
     #[arg(long, value_enum, default_value_t)]
     format: Format,
     #[command(flatten)]
-    changes: Changes,
+    changes: RunChanges,
 }
 
-/// Tests all valid scenarios, also if others have mistakes.
+/// Tests all valid scenarios, also if others have mistakes. Prints the results in the order of the files, each as soon as
+/// possible.
 pub fn test(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
-    let started = Instant::now();
-    if arguments.bless && is_set(std::env::var_os("CI").as_deref()) {
-        return Err(Failure::input(
-            "--bless changes scenarios, which continuous integration must not do (the environment variable CI is set); \
-             use it where you can review and commit the changes",
-        ));
+    let Arguments { paths, filter, parallel, fail_fast, bless, junit, format, changes } = arguments;
+    let (started, overrides) = (Instant::now(), Overrides::from(changes));
+    ensure!(
+        !bless || !is_set(std::env::var_os("CI").as_deref()),
+        "--bless changes scenarios, which continuous integration must not do (the environment variable CI is set); \
+         use it where you can review and commit the changes"
+    );
+    let files = find(&paths, &filter).map_err(Failure::input)?;
+    let pipeline = Pipeline::start(false)?;
+    let (mut cases, plans): (Vec<Case>, Vec<_>) =
+        files.into_iter().map(|file| Case::load(file, &overrides, &pipeline.registry, bless)).unzip();
+    let lines = MultiProgress::new();
+    if !verbosity.shows_progress() {
+        lines.set_draw_target(ProgressDrawTarget::hidden());
     }
-    let files = find(&arguments.paths, &arguments.filter).map_err(Failure::input)?;
-    let registry = registry();
-    let control = Control::default();
-    interrupt::watch(control.cancel_flag())?;
-    let options = Options { overrides: arguments.changes.into(), bless: arguments.bless };
-    let cases = Case::load(&files, &options, &registry);
-    let session = Session {
-        registry,
-        control,
-        parallel: arguments.parallel,
-        fail_fast: arguments.fail_fast,
-        printing: verbosity.printing(arguments.format),
-        lines: Lines::new(verbosity.shows_progress()),
-        has_failed: AtomicBool::new(false),
+    let (printing, has_failed, mut printed) = (verbosity.printing(format), AtomicBool::new(false), 0);
+    let mut print = |cases: &[Case], is_over: bool| -> Result<(), Failure> {
+        for case in cases[printed..].iter().take_while(|case| is_over || !case.is_open()) {
+            printed += 1;
+            has_failed.fetch_or(case.ending.exit() == Exit::Unmet, Ordering::Relaxed);
+            lines.suspend(|| console.result(&report::text(case, printing, console.is_output_coloured())))?;
+        }
+        Ok(())
     };
-    let mut report = Report { session: &session, console, results: Vec::new(), total: Total::default() };
-    session.run(cases, &mut report)?;
-    report.finish(started.elapsed(), arguments.junit)
+    print(&cases, false)?;
+    // Live runs come last and one by one, because each uses all cores.
+    for runtime in [RuntimeKind::Virtual, RuntimeKind::Live] {
+        let runs = runs_with(runtime, &plans);
+        let all = runs.len() as u64;
+        let threads =
+            runs.iter().filter(|run| run.number == 0).map(|run| threads(run.plan, all, parallel)).min();
+        let work = |number| {
+            let is_wanted = !fail_fast || !has_failed.load(Ordering::Relaxed);
+            let run = &runs[number as usize];
+            Ok(is_wanted.then(|| (run, run.judged(&pipeline, &lines, &has_failed))))
+        };
+        pipeline.run(all, threads.unwrap_or(1), work, |judged| {
+            let Some((run, (summary, wall))) = judged else { return Ok(()) };
+            cases[run.case].add(run.plan, summary, wall, &overrides);
+            print(&cases, false)
+        })?;
+    }
+    cases.iter_mut().for_each(|case| case.give_up(pipeline.is_interrupted()));
+    print(&cases, true)?;
+    let wall = started.elapsed();
+    console.result(&report::total(&cases, wall, printing))?;
+    if let Some(file) = junit {
+        files::write(&file, report::junit(&cases, wall))?;
+    }
+    if !pipeline.is_interrupted() && cases.iter().all(|case| matches!(case.ending, Ending::NoExpectations)) {
+        let what = match &cases[..] {
+            [case] => format!("{} has no expectations", case.file.display()),
+            cases => format!("none of the {} scenarios has expectations", cases.len()),
+        };
+        bail!("{what}, so nothing was tested; --bless writes the results into a section `expect`");
+    }
+    Ok(pipeline.exit(cases.iter().map(|case| case.ending.exit()).max().unwrap_or(Exit::Done)))
 }
 
 /// Whether an environment variable is on: neither empty nor `0` or `false`.
@@ -123,178 +147,49 @@ fn is_set(variable: Option<&OsStr>) -> bool {
     variable.is_some_and(|value| !["", "0", "false"].contains(&value.to_string_lossy().as_ref()))
 }
 
-/// What all scenarios share.
-struct Session {
-    registry: Registry,
-    control: Control,
-    parallel: Option<u32>,
-    fail_fast: bool,
-    printing: Printing,
-    lines: Lines,
-    /// Whether a scenario has failed.
-    has_failed: AtomicBool,
-}
-
 /// One run of a scenario.
-struct Task {
+struct Run<'a> {
     /// The position of the scenario.
     case: usize,
-    seed: u64,
+    plan: &'a Plan,
+    judge: &'a Judge,
+    /// Counts the runs of the scenario from 0.
+    number: u64,
 }
 
-/// The result of a task.
-struct Run {
-    case: usize,
-    seed: u64,
-    summary: Result<Summary, Failure>,
-    wall: Duration,
-}
-
-impl Session {
-    /// Runs virtual scenarios in parallel, then live ones one by one, because each uses all cores. Reports the results in the
-    /// order of the files, each as soon as possible.
-    fn run(&self, mut cases: Vec<Case<'_>>, report: &mut Report<'_, '_>) -> Result<(), Failure> {
-        let is_live = |case: &Case<'_>| case.runtime() == Some(RuntimeKind::Live);
-        for live in [false, true] {
-            let tasks: Vec<Task> = (cases.iter().enumerate())
-                .filter(|(_, case)| is_live(case) == live)
-                .flat_map(|(position, case)| case.seeds().map(move |seed| Task { case: position, seed }))
-                .collect();
-            let nodes = tasks.iter().map(|task| cases[task.case].nodes()).max().unwrap_or(0);
-            let threads = if live { 1 } else { virtual_threads(nodes, tasks.len() as u64, self.parallel) };
-            self.run_all(&tasks, threads, &mut cases, report)?;
+/// All runs of the scenarios with this runtime.
+fn runs_with(runtime: RuntimeKind, plans: &[Option<(Plan, Judge)>]) -> Vec<Run<'_>> {
+    let mut runs = Vec::new();
+    for (case, loaded) in plans.iter().enumerate() {
+        if let Some((plan, judge)) = loaded.as_ref().filter(|(plan, _)| plan.run.runtime == runtime) {
+            runs.extend((0..plan.run.repeat.into()).map(|number| Run { case, plan, judge, number }));
         }
-        let interrupted = self.control.is_cancelled();
-        cases.iter_mut().for_each(|case| case.give_up(interrupted));
-        report.add_finished(&mut cases)
     }
+    runs
+}
 
-    fn run_all(
+impl Run<'_> {
+    /// Its summary, and how long it took. Sets `has_failed` if the scenario fails because of this run alone.
+    fn judged(
         &self,
-        tasks: &[Task],
-        threads: usize,
-        cases: &mut [Case<'_>],
-        report: &mut Report<'_, '_>,
-    ) -> Result<(), Failure> {
-        report.add_finished(cases)?;
-        let inputs: Vec<_> = cases.iter().map(Case::input).collect();
-        let mut failed = None;
-        in_order(
-            tasks.len() as u64,
-            threads,
-            || self.control.is_cancelled() || self.fail_fast && self.has_failed.load(Ordering::Relaxed),
-            |number| self.run_once(&tasks[number as usize], &inputs),
-            |run| {
-                let position = run.case;
-                let case = &mut cases[position];
-                case.add(run.seed, run.summary, run.wall);
-                if case.is_over() {
-                    self.lines.end(position);
-                }
-                match report.add_finished(cases) {
-                    Ok(()) => ControlFlow::Continue(()),
-                    Err(failure) => {
-                        failed = Some(failure);
-                        ControlFlow::Break(())
-                    }
-                }
-            },
-        );
-        failed.map_or(Ok(()), Err)
-    }
-
-    fn run_once(&self, task: &Task, inputs: &[Option<case::Input>]) -> Run {
-        let started = Instant::now();
-        let input = inputs[task.case].as_ref().expect("only valid scenarios have runs");
-        let (plan, seed) = (&*input.plan, task.seed);
-        let label = match plan.run.repeat {
-            1 => plan.name.clone(),
-            repeat => {
-                format!("{}, run {} of {}", plan.name, count(seed - plan.run.seed + 1), count(repeat.into()))
-            }
-        };
+        pipeline: &Pipeline,
+        lines: &MultiProgress,
+        has_failed: &AtomicBool,
+    ) -> (Result<Summary, Failure>, Duration) {
+        let Self { plan, judge, number, .. } = *self;
+        let (started, seed, all) = (Instant::now(), plan.run.seed + number, plan.run.repeat.into());
+        let label =
+            plan.name.clone() + &only_if(all > 1, format!(", run {} of {}", count(number + 1), count(all)));
         tracing::info!(scenario = plan.name, seed, "run begins");
-        self.lines.begin(task.case, label.clone());
-        let control = match self.lines.watcher(task.case, label) {
-            Some(watcher) => self.control.with_watcher(watcher),
-            None => self.control.clone(),
-        };
-        let summary = self.judge(&input.judge, plan, seed, &control).map_err(Failure::from);
-        let wall = started.elapsed();
-        tracing::info!(scenario = plan.name, seed, took = ?wall, "run ended");
-        if case::is_decisive_failure(plan, &summary) {
-            self.has_failed.store(true, Ordering::Relaxed);
-        }
-        Run { case: task.case, seed, summary, wall }
+        let outcome = with_line(lines, label, &pipeline.control, |control| {
+            pipeline.registry.run(plan, seed, None, control)
+        });
+        let summary = outcome.map(|outcome| summarise_by(judge, plan, seed, &outcome, Measured::default()));
+        tracing::info!(scenario = plan.name, seed, took = ?started.elapsed(), "run ended");
+        let is_wrong = summary.as_ref().is_ok_and(|summary| !summary.partial && !summary.is_as_it_should());
+        has_failed.fetch_or(is_wrong && plan.expect.runs == Quota::All, Ordering::Relaxed);
+        (summary.map_err(Failure::from), started.elapsed())
     }
-
-    /// Runs a plan once and compares the result with what is expected.
-    fn judge(&self, judge: &Judge, plan: &Plan, seed: u64, control: &Control) -> io::Result<Summary> {
-        let outcome = self.registry.run(plan, seed, None, control)?;
-        Ok(summarise_by(judge, plan, seed, &outcome, Measured::default()))
-    }
-}
-
-/// The results that have been printed.
-struct Report<'a, 'c> {
-    session: &'a Session,
-    console: &'c mut Console,
-    results: Vec<TestResult>,
-    total: Total,
-}
-
-impl Report<'_, '_> {
-    /// Prints the results of finished scenarios, up to the first one that is still running.
-    fn add_finished(&mut self, cases: &mut [Case<'_>]) -> Result<(), Failure> {
-        while let Some(result) = cases.get_mut(self.results.len()).and_then(Case::finished) {
-            self.add(result)?;
-        }
-        Ok(())
-    }
-
-    fn add(&mut self, result: TestResult) -> Result<(), Failure> {
-        if result.ending.exit() == Exit::Unmet {
-            self.session.has_failed.store(true, Ordering::Relaxed);
-        }
-        let coloured = self.console.is_output_coloured();
-        let text = match self.session.printing {
-            Printing::Json => json::result_line(&result),
-            Printing::Problems if result.ending.exit() == Exit::Done => String::new(),
-            Printing::Problems | Printing::Screen => result.screen(coloured),
-        };
-        self.total.add(&result);
-        self.results.push(result);
-        self.session.lines.aside(|| self.console.result(&text))
-    }
-
-    /// Prints the totals, and writes the JUnit report.
-    fn finish(self, wall: Duration, junit: Option<PathBuf>) -> Result<Exit, Failure> {
-        match self.session.printing {
-            Printing::Json => self.console.result(&json::total_line(&self.total, wall))?,
-            Printing::Problems => {}
-            Printing::Screen => self.console.result(&self.total.screen(wall))?,
-        }
-        if let Some(file) = junit {
-            files::write(&file, junit::report(&self.results, wall))?;
-        }
-        if self.session.control.is_cancelled() {
-            return Ok(Exit::Interrupted);
-        }
-        let exit = self.results.iter().map(|result| result.ending.exit()).max().unwrap_or(Exit::Done);
-        let is_untested = |result: &TestResult| matches!(result.ending, Ending::NoExpectations);
-        if exit == Exit::Done && self.results.iter().all(is_untested) {
-            return Err(Failure::Input(nothing_tested(&self.results)));
-        }
-        Ok(exit)
-    }
-}
-
-fn nothing_tested(results: &[TestResult]) -> String {
-    let what = match results {
-        [result] => format!("{} has no expectations", result.file.display()),
-        results => format!("none of the {} scenarios has expectations", results.len()),
-    };
-    format!("{what}, so nothing was tested; --bless writes the results into a section `expect`")
 }
 
 #[cfg(test)]

@@ -2,16 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::plan::Plan;
 use serde_json::json;
 
-use crate::console::{Console, GOOD, STRONG, printable, styled};
+use crate::console::{Console, GOOD, STRONG, json_line, printable, styled};
 use crate::exit::{Exit, Failure};
 use crate::load::{finding_json, load};
-use crate::options::{Changes, Format, Printing, Verbosity};
+use crate::options::{Format, Printing, RunChanges, Verbosity};
 use crate::own::registry;
-use crate::wording::counted;
+use crate::wording::{counted, only_if};
 
 pub const HELP: &str = "\
 Examples:
@@ -33,85 +32,47 @@ pub struct Arguments {
     #[arg(long, value_enum, default_value_t)]
     format: Format,
     #[command(flatten)]
-    changes: Changes,
+    changes: RunChanges,
 }
 
 /// Checks every file, and prints the result of each.
 pub fn validate(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
-    let registry = registry();
-    let printing = verbosity.printing(arguments.format);
-    let mut exit = Exit::Done;
-    for (file, plan) in load(&arguments.files, &arguments.changes.into(), &registry) {
-        let text = match &plan {
-            Ok(plan) => valid(&file, plan, printing),
-            Err(findings) => {
-                exit = Exit::BadInput;
-                invalid(findings, printing, console.is_output_coloured())
+    let (registry, overrides) = (registry(), arguments.changes.into());
+    let (printing, mut exit) = (verbosity.printing(arguments.format), Exit::Done);
+    for file in &arguments.files {
+        let plan = load(file, &overrides, &registry).inspect_err(|_| exit = Exit::BadInput);
+        console.result(&match (plan, printing) {
+            (Ok(_), Printing::Problems) => String::new(),
+            (Ok(plan), _) => describe(file, &plan, printing),
+            (Err(all), Printing::Json) => {
+                all.findings().iter().map(|one| json_line(&finding_json(one))).collect()
             }
-        };
-        console.result(&text)?;
+            (Err(all), _) => all.render(console.is_output_coloured()),
+        })?;
     }
     Ok(exit)
 }
 
-fn valid(file: &Path, plan: &Plan, printing: Printing) -> String {
-    let file = file.display().to_string();
-    match printing {
-        Printing::Problems => String::new(),
-        Printing::Json => format!("{}\n", valid_json(&file, plan)),
-        Printing::Screen => {
-            let mut text =
-                format!("{} {}: {}\n", styled(GOOD, "ok"), printable(&file), printable(&describe(plan)));
-            for notice in &plan.notices {
-                text.push_str(&format!("   {} {}\n", styled(STRONG, "notice"), printable(notice)));
-            }
-            text
-        }
+/// A valid scenario in one line, and its notices.
+fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
+    let (Plan { name, notices, .. }, container) = (plan, &plan.instance.container);
+    let (file, strategy, runtime) =
+        (file.display().to_string(), &plan.bidding.strategy, plan.run.runtime.name());
+    let (nodes, edges, shortcuts) = (container.len(), container.edges().len(), container.shortcuts().count());
+    let (components, requests) = (container.parts().len(), plan.instance.request.len());
+    if printing == Printing::Json {
+        return json_line(&json!({
+            "file": file, "ok": true, "scenario": name, "strategy": strategy, "runtime": runtime,
+            "nodes": nodes, "edges": edges, "shortcuts": shortcuts, "components": components,
+            "request_nodes": requests, "notices": notices,
+        }));
     }
-}
-
-/// A scenario in one line.
-fn describe(plan: &Plan) -> String {
-    let container = &plan.instance.container;
-    let parts = container.parts().len();
-    let parts = if parts > 1 { format!(" in {}", counted(parts as u64, "part")) } else { String::new() };
-    let shortcuts = match container.shortcuts().count() {
-        0 => String::new(),
-        shortcuts => format!(", {}", counted(shortcuts as u64, "shortcut")),
-    };
-    format!(
-        "{}: {}, {}{shortcuts}{parts}; {}; {}, {}",
-        plan.name,
-        counted(container.len() as u64, "node"),
-        counted(container.edges().len() as u64, "edge"),
-        counted(plan.instance.request.len() as u64, "request node"),
-        plan.bidding.strategy,
-        plan.run.runtime.name(),
-    )
-}
-
-fn valid_json(file: &str, plan: &Plan) -> serde_json::Value {
-    let container = &plan.instance.container;
-    json!({
-        "file": file,
-        "ok": true,
-        "scenario": plan.name,
-        "nodes": container.len(),
-        "edges": container.edges().len(),
-        "shortcuts": container.shortcuts().count(),
-        "components": container.parts().len(),
-        "request_nodes": plan.instance.request.len(),
-        "strategy": plan.bidding.strategy,
-        "runtime": plan.run.runtime.name(),
-        "notices": plan.notices,
-    })
-}
-
-fn invalid(findings: &Diagnostics, printing: Printing, coloured: bool) -> String {
-    match printing {
-        Printing::Json => {
-            findings.findings().iter().map(|finding| format!("{}\n", finding_json(finding))).collect()
-        }
-        Printing::Screen | Printing::Problems => findings.render(coloured),
-    }
+    let mut size = format!("{}, {}", counted(nodes as u64, "node"), counted(edges as u64, "edge"));
+    size += &only_if(shortcuts > 0, format!(", {}", counted(shortcuts as u64, "shortcut")));
+    size += &only_if(components > 1, format!(" in {}", counted(components as u64, "part")));
+    let requests = counted(requests as u64, "request node");
+    let line = printable(&format!("{file}: {name}: {size}; {requests}; {strategy}, {runtime}"));
+    let notices =
+        notices.iter().map(|notice| format!("   {} {}\n", styled(STRONG, "notice"), printable(notice)));
+    format!("{} {line}\n{}", styled(GOOD, "ok"), notices.collect::<String>())
 }

@@ -4,7 +4,7 @@ use std::fs;
 
 use crate::place::{BAD, Place};
 
-const PAIR: &str = "\
+pub const PAIR: &str = "\
 version: 1
 name: pair
 container:

@@ -1,168 +1,610 @@
-//! No option is ignored: for every kind of run, each option of a command has an effect, or is refused with a reason.
+//! No option is ignored: for every kind of run, each option of each command has an effect, or is refused with a reason.
+//!
+//! The options come from `--help`, so a new one fails these tests until it has a row in the table of its command.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::path::Path;
+use std::path::PathBuf;
+use std::sync::LazyLock;
 
-use crate::jobs::FULL;
-use crate::place::{Ended, Place, TWO_GROUPS, files_below};
+use serde_json::{Value as Json, json};
 
-/// Cars that obey the leaders of two clusters.
-const MOVING: &str = "\
-version: 1
-name: moving
-container: {nodes: {west: {x: 0, y: 0}, east: {x: 500, y: 0}}, edges: [[west, east]]}
-entities: {car: {type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}}
-clusters: {leaders: [west, east]}
+use crate::check::PAIR;
+use crate::place::{Ended, Place, files_below};
+use crate::serving::Serving;
+
+/// Two nodes that can take one request node each, and three of these.
+const REQUEST: &str = "\
+container:
+  generate: {topology: path, nodes: 2}
+  attributes: {type: {constant: a}, zone: {cycle: [a, b]}, rank: {uniform: [1, 9]}}
+request: {nodes: {x: {type: a}, y: {type: a}, z: {type: a}}}
+mapping: {a: a}
+conditions: [diff: {nodes: [x, y, z]}, gte: {node: x, attribute: rank, value: 0}]
 ";
 
-/// A queue that shares a cluster.
-const QUEUE: &str = "\
-version: 1
-name: queue
-container: {pools: {node: {count: 6, cpu: 4}}, generate: {topology: ring}}
+/// More jobs than fit.
+const JOBS: &str = "\
+container: {nodes: {a: {cpu: 2, zone: a}, b: {cpu: 1, zone: b}}, edges: [[a, b]]}
+resources: {cpu: {}}
+workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {rate: 100}, until: {jobs: 4}}
+";
+
+/// A queue that takes hosts from a cluster.
+const FRAMEWORKS: &str = "\
+container: {nodes: {a: {cpu: 2, zone: a}, b: {cpu: 1, zone: b}}, edges: [[a, b]]}
 resources: {cpu: {}}
 frameworks:
-  batch:
-    workload: {jobs: {task: {demand: {cpu: 1}, lifetime: {uniform: [20s, 40s]}}}, arrivals: {interval: 10s}, until: {jobs: 20}}
+  web:
+    workload: {jobs: {task: {demand: {cpu: 1}, lifetime: {uniform: [20s, 40s]}}}, arrivals: {interval: 10s}, until: {jobs: 3}}
     host: {cpu: 1}
     control: greedy
-run: {until: {time: 2h}}
+run: {until: {time: 5min}}
 ";
 
-/// A cluster with a deployment, as `kubectl` prints it.
+/// A car that obeys the leaders of two clusters.
+const ENTITIES: &str = "\
+container: {nodes: {a: {x: 0, y: 0, zone: a}, b: {x: 500, y: 0, zone: b}}, edges: [[a, b]]}
+entities: {car: {type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}}
+clusters: {leaders: [a, b]}
+";
+
+/// A cluster with a deployment and a pod that do not fit, as `kubectl` prints it.
 const OBJECTS: &str = "\
-{apiVersion: v1, kind: Node, metadata: {name: a}, status: {allocatable: {cpu: 4, memory: 8Gi, pods: 110}}}
+{apiVersion: v1, kind: Node, metadata: {name: a, labels: {zone: a}}, status: {allocatable: {cpu: 2, memory: 8Gi, pods: 9}}}
 ---
-{apiVersion: v1, kind: Node, metadata: {name: b}, status: {allocatable: {cpu: 4, memory: 8Gi, pods: 110}}}
+{apiVersion: v1, kind: Node, metadata: {name: b, labels: {zone: b}}, status: {allocatable: {cpu: 1, memory: 8Gi, pods: 9}}}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web}
 spec:
-  replicas: 3
+  replicas: 4
   selector: {matchLabels: {app: web}}
   template:
     metadata: {labels: {app: web}}
-    spec: {containers: [{name: web, image: web, resources: {requests: {cpu: 500m}}}]}
+    spec: {containers: [{name: web, image: web, resources: {requests: {cpu: 1}}}]}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: large}, spec: {containers: [{name: large, resources: {requests: {cpu: 9}}}]}}
 ";
 
-/// A folder with a scenario of every kind, and their names.
-fn every_kind() -> (Place, Vec<&'static str>) {
-    let auctions = FULL.replace("credits:", "bidding: {strategy: {contract_net: {reach: 2}}}\ncredits:");
-    let auctions = auctions.replace("name: full", "name: auctions");
-    let place = Place::with(&[
-        ("request.yaml", TWO_GROUPS),
-        ("central.yaml", FULL),
-        ("auctions.yaml", &auctions),
-        ("frameworks.yaml", QUEUE),
-        ("entities.yaml", MOVING),
-        ("objects.yaml", OBJECTS),
-    ]);
-    let imported = place.run("import objects.yaml --output cluster.yaml");
-    assert_eq!(imported.code, Some(0), "{imported:?}");
-    (place, vec!["request", "central", "auctions", "frameworks", "entities", "cluster"])
+/// What `perf script` prints, with two kinds of events.
+const TRACE: &str = "fn 1 [000] 1.5: cycles:\n\t1 main (/fn)\n\nfn 1 [000] 1.6: faults:\n\t1 other (/fn)\n";
+
+/// The files of a folder, by their paths in it.
+type Files = BTreeMap<PathBuf, Vec<u8>>;
+
+/// A kind of run.
+struct Kind {
+    name: &'static str,
+    /// One of its container nodes.
+    node: String,
+    /// Its scenario `s.yaml`, its run in `runs/s`, the journal of a sweep in `swept`, and other files that options name.
+    files: Files,
 }
 
-/// The options that the help of a command lists.
-fn options(place: &Place, command: &str) -> BTreeSet<String> {
-    let help = place.run(&format!("{command} --help")).output;
-    let lines = help.lines().map(str::trim_start).filter(|line| line.starts_with('-'));
-    let names = lines.filter_map(|line| line.split_whitespace().find(|word| word.starts_with("--")));
-    names.map(|name| name.trim_end_matches(&[',', '.'][..]).to_owned()).collect()
-}
+static KINDS: LazyLock<[Kind; 6]> = LazyLock::new(|| {
+    let scenario = |text: &str| format!("version: 1\nname: s\n{text}");
+    let imported = Place::with(&[("objects.yaml", OBJECTS)]).run("import objects.yaml --name s").output;
+    [
+        Kind::new("request", &scenario(REQUEST)),
+        Kind::new("central", &scenario(&format!("{JOBS}bidding: {{strategy: central}}\n"))),
+        Kind::new("contract_net", &scenario(&format!("{JOBS}bidding: {{strategy: contract_net}}\n"))),
+        Kind::new("frameworks", &scenario(FRAMEWORKS)),
+        Kind::new("entities", &scenario(ENTITIES)),
+        Kind::new("cluster", &imported),
+    ]
+});
 
-/// What a command printed and wrote, without what depends on the machine.
-fn trace(place: &Place, ended: &Ended, folder: &str) -> Vec<(String, Vec<u8>)> {
-    let root = place.path(folder);
-    let files =
-        files_below(&root).into_iter().map(|file| (file.display().to_string(), content(&root.join(file))));
-    let printed = ended.output.lines().filter(|line| !line.contains("measured") && !line.contains("output"));
-    let printed = printed.collect::<Vec<_>>().join("\n").into_bytes();
-    files.chain([("printed".to_owned(), printed)]).collect()
-}
+impl Kind {
+    fn new(name: &'static str, scenario: &str) -> Self {
+        // A test only shows what a run did if that is not as expected.
+        let unmet = format!("{}\nexpect: {{messages: 999}}\n", scenario.split("\nexpect:").next().unwrap());
+        let place = Place::with(&[
+            ("s.yaml", scenario),
+            ("unmet.yaml", &unmet),
+            ("objects.yaml", OBJECTS),
+            ("pair.yaml", PAIR),
+            ("trace.txt", TRACE),
+            ("hosts", "localhost:1\n"),
+            ("graph.json", r#"{"nodes": [{"id": "A", "type": "a", "rank": 1}], "links": []}"#),
+            ("mapping.json", r#"{"a": "a"}"#),
+            ("conditions.py", "{'attributes': [('lg', ('A', ('rank', 0)))]}"),
+        ]);
+        fs::create_dir(place.path("learned.svg"))
+            .and_then(|()| fs::write(place.path("learned.svg/in-the-way"), ""))
+            .unwrap();
+        let ran = place.run("run --no-charts --format json --output runs s.yaml");
+        assert_eq!(ran.code, Some(0), "{name}: {ran:?}");
+        let swept =
+            place.run("sweep s.yaml --vary network.latency=1ms,2ms --name s --no-charts --output swept");
+        assert_eq!(swept.code, Some(0), "{name}: {swept:?}");
+        let node = if name == "request" { "n0" } else { "a" }.to_owned();
+        let steps = json!([{"node": node, "start": true}]);
+        let schedule = json!({"version": 1, "scenario": "s", "strategy": ran.json_lines()[0]["strategy"], "steps": steps});
+        fs::write(place.path("schedule.yaml"), schedule.to_string()).unwrap();
+        fs::write(place.path("answer.json"), place.run("ask pending -f s.yaml --format json").output)
+            .unwrap();
+        Self { name, node, files: read(&place) }
+    }
 
-fn content(file: &Path) -> Vec<u8> {
-    let bytes = fs::read(file).expect("a readable file");
-    match serde_json::from_slice::<serde_json::Value>(&bytes) {
-        Ok(serde_json::Value::Object(mut object)) => {
-            object.remove("measured");
-            serde_json::to_vec(&object).expect("JSON")
+    /// A new folder with its files.
+    fn place(&self) -> Place {
+        let place = Place::with(&[]);
+        for (file, bytes) in &self.files {
+            let file = place.path(file.to_str().unwrap());
+            fs::create_dir_all(file.parent().unwrap()).and_then(|()| fs::write(file, bytes)).unwrap();
         }
-        _ => bytes,
+        place
+    }
+
+    /// Runs command lines that are separated by `;` in a new folder, and returns what the last one did.
+    fn did(&self, lines: &str) -> Done {
+        let (place, lines) = (self.place(), lines.replace("NODE", &self.node));
+        // Without a `PATH`, no browser opens, and `--open` says so.
+        let run = |line| Ended::from(place.huddle(line).env("PATH", "").output().unwrap());
+        let Ended { code, output, error } = lines.split(';').map(run).collect::<Vec<_>>().pop().unwrap();
+        let mut files = read(&place);
+        files.retain(|file, bytes| self.files.get(file) != Some(bytes));
+        let steady =
+            |(file, bytes): (PathBuf, Vec<u8>)| match file.extension().and_then(|ending| ending.to_str()) {
+                Some("json") => (file, steady(&String::from_utf8_lossy(&bytes)).into_bytes()),
+                Some("html" | "xml" | "journal") => (file, Vec::new()),
+                _ => (file, bytes),
+            };
+        Done { code, output: self::steady(&output), error, files: files.into_iter().map(steady).collect() }
     }
 }
 
-/// How to try an option of `huddle run`, and whether results may stay the same.
-fn run_option(option: &str) -> Option<(&'static str, bool)> {
-    Some(match option {
-        "--format" => ("--format json", false),
-        "--quiet" => ("--quiet", false),
-        "--record" => ("--record summary", false),
-        "--events" => ("--events csv --record events", false),
-        "--events-of" => ("--events-of NODE --record events", false),
-        "--events-sample" => ("--events-sample 1 --record events", false),
-        "--schedule" => ("--schedule KIND-order.yaml", false),
-        "--seed" => ("--seed 77", false),
-        "--runtime" => ("--runtime live", false),
-        "--strategy" => ("--strategy cbba", false),
-        "--repeat" => ("--repeat 2", false),
-        "--set" => ("--set network.latency=7ms", false),
-        // Who simulates changes no result.
-        "--threads" => ("--threads 2", true),
-        "--processes" | "--wait" | "--checkpoint" => ("--processes 2", true),
-        _ => return None,
-    })
+fn read(place: &Place) -> Files {
+    let root = place.path("");
+    files_below(&root).into_iter().map(|file| (file.clone(), fs::read(root.join(file)).unwrap())).collect()
+}
+
+/// A screen or JSON without what depends on the machine.
+fn steady(text: &str) -> String {
+    fn strip(value: &mut Json) {
+        if let Some(object) = value.as_object_mut() {
+            object.remove("measured");
+            object.values_mut().for_each(strip);
+        }
+    }
+    if let Ok(mut values) =
+        serde_json::Deserializer::from_str(text).into_iter().collect::<Result<Vec<Json>, _>>()
+    {
+        values.iter_mut().for_each(strip);
+        return Json::from(values).to_string();
+    }
+    let is_timed =
+        |line: &&str| ["took ", "s)", "episodes in", "states"].iter().any(|word| line.contains(word));
+    let (timed, others): (Vec<&str>, Vec<&str>) = text.lines().partition(is_timed);
+    let timed = timed.iter().map(|line| line.split(['(', ';']).next().unwrap());
+    let timed = timed.map(|line| line.split("took ").next().unwrap().split(" in ").next().unwrap());
+    others.into_iter().chain(timed).collect::<Vec<_>>().join("\n")
+}
+
+/// What a command printed and wrote.
+#[derive(PartialEq)]
+struct Done {
+    code: Option<i32>,
+    output: String,
+    error: String,
+    files: Files,
+}
+
+impl Done {
+    /// Whether the command was refused, which it must explain in words of its own.
+    fn is_refusal(&self, what: &str) -> bool {
+        let said = format!("{}{}", self.error, self.output);
+        assert!(matches!(self.code, Some(0..=3)), "{what}: {said}");
+        assert!(!said.contains("For more information, try"), "{what} is not understood: {said}");
+        assert!(
+            self.code != Some(2) || (said.contains("error") || said.contains("refused")) && said.len() > 30,
+            "{what}: {said}"
+        );
+        self.code == Some(2)
+    }
+}
+
+/// What an option does.
+#[derive(Clone, Copy, PartialEq)]
+enum Effect {
+    /// It changes what is printed or written for each kind that does not refuse it, and some kind does not.
+    Changes,
+    /// The same for some kind. The scenarios of the others are too small, or have nothing that it applies to.
+    ChangesSome,
+    /// It only says how the work is done, and results stay the same.
+    Keeps,
+    /// No kind gets charts. They take long to paint, so only the first kind is also tried without the option.
+    OmitsCharts,
+    /// It is always refused.
+    Refused,
+}
+
+use Effect::{Changes, ChangesSome, Keeps, OmitsCharts, Refused};
+
+/// The options of every command, which are about the program.
+const COMMON: [&str; 3] = ["--help", "--version", "--verbose"];
+
+fn help(command: &str) -> String {
+    Place::with(&[]).run(&format!("{command} --help")).output
+}
+
+/// The options that the help of a command lists.
+fn options(command: &str) -> BTreeSet<String> {
+    let help = help(command);
+    let lines =
+        help.lines().take_while(|line| *line != "Examples:").filter(|line| !line.starts_with("        "));
+    let lines = lines.map(str::trim_start).filter(|line| line.starts_with('-'));
+    let names = lines.filter_map(|line| line.split_whitespace().find(|word| word.starts_with("--")));
+    names
+        .map(|name| name.trim_end_matches('.').to_owned())
+        .filter(|name| !COMMON.contains(&&**name))
+        .collect()
+}
+
+/// Tries each row of a table on each kind. A row has the arguments that follow the `command`, and after `+` the option that is
+/// tried; the command runs without it and with it. What stands before a `;` prepares the folder.
+fn try_all(command: &str, kinds: &[Kind], table: &[(&str, Effect)]) {
+    let split = |row: &'_ str| {
+        row.split_once('+').map(|(given, option)| (given.to_owned(), option.to_owned())).unwrap()
+    };
+    let tried = table.iter().map(|(row, _)| split(row).1.split_whitespace().next().unwrap().to_owned());
+    assert_eq!(tried.collect::<BTreeSet<_>>(), options(command), "the table and the help of `{command}`");
+    let (mut known, mut wrong) = (BTreeMap::new(), Vec::new());
+    for &(row, effect) in table {
+        let (given, option) = split(row);
+        let line = match given.rsplit_once(';') {
+            Some((before, given)) => format!("{before}; {command} {given}"),
+            None => format!("{command} {given}"),
+        };
+        let (mut changed, mut kept) = (Vec::new(), Vec::new());
+        for kind in kinds {
+            let what = format!("{}: {line} {option}", kind.name);
+            let with = kind.did(&format!("{line} {option}"));
+            if effect == OmitsCharts && kind.name != kinds[0].name {
+                let has_chart = with.files.keys().any(|file| file.extension() == Some("svg".as_ref()));
+                assert!(with.code == Some(0) && !has_chart, "{what}");
+            } else if !with.is_refusal(&what) {
+                let without = known.entry((kind.name, line.clone())).or_insert_with(|| kind.did(&line));
+                if with == *without { &mut kept } else { &mut changed }.push(kind.name);
+            }
+        }
+        let is_right = match effect {
+            Changes | OmitsCharts => !changed.is_empty() && kept.is_empty(),
+            ChangesSome => !changed.is_empty(),
+            Keeps => changed.is_empty() && !kept.is_empty(),
+            Refused => changed.is_empty() && kept.is_empty(),
+        };
+        wrong.extend((!is_right).then(|| format!("{command} {row}: changes {changed:?}, keeps {kept:?}")));
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
 #[test]
-fn every_option_of_run_has_an_effect_on_every_kind_of_run_or_is_refused_with_a_reason() {
-    let (place, kinds) = every_kind();
-    // These are about the program, or go with another option that is tried.
-    let others = ["--help", "--version", "--verbose", "--output", "--no-charts", "--hosts", "--process"];
-    let options: Vec<String> = options(&place, "run").into_iter().collect();
-    assert!(options.len() > 15, "{options:?}");
-    for kind in kinds {
-        let node = match kind {
-            "request" => "A",
-            "central" | "auctions" => "large-0",
-            "frameworks" => "node-0",
-            "entities" => "west",
-            _ => "a",
-        };
-        let plain = place.run(&format!("run --no-charts --output {kind}-plain {kind}.yaml"));
-        assert_eq!(plain.code, Some(0), "{kind}: {plain:?}");
-        let summary = place.run(&format!("run --no-charts --format json --output {kind}-plain {kind}.yaml"));
-        let [scenario, strategy] =
-            ["scenario", "strategy"].map(|key| summary.json_lines()[0][key].to_string());
-        let order = format!(
-            "version: 1\nscenario: {scenario}\nstrategy: {strategy}\nsteps: [{{node: {node}, start: true}}]\n"
+fn every_command_has_a_table_and_the_common_options() {
+    let commands = |command: &str| {
+        let help = help(command);
+        let lines =
+            help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
+        let names =
+            lines.filter(|line| !line.starts_with("   ")).filter_map(|line| line.split_whitespace().next());
+        names.map(|name| format!("{command} {name}").trim().to_owned()).collect::<Vec<_>>()
+    };
+    for command in [commands(""), commands("ask")].concat().into_iter().filter(|command| command != "ask") {
+        let is_tried = include_str!("options.rs").contains(&format!("\"{command}\","));
+        assert!(is_tried && COMMON.iter().all(|option| help(&command).contains(option)), "{command}");
+        assert!(
+            Place::with(&[]).run(&format!("{command} --version")).output.contains(env!("CARGO_PKG_VERSION"))
         );
-        fs::write(place.path(&format!("{kind}-order.yaml")), order).expect("there is room");
-        let before = trace(&place, &plain, &format!("{kind}-plain"));
-        for option in &options {
-            if others.contains(&option.as_str()) {
-                continue;
-            }
-            let (arguments, may_keep) = run_option(option).unwrap_or_else(|| panic!("{option} is not tried"));
-            let folder = format!("{kind}{option}");
-            let arguments = arguments.replace("NODE", node).replace("KIND", kind);
-            let ended = place.run(&format!("run --no-charts --output {folder} {arguments} {kind}.yaml"));
-            let what = format!("{kind} with {arguments}");
-            match ended.code {
-                Some(0 | 1) => {
-                    let has_changed = trace(&place, &ended, &folder) != before;
-                    assert!(has_changed || may_keep, "{what} changes nothing");
-                }
-                code => {
-                    assert_eq!(code, Some(2), "{what}: {ended:?}");
-                    assert!(
-                        ended.error.contains("error: ") && ended.error.len() > 30,
-                        "{what}: {}",
-                        ended.error
-                    );
-                }
-            }
-        }
+    }
+    assert!(KINDS.iter().all(|kind| kind.did("validate s.yaml --verbose").error.contains("scenario read")));
+}
+
+#[test]
+fn options_of_run() {
+    let table = [
+        ("s.yaml --no-charts +--output other", Changes),
+        ("s.yaml --no-charts +--format json", Changes),
+        ("s.yaml --no-charts +--quiet", Changes),
+        ("s.yaml +--no-charts", OmitsCharts),
+        ("s.yaml --no-charts +--record summary", Changes),
+        ("s.yaml --no-charts +--events csv", Changes),
+        ("s.yaml --no-charts --record summary +--events csv", Refused),
+        ("s.yaml --no-charts +--events-of NODE", Changes),
+        ("s.yaml --no-charts +--events-sample 1", Changes),
+        ("s.yaml --no-charts +--schedule schedule.yaml", Changes),
+        ("s.yaml --no-charts +--seed 77", Changes),
+        ("s.yaml --no-charts --set run.until.time=50ms +--runtime live", Changes),
+        ("s.yaml --no-charts +--strategy cbba", Changes),
+        ("s.yaml --no-charts +--threads 2", Changes),
+        ("s.yaml --no-charts +--repeat 2", Changes),
+        ("s.yaml --no-charts +--set network.latency=7ms", Changes),
+        // `processes.rs` shows what these do.
+        ("s.yaml --no-charts +--processes 2", Keeps),
+        ("s.yaml --no-charts --processes 1 +--checkpoint 1ms", Keeps),
+        ("s.yaml --no-charts +--hosts hosts --process 0", Keeps),
+        ("s.yaml --no-charts +--process 1 --hosts hosts", Refused),
+        ("s.yaml --no-charts +--wait 1s --hosts hosts --process 0", Keeps),
+    ];
+    try_all("run", &*KINDS, &table);
+    for alone in ["--wait 1s", "--wait 1s --processes 2", "--checkpoint 1s"] {
+        assert_eq!(KINDS[0].did(&format!("run s.yaml {alone}")).code, Some(2), "{alone}");
+    }
+}
+
+#[test]
+fn options_of_test_and_validate() {
+    let table = [
+        ("unmet.yaml s.yaml +--filter unmet", Changes),
+        ("unmet.yaml +--parallel 1", Keeps),
+        ("unmet.yaml --repeat 2 --parallel 1 +--fail-fast", Changes),
+        ("unmet.yaml +--bless", Changes),
+        ("unmet.yaml +--junit report.xml", Changes),
+        ("unmet.yaml +--format json", Changes),
+        ("unmet.yaml +--quiet", Changes),
+        ("unmet.yaml +--seed 77", Changes),
+        ("unmet.yaml --set run.until.time=50ms +--runtime live", Changes),
+        ("unmet.yaml +--strategy cbba", Changes),
+        ("unmet.yaml +--threads 2", Changes),
+        ("unmet.yaml +--repeat 2", Changes),
+        ("unmet.yaml +--set network.latency=7ms", Changes),
+    ];
+    try_all("test", &*KINDS, &table);
+    let table = [
+        ("s.yaml +--format json", Changes),
+        ("s.yaml +--quiet", Changes),
+        ("s.yaml +--runtime live", Changes),
+        ("s.yaml +--strategy cbba", Changes),
+        ("s.yaml +--set name=other", Changes),
+        // These are checked as a part of the scenario, and every seed is valid.
+        ("s.yaml +--threads 4000000000", Refused),
+        ("s.yaml +--repeat 4000000000", Refused),
+        ("s.yaml +--seed 77", Keeps),
+    ];
+    try_all("validate", &*KINDS, &table);
+}
+
+#[test]
+fn options_of_compare() {
+    let given = "s.yaml --vary network.latency=1ms,2ms --no-charts";
+    let rows = [
+        ("--seeds 1 +--with contract_net", Changes),
+        ("--seeds 1 +--with cbba", Changes),
+        ("--seeds 1 +--vary network.loss=0,0.1", Changes),
+        ("+--seeds 2", Changes),
+        ("--seeds 1 +--seed 77", Changes),
+        ("--seeds 1 +--problems 2", Changes),
+        ("--problems 2 --seed 2 +--draw container.generate.nodes", Changes),
+        ("--problems 1 +--draw run.seed", Refused),
+        ("--seeds 1 +--exact-limit 0s", Changes),
+        ("--seeds 1 +--conflict-limit 0s", Changes),
+        ("--problems 2 +--conflict-limit 0s", Refused),
+        ("--seeds 1 --with exhaustive +--candidates 1", Changes),
+        ("--seeds 1 +--candidates 1", Refused),
+        ("--seeds 1 +--parallel 1", Keeps),
+        ("--seeds 1 +--set name=other", Changes),
+        ("--seeds 1 +--output other", Changes),
+        ("--seeds 1 +--format json", Changes),
+        ("--seeds 1 +--quiet", Changes),
+    ];
+    let rows = rows.map(|(row, effect)| (format!("{given} {row}"), effect));
+    let mut table: Vec<_> = rows.iter().map(|(row, effect)| (row.as_str(), *effect)).collect();
+    table.push(("s.yaml --vary network.latency=1ms,2ms --seeds 1 +--no-charts", OmitsCharts));
+    try_all("compare", &*KINDS, &table);
+}
+
+#[test]
+fn options_of_sweep_and_merge() {
+    let given = "s.yaml --vary network.latency=1ms,2ms --no-charts";
+    let rows = [
+        ("+--vary network.loss=0,0.1", Changes),
+        ("+--seeds 2", Changes),
+        ("+--problems 2", Changes),
+        ("+--random 3", Changes),
+        ("+--latin-hypercube 3", Changes),
+        ("--random 3 +--design-seed 5", Changes),
+        ("+--set run.seed=77", Changes),
+        ("+--name other", Changes),
+        ("+--exact-limit 1s", Changes),
+        ("+--shard 1/2", Changes),
+        ("--name s --output swept --set run.seed=77 +--fresh", Changes),
+        ("+--parallel 1", Keeps),
+        ("+--output other", Changes),
+        ("+--format json", Changes),
+        ("+--quiet", Changes),
+    ];
+    let rows = rows.map(|(row, effect)| (format!("{given} {row}"), effect));
+    let mut table: Vec<_> = rows.iter().map(|(row, effect)| (row.as_str(), *effect)).collect();
+    table.push(("s.yaml --vary network.latency=1ms,2ms +--no-charts", OmitsCharts));
+    try_all("sweep", &*KINDS, &table);
+    let table = [
+        ("swept/s/journal +--no-charts", OmitsCharts),
+        ("swept/s/journal --no-charts +--output other", Changes),
+        ("swept/s/journal --no-charts +--format json", Changes),
+        ("swept/s/journal --no-charts +--quiet", Changes),
+    ];
+    try_all("merge", &*KINDS, &table);
+}
+
+#[test]
+fn options_of_check() {
+    let table = [
+        ("pair.yaml --strategy classic --states 2000 +--output other", Changes),
+        ("s.yaml --states 50 --random 1 +--format json", Changes),
+        ("s.yaml --states 50 --random 1 +--quiet", ChangesSome),
+        ("s.yaml --states 50 --random 1 +--links fifo", Changes),
+        ("s.yaml --states 50 --random 1 +--losses 1", Changes),
+        ("s.yaml --states 50 --random 1 +--crashes 1", Changes),
+        ("s.yaml --states 50 --random 1 --crashes 1 +--restarts", Changes),
+        ("s.yaml --states 50 --random 1 +--false-alarms 1", Changes),
+        ("s.yaml --random 1 +--states 1", Changes),
+        ("s.yaml --states 1 +--random 2", ChangesSome),
+        ("s.yaml --states 1 --random 1 +--seed 77", Changes),
+        ("s.yaml --states 50 --random 1 +--strategy cbba", Changes),
+        ("s.yaml --states 50 --random 1 +--set name=other", Changes),
+    ];
+    try_all("check", &*KINDS, &table);
+}
+
+#[test]
+fn options_of_learn() {
+    // Learning ends with its table, because a folder is in the way of the first picture, which takes long to paint.
+    let table = [
+        ("s.yaml +--episodes 4", Changes),
+        ("s.yaml --episodes 4 +--seed 77", Changes),
+        ("s.yaml --episodes 4 +--output learned.other", Changes),
+        ("learn s.yaml --episodes 4; s.yaml --episodes 4 +--from learned.json", Changes),
+        ("s.yaml --episodes 4 +--set name=other", Changes),
+        ("s.yaml --episodes 4 +--parallel 1", Keeps),
+        ("s.yaml --episodes 4 +--quiet", Keeps),
+    ];
+    try_all("learn", &*KINDS, &table);
+    let [told, quiet] = ["", "--quiet"]
+        .map(|quiet| KINDS[1].did(&format!("learn s.yaml --episodes 4 -o table.json {quiet}")));
+    assert!(told.output.contains("Learning") && quiet.code == Some(0) && !quiet.output.contains("Learning"));
+}
+
+#[test]
+fn options_of_ask() {
+    let ask = |command: &str, given: &str, own: &[(&str, Effect)]| {
+        let against = format!("-f s.yaml {given} +--against answer.json");
+        let rows = [
+            (format!("{given} +--file s.yaml"), Changes),
+            (format!("-f s.yaml {given} +--format json"), Changes),
+            (format!("-f s.yaml {given} +--quiet"), Changes),
+            (format!("-f s.yaml {given} +--page page.html"), Changes),
+            (against, if command == "ask pending" { Changes } else { Refused }),
+        ];
+        let common = rows.iter().map(|(row, effect)| (row.as_str(), *effect));
+        try_all(command, &*KINDS, &common.chain(own.iter().copied()).collect::<Vec<_>>());
+    };
+    let pods = [
+        ("-f s.yaml +--namespace other", ChangesSome),
+        ("-f s.yaml +--selector app=other", Refused),
+        ("-f objects.yaml +--selector app=web", Changes),
+    ];
+    ask("ask pending", "", &pods);
+    ask("ask fit", "web", &[("-f s.yaml web +--namespace other", Refused)]);
+    ask(
+        "ask lose",
+        "NODE",
+        &[("-f s.yaml +--selector zone=b", Changes), ("-f s.yaml +--each zone", Changes)],
+    );
+    ask("ask shrink", "", &[("-f s.yaml +--keep zone", Changes)]);
+    ask("ask upgrade", "", &[("-f s.yaml +--at-once 2", Changes)]);
+}
+
+#[test]
+fn options_of_commands_that_read_a_run() {
+    let table = [
+        ("runs/s +--rivals 0", Changes),
+        ("runs/s 0 +--rivals 0", Changes),
+        ("runs/s +--alternatives 0", Changes),
+        ("runs/s 0 +--alternatives 0", Refused),
+        ("runs/s +--limit 0s", Changes),
+        ("runs/s 0 +--limit 0s", Refused),
+        ("runs/s +--format json", Changes),
+        ("runs/s 0 +--format json", Changes),
+        ("s.yaml 0 +--set credits=first_fit", Changes),
+        ("runs/s 0 +--set credits=first_fit", Refused),
+        // It prints nothing but its result.
+        ("runs/s +--quiet", Keeps),
+    ];
+    try_all("explain", &*KINDS, &table);
+    let page = [
+        ("runs/s +--output page.html", Changes),
+        ("runs/s --output s.yaml +--force", Changes),
+        ("runs/s +--open", Changes),
+        ("runs/s +--quiet", Changes),
+    ];
+    try_all("report", &*KINDS, &page);
+    let table = [
+        ("runs/s +--folded", Changes),
+        ("runs/s +--format json", Changes),
+        ("runs/s +--event faults", Refused),
+        ("trace.txt --folded +--event faults", Changes),
+    ];
+    try_all("profile", &*KINDS, &[page, table].concat());
+}
+
+#[test]
+fn options_of_figure() {
+    let chart = "run s.yaml --record summary; output/s/seed0-coalition-virtual/stitching.svg";
+    let (title, metric) = (format!("{chart} +--no-title"), format!("{chart} +--metric messages"));
+    let table = [
+        ("swept/s/sweep/study.json +--width 90mm", Changes),
+        ("swept/s/sweep/study.json +--metric bytes", Changes),
+        ("swept/s/sweep/study.json +--metric messages,bytes", Refused),
+        ("swept/s/sweep/study.json +--letters 6", Changes),
+        ("swept/s/sweep/study.json +--name network.latency=delay", Changes),
+        ("swept/s/sweep/study.json +--format latex", Changes),
+        ("swept/s/sweep/study.json --format latex +--width 90mm", Refused),
+        ("swept/s/sweep/study.json +--no-title", Refused),
+        ("swept/s/sweep/study.json +--quiet", Changes),
+    ];
+    try_all("figure", &*KINDS, &table);
+    let [plain, untitled, refused] =
+        [chart, &title, &metric].map(|row| KINDS[0].did(&row.replace(';', "; figure").replace('+', "")));
+    assert!(
+        plain.code == Some(0) && untitled.code == Some(0) && plain != untitled && refused.is_refusal(&metric)
+    );
+}
+
+#[test]
+fn options_of_commands_that_take_no_scenario() {
+    let any = &KINDS[..1];
+    let table = [
+        ("+--nodes 9", Changes),
+        ("+--topology ring", Changes),
+        ("+--requests 2", Changes),
+        ("+--types 2", Changes),
+        ("+--groups 2", Changes),
+        ("+--conditions 1", Changes),
+        ("+--kinds gte", Changes),
+        ("+--soft 1", Changes),
+        ("+--compositions diff", Changes),
+        ("+--capacity 2", Changes),
+        ("+--feasible", Changes),
+        ("+--seed 77", Changes),
+        ("+--name other", Changes),
+        ("+--output other.yaml", Changes),
+        ("--output s.yaml +--force", Changes),
+        ("--output other.yaml +--quiet", Changes),
+    ];
+    try_all("generate", any, &table);
+    let table = [
+        ("graph.json graph.json mapping.json +--conditions conditions.py", Changes),
+        ("objects.yaml +--conditions conditions.py", Refused),
+        ("objects.yaml +--name other", Changes),
+        ("objects.yaml +--output other.yaml", Changes),
+        ("objects.yaml --output s.yaml +--force", Changes),
+        ("objects.yaml --output other.yaml +--quiet", Changes),
+    ];
+    try_all("import", any, &table);
+    try_all("new", any, &[("+--quiet", Changes)]);
+    // These print nothing but their result.
+    try_all("schema", any, &[("+--format markdown", Changes), ("+--quiet", Keeps)]);
+    try_all("completions", any, &[("bash +--quiet", Keeps)]);
+}
+
+#[test]
+fn options_of_serve() {
+    // The server ends at once, because no browser opens.
+    let table = [
+        ("--port 0 --open +--quiet", Changes),
+        ("--port 0 --open +--host no.such.host.invalid", Refused),
+        ("--port 0 --open +--scenario absent", Refused),
+        ("--host no.such.host.invalid +--open", Refused),
+        ("--open +--port 0", Changes),
+    ];
+    try_all("serve", &KINDS[..1], &table);
+    assert!(KINDS[0].did("serve --port 0 --open --quiet").error.contains("cannot open http://127.0.0.1:"));
+    for kind in &*KINDS {
+        let place = kind.place();
+        let serving = Serving::of(&place, "runs --scenario s.yaml");
+        let run = serving.start(&json!({"scenario": "s.yaml", "paused": true}));
+        assert_eq!(serving.follow(&run).next()["about"]["scenario"], "s", "{}", kind.name);
+        assert!(serving.get(&format!("/live?run={run}")).body.contains("\"isLive\":true"), "{}", kind.name);
     }
 }

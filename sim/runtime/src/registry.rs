@@ -234,6 +234,9 @@ impl Registry {
                 "frameworks wait for their jobs, which takes too many steps to explore".to_owned()
             } else if plan.bidding.strategy != name {
                 format!("jobs can only be checked under `{name}`, not `{}`", plan.bidding.strategy)
+            } else if settings.order == explore::LinkOrder::Fifo {
+                "messages about jobs are explored in any order, which includes that of `--links fifo`"
+                    .to_owned()
             } else if settings.faults.false_alarms > 0 {
                 "nodes that place jobs never take a neighbour for dead, so there are no false alarms to explore".to_owned()
             } else {

@@ -2,22 +2,22 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use huddle_sim::model::ContainerId;
 use huddle_sim::plan::{Plan, SECOND};
 use huddle_sim::runtime::Control;
-use huddle_sim::scenario::{Overrides, load};
-use huddle_sim::workload::outcome::{JobRecord, JobsOutcome};
-use huddle_sim::workload::{Kind, Room, Rule, Scorer, Workload};
+use huddle_sim::workload::outcome::JobRecord;
+use huddle_sim::workload::{Room, Rule, Scorer, Workload};
+use itertools::{Either, Itertools};
 use serde_json::json;
 
-use crate::console::{Console, printable};
-use crate::exit::{Exit, Failure};
-use crate::options::Format;
+use super::Arguments;
+use crate::console::{Console, json_line, printable};
+use crate::exit::{Exit, Failure, bail, ensure};
+use crate::options::{Format, refuse_given};
 use crate::own::registry;
-use crate::table::aligned;
-use crate::wording::{count, counted, decimal};
+use crate::table::{aligned, heads};
+use crate::wording::{at_most, count, counted, decimal, only_if};
 
 /// The most kinds of jobs that are named for each node.
 const LOSSES: usize = 3;
@@ -26,192 +26,125 @@ const LOSSES: usize = 3;
 const OF_KIND: usize = 10;
 
 /// Runs the scenario and explains these jobs, given by their numbers from 0 as in `jobs.csv`, or by their kind.
-pub fn explain(
-    scenario: &Path,
-    overrides: &Overrides,
-    jobs: &[String],
-    (rivals, format): (usize, Format),
-    console: &mut Console,
-) -> Result<Exit, Failure> {
-    let registry = registry();
-    let plan = load(scenario, overrides, &registry.specs())?;
+pub fn explain(plan: &Plan, arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
+    let Arguments { run, requests: names, alternatives, limit, .. } = arguments;
     let Some(workload) = plan.workload() else {
-        let file = scenario.display();
-        return Err(Failure::Input(format!(
-            "{file} has no workload; run the scenario first, then name the folder of the run"
-        )));
+        bail!("{} has no workload; run the scenario first, then name the folder of the run", run.display());
     };
-    if plan.needs_resilience() {
-        return Err(Failure::Input("jobs of a scenario with faults cannot be explained".to_owned()));
+    let of_requests = [("--alternatives", alternatives.is_some()), ("--limit", limit.is_some())];
+    refuse_given(true, &of_requests, "other stitchings are searched for requests, and this run has jobs")?;
+    ensure!(!plan.needs_resilience(), "jobs of a scenario with faults cannot be explained");
+    let outcome = registry().run(plan, plan.run.seed, None, &Control::default())?;
+    let (jobs, scorer) = (&outcome.jobs().jobs, Scorer::new(workload, &plan.instance, plan.run.seed));
+    ensure!(!jobs.is_empty(), "this run has no jobs, so there is nothing to explain");
+    let numbers = format!("their numbers from 0 to {}", count(jobs.len() as u64 - 1));
+    ensure!(!names.is_empty(), "name the jobs to explain, by {numbers}");
+    let kind = |record: &JobRecord| &workload.kinds[record.job.kind as usize];
+    let mut wanted = Vec::new();
+    for name in names {
+        let found = match name.parse::<usize>() {
+            Ok(job) if job < jobs.len() => vec![job],
+            _ => jobs.iter().positions(|record| *kind(record).name == **name).take(OF_KIND).collect(),
+        };
+        ensure!(!found.is_empty(), "there is no job `{name}`; name jobs by {numbers}, or by their kind");
+        wanted.extend(found);
     }
-    let outcome = registry.run(&plan, plan.run.seed, None, &Control::default())?;
-    let outcome = outcome.jobs();
-    let scorer = Scorer::new(workload, &plan.instance, plan.run.seed);
-    if jobs.is_empty() {
-        let last = count(outcome.jobs.len().saturating_sub(1) as u64);
-        return Err(Failure::Input(format!("name the jobs to explain, by their numbers from 0 to {last}")));
-    }
-    let numbers: Vec<Vec<usize>> =
-        jobs.iter().map(|name| find(name, workload, outcome)).collect::<Result<_, _>>()?;
-    for job in numbers.into_iter().flatten() {
-        let explained = Explained { plan: &plan, workload, outcome, scorer: &scorer, job };
-        if explained.kind().demands.len() != 1 {
-            return Err(Failure::Input(format!(
-                "job {job} has several parts; only jobs of one part can be explained"
-            )));
-        }
-        console.result(&explained.write(rivals, format))?;
+    for job in wanted {
+        let is_single = kind(&jobs[job]).demands.len() == 1;
+        ensure!(is_single, "job {job} has several parts; only jobs of one part can be explained");
+        let moment = Moment::before(job, jobs, plan, workload);
+        console.result(&moment.explain(&scorer, arguments.rivals, arguments.format))?;
     }
     Ok(Exit::Done)
 }
 
-/// The job of this number, or the first jobs of this kind.
-fn find(name: &str, workload: &Workload, outcome: &JobsOutcome) -> Result<Vec<usize>, Failure> {
-    if let Some(job) = name.parse::<usize>().ok().filter(|job| *job < outcome.jobs.len()) {
-        return Ok(vec![job]);
-    }
-    let is_named = |record: &JobRecord| &*workload.kinds[record.job.kind as usize].name == name;
-    let numbers = outcome.jobs.iter().enumerate().filter(|(_, record)| is_named(record));
-    let numbers: Vec<usize> = numbers.map(|(number, _)| number).take(OF_KIND).collect();
-    if numbers.is_empty() {
-        let last = count(outcome.jobs.len().saturating_sub(1) as u64);
-        return Err(Failure::Input(format!(
-            "there is no job `{name}`; name jobs by their numbers from 0 to {last}, or by their kind"
-        )));
-    }
-    Ok(numbers)
-}
-
-struct Explained<'a> {
+/// The container just before a job started, or, if it never did, when it arrived.
+struct Moment<'a> {
     plan: &'a Plan,
     workload: &'a Workload,
-    outcome: &'a JobsOutcome,
-    scorer: &'a Scorer,
     job: usize,
+    record: &'a JobRecord,
+    /// What each node had free.
+    rooms: Vec<Room>,
+    /// The kind and the node of each task that ran.
+    tasks: Vec<(u32, ContainerId)>,
 }
 
-impl Explained<'_> {
-    fn record(&self) -> &JobRecord {
-        &self.outcome.jobs[self.job]
-    }
-
-    fn kind(&self) -> &Kind {
-        &self.workload.kinds[self.record().job.kind as usize]
-    }
-
-    /// The jobs that ran just before this one started, or, if it never did, when it arrived.
-    fn running(&self) -> impl Iterator<Item = &JobRecord> {
-        let moment = self.record().started.unwrap_or(self.record().job.arrives);
-        let ran = move |(number, other): &(usize, &JobRecord)| {
-            let began = other.started.is_some_and(|started| (started, *number) < (moment, self.job));
-            began && other.ended.is_none_or(|ended| ended > moment)
-        };
-        self.outcome.jobs.iter().enumerate().filter(ran).map(|(_, other)| other)
-    }
-
-    /// What nodes had free then.
-    fn rooms(&self) -> Vec<Room> {
-        let container = &self.plan.instance.container;
-        let mut rooms: Vec<Room> =
-            container.nodes().map(|node| Room::of(&self.workload.resources, container, node)).collect();
-        for other in self.running() {
-            let demands = &self.workload.kinds[other.job.kind as usize].demands;
-            for (place, demand) in other.places.iter().zip(demands) {
-                rooms[place.node.index()].take_held(demand, &place.held);
+impl<'a> Moment<'a> {
+    fn before(job: usize, jobs: &'a [JobRecord], plan: &'a Plan, workload: &'a Workload) -> Self {
+        let (record, container, mut tasks) = (&jobs[job], &plan.instance.container, Vec::new());
+        let mut rooms =
+            container.nodes().map(|node| Room::of(&workload.resources, container, node)).collect_vec();
+        let moment = record.started.unwrap_or(record.job.arrives);
+        for (number, other) in jobs.iter().enumerate() {
+            let has_begun = other.started.is_some_and(|started| (started, number) < (moment, job));
+            if has_begun && other.ended.is_none_or(|ended| ended > moment) {
+                for (place, demand) in
+                    other.places.iter().zip(&workload.kinds[other.job.kind as usize].demands)
+                {
+                    rooms[place.node.index()].take_held(demand, &place.held);
+                    tasks.push((other.job.kind, place.node));
+                }
             }
         }
-        rooms
+        Self { plan, workload, job, record, rooms, tasks }
     }
 
-    /// Tells, for each node, the condition on other jobs that ruled it out then.
-    fn ruled_out_by(&self) -> impl Fn(ContainerId) -> Option<&'static str> {
-        let kind = self.record().job.kind as usize;
-        let places = |other: &JobRecord| {
-            let kind = other.job.kind;
-            other.places.iter().map(move |place| (kind, place.node)).collect::<Vec<_>>()
-        };
-        let others: Vec<(u32, ContainerId)> = self.running().flat_map(places).collect();
-        let affinities = self.scorer.affinities();
-        let view = affinities.view(kind, &affinities.tally(kind, &others), |_| true);
-        move |node| Some(self.kind().relations.get(view.closed_by(node)?)?.composition.key())
-    }
-
-    fn write(&self, rivals: usize, format: Format) -> String {
-        let (kind, rooms) = (self.record().job.kind as usize, self.rooms());
-        let name = |node: ContainerId| self.plan.instance.container.name(node);
-        let nodes = self.plan.instance.container.nodes().filter(|node| self.scorer.may_run(kind, 0, *node));
-        let bid = |node: ContainerId| {
-            let credits = self.scorer.bid(self.job, kind, &[0], node, &rooms[node.index()])?;
-            Some((credits, node))
-        };
-        let (mut bids, mut ruled_out) = (Vec::new(), Vec::new());
-        let ruled_out_by = self.ruled_out_by();
-        for (credits, node) in nodes.filter_map(bid) {
-            match ruled_out_by(node) {
-                Some(condition) => ruled_out.push((node, condition)),
-                None => bids.push((credits, node)),
+    /// The best bids, and the nodes that a condition on other jobs ruled out.
+    fn explain(&self, scorer: &Scorer, rivals: usize, format: Format) -> String {
+        let Self { plan, workload, job, record, rooms, tasks } = self;
+        let (kind, kinds, container) = (record.job.kind as usize, &workload.kinds, &plan.instance.container);
+        let view = scorer.affinities().view(kind, &scorer.affinities().tally(kind, tasks), |_| true);
+        let nodes = container.nodes().filter(|node| scorer.may_run(kind, 0, *node));
+        let bids =
+            nodes.filter_map(|node| Some((scorer.bid(*job, kind, &[0], node, &rooms[node.index()])?, node)));
+        let (mut bids, ruled_out): (Vec<_>, Vec<_>) = bids.partition_map(|(credits, node)| {
+            match view.closed_by(node).and_then(|relation| kinds[kind].relations.get(relation)) {
+                Some(relation) => Either::Right((container.name(node), relation.composition.key())),
+                None => Either::Left((credits, node)),
             }
-        }
+        });
         bids.sort_by_key(|(credits, node)| (Reverse(*credits), *node));
-        let place = self.record().places.first().map(|place| name(place.node));
-        let losses = |node: ContainerId| {
-            let losses = self.scorer.losses(kind, node, &rooms[node.index()]);
-            losses
-                .into_iter()
-                .take(LOSSES)
-                .map(|loss| (loss.jobs, self.workload.kinds[loss.kind as usize].name.to_string()))
-        };
-        let shown = &bids[..bids.len().min(rivals)];
+        let best = bids.iter().take(rivals).map(|&(credits, node)| {
+            let losses = scorer.losses(kind, node, &rooms[node.index()]).into_iter().take(LOSSES);
+            (
+                container.name(node),
+                credits.to_f64(),
+                losses.map(|loss| (loss.jobs, &*kinds[loss.kind as usize].name)),
+            )
+        });
+        let (name, state) = (&*kinds[kind].name, record.state.name());
+        let node = record.places.first().map(|place| container.name(place.node));
         if format == Format::Json {
-            let bids = shown.iter().map(|(credits, node)| {
-                let losses = losses(*node).map(|(jobs, kind)| json!({"jobs": jobs, "kind": kind}));
-                json!({"node": name(*node), "credits": credits.to_f64(), "no_room_for": losses.collect::<Vec<_>>()})
+            let bids = best.map(|(node, credits, losses)| {
+                let losses = losses.map(|(jobs, kind)| json!({"jobs": jobs, "kind": kind})).collect_vec();
+                json!({"node": node, "credits": credits, "no_room_for": losses})
             });
-            let bids: Vec<_> = bids.collect();
-            let line = json!({"job": self.job, "kind": &*self.kind().name, "state": self.record().state.name(), "node": place, "bids": bids, "ruled_out": ruled_out.iter().map(|(node, condition)| (name(*node), *condition)).collect::<BTreeMap<_, _>>()});
-            return format!("{line}\n");
+            let (bids, ruled_out) = (bids.collect_vec(), BTreeMap::from_iter(ruled_out));
+            return json_line(&json!({
+                "job": job, "kind": name, "state": state, "node": node, "bids": bids, "ruled_out": ruled_out,
+            }));
         }
-        let at = decimal(self.record().job.arrives as f64 / SECOND as f64, 3);
-        let head = format!(
-            "job {} ({}) arrived after {at} s: {}{}\n",
-            self.job,
-            printable(&self.kind().name),
-            self.record().state.name(),
-            place.map_or(String::new(), |place| format!(" on {}", printable(place))),
-        );
-        let more = if ruled_out.len() > rivals { ", ..." } else { "" };
-        let named = ruled_out
-            .iter()
-            .take(rivals)
-            .map(|(node, condition)| format!("{} (`{condition}`)", printable(name(*node))));
-        let ruled_out = match ruled_out.len() {
-            0 => String::new(),
-            _ => format!(
-                "  ruled out by where other jobs run: {}{more}\n",
-                named.collect::<Vec<_>>().join(", ")
-            ),
-        };
+        let at = decimal(record.job.arrives as f64 / SECOND as f64, 3);
+        let on = node.map_or(String::new(), |node| format!(" on {node}"));
+        let head = printable(&format!("job {job} ({name}) arrived after {at} s: {state}{on}"));
+        let named = ruled_out.iter().map(|(node, condition)| format!("{} (`{condition}`)", printable(node)));
+        let named = at_most(rivals, named, |_| "...".to_owned()).join(", ");
+        let ruled_out =
+            only_if(!ruled_out.is_empty(), format!("  ruled out by where other jobs run: {named}\n"));
         if bids.is_empty() {
-            return head + "  no node bid\n" + &ruled_out;
+            return format!("{head}\n  no node bid\n{ruled_out}");
         }
-        let is_learned = matches!(self.workload.rule, Rule::Learned(_));
-        let mut table = vec![vec!["node".to_owned(), "bid".to_owned()]];
-        if is_learned {
-            table[0].push("then it has no room any more for".to_owned());
+        let mut table = vec![heads(&["node", "bid", "then it has no room any more for"])];
+        table.extend(best.map(|(node, credits, losses)| {
+            let losses = losses.map(|(jobs, kind)| format!("{jobs} × {}", printable(kind))).join("; ");
+            let losses = if losses.is_empty() { "no job less".to_owned() } else { losses };
+            vec![printable(node), format!("{credits:.6}"), losses]
+        }));
+        if !matches!(workload.rule, Rule::Learned(_)) {
+            table.iter_mut().for_each(|row| row.truncate(2));
         }
-        for (credits, node) in shown {
-            let mut row = vec![printable(name(*node)), format!("{:.6}", credits.to_f64())];
-            if is_learned {
-                let losses: Vec<String> =
-                    losses(*node).map(|(jobs, kind)| format!("{jobs} × {}", printable(&kind))).collect();
-                row.push(if losses.is_empty() { "no job less".to_owned() } else { losses.join("; ") });
-            }
-            table.push(row);
-        }
-        format!(
-            "{head}  {} bid; the best:\n{}{ruled_out}",
-            counted(bids.len() as u64, "node"),
-            aligned(&table, 1)
-        )
+        let nodes = counted(bids.len() as u64, "node");
+        format!("{head}\n  {nodes} bid; the best:\n{}{ruled_out}", aligned(&table, 1))
     }
 }

@@ -1,113 +1,16 @@
-//! What became of jobs, on the screen of a run: allocated resources, states, and what events did.
+//! What became of jobs, frameworks and entities, on the screen of a run.
 
-use huddle_sim::record::Summary;
+use huddle_sim::record::frameworks::FrameworkSummary;
 use huddle_sim::record::jobs::{DisturbanceSummary, JobsSummary, Unplaced};
+use huddle_sim::record::mobility::MobilitySummary;
+use itertools::Itertools;
 
-use super::{frameworks, mobility};
 use crate::console::{WRONG, printable, styled};
-use crate::table::Rows;
-use crate::wording::{count, counted, decimal, milliseconds, percent};
-
-/// Adds the rows about jobs.
-pub fn add(rows: &mut Rows, summary: &JobsSummary) {
-    if let Some(mobility) = &summary.mobility {
-        mobility::add(rows, mobility);
-    }
-    frameworks::add(rows, summary);
-    let has_jobs = summary.has_jobs();
-    rows.add("allocated", allocated(summary));
-    let earned = summary.earned.map(|earned| format!("{} of the worth of all jobs", percent(earned)));
-    rows.add("earned", earned.into_iter().collect());
-    let noun = if summary.frameworks.is_empty() { "jobs" } else { "hosts" };
-    rows.add(noun, has_jobs.then(|| jobs(summary)).into_iter().collect());
-    rows.add("refused", refused(summary));
-    rows.add("no place", unplaced(summary));
-    rows.add("disturbed", disturbed(summary));
-    rows.add("placing", has_jobs.then(|| placing(summary)).into_iter().collect());
-}
-
-/// What was run, in a line.
-pub fn facts(summary: &Summary, jobs: &JobsSummary) -> String {
-    let placed_by = match jobs.has_jobs() {
-        true => format!("{}, credits {}, ", summary.strategy, jobs.credits),
-        false => String::new(),
-    };
-    format!(
-        "{placed_by}{} runtime, seed {}; {}, {}",
-        summary.runtime,
-        summary.seed,
-        counted(summary.nodes as u64, "container node"),
-        counted(summary.edges as u64, "edge"),
-    )
-}
-
-/// The result in a line.
-pub fn line(summary: &JobsSummary) -> String {
-    if let Some(mobility) = summary.mobility.as_ref().filter(|_| !summary.has_jobs()) {
-        return mobility::hand_offs(mobility);
-    }
-    if !summary.frameworks.is_empty() {
-        return frameworks::line(summary);
-    }
-    let allocated =
-        summary.allocated.iter().map(|(name, share)| format!("{} {}", printable(name), percent(*share)));
-    let allocated: Vec<String> = allocated.collect();
-    format!("{}  {}", allocated.join(", "), jobs(summary))
-}
-
-fn allocated(summary: &JobsSummary) -> Vec<String> {
-    let width = summary.allocated.keys().map(|name| name.chars().count()).max().unwrap_or(0);
-    let resources = summary.allocated.iter().zip(summary.requested.values());
-    let row = |((name, allocated), requested): ((&String, &f64), &f64)| {
-        let row = format!("{:<width$}  {:>7}", printable(name), percent(*allocated));
-        // Where jobs leave, the sum of all demands says nothing.
-        if summary.counts.finished > 0 {
-            row
-        } else {
-            format!("{row} (jobs asked for {})", percent(*requested))
-        }
-    };
-    resources.map(row).collect()
-}
-
-fn jobs(summary: &JobsSummary) -> String {
-    let jobs = &summary.counts;
-    let states = [
-        ("running", jobs.running),
-        ("waiting", jobs.waiting),
-        ("finished", jobs.finished),
-        ("refused", jobs.refused),
-        ("lost", jobs.lost),
-    ];
-    let states = states.into_iter().filter(|(_, number)| *number > 0);
-    let states: Vec<String> = states.map(|(name, number)| format!("{} {name}", count(number))).collect();
-    format!("{} arrived: {}", count(jobs.arrived), states.join(", "))
-}
-
-fn refused(summary: &JobsSummary) -> Vec<String> {
-    let refused = &summary.refused;
-    let reasons = [
-        ("no room", refused.no_room),
-        ("too large for any node", refused.too_large),
-        ("entry down", refused.entry_down),
-    ];
-    let reasons = reasons.into_iter().filter(|(_, jobs)| *jobs > 0);
-    reasons.map(|(reason, jobs)| format!("{} {reason}", count(jobs))).collect()
-}
+use crate::table::{Rows, aligned_within, heads, room_for_rows};
+use crate::wording::{at_most, count, counted, decimal, milliseconds, only_if, percent};
 
 /// The most kinds without a place on the screen.
 const MOST_KINDS: usize = 6;
-
-/// Why jobs have no place.
-fn unplaced(summary: &JobsSummary) -> Vec<String> {
-    let all = &summary.unplaced;
-    let shown = all.iter().take(MOST_KINDS).map(|Unplaced { kind, jobs, why }| {
-        let jobs = if *jobs == 1 { String::new() } else { format!("{} ", count(*jobs)) };
-        format!("{jobs}{}: {}", printable(kind), printable(why))
-    });
-    let more = (all.len() > MOST_KINDS).then(|| "and other kinds: see `why` in jobs.csv".to_owned());
-    shown.chain(more).collect()
-}
 
 /// The most events on the screen.
 const MOST_EVENTS: usize = 6;
@@ -115,83 +18,173 @@ const MOST_EVENTS: usize = 6;
 /// The most reasons why jobs found no other node, for each event.
 const MOST_REASONS: usize = 3;
 
+/// Adds the rows about jobs.
+pub fn add(rows: &mut Rows, summary: &JobsSummary) {
+    let JobsSummary { frameworks, refused, .. } = summary;
+    if let Some(mobility) = &summary.mobility {
+        add_entities(rows, mobility);
+    }
+    if !frameworks.is_empty() {
+        let mut table =
+            vec![heads(&["", "finished", "mean wait", "99 %", "hosts", "taken per day", "host hours"])];
+        table.extend(frameworks.iter().map(|(name, framework)| framework_row(name, framework)));
+        let table = aligned_within(&table, 1, room_for_rows());
+        rows.add("frameworks", table.lines().map(|line| line.trim().to_owned()));
+        rows.add("ratio", frameworks.iter().filter_map(|(name, framework)| ratio(name, framework)));
+    }
+    rows.add("allocated", allocated(summary));
+    rows.add("earned", summary.earned.map(|earned| format!("{} of the worth of all jobs", percent(earned))));
+    let noun = if frameworks.is_empty() { "job" } else { "host" };
+    rows.add(&format!("{noun}s"), summary.has_jobs().then(|| states(summary)));
+    let reasons = [refused.no_room, refused.too_large, refused.entry_down];
+    rows.add("refused", counts(reasons, ["no room", "too large for any node", "entry down"]));
+    let unplaced = summary.unplaced.iter().map(|Unplaced { kind, jobs, why }| {
+        only_if(*jobs != 1, count(*jobs) + " ") + &printable(&format!("{kind}: {why}"))
+    });
+    rows.add("no place", at_most(MOST_KINDS, unplaced, |_| "and other kinds: see `why` in jobs.csv".into()));
+    rows.add("disturbed", disturbed(summary));
+    rows.add("placing", summary.has_jobs().then(|| placing(summary, noun)));
+}
+
+/// The result in a line.
+pub fn line(summary: &JobsSummary) -> String {
+    if let Some(mobility) = summary.mobility.as_ref().filter(|_| !summary.has_jobs()) {
+        return hand_offs(mobility);
+    }
+    if summary.frameworks.is_empty() {
+        let shares = summary.allocated.iter().map(|(name, share)| printable(name) + " " + &percent(*share));
+        return format!("{}  {}", shares.format(", "), states(summary));
+    }
+    let mut frameworks = summary.frameworks.iter().map(|(name, framework)| {
+        let wait = framework.wait_s.map_or("–".to_owned(), |waits| milliseconds(waits.mean * 1e3));
+        format!("jobs of {} wait {wait} with {} hosts", printable(name), decimal(framework.hosts.mean, 1))
+    });
+    frameworks.join(", ")
+}
+
+/// The numbers that are not 0, each with its name.
+fn counts<const N: usize>(numbers: [u64; N], names: [&str; N]) -> impl Iterator<Item = String> {
+    let found = numbers.into_iter().zip(names).filter(|(number, _)| *number > 0);
+    found.map(|(number, name)| format!("{} {name}", count(number)))
+}
+
+fn states(JobsSummary { counts: jobs, .. }: &JobsSummary) -> String {
+    let numbers = [jobs.running, jobs.waiting, jobs.finished, jobs.refused, jobs.lost];
+    let states = counts(numbers, ["running", "waiting", "finished", "refused", "lost"]).join(", ");
+    format!("{} arrived: {states}", count(jobs.arrived))
+}
+
+fn allocated(summary: &JobsSummary) -> impl Iterator<Item = String> {
+    let width = summary.allocated.keys().map(|name| name.chars().count()).max().unwrap_or(0);
+    summary.allocated.iter().zip(summary.requested.values()).map(move |((name, allocated), requested)| {
+        // Where jobs leave, the sum of all demands says nothing.
+        let asked =
+            only_if(summary.counts.finished == 0, format!(" (jobs asked for {})", percent(*requested)));
+        format!("{:<width$}  {:>7}{asked}", printable(name), percent(*allocated))
+    })
+}
+
 /// What each event did to jobs.
 fn disturbed(summary: &JobsSummary) -> Vec<String> {
     let Some(disturbed) = &summary.disturbed else { return Vec::new() };
     let mut rows = Vec::new();
     for event in disturbed.events.iter().take(MOST_EVENTS) {
-        rows.push(format!("{}  {}: {}", milliseconds(event.at_ms), printable(&event.what), did(event)));
+        rows.push(format!("{}  {}: {}", milliseconds(event.at_ms), printable(&event.what), effect(event)));
         // What is wrong with the nodes is mostly the same for all kinds.
         for alike in event.unplaced.chunk_by(|one, other| one.why == other.why).take(MOST_REASONS) {
-            let kinds = alike
-                .iter()
-                .map(|Unplaced { kind, jobs, .. }| format!("{} {}", count(*jobs), printable(kind)));
-            let kinds: Vec<String> = kinds.collect();
-            rows.push(styled(WRONG, format!("  no other node for {}: {}", kinds.join(", "), alike[0].why)));
+            let kinds =
+                alike.iter().map(|one| format!("{} {}", count(one.jobs), printable(&one.kind))).join(", ");
+            rows.push(styled(WRONG, format!("  no other node for {kinds}: {}", alike[0].why)));
         }
     }
-    let more = disturbed.events_total.saturating_sub(MOST_EVENTS);
-    if more > 0 {
+    if disturbed.events_total > MOST_EVENTS {
         let [lost, again] = [disturbed.interrupted, disturbed.resumed].map(count);
-        let events = counted(more as u64, "more event");
+        let more = counted((disturbed.events_total - MOST_EVENTS) as u64, "more event");
         rows.push(format!(
-            "and {events}; in all, jobs lost their node {lost} times and ran again {again} times"
+            "and {more}; in all, jobs lost their node {lost} times and ran again {again} times"
         ));
     }
     if disturbed.doubled > 0 {
-        let time = milliseconds(disturbed.doubled_ms);
-        rows.push(format!(
-            "{} ran on two nodes at once, for {time} all together",
-            counted(disturbed.doubled, "job")
-        ));
+        let (jobs, time) = (counted(disturbed.doubled, "job"), milliseconds(disturbed.doubled_ms));
+        rows.push(format!("{jobs} ran on two nodes at once, for {time} all together"));
     }
     if disturbed.repeated > 0 {
-        rows.push(format!(
-            "{} ran again although finished, since nobody else had heard of it",
-            counted(disturbed.repeated, "job")
-        ));
+        let jobs = counted(disturbed.repeated, "job");
+        rows.push(format!("{jobs} ran again although finished, since nobody else had heard of it"));
     }
     rows
 }
 
-fn did(event: &DisturbanceSummary) -> String {
-    if event.interrupted == 0 {
-        return "no job ran there".to_owned();
-    }
+fn effect(event: &DisturbanceSummary) -> String {
     let lost = match event.interrupted {
+        0 => return "no job ran there".to_owned(),
         1 => "1 job lost its node".to_owned(),
         jobs => format!("{} jobs lost their node", count(jobs)),
     };
+    let (resumed, within) = (count(event.resumed), |time| format!("within {}", milliseconds(time)));
     let again = match (event.median_outage_ms, event.longest_outage_ms) {
-        (_, Some(0.0)) => format!("; {} ran again at once", count(event.resumed)),
-        (Some(0.0), Some(longest)) => {
-            format!(
-                "; {} ran again, half at once, all within {}",
-                count(event.resumed),
-                milliseconds(longest)
-            )
-        }
-        (Some(median), Some(longest)) => format!(
-            "; {} ran again, half within {}, all within {}",
-            count(event.resumed),
-            milliseconds(median),
-            milliseconds(longest)
-        ),
-        _ => "; none ran again".to_owned(),
+        (_, Some(0.0)) => format!("{resumed} ran again at once"),
+        (Some(0.0), Some(all)) => format!("{resumed} ran again, half at once, all {}", within(all)),
+        (Some(half), Some(all)) => format!("{resumed} ran again, half {}, all {}", within(half), within(all)),
+        _ => "none ran again".to_owned(),
     };
-    let messages =
-        if event.messages > 0 { format!("; {}", counted(event.messages, "message")) } else { String::new() };
-    format!("{lost}{again}{messages}")
+    format!("{lost}; {again}")
+        + &only_if(event.messages > 0, format!("; {}", counted(event.messages, "message")))
 }
 
-fn placing(summary: &JobsSummary) -> String {
-    let noun = if summary.frameworks.is_empty() { "job" } else { "host" };
+fn placing(summary: &JobsSummary, noun: &str) -> String {
     let times = summary.waits(milliseconds).unwrap_or_else(|| format!("no {noun} started"));
-    let messages = decimal(summary.messages_per_job, 1);
     let traffic = summary.kbit_per_s.as_ref().map_or(String::new(), |traffic| {
         let [from, to] = &traffic.busiest;
         let [node, link] = [traffic.per_node, traffic.busiest_link].map(|rate| decimal(rate, 1));
         format!(", {node} kbit/s per node, {link} from {from} to {to}")
     });
-    format!("{times}; {messages} messages per {noun}{traffic}")
+    format!("{times}; {} messages per {noun}{traffic}", decimal(summary.messages_per_job, 1))
+}
+
+fn framework_row(name: &str, FrameworkSummary { jobs, hosts, wait_s, .. }: &FrameworkSummary) -> Vec<String> {
+    // Jobs that still wait count with their wait so far.
+    let wait = |seconds: f64| only_if(jobs.waiting > 0, "≥ ") + &milliseconds(seconds * 1e3);
+    let [mean, p99] = wait_s.map_or(["–"; 2].map(String::from), |waits| [waits.mean, waits.p99].map(wait));
+    let finished = format!("{} of {}", count(jobs.finished), count(jobs.arrived));
+    let taken = count(hosts.taken_per_day.round() as u64);
+    vec![printable(name), finished, mean, p99, decimal(hosts.mean, 1), taken, decimal(hosts.hours, 1)]
+}
+
+/// How well a controller reaches its target; `None` if it has none.
+fn ratio(name: &str, FrameworkSummary { ratio, .. }: &FrameworkSummary) -> Option<String> {
+    let target = decimal(ratio.target?, 3);
+    let mean =
+        ratio.mean.map_or("nothing was pending".to_owned(), |mean| format!("mean {}", decimal(mean, 3)));
+    let overshoot = ratio.overshoot.map_or(String::new(), |share| format!(", overshoot {}", percent(share)));
+    let settled = ratio.settling_s.map(|seconds| format!("settled after {}", milliseconds(seconds * 1e3)));
+    let settled = settled.as_deref().unwrap_or("never settled");
+    Some(format!("{}: {mean}, target {target}{overshoot}, {settled}", printable(name)))
+}
+
+fn add_entities(rows: &mut Rows, mobility: &MobilitySummary) {
+    let noun = if mobility.entities == 1 { "entity" } else { "entities" };
+    let (entities, leaders) = (count(mobility.entities as u64), counted(mobility.leaders as u64, "leader"));
+    rows.add(
+        "entities",
+        [format!("{entities} {noun} among {leaders}, {} km together", decimal(mobility.km, 1))],
+    );
+    rows.add("hand-offs", [hand_offs(mobility)]);
+    let times = [mobility.dead_leader_ms, mobility.two_leaders_ms, mobility.no_leader_ms];
+    let obeyed = ["a dead leader", "one of two leaders", "nobody"].into_iter().zip(times);
+    let obeyed = obeyed.filter(|(_, time)| *time > 0.0);
+    let obeyed = obeyed.map(|(whom, time)| format!("{whom} for {}", milliseconds(time))).join(", ");
+    rows.add("obeyed", (!obeyed.is_empty()).then_some(obeyed));
+}
+
+/// How often entities changed their leader.
+fn hand_offs(mobility: &MobilitySummary) -> String {
+    if let [only] = mobility.hand_offs.as_slice() {
+        let at = milliseconds(only.at_ms);
+        return format!("{} obeys {} after {} from {at} on", only.entity, only.to, only.from);
+    }
+    let mut text = counted(mobility.hand_offs.len() as u64, "hand-off");
+    text.extend(mobility.hand_offs_per_km.map(|rate| format!(", {} per km", decimal(rate, 3))));
+    text.extend(mobility.undone.map(|share| format!(", {} undone within 5 min", percent(share))));
+    text
 }

@@ -1,14 +1,15 @@
 //! What became of a request, on the screen of a run: stitching, agreement, cost and times.
 
-use anstyle::Style;
-use huddle_sim::record::{CycleChange, CycleSummary, RequestSummary, Summary};
+use huddle_sim::model::{Enforce, Instance, RequestId};
+use huddle_sim::record::{CycleSummary, RequestSummary, Summary};
 use huddle_sim::recorder::SavedRun;
+use huddle_sim::results::explanation::rule_out;
 use indexmap::IndexMap;
+use itertools::Itertools;
 
-use super::shortfall::Shortfall;
-use crate::console::{GOOD, REMARKABLE, STRONG, WRONG, printable, styled};
+use crate::console::{GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
 use crate::table::Rows;
-use crate::wording::{bytes, count, counted, decimal, milliseconds, percent};
+use crate::wording::{at_most, bytes, count, counted, decimal, list, milliseconds, only_if, percent};
 
 /// The most rows of one kind; the others are counted.
 const ROWS_MAX: usize = 20;
@@ -21,178 +22,120 @@ const CHAIN_MAX: usize = 12;
 
 /// Adds the rows about a request.
 pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
-    let screen = Screen { run, request };
-    rows.add("stitched", screen.stitched());
-    rows.add("unstitched", screen.unstitched());
-    rows.add("welfare", vec![screen.welfare()]);
-    let limits = request.limits_reached();
-    rows.add("limits", limits.into_iter().map(|limit| styled(REMARKABLE, limit)).collect());
-    rows.add("violations", screen.violations());
-    rows.add("validators", screen.validators());
-    rows.add("agreement", vec![screen.agreement()]);
-    rows.add("cost", vec![screen.cost()]);
-    rows.add("times", vec![screen.times()]);
-    rows.add("cycle", request.cycle.as_ref().map(cycle_rows).unwrap_or_default());
-}
-
-/// What was run, in a line.
-pub fn facts(summary: &Summary, request: &RequestSummary) -> String {
-    let shortcuts = match summary.shortcuts {
-        0 => String::new(),
-        shortcuts => format!(", {}", counted(shortcuts as u64, "shortcut")),
+    let SavedRun { summary, problem, .. } = run;
+    rows.add("stitched", stitched(problem, request));
+    let component = run.lowest.and_then(|node| problem.container.part_of(node));
+    let is_cut_short = request.decision_budget_exhausted || request.retention_capped;
+    let unstitched = request.unstitched.iter().map(|name| {
+        let why = problem.request.find(name).map(|id| why_unstitched(problem, id, component, is_cut_short));
+        why.map_or(printable(name), |why| format!("{}: {}", styled_name(STRONG, name), printable(&why)))
+    });
+    rows.add("unstitched", first_rows(unstitched));
+    let quality = quality(request.complete, request.valid);
+    rows.add("welfare", [format!("{}; {quality}", decimal(request.welfare, 6))]);
+    rows.add("limits", request.limits_reached().into_iter().map(|limit| styled(REMARKABLE, limit)));
+    let violations = request.violations.iter().map(|violation| {
+        let text = printable(&format!("{}: {}", violation.nodes.join(", "), violation.message));
+        format!("{} on {text}", styled_name(WRONG, &violation.condition))
+    });
+    rows.add("violations", first_rows(violations));
+    let validators = request.validators.iter().map(|validator| match validator.ok {
+        true => format!("{} {}", printable(&validator.name), styled(GOOD, "ok")),
+        false => format!("{}: {}", styled_name(WRONG, &validator.name), printable(&validator.message)),
+    });
+    rows.add("validators", first_rows(validators));
+    let never = "not all request nodes ever had a holder".to_owned();
+    let flips = request.flips.map_or(never, |flips| counted(flips, "flip"));
+    let best = format!("; shows the best of {} unconnected parts", summary.components);
+    let best = only_if(summary.components > 1, best);
+    rows.add("agreement", [format!("{} of the nodes, {flips}{best}", percent(request.agreement))]);
+    rows.add("cost", [cost(summary, request)]);
+    let converged = request.converged_at_ms.map(|at| format!("converged at {}, ", milliseconds(at)));
+    let ended = match request.quiescent_at_ms {
+        Some(at) => format!("quiescent at {}", milliseconds(at)),
+        None => format!("ended at {} before quiescence", milliseconds(summary.ended_at_ms)),
     };
-    format!(
-        "{}, {} auction, {} runtime, seed {}; {}, {}{shortcuts}, {}",
-        summary.strategy,
-        request.auction,
-        summary.runtime,
-        summary.seed,
-        counted(summary.nodes as u64, "container node"),
-        counted(summary.edges as u64, "edge"),
-        counted(request.request_nodes as u64, "request node"),
-    )
+    rows.add("times", [converged.unwrap_or_default() + &ended]);
+    rows.add("cycle", request.cycle.iter().flat_map(cycle_rows));
 }
 
 /// The result in a line.
 pub fn line(summary: &Summary, request: &RequestSummary) -> String {
-    let limited = match request.limits_reached().is_empty() {
-        true => String::new(),
-        false => format!(", {}", styled(REMARKABLE, "search limited")),
-    };
-    format!(
-        "{}  welfare {}, {}, {}{limited}",
-        describe_stitching(request),
-        decimal(request.welfare, 6),
-        counted(summary.messages, "message"),
-        milliseconds(request.converged_at_ms.unwrap_or(summary.ended_at_ms)),
-    )
+    let (quality, welfare) = (quality(request.complete, request.valid), decimal(request.welfare, 6));
+    let time = milliseconds(request.converged_at_ms.unwrap_or(summary.ended_at_ms));
+    let limited = format!(", {}", styled(REMARKABLE, "search limited"));
+    let limited = only_if(!request.limits_reached().is_empty(), limited);
+    format!("{quality}  welfare {welfare}, {}, {time}{limited}", counted(summary.messages, "message"))
 }
 
-struct Screen<'a> {
-    run: &'a SavedRun,
-    request: &'a RequestSummary,
+/// Whether a stitching is complete and valid, in words.
+pub fn quality(is_complete: bool, is_valid: bool) -> String {
+    let word =
+        |is: bool, word: &str| if is { word.to_owned() } else { styled(REMARKABLE, format!("in{word}")) };
+    format!("{}, {}", word(is_complete, "complete"), word(is_valid, "valid"))
 }
 
-impl Screen<'_> {
-    fn stitched(&self) -> Vec<String> {
-        let stitching = &self.request.stitching;
-        if stitching.is_empty() {
-            return vec!["nothing".to_owned()];
-        }
-        let shown: Vec<[String; 3]> = stitching
-            .iter()
-            .take(ROWS_MAX)
-            .map(|(request, node)| [printable(request), printable(node), self.credits(request, node)])
-            .collect();
-        let width = |column: usize| {
-            let widest = shown.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
-            widest.min(NAME_WIDTH_MAX)
-        };
-        let (left, right) = (width(0), width(1));
-        let mut rows: Vec<String> = shown
-            .iter()
-            .map(|[request, node, credits]| format!("{request:<left$} → {node:<right$}  {credits}"))
-            .collect();
-        rows.extend(rest(stitching.len()));
-        rows
+fn stitched(problem: &Instance, RequestSummary { stitching, .. }: &RequestSummary) -> Vec<String> {
+    if stitching.is_empty() {
+        return vec!["nothing".to_owned()];
     }
-
-    fn credits(&self, request: &str, node: &str) -> String {
-        let instance = &self.run.problem;
-        let stitch = instance.request.find(request).zip(instance.container.find(node));
-        match stitch.map(|(request, node)| instance.base_credits(node, request)) {
+    let width = |name: &String| printable(name).chars().count().min(NAME_WIDTH_MAX);
+    let left = stitching.keys().take(ROWS_MAX).map(width).max().unwrap_or(0);
+    let right = stitching.values().take(ROWS_MAX).map(width).max().unwrap_or(0);
+    first_rows(stitching.iter().map(|(request, node)| {
+        let stitch = problem.request.find(request).zip(problem.container.find(node));
+        let credits = match stitch.map(|(request, node)| problem.base_credits(node, request)) {
             Some(Ok(credits)) if credits.micros() == 1_000_000 => "1 credit".to_owned(),
             Some(Ok(credits)) => format!("{credits} credits"),
             _ => styled(WRONG, "no bid"),
-        }
-    }
+        };
+        format!("{:<left$} → {:<right$}  {credits}", printable(request), printable(node))
+    }))
+}
 
-    fn unstitched(&self) -> Vec<String> {
-        let unstitched = &self.request.unstitched;
-        let shown = unstitched.iter().take(ROWS_MAX);
-        let mut rows: Vec<String> = shown
-            .map(|request| match self.run.problem.request.find(request) {
-                None => printable(request),
-                Some(id) => {
-                    let part = self.run.lowest.and_then(|node| self.run.problem.container.part_of(node));
-                    let is_cut_short =
-                        self.request.decision_budget_exhausted || self.request.retention_capped;
-                    let why = Shortfall::new(&self.run.problem, id, part).cut_short(is_cut_short);
-                    format!("{}: {}", styled(STRONG, printable(request)), printable(&why.to_string()))
-                }
-            })
-            .collect();
-        rows.extend(rest(unstitched.len()));
-        rows
-    }
-
-    fn welfare(&self) -> String {
-        format!("{}; {}", decimal(self.request.welfare, 6), describe_stitching(self.request))
-    }
-
-    fn violations(&self) -> Vec<String> {
-        let violations = &self.request.violations;
-        let shown = violations.iter().take(ROWS_MAX).map(|violation| {
-            let nodes = printable(&violation.nodes.join(", "));
-            let condition = styled(WRONG, printable(&violation.condition));
-            format!("{condition} on {nodes}: {}", printable(&violation.message))
-        });
-        shown.chain(rest(violations.len())).collect()
-    }
-
-    fn validators(&self) -> Vec<String> {
-        let validators = &self.request.validators;
-        let shown = validators.iter().take(ROWS_MAX).map(|validator| match validator.ok {
-            true => format!("{} {}", printable(&validator.name), styled(GOOD, "ok")),
+/// How many container nodes could hold a request node, and what rules out the others. `component` is that of the container
+/// whose stitching lacks it. If a limit has cut the search short, conditions need not be the reason.
+fn why_unstitched(
+    problem: &Instance,
+    request: RequestId,
+    component: Option<usize>,
+    is_cut_short: bool,
+) -> String {
+    let container = &problem.container;
+    let nodes = container.parts().iter().flatten().copied();
+    let (inside, outside): (Vec<_>, Vec<_>) = nodes.partition(|node| container.part_of(*node) == component);
+    let nodes = |nodes: &[_]| counted(nodes.len() as u64, "container node");
+    let (bidders, ruled_out) = rule_out(problem, inside.iter().copied(), request);
+    if bidders.is_empty() {
+        let (elsewhere, _) = rule_out(problem, outside.into_iter(), request);
+        let mut reasons = ruled_out.iter().map(|one| format!("{} {}", count(one.nodes as u64), one.reason));
+        return match elsewhere.is_empty() {
+            true => format!("0 of {} can hold it: {}", nodes(&inside), reasons.join(", ")),
             false => {
-                format!("{}: {}", styled(WRONG, printable(&validator.name)), printable(&validator.message))
+                format!("{} could hold it, but only in another part of the container", nodes(&elsewhere))
             }
-        });
-        shown.chain(rest(validators.len())).collect()
+        };
     }
+    let binding = problem
+        .composition_conditions()
+        .filter(|(_, condition)| condition.enforce == Enforce::Hard && condition.nodes.contains(&request));
+    let binding = binding.map(|(position, _)| format!("`{}`", problem.describe_condition(position)));
+    let why = match binding.dedup().collect_vec().as_slice() {
+        _ if is_cut_short => "; the search ended at a limit".to_owned(),
+        [] => ", but none took it".to_owned(),
+        conditions => format!(", but not together with others: {}", list(conditions)),
+    };
+    format!("{} could hold it alone{why}", nodes(&bidders))
+}
 
-    fn agreement(&self) -> String {
-        let summary = &self.run.summary;
-        let flips = match self.request.flips {
-            None => "not all request nodes ever had a holder".to_owned(),
-            Some(flips) => counted(flips, "flip"),
-        };
-        let parts = match summary.components {
-            0 | 1 => String::new(),
-            parts => format!("; shows the best of {parts} unconnected parts"),
-        };
-        format!("{} of the nodes, {flips}{parts}", percent(self.request.agreement))
-    }
-
-    fn cost(&self) -> String {
-        let summary = &self.run.summary;
-        let link = if summary.shortcuts == 0 { "edge" } else { "edge or shortcut" };
-        let edge = summary
-            .request()
-            .messages_per_edge
-            .map_or(String::new(), |rate| format!(" ({} per {link})", decimal(rate, 2)));
-        let lost = match summary.messages_lost {
-            0 => String::new(),
-            lost => format!(", {} lost", count(lost)),
-        };
-        format!(
-            "{}{edge}{lost}, {}, {}; at most {} held by a node",
-            counted(summary.messages, "message"),
-            bytes(summary.bytes),
-            counted(self.request.hops.into(), "hop"),
-            counted(self.request.retained_max as u64, "bid"),
-        )
-    }
-
-    fn times(&self) -> String {
-        let summary = &self.run.summary;
-        let converged = self.request.converged_at_ms.map(|at| format!("converged at {}, ", milliseconds(at)));
-        let ended = match self.request.quiescent_at_ms {
-            Some(at) => format!("quiescent at {}", milliseconds(at)),
-            None => format!("ended at {} before quiescence", milliseconds(summary.ended_at_ms)),
-        };
-        converged.unwrap_or_default() + &ended
-    }
+fn cost(summary: &Summary, request: &RequestSummary) -> String {
+    let link = if summary.shortcuts == 0 { "edge" } else { "edge or shortcut" };
+    let each =
+        request.messages_per_edge.map_or(String::new(), |rate| format!(" ({} per {link})", decimal(rate, 2)));
+    let lost = only_if(summary.messages_lost > 0, format!(", {} lost", count(summary.messages_lost)));
+    let (messages, hops) = (counted(summary.messages, "message"), counted(request.hops.into(), "hop"));
+    let held = counted(request.retained_max as u64, "bid");
+    format!("{messages}{each}{lost}, {}, {hops}; at most {held} held by a node", bytes(summary.bytes))
 }
 
 /// The reassignments in one period of an oscillation, one row per request node.
@@ -202,31 +145,70 @@ pub fn cycle_rows(cycle: &CycleSummary) -> Vec<String> {
         let views = counted(cycle.view_changes, "change");
         return vec![format!("no reassignments; {views} of views every {period}")];
     }
-    let mut chains: IndexMap<&str, Vec<&CycleChange>> = IndexMap::new();
+    let name = |node: &Option<String>| node.as_deref().map_or("none".to_owned(), printable);
+    let mut holders: IndexMap<&str, Vec<String>> = IndexMap::new();
     for change in &cycle.changes {
-        chains.entry(&change.request).or_default().push(change);
+        holders.entry(&change.request).or_insert_with(|| vec![name(&change.from)]).push(name(&change.to));
     }
-    let shown = chains.iter().take(ROWS_MAX).map(|(request, changes)| {
-        let name = |node: &Option<String>| node.as_deref().map_or("none".to_owned(), printable);
-        let mut chain: Vec<String> = vec![name(&changes[0].from)];
-        chain.extend(changes.iter().take(CHAIN_MAX).map(|change| name(&change.to)));
-        let rest = match changes.len().checked_sub(CHAIN_MAX).filter(|rest| *rest > 0) {
-            Some(rest) => format!(" and {} more", counted(rest as u64, "change")),
-            None => String::new(),
-        };
-        format!("{}: {}{rest} every {period}", styled(STRONG, printable(request)), chain.join(" → "))
-    });
-    shown.chain(rest(chains.len())).collect()
+    first_rows(holders.iter().map(|(request, holders)| {
+        let more = holders.len().saturating_sub(CHAIN_MAX + 1) as u64;
+        let more = only_if(more > 0, format!(" and {} more", counted(more, "change")));
+        let chain = holders.iter().take(CHAIN_MAX + 1).join(" → ");
+        format!("{}: {chain}{more} every {period}", styled_name(STRONG, request))
+    }))
 }
 
-fn rest(rows: usize) -> Option<String> {
-    let hidden = rows.checked_sub(ROWS_MAX).filter(|hidden| *hidden > 0)?;
-    Some(format!("and {} more in {}", count(hidden as u64), Summary::FILE_NAME))
+fn first_rows(rows: impl ExactSizeIterator<Item = String>) -> Vec<String> {
+    at_most(ROWS_MAX, rows, |more| format!("and {} more in {}", count(more), Summary::FILE_NAME))
 }
 
-fn describe_stitching(request: &RequestSummary) -> String {
-    let mark = |good: bool, text: &str| styled(if good { Style::new() } else { REMARKABLE }, text);
-    let complete = mark(request.complete, if request.complete { "complete" } else { "incomplete" });
-    let valid = mark(request.valid, if request.valid { "valid" } else { "invalid" });
-    format!("{complete}, {valid}")
+#[cfg(test)]
+mod tests {
+    use huddle_sim::Registry;
+    use huddle_sim::scenario::{Overrides, load_text};
+
+    use super::*;
+
+    const TWO_ISLANDS: &str = "\
+version: 1
+name: islands
+container:
+  nodes: {A: {type: a, rank: 1, group: g}, B: {type: a, group: g}, C: {type: b}}
+  edges: [[A, B]]
+request: {nodes: {high: {type: t}, far: {type: u}, x: {type: t}, y: {type: t}}}
+mapping: {t: a, u: b}
+conditions:
+  - gt: {node: high, attribute: rank, value: 2}
+  - diff: {nodes: [x, y]}
+  - share: {nodes: [x, y], attribute: group}
+";
+
+    fn why(request: &str, is_cut_short: bool) -> String {
+        let specs = Registry::default().specs();
+        let plan = load_text(TWO_ISLANDS, "a.yaml".as_ref(), &Overrides::default(), &specs).unwrap();
+        why_unstitched(&plan.instance, plan.instance.request.find(request).unwrap(), Some(0), is_cut_short)
+    }
+
+    #[test]
+    fn reasons_are_counted_if_no_node_can_hold_it() {
+        let why = why("high", false);
+        assert!(why.starts_with("0 of 2 container nodes can hold it: "), "{why}");
+        assert!(why.contains("1 rank not above 2") && why.contains("1 no `rank`"), "{why}");
+    }
+
+    #[test]
+    fn nodes_in_another_component_are_mentioned() {
+        assert_eq!(
+            why("far", false),
+            "1 container node could hold it, but only in another part of the container"
+        );
+    }
+
+    #[test]
+    fn conditions_with_other_request_nodes_are_named() {
+        let named =
+            "2 container nodes could hold it alone, but not together with others: `diff` and `share group`";
+        assert_eq!(why("x", false), named);
+        assert_eq!(why("x", true), "2 container nodes could hold it alone; the search ended at a limit");
+    }
 }

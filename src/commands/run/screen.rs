@@ -1,140 +1,104 @@
 //! The screen of a run: verdict, what became of the request or of the jobs, expectations, and the folder with the rest.
 
-use std::path::Path;
-
 use huddle_sim::plan::Plan;
-use huddle_sim::record::{ExpectationSummary, PlacedSummary, PropertySummary, Summary};
+use huddle_sim::record::{PlacedSummary, Summary};
 use huddle_sim::recorder::SavedRun;
-use serde::Serialize;
 
 use super::{jobs, request};
-use crate::console::{FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, printable_lines, styled};
-use crate::expectation;
+use crate::console::{self, FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
+use crate::expectation::described;
+use crate::options::Printing;
 use crate::table::Rows;
-use crate::wording::{bytes, count, fitted, milliseconds};
+use crate::wording::{bytes, count, counted, fitted, milliseconds, only_if};
 
-/// All rows.
-pub fn whole(plan: &Plan, run: &SavedRun) -> String {
+/// What is printed when a run has been recorded.
+pub fn text(plan: &Plan, run: &SavedRun, printing: Printing) -> String {
     let summary = &run.summary;
+    match printing {
+        Printing::Json => console::json_line_with_folder(summary, &run.folder),
+        Printing::Problems => {
+            let name = format!("{}, seed {}: ", printable(&summary.scenario), summary.seed);
+            unmet(summary)
+                .iter()
+                .chain(&broken(summary))
+                .map(|problem| name.clone() + problem + "\n")
+                .collect()
+        }
+        Printing::Screen if plan.run.repeat > 1 => line(run),
+        Printing::Screen => whole(plan, run),
+    }
+}
+
+fn whole(plan: &Plan, run: &SavedRun) -> String {
+    let summary @ Summary { strategy, runtime, seed, measured, .. } = &run.summary;
+    let nodes = counted(summary.nodes as u64, "container node");
+    let common =
+        format!("{runtime} runtime, seed {seed}; {nodes}, {}", counted(summary.edges as u64, "edge"));
     let mut rows = Rows::default();
     let facts = match &summary.placed {
         PlacedSummary::Request(found) => {
             request::add(&mut rows, run, found);
-            request::facts(summary, found)
+            let shortcuts =
+                only_if(summary.shortcuts > 0, counted(summary.shortcuts as u64, "shortcut") + ", ");
+            let requests = counted(found.request_nodes as u64, "request node");
+            format!("{strategy}, {} auction, {common}, {shortcuts}{requests}", found.auction)
         }
         PlacedSummary::Jobs(found) => {
             jobs::add(&mut rows, found);
-            jobs::facts(summary, found)
+            only_if(found.has_jobs(), format!("{strategy}, credits {}, ", found.credits)) + &common
         }
     };
-    rows.add("measured", vec![measured(summary)]);
-    rows.add("expected", expected(summary));
-    rows.add("broken", broken(summary).map(describe_broken).collect());
-    rows.add("notices", summary.notices.iter().map(|notice| printable(notice)).collect());
-    let replaced = if run.has_replaced { ", in place of an earlier run" } else { "" };
-    rows.add("output", vec![format!("{}{replaced}", printable(&run.folder.display().to_string()))]);
-    let name = styled(STRONG, printable(&summary.scenario));
-    let description = match plan.description.trim() {
-        "" => String::new(),
-        // Further lines are indented, so that they cannot imitate a row of the screen.
-        text => {
-            let lines: Vec<String> = printable_lines(text).lines().map(fitted).collect();
-            format!("{}\n", lines.join("\n  "))
-        }
-    };
-    format!(
-        "{name}: {}\n{description}{}\n{}\n",
-        verdict(summary),
-        styled(FAINT, fitted(&printable(&facts))),
-        rows.text
-    )
+    let rate = count(measured.messages_per_second.round() as u64);
+    let rate = only_if(summary.messages > 0, format!(", {rate} messages/s"));
+    let peak =
+        measured.peak_memory_bytes.map_or(String::new(), |peak| format!(", {} peak memory", bytes(peak)));
+    rows.add("measured", [format!("took {}{rate}{peak}", milliseconds(measured.wall_seconds * 1e3))]);
+    let (all, unmet) = (summary.expectations.len(), unmet(summary));
+    let met =
+        styled(if unmet.is_empty() { GOOD } else { WRONG }, format!("{} of {all} met", all - unmet.len()));
+    rows.add("expected", (all > 0).then_some(met).into_iter().chain(unmet));
+    rows.add("broken", broken(summary));
+    rows.add("notices", summary.notices.iter().map(|notice| printable(notice)));
+    let replaced = only_if(run.has_replaced, ", in place of an earlier run");
+    rows.add("output", [console::printable_path(&run.folder) + &replaced]);
+    // Further lines are indented, so that they cannot imitate a row of the screen.
+    let description: Vec<String> =
+        console::printable_lines(plan.description.trim()).lines().map(fitted).collect();
+    let description = only_if(!description.is_empty(), description.join("\n  ") + "\n");
+    let (name, facts) = (styled_name(STRONG, &summary.scenario), styled(FAINT, fitted(&printable(&facts))));
+    format!("{name}: {}\n{description}{facts}\n{}\n", verdict(summary), rows.text)
 }
 
 /// One line, for repeated runs.
-pub fn line(run: &SavedRun) -> String {
-    let summary = &run.summary;
-    let met = match unmet(summary).count() {
-        _ if summary.expectations.is_empty() => String::new(),
-        0 => ", as expected".to_owned(),
-        _ => format!(", {}", styled(WRONG, "not as expected")),
+fn line(SavedRun { summary, folder, .. }: &SavedRun) -> String {
+    let met = match unmet(summary).is_empty() {
+        true => only_if(!summary.expectations.is_empty(), ", as expected"),
+        false => format!(", {}", styled(WRONG, "not as expected")),
     };
     let result = match &summary.placed {
         PlacedSummary::Request(found) => request::line(summary, found),
         PlacedSummary::Jobs(found) => jobs::line(found),
     };
-    format!(
-        "seed {}  {}  {result}{met}  {}\n",
-        summary.seed,
-        verdict(summary),
-        styled(FAINT, printable(&run.folder.display().to_string())),
-    )
+    let folder = styled(FAINT, console::printable_path(folder));
+    format!("seed {}  {}  {result}{met}  {folder}\n", summary.seed, verdict(summary))
 }
 
-/// The expectations and properties that do not hold, one line each.
-pub fn problems(summary: &Summary) -> String {
-    let name = format!("{}, seed {}", printable(&summary.scenario), summary.seed);
-    let unmet = unmet(summary).map(describe_unmet);
-    unmet.chain(broken(summary).map(describe_broken)).map(|problem| format!("{name}: {problem}\n")).collect()
-}
-
-/// The summary and the folder of a run as one line of JSON.
-pub fn json_line(summary: &Summary, folder: &Path) -> String {
-    #[derive(Serialize)]
-    struct Line<'a> {
-        #[serde(flatten)]
-        summary: &'a Summary,
-        output: String,
-    }
-    let line = Line { summary, output: folder.display().to_string() };
-    let json = serde_json::to_string(&line).expect("a summary has text keys and plain values only");
-    format!("{json}\n")
-}
-
-fn verdict(summary: &Summary) -> String {
-    let verdict = &summary.verdict;
-    match (summary.partial, verdict.as_str()) {
-        (true, _) => styled(REMARKABLE, format!("{verdict} (interrupted, partial result)")),
-        (false, "converged" | "completed") => styled(GOOD, verdict),
-        (false, _) => styled(REMARKABLE, verdict),
+fn verdict(Summary { verdict, partial, .. }: &Summary) -> String {
+    match verdict.as_str() {
+        _ if *partial => styled(REMARKABLE, format!("{verdict} (interrupted, partial result)")),
+        "converged" | "completed" => styled(GOOD, verdict),
+        _ => styled(REMARKABLE, verdict),
     }
 }
 
-fn measured(summary: &Summary) -> String {
-    let measured = &summary.measured;
-    let rate = match summary.messages {
-        0 => String::new(),
-        _ => format!(", {} messages/s", count(measured.messages_per_second.round() as u64)),
-    };
-    let peak =
-        measured.peak_memory_bytes.map_or(String::new(), |peak| format!(", {} peak memory", bytes(peak)));
-    format!("took {}{rate}{peak}", milliseconds(measured.wall_seconds * 1e3))
+/// The expectations that do not hold.
+fn unmet(summary: &Summary) -> Vec<String> {
+    let unmet = summary.expectations.iter().filter(|expectation| !expectation.ok);
+    unmet.map(|one| format!("{}: {}", styled_name(WRONG, &one.name), described(one))).collect()
 }
 
-fn expected(summary: &Summary) -> Vec<String> {
-    let all = summary.expectations.len();
-    let unmet: Vec<String> = unmet(summary).map(describe_unmet).collect();
-    match (all, unmet.len()) {
-        (0, _) => Vec::new(),
-        (all, 0) => vec![styled(GOOD, format!("{all} of {all} met"))],
-        (all, wrong) => {
-            let met = styled(WRONG, format!("{} of {all} met", all - wrong));
-            std::iter::once(met).chain(unmet).collect()
-        }
-    }
-}
-
-fn unmet(summary: &Summary) -> impl Iterator<Item = &ExpectationSummary> {
-    summary.expectations.iter().filter(|expectation| !expectation.ok)
-}
-
-fn broken(summary: &Summary) -> impl Iterator<Item = &PropertySummary> {
-    summary.properties.iter().filter(|property| !property.ok)
-}
-
-fn describe_broken(property: &PropertySummary) -> String {
-    format!("{}: {}", styled(WRONG, printable(&property.name)), printable(&property.message))
-}
-
-fn describe_unmet(expectation: &ExpectationSummary) -> String {
-    format!("{}: {}", styled(WRONG, printable(&expectation.name)), expectation::described(expectation))
+/// The properties that do not hold.
+fn broken(summary: &Summary) -> Vec<String> {
+    let broken = summary.properties.iter().filter(|property| !property.ok);
+    broken.map(|one| format!("{}: {}", styled_name(WRONG, &one.name), printable(&one.message))).collect()
 }

@@ -1,225 +1,214 @@
-//! A scenario during a test: its runs are added one by one, until its result is known.
+//! A scenario during a test: its runs are added one by one, until it is known how the test ends.
 
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::path::PathBuf;
 use std::time::Duration;
 
 use huddle_sim::Registry;
-use huddle_sim::plan::{Plan, Quota, RuntimeKind};
+use huddle_sim::diagnostic::Diagnostics;
+use huddle_sim::plan::{Plan, Quota};
 use huddle_sim::record::{ExpectationSummary, Summary};
-use huddle_sim::results::expectation::{Judge, Tally};
-use huddle_sim::scenario::Overrides;
+use huddle_sim::results::expectation::{Judge, Tally, bless};
+use huddle_sim::scenario::{Overrides, source};
+use serde::Serialize;
+use similar::TextDiff;
 
-use super::bless::{Original, bless_file};
-use super::result::{Ending, FailedRun, TestResult};
-use crate::exit::Failure;
+use crate::exit::{Exit, Failure, ensure};
 use crate::load::load;
-use crate::seeds::last_seed;
-use crate::shell;
+use crate::pipeline::last_seed;
+use crate::{files, shell};
 
 /// The most failed runs of a scenario that are shown in full.
 const FAILURES_MAX: usize = 3;
 
-/// How scenarios are tested.
-pub struct Options {
-    /// Overrides of the scenarios.
-    pub overrides: Overrides,
-    /// Whether to replace expectations with the results.
-    pub bless: bool,
+/// A scenario during a test, and its result.
+#[derive(Default)]
+pub struct Case {
+    /// The scenario file.
+    pub file: PathBuf,
+    /// The name of the scenario, if it is valid.
+    pub scenario: Option<String>,
+    /// How the test ended.
+    pub ending: Ending,
+    /// The number of its expectations.
+    pub expectations: usize,
+    /// How many runs have to meet them.
+    pub quota: Quota,
+    /// The complete runs.
+    pub tally: Tally,
+    /// The first runs that did not meet the expectations.
+    pub failures: Vec<FailedRun>,
+    /// The wall-clock time of all runs together.
+    pub wall: Duration,
+    /// The bytes of the file before the test, if it is to be blessed.
+    pub original: Option<Vec<u8>>,
 }
 
-/// What each run of a scenario needs.
-#[derive(Clone)]
-pub struct Input {
-    /// What to run.
-    pub plan: Arc<Plan>,
-    /// Judges the result.
-    pub judge: Arc<Judge>,
+/// How the test of a scenario ended.
+#[derive(Default)]
+pub enum Ending {
+    /// The expectations are met.
+    Passed,
+    /// The expectations are not met.
+    Failed,
+    /// The file now expects the results; contains the difference, which is empty if nothing had to change.
+    Blessed(String),
+    /// The results could not be written into the file.
+    NotBlessed(Failure),
+    /// The scenario has no expectations.
+    NoExpectations,
+    /// The file has mistakes.
+    Invalid(Diagnostics),
+    /// The scenario cannot be run.
+    Refused(Failure),
+    /// The test was interrupted before the scenario was finished.
+    Interrupted,
+    /// Runs are missing: they are still to come, or were skipped after the failure of another scenario.
+    #[default]
+    NotRun,
 }
 
-/// A scenario during a test.
-pub struct Case<'a> {
-    options: &'a Options,
-    input: Option<Input>,
-    /// The file before the test, if it may be changed.
-    original: Option<Original>,
-    /// The number of runs to do.
-    wanted: u64,
-    /// Whether a run was interrupted.
-    interrupted: bool,
-    tally: Tally,
-    result: Option<TestResult>,
-    is_over: bool,
+/// A run that did not meet the expectations.
+#[derive(Serialize)]
+pub struct FailedRun {
+    /// The seed.
+    pub seed: u64,
+    /// The verdict.
+    pub verdict: String,
+    /// All expectations, met or not.
+    pub expectations: Vec<ExpectationSummary>,
+    /// The command that repeats the run.
+    pub replay: String,
 }
 
-/// What a run was expected to do, with what must hold in every run and does not.
-fn judged(summary: Summary) -> Vec<ExpectationSummary> {
-    let broken = summary.properties.into_iter().filter(|property| !property.ok);
-    let broken = broken.map(|property| ExpectationSummary {
-        name: property.name,
-        ok: false,
-        expected: true.into(),
-        found: property.message.into(),
-    });
-    summary.expectations.into_iter().chain(broken).collect()
-}
-
-impl<'a> Case<'a> {
-    /// Reads all files.
-    pub fn load(files: &[PathBuf], options: &'a Options, registry: &Registry) -> Vec<Self> {
-        // Files to bless are read first, so that later changes are noticed.
-        let original = |file: &PathBuf| if options.bless { Original::read(file) } else { None };
-        let originals: Vec<Option<Original>> = files.iter().map(original).collect();
-        let loaded = load(files, &options.overrides, registry).zip(originals);
-        let case = |((file, plan), original)| match plan {
-            Ok(plan) => Self::new(file, plan, original, options),
-            Err(findings) => Self::over(file, Ending::Invalid(findings), options),
-        };
-        loaded.map(case).collect()
-    }
-
-    fn new(file: PathBuf, plan: Plan, original: Option<Original>, options: &'a Options) -> Self {
-        if let Err(failure) = last_seed(plan.run.seed, plan.run.repeat.into()) {
-            return Self::over(file, Ending::Refused(failure), options);
-        }
-        let expectations = plan.expect.len();
-        let wanted = if expectations > 0 || options.bless { u64::from(plan.run.repeat) } else { 0 };
-        let mut case = Self::over(file, Ending::NoExpectations, options);
-        case.result = case.result.map(|result| TestResult {
-            scenario: Some(plan.name.clone()),
-            expectations,
-            quota: plan.expect.runs,
-            ..result
-        });
-        let input = Input { judge: Arc::new(Judge::new(&plan)), plan: Arc::new(plan) };
-        Self { input: Some(input), original, wanted, is_over: wanted == 0, ..case }
-    }
-
-    /// A case without runs.
-    fn over(file: PathBuf, ending: Ending, options: &'a Options) -> Self {
-        let result = TestResult {
-            file,
-            scenario: None,
-            ending,
-            expectations: 0,
-            quota: Quota::All,
-            runs: 0,
-            met: 0,
-            failures: Vec::new(),
-            wall: Duration::ZERO,
-        };
-        Self {
-            options,
-            input: None,
-            original: None,
-            wanted: 0,
-            interrupted: false,
-            tally: Tally::default(),
-            result: Some(result),
-            is_over: true,
+impl Ending {
+    /// The exit code that it causes.
+    pub fn exit(&self) -> Exit {
+        match self {
+            Self::Passed | Self::Blessed(_) | Self::NoExpectations | Self::NotRun => Exit::Done,
+            Self::Failed => Exit::Unmet,
+            Self::Invalid(_) => Exit::BadInput,
+            // The expectations are still not met.
+            Self::NotBlessed(Failure::Input(_)) => Exit::Unmet,
+            Self::NotBlessed(failure) | Self::Refused(failure) => failure.exit(),
+            Self::Interrupted => Exit::Interrupted,
         }
     }
+}
 
-    /// What its runs need; `None` if the scenario is invalid.
-    pub fn input(&self) -> Option<Input> {
-        self.input.clone()
-    }
-
-    /// The runtime of the scenario.
-    pub fn runtime(&self) -> Option<RuntimeKind> {
-        Some(self.input.as_ref()?.plan.run.runtime)
-    }
-
-    /// The number of container nodes.
-    pub fn nodes(&self) -> usize {
-        self.input.as_ref().map_or(0, |input| input.plan.instance.container.len())
-    }
-
-    /// The seeds of its runs.
-    pub fn seeds(&self) -> impl Iterator<Item = u64> + use<> {
-        let first = self.input.as_ref().map_or(0, |input| input.plan.run.seed);
-        (0..self.wanted).map(move |run| first + run)
-    }
-
-    /// Whether its result is known.
-    pub fn is_over(&self) -> bool {
-        self.is_over
-    }
-
-    /// Adds a run. The last one decides the result.
-    pub fn add(&mut self, seed: u64, summary: Result<Summary, Failure>, wall: Duration) {
-        let (Some(result), Some(input)) = (&mut self.result, &self.input) else { return };
-        result.wall += wall;
-        match summary {
-            Err(failure) => {
-                result.ending = Ending::Refused(failure);
-                self.is_over = true;
-            }
-            Ok(summary) if summary.partial => self.interrupted = true,
-            Ok(summary) => {
-                self.tally.add(&summary);
-                result.runs = self.tally.runs();
-                result.met = self.tally.met();
-                if !summary.is_as_it_should() && result.failures.len() < FAILURES_MAX {
-                    let replay = replay(&result.file, &input.plan, seed, &self.options.overrides);
-                    let (verdict, expectations) = (summary.verdict.clone(), judged(summary));
-                    result.failures.push(FailedRun { seed, verdict, expectations, replay });
-                }
-                if self.tally.runs() == self.wanted {
-                    result.ending = ending(result, &input.plan, self.original.as_ref(), &self.tally);
-                    self.is_over = true;
+impl Case {
+    /// Reads a file. If there is something to run, also returns the plan and what judges its runs.
+    pub fn load(
+        file: PathBuf,
+        overrides: &Overrides,
+        registry: &Registry,
+        blesses: bool,
+    ) -> (Self, Option<(Plan, Judge)>) {
+        // A file to bless is read first, so that later changes are noticed. If that fails, so does loading it.
+        let original = blesses.then(|| source::read_bytes(&file, source::BYTES_MAX).ok()).flatten();
+        let mut case = Self { file, original, ..Self::default() };
+        case.ending = match load(&case.file, overrides, registry) {
+            Err(findings) => Ending::Invalid(findings),
+            Ok(plan) => {
+                case.scenario = Some(plan.name.clone());
+                (case.expectations, case.quota) = (plan.expect.len(), plan.expect.runs);
+                match last_seed(plan.run.seed, plan.run.repeat.into()) {
+                    Err(failure) => Ending::Refused(failure),
+                    Ok(_) if case.expectations == 0 && !blesses => Ending::NoExpectations,
+                    Ok(_) => {
+                        let judge = Judge::new(&plan);
+                        return (case, Some((plan, judge)));
+                    }
                 }
             }
+        };
+        (case, None)
+    }
+
+    /// Whether its result depends on more runs.
+    pub fn is_open(&self) -> bool {
+        matches!(self.ending, Ending::NotRun)
+    }
+
+    /// Adds a run. The last one decides the result, and blesses the file if that is wanted and needed.
+    pub fn add(
+        &mut self,
+        plan: &Plan,
+        summary: Result<Summary, Failure>,
+        wall: Duration,
+        overrides: &Overrides,
+    ) {
+        self.wall += wall;
+        let summary = match summary {
+            Ok(summary) if !summary.partial => summary,
+            Ok(_) => return,
+            Err(failure) => return self.ending = Ending::Refused(failure),
+        };
+        self.tally.add(&summary);
+        if !summary.is_as_it_should() && self.failures.len() < FAILURES_MAX {
+            self.add_failure(plan, summary, overrides.clone());
         }
+        let is_met = self.quota.is_met(self.tally.met(), self.tally.runs());
+        self.ending = match &self.original {
+            _ if self.tally.runs() < plan.run.repeat.into() => return,
+            Some(original) if !is_met || plan.expect.is_empty() => {
+                self.bless(original, plan).map_or_else(Ending::NotBlessed, Ending::Blessed)
+            }
+            _ if is_met => Ending::Passed,
+            _ => Ending::Failed,
+        };
+    }
+
+    fn add_failure(&mut self, plan: &Plan, summary: Summary, mut overrides: Overrides) {
+        let Summary { seed, verdict, mut expectations, properties, .. } = summary;
+        // What must hold in every run is expected, too.
+        for property in properties.into_iter().filter(|property| !property.ok) {
+            let (name, found) = (property.name, property.message.into());
+            expectations.push(ExpectationSummary { name, ok: false, expected: true.into(), found });
+        }
+        overrides.seed = (overrides.seed.is_some() || seed != plan.run.seed).then_some(seed);
+        overrides.repeat = (plan.run.repeat > 1).then_some(1);
+        let replay = format!("huddle run{} {}", shell::options(&overrides), shell::path(&self.file));
+        self.failures.push(FailedRun { seed, verdict, expectations, replay });
     }
 
     /// Decides the result when no more runs follow.
-    pub fn give_up(&mut self, interrupted: bool) {
-        let Some(result) = self.result.as_mut().filter(|_| !self.is_over) else { return };
-        result.ending = match result.quota {
-            _ if interrupted || self.interrupted => Ending::Interrupted,
-            Quota::All if !result.failures.is_empty() && !self.options.bless => Ending::Failed,
-            _ => Ending::NotRun,
-        };
-        self.is_over = true;
-    }
-
-    /// Hands over the result once it is known.
-    pub fn finished(&mut self) -> Option<TestResult> {
-        if self.is_over { self.result.take() } else { None }
-    }
-}
-
-/// The ending after all runs. If there is an original to bless, and its expectations do not hold, blesses the file.
-fn ending(result: &TestResult, plan: &Plan, original: Option<&Original>, tally: &Tally) -> Ending {
-    let is_met = plan.expect.runs.is_met(result.met, result.runs);
-    match original {
-        Some(original) if !is_met || plan.expect.is_empty() => {
-            match bless_file(&result.file, original, plan, tally) {
-                Ok(difference) => Ending::Blessed(difference),
-                Err(failure) => Ending::NotBlessed(failure),
-            }
+    pub fn give_up(&mut self, is_interrupted: bool) {
+        let has_failed = self.quota == Quota::All && !self.failures.is_empty() && self.original.is_none();
+        if self.is_open() && (is_interrupted || has_failed) {
+            self.ending = if is_interrupted { Ending::Interrupted } else { Ending::Failed };
         }
-        _ if is_met => Ending::Passed,
-        _ => Ending::Failed,
+    }
+
+    /// Writes the results into the file. Returns the difference, which is empty if nothing had to change.
+    ///
+    /// # Errors
+    /// When an expectation cannot express the results, the text cannot be changed in place, the file has changed since the runs
+    /// began, or the system refuses. The file is then unchanged.
+    fn bless(&self, original: &[u8], plan: &Plan) -> Result<String, Failure> {
+        let text = str::from_utf8(original).map_err(|_| Failure::input("the file is not UTF-8 text"))?;
+        let blessed = bless(text, plan, &self.tally).map_err(Failure::input)?;
+        let Some(blessed) = blessed else { return Ok(String::new()) };
+        let is_unchanged = std::fs::read(&self.file).is_ok_and(|now| now == original);
+        ensure!(is_unchanged, "the file has changed during the test; bless it again");
+        files::replace(&self.file, &blessed)?;
+        Ok(difference(text, &blessed))
     }
 }
 
-/// Whether the scenario fails because of this run alone.
-pub fn is_decisive_failure(plan: &Plan, summary: &Result<Summary, Failure>) -> bool {
-    match summary {
-        Ok(summary) => plan.expect.runs == Quota::All && !summary.partial && !summary.is_as_it_should(),
-        Err(_) => false,
-    }
+/// The changed lines, with one unchanged line around them.
+fn difference(old: &str, new: &str) -> String {
+    let difference = TextDiff::from_lines(old, new);
+    difference.unified_diff().context_radius(1).missing_newline_hint(false).to_string().replace('\r', "")
 }
 
-/// The command that repeats one run of a scenario and records it.
-fn replay(file: &Path, plan: &Plan, seed: u64, overrides: &Overrides) -> String {
-    let is_default = overrides.seed.is_none() && seed == plan.run.seed;
-    let overrides = Overrides {
-        seed: (!is_default).then_some(seed),
-        repeat: (plan.run.repeat > 1).then_some(1),
-        ..overrides.clone()
-    };
-    format!("huddle run{} {}", shell::options(&overrides), shell::path(file))
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_difference_shows_changed_lines_and_one_line_around_them() {
+        let old = "a: 1\r\nb: 2\r\nc: 3\r\nd: 4\r\n";
+        let shown = difference(old, &old.replace("c: 3", "c: 5"));
+        assert_eq!(shown, "@@ -2,3 +2,3 @@\n b: 2\n-c: 3\n+c: 5\n d: 4\n");
+    }
 }

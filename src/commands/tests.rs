@@ -62,6 +62,11 @@ fn words(command: &str) -> Vec<String> {
 }
 
 #[test]
+fn clap_accepts_the_definition_of_the_command_line() {
+    <Cli as clap::CommandFactory>::command().debug_assert();
+}
+
+#[test]
 fn every_command_in_the_documentation_parses() {
     let mut parsed = 0;
     for page in pages() {
