@@ -7,12 +7,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use huddle_sim::Registry;
 use huddle_sim::plan::Plan;
+use huddle_sim::record::Measured;
 use huddle_sim::recorder::in_a_name;
 use huddle_sim::runtime::Control;
 use huddle_sim::runtime::explore::{Checked, Explored, FaultBudget, Finding, LinkOrder, Settings};
-use huddle_sim::runtime::schedule::Replay;
 use huddle_sim::scenario::Overrides;
 
 use crate::console::Console;
@@ -104,7 +103,7 @@ pub struct Arguments {
     /// How often nodes may take a living neighbour for dead in a run; they find it again at any later time
     #[arg(long, value_name = "NUMBER", default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=16))]
     false_alarms: u8,
-    /// The most states to explore (about 150 bytes each)
+    /// The most states to explore (each takes from 100 bytes to a few kB)
     #[arg(long, value_name = "NUMBER", default_value_t = Settings::STATES, value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
     states: u64,
     /// The number of random schedules to try if there are more states [default: 1000]; if given, finding no counterexample
@@ -115,97 +114,64 @@ pub struct Arguments {
     changes: Changes,
 }
 
-/// What the checks of all scenarios share.
-struct Session {
-    registry: Registry,
-    control: Control,
-    overrides: Overrides,
-    output: PathBuf,
-    settings: Settings,
-    search_suffices: bool,
-    printing: Printing,
-    shows_progress: bool,
-}
-
 /// Checks all scenarios if all are valid.
 pub fn check(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { losses, crashes, restarts, false_alarms, random, .. } = arguments;
-    let settings = Settings {
-        order: arguments.links,
-        faults: FaultBudget { losses, crashes, restarts, false_alarms },
-        states: arguments.states,
-        schedules: random.unwrap_or(Settings::SCHEDULES),
-        ..Settings::default()
-    };
-    let session = Session {
-        registry: registry(),
-        control: Control::default(),
-        overrides: arguments.changes.into(),
-        output: arguments.output,
-        settings,
-        search_suffices: random.is_some_and(|schedules| schedules > 0),
-        printing: verbosity.printing(arguments.format),
-        shows_progress: verbosity.shows_progress(),
-    };
-    let plans = load_all(&arguments.files, &session.overrides, &session.registry)?;
-    interrupt::watch(session.control.cancel_flag())?;
-    let mut exit = Exit::Done;
-    for (file, plan) in plans {
-        exit = exit.max(session.check(&file, &plan, console)?);
-        if session.control.is_cancelled() {
-            return Ok(Exit::Interrupted);
-        }
-    }
-    Ok(exit)
-}
-
-impl Session {
-    fn check(&self, file: &Path, plan: &Plan, console: &mut Console) -> Result<Exit, Failure> {
+    let Arguments { losses, crashes, restarts, false_alarms, links: order, states, random, .. } = arguments;
+    let faults = FaultBudget { losses, crashes, restarts, false_alarms };
+    let schedules = random.unwrap_or(Settings::SCHEDULES);
+    let (registry, control, overrides) = (registry(), Control::default(), Overrides::from(arguments.changes));
+    let plans = load_all(&arguments.files, &overrides, &registry)?;
+    interrupt::watch(control.cancel_flag())?;
+    let memory_at_start = peak_memory();
+    let mut worst = Exit::Done;
+    for (file, plan) in &plans {
         let progress = ProgressLine::new();
         progress.begin(plan.name.clone());
-        let line = progress.clone();
-        let (started, limits) = (Instant::now(), (self.settings.states, self.settings.schedules));
+        let (line, started, memory_before) = (progress.clone(), Instant::now(), peak_memory());
         let listener = Arc::new(move |explored: &Explored| {
-            line.update(|label| describe(label, explored, limits, started.elapsed()));
+            line.update(|label| describe(label, explored, (states, schedules), started.elapsed()));
         });
-        let settings = Settings {
-            seed: plan.run.seed,
-            listener: self.shows_progress.then_some(listener as _),
-            ..self.settings.clone()
-        };
-        let checked = &self.registry.check(plan, &settings, &self.control)?;
+        let listener = verbosity.shows_progress().then_some(listener as _);
+        let settings =
+            &Settings { order, faults, states, schedules, seed: plan.run.seed, pruned: true, listener };
+        let checked = &registry.check(plan, settings, &control)?;
         progress.end();
         let seconds = started.elapsed().as_secs_f64();
-        let saved = &save(&self.output, plan, checked)?;
-        let options = &shell::options(&self.overrides);
-        let screen = Screen { file, options, plan, checked, settings: &settings, seconds, saved };
-        let exit = exit(checked, self.search_suffices);
-        match self.printing {
+        // The peak tells nothing about a check that needed less than an earlier one.
+        let memory =
+            Some(peak_memory()).filter(|peak| *peak > memory_before).map(|peak| peak - memory_at_start);
+        let bytes_per_state = memory.and_then(|memory| memory.checked_div(checked.explored.states));
+        let (saved, options) = (&save(&arguments.output, plan, checked)?, &shell::options(&overrides));
+        let screen = Screen { file, options, plan, checked, settings, seconds, bytes_per_state, saved };
+        let exit = exit(checked, random.is_some());
+        match verbosity.printing(arguments.format) {
             Printing::Json => console.result(&screen.json_line())?,
             Printing::Problems if exit == Exit::Done => {}
             Printing::Problems | Printing::Screen => console.result(&screen.to_string())?,
         }
-        Ok(exit)
+        if control.is_cancelled() {
+            return Ok(Exit::Interrupted);
+        }
+        worst = worst.max(exit);
     }
+    Ok(worst)
+}
+
+/// The most bytes that this process has held so far; 0 if the system does not tell.
+fn peak_memory() -> u64 {
+    Measured::of(Duration::ZERO, 0).peak_memory_bytes.unwrap_or(0)
 }
 
 /// The progress of a check that ends at the latest after so many states, and then so many schedules.
 fn describe(label: &str, explored: &Explored, (states, schedules): (u64, u64), passed: Duration) -> String {
     if explored.schedules > 0 {
-        return format!(
-            "{label}: {} of {} random schedules tried",
-            count(explored.schedules),
-            count(schedules)
-        );
+        let [tried, most] = [explored.schedules, schedules].map(count);
+        return format!("{label}: {tried} of {most} random schedules tried");
     }
     let left = states.saturating_sub(explored.states) as f64 / explored.states.max(1) as f64;
-    format!(
-        "{label}: {} states of at most {}, {} of them explored; at most {} more",
-        count(explored.states),
-        count(states),
-        count(explored.expanded),
-        milliseconds(passed.mul_f64(left).as_secs_f64() * 1e3),
-    )
+    let left = milliseconds(passed.mul_f64(left).as_secs_f64() * 1e3);
+    let [found, most, expanded] = [explored.states, states, explored.expanded].map(count);
+    format!("{label}: {found} states of at most {most}, {expanded} of them explored; at most {left} more")
 }
 
 fn exit(checked: &Checked, search_suffices: bool) -> Exit {
@@ -228,25 +194,18 @@ fn save(output: &Path, plan: &Plan, checked: &Checked) -> Result<Vec<PathBuf>, F
     let folder = output.join(&plan.name);
     fs::create_dir_all(&folder)
         .map_err(|error| Failure::System(format!("cannot create {}: {error}", folder.display())))?;
-    let several = checked.schedules.len() > 1;
-    let schedules = checked.schedules.iter().enumerate();
-    schedules
-        .map(|(position, schedule)| {
-            let ending = if several { format!("-{}", position + 1) } else { String::new() };
-            let file = folder.join(format!("check-{}{ending}.yaml", in_a_name(screen::strategy(plan))));
-            let text = schedule.write(&plan.instance.container, &remark(checked, schedule));
-            fs::write(&file, text)
-                .map_err(|error| Failure::System(format!("cannot write {}: {error}", file.display())))?;
-            Ok(file)
-        })
-        .collect()
-}
-
-fn remark(checked: &Checked, schedule: &Replay) -> String {
-    format!(
-        "A schedule found by `huddle check`: {}. {} deliveries.\n\
-         To replay it, use the options of the check: huddle run SCENARIO --schedule FILE",
-        checked.finding.name(),
-        schedule.deliveries(),
-    )
+    let mut files = Vec::new();
+    for (schedule, number) in checked.schedules.iter().zip(1..) {
+        let ending = if checked.schedules.len() > 1 { format!("-{number}") } else { String::new() };
+        let file = folder.join(format!("check-{}{ending}.yaml", in_a_name(screen::strategy(plan))));
+        let (finding, deliveries) = (checked.finding.name(), schedule.deliveries());
+        let remark = format!(
+            "A schedule found by `huddle check`: {finding}. {deliveries} deliveries.\n\
+             To replay it, use the options of the check: huddle run SCENARIO --schedule FILE"
+        );
+        fs::write(&file, schedule.write(&plan.instance.container, &remark))
+            .map_err(|error| Failure::System(format!("cannot write {}: {error}", file.display())))?;
+        files.push(file);
+    }
+    Ok(files)
 }

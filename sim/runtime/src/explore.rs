@@ -1,25 +1,24 @@
 //! Exhaustive checking: explores every order in which the events of a small scenario can happen.
 //!
+//! One `search` builds the `graph` of states of a *model*, nearest states first, and tries random schedules if there are too many. The
+//! number of states grows exponentially, so this works for a few nodes only. There are two models:
+//!
 //! ```text
-//! plan ──▶ graph ◀── pool ◀── burst     system states, nearest first; local states of nodes, each stored once
-//!            ├──▶ endings               which view each node holds when nothing is pending
-//!            ├──▶ cycle                 runs that never end
-//!            └──▶ path, run, story ──▶ schedule     a counterexample, as steps and in words
-//! sampling                              random schedules, if the graph is too big
-//! jobs                                  the same for jobs, whose leases need time
+//! convergence      requests and elections: does every run end, and with the same views?
+//!   ├─ pool, burst           local states of nodes, each stored once, and what can happen next in them
+//!   ├─ local, agents         one node and what is pending there; each step of an agent is taken once
+//!   ├─ endings, cycle        runs that end, and runs that do not
+//!   └─ run, sampling         single runs: counterexamples and random schedules
+//! jobs             does `contract_net` keep its promises?
 //! ```
 //!
-//! Times play no role: a message may arrive at any time after it was sent (with [`LinkOrder::Fifo`] after earlier ones on its
-//! link), a timer may expire at any time after it was set, and a node may start at any time. Nodes that all start together do so
-//! before anything arrives. So the check covers all latencies, gossip intervals and start times.
-//!
-//! Jobs have promises instead of views, and need time for their leases: see `jobs`.
-//!
-//! A scenario *converges* if the graph was explored completely, has no cycle (every run ends), and all its final states agree on
-//! one view for each part. The number of states grows exponentially, so this works for a few nodes only.
+//! For convergence, times play no role: a message may arrive at any time after it was sent (with [`LinkOrder::Fifo`] after earlier ones
+//! on its link), a timer may expire at any time after it was set, and a node may start at any time. Nodes that all start together do so
+//! before anything arrives. So the check covers all latencies, gossip intervals and start times. Jobs need time for their leases.
 
+mod agents;
 mod burst;
-mod check;
+mod convergence;
 mod cycle;
 mod endings;
 mod faults;
@@ -28,30 +27,40 @@ mod graph;
 mod jobs;
 mod key;
 mod local;
-mod path;
 mod pool;
 mod run;
 mod sampling;
-mod story;
+mod search;
+mod store;
 #[cfg(test)]
 mod tests;
 
 use std::sync::Arc;
 
-pub use check::check;
-pub use faults::FaultBudget;
-pub use faulty::Faulty;
-pub use local::LinkOrder;
-
-pub(super) use burst::position_at_target;
-pub(super) use faults::{Faults, Rules};
-pub(super) use jobs::check as check_jobs;
-pub(super) use key::Keys;
-pub(super) use local::{Departure, InFlight, InFlightKind, Local};
-
 use huddle_problem::model::{ContainerId, Stitching};
 
 use crate::schedule::Replay;
+
+pub use convergence::check;
+pub use faults::FaultBudget;
+pub use faulty::Faulty;
+
+pub(super) use agents::Rules;
+pub(super) use faults::Faults;
+pub(super) use jobs::check as check_jobs;
+pub(super) use key::Key;
+pub(super) use local::InFlight;
+pub(super) use run::Run;
+
+/// In which order messages on one link may arrive.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum LinkOrder {
+    /// Later messages may overtake earlier ones.
+    #[default]
+    Any,
+    /// In the order in which they were sent.
+    Fifo,
+}
 
 /// Called with the progress of a check.
 pub type Listener = Arc<dyn Fn(&Explored) + Send + Sync>;
@@ -76,17 +85,11 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// Default limit of states; they take about a gigabyte.
+    /// Default limit of states.
     pub const STATES: u64 = 5_000_000;
 
     /// Default number of random schedules.
     pub const SCHEDULES: u64 = 1_000;
-
-    fn tell(&self, explored: &Explored) {
-        if let Some(listener) = &self.listener {
-            listener(explored);
-        }
-    }
 }
 
 impl Default for Settings {
@@ -108,7 +111,7 @@ impl Default for Settings {
 pub enum Finding {
     /// Proven: every run ends, and all with the same outcome.
     Converges,
-    /// A run ends while nodes of one part hold different views.
+    /// A run ends while connected nodes hold different views.
     Disagreement,
     /// Two runs end in different outcomes.
     SeveralOutcomes,
@@ -116,7 +119,7 @@ pub enum Finding {
     Endless,
     /// An agent cannot go on.
     Fails,
-    /// Proven for jobs: no node gives more than it has, no part has room twice, and every job ends whole or not at all.
+    /// Proven for jobs: no node gives more than it has, no task has room twice, and every job ends whole or not at all.
     Holds,
     /// A run of jobs in which one of these is not so.
     Broken,
@@ -155,10 +158,8 @@ pub struct Explored {
     pub expanded: u64,
     /// Transitions between them.
     pub transitions: u64,
-    /// Different states of single nodes, including what is pending there.
+    /// Different states of single nodes, including what is pending there; 0 for jobs.
     pub local_states: u64,
-    /// Approximate size of the graph in bytes, without the states of single nodes.
-    pub bytes: u64,
     /// Whether all states were expanded.
     pub whole: bool,
     /// Random schedules tried so far.

@@ -13,10 +13,8 @@
 mod file;
 mod replay;
 
-use std::collections::BTreeSet;
-
 use huddle_agent::Timer;
-use huddle_problem::model::ContainerId;
+use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::Plan;
 
 use crate::explore::FaultBudget;
@@ -63,7 +61,7 @@ pub enum StepKind {
     Detection {
         /// Position of the crashed node among the node's neighbours.
         neighbour: u32,
-        /// Which of its lives ended, from 1.
+        /// Which of its incarnations ended, from 1.
         incarnation: u32,
     },
     /// It takes a living neighbour for dead.
@@ -87,6 +85,33 @@ impl StepKind {
     pub fn is_fault(self) -> bool {
         matches!(self, Self::Loss { .. } | Self::Unacknowledged { .. } | Self::Suspicion { .. } | Self::Crash)
     }
+
+    /// The position of the neighbour that it is about, if there is one.
+    pub(crate) fn neighbour(self) -> Option<u32> {
+        match self {
+            Self::Delivery { neighbour, .. }
+            | Self::Loss { neighbour, .. }
+            | Self::Unacknowledged { neighbour, .. }
+            | Self::Timeout { neighbour, .. }
+            | Self::Detection { neighbour, .. }
+            | Self::Suspicion { neighbour }
+            | Self::Probe { neighbour } => Some(neighbour),
+            Self::Start | Self::Timer(_) | Self::Crash | Self::Restart => None,
+        }
+    }
+
+    /// The number of the timer, message or incarnation that it is about; 0 if there is none.
+    pub(crate) fn number(self) -> u32 {
+        match self {
+            Self::Timer(Timer(number))
+            | Self::Delivery { number, .. }
+            | Self::Loss { number, .. }
+            | Self::Unacknowledged { number, .. }
+            | Self::Timeout { number, .. }
+            | Self::Detection { incarnation: number, .. } => number,
+            _ => 0,
+        }
+    }
 }
 
 /// One step of a schedule.
@@ -96,6 +121,37 @@ pub struct Step {
     pub node: ContainerId,
     /// The event.
     pub kind: StepKind,
+}
+
+impl Step {
+    /// The name of the node, and that of the neighbour that the event is about, which is empty if there is none.
+    fn names(self, container: &Container) -> (&str, &str) {
+        let neighbour =
+            self.kind.neighbour().map(|position| container.neighbours(self.node)[position as usize]);
+        (container.name(self.node), neighbour.map_or("", |neighbour| container.name(neighbour)))
+    }
+
+    /// What happens, for people.
+    pub(crate) fn in_words(self, container: &Container) -> String {
+        let ((name, other), number) = (self.names(container), self.kind.number());
+        match self.kind {
+            StepKind::Start => format!("{name} starts"),
+            StepKind::Timer(_) => format!("{name}'s timer {number} expires"),
+            StepKind::Delivery { .. } => format!("{name} hears {other} (message {number})"),
+            StepKind::Loss { .. } => format!("the message from {other} to {name} (message {number}) is lost"),
+            StepKind::Unacknowledged { .. } => {
+                format!("{name}'s acknowledgement to {other} (of message {number}) will be lost")
+            }
+            StepKind::Timeout { .. } => {
+                format!("{name} has received no acknowledgement from {other} (of message {number})")
+            }
+            StepKind::Detection { .. } => format!("{name} notices that {other} has crashed"),
+            StepKind::Suspicion { .. } => format!("{name} takes {other} for dead, although it lives"),
+            StepKind::Probe { .. } => format!("{name} probes {other}"),
+            StepKind::Crash => format!("{name} crashes"),
+            StepKind::Restart => format!("{name} restarts without memory"),
+        }
+    }
 }
 
 /// A schedule for a scenario.
@@ -123,17 +179,10 @@ impl Replay {
         Self { scenario, strategy, steps, rounds, story, resilient: false }
     }
 
-    /// The nodes that are down after the last step.
-    pub fn down_in_the_end(&self) -> BTreeSet<ContainerId> {
-        let mut down = BTreeSet::new();
-        for step in &self.steps {
-            match step.kind {
-                StepKind::Crash => drop(down.insert(step.node)),
-                StepKind::Restart => drop(down.remove(&step.node)),
-                _ => {}
-            }
-        }
-        down
+    /// Whether a node is down after the last step.
+    fn leaves_down(&self, node: ContainerId) -> bool {
+        let count = |kind| self.steps.iter().filter(|step| **step == Step { node, kind }).count();
+        count(StepKind::Crash) > count(StepKind::Restart)
     }
 
     /// The faults that a replay must allow.
@@ -144,7 +193,6 @@ impl Replay {
 
     /// Number of messages delivered.
     pub fn deliveries(&self) -> usize {
-        let delivered = |step: &&Step| matches!(step.kind, StepKind::Delivery { .. });
-        self.steps.iter().filter(delivered).count()
+        self.steps.iter().filter(|step| matches!(step.kind, StepKind::Delivery { .. })).count()
     }
 }

@@ -1,11 +1,14 @@
 //! The screen of a check, and its JSON.
 
-use std::fmt::{self, Write};
+use std::fmt;
 use std::path::{Path, PathBuf};
 
 use huddle_sim::model::Stitching;
 use huddle_sim::plan::Plan;
-use huddle_sim::runtime::explore::{Checked, End, FaultBudget, Finding, LinkOrder, Settings};
+use huddle_sim::runtime::explore::{
+    Checked, End, Explored, FaultBudget, Finding, LinkOrder, Searched, Settings,
+};
+use indexmap::IndexMap;
 use serde_json::{Value as Json, json};
 
 use crate::console::{FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled};
@@ -29,6 +32,8 @@ pub struct Screen<'a> {
     pub settings: &'a Settings,
     /// The duration of the check in wall-clock seconds.
     pub seconds: f64,
+    /// The memory that the check took, divided by its states; `None` if it could not be measured.
+    pub bytes_per_state: Option<u64>,
     /// The files with the schedules of the counterexample.
     pub saved: &'a [PathBuf],
 }
@@ -75,166 +80,108 @@ impl Screen<'_> {
             "measured": {
                 "wall_seconds": seconds,
                 "states_per_second": explored.expanded as f64 / seconds.max(1e-9),
-                "bytes_per_state": explored.bytes / explored.states.max(1),
+                "bytes_per_state": self.bytes_per_state,
             },
         });
         format!("{line}\n")
     }
 
     fn verdict(&self) -> String {
-        let checked = self.checked;
+        let (checked, faults) = (self.checked, self.settings.faults);
+        let what = match checked.finding {
+            Finding::Converges if faults.crashes > 0 && !faults.restarts => {
+                "every run ends, with one outcome for each set of surviving nodes"
+            }
+            Finding::Converges => "every run ends, with the same outcome",
+            Finding::Holds => {
+                "every job is placed whole and once, or not at all; nodes never give more than they have"
+            }
+            Finding::Disagreement => "a run ends while nodes have different views",
+            Finding::SeveralOutcomes => "two runs end with different outcomes",
+            Finding::Endless => "a run that never ends",
+            Finding::Fails => "the strategy fails",
+            Finding::Broken => checked.story.last().map_or("", String::as_str),
+            Finding::Undecided if checked.interrupted => "interrupted, nothing found so far",
+            Finding::Undecided => "not proven, and no counterexample found",
+        };
         match checked.finding {
-            Finding::Converges if self.settings.faults.crashes > 0 && !self.settings.faults.restarts => {
-                styled(GOOD, "proven: every run ends, with one outcome for each set of surviving nodes")
-            }
-            Finding::Converges => styled(GOOD, "proven: every run ends, with the same outcome"),
-            Finding::Disagreement => {
-                styled(WRONG, "counterexample: a run ends while nodes have different views")
-            }
-            Finding::SeveralOutcomes => styled(WRONG, "counterexample: two runs end with different outcomes"),
-            Finding::Endless => styled(WRONG, "counterexample: a run that never ends"),
-            Finding::Fails => styled(WRONG, "counterexample: the strategy fails"),
-            Finding::Holds => styled(
-                GOOD,
-                "proven: every job is placed whole and once, or not at all; nodes never give more than they have",
-            ),
-            Finding::Broken => {
-                let what = checked.story.last().map_or("", String::as_str);
-                styled(WRONG, printable(&format!("counterexample: {what}")))
-            }
-            Finding::Undecided if checked.interrupted => {
-                styled(REMARKABLE, "interrupted, nothing found so far")
-            }
-            Finding::Undecided => styled(REMARKABLE, "not proven, and no counterexample found"),
+            Finding::Undecided => styled(REMARKABLE, what),
+            finding if finding.is_proof() => styled(GOOD, format!("proven: {what}")),
+            _ => styled(WRONG, format!("counterexample: {}", printable(what))),
         }
     }
 
     fn explored(&self) -> String {
-        let explored = &self.checked.explored;
-        let rate = explored.expanded as f64 / self.seconds.max(1e-9);
-        let states = match explored.whole {
-            true => format!("{} states (all of them)", count(explored.states)),
-            false => format!(
-                "{} of the {} states found so far, then stopped",
-                count(explored.expanded),
-                count(explored.states)
-            ),
+        let Explored { states, expanded, transitions, whole, .. } = self.checked.explored;
+        let rate = (expanded as f64 / self.seconds.max(1e-9)) as u64;
+        let [states, expanded, transitions, rate] = [states, expanded, transitions, rate].map(count);
+        let states = match whole {
+            true => format!("{states} states (all of them)"),
+            false => format!("{expanded} of the {states} states found so far, then stopped"),
         };
+        let size =
+            self.bytes_per_state.map(|size| format!(", {} per state", bytes(size))).unwrap_or_default();
         format!(
-            "{states}, {} transitions in {} s, {} states/s, {} per state",
-            count(explored.transitions),
-            decimal(self.seconds, 2),
-            count(rate as u64),
-            bytes(explored.bytes / explored.states.max(1)),
+            "{states}, {transitions} transitions in {} s, {rate} states/s{size}",
+            decimal(self.seconds, 2)
         )
     }
 
-    fn searched(&self) -> Option<String> {
-        let searched = self.checked.searched?;
-        let unfinished = match searched.unfinished {
-            0 => String::new(),
-            unfinished => format!("; {} of them did not end", count(unfinished)),
-        };
-        Some(format!(
-            "{} from seed {}{unfinished}: a search, not a proof",
-            counted(searched.schedules, "schedule"),
-            searched.seed
-        ))
-    }
-
     fn covered(&self) -> String {
-        if self.plan.workload().is_some() && self.plan.mobility().is_none() {
-            return self.covered_for_jobs();
-        }
+        let FaultBudget { losses, crashes, restarts, false_alarms } = self.settings.faults;
+        let has_jobs = self.plan.workload().is_some() && self.plan.mobility().is_none();
         let order = match self.settings.order {
+            _ if has_jobs => "jobs that all arrive at the start; messages in any order",
             LinkOrder::Any => "messages in any order, also on the same link; any gossip interval",
             LinkOrder::Fifo => {
                 "messages in any order, but in sending order on each link; any gossip interval"
             }
         };
-        let faults = self.settings.faults;
-        let mut covered = order.to_owned();
-        if faults.losses > 0 {
-            let _ = write!(
-                covered,
-                "; at most {} of messages or acknowledgements",
-                plural(faults.losses, "loss", "losses")
-            );
-        }
-        if faults.crashes > 0 {
-            let after = match (faults.restarts, faults.crashes) {
-                (false, _) => " without restart",
-                (true, 1) => ", followed by a restart without memory",
-                (true, _) => ", each followed by a restart without memory",
-            };
-            let _ = write!(covered, "; at most {}{after}", plural(faults.crashes, "crash", "crashes"));
-        }
-        if faults.false_alarms > 0 {
-            let alarms = plural(faults.false_alarms, "false alarm", "false alarms");
-            let _ = write!(covered, "; at most {alarms} about living neighbours");
-        }
-        covered
+        let lost = match has_jobs {
+            true => at_most(losses, ["message", "messages"], " lost or very late"),
+            false => at_most(losses, ["loss", "losses"], " of messages or acknowledgements"),
+        };
+        let after_crash = match (restarts, crashes) {
+            (false, _) => " without restart",
+            _ if has_jobs => " with or without restart",
+            (true, 1) => ", followed by a restart without memory",
+            (true, _) => ", each followed by a restart without memory",
+        };
+        let crashed = at_most(crashes, ["crash", "crashes"], after_crash);
+        let alarms = at_most(false_alarms, ["false alarm", "false alarms"], " about living neighbours");
+        format!("{order}{lost}{crashed}{alarms}")
     }
 
-    fn covered_for_jobs(&self) -> String {
-        let FaultBudget { losses, crashes, restarts, .. } = self.settings.faults;
-        let mut covered = "jobs that all arrive at the start; messages in any order".to_owned();
-        if losses > 0 {
-            let _ = write!(covered, "; at most {} lost or very late", plural(losses, "message", "messages"));
-        }
-        if crashes > 0 {
-            let restarts = if restarts { "with or without restart" } else { "without restart" };
-            let _ = write!(covered, "; at most {} {restarts}", plural(crashes, "crash", "crashes"));
-        }
-        covered
-    }
-
-    /// Each outcome: the views at its end, and the nodes that have them.
-    fn outcomes(&self) -> Vec<String> {
-        self.checked.outcomes.iter().map(|end| self.outcome(end)).collect()
-    }
-
+    /// The views at an end, and the nodes that have them.
     fn outcome(&self, end: &End) -> String {
         let container = &self.plan.instance.container;
-        let mut views: Vec<(&Stitching, Vec<&str>)> = Vec::new();
+        let mut views: IndexMap<String, Vec<&str>> = IndexMap::new();
         for (node, view) in end.left() {
-            let name = container.name(node);
-            match views.iter_mut().find(|(other, _)| *other == view) {
-                Some((_, nodes)) => nodes.push(name),
-                None => views.push((view, vec![name])),
-            }
+            let stitches: Vec<String> =
+                self.stitches(view).map(|(wanted, at)| format!("{wanted} → {at}")).collect();
+            let view = if stitches.is_empty() { "nothing stitched".to_owned() } else { stitches.join(", ") };
+            views.entry(view).or_default().push(container.name(node));
         }
-        let texts: Vec<String> = views
-            .iter()
-            .map(|(view, nodes)| match views.len() {
-                1 => self.stitches(view),
-                _ => format!("{} (view of {})", self.stitches(view), nodes.join(", ")),
-            })
-            .collect();
+        let texts = views.iter().map(|(view, nodes)| match views.len() {
+            1 => view.clone(),
+            _ => format!("{view} (view of {})", nodes.join(", ")),
+        });
         let gone: Vec<&str> = end.gone().map(|node| container.name(node)).collect();
         let without = if gone.is_empty() { String::new() } else { format!("without {}: ", gone.join(", ")) };
-        format!("{without}{}", texts.join("; "))
-    }
-
-    fn stitches(&self, view: &Stitching) -> String {
-        let (request, container) = (&self.plan.instance.request, &self.plan.instance.container);
-        let stitches: Vec<String> = view
-            .stitches()
-            .map(|(wanted, node)| format!("{} → {}", request.name(wanted), container.name(node)))
-            .collect();
-        if stitches.is_empty() { "nothing stitched".to_owned() } else { stitches.join(", ") }
+        format!("{without}{}", Vec::from_iter(texts).join("; "))
     }
 
     fn outcome_json(&self, end: &End) -> Json {
+        let view = |view| Json::from_iter(self.stitches(view));
+        end.left()
+            .map(|(node, stitching)| (self.plan.instance.container.name(node), view(stitching)))
+            .collect()
+    }
+
+    /// The names of request nodes, each with that of its container node.
+    fn stitches<'s>(&'s self, view: &'s Stitching) -> impl Iterator<Item = (&'s str, &'s str)> {
         let (request, container) = (&self.plan.instance.request, &self.plan.instance.container);
-        let views = end.left().map(|(node, view)| {
-            let stitches = view
-                .stitches()
-                .map(|(wanted, node)| (request.name(wanted).to_owned(), json!(container.name(node))));
-            let name = container.name(node).to_owned();
-            (name, Json::Object(stitches.collect()))
-        });
-        Json::Object(views.collect())
+        view.stitches().map(|(wanted, node)| (request.name(wanted), container.name(node)))
     }
 }
 
@@ -248,12 +195,14 @@ impl fmt::Display for Screen<'_> {
         if self.checked.explored.states > 0 {
             row("explored", &self.explored())?;
         }
-        if let Some(searched) = self.searched() {
-            row("searched", &searched)?;
+        if let Some(Searched { seed, schedules, unfinished }) = self.checked.searched {
+            let unfinished = (unfinished > 0).then(|| format!("; {} of them did not end", count(unfinished)));
+            let (schedules, unfinished) = (counted(schedules, "schedule"), unfinished.unwrap_or_default());
+            row("searched", &format!("{schedules} from seed {seed}{unfinished}: a search, not a proof"))?;
         }
         row("covers", &self.covered())?;
-        for outcome in self.outcomes() {
-            row("outcome", &outcome)?;
+        for end in &self.checked.outcomes {
+            row("outcome", &self.outcome(end))?;
         }
         for notice in &self.checked.notices {
             row("notice", notice)?;
@@ -292,6 +241,11 @@ pub fn strategy(plan: &Plan) -> &str {
     if plan.mobility().is_some() { "election" } else { &plan.bidding.strategy }
 }
 
-fn plural(number: u8, one: &str, many: &str) -> String {
-    format!("{number} {}", if number == 1 { one } else { many })
+/// A limit of faults, as a further clause; empty if there are none.
+fn at_most(number: u8, [one, many]: [&str; 2], rest: &str) -> String {
+    match number {
+        0 => String::new(),
+        1 => format!("; at most 1 {one}{rest}"),
+        _ => format!("; at most {number} {many}{rest}"),
+    }
 }

@@ -3,122 +3,100 @@
 use std::collections::BTreeMap;
 
 use huddle_agent::Insight;
-use huddle_problem::model::{Container, ContainerId, Stitching};
+use huddle_problem::model::{Container, Stitching};
 use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
 
-use super::End;
+use super::agents::Rules;
+use super::graph::StateId;
+use super::local::Local;
+use super::{End, Finding};
 use crate::faults::Judged;
+use crate::schedule::Step;
 
-/// Position of a view in [`Endings::stitchings`].
-pub type ViewId = u32;
+/// The view of each node, as a position among all views; `None` if the node crashed and did not restart.
+pub type Views = Vec<Option<usize>>;
 
-/// In place of the view of a node that crashed and did not restart.
-pub const GONE: ViewId = ViewId::MAX;
-
-/// The view of each node, in node order.
-pub type Views = Box<[ViewId]>;
-
-/// The shortest run found to an end.
-#[derive(Clone, Debug)]
+/// The first run found among the shortest to an end.
+#[derive(Clone)]
 pub struct Ending {
-    /// Number of events of the whole run.
-    pub cost: u32,
-    /// The state from which every node comes to rest without a further message.
-    pub state: u32,
-    /// The way to rest that each node takes.
-    pub rests: Box<[u16]>,
+    pub views: Views,
+    /// Number of events of the whole run. Of a random schedule, its index.
+    pub cost: u64,
+    /// A state of the graph, and the steps from there.
+    pub state: StateId,
+    pub steps: Vec<Step>,
 }
 
 /// The ends found so far.
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub struct Endings {
-    pub stitchings: Vec<Stitching>,
-    of_fingerprint: FxHashMap<u64, ViewId>,
-    /// By the views of the nodes, in the order in which they were found.
+    stitchings: Vec<Stitching>,
+    of_fingerprint: FxHashMap<u64, usize>,
+    /// In the order in which they were found.
     pub found: IndexMap<Views, Ending>,
     /// Whether a decision used up its search budget.
     pub budget_exhausted: bool,
-    /// Whether nodes of one part may hold different views.
-    pub views_are_local: bool,
 }
 
 impl Endings {
-    /// No ends yet.
-    pub fn of(strategy: &impl Insight) -> Self {
-        Self { views_are_local: strategy.views_are_local(), ..Self::default() }
-    }
-
-    /// The view of an agent. Equal fingerprints are decided only once.
-    pub fn view<S: Insight>(&mut self, strategy: &S, agent: &S::Agent) -> ViewId {
-        let fingerprint = strategy.fingerprint(agent);
-        if let Some(view) = self.of_fingerprint.get(&fingerprint) {
-            return *view;
-        }
-        let decision = strategy.decide(&strategy.snapshot(agent));
-        self.budget_exhausted |= decision.budget_exhausted;
-        let known = self.stitchings.iter().position(|stitching| *stitching == decision.stitching);
-        let view = known.unwrap_or_else(|| {
-            self.stitchings.push(decision.stitching);
-            self.stitchings.len() - 1
-        }) as ViewId;
-        self.of_fingerprint.insert(fingerprint, view);
-        view
+    /// The view of a node. Equal fingerprints are decided only once.
+    pub fn view<S: Insight>(&mut self, strategy: &S, local: &Local<S>) -> Option<usize> {
+        let agent = (!local.is_down).then_some(&local.agent.value)?;
+        Some(*self.of_fingerprint.entry(strategy.fingerprint(agent)).or_insert_with(|| {
+            let decision = strategy.decide(&strategy.snapshot(agent));
+            self.budget_exhausted |= decision.budget_exhausted;
+            self.stitchings.iter().position(|known| *known == decision.stitching).unwrap_or_else(|| {
+                self.stitchings.push(decision.stitching);
+                self.stitchings.len() - 1
+            })
+        }))
     }
 
     /// Records an end, and keeps the shortest run to it.
-    pub fn enter(&mut self, views: Views, ending: Ending) {
-        let known = self.found.entry(views).or_insert_with(|| ending.clone());
-        if ending.cost < known.cost {
-            *known = ending;
+    pub fn enter(&mut self, ending: Ending) {
+        if self.found.get(&ending.views).is_none_or(|known| ending.cost < known.cost) {
+            self.found.insert(ending.views.clone(), ending);
         }
     }
 
-    /// The nearest end in which two nodes of one part hold different views.
-    pub fn disagreement(&self, container: &Container) -> Option<(&Views, &Ending)> {
-        let ends = self.found.iter().filter(|(views, _)| !self.views_are_local && !agree(container, views));
-        ends.min_by_key(|(_, ending)| ending.cost)
-    }
-
-    /// The two nearest ends that should be equal, because the same nodes remain.
-    pub fn two_cheapest(&self) -> Option<[(&Views, &Ending); 2]> {
-        let pairs = self.by_nodes_left().into_values().filter_map(|mut ends| {
-            ends.sort_by_key(|(_, ending)| ending.cost);
-            (ends.len() > 1).then(|| [ends[0], ends[1]])
+    /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that differ although the same nodes remain.
+    /// The last of its ends costs most.
+    pub fn counterexample<S: Insight>(&self, rules: &Rules<'_, S>) -> Option<(Finding, Vec<Ending>)> {
+        let disagrees =
+            |end: &&Ending| !rules.strategy.views_are_local() && !agree(rules.container(), &end.views);
+        let disagreements =
+            self.found.values().filter(disagrees).map(|end| (Finding::Disagreement, vec![end]));
+        let pairs = self.by_nodes_gone().filter(|ends| ends.len() > 1).map(|mut ends| {
+            ends.sort_by_key(|end| end.cost);
+            (Finding::SeveralOutcomes, ends[..2].to_vec())
         });
-        pairs.min_by_key(|[_, (_, second)]| second.cost)
+        let (finding, ends) = disagreements.chain(pairs).min_by_key(|(_, ends)| ends[ends.len() - 1].cost)?;
+        Some((finding, ends.into_iter().cloned().collect()))
     }
 
-    /// The ends by the nodes that are gone, starting with those in which all remain.
-    pub fn by_nodes_left(&self) -> BTreeMap<Vec<usize>, Vec<(&Views, &Ending)>> {
-        let mut groups: BTreeMap<Vec<usize>, Vec<(&Views, &Ending)>> = BTreeMap::new();
-        for (views, ending) in &self.found {
-            groups.entry(gone(views)).or_default().push((views, ending));
-        }
-        groups
-    }
-
-    /// Number of events of the shortest counterexample so far.
-    pub fn bound(&self, container: &Container) -> Option<u32> {
-        let disagreement = self.disagreement(container).map(|(_, ending)| ending.cost);
-        let second = self.two_cheapest().map(|[_, (_, ending)]| ending.cost);
-        disagreement.into_iter().chain(second).min()
+    /// The first end for each set of nodes that can be gone.
+    pub fn outcomes(&self) -> Vec<End> {
+        self.by_nodes_gone().map(|ends| self.end(&ends[0].views)).collect()
     }
 
     pub fn end(&self, views: &Views) -> End {
-        let stitching = |view: &ViewId| self.stitchings.get(*view as usize).cloned();
-        End { views: views.iter().map(stitching).collect() }
+        End { views: views.iter().map(|view| view.map(|view| self.stitchings[view].clone())).collect() }
+    }
+
+    /// The ends, grouped by the nodes that are gone. Those in which all remain come first.
+    fn by_nodes_gone(&self) -> impl Iterator<Item = Vec<&Ending>> {
+        let mut groups: BTreeMap<Vec<usize>, Vec<&Ending>> = BTreeMap::new();
+        for (views, ending) in &self.found {
+            let gone = (0..views.len()).filter(|node| views[*node].is_none());
+            groups.entry(gone.collect()).or_default().push(ending);
+        }
+        groups.into_values()
     }
 }
 
-pub fn gone(views: &[ViewId]) -> Vec<usize> {
-    let nodes = views.iter().enumerate().filter(|(_, view)| **view == GONE);
-    nodes.map(|(node, _)| node).collect()
-}
-
-/// Whether the remaining nodes agree on one view in each part that they form.
-pub fn agree(container: &Container, views: &[ViewId]) -> bool {
-    let is_left = |node: ContainerId| views[node.index()] != GONE;
-    let left = Judged::survivors(container, is_left, |_| true);
-    left.parts().iter().all(|part| part.iter().all(|node| views[node.index()] == views[part[0].index()]))
+/// Whether the remaining nodes agree on one view in each component that they form.
+pub fn agree(container: &Container, views: &Views) -> bool {
+    let left = Judged::survivors(container, |node| views[node.index()].is_some(), |_| true);
+    left.parts().iter().all(|nodes| nodes.iter().all(|node| views[node.index()] == views[nodes[0].index()]))
 }

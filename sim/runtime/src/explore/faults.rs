@@ -4,6 +4,9 @@
 //! again, the moment at which a neighbour notices a crash, and the probe by which a node that was wrongly taken for dead is found
 //! again. They happen at any later time, and always happen.
 
+use super::key::Key;
+use crate::schedule::StepKind;
+
 /// How many faults one run may have.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct FaultBudget {
@@ -21,41 +24,39 @@ pub struct FaultBudget {
 impl FaultBudget {
     /// Whether there are no faults.
     pub fn is_empty(&self) -> bool {
-        Spent { losses: self.losses, crashes: self.crashes, false_alarms: self.false_alarms }
-            == Spent::default()
-    }
-
-    /// Whether a run with `spent` faults may have `more`.
-    pub fn allows(&self, spent: Spent, more: Spent) -> bool {
-        let Spent { losses, crashes, false_alarms } = spent.plus(more);
-        losses <= self.losses && crashes <= self.crashes && false_alarms <= self.false_alarms
+        (self.losses, self.crashes, self.false_alarms) == (0, 0, 0)
     }
 }
 
 /// The faults of a run so far.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Spent {
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct FaultCount {
     /// Messages and acknowledgements lost.
     pub losses: u8,
     pub crashes: u8,
     pub false_alarms: u8,
 }
 
-impl Spent {
-    const NOTHING: Self = Self { losses: 0, crashes: 0, false_alarms: 0 };
+impl FaultCount {
+    /// The count after one more event.
+    pub fn after(mut self, event: StepKind) -> Self {
+        let count = match event {
+            StepKind::Loss { .. } | StepKind::Unacknowledged { .. } => &mut self.losses,
+            StepKind::Crash => &mut self.crashes,
+            StepKind::Suspicion { .. } => &mut self.false_alarms,
+            _ => return self,
+        };
+        *count = count.saturating_add(1);
+        self
+    }
 
-    pub const LOSS: Self = Self { losses: 1, ..Self::NOTHING };
+    pub fn fits(self, most: FaultBudget) -> bool {
+        self.losses <= most.losses && self.crashes <= most.crashes && self.false_alarms <= most.false_alarms
+    }
 
-    pub const CRASH: Self = Self { crashes: 1, ..Self::NOTHING };
-
-    pub const FALSE_ALARM: Self = Self { false_alarms: 1, ..Self::NOTHING };
-
-    pub fn plus(self, more: Self) -> Self {
-        Self {
-            losses: self.losses + more.losses,
-            crashes: self.crashes + more.crashes,
-            false_alarms: self.false_alarms + more.false_alarms,
-        }
+    /// The key of a state that was reached with these faults. A cycle must not use up the same faults again and again.
+    pub fn key_of(self, nodes: Key) -> Key {
+        nodes ^ Key::from(u32::from_le_bytes([self.losses, self.crashes, self.false_alarms, 0]))
     }
 }
 
@@ -67,38 +68,7 @@ pub struct Faults<M> {
     /// Tells a neighbour that this incarnation of a node has crashed.
     pub crashed: fn(u16) -> M,
     /// Makes a node take a neighbour for dead.
-    pub suspicion: fn() -> M,
+    pub suspicion: M,
     /// Makes a living node probe a neighbour that took it for dead.
-    pub suspected: fn() -> M,
+    pub suspected: M,
 }
-
-impl<M> Clone for Faults<M> {
-    fn clone(&self) -> Self {
-        *self
-    }
-}
-
-impl<M> Copy for Faults<M> {}
-
-/// How nodes are explored.
-pub struct Rules<M> {
-    /// Whether to drop messages without effect, and to explore events that commute in one order only.
-    pub pruned: bool,
-    /// The faults to explore, if any.
-    pub faults: Option<Faults<M>>,
-}
-
-impl<M> Rules<M> {
-    /// Whether crashed nodes restart.
-    pub fn restarts(&self) -> bool {
-        self.faults.is_some_and(|faults| faults.budget.restarts)
-    }
-}
-
-impl<M> Clone for Rules<M> {
-    fn clone(&self) -> Self {
-        *self
-    }
-}
-
-impl<M> Copy for Rules<M> {}

@@ -12,13 +12,13 @@
 
 use std::sync::Arc;
 
-use huddle_agent::strategy::{Decision, Footprint, Input, Insight, Strategy, Timer, World};
+use huddle_agent::strategy::{Decision, Footprint, Input, Insight, Strategy, World};
 use huddle_agent::{Description, Packet, Resilient, ResilientAgent, TIMELESS};
-use huddle_problem::event::EventKind;
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
 
+use super::agents::Outbox;
 use super::faults::{FaultBudget, Faults};
 
 /// A resilient strategy without time.
@@ -56,36 +56,8 @@ impl<S: Insight> Faulty<S> {
 
     /// The faults to explore, and how agents learn of them.
     pub fn faults(budget: FaultBudget) -> Faults<Wire<S::Message>> {
-        let (suspicion, suspected) = (|| Wire::Suspicion, || Wire::Suspected);
+        let (suspicion, suspected) = (Wire::Suspicion, Wire::Suspected);
         Faults { budget, overdue, crashed: Wire::Crashed, suspicion, suspected }
-    }
-
-    /// Steps an agent, and treats everything that it sent as acknowledged.
-    fn drive<W: World<Wire<S::Message>>>(
-        &self,
-        agent: &mut ResilientAgent<S>,
-        world: &mut W,
-        step: impl FnOnce(&mut ResilientAgent<S>, &mut Timeless<S::Message>),
-    ) {
-        let mut timeless = Timeless::default();
-        step(agent, &mut timeless);
-        for (neighbour, packet) in timeless.sent {
-            let is_answer = !packet.asks && !packet.leaves && packet.body.is_none();
-            if !(is_answer && agent.answer_is_idle(neighbour)) {
-                world.send(neighbour, Wire::Packet(packet));
-            }
-        }
-        for number in timeless.timers {
-            if let Some(kind) = agent.inner_timer(number) {
-                world.wake_after(0, kind);
-            }
-        }
-        timeless.notes.into_iter().for_each(|note| world.note(note));
-        agent.settle();
-    }
-
-    fn way(&self, node: ContainerId, neighbour: usize) -> (ContainerId, ContainerId) {
-        (self.instance.container.neighbours(node)[neighbour], node)
     }
 }
 
@@ -113,44 +85,45 @@ impl<S: Insight> Strategy for Faulty<S> {
         _now: Nanos,
         world: &mut W,
     ) {
-        let resilient = &self.resilient;
+        let (resilient, mut outbox) = (&self.resilient, Outbox::new());
+        let mut probed = None;
         match input {
-            Input::Start => {
-                self.drive(agent, world, |agent, world| {
-                    resilient.step(agent, Input::Start, 0, world);
-                });
-            }
-            Input::Timer(kind) => self.drive(agent, world, |agent, world| {
+            Input::Start => resilient.step(agent, Input::Start, 0, &mut outbox),
+            Input::Timer(kind) => {
                 if let Some(number) = agent.longest_pending(kind) {
-                    resilient.step(agent, Input::Timer(number), 0, world);
+                    resilient.step(agent, Input::Timer(number), 0, &mut outbox);
                 }
-            }),
-            Input::Message { neighbour, message: Wire::Packet(message) | Wire::Probe(message) } => {
-                self.drive(agent, world, |agent, world| {
-                    resilient.step(agent, Input::Message { neighbour, message }, 0, world);
-                });
             }
-            Input::Message { neighbour, message: Wire::Overdue(packet) } => {
-                self.drive(agent, world, |agent, world| {
-                    agent.time_out(resilient, neighbour, packet, world);
-                });
-            }
-            Input::Message { neighbour, message: Wire::Crashed(incarnation) } => {
-                self.drive(agent, world, |agent, world| {
-                    agent.give_up(resilient, neighbour, incarnation, world);
-                });
-            }
-            Input::Message { neighbour, message: Wire::Suspicion } => {
-                self.drive(agent, world, |agent, world| agent.suspect(resilient, neighbour, world));
-            }
-            Input::Message { neighbour, message: Wire::Suspected } => {
-                self.drive(agent, world, |agent, world| resilient.step(agent, Input::Start, 0, world));
-                world.send(neighbour, Wire::Probe(agent.probe(resilient, neighbour)));
-            }
-            #[cfg(test)]
-            Input::Message { message: Wire::Answered, .. } => {}
+            Input::Message { neighbour, message } => match message {
+                Wire::Packet(message) | Wire::Probe(message) => {
+                    resilient.step(agent, Input::Message { neighbour, message }, 0, &mut outbox);
+                }
+                Wire::Overdue(packet) => agent.time_out(resilient, neighbour, packet, &mut outbox),
+                Wire::Crashed(incarnation) => agent.give_up(resilient, neighbour, incarnation, &mut outbox),
+                Wire::Suspicion => agent.suspect(resilient, neighbour, &mut outbox),
+                Wire::Suspected => {
+                    resilient.step(agent, Input::Start, 0, &mut outbox);
+                    probed = Some(neighbour);
+                }
+                #[cfg(test)]
+                Wire::Answered => return,
+            },
             // Faults arrive as messages here.
-            Input::Disturbed(_) => {}
+            Input::Disturbed(_) => return,
+        }
+        for (neighbour, packet) in outbox.sent {
+            let is_answer = !packet.asks && !packet.leaves && packet.body.is_none();
+            if !(is_answer && agent.answer_is_idle(neighbour)) {
+                world.send(neighbour, Wire::Packet(packet));
+            }
+        }
+        for kind in outbox.timers.into_iter().filter_map(|number| agent.inner_timer(number)) {
+            world.wake_after(0, kind);
+        }
+        outbox.notes.into_iter().for_each(|note| world.note(note));
+        agent.settle();
+        if let Some(neighbour) = probed {
+            world.send(neighbour, Wire::Probe(agent.probe(resilient, neighbour)));
         }
     }
 
@@ -199,7 +172,7 @@ impl<S: Insight> Insight for Faulty<S> {
         message: &Wire<S::Message>,
         state: &mut Description,
     ) {
-        let (sender, _) = self.way(node, neighbour);
+        let sender = self.instance.container.neighbours(node)[neighbour];
         match message {
             Wire::Packet(packet) | Wire::Probe(packet) => {
                 receiver.describe_packet(&self.resilient, (sender, node), neighbour, packet, state);
@@ -212,6 +185,34 @@ impl<S: Insight> Insight for Faulty<S> {
             #[cfg(test)]
             Wire::Answered => {}
         }
+    }
+
+    fn describe_content(
+        &self,
+        way: (ContainerId, ContainerId),
+        message: &Wire<S::Message>,
+        state: &mut Description,
+    ) -> bool {
+        let (kind, packet) = match message {
+            Wire::Packet(packet) => (0, Some(packet)),
+            Wire::Overdue(packet) => (1, Some(packet)),
+            Wire::Probe(packet) => (2, Some(packet)),
+            Wire::Suspicion => (3, None),
+            Wire::Suspected => (4, None),
+            Wire::Crashed(incarnation) => (5 + u64::from(*incarnation), None),
+            #[cfg(test)]
+            Wire::Answered => return false,
+        };
+        state.word(kind);
+        let Some(Packet { incarnation, heard_incarnation, tag, asks, body, .. }) = packet else {
+            return true;
+        };
+        state.word(u64::from(*incarnation) << 32 | u64::from(*heard_incarnation) << 1 | u64::from(*asks));
+        state.word(u64::from(tag.epoch));
+        body.as_ref().is_none_or(|(number, message)| {
+            state.word(u64::from(*number));
+            self.resilient.strategy(tag.problem).describe_content(way, message, state)
+        })
     }
 
     fn is_spent(&self, receiver: &ResilientAgent<S>, neighbour: usize, message: &Wire<S::Message>) -> bool {
@@ -253,32 +254,5 @@ impl<S: Insight> Insight for Faulty<S> {
 
     fn notices(&self) -> Vec<String> {
         self.resilient.strategy(0).notices()
-    }
-}
-
-/// The world as a resilient agent sees it. Everything that it does is collected until its step is over.
-struct Timeless<M> {
-    sent: Vec<(usize, Packet<M>)>,
-    timers: Vec<Timer>,
-    notes: Vec<EventKind>,
-}
-
-impl<M> Default for Timeless<M> {
-    fn default() -> Self {
-        Self { sent: Vec::new(), timers: Vec::new(), notes: Vec::new() }
-    }
-}
-
-impl<M> World<Packet<M>> for Timeless<M> {
-    fn send(&mut self, neighbour: usize, packet: Packet<M>) {
-        self.sent.push((neighbour, packet));
-    }
-
-    fn wake_after(&mut self, _delay: Nanos, timer: Timer) {
-        self.timers.push(timer);
-    }
-
-    fn note(&mut self, what: EventKind) {
-        self.notes.push(what);
     }
 }

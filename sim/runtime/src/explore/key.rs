@@ -1,76 +1,56 @@
 //! Keys of system states. States with equal keys behave alike, so the graph stores only one of them.
 //!
-//! A key is a 128-bit hash of the descriptions of all nodes. Each reading of a counter is replaced by its rank among all readings
-//! of that counter in the system, and by whether it is marked.
+//! A key is a 128-bit hash of the descriptions of all nodes. Of the readings of a counter, it covers only their order in the whole
+//! system, and which of them are marked.
 
 use huddle_agent::description::{Description, Reading};
-
-use super::faults::Spent;
+use smallvec::SmallVec;
 
 pub type Key = u128;
 
-/// Computes keys, and reuses its buffers.
-#[derive(Debug, Default)]
-pub struct Keys {
-    readings: Vec<(Reading, u32)>,
-    ranks: Vec<u32>,
+/// What a key needs of the description of one node.
+#[derive(Default)]
+pub struct Signature {
+    /// Hash of the node's number and of everything in its state except the values of readings.
+    plain: u128,
+    readings: Box<[Reading]>,
 }
 
-impl Keys {
-    /// The key of a state without faults, from the plain hash and the readings of each node.
-    pub fn key<'r>(&mut self, nodes: impl Iterator<Item = (u128, &'r [Reading])>) -> Key {
-        self.key_after(Spent::default(), nodes)
+impl From<Description> for Signature {
+    fn from(description: Description) -> Self {
+        Self { plain: description.plain(), readings: description.readings().into() }
     }
+}
 
-    /// The key of a state after these faults.
-    pub fn key_after<'r>(&mut self, spent: Spent, nodes: impl Iterator<Item = (u128, &'r [Reading])>) -> Key {
-        self.readings.clear();
-        let mut counted = 0;
-        let mut all = Description::default();
-        all.word(
-            u64::from(spent.false_alarms) << 16 | u64::from(spent.losses) << 8 | u64::from(spent.crashes),
-        );
-        for (plain, readings) in nodes {
-            all.word(plain as u64);
-            all.word((plain >> 64) as u64);
-            for reading in readings {
-                self.readings.push((*reading, counted));
-                counted += u32::from(!reading.mark);
-            }
-        }
-        self.rank(counted as usize);
-        // Two ranks per word: a rank always fits into 32 bits.
-        for pair in self.ranks.chunks(2) {
-            let [first, second] = [pair[0], pair.get(1).copied().unwrap_or_default()];
-            all.word(u64::from(first) << 32 | u64::from(second));
-        }
-        all.plain()
-    }
+/// In place of the position of a reading: it only marks others. It is sorted behind them.
+const MARK: u32 = u32::MAX;
 
-    fn rank(&mut self, counted: usize) {
-        self.ranks.clear();
-        self.ranks.resize(counted, 0);
-        self.readings.sort_unstable();
-        let mut last: Option<(u64, u32)> = None;
-        for alike in self
-            .readings
-            .chunk_by(|(one, _), (other, _)| (one.counter, one.value) == (other.counter, other.value))
-        {
-            // Marks are sorted behind readings with the same value.
-            let (first, highest) = (alike[0].0, alike[alike.len() - 1].0);
-            if first.mark {
-                continue;
-            }
-            let rank = match last {
-                Some((counter, rank)) if counter == first.counter => rank + 1,
-                _ => 0,
-            };
-            last = Some((first.counter, rank));
-            for (_, position) in alike.iter().filter(|(reading, _)| !reading.mark) {
-                self.ranks[*position as usize] = rank << 1 | u32::from(highest.mark);
-            }
+/// The key of the state in which the nodes have these signatures.
+pub fn key<'s>(nodes: impl Iterator<Item = &'s Signature>) -> Key {
+    let (mut sum, mut count) = (0_u128, 0);
+    // Counter and value in one number, and the position among all readings.
+    let mut readings: SmallVec<[(u128, u32); 64]> = SmallVec::new();
+    for node in nodes {
+        sum = sum.wrapping_add(node.plain);
+        for Reading { counter, value, mark } in &node.readings {
+            readings
+                .push((u128::from(*counter) << 64 | u128::from(*value), if *mark { MARK } else { count }));
+            count += u32::from(!mark);
         }
     }
+    if count == 0 {
+        return sum;
+    }
+    // The plain hashes tell the counter at each position. So the sorted positions, in groups of equal value, tell all ranks.
+    readings.sort_unstable();
+    let mut order = Description::default();
+    for equal in readings.chunk_by(|one, other| one.0 == other.0) {
+        let is_marked = equal[equal.len() - 1].1 == MARK;
+        for (index, (_, position)) in equal.iter().take_while(|(_, position)| *position != MARK).enumerate() {
+            order.word(u64::from(*position) << 2 | u64::from(index == 0) << 1 | u64::from(is_marked));
+        }
+    }
+    sum.wrapping_add(order.plain())
 }
 
 #[cfg(test)]
@@ -86,7 +66,9 @@ mod tests {
         let readings = values.map(reading(false));
         let (left, right) = readings.split_at(2);
         let marks: Vec<Reading> = marked.iter().copied().map(reading(true)).collect();
-        Keys::default().key([(1, &marks[..]), (1, left), (2, right)].into_iter())
+        let nodes = [(1, &marks[..]), (2, left), (4, right)];
+        let nodes = nodes.map(|(plain, readings)| Signature { plain, readings: readings.into() });
+        super::key(nodes.iter())
     }
 
     #[test]

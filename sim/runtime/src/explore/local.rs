@@ -3,358 +3,306 @@
 //! Between two events at a node, only the messages in flight to it can change. So the state of the system consists of one local
 //! state per node, and what can happen next at a node depends on its local state alone.
 
-use huddle_agent::description::Description;
-use huddle_agent::{Input, Insight, Timer, World};
+use std::rc::Rc;
+
+use huddle_agent::{Description, Input, Insight, Timer};
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::Nanos;
 use smallvec::SmallVec;
 
-use super::faults::Rules;
-use crate::schedule::StepKind;
+use super::LinkOrder;
+use super::agents::{AgentRef, Agents, Effect, MessageRef, Rules};
+use crate::schedule::{Step, StepKind};
 
-/// A message in flight, stored at its receiver.
-#[derive(Clone, Debug)]
+/// A message in flight, or a signal that follows from a fault.
+#[derive(Clone)]
 pub struct InFlight<M> {
-    /// Position of the sender among the receiver's neighbours.
-    pub neighbour: u32,
-    /// Number of the message on its directed link, from 1. For the signal of a crash: which incarnation ended.
-    pub number: u32,
-    pub kind: InFlightKind,
-    pub message: M,
+    /// The step in which it arrives: a delivery, a time-out, a detection or a probe.
+    pub arrival: Step,
+    pub message: MessageRef<M>,
+    /// What it can still do to its receiver; empty until it is in the inbox.
+    effect: Rc<Description>,
 }
 
 impl<M> InFlight<M> {
-    /// The event of its arrival.
-    pub fn kind(&self) -> StepKind {
-        let Self { neighbour, number, .. } = *self;
-        match self.kind {
-            InFlightKind::Message => StepKind::Delivery { neighbour, number },
-            InFlightKind::Overdue => StepKind::Timeout { neighbour, number },
-            InFlightKind::Crashed => StepKind::Detection { neighbour, incarnation: number },
-            InFlightKind::Suspected => StepKind::Probe { neighbour },
-        }
+    /// Position of the sender among the receiver's neighbours.
+    pub fn neighbour(&self) -> usize {
+        self.arrival.kind.neighbour().expect("it comes from a neighbour") as usize
+    }
+
+    /// Whether an agent sent it.
+    pub fn is_message(&self) -> bool {
+        matches!(self.arrival.kind, StepKind::Delivery { .. })
+    }
+
+    /// The sender and the kind of arrival, in one number.
+    pub fn channel(&self) -> u64 {
+        let kind = match self.arrival.kind {
+            StepKind::Delivery { .. } => 0,
+            StepKind::Timeout { .. } => 1,
+            StepKind::Detection { .. } => 2,
+            _ => 3,
+        };
+        (self.neighbour() as u64) << 2 | kind
+    }
+
+    /// A message to a neighbour of a node. `arrival` gets the position of that node among the receiver's neighbours.
+    fn new(
+        container: &Container,
+        (from, neighbour): (ContainerId, usize),
+        message: MessageRef<M>,
+        arrival: impl FnOnce(u32) -> StepKind,
+    ) -> Self {
+        let (node, back) = other_end(container, from, neighbour);
+        Self { arrival: Step { node, kind: arrival(back) }, message, effect: Rc::default() }
+    }
+
+    /// The time-out at the sender if this message or its acknowledgement is lost; `None` if the sender does not wait for one.
+    pub fn timeout<S: Insight<Message = M>>(&self, agents: &mut Agents<'_, S>) -> Option<Self> {
+        let Step { node, kind: StepKind::Delivery { number, .. } } = self.arrival else { return None };
+        let signal = (agents.rules.faults.as_ref()?.overdue)(&self.message.value)?;
+        let signal = agents.message(node, self.neighbour(), signal);
+        let arrival = |neighbour| StepKind::Timeout { neighbour, number };
+        Some(Self::new(agents.rules.container(), (node, self.neighbour()), signal, arrival))
+    }
+
+    /// The steps in which this message, or else its acknowledgement, is lost.
+    pub fn losses(&self) -> [Step; 2] {
+        let (neighbour, number) = (self.neighbour() as u32, self.arrival.kind.number());
+        let kinds = [StepKind::Loss { neighbour, number }, StepKind::Unacknowledged { neighbour, number }];
+        kinds.map(|kind| Step { kind, ..self.arrival })
     }
 }
 
-/// What a parcel contains.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum InFlightKind {
-    Message,
-    /// The time-out of a message that the node sent to the neighbour.
-    Overdue,
-    /// The moment at which the node notices that the neighbour has crashed.
-    Crashed,
-    /// The moment at which the node probes a neighbour that took it for dead.
-    Suspected,
+/// The neighbour of a node at this position, and the position of the node among the neighbours of that one.
+pub fn other_end(container: &Container, node: ContainerId, neighbour: usize) -> (ContainerId, u32) {
+    let link = container.links(node).start + neighbour as u32;
+    let target = container.target(link);
+    (target, container.reverse(link) - container.links(target).start)
 }
+
+/// What leaves a node in an event, and its notes for the recording.
+pub type Output<M> = (Vec<InFlight<M>>, Vec<EventKind>);
 
 /// One node and everything pending there.
 pub struct Local<S: Insight> {
     pub node: ContainerId,
-    pub agent: S::Agent,
+    pub agent: AgentRef<S>,
     /// Whether it has yet to start by itself.
     pub start_pending: bool,
-    /// Pending timers.
     pub timers: SmallVec<[Timer; 2]>,
     /// Messages sent so far, by neighbour.
-    pub sent: SmallVec<[u32; 4]>,
+    sent: SmallVec<[u32; 4]>,
     /// Number of crashes so far.
     pub incarnation: u16,
     /// Whether it has crashed and not restarted.
     pub is_down: bool,
-    pub rules: Rules<S::Message>,
-    /// Messages in flight to this node, sorted by sender and remaining effect.
+    /// Sorted by sender and remaining effect, so that states with equal descriptions list their messages in the same order.
     pub inbox: Vec<InFlight<S::Message>>,
 }
 
 impl<S: Insight> Clone for Local<S> {
     fn clone(&self) -> Self {
-        Self {
-            node: self.node,
-            agent: self.agent.clone(),
-            start_pending: self.start_pending,
-            timers: self.timers.clone(),
-            sent: self.sent.clone(),
-            incarnation: self.incarnation,
-            is_down: self.is_down,
-            rules: self.rules,
-            inbox: self.inbox.clone(),
-        }
+        let (agent, inbox) = (Rc::clone(&self.agent), self.inbox.clone());
+        Self { agent, inbox, timers: self.timers.clone(), sent: self.sent.clone(), ..*self }
     }
-}
-
-/// A message that leaves a node, or a signal that follows from a fault.
-pub struct Departure<M> {
-    /// Position of the receiver among the node's neighbours.
-    pub neighbour: usize,
-    pub number: u32,
-    pub kind: InFlightKind,
-    pub message: M,
-}
-
-/// The result of an event at a node.
-pub struct Stepped<S: Insight> {
-    pub local: Local<S>,
-    pub sent: Vec<Departure<S::Message>>,
-    /// Events for the recording.
-    pub notes: Vec<EventKind>,
-}
-
-/// In which order messages on one link may arrive.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum LinkOrder {
-    /// Later messages may overtake earlier ones.
-    #[default]
-    Any,
-    /// In the order in which they were sent.
-    Fifo,
 }
 
 impl<S: Insight> Local<S> {
-    /// A node in its initial state.
-    pub fn new(
-        strategy: &S,
-        container: &Container,
-        node: ContainerId,
-        start_pending: bool,
-        rules: Rules<S::Message>,
-    ) -> Self {
-        Self {
-            node,
-            agent: strategy.agent(node, 0),
-            start_pending,
-            timers: SmallVec::new(),
-            sent: SmallVec::from_elem(0, container.neighbours(node).len()),
-            incarnation: 0,
-            is_down: false,
-            rules,
-            inbox: Vec::new(),
-        }
+    /// A node in its initial state. It waits to be woken.
+    pub fn new(agents: &mut Agents<'_, S>, node: ContainerId) -> Self {
+        let sent = SmallVec::from_elem(0, agents.rules.container().neighbours(node).len());
+        let (agent, timers, inbox) = (agents.fresh(node, 0), SmallVec::new(), Vec::new());
+        Self { node, agent, start_pending: false, timers, sent, incarnation: 0, is_down: false, inbox }
+    }
+
+    /// Whether it is down for good.
+    pub fn is_gone(&self, rules: &Rules<'_, S>) -> bool {
+        self.is_down && !rules.budget().restarts
     }
 
     /// Whether nothing is pending.
-    pub fn is_at_rest(&self) -> bool {
-        match self.is_down {
-            true => !self.rules.restarts(),
-            false => !self.start_pending && self.timers.is_empty() && self.inbox.is_empty(),
-        }
+    pub fn is_at_rest(&self, rules: &Rules<'_, S>) -> bool {
+        self.is_gone(rules)
+            || !(self.is_down || self.start_pending) && self.timers.is_empty() && self.inbox.is_empty()
     }
 
-    /// Everything that can happen next at this node, except faults. Identical messages are all listed: they lead to equal states,
-    /// which are stored once.
-    pub fn happenings(&self, order: LinkOrder) -> Vec<StepKind> {
-        let mut happenings: Vec<StepKind> = Vec::new();
+    /// Everything that can happen next at this node, except faults. With [`LinkOrder::Any`], that is all that is pending.
+    pub fn events(&self, rules: &Rules<'_, S>, order: LinkOrder) -> Vec<StepKind> {
         if self.is_down {
-            happenings.extend(self.rules.restarts().then_some(StepKind::Restart));
-            return happenings;
+            return Vec::from_iter(rules.budget().restarts.then_some(StepKind::Restart));
         }
-        if self.start_pending {
-            happenings.push(StepKind::Start);
-        }
-        let mut timers: SmallVec<[Timer; 2]> = self.timers.clone();
-        timers.dedup();
-        happenings.extend(timers.into_iter().map(StepKind::Timer));
-        let is_next = |parcel: &&InFlight<S::Message>| {
-            let is_earlier = |other: &&InFlight<S::Message>| {
-                (other.neighbour, other.kind) == (parcel.neighbour, InFlightKind::Message)
-                    && other.number < parcel.number
-            };
-            order == LinkOrder::Any
-                || parcel.kind != InFlightKind::Message
-                || !self.inbox.iter().any(|other| is_earlier(&other))
-        };
-        happenings.extend(self.inbox.iter().filter(is_next).map(InFlight::kind));
-        happenings
+        let mut events = Vec::from_iter(self.start_pending.then_some(StepKind::Start));
+        events.extend(self.timers.iter().copied().map(StepKind::Timer));
+        events.dedup();
+        let must_wait = |in_flight: &InFlight<_>| in_flight.is_message() && self.ahead_of(in_flight) > 0;
+        let next = self.inbox.iter().filter(|in_flight| order == LinkOrder::Any || !must_wait(in_flight));
+        events.extend(next.map(|in_flight| in_flight.arrival.kind));
+        events
+    }
+
+    /// How many messages in flight were sent before this one on its channel.
+    fn ahead_of(&self, in_flight: &InFlight<S::Message>) -> usize {
+        let earlier = self.inbox.iter().filter(|other| other.arrival < in_flight.arrival);
+        earlier.filter(|other| other.channel() == in_flight.channel()).count()
     }
 
     /// The wrong suspicions that this node can have now, if they are explored.
-    pub fn suspicions(&self, strategy: &S) -> impl Iterator<Item = StepKind> {
-        let faults = self.rules.faults.filter(|faults| faults.budget.false_alarms > 0 && !self.is_down);
-        let neighbours = (0..self.sent.len()).filter(move |neighbour| {
-            faults.is_some_and(|faults| !strategy.is_spent(&self.agent, *neighbour, &(faults.suspicion)()))
-        });
-        neighbours.map(|neighbour| StepKind::Suspicion { neighbour: neighbour as u32 })
+    pub fn suspicions(&self, rules: &Rules<'_, S>) -> Vec<StepKind> {
+        let faults = rules.faults.as_ref().filter(|faults| faults.budget.false_alarms > 0 && !self.is_down);
+        let Some(faults) = faults else { return Vec::new() };
+        let matters =
+            |neighbour: &usize| !rules.strategy.is_spent(&self.agent.value, *neighbour, &faults.suspicion);
+        let neighbours = (0..self.sent.len()).filter(matters);
+        neighbours.map(|neighbour| StepKind::Suspicion { neighbour: neighbour as u32 }).collect()
     }
 
-    /// The node after an event; `None` when no such event is pending.
-    pub fn step(&self, strategy: &S, kind: StepKind, now: Nanos) -> Option<Stepped<S>> {
-        let mut local = self.clone();
-        let mut signal = None;
+    /// Lets an event happen. Returns `None`, and changes nothing, if it cannot happen now.
+    pub fn step(
+        &mut self,
+        agents: &mut Agents<'_, S>,
+        kind: StepKind,
+        now: Nanos,
+    ) -> Option<Output<S::Message>> {
+        let (rules, node) = (agents.rules, self.node);
+        let mut probe = None;
         let input = match kind {
-            StepKind::Loss { .. } | StepKind::Unacknowledged { .. } => return local.lose(kind),
-            StepKind::Crash => return local.crash(strategy),
+            StepKind::Loss { neighbour, number } | StepKind::Unacknowledged { neighbour, number } => {
+                let position = self.position(StepKind::Delivery { neighbour, number })?;
+                let timeout = self.inbox[position].timeout(agents)?;
+                if matches!(kind, StepKind::Loss { .. }) {
+                    self.inbox.remove(position);
+                }
+                return Some((vec![timeout], Vec::new()));
+            }
             StepKind::Restart => {
-                (local.is_down && local.rules.restarts()).then_some(())?;
-                local.is_down = false;
+                (self.is_down && rules.budget().restarts).then(|| self.is_down = false)?;
                 Input::Start
             }
-            _ if local.is_down => return None,
-            StepKind::Start => std::mem::take(&mut local.start_pending).then_some(Input::Start)?,
+            _ if self.is_down => return None,
+            StepKind::Crash => return Some((self.crash(agents)?, Vec::new())),
+            StepKind::Start => std::mem::take(&mut self.start_pending).then_some(Input::Start)?,
             StepKind::Timer(timer) => {
-                let position = local.timers.iter().position(|pending| *pending == timer)?;
-                Input::Timer(local.timers.remove(position))
+                Input::Timer(self.timers.remove(self.timers.binary_search(&timer).ok()?))
             }
             StepKind::Suspicion { neighbour } => {
-                self.suspicions(strategy).find(|possible| *possible == kind)?;
-                let (faults, neighbour) = (self.rules.faults?, neighbour as usize);
-                let (kind, message) = (InFlightKind::Suspected, (faults.suspected)());
-                signal = Some(Departure { neighbour, number: 0, kind, message });
-                Input::Message { neighbour, message: (faults.suspicion)() }
+                let faults = rules.faults.as_ref().filter(|_| self.suspicions(rules).contains(&kind))?;
+                let neighbour = neighbour as usize;
+                let signal = agents.message(node, neighbour, faults.suspected.clone());
+                let arrival = |neighbour| StepKind::Probe { neighbour };
+                probe = Some(InFlight::new(rules.container(), (node, neighbour), signal, arrival));
+                Input::Message {
+                    neighbour,
+                    message: agents.message(node, neighbour, faults.suspicion.clone()),
+                }
             }
-            StepKind::Delivery { .. }
-            | StepKind::Timeout { .. }
-            | StepKind::Detection { .. }
-            | StepKind::Probe { .. } => {
-                let position = local.inbox.iter().position(|parcel| parcel.kind() == kind)?;
-                let parcel = local.inbox.remove(position);
-                Input::Message { neighbour: parcel.neighbour as usize, message: parcel.message }
+            _ => {
+                let in_flight = self.inbox.remove(self.position(kind)?);
+                Input::Message { neighbour: in_flight.neighbour(), message: in_flight.message }
             }
         };
-        let mut outbox = Outbox { sent: Vec::new(), timers: Vec::new(), notes: Vec::new() };
-        strategy.step(&mut local.agent, input, now, &mut outbox);
-        local.timers.extend(outbox.timers);
-        local.timers.sort_unstable();
-        let numbered = outbox.sent.into_iter().map(|(neighbour, message)| {
-            local.sent[neighbour] += 1;
-            Departure { neighbour, number: local.sent[neighbour], kind: InFlightKind::Message, message }
+        let reaction = agents.step((node, &self.agent), input, now);
+        let (agent, outbox) = &*reaction;
+        self.agent = Rc::clone(agent);
+        self.timers.extend_from_slice(&outbox.timers);
+        self.timers.sort_unstable();
+        self.arrange(agents);
+        let sent = outbox.sent.iter().map(|(to, message)| {
+            self.sent[*to] += 1;
+            let arrival = |neighbour| StepKind::Delivery { neighbour, number: self.sent[*to] };
+            InFlight::new(rules.container(), (node, *to), Rc::clone(message), arrival)
         });
-        let sent = numbered.chain(signal).collect();
-        local.arrange(strategy);
-        Some(Stepped { local, sent, notes: outbox.notes })
+        Some((sent.chain(probe).collect(), outbox.notes.clone()))
     }
 
-    /// Loses a message in flight to this node, or its acknowledgement. Its sender will have to send it again.
-    fn lose(mut self, kind: StepKind) -> Option<Stepped<S>> {
-        let (neighbour, number, arrives) = match kind {
-            StepKind::Loss { neighbour, number } => (neighbour, number, false),
-            StepKind::Unacknowledged { neighbour, number } => (neighbour, number, true),
-            _ => return None,
-        };
-        let lost = StepKind::Delivery { neighbour, number };
-        let position = self.inbox.iter().position(|parcel| parcel.kind() == lost)?;
-        let message = (self.rules.faults?.overdue)(&self.inbox[position].message)?;
-        if !arrives {
-            self.inbox.remove(position);
-        }
-        let signal =
-            Departure { neighbour: neighbour as usize, number, kind: InFlightKind::Overdue, message };
-        Some(Stepped { local: self, sent: vec![signal], notes: Vec::new() })
+    /// The position in the inbox of what arrives in this event.
+    pub fn position(&self, arrival: StepKind) -> Option<usize> {
+        self.inbox.iter().position(|in_flight| in_flight.arrival.kind == arrival)
     }
 
-    /// Crashes the node. Messages in flight to it are lost, because its next incarnation would ignore them. After a restart it can still
-    /// notice crashes of neighbours.
-    fn crash(mut self, strategy: &S) -> Option<Stepped<S>> {
-        let faults = self.rules.faults.filter(|_| !self.is_down)?;
-        let (incarnation, next) = (self.incarnation, u32::from(self.incarnation) + 1);
-        self.is_down = true;
-        self.start_pending = false;
-        self.timers.clear();
+    /// Crashes the node, and returns the signals by which its neighbours notice. Messages in flight to it are lost, because its next
+    /// incarnation would ignore them. After a restart it can still notice crashes of neighbours.
+    fn crash(&mut self, agents: &mut Agents<'_, S>) -> Option<Vec<InFlight<S::Message>>> {
+        let (rules, node) = (agents.rules, self.node);
+        let faults = rules.faults.as_ref()?;
+        let (signal, restarts) = ((faults.crashed)(self.incarnation), faults.budget.restarts);
+        (self.is_down, self.start_pending) = (true, false);
         self.incarnation += 1;
-        if faults.budget.restarts {
-            self.agent = strategy.agent(self.node, self.incarnation);
-            self.inbox.retain(|parcel| parcel.kind == InFlightKind::Crashed);
-            self.arrange(strategy);
-        } else {
-            self.inbox.clear();
+        self.timers.clear();
+        self.inbox
+            .retain(|in_flight| restarts && matches!(in_flight.arrival.kind, StepKind::Detection { .. }));
+        if restarts {
+            self.agent = agents.fresh(node, self.incarnation);
+            self.arrange(agents);
         }
-        let signal = |neighbour| Departure {
-            neighbour,
-            number: next,
-            kind: InFlightKind::Crashed,
-            message: (faults.crashed)(incarnation),
+        let arrival = |neighbour| StepKind::Detection { neighbour, incarnation: self.incarnation.into() };
+        let to = |to| {
+            InFlight::new(rules.container(), (node, to), agents.message(node, to, signal.clone()), arrival)
         };
-        let sent = (0..self.sent.len()).map(signal).collect();
-        Some(Stepped { local: self, sent, notes: Vec::new() })
+        Some((0..self.sent.len()).map(to).collect())
     }
 
     /// Adds a message in flight to the node, unless the node is down for good.
-    pub fn expect(&mut self, strategy: &S, parcel: InFlight<S::Message>) {
-        if !self.is_down || self.rules.restarts() {
-            self.inbox.push(parcel);
-            self.arrange(strategy);
+    pub fn expect(&mut self, agents: &mut Agents<'_, S>, in_flight: InFlight<S::Message>) {
+        if !self.is_gone(agents.rules) {
+            self.inbox.push(in_flight);
+            self.arrange(agents);
         }
     }
 
-    /// Drops messages without effect, and sorts the others by sender and remaining effect, so that states with equal descriptions
-    /// list their messages in the same order.
-    fn arrange(&mut self, strategy: &S) {
-        if self.rules.pruned {
-            let agent = &mut self.agent;
-            self.inbox.retain(|parcel| !strategy.absorb(agent, parcel.neighbour as usize, &parcel.message));
-        }
-        if self.inbox.len() > 1 {
-            let inbox = std::mem::take(&mut self.inbox);
-            let mut keyed: Vec<_> =
-                inbox.into_iter().map(|parcel| (self.place(strategy, &parcel), parcel)).collect();
-            keyed.sort_by(|(left, _), (right, _)| left.cmp(right));
-            self.inbox = keyed.into_iter().map(|(_, parcel)| parcel).collect();
-        }
-    }
-
-    /// The sort key of a message in flight.
-    fn place(&self, strategy: &S, parcel: &InFlight<S::Message>) -> (u32, InFlightKind, u128, Vec<u64>, u32) {
-        let described = self.describe_parcel(strategy, parcel);
-        let readings = described.readings().iter().map(|reading| reading.value).collect();
-        (parcel.neighbour, parcel.kind, described.plain(), readings, parcel.number)
-    }
-
-    /// The effect that a message in flight can still have.
-    pub fn describe_parcel(&self, strategy: &S, parcel: &InFlight<S::Message>) -> Description {
-        let mut described = Description::default();
-        described.word(u64::from(parcel.neighbour) << 2 | parcel.kind as u64);
-        let receiver = (self.node, &self.agent);
-        strategy.describe_message(receiver, parcel.neighbour as usize, &parcel.message, &mut described);
-        described
-    }
-
-    /// Describes the whole local state; `None` if the strategy cannot.
-    pub fn describe(&self, strategy: &S, order: LinkOrder) -> Option<Description> {
-        let mut state = Description::default();
-        state.word(u64::from(self.node.0) << 1 | u64::from(self.start_pending));
-        if self.rules.faults.is_some() {
-            state.word(u64::from(self.incarnation) << 1 | u64::from(self.is_down));
-            if self.is_down && !self.rules.restarts() {
-                return Some(state);
+    /// Drops the messages that have no effect any more, and sorts the others.
+    fn arrange(&mut self, agents: &mut Agents<'_, S>) {
+        let mut position = 0;
+        while let Some(in_flight) = self.inbox.get_mut(position) {
+            match agents.effect(&self.agent, in_flight) {
+                Effect::Pending(effect) => (in_flight.effect, position) = (effect, position + 1),
+                Effect::Absorbed(agent) => {
+                    self.inbox.remove(position);
+                    // The other messages may have another effect on the changed agent.
+                    (self.agent, position) = (agent, 0);
+                }
             }
         }
-        self.timers.iter().for_each(|timer| state.word(u64::from(timer.0)));
-        state.word(u64::MAX);
-        if !strategy.describe(self.node, &self.agent, &mut state) {
-            return None;
+        fn rank<M>(one: &InFlight<M>) -> impl Ord {
+            (one.channel(), one.effect.plain(), one.effect.readings(), one.arrival)
         }
-        state.word(u64::MAX);
-        for parcel in &self.inbox {
-            state.part(&self.describe_parcel(strategy, parcel));
-            if order == LinkOrder::Fifo {
-                let earlier = self.inbox.iter().filter(|other| {
-                    (other.neighbour, other.kind) == (parcel.neighbour, parcel.kind)
-                        && other.number < parcel.number
-                });
-                state.word(earlier.count() as u64);
+        self.inbox.sort_by(|one, other| rank(one).cmp(&rank(other)));
+    }
+
+    /// A hash of everything in this state, including the message numbers that schedules need.
+    pub fn identity(&self) -> u128 {
+        let mut all = self.describe_status();
+        all.word(self.agent.id);
+        self.sent.iter().for_each(|sent| all.word((*sent).into()));
+        for in_flight in &self.inbox {
+            all.word(in_flight.message.id);
+            all.word(in_flight.arrival.kind.number().into());
+        }
+        all.plain()
+    }
+
+    /// Describes all that can influence what the node does; `None` if the strategy cannot.
+    pub fn describe(&self, rules: &Rules<'_, S>) -> Option<Description> {
+        let mut state = self.describe_status();
+        if !self.is_gone(rules) {
+            state.part(self.agent.summary.as_ref()?);
+        }
+        for in_flight in &self.inbox {
+            state.part(&in_flight.effect);
+            if rules.order == LinkOrder::Fifo {
+                state.word(self.ahead_of(in_flight) as u64);
             }
         }
         Some(state)
     }
-}
 
-/// Collects what an agent does.
-struct Outbox<M> {
-    sent: Vec<(usize, M)>,
-    timers: Vec<Timer>,
-    notes: Vec<EventKind>,
-}
-
-impl<M> World<M> for Outbox<M> {
-    fn send(&mut self, neighbour: usize, message: M) {
-        self.sent.push((neighbour, message));
-    }
-
-    fn wake_after(&mut self, _delay: Nanos, timer: Timer) {
-        self.timers.push(timer);
-    }
-
-    fn note(&mut self, what: EventKind) {
-        self.notes.push(what);
+    fn describe_status(&self) -> Description {
+        let mut state = Description::default();
+        let flags = u64::from(self.is_down) << 1 | u64::from(self.start_pending);
+        state.word(u64::from(self.node.0) << 32 | u64::from(self.incarnation) << 2 | flags);
+        self.timers.iter().for_each(|timer| state.word(timer.0.into()));
+        state.word(u64::MAX);
+        state
     }
 }

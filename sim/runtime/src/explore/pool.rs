@@ -2,134 +2,130 @@
 //!
 //! What can happen next at a node is computed once per local state, however many system states share it.
 
-use huddle_agent::Insight;
-use huddle_agent::description::Reading;
-use huddle_problem::model::Container;
-use rustc_hash::FxHashMap;
+use std::rc::Rc;
 
-use super::burst::{Bursts, bursts};
-use super::faults::Rules;
-use super::local::{InFlight, LinkOrder, Local};
+use huddle_agent::Insight;
+use huddle_problem::model::ContainerId;
+use indexmap::IndexMap;
+use rustc_hash::{FxBuildHasher, FxHashMap};
+use smallvec::{SmallVec, smallvec};
+
+use super::agents::Agents;
+use super::key::{Key, Signature, key};
+use super::local::{InFlight, Local};
+use crate::schedule::{Step, StepKind};
 
 /// Position of a local state in the pool.
 pub type LocalId = u32;
 
-/// Position of a message in the pool.
-pub type ParcelId = u32;
+/// Position of a message in flight in the pool.
+type MessageId = u32;
 
-/// A local state and what follows from it.
-pub struct Pooled<S: Insight> {
-    pub local: Local<S>,
-    /// Hash of everything except the values of readings.
-    pub plain: u128,
-    /// Readings of counters, in a fixed order.
-    pub readings: Box<[Reading]>,
-    /// Fingerprint of the state that the node's view is decided from.
-    pub view: u64,
-    bursts: Option<Bursts>,
+/// An event at a node, and which of the messages that it sends are lost.
+#[derive(Clone)]
+pub struct Move {
+    /// The event, and then the losses as steps at the receivers.
+    pub steps: SmallVec<[Step; 1]>,
+    pub after: LocalId,
+    /// The messages that are in flight now, each with its receiver.
+    pub sent: SmallVec<[(ContainerId, MessageId); 2]>,
 }
 
 pub struct Pool<'a, S: Insight> {
-    pub strategy: &'a S,
-    pub container: &'a Container,
-    order: LinkOrder,
-    pub rules: Rules<S::Message>,
-    locals: Vec<Pooled<S>>,
+    pub agents: Agents<'a, S>,
+    /// Whether the strategy could describe every state so far.
+    pub is_described: bool,
+    pub locals: Vec<Local<S>>,
+    /// By local state. They lie apart from the rest, since each transition reads one for every node.
+    signatures: Vec<Signature>,
+    /// By local state, once they were asked for.
+    moves: Vec<Option<Rc<[Move]>>>,
     ids: FxHashMap<u128, LocalId>,
-    parcels: Vec<InFlight<S::Message>>,
-    expected: FxHashMap<(LocalId, ParcelId), LocalId>,
-    described: bool,
+    /// By the number of the content, and the arrival.
+    messages: IndexMap<(u64, Step), InFlight<S::Message>, FxBuildHasher>,
+    expected: FxHashMap<(LocalId, MessageId), LocalId>,
 }
 
 impl<'a, S: Insight> Pool<'a, S> {
-    pub fn new(
-        strategy: &'a S,
-        container: &'a Container,
-        order: LinkOrder,
-        rules: Rules<S::Message>,
-    ) -> Self {
-        Self {
-            strategy,
-            container,
-            order,
-            rules,
-            locals: Vec::new(),
-            ids: FxHashMap::default(),
-            parcels: Vec::new(),
-            expected: FxHashMap::default(),
-            described: true,
-        }
+    pub fn new(agents: Agents<'a, S>) -> Self {
+        let (locals, signatures, moves, ids, messages, expected) = Default::default();
+        Self { agents, is_described: true, locals, signatures, moves, ids, messages, expected }
     }
 
-    /// Whether the strategy could describe every state so far.
-    pub fn is_described(&self) -> bool {
-        self.described
-    }
-
-    pub fn len(&self) -> usize {
-        self.locals.len()
-    }
-
-    pub fn get(&self, id: LocalId) -> &Pooled<S> {
-        &self.locals[id as usize]
+    /// The key of the state in which the nodes have these local states.
+    pub fn key(&self, locals: &[LocalId]) -> Key {
+        key(locals.iter().map(|local| &self.signatures[*local as usize]))
     }
 
     /// The position of a local state, which is added if it is new.
     pub fn enter(&mut self, local: Local<S>) -> LocalId {
-        let state = local.describe(self.strategy, self.order).unwrap_or_else(|| {
-            self.described = false;
-            Default::default()
-        });
-        // States with equal descriptions can still differ in message numbers, which schedules need.
-        let mut exact = huddle_agent::Description::default();
-        exact.word(state.exact() as u64);
-        exact.word((state.exact() >> 64) as u64);
-        local.sent.iter().for_each(|sent| exact.word(u64::from(*sent)));
-        local.inbox.iter().for_each(|parcel| exact.word(u64::from(parcel.number)));
-        let key = exact.exact();
-        if let Some(id) = self.ids.get(&key) {
-            return *id;
-        }
-        let id = self.locals.len() as LocalId;
-        self.locals.push(Pooled {
-            plain: state.plain(),
-            readings: state.readings().into(),
-            view: self.strategy.fingerprint(&local.agent),
-            local,
-            bursts: None,
-        });
-        self.ids.insert(key, id);
-        id
+        *self.ids.entry(local.identity()).or_insert_with(|| {
+            let description = local.describe(self.agents.rules);
+            self.is_described &= description.is_some();
+            self.signatures.push(description.map(Signature::from).unwrap_or_default());
+            self.moves.push(None);
+            self.locals.push(local);
+            self.locals.len() as LocalId - 1
+        })
     }
 
-    pub fn parcel(&self, id: ParcelId) -> &InFlight<S::Message> {
-        &self.parcels[id as usize]
-    }
-
-    /// Stores a message, and returns its position.
-    pub fn keep(&mut self, parcel: InFlight<S::Message>) -> ParcelId {
-        self.parcels.push(parcel);
-        self.parcels.len() as ParcelId - 1
+    fn keep(&mut self, in_flight: InFlight<S::Message>) -> MessageId {
+        self.messages.insert_full((in_flight.message.id, in_flight.arrival), in_flight).0 as MessageId
     }
 
     /// The local state with one more message in flight to the node.
-    pub fn expect(&mut self, id: LocalId, parcel: ParcelId) -> LocalId {
-        if let Some(after) = self.expected.get(&(id, parcel)) {
+    pub fn expect(&mut self, id: LocalId, message: MessageId) -> LocalId {
+        if let Some(after) = self.expected.get(&(id, message)) {
             return *after;
         }
-        let mut local = self.get(id).local.clone();
-        local.expect(self.strategy, self.parcels[parcel as usize].clone());
+        let mut local = self.locals[id as usize].clone();
+        local.expect(&mut self.agents, self.messages[message as usize].clone());
         let after = self.enter(local);
-        self.expected.insert((id, parcel), after);
+        self.expected.insert((id, message), after);
         after
     }
 
-    /// What can happen next at a node in this state.
-    pub fn bursts(&mut self, id: LocalId) -> &Bursts {
-        if self.locals[id as usize].bursts.is_none() {
-            let bursts = bursts(self, id, self.order);
-            self.locals[id as usize].bursts = Some(bursts);
+    /// An event in which no message is lost; `None` if it cannot happen in this state.
+    pub fn step(&mut self, id: LocalId, kind: StepKind) -> Option<Move> {
+        let mut local = self.locals[id as usize].clone();
+        let (sent, _) = local.step(&mut self.agents, kind, 0)?;
+        let sent = sent.into_iter().map(|in_flight| (in_flight.arrival.node, self.keep(in_flight))).collect();
+        Some(Move { steps: smallvec![Step { node: local.node, kind }], after: self.enter(local), sent })
+    }
+
+    /// Everything that can happen next in a local state, except a crash. A message that will be lost is lost when it is sent, because
+    /// nobody can tell the difference.
+    pub fn moves(&mut self, id: LocalId) -> Rc<[Move]> {
+        if let Some(moves) = &self.moves[id as usize] {
+            return Rc::clone(moves);
         }
-        self.locals[id as usize].bursts.as_ref().expect("they were computed just now")
+        let (rules, local) = (self.agents.rules, &self.locals[id as usize]);
+        let mut moves = Vec::new();
+        for kind in local.events(rules, rules.order).into_iter().chain(local.suspicions(rules)) {
+            let first = moves.len();
+            moves.push(self.step(id, kind).expect("the event is pending"));
+            for (_, message) in moves[first].sent.clone() {
+                for known in first..moves.len() {
+                    if moves[known].steps.len() <= rules.budget().losses.into() {
+                        moves.extend(self.lose(&moves[known], message).into_iter().flatten());
+                    }
+                }
+            }
+        }
+        Rc::clone(self.moves[id as usize].insert(moves.into()))
+    }
+
+    /// A move with the loss of one of its messages, and with the loss of the acknowledgement. `None` if the sender does not wait for one.
+    fn lose(&mut self, whole: &Move, message: MessageId) -> Option<[Move; 2]> {
+        let in_flight = &self.messages[message as usize];
+        let (losses, timeout) = (in_flight.losses(), in_flight.timeout(&mut self.agents)?);
+        let timeout = self.keep(timeout);
+        let after = self.expect(whole.after, timeout);
+        let [mut lost, unacknowledged] = losses.map(|loss| {
+            let steps = whole.steps.iter().copied().chain([loss]).collect();
+            Move { steps, after, sent: whole.sent.clone() }
+        });
+        lost.sent.retain(|(_, other)| *other != message);
+        Some([lost, unacknowledged])
     }
 }

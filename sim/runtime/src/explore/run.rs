@@ -1,129 +1,143 @@
 //! A single run, event by event. Nothing is pruned, so message numbers are those of a real run, as schedules need them.
 
 use huddle_agent::Insight;
-use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::plan::Plan;
+use huddle_problem::model::ContainerId;
+use huddle_problem::plan::{Distribution, Latency, Nanos, Start};
+use indexmap::IndexMap;
 
-use super::burst::{carry_out, spent_by};
-use super::endings::{Endings, GONE, Views};
-use super::faults::{Rules, Spent};
-use super::graph::at_the_start;
-use super::key::{Key, Keys};
-use super::local::{InFlightKind, LinkOrder, Local};
-use crate::schedule::{Step, StepKind};
+use super::LinkOrder;
+use super::agents::{Agents, Rules};
+use super::faults::FaultCount;
+use super::key::{Key, Signature, key};
+use super::local::{Local, Output};
+use crate::durations::Durations;
+use crate::schedule::{Replay, Step, StepKind};
 
 pub struct Run<'a, S: Insight> {
-    strategy: &'a S,
-    container: &'a Container,
-    order: LinkOrder,
+    pub agents: Agents<'a, S>,
     pub locals: Vec<Local<S>>,
     pub steps: Vec<Step>,
-    spent: Spent,
-    keys: Keys,
+    pub faults: FaultCount,
 }
 
 impl<'a, S: Insight> Run<'a, S> {
-    /// A run after the common start.
-    pub fn new(strategy: &'a S, plan: &'a Plan, order: LinkOrder, rules: Rules<S::Message>) -> Self {
-        let (locals, steps) = at_the_start(strategy, plan, Rules { pruned: false, ..rules });
-        let (container, keys) = (&plan.instance.container, Keys::default());
-        Self { strategy, container, order, locals, steps, spent: Spent::default(), keys }
+    /// A run in which nothing has happened yet.
+    pub fn new(rules: &'a Rules<'a, S>) -> Self {
+        Self::with(Agents::of_run(rules))
     }
 
-    /// A run that has reached a state.
-    #[cfg(test)]
-    pub fn at(strategy: &'a S, plan: &'a Plan, rules: Rules<S::Message>, locals: &[Local<S>]) -> Self {
-        Self { locals: locals.to_vec(), ..Self::new(strategy, plan, LinkOrder::Any, rules) }
+    /// The same with agents that are going to be those of a graph.
+    pub fn with(mut agents: Agents<'a, S>) -> Self {
+        let (plan, container) = (agents.rules.plan, agents.rules.container());
+        let mut locals: Vec<_> = container.nodes().map(|node| Local::new(&mut agents, node)).collect();
+        let starts =
+            Durations::new(plan.run.seed, &plan.network).starts(container, &plan.bidding.start, None);
+        starts.iter().for_each(|(node, _)| locals[node.index()].start_pending = true);
+        Self { agents, locals, steps: Vec::new(), faults: FaultCount::default() }
     }
 
-    /// Everything that can happen next, including faults.
-    #[cfg(test)]
-    pub fn everything(&self) -> Vec<Step> {
-        self.choices().into_iter().chain(self.faults()).collect()
+    /// The run after the common start of all runs: if all nodes start at the same time, each starts before it receives anything.
+    pub fn started(mut self) -> Self {
+        let plan = self.agents.rules.plan;
+        if matches!(plan.bidding.start, Start::All(Distribution::Constant(_)))
+            && takes_time(&plan.network.latency)
+        {
+            self.take_all(&self.choices(LinkOrder::Any));
+        }
+        self
     }
 
-    /// Applies a pending step.
-    pub fn take(&mut self, step: Step) {
-        let done = carry_out(self.strategy, self.container, &mut self.locals, step);
-        assert!(done, "{step:?} is not pending");
-        self.spent = self.spent.plus(spent_by(step.kind));
+    pub fn agent(&self, node: ContainerId) -> &S::Agent {
+        &self.locals[node.index()].agent.value
+    }
+
+    /// Takes a step at this time; `None` if it cannot happen now.
+    pub fn take(&mut self, step: Step, now: Nanos) -> Option<Output<S::Message>> {
+        let (sent, notes) = self.locals[step.node.index()].step(&mut self.agents, step.kind, now)?;
+        for in_flight in &sent {
+            self.locals[in_flight.arrival.node.index()].expect(&mut self.agents, in_flight.clone());
+        }
+        self.faults = self.faults.after(step.kind);
         self.steps.push(step);
+        Some((sent, notes))
+    }
+
+    /// Takes steps that are known to be possible.
+    pub fn take_all(&mut self, steps: &[Step]) {
+        steps.iter().for_each(|step| assert!(self.take(*step, 0).is_some(), "{step:?} is not pending"));
+    }
+
+    /// Everything that can happen next, except faults. With [`LinkOrder::Any`], that is all that is pending.
+    pub fn choices(&self, order: LinkOrder) -> Vec<Step> {
+        let at = |local: &Local<S>| steps_at(local.node, local.events(self.agents.rules, order));
+        self.locals.iter().flat_map(at).collect()
     }
 
     /// Every fault that may happen next.
-    pub fn faults(&self) -> Vec<Step> {
-        let mut faults = Vec::new();
+    pub fn possible_faults(&self) -> Vec<Step> {
+        let rules = self.agents.rules;
+        let Some(faults) = &rules.faults else { return Vec::new() };
+        let mut steps = Vec::new();
         for local in &self.locals {
-            let Some(possible) = local.rules.faults else { continue };
-            let node = local.node;
-            if !local.is_down && possible.budget.allows(self.spent, Spent::CRASH) {
-                faults.push(Step { node, kind: StepKind::Crash });
-            }
-            if possible.budget.allows(self.spent, Spent::FALSE_ALARM) {
-                let suspicions = local.suspicions(self.strategy);
-                faults.extend(suspicions.map(|kind| Step { node, kind }));
-            }
-            if !possible.budget.allows(self.spent, Spent::LOSS) {
-                continue;
-            }
-            let waited_for = local.inbox.iter().filter(|parcel| {
-                parcel.kind == InFlightKind::Message && (possible.overdue)(&parcel.message).is_some()
-            });
-            for (neighbour, number) in waited_for.map(|parcel| (parcel.neighbour, parcel.number)) {
-                faults.push(Step { node, kind: StepKind::Loss { neighbour, number } });
-                faults.push(Step { node, kind: StepKind::Unacknowledged { neighbour, number } });
+            steps.extend(steps_at(local.node, (!local.is_down).then_some(StepKind::Crash)));
+            steps.extend(steps_at(local.node, local.suspicions(rules)));
+            for in_flight in local.inbox.iter().filter(|in_flight| in_flight.is_message()) {
+                if (faults.overdue)(&in_flight.message.value).is_some() {
+                    steps.extend(in_flight.losses());
+                }
             }
         }
-        faults
+        steps.retain(|step| self.faults.after(step.kind).fits(faults.budget));
+        steps
     }
 
-    /// Everything that can happen next, except faults.
-    pub fn choices(&self) -> Vec<Step> {
-        let steps = self.locals.iter().flat_map(|local| {
-            let node = local.node;
-            local.happenings(self.order).into_iter().map(move |kind| Step { node, kind })
-        });
-        steps.collect()
+    /// The key of the state of the nodes; `None` if the strategy cannot describe it.
+    pub fn key(&self) -> Option<Key> {
+        let signature = |local: &Local<S>| local.describe(self.agents.rules).map(Signature::from);
+        Some(key(self.locals.iter().map(signature).collect::<Option<Vec<_>>>()?.iter()))
     }
 
-    /// Takes the remaining steps, which have no effect, until every node is at rest.
-    pub fn finish(&mut self) {
-        while let Some(step) = self.choices().first().copied() {
-            self.take(step);
+    /// The schedule of this run, with its story.
+    pub fn schedule(self, rounds: Vec<usize>) -> Replay {
+        let rules = self.agents.rules;
+        let mut again = Self::new(rules);
+        let story = self.steps.iter().map(|step| again.tell(*step)).collect();
+        Replay { resilient: rules.faults.is_some(), ..Replay::new(rules.plan, self.steps, rounds, story) }
+    }
+
+    /// Takes a step, and tells it in words, such as "B hears A (message 1): ...; tells C: ...".
+    fn tell(&mut self, step: Step) -> String {
+        let (strategy, container) = (self.agents.rules.strategy, self.agents.rules.container());
+        let local = &self.locals[step.node.index()];
+        let heard = local.position(step.kind).map(|position| &local.inbox[position]);
+        let heard =
+            heard.filter(|heard| heard.is_message()).map(|heard| strategy.summarise(&heard.message.value));
+        let mut line = step.in_words(container);
+        line.extend(heard.filter(|what| !what.is_empty()).map(|what| format!(": {what}")));
+        let (sent, _) = self.take(step, 0).expect("it was taken before");
+        let mut receivers: IndexMap<String, Vec<&str>> = IndexMap::new();
+        for in_flight in sent.iter().filter(|in_flight| in_flight.is_message()) {
+            let what = strategy.summarise(&in_flight.message.value);
+            receivers.entry(what).or_default().push(container.name(in_flight.arrival.node));
         }
+        line.extend(receivers.iter().map(|(what, to)| match what.is_empty() {
+            true => format!("; sends to {}", to.join(", ")),
+            false => format!("; tells {}: {what}", to.join(", ")),
+        }));
+        line
     }
+}
 
-    /// Why an agent cannot go on, if there is one.
-    pub fn failure(&self) -> Option<String> {
-        let agents = self.locals.iter().filter(|_| self.strategy.can_fail());
-        agents.map(|local| &local.agent).find_map(|agent| self.strategy.failure(agent))
-    }
+fn steps_at(node: ContainerId, events: impl IntoIterator<Item = StepKind>) -> impl Iterator<Item = Step> {
+    events.into_iter().map(move |kind| Step { node, kind })
+}
 
-    /// The view of each node.
-    pub fn views(&self, endings: &mut Endings) -> Views {
-        let views = self.locals.iter().map(|local| match local.is_down {
-            true => GONE,
-            false => endings.view(self.strategy, &local.agent),
-        });
-        views.collect()
-    }
-
-    /// The key of the current state; `None` if the strategy cannot describe it.
-    pub fn key(&mut self) -> Option<Key> {
-        let described: Option<Vec<_>> =
-            self.locals.iter().map(|local| local.describe(self.strategy, self.order)).collect();
-        let described = described?;
-        Some(self.keys.key_after(self.spent, described.iter().map(|state| (state.plain(), state.readings()))))
-    }
-
-    /// Everything that is pending: starts, timers, and messages by their numbers.
-    pub fn pending(&self) -> Vec<Step> {
-        let all = self.locals.iter().flat_map(|local| {
-            let node: ContainerId = local.node;
-            // With `LinkOrder::Any`, everything pending can happen next.
-            local.happenings(LinkOrder::Any).into_iter().map(move |kind| Step { node, kind })
-        });
-        all.collect()
+/// Whether every message takes time to arrive.
+fn takes_time(latency: &Latency) -> bool {
+    match latency {
+        Latency::PerLink(latencies) => latencies.iter().all(|latency| *latency > 0),
+        Latency::Drawn(distribution) => distribution.least() > 0,
+        Latency::Overlaid { edges, shortcuts, .. } => takes_time(edges) && shortcuts.least() > 0,
     }
 }
 

@@ -10,33 +10,27 @@ use huddle_problem::plan::Plan;
 use huddle_solver::instances::{self, Mix};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::burst::carry_out;
-use super::check::check;
+use super::agents::Rules;
+use super::convergence::{Convergence, check};
 use super::endings::agree;
-use super::faults::{FaultBudget, Faults, Rules};
+use super::faults::{FaultBudget, Faults};
 use super::faulty::{Faulty, Wire};
-use super::graph::{Graph, at_the_start};
-use super::key::{Key, Keys};
-use super::local::{LinkOrder, Local};
-use super::path::whole_run;
+use super::graph::Graph;
+use super::key::Key;
+use super::local::Local;
 use super::run::Run;
-use super::{Finding, Settings};
+use super::search::Model;
+use super::{Finding, LinkOrder, Settings};
 use crate::control::Control;
 use crate::schedule::{Step, StepKind};
-
-fn key<S: Insight>(strategy: &S, locals: &[Local<S>]) -> Key {
-    let states =
-        locals.iter().map(|local| local.describe(strategy, LinkOrder::Any).expect("it can be described"));
-    let states: Vec<_> = states.collect();
-    Keys::default().key(states.iter().map(|state| (state.plain(), state.readings())))
-}
 
 /// Everything in a state, as text.
 fn exact<S: Insight<Agent: Debug, Message: Debug>>(locals: &[Local<S>]) -> String {
     let parts = locals.iter().map(|local| {
-        let mut inbox: Vec<String> = local.inbox.iter().map(|parcel| format!("{parcel:?}")).collect();
+        let mut inbox: Vec<String> =
+            local.inbox.iter().map(|one| format!("{:?} {:?}", one.arrival, one.message.value)).collect();
         inbox.sort();
-        format!("{:?} {:?} {} {inbox:?}", local.agent, local.timers, local.start_pending)
+        format!("{:?} {:?} {} {inbox:?}", local.agent.value, local.timers, local.start_pending)
     });
     parts.collect()
 }
@@ -55,38 +49,40 @@ fn alike<S: Insight<Agent: Debug, Message: Debug>>(
     faults: Option<Faults<S::Message>>,
     most: usize,
 ) -> usize {
-    let container = &plan.instance.container;
-    let rules = Rules { pruned: false, faults };
-    let start = at_the_start(strategy, plan, rules).0;
+    let rules = Rules { strategy, plan, order: LinkOrder::Any, faults };
+    let mut run = Run::new(&rules).started();
+    let start = run.locals.clone();
+    // The nodes after some steps, their key, and everything that can happen next.
+    let mut after_steps = |locals: &[Local<S>], steps: &[Step]| {
+        (run.locals, run.faults) = (locals.to_vec(), Default::default());
+        run.take_all(steps);
+        let everything = [run.choices(LinkOrder::Any), run.possible_faults()].concat();
+        (run.locals.clone(), run.key().expect("it can be described"), everything)
+    };
     let mut seen: FxHashSet<String> = FxHashSet::from_iter([exact(&start)]);
     let mut behaviour: FxHashMap<Key, Behaviour> = FxHashMap::default();
     let mut open = VecDeque::from([start]);
     let mut alike = 0;
     while let Some(locals) = open.pop_front() {
-        let everything = |locals: &[Local<S>]| Run::at(strategy, plan, rules, locals).everything();
+        let (_, key, everything) = after_steps(&locals, &[]);
         let mut successors = BTreeMap::new();
-        let (losses, steps): (Vec<Step>, Vec<Step>) = everything(&locals).into_iter().partition(is_loss);
+        let (losses, steps): (Vec<Step>, Vec<Step>) = everything.into_iter().partition(is_loss);
         for step in steps {
-            let after_steps = |steps: &[Step]| {
-                let mut after = locals.clone();
-                steps.iter().for_each(|step| assert!(carry_out(strategy, container, &mut after, *step)));
-                after
-            };
             // Messages are lost when they are sent.
             let sent_now = |loss: &Step| is_loss(loss) && !losses.contains(loss);
-            let lost = everything(&after_steps(&[step])).into_iter().filter(sent_now);
+            let lost = after_steps(&locals, &[step]).2.into_iter().filter(sent_now);
             for steps in iter::once(vec![step]).chain(lost.map(|loss| vec![step, loss])) {
-                let after = after_steps(&steps);
-                successors.insert(key(strategy, &after), steps);
+                let (after, key, _) = after_steps(&locals, &steps);
+                successors.insert(key, steps);
                 if seen.len() < most && seen.insert(exact(&after)) {
                     open.push_back(after);
                 }
             }
         }
         let up = locals.iter().filter(|local| !local.is_down);
-        let views = up.map(|local| strategy.fingerprint(&local.agent)).collect();
+        let views = up.map(|local| strategy.fingerprint(&local.agent.value)).collect();
         let found = (successors, views, exact(&locals));
-        match behaviour.get(&key(strategy, &locals)) {
+        match behaviour.get(&key) {
             Some(known) => {
                 alike += 1;
                 let only = |left: &BTreeMap<Key, Vec<Step>>, right: &BTreeMap<Key, Vec<Step>>| {
@@ -101,7 +97,7 @@ fn alike<S: Insight<Agent: Debug, Message: Debug>>(
                     found.2
                 );
             }
-            None => drop(behaviour.insert(key(strategy, &locals), found)),
+            None => drop(behaviour.insert(key, found)),
         }
     }
     alike
@@ -154,7 +150,7 @@ fn gossip_that_never_resends_lost_messages_is_refuted() {
         let budget = FaultBudget { losses: 1, ..FaultBudget::default() };
         let sound = Faulty::<Coalition>::faults(budget);
         // Instead of the time-out, the sender receives a signal without effect.
-        let forgetful = Faults { overdue: |_| Some(Wire::Answered), ..sound };
+        let forgetful = Faults { overdue: |_| Some(Wire::Answered), ..Faulty::<Coalition>::faults(budget) };
         let settings = Settings { schedules: 0, states: 20_000, ..Settings::default() };
         let [sound, forgetful] = [sound, forgetful]
             .map(|faults| check(&faulty, &plan, &settings, Some(faults), &Control::default()).finding);
@@ -182,18 +178,19 @@ fn path(nodes: usize, requests: usize) -> Plan {
 /// ends.
 fn replays<S: Insight>(strategy: S, plan: &Plan, budget: FaultBudget, states: u64) -> bool {
     let faulty = Faulty::new(strategy, &plan.instance);
-    let rules = Rules { pruned: true, faults: Some(Faulty::<S>::faults(budget)) };
-    let mut graph = Graph::new(&faulty, plan, LinkOrder::Any, rules);
-    while graph.next_cost().is_some() && graph.expanded() < states {
-        graph.expand_next(256);
+    let faults = Some(Faulty::<S>::faults(budget));
+    let rules = Rules { strategy: &faulty, plan, order: LinkOrder::Any, faults };
+    let mut model = Convergence::new(&rules, true);
+    let mut graph = Graph::new(model.start());
+    while !graph.explored().whole && graph.explored().expanded < states {
+        graph.expand(256, |id, state, successors| model.expand(id, state, successors));
     }
-    let found: Vec<_> =
-        graph.endings.found.iter().map(|(views, ending)| (views.clone(), ending.clone())).collect();
-    for (views, ending) in &found {
-        let run = whole_run(&mut graph, plan, LinkOrder::Any, ending);
-        assert_eq!(run.views(&mut graph.endings), *views, "{budget:?}: {:?}", run.steps);
+    let found = model.endings.found.clone();
+    for ending in found.values() {
+        // This panics if the run ends with other views.
+        model.run_to(&graph.way_to(ending.state), ending);
     }
-    found.iter().all(|(views, _)| agree(&plan.instance.container, views))
+    found.keys().all(|views| agree(&plan.instance.container, views))
 }
 
 #[test]

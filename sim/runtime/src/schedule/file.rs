@@ -4,9 +4,10 @@ use std::fmt::Write;
 
 use huddle_agent::Timer;
 use huddle_problem::diagnostic::{escaped, escaped_json};
-use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::model::Container;
 use huddle_problem::plan::Plan;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value as Json, json};
 
 use super::{Replay, Step, StepKind};
 
@@ -52,7 +53,8 @@ struct Document {
     steps: Vec<WrittenStep>,
 }
 
-#[derive(Deserialize)]
+/// A step with all keys that it can have.
+#[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 struct WrittenStep {
     node: String,
@@ -79,9 +81,8 @@ impl Replay {
         for line in remark.lines() {
             let _ = writeln!(text, "# {}", escaped(line));
         }
-        let _ = writeln!(text, "version: {VERSION}");
-        let _ = writeln!(text, "scenario: {}", quoted(&self.scenario));
-        let _ = writeln!(text, "strategy: {}", quoted(&self.strategy));
+        let [scenario, strategy] = [&self.scenario, &self.strategy].map(|name| scalar(&json!(name)));
+        let _ = writeln!(text, "version: {VERSION}\nscenario: {scenario}\nstrategy: {strategy}");
         if self.resilient {
             text.push_str("# Nodes use resilient gossip, as in runs with faults.\nresilient: true\n");
         }
@@ -90,7 +91,7 @@ impl Replay {
             let _ = writeln!(text, "rounds: {:?}", self.rounds);
         }
         text.push_str("steps:\n");
-        let written: Vec<String> = self.steps.iter().map(|step| write_step(container, step)).collect();
+        let written: Vec<String> = self.steps.iter().map(|step| write_step(container, *step)).collect();
         let width = written.iter().map(|step| step.chars().count()).max().unwrap_or(0);
         for (position, step) in written.iter().enumerate() {
             let told = self.story.get(position).map_or(String::new(), |told| escaped(told));
@@ -138,42 +139,33 @@ fn same(what: &'static str, found: &str, expected: &str) -> Result<(), ScheduleE
     Err(ScheduleError::Elsewhere { what, found, expected })
 }
 
-/// A text in the double quotes of JSON, which YAML reads in the same way.
-fn quoted(text: &str) -> String {
-    escaped_json(&serde_json::to_string(text).expect("texts can be written as JSON")).into_owned()
+/// A value as JSON, which YAML reads in the same way.
+fn scalar(value: &Json) -> String {
+    escaped_json(&value.to_string()).into_owned()
 }
 
-fn write_step(container: &Container, step: &Step) -> String {
-    let node = quoted(container.name(step.node));
-    let neighbour = |position: u32| {
-        let neighbours = container.neighbours(step.node);
-        quoted(container.name(neighbours[position as usize]))
-    };
-    match step.kind {
-        StepKind::Start => format!("{{node: {node}, start: true}}"),
-        StepKind::Timer(timer) => format!("{{node: {node}, timer: {}}}", timer.0),
-        StepKind::Delivery { neighbour: from, number } => {
-            format!("{{node: {node}, from: {}, message: {number}}}", neighbour(from))
-        }
-        StepKind::Loss { neighbour: from, number } => {
-            format!("{{node: {node}, from: {}, message: {number}, lost: true}}", neighbour(from))
-        }
-        StepKind::Unacknowledged { neighbour: from, number } => {
-            format!("{{node: {node}, from: {}, unacknowledged: {number}}}", neighbour(from))
-        }
-        StepKind::Timeout { neighbour: to, number } => {
-            format!("{{node: {node}, to: {}, timeout: {number}}}", neighbour(to))
-        }
-        StepKind::Detection { neighbour: gone, incarnation } => {
-            format!("{{node: {node}, notices: {}, incarnation: {incarnation}}}", neighbour(gone))
-        }
-        StepKind::Suspicion { neighbour: other } => {
-            format!("{{node: {node}, suspects: {}}}", neighbour(other))
-        }
-        StepKind::Probe { neighbour: other } => format!("{{node: {node}, probes: {}}}", neighbour(other)),
-        StepKind::Crash => format!("{{node: {node}, crash: true}}"),
-        StepKind::Restart => format!("{{node: {node}, restart: true}}"),
+/// The keys beside `node`, and their values, for an event that is about the neighbour `other`, if about any.
+fn keys(kind: StepKind, other: &str) -> Vec<(&'static str, Json)> {
+    let (other, number, yes) = (json!(other), json!(kind.number()), json!(true));
+    match kind {
+        StepKind::Start => vec![("start", yes)],
+        StepKind::Timer(_) => vec![("timer", number)],
+        StepKind::Delivery { .. } => vec![("from", other), ("message", number)],
+        StepKind::Loss { .. } => vec![("from", other), ("message", number), ("lost", yes)],
+        StepKind::Unacknowledged { .. } => vec![("from", other), ("unacknowledged", number)],
+        StepKind::Timeout { .. } => vec![("to", other), ("timeout", number)],
+        StepKind::Detection { .. } => vec![("notices", other), ("incarnation", number)],
+        StepKind::Suspicion { .. } => vec![("suspects", other)],
+        StepKind::Probe { .. } => vec![("probes", other)],
+        StepKind::Crash => vec![("crash", yes)],
+        StepKind::Restart => vec![("restart", yes)],
     }
+}
+
+fn write_step(container: &Container, step: Step) -> String {
+    let (node, other) = step.names(container);
+    let keys = keys(step.kind, other).into_iter().map(|(key, value)| format!(", {key}: {}", scalar(&value)));
+    format!("{{node: {}{}}}", scalar(&json!(node)), String::from_iter(keys))
 }
 
 /// The keys that a step can have beside `node`.
@@ -181,72 +173,45 @@ const FITTING: &str = "beside `node`, a step needs one of `start: true`, `timer:
      `lost: true`, `from` with `unacknowledged`, `to` with `timeout`, `notices` with `incarnation`, `suspects`, `probes`, `crash: true`, \
      `restart: true`";
 
+/// Finds the step that is written with exactly the given keys.
 fn read_step(container: &Container, written: &WrittenStep) -> Result<Step, String> {
     let find = |name: &str| {
         container.find(name).ok_or_else(|| format!("the container has no node `{}`", escaped(name)))
     };
     let node = find(&written.node)?;
-    let neighbour = |name: &Option<String>| {
-        let name = name.as_deref().unwrap_or_default();
-        position_of(container, node, find(name)?)
-            .ok_or_else(|| format!("`{}` is not a neighbour of `{}`", escaped(name), escaped(&written.node)))
-    };
-    let number = |number: Option<u32>| number.unwrap_or_default();
-    let kind = match *written.given().as_slice() {
-        ["start"] if written.start == Some(true) => StepKind::Start,
-        ["timer"] => StepKind::Timer(Timer(number(written.timer))),
-        ["from", "message"] => {
-            StepKind::Delivery { neighbour: neighbour(&written.from)?, number: number(written.message) }
-        }
-        ["from", "message", "lost"] if written.lost == Some(true) => {
-            StepKind::Loss { neighbour: neighbour(&written.from)?, number: number(written.message) }
-        }
-        ["from", "unacknowledged"] => StepKind::Unacknowledged {
-            neighbour: neighbour(&written.from)?,
-            number: number(written.unacknowledged),
-        },
-        ["to", "timeout"] => {
-            StepKind::Timeout { neighbour: neighbour(&written.to)?, number: number(written.timeout) }
-        }
-        ["notices", "incarnation"] => StepKind::Detection {
-            neighbour: neighbour(&written.notices)?,
-            incarnation: number(written.incarnation),
-        },
-        ["suspects"] => StepKind::Suspicion { neighbour: neighbour(&written.suspects)? },
-        ["probes"] => StepKind::Probe { neighbour: neighbour(&written.probes)? },
-        ["crash"] if written.crash == Some(true) => StepKind::Crash,
-        ["restart"] if written.restart == Some(true) => StepKind::Restart,
-        _ => return Err(FITTING.to_owned()),
-    };
-    Ok(Step { node, kind })
-}
-
-impl WrittenStep {
-    /// The keys that are given beside `node`.
-    fn given(&self) -> Vec<&'static str> {
-        let keys = [
-            ("start", self.start.is_some()),
-            ("timer", self.timer.is_some()),
-            ("from", self.from.is_some()),
-            ("to", self.to.is_some()),
-            ("message", self.message.is_some()),
-            ("lost", self.lost.is_some()),
-            ("unacknowledged", self.unacknowledged.is_some()),
-            ("timeout", self.timeout.is_some()),
-            ("notices", self.notices.is_some()),
-            ("incarnation", self.incarnation.is_some()),
-            ("suspects", self.suspects.is_some()),
-            ("probes", self.probes.is_some()),
-            ("crash", self.crash.is_some()),
-            ("restart", self.restart.is_some()),
-        ];
-        keys.into_iter().filter(|(_, given)| *given).map(|(key, _)| key).collect()
-    }
-}
-
-fn position_of(container: &Container, node: ContainerId, from: ContainerId) -> Option<u32> {
-    let position = container.neighbours(node).iter().position(|neighbour| *neighbour == from)?;
-    Some(position as u32)
+    let WrittenStep { from, to, notices, suspects, probes, .. } = written;
+    let other = [from, to, notices, suspects, probes].into_iter().find_map(Option::as_deref);
+    let position = other.map_or(Ok(0), |other| {
+        let id = find(other)?;
+        let position = container.neighbours(node).iter().position(|neighbour| *neighbour == id);
+        position
+            .ok_or_else(|| format!("`{}` is not a neighbour of `{}`", escaped(other), escaped(&written.node)))
+    });
+    let numbers =
+        [written.timer, written.message, written.unacknowledged, written.timeout, written.incarnation];
+    let (neighbour, number) =
+        (position.clone().unwrap_or(0) as u32, numbers.into_iter().flatten().next().unwrap_or(0));
+    let kinds = [
+        StepKind::Start,
+        StepKind::Timer(Timer(number)),
+        StepKind::Delivery { neighbour, number },
+        StepKind::Loss { neighbour, number },
+        StepKind::Unacknowledged { neighbour, number },
+        StepKind::Timeout { neighbour, number },
+        StepKind::Detection { neighbour, incarnation: number },
+        StepKind::Suspicion { neighbour },
+        StepKind::Probe { neighbour },
+        StepKind::Crash,
+        StepKind::Restart,
+    ];
+    let given = json!(written);
+    let count = given.as_object().map_or(0, |keys| keys.values().filter(|value| !value.is_null()).count());
+    let kind = kinds.into_iter().find(|kind| {
+        let keys = keys(*kind, other.unwrap_or_default());
+        keys.len() + 1 == count && keys.iter().all(|(key, value)| given[key] == *value)
+    });
+    let kind = kind.ok_or(FITTING)?;
+    position.map(|_| Step { node, kind })
 }
 
 #[cfg(test)]

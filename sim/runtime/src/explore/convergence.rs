@@ -1,0 +1,358 @@
+//! The model for requests and elections. They *converge* if the graph was explored completely, has no cycle (every run ends), and all
+//! its ends agree on one view for each component of the network.
+//!
+//! A cycle is a counterexample only if it is *fair*: after a few rounds, everything that was pending at its start has happened. Then it
+//! can repeat for ever although every message arrives.
+
+use std::rc::Rc;
+
+use huddle_agent::Insight;
+use huddle_problem::plan::Plan;
+use rand_chacha::ChaCha8Rng;
+use smallvec::SmallVec;
+
+use super::agents::{Agents, Rules};
+use super::burst::{Bursts, Silent};
+use super::cycle::{components, shortest_cycle};
+use super::endings::{Ending, Endings, Views};
+use super::faults::{FaultCount, Faults};
+use super::graph::{Graph, Reached, StateId};
+use super::pool::{LocalId, Move, Pool};
+use super::run::{Run, all_happen};
+use super::sampling::{Sampled, sample};
+use super::search::{Model, search};
+use super::{Checked, Explored, Finding, LinkOrder, Settings};
+use crate::control::Control;
+use crate::schedule::Step;
+
+/// After the first counterexample, a shorter one is sought until this many times as many states are expanded.
+const PATIENCE: u64 = 4;
+
+/// Number of expanded states from which cycles are looked for while the graph still grows.
+const FIRST_LOOK: u64 = 2_000;
+
+/// Most states of a component from which a cycle is sought.
+const ENTRIES_MAX: usize = 48;
+
+/// Most rounds in which a cycle must prove to be fair.
+const ROUNDS_MAX: usize = 8;
+
+/// Least rounds, so that a replay shows the repetition.
+const ROUNDS_SHOWN: usize = 3;
+
+/// Checks a plan. `faults` are the faults to explore, if any.
+pub fn check<S: Insight>(
+    strategy: &S,
+    plan: &Plan,
+    settings: &Settings,
+    faults: Option<Faults<S::Message>>,
+    control: &Control,
+) -> Checked {
+    let rules = Rules { strategy, plan, order: settings.order, faults };
+    let mut model = Convergence::new(&rules, settings.pruned);
+    let mut checked = search(&mut model, settings, control);
+    checked.budget_exhausted = model.endings.budget_exhausted;
+    checked.notices.extend(strategy.notices());
+    checked
+}
+
+/// The state of all nodes.
+#[derive(Clone)]
+pub struct State {
+    locals: SmallVec<[LocalId; 16]>,
+    /// Number of events on the way to it.
+    events: u32,
+    faults: FaultCount,
+}
+
+pub struct Convergence<'a, S: Insight> {
+    rules: &'a Rules<'a, S>,
+    pool: Pool<'a, S>,
+    /// By local state, once they were asked for.
+    bursts: Vec<Option<Rc<Bursts>>>,
+    /// The state after the common start.
+    start: State,
+    pub endings: Endings,
+    /// How an agent fails after the state at which the graph stopped, and why.
+    failure: Option<(Silent, String)>,
+    /// Numbers of expanded states: when to look for cycles again, and when to stop seeking a shorter counterexample.
+    next_look: u64,
+    patience_ends: Option<u64>,
+}
+
+impl<'a, S: Insight> Convergence<'a, S> {
+    pub fn new(rules: &'a Rules<'a, S>, pruned: bool) -> Self {
+        let Run { agents, locals, steps, faults } = Run::with(Agents::of_graph(rules, pruned)).started();
+        let mut pool = Pool::new(agents);
+        let locals = locals.into_iter().map(|local| pool.enter(local)).collect();
+        let start = State { locals, events: steps.len() as u32, faults };
+        let (bursts, endings, failure, patience_ends) = Default::default();
+        Self { rules, pool, bursts, start, endings, failure, next_look: FIRST_LOOK, patience_ends }
+    }
+
+    fn bursts(&mut self, local: LocalId) -> &Rc<Bursts> {
+        self.bursts.resize(self.pool.locals.len(), None);
+        self.bursts[local as usize].get_or_insert_with(|| Rc::new(Bursts::of(&mut self.pool, local)))
+    }
+
+    fn reached(&self, state: State) -> Reached<State> {
+        Reached {
+            key: state.faults.key_of(self.pool.key(&state.locals)),
+            distance: state.events.into(),
+            state,
+        }
+    }
+
+    /// The state after a burst; `None` if it has too many faults.
+    fn after(&mut self, state: &State, silent: &[Step], last: &Move) -> Option<State> {
+        let faults = last.steps.iter().fold(state.faults, |faults, step| faults.after(step.kind));
+        faults.fits(self.rules.budget()).then(|| {
+            let mut locals = SmallVec::from_slice(&state.locals);
+            locals[last.steps[0].node.index()] = last.after;
+            for (to, message) in &last.sent {
+                locals[to.index()] = self.pool.expect(locals[to.index()], *message);
+            }
+            State { locals, events: state.events + (silent.len() + last.steps.len()) as u32, faults }
+        })
+    }
+
+    /// Visits each successor of a state, with the steps to it in two pieces.
+    fn successors(&mut self, state: &State, mut visit: impl FnMut(Reached<State>, [&[Step]; 2])) {
+        for local in &state.locals {
+            for (silent, last) in &Rc::clone(self.bursts(*local)).bursts {
+                if let Some(next) = self.after(state, silent, last) {
+                    visit(self.reached(next), [silent, &last.steps]);
+                }
+            }
+        }
+        // Other messages are lost in the burst that sends them, but those of the common start belong to no burst.
+        if state.events == self.start.events && self.rules.budget().losses > 0 {
+            let inboxes = state.locals.iter().flat_map(|local| &self.pool.locals[*local as usize].inbox);
+            let mut found = vec![(state.clone(), Vec::new())];
+            for losses in inboxes.map(|in_flight| in_flight.losses()).collect::<Vec<_>>() {
+                for (state, before) in found.clone() {
+                    for loss in losses {
+                        let lost = self.pool.step(state.locals[loss.node.index()], loss.kind);
+                        let Some(next) = lost.and_then(|lost| self.after(&state, &[], &lost)) else {
+                            continue;
+                        };
+                        visit(self.reached(next.clone()), [&before, &[loss]]);
+                        found.push((next, [&before[..], &[loss]].concat()));
+                    }
+                }
+            }
+        }
+    }
+
+    /// The successors of a state, each with the steps to it.
+    fn transitions(&mut self, state: &State) -> Vec<(Reached<State>, Vec<Step>)> {
+        let mut transitions = Vec::new();
+        self.successors(state, |next, steps| transitions.push((next, steps.concat())));
+        transitions
+    }
+
+    /// Records the ends that a state leads to without a further message.
+    fn end(&mut self, id: StateId, state: &State) {
+        if state.locals.iter().any(|local| self.bursts(*local).rests.is_empty()) {
+            return;
+        }
+        let nodes: Vec<Rc<Bursts>> =
+            state.locals.iter().map(|local| Rc::clone(self.bursts(*local))).collect();
+        // Nodes come to rest independently, so their ways to rest can be combined freely. Varying one node at a time is enough to
+        // find out whether there is more than one end.
+        let varied =
+            (0..nodes.len()).flat_map(|node| (1..nodes[node].rests.len()).map(move |way| (node, way)));
+        for (varied, way) in [(0, 0)].into_iter().chain(varied) {
+            let (mut views, mut steps) = (Vec::new(), Vec::new());
+            for (node, bursts) in nodes.iter().enumerate() {
+                let (silent, rest) = &bursts.rests[if node == varied { way } else { 0 }];
+                views.push(self.endings.view(self.rules.strategy, &self.pool.locals[*rest as usize]));
+                steps.extend_from_slice(silent);
+            }
+            self.endings.enter(Ending {
+                views,
+                cost: u64::from(state.events) + steps.len() as u64,
+                state: id,
+                steps,
+            });
+        }
+    }
+
+    /// Follows a way through the graph with real agents.
+    fn follow(&mut self, way: &[usize]) -> (Run<'a, S>, State) {
+        let (mut run, mut state) = (Run::new(self.rules).started(), self.start.clone());
+        for position in way {
+            let (next, steps) = self.transitions(&state).swap_remove(*position);
+            run.take_all(&steps);
+            state = next.state;
+        }
+        (run, state)
+    }
+
+    fn views(&mut self, run: &Run<'_, S>) -> Views {
+        run.locals.iter().map(|local| self.endings.view(self.rules.strategy, local)).collect()
+    }
+
+    /// The whole run to an end. `way` leads to its state.
+    pub fn run_to(&mut self, way: &[usize], ending: &Ending) -> Run<'a, S> {
+        let (mut run, _) = self.follow(way);
+        run.take_all(&ending.steps);
+        // The graph has dropped the messages without effect.
+        while let Some(step) = run.choices(self.rules.order).first() {
+            run.take_all(&[*step]);
+        }
+        assert_eq!(
+            self.views(&run),
+            ending.views,
+            "a replay must end like the explored run: {:?}",
+            run.steps
+        );
+        run
+    }
+
+    /// Enters a counterexample that consists of ends.
+    fn refute(
+        &mut self,
+        (finding, ends): (Finding, Vec<Ending>),
+        way_to: impl Fn(StateId) -> Vec<usize>,
+        checked: &mut Checked,
+    ) {
+        checked.finding = finding;
+        checked.outcomes = ends.iter().map(|end| self.endings.end(&end.views)).collect();
+        checked.schedules =
+            ends.iter().map(|end| self.run_to(&way_to(end.state), end).schedule(Vec::new())).collect();
+    }
+
+    /// Repeats the shortest cycle through a state of a component until everything that was pending there has happened. Returns the run,
+    /// and the numbers of steps after which each round begins; `None` if the cycle is not fair.
+    fn go_round(
+        &mut self,
+        graph: &Graph<State>,
+        component: &[StateId],
+        entry: StateId,
+    ) -> Option<(Run<'a, S>, Vec<usize>)> {
+        let cycle = shortest_cycle(graph, component, entry)?;
+        let (mut run, mut state) = self.follow(&graph.way_to(entry));
+        let pending = run.choices(LinkOrder::Any);
+        let mut rounds = vec![run.steps.len()];
+        for round in 1..=ROUNDS_MAX {
+            for target in &cycle {
+                let mut ways = self.transitions(&state);
+                ways.retain(|(next, _)| graph.find(next.key) == Some(*target));
+                // The least steps are those that take the oldest messages.
+                let (next, steps) = ways.into_iter().min_by(|(_, one), (_, other)| one.cmp(other))?;
+                run.take_all(&steps);
+                state = next.state;
+            }
+            rounds.push(run.steps.len());
+            if round >= ROUNDS_SHOWN && all_happen(&pending, &run.steps[rounds[0]..]) {
+                return Some((run, rounds));
+            }
+        }
+        None
+    }
+
+    /// Enters a run that never ends, if the graph so far has one. Returns whether it has.
+    fn find_endless(&mut self, graph: &Graph<State>, checked: &mut Checked) -> bool {
+        checked.unfair_cycles = false;
+        for component in components(graph) {
+            let entries = component.iter().take(ENTRIES_MAX);
+            let fair = entries.filter_map(|entry| self.go_round(graph, &component, *entry));
+            if let Some((run, rounds)) = fair.min_by_key(|(_, rounds)| rounds[1]) {
+                (checked.finding, checked.schedules) = (Finding::Endless, vec![run.schedule(rounds)]);
+                return true;
+            }
+            checked.unfair_cycles = true;
+        }
+        false
+    }
+}
+
+/// Enters a run after which an agent cannot go on.
+fn fail<S: Insight>(run: Run<'_, S>, reason: &str, checked: &mut Checked) {
+    (checked.finding, checked.schedules) = (Finding::Fails, vec![run.schedule(Vec::new())]);
+    checked.story = reason.lines().map(str::to_owned).collect();
+}
+
+impl<S: Insight> Model for Convergence<'_, S> {
+    type State = State;
+
+    fn start(&mut self) -> Reached<State> {
+        self.reached(self.start.clone())
+    }
+
+    fn expand(&mut self, id: StateId, state: &State, successors: &mut Vec<Reached<State>>) -> bool {
+        self.failure = state.locals.iter().find_map(|local| self.bursts(*local).failure.clone());
+        if self.failure.is_none() {
+            self.end(id, state);
+            self.successors(state, |next, _| successors.push(next));
+        }
+        self.failure.is_none()
+    }
+
+    fn conclude(&mut self, graph: &Graph<State>, is_last: bool, checked: &mut Checked) -> bool {
+        checked.explored.local_states = self.pool.locals.len() as u64;
+        let Explored { expanded, whole, .. } = checked.explored;
+        if let Some((state, (steps, reason))) = graph.stopped_at.zip(self.failure.take()) {
+            let (mut run, _) = self.follow(&graph.way_to(state));
+            run.take_all(&steps);
+            fail(run, &reason, checked);
+            return true;
+        }
+        if !self.pool.is_described {
+            let name = &self.rules.plan.bidding.strategy;
+            checked.notices.push(format!(
+                "`{name}` cannot describe its states here, so only random schedules are tried"
+            ));
+            checked.explored = Explored::default();
+            return true;
+        }
+        if whole || expanded >= self.next_look {
+            self.next_look = expanded * 2;
+            if self.find_endless(graph, checked) {
+                return true;
+            }
+        }
+        if let Some((finding, ends)) = self.endings.counterexample(self.rules) {
+            let is_shortest = graph.next_distance().is_none_or(|next| next >= ends[ends.len() - 1].cost);
+            let is_patient = expanded < *self.patience_ends.get_or_insert(expanded * PATIENCE + FIRST_LOOK);
+            if !is_shortest && is_patient && !is_last {
+                return false;
+            }
+            checked
+                .notices
+                .extend((!is_shortest).then(|| "there may be a shorter counterexample".to_owned()));
+            self.refute((finding, ends), |state| graph.way_to(state), checked);
+        } else if whole && checked.unfair_cycles {
+            let notice = "cycles were found, but none in which every message arrives within a few rounds";
+            checked.notices.push(notice.to_owned());
+        } else if whole && !self.endings.found.is_empty() {
+            (checked.finding, checked.outcomes) = (Finding::Converges, self.endings.outcomes());
+        }
+        checked.finding != Finding::Undecided
+    }
+
+    fn sample(&mut self, index: u64, source: ChaCha8Rng, control: &Control, checked: &mut Checked) -> bool {
+        if index == 0 {
+            self.endings.found.clear();
+        }
+        let mut run = Run::new(self.rules).started();
+        let Some(sampled) = sample(&mut run, index, source, control) else { return false };
+        checked.outcomes.clear();
+        match sampled {
+            Sampled::Failed(reason) => fail(run, &reason, checked),
+            Sampled::Cycle(rounds) => {
+                (checked.finding, checked.schedules) = (Finding::Endless, vec![run.schedule(rounds)])
+            }
+            Sampled::Silent => {
+                let (views, steps) = (self.views(&run), run.steps.split_off(self.start.events as usize));
+                self.endings.enter(Ending { views, cost: index, state: 0, steps });
+                match self.endings.counterexample(self.rules) {
+                    Some(counterexample) => self.refute(counterexample, |_| Vec::new(), checked),
+                    None => checked.outcomes = self.endings.outcomes(),
+                }
+            }
+        }
+        true
+    }
+}

@@ -1,0 +1,103 @@
+//! The nodes and messages of a check of jobs. Each is stored once, and each step is taken once and then remembered.
+
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
+use std::rc::Rc;
+
+use huddle_agent::Timer;
+use huddle_agent::contract_net::{ContractNet, JobEvent, JobInput, JobWorld, Message, Node};
+use huddle_problem::model::ContainerId;
+use huddle_problem::plan::Nanos;
+use rustc_hash::FxHashMap;
+use serde::Serialize;
+
+use crate::explore::store::{Store, Stored};
+
+/// Steps depend on the time, so old ones are of no use. All are forgotten when there are so many.
+const REMEMBERED_STEPS_MAX: usize = 1 << 14;
+
+/// A node, and a hash that leaves out what does not influence its behaviour.
+pub type NodeRef = Rc<Stored<Node, u64>>;
+
+/// A message, and its hash.
+pub type MessageRef = Rc<Stored<Message, u64>>;
+
+/// A node, the time, and the message with its sender or else the timer; neither for a start.
+type Cause = (u64, Nanos, Option<(u16, u64)>, Option<Timer>);
+
+pub struct Nodes {
+    pub net: ContractNet,
+    nodes: Store<Vec<u8>, Node, u64>,
+    messages: Store<Vec<u8>, Message, u64>,
+    steps: FxHashMap<Cause, (NodeRef, Outbox<MessageRef>)>,
+}
+
+impl Nodes {
+    pub fn new(net: ContractNet) -> Self {
+        Self { net, nodes: Store::new(), messages: Store::new(), steps: FxHashMap::default() }
+    }
+
+    /// A node before it starts.
+    pub fn fresh(&mut self, id: ContainerId, incarnation: u16) -> NodeRef {
+        share(&mut self.nodes, self.net.node(id, incarnation))
+    }
+
+    /// A node after a step, and what it did in that step.
+    pub fn step(
+        &mut self,
+        node: &NodeRef,
+        input: JobInput<MessageRef>,
+        now: Nanos,
+    ) -> &(NodeRef, Outbox<MessageRef>) {
+        if self.steps.len() >= REMEMBERED_STEPS_MAX {
+            self.steps.clear();
+            self.nodes.clear();
+            self.messages.clear();
+        }
+        let cause = match &input {
+            JobInput::Message(from, message) => (node.id, now, Some((*from, message.id)), None),
+            JobInput::Timer(timer) => (node.id, now, None, Some(*timer)),
+            _ => (node.id, now, None, None),
+        };
+        self.steps.entry(cause).or_insert_with(|| {
+            let input = input.with(|message| Some(message.value.clone())).expect("every message is kept");
+            let mut node = node.value.clone();
+            let mut outbox = Outbox { sent: Vec::new(), timers: Vec::new(), events: Vec::new() };
+            self.net.step(&mut node, input, now, &mut outbox);
+            node.renumber();
+            let Outbox { sent, timers, events } = outbox;
+            let sent =
+                sent.into_iter().map(|(to, message)| (to, share(&mut self.messages, message))).collect();
+            (share(&mut self.nodes, node), Outbox { sent, timers, events })
+        })
+    }
+}
+
+/// Values are shared only if they are equal in all bytes. Their hash leaves out the numbers of hellos, which neighbours must agree on.
+fn share<T: Serialize + Hash>(store: &mut Store<Vec<u8>, T, u64>, value: T) -> Rc<Stored<T, u64>> {
+    let bytes = postcard::to_stdvec(&value).ok();
+    store.share(bytes, value, |value| BuildHasherDefault::<DefaultHasher>::default().hash_one(value))
+}
+
+/// Collects what a node does in a step.
+pub struct Outbox<M> {
+    /// Messages, each with the position of the neighbour that it goes to.
+    pub sent: Vec<(u16, M)>,
+    /// Timers, each with its delay.
+    pub timers: Vec<(Nanos, Timer)>,
+    /// What became of which job.
+    pub events: Vec<(u32, JobEvent)>,
+}
+
+impl JobWorld for Outbox<Message> {
+    fn send(&mut self, neighbour: u16, message: Message) {
+        self.sent.push((neighbour, message));
+    }
+
+    fn wake_after(&mut self, delay: Nanos, timer: Timer) {
+        self.timers.push((delay, timer));
+    }
+
+    fn tell(&mut self, job: u32, event: JobEvent) {
+        self.events.push((job, event));
+    }
+}

@@ -1,0 +1,183 @@
+//! What must hold for jobs: no node gives more than it has, no task has room twice, and every job ends whole or not at all.
+//!
+//! This is judged from outside, by what nodes report.
+
+use std::collections::BTreeMap;
+
+use huddle_agent::Description;
+use huddle_agent::contract_net::{JobEvent, Parts};
+use huddle_problem::model::{Container, ContainerId, Value};
+use huddle_problem::workload::{Job, Kind, WHOLE, Workload};
+
+use crate::faults::Judged;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fate {
+    Waits,
+    Runs,
+    IsOver,
+}
+
+/// What has become of the jobs and nodes of a run.
+#[derive(Clone)]
+pub struct Promises<'a> {
+    workload: &'a Workload,
+    container: &'a Container,
+    jobs: &'a [Job],
+    /// The tasks of each job that a node gave room to.
+    held: BTreeMap<(u32, ContainerId), Parts>,
+    /// By job.
+    fates: Vec<Fate>,
+    /// By node, its incarnation and whether it is down.
+    nodes: Vec<(u16, bool)>,
+}
+
+impl<'a> Promises<'a> {
+    pub fn new(workload: &'a Workload, container: &'a Container, jobs: &'a [Job]) -> Self {
+        let (fates, nodes) = (vec![Fate::Waits; jobs.len()], vec![(0, false); container.len()]);
+        Self { workload, container, jobs, held: BTreeMap::new(), fates, nodes }
+    }
+
+    /// Writes down what does not follow from the states of the nodes.
+    pub fn describe(&self, state: &mut Description) {
+        self.fates.iter().for_each(|fate| state.word(*fate as u64));
+        self.nodes.iter().for_each(|(_, is_down)| state.word(u64::from(*is_down)));
+    }
+
+    pub fn is_down(&self, id: ContainerId) -> bool {
+        self.nodes[id.index()].1
+    }
+
+    /// Enters a crash. Returns the incarnation that ends.
+    pub fn crash(&mut self, id: ContainerId) -> u16 {
+        self.held.retain(|(_, node), _| *node != id);
+        self.interrupt_jobs();
+        self.nodes[id.index()].1 = true;
+        self.nodes[id.index()].0
+    }
+
+    /// Enters a restart. Returns the incarnation that begins.
+    pub fn restart(&mut self, id: ContainerId) -> u16 {
+        let incarnation = self.nodes[id.index()].0 + 1;
+        self.nodes[id.index()] = (incarnation, false);
+        incarnation
+    }
+
+    /// Enters what a node reports about a job. Returns what that breaks.
+    pub fn note(&mut self, id: ContainerId, job: u32, event: &JobEvent) -> Option<String> {
+        match event {
+            JobEvent::Reserved(tasks) => {
+                self.held.insert((job, id), tasks.clone());
+                return self.too_much(id).or_else(|| self.twice(id, job));
+            }
+            JobEvent::Returned(_) => {
+                self.held.remove(&(job, id));
+                self.interrupt_jobs();
+            }
+            JobEvent::Started(places) => {
+                self.fates[job as usize] = Fate::Runs;
+                // The holder may not know yet that a node has crashed.
+                let has_crashed = |node: ContainerId| self.nodes[node.index()] != (0, false);
+                if !places
+                    .iter()
+                    .zip(0..)
+                    .all(|(place, task)| has_crashed(place.node) || self.holds(place.node, job, task))
+                {
+                    return Some(format!("job {job} starts although not all of its parts have room"));
+                }
+            }
+            JobEvent::Finished | JobEvent::Refused => self.fates[job as usize] = Fate::IsOver,
+            JobEvent::Arrived
+            | JobEvent::Denied
+            | JobEvent::Interrupted
+            | JobEvent::Waits
+            | JobEvent::LetGo => {}
+        }
+        None
+    }
+
+    /// What is wrong with a run that ends here.
+    pub fn wrong_end(&self, has_crashes: bool) -> Option<String> {
+        let sides = self.sides();
+        self.fates.iter().zip(0..).find_map(|(fate, job)| {
+            let (held, wanted) = (self.tasks_held(job, |_| true), self.kind(job).demands.len());
+            let on_side_of = |node| self.tasks_held(job, |other| sides.part_of(other) == sides.part_of(node));
+            Some(match fate {
+                _ if self.hosts(job).any(|(node, _)| on_side_of(node) != wanted) => {
+                    format!("job {job} ends with room for {held} of its {wanted} parts")
+                }
+                Fate::Waits | Fate::IsOver if held > 0 => {
+                    format!("job {job} does not run, and still has room")
+                }
+                Fate::Runs if held == 0 => format!("job {job} counts as running, but has no room"),
+                Fate::Waits if !has_crashes => format!("job {job} waits for ever"),
+                _ => return None,
+            })
+        })
+    }
+
+    fn kind(&self, job: u32) -> &Kind {
+        &self.workload.kinds[self.jobs[job as usize].kind as usize]
+    }
+
+    /// The nodes that gave room to a job, and to which of its tasks.
+    fn hosts(&self, job: u32) -> impl Iterator<Item = (ContainerId, &Parts)> {
+        self.held.iter().filter(move |((other, _), _)| *other == job).map(|((_, node), tasks)| (*node, tasks))
+    }
+
+    fn holds(&self, node: ContainerId, job: u32, task: u16) -> bool {
+        self.held.get(&(job, node)).is_some_and(|tasks| tasks.iter().any(|(held, _)| *held == task))
+    }
+
+    /// How many tasks of a job have room on the nodes that count.
+    fn tasks_held(&self, job: u32, counts: impl Fn(ContainerId) -> bool) -> usize {
+        self.hosts(job).filter(|(node, _)| counts(*node)).map(|(_, tasks)| tasks.len()).sum()
+    }
+
+    /// Which nodes can reach each other. A crash may split the network for ever, and then each side runs the job.
+    fn sides(&self) -> Judged {
+        Judged::survivors(self.container, |node| !self.is_down(node), |_| true)
+    }
+
+    /// Jobs wait again if some of their tasks have no room any more.
+    fn interrupt_jobs(&mut self) {
+        for job in 0..self.jobs.len() as u32 {
+            if self.fates[job as usize] == Fate::Runs
+                && self.tasks_held(job, |_| true) < self.kind(job).demands.len()
+            {
+                self.fates[job as usize] = Fate::Waits;
+            }
+        }
+    }
+
+    /// Says so if a node gives more than it has.
+    fn too_much(&self, id: ContainerId) -> Option<String> {
+        self.workload.resources.iter().enumerate().find_map(|(number, resource)| {
+            let (mut taken, mut units) = (0, BTreeMap::<u16, u64>::new());
+            for ((job, _), tasks) in self.held.iter().filter(|((_, node), _)| *node == id) {
+                for (task, held) in tasks {
+                    let amount = self.kind(*job).demands[usize::from(*task)][number];
+                    taken += amount;
+                    for (_, unit) in held.iter().filter(|(resource, _)| usize::from(*resource) == number) {
+                        *units.entry(*unit).or_default() += amount.min(WHOLE);
+                    }
+                }
+            }
+            let has = self.container.attribute(id, &resource.name).and_then(Value::number).unwrap_or(0.0);
+            let is_too_much = taken as f64 > has * WHOLE as f64 || units.values().any(|taken| *taken > WHOLE);
+            is_too_much
+                .then(|| format!("{} gives more {} than it has", self.container.name(id), resource.name))
+        })
+    }
+
+    /// Says so if a task has room on this node and on another one that it can reach.
+    fn twice(&self, id: ContainerId, job: u32) -> Option<String> {
+        let (other, _) = self.hosts(job).find(|(node, tasks)| {
+            // Room is hardly ever given twice, so only then it matters who can reach whom.
+            let is_twice = *node != id && tasks.iter().any(|(task, _)| self.holds(id, job, *task));
+            is_twice && self.sides().part_of(*node) == self.sides().part_of(id)
+        })?;
+        let [name, other] = [id, other].map(|node| self.container.name(node));
+        Some(format!("job {job} has room for the same part on {name} and on {other}"))
+    }
+}

@@ -1,0 +1,67 @@
+//! The search that all checks share: it builds the graph of a model, and tries random schedules if that decides nothing.
+
+use huddle_problem::random::{Purpose, stream};
+use rand_chacha::ChaCha8Rng;
+
+use super::graph::{Graph, Reached, StateId};
+use super::{Checked, Finding, Searched, Settings};
+use crate::control::Control;
+
+/// States to expand between two looks at results, limits and cancellation.
+const STRIDE: usize = 256;
+
+/// Most steps of a random schedule.
+pub const STEPS_MAX: usize = 20_000;
+
+/// A system whose runs are explored, and what must be true of them.
+pub trait Model {
+    type State;
+
+    fn start(&mut self) -> Reached<Self::State>;
+
+    /// Lists the successors of a state, always in the same order. Returns `false` if it finds a counterexample on the way.
+    fn expand(
+        &mut self,
+        id: StateId,
+        state: &Self::State,
+        successors: &mut Vec<Reached<Self::State>>,
+    ) -> bool;
+
+    /// Enters what follows from the graph so far. Returns whether more states would be of no use. If it `is_last`, none will come.
+    fn conclude(&mut self, graph: &Graph<Self::State>, is_last: bool, checked: &mut Checked) -> bool;
+
+    /// Tries the random schedule with this index, and enters what follows from it. Returns whether it came to an end.
+    fn sample(&mut self, index: u64, source: ChaCha8Rng, control: &Control, checked: &mut Checked) -> bool;
+}
+
+/// Checks a model.
+pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) -> Checked {
+    let tell = |checked: &Checked| settings.listener.iter().for_each(|listener| listener(&checked.explored));
+    let mut checked = Checked::default();
+    let mut graph = Graph::new(model.start());
+    loop {
+        checked.explored = graph.explored();
+        tell(&checked);
+        let is_over = checked.explored.whole || graph.stopped_at.is_some();
+        let is_last = is_over || checked.explored.states >= settings.states || control.is_cancelled();
+        if model.conclude(&graph, is_last, &mut checked) || is_last {
+            break;
+        }
+        graph.expand(STRIDE, |id, state, successors| model.expand(id, state, successors));
+    }
+    for index in 0..settings.schedules {
+        if checked.finding != Finding::Undecided || control.is_cancelled() {
+            break;
+        }
+        let source = stream(settings.seed, Purpose::Schedule, index);
+        let has_ended = model.sample(index, source, control, &mut checked);
+        let searched =
+            checked.searched.get_or_insert(Searched { seed: settings.seed, ..Searched::default() });
+        searched.schedules += 1;
+        searched.unfinished += u64::from(!has_ended);
+        checked.explored.schedules += 1;
+        tell(&checked);
+    }
+    checked.interrupted = control.is_cancelled() && checked.finding == Finding::Undecided;
+    checked
+}
