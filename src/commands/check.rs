@@ -73,6 +73,9 @@ Exit codes of a check:
   states. With --random, a search that finds no counterexample also ends
   with 0, although it proves nothing";
 
+/// With fewer states, most of the memory of a check is the program itself.
+const MEASURED_STATES_MIN: u64 = 10_000;
+
 /// Arguments of `huddle check`.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
@@ -138,9 +141,9 @@ pub fn check(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
         progress.end();
         let seconds = started.elapsed().as_secs_f64();
         // The peak tells nothing about a check that needed less than an earlier one.
-        let memory =
-            Some(peak_memory()).filter(|peak| *peak > memory_before).map(|peak| peak - memory_at_start);
-        let bytes_per_state = memory.and_then(|memory| memory.checked_div(checked.explored.states));
+        let (peak, found) = (peak_memory(), checked.explored.states);
+        let is_measured = peak > memory_before && found >= MEASURED_STATES_MIN;
+        let bytes_per_state = is_measured.then(|| (peak - memory_at_start) / found);
         let (saved, options) = (&save(&arguments.output, plan, checked)?, &shell::options(&overrides));
         let screen = Screen { file, options, plan, checked, settings, seconds, bytes_per_state, saved };
         let exit = exit(checked, random.is_some());

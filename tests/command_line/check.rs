@@ -173,3 +173,23 @@ bidding: {strategy: {contract_net: {reach: 1}}}
         "nothing was searched"
     );
 }
+
+#[test]
+fn a_job_that_waits_for_ever_is_a_counterexample_in_the_graph_and_at_random() {
+    let jobs = "\
+version: 1
+name: jobs
+container: {nodes: {A: {cpu: 1}, B: {cpu: 1}}, edges: [[A, B]]}
+resources: {cpu: {}}
+workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 3}, when_full: wait}
+bidding: {strategy: {contract_net: {reach: 1}}}
+";
+    let place = Place::with(&[("jobs.yaml", jobs)]);
+    for states in [50_000, 1] {
+        let found = &place.run(&format!("check --states {states} --format json jobs.yaml")).json_lines()[0];
+        assert_eq!(found["finding"], "broken");
+        assert_eq!(found["searched"].is_null(), states > 1);
+        let story = found["story"].as_array().expect("the steps are told");
+        assert!(story.len() > 1 && story[story.len() - 1].to_string().contains("waits for ever"), "{found}");
+    }
+}

@@ -5,7 +5,7 @@
 //!
 //! ```text
 //! convergence      requests and elections: does every run end, and with the same views?
-//!   ├─ pool, burst           local states of nodes, each stored once, and what can happen next in them
+//!   ├─ pool                  local states of nodes, each stored once, and what can happen next in them
 //!   ├─ local, agents         one node and what is pending there; each step of an agent is taken once
 //!   ├─ endings, cycle        runs that end, and runs that do not
 //!   └─ run, sampling         single runs: counterexamples and random schedules
@@ -17,7 +17,6 @@
 //! before anything arrives. So the check covers all latencies, gossip intervals and start times. Jobs need time for their leases.
 
 mod agents;
-mod burst;
 mod convergence;
 mod cycle;
 mod endings;

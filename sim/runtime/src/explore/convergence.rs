@@ -12,12 +12,11 @@ use rand_chacha::ChaCha8Rng;
 use smallvec::SmallVec;
 
 use super::agents::{Agents, Rules};
-use super::burst::{Bursts, Silent};
 use super::cycle::{components, shortest_cycle};
 use super::endings::{Ending, Endings, Views};
 use super::faults::{FaultCount, Faults};
 use super::graph::{Graph, Reached, StateId};
-use super::pool::{LocalId, Move, Pool};
+use super::pool::{LocalId, Move, Pool, Silent};
 use super::run::{Run, all_happen};
 use super::sampling::{Sampled, sample};
 use super::search::{Model, search};
@@ -68,13 +67,9 @@ pub struct State {
 pub struct Convergence<'a, S: Insight> {
     rules: &'a Rules<'a, S>,
     pool: Pool<'a, S>,
-    /// By local state, once they were asked for.
-    bursts: Vec<Option<Rc<Bursts>>>,
     /// The state after the common start.
     start: State,
     pub endings: Endings,
-    /// How an agent fails after the state at which the graph stopped, and why.
-    failure: Option<(Silent, String)>,
     /// Numbers of expanded states: when to look for cycles again, and when to stop seeking a shorter counterexample.
     next_look: u64,
     patience_ends: Option<u64>,
@@ -86,21 +81,12 @@ impl<'a, S: Insight> Convergence<'a, S> {
         let mut pool = Pool::new(agents);
         let locals = locals.into_iter().map(|local| pool.enter(local)).collect();
         let start = State { locals, events: steps.len() as u32, faults };
-        let (bursts, endings, failure, patience_ends) = Default::default();
-        Self { rules, pool, bursts, start, endings, failure, next_look: FIRST_LOOK, patience_ends }
-    }
-
-    fn bursts(&mut self, local: LocalId) -> &Rc<Bursts> {
-        self.bursts.resize(self.pool.locals.len(), None);
-        self.bursts[local as usize].get_or_insert_with(|| Rc::new(Bursts::of(&mut self.pool, local)))
+        Self { rules, pool, start, endings: Endings::default(), next_look: FIRST_LOOK, patience_ends: None }
     }
 
     fn reached(&self, state: State) -> Reached<State> {
-        Reached {
-            key: state.faults.key_of(self.pool.key(&state.locals)),
-            distance: state.events.into(),
-            state,
-        }
+        let key = state.faults.key_of(self.pool.key(&state.locals));
+        Reached { key, distance: state.events.into(), state }
     }
 
     /// The state after a burst; `None` if it has too many faults.
@@ -119,29 +105,32 @@ impl<'a, S: Insight> Convergence<'a, S> {
     /// Visits each successor of a state, with the steps to it in two pieces.
     fn successors(&mut self, state: &State, mut visit: impl FnMut(Reached<State>, [&[Step]; 2])) {
         for local in &state.locals {
-            for (silent, last) in &Rc::clone(self.bursts(*local)).bursts {
+            for (silent, last) in &Rc::clone(self.pool.bursts(*local)).bursts {
                 if let Some(next) = self.after(state, silent, last) {
                     visit(self.reached(next), [silent, &last.steps]);
                 }
             }
         }
-        // Other messages are lost in the burst that sends them, but those of the common start belong to no burst.
         if state.events == self.start.events && self.rules.budget().losses > 0 {
-            let inboxes = state.locals.iter().flat_map(|local| &self.pool.locals[*local as usize].inbox);
-            let mut found = vec![(state.clone(), Vec::new())];
-            for losses in inboxes.map(|in_flight| in_flight.losses()).collect::<Vec<_>>() {
-                for (state, before) in found.clone() {
-                    for loss in losses {
-                        let lost = self.pool.step(state.locals[loss.node.index()], loss.kind);
-                        let Some(next) = lost.and_then(|lost| self.after(&state, &[], &lost)) else {
-                            continue;
-                        };
-                        visit(self.reached(next.clone()), [&before, &[loss]]);
-                        found.push((next, [&before[..], &[loss]].concat()));
-                    }
-                }
+            for (next, losses) in self.first_losses(state).into_iter().skip(1) {
+                visit(self.reached(next), [&[], &losses]);
             }
         }
+    }
+
+    /// Every choice of losses among the messages of the common start, beginning with none. Later messages are lost in their burst.
+    fn first_losses(&mut self, start: &State) -> Vec<(State, Vec<Step>)> {
+        let inboxes = start.locals.iter().flat_map(|local| &self.pool.locals[*local as usize].inbox);
+        let mut found = vec![(start.clone(), Vec::new())];
+        for losses in inboxes.map(|in_flight| in_flight.losses()).collect::<Vec<_>>() {
+            for (state, before) in found.clone() {
+                found.extend(losses.into_iter().filter_map(|loss| {
+                    let lost = self.pool.step(state.locals[loss.node.index()], loss.kind)?;
+                    Some((self.after(&state, &[], &lost)?, [&before[..], &[loss]].concat()))
+                }));
+            }
+        }
+        found
     }
 
     /// The successors of a state, each with the steps to it.
@@ -153,28 +142,22 @@ impl<'a, S: Insight> Convergence<'a, S> {
 
     /// Records the ends that a state leads to without a further message.
     fn end(&mut self, id: StateId, state: &State) {
-        if state.locals.iter().any(|local| self.bursts(*local).rests.is_empty()) {
+        if state.locals.iter().any(|local| self.pool.bursts(*local).rests.is_empty()) {
             return;
         }
-        let nodes: Vec<Rc<Bursts>> =
-            state.locals.iter().map(|local| Rc::clone(self.bursts(*local))).collect();
+        let nodes: Vec<_> = state.locals.iter().map(|local| Rc::clone(self.pool.bursts(*local))).collect();
         // Nodes come to rest independently, so their ways to rest can be combined freely. Varying one node at a time is enough to
         // find out whether there is more than one end.
-        let varied =
-            (0..nodes.len()).flat_map(|node| (1..nodes[node].rests.len()).map(move |way| (node, way)));
-        for (varied, way) in [(0, 0)].into_iter().chain(varied) {
+        let others = |node: usize| (1..nodes[node].rests.len()).map(move |way| (node, way));
+        for (varied, way) in [(0, 0)].into_iter().chain((0..nodes.len()).flat_map(others)) {
             let (mut views, mut steps) = (Vec::new(), Vec::new());
             for (node, bursts) in nodes.iter().enumerate() {
                 let (silent, rest) = &bursts.rests[if node == varied { way } else { 0 }];
                 views.push(self.endings.view(self.rules.strategy, &self.pool.locals[*rest as usize]));
                 steps.extend_from_slice(silent);
             }
-            self.endings.enter(Ending {
-                views,
-                cost: u64::from(state.events) + steps.len() as u64,
-                state: id,
-                steps,
-            });
+            let cost = u64::from(state.events) + steps.len() as u64;
+            self.endings.enter(Ending { views, cost, state: id, steps });
         }
     }
 
@@ -201,26 +184,14 @@ impl<'a, S: Insight> Convergence<'a, S> {
         while let Some(step) = run.choices(self.rules.order).first() {
             run.take_all(&[*step]);
         }
-        assert_eq!(
-            self.views(&run),
-            ending.views,
-            "a replay must end like the explored run: {:?}",
-            run.steps
-        );
+        assert_eq!(self.views(&run), ending.views, "a replay must end like the explored run");
         run
     }
 
-    /// Enters a counterexample that consists of ends.
-    fn refute(
-        &mut self,
-        (finding, ends): (Finding, Vec<Ending>),
-        way_to: impl Fn(StateId) -> Vec<usize>,
-        checked: &mut Checked,
-    ) {
-        checked.finding = finding;
-        checked.outcomes = ends.iter().map(|end| self.endings.end(&end.views)).collect();
-        checked.schedules =
-            ends.iter().map(|end| self.run_to(&way_to(end.state), end).schedule(Vec::new())).collect();
+    /// Adds an end, and the run to it, to a counterexample.
+    fn show(&mut self, way: &[usize], ending: &Ending, checked: &mut Checked) {
+        checked.outcomes.push(self.endings.end(&ending.views));
+        checked.schedules.push(self.run_to(way, ending).schedule(Vec::new()));
     }
 
     /// Repeats the shortest cycle through a state of a component until everything that was pending there has happened. Returns the run,
@@ -276,34 +247,42 @@ fn fail<S: Insight>(run: Run<'_, S>, reason: &str, checked: &mut Checked) {
 
 impl<S: Insight> Model for Convergence<'_, S> {
     type State = State;
+    /// The steps after which an agent cannot go on, and why.
+    type Violation = (Silent, String);
 
     fn start(&mut self) -> Reached<State> {
         self.reached(self.start.clone())
     }
 
-    fn expand(&mut self, id: StateId, state: &State, successors: &mut Vec<Reached<State>>) -> bool {
-        self.failure = state.locals.iter().find_map(|local| self.bursts(*local).failure.clone());
-        if self.failure.is_none() {
+    fn expand(
+        &mut self,
+        id: StateId,
+        state: &State,
+        found: &mut Vec<Reached<State>>,
+    ) -> Option<Self::Violation> {
+        let failure = state.locals.iter().find_map(|local| self.pool.bursts(*local).failure.clone());
+        if failure.is_none() {
             self.end(id, state);
-            self.successors(state, |next, _| successors.push(next));
+            self.successors(state, |next, _| found.push(next));
         }
-        self.failure.is_none()
+        failure
+    }
+
+    fn refute(&mut self, way: &[usize], (steps, reason): Self::Violation, checked: &mut Checked) {
+        let (mut run, _) = self.follow(way);
+        run.take_all(&steps);
+        checked.explored.local_states = self.pool.locals.len() as u64;
+        fail(run, &reason, checked);
     }
 
     fn conclude(&mut self, graph: &Graph<State>, is_last: bool, checked: &mut Checked) -> bool {
         checked.explored.local_states = self.pool.locals.len() as u64;
         let Explored { expanded, whole, .. } = checked.explored;
-        if let Some((state, (steps, reason))) = graph.stopped_at.zip(self.failure.take()) {
-            let (mut run, _) = self.follow(&graph.way_to(state));
-            run.take_all(&steps);
-            fail(run, &reason, checked);
-            return true;
-        }
         if !self.pool.is_described {
             let name = &self.rules.plan.bidding.strategy;
-            checked.notices.push(format!(
-                "`{name}` cannot describe its states here, so only random schedules are tried"
-            ));
+            let notice =
+                format!("`{name}` cannot describe its states here, so only random schedules are tried");
+            checked.notices.push(notice);
             checked.explored = Explored::default();
             return true;
         }
@@ -316,13 +295,14 @@ impl<S: Insight> Model for Convergence<'_, S> {
         if let Some((finding, ends)) = self.endings.counterexample(self.rules) {
             let is_shortest = graph.next_distance().is_none_or(|next| next >= ends[ends.len() - 1].cost);
             let is_patient = expanded < *self.patience_ends.get_or_insert(expanded * PATIENCE + FIRST_LOOK);
-            if !is_shortest && is_patient && !is_last {
-                return false;
+            if !is_shortest {
+                if is_patient && !is_last {
+                    return false;
+                }
+                checked.notices.push("there may be a shorter counterexample".to_owned());
             }
-            checked
-                .notices
-                .extend((!is_shortest).then(|| "there may be a shorter counterexample".to_owned()));
-            self.refute((finding, ends), |state| graph.way_to(state), checked);
+            checked.finding = finding;
+            ends.iter().for_each(|end| self.show(&graph.way_to(end.state), end, checked));
         } else if whole && checked.unfair_cycles {
             let notice = "cycles were found, but none in which every message arrives within a few rounds";
             checked.notices.push(notice.to_owned());
@@ -347,9 +327,11 @@ impl<S: Insight> Model for Convergence<'_, S> {
             Sampled::Silent => {
                 let (views, steps) = (self.views(&run), run.steps.split_off(self.start.events as usize));
                 self.endings.enter(Ending { views, cost: index, state: 0, steps });
-                match self.endings.counterexample(self.rules) {
-                    Some(counterexample) => self.refute(counterexample, |_| Vec::new(), checked),
-                    None => checked.outcomes = self.endings.outcomes(),
+                if let Some((finding, ends)) = self.endings.counterexample(self.rules) {
+                    checked.finding = finding;
+                    ends.iter().for_each(|end| self.show(&[], end, checked));
+                } else {
+                    checked.outcomes = self.endings.outcomes();
                 }
             }
         }

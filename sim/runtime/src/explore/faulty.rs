@@ -152,10 +152,6 @@ impl<S: Insight> Strategy for Faulty<S> {
 }
 
 impl<S: Insight> Insight for Faulty<S> {
-    fn can_fail(&self) -> bool {
-        self.resilient.can_fail()
-    }
-
     fn failure(&self, agent: &ResilientAgent<S>) -> Option<String> {
         self.resilient.failure(agent)
     }

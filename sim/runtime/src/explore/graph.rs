@@ -9,6 +9,7 @@ use rustc_hash::FxHashMap;
 
 use super::Explored;
 use super::key::Key;
+use super::search::Model;
 
 /// Position of a state in the graph; the start is 0.
 pub type StateId = u32;
@@ -37,14 +38,12 @@ pub struct Graph<T> {
     /// The states to expand, by distance.
     open: BTreeMap<u64, VecDeque<(StateId, T)>>,
     expanded: u64,
-    /// The state at which the model refused to go on.
-    pub stopped_at: Option<StateId>,
 }
 
 impl<T> Graph<T> {
     pub fn new(start: Reached<T>) -> Self {
         let (ids, vertices, edges, open) = Default::default();
-        let mut graph = Self { ids, vertices, edges, open, expanded: 0, stopped_at: None };
+        let mut graph = Self { ids, vertices, edges, open, expanded: 0 };
         graph.enter(start, (0, 0));
         graph
     }
@@ -54,7 +53,7 @@ impl<T> Graph<T> {
             states: self.vertices.len() as u64,
             expanded: self.expanded,
             transitions: self.edges.len() as u64,
-            whole: self.open.is_empty() && self.stopped_at.is_none(),
+            whole: self.open.is_empty(),
             ..Explored::default()
         }
     }
@@ -90,9 +89,13 @@ impl<T> Graph<T> {
         way
     }
 
-    /// Expands up to `most` open states of the least distance. `expand` lists the successors of a state, or returns `false` to stop.
-    pub fn expand(&mut self, most: usize, mut expand: impl FnMut(StateId, &T, &mut Vec<Reached<T>>) -> bool) {
-        let Some(mut nearest) = self.open.first_entry() else { return };
+    /// Expands up to `most` open states of the least distance. Stops at the first violation, and returns it with its state.
+    pub fn expand<M: Model<State = T>>(
+        &mut self,
+        model: &mut M,
+        most: usize,
+    ) -> Option<(StateId, M::Violation)> {
+        let mut nearest = self.open.first_entry()?;
         let (distance, count) = (*nearest.key(), most.min(nearest.get().len()));
         let states: Vec<_> = nearest.get_mut().drain(..count).collect();
         if nearest.get().is_empty() {
@@ -104,9 +107,8 @@ impl<T> Graph<T> {
             if self.distance(id) < distance {
                 continue;
             }
-            if !expand(id, &state, &mut successors) {
-                self.stopped_at = Some(id);
-                return;
+            if let Some(violation) = model.expand(id, &state, &mut successors) {
+                return Some((id, violation));
             }
             let numbered = successors.drain(..).zip(0..);
             targets.extend(numbered.map(|(reached, position)| self.enter(reached, (id, position))));
@@ -117,6 +119,7 @@ impl<T> Graph<T> {
             self.vertices[id as usize].edges = first..self.edges.len() as u32;
             self.expanded += 1;
         }
+        None
     }
 
     fn enter(&mut self, Reached { key, distance, state }: Reached<T>, origin: (StateId, u32)) -> StateId {

@@ -59,8 +59,7 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
     let (last_fault, last_arrival) =
         if budget.crashes > 0 { (lease / 2, lease) } else { (Nanos::MAX, Nanos::MAX) };
     let (nodes, promises) = (Nodes::new(net), Rc::new(Promises::new(workload, container, &jobs)));
-    let mut model = Jobs { nodes, container, promises, budget, last_fault, last_arrival, broken: None };
-    search(&mut model, settings, control)
+    search(&mut Jobs { nodes, container, promises, budget, last_fault, last_arrival }, settings, control)
 }
 
 struct Jobs<'a> {
@@ -73,8 +72,6 @@ struct Jobs<'a> {
     last_fault: Nanos,
     /// What was held back arrives until then, or never.
     last_arrival: Nanos,
-    /// What is broken in the state at which the graph stopped, or by which event after it.
-    broken: Option<(Option<Event>, String)>,
 }
 
 /// A moment of a run.
@@ -82,9 +79,9 @@ struct Jobs<'a> {
 struct State<'a> {
     now: Nanos,
     nodes: SmallVec<[NodeRef; 4]>,
-    in_flight: Vec<InFlight>,
+    in_flight: SmallVec<[InFlight; 4]>,
     /// In ascending order.
-    timers: Vec<(Nanos, ContainerId, Timer)>,
+    timers: SmallVec<[(Nanos, ContainerId, Timer); 8]>,
     faults: FaultCount,
     promises: Rc<Promises<'a>>,
 }
@@ -96,6 +93,18 @@ struct InFlight {
     from: u16,
     message: MessageRef,
     is_held_back: bool,
+}
+
+impl InFlight {
+    /// Whether it arrives at once, since its receiver learns nothing from it.
+    fn is_routine(&self, nodes: &[NodeRef]) -> bool {
+        !self.is_held_back && !nodes[self.to.index()].value.learns(self.from, &self.message.value)
+    }
+
+    /// Whether it was held back for so long that it has no effect any more.
+    fn is_void(&self, nodes: &[NodeRef]) -> bool {
+        self.is_held_back && nodes[self.to.index()].value.is_void(self.from, &self.message.value)
+    }
 }
 
 /// Messages and timers are given by their position in the state.
@@ -133,8 +142,8 @@ impl State<'_> {
 
     /// What is wrong if the run can end here. What was held back may also never arrive.
     fn wrong_end(&self) -> Option<String> {
-        (self.is_quiet() && self.timers.is_empty())
-            .then(|| self.promises.wrong_end(self.faults.crashes > 0))?
+        let can_end = self.timers.is_empty() && self.is_quiet();
+        can_end.then(|| self.promises.wrong_end(self.faults.crashes > 0))?
     }
 }
 
@@ -211,17 +220,11 @@ impl<'a> Jobs<'a> {
             }
         };
         let mut broken = self.step(state, id, input);
-        while let Some(position) =
-            state.in_flight.iter().position(|InFlight { to, from, message, is_held_back }| {
-                !is_held_back && !state.nodes[to.index()].value.learns(*from, &message.value)
-            })
-        {
+        while let Some(position) = state.in_flight.iter().position(|one| one.is_routine(&state.nodes)) {
             let InFlight { to, from, message, .. } = state.in_flight.remove(position);
             broken = broken.or(self.step(state, to, JobInput::Message(from, message)));
         }
-        state.in_flight.retain(|InFlight { to, from, message, is_held_back }| {
-            !is_held_back || !state.nodes[to.index()].value.is_void(*from, &message.value)
-        });
+        state.in_flight.retain(|one| !one.is_void(&state.nodes));
         broken
     }
 
@@ -232,12 +235,8 @@ impl<'a> Jobs<'a> {
         for (neighbour, message) in &outbox.sent {
             let (to, from) = other_end(self.container, id, usize::from(*neighbour));
             if !state.promises.is_down(to) {
-                state.in_flight.push(InFlight {
-                    to,
-                    from: from as u16,
-                    message: Rc::clone(message),
-                    is_held_back: false,
-                });
+                let (from, message) = (from as u16, Rc::clone(message));
+                state.in_flight.push(InFlight { to, from, message, is_held_back: false });
             }
         }
         for (delay, timer) in &outbox.timers {
@@ -249,22 +248,6 @@ impl<'a> Jobs<'a> {
         let broken =
             outbox.events.iter().map(|(job, event)| Rc::make_mut(&mut state.promises).note(id, *job, event));
         broken.fold(None, Option::or)
-    }
-
-    /// Enters a counterexample, told event by event. `choose` gives the next event of its run, until there is none.
-    fn refute(
-        &mut self,
-        mut choose: impl FnMut(&[Event]) -> Option<Event>,
-        broken: String,
-        checked: &mut Checked,
-    ) {
-        let mut state = self.started();
-        while let Some(event) = choose(&self.events(&state)) {
-            checked.story.push(self.in_words(&state, event));
-            self.apply(&mut state, event);
-        }
-        checked.story.push(broken);
-        checked.finding = Finding::Broken;
     }
 
     fn in_words(&self, state: &State, event: Event) -> String {
@@ -292,55 +275,63 @@ impl<'a> Jobs<'a> {
 
 impl<'a> Model for Jobs<'a> {
     type State = State<'a>;
+    /// The position of the event that breaks a promise, unless the run ends wrong; and what is broken.
+    type Violation = (Option<usize>, String);
 
     fn start(&mut self) -> Reached<State<'a>> {
         self.started().reached()
     }
 
-    fn expand(&mut self, _: StateId, state: &State<'a>, successors: &mut Vec<Reached<State<'a>>>) -> bool {
-        self.broken = state.wrong_end().map(|broken| (None, broken)).or_else(|| {
-            self.events(state).into_iter().find_map(|event| {
-                let mut next = state.clone();
-                let broken = self.apply(&mut next, event);
-                successors.push(next.reached());
-                Some((Some(event), broken?))
-            })
-        });
-        self.broken.is_none()
+    fn expand(
+        &mut self,
+        _: StateId,
+        state: &State<'a>,
+        found: &mut Vec<Reached<State<'a>>>,
+    ) -> Option<Self::Violation> {
+        if let Some(broken) = state.wrong_end() {
+            return Some((None, broken));
+        }
+        self.events(state).iter().enumerate().find_map(|(position, event)| {
+            let mut next = state.clone();
+            let broken = self.apply(&mut next, *event);
+            found.push(next.reached());
+            Some((Some(position), broken?))
+        })
     }
 
-    fn conclude(&mut self, graph: &Graph<State<'a>>, _is_last: bool, checked: &mut Checked) -> bool {
-        if let Some((state, (mut last, broken))) = graph.stopped_at.zip(self.broken.take()) {
-            let mut way = graph.way_to(state).into_iter();
-            self.refute(
-                |events| way.next().map(|position| events[position]).or_else(|| last.take()),
-                broken,
-                checked,
-            );
-        } else if checked.explored.whole {
+    fn refute(&mut self, way: &[usize], (last, broken): Self::Violation, checked: &mut Checked) {
+        let mut state = self.started();
+        for position in way.iter().chain(&last) {
+            let event = self.events(&state)[*position];
+            checked.story.push(self.in_words(&state, event));
+            self.apply(&mut state, event);
+        }
+        checked.story.push(broken);
+        checked.finding = Finding::Broken;
+    }
+
+    fn conclude(&mut self, _: &Graph<State<'a>>, _: bool, checked: &mut Checked) -> bool {
+        if checked.explored.whole {
             checked.finding = Finding::Holds;
         }
-        checked.finding != Finding::Undecided
+        false
     }
 
     fn sample(&mut self, _: u64, mut source: ChaCha8Rng, _: &Control, checked: &mut Checked) -> bool {
-        let (mut state, mut taken) = (self.started(), Vec::new());
-        let broken = loop {
-            if let Some(broken) = state.wrong_end() {
-                break broken;
+        self.nodes.stop_remembering();
+        let (mut state, mut way, mut broken) = (self.started(), Vec::new(), None);
+        loop {
+            if let Some(broken) = broken.or_else(|| state.wrong_end()) {
+                self.refute(&way, (None, broken), checked);
+                return true;
             }
             let events = self.events(&state);
-            if events.is_empty() || taken.len() == STEPS_MAX {
+            if events.is_empty() || way.len() == STEPS_MAX {
                 return events.is_empty();
             }
-            let event = events[source.random_range(0..events.len() as u32) as usize];
-            taken.push(event);
-            if let Some(broken) = self.apply(&mut state, event) {
-                break broken;
-            }
-        };
-        let mut taken = taken.into_iter();
-        self.refute(|_| taken.next(), broken, checked);
-        true
+            let position = source.random_range(0..events.len() as u32) as usize;
+            way.push(position);
+            broken = self.apply(&mut state, events[position]);
+        }
     }
 }

@@ -21,8 +21,8 @@ pub struct InFlight<M> {
     /// The step in which it arrives: a delivery, a time-out, a detection or a probe.
     pub arrival: Step,
     pub message: MessageRef<M>,
-    /// What it can still do to its receiver; empty until it is in the inbox.
-    effect: Rc<Description>,
+    /// What it can still do to its receiver; `None` until it is in the inbox.
+    effect: Option<Rc<Description>>,
 }
 
 impl<M> InFlight<M> {
@@ -55,7 +55,7 @@ impl<M> InFlight<M> {
         arrival: impl FnOnce(u32) -> StepKind,
     ) -> Self {
         let (node, back) = other_end(container, from, neighbour);
-        Self { arrival: Step { node, kind: arrival(back) }, message, effect: Rc::default() }
+        Self { arrival: Step { node, kind: arrival(back) }, message, effect: None }
     }
 
     /// The time-out at the sender if this message or its acknowledgement is lost; `None` if the sender does not wait for one.
@@ -124,8 +124,8 @@ impl<S: Insight> Local<S> {
 
     /// Whether nothing is pending.
     pub fn is_at_rest(&self, rules: &Rules<'_, S>) -> bool {
-        self.is_gone(rules)
-            || !(self.is_down || self.start_pending) && self.timers.is_empty() && self.inbox.is_empty()
+        let is_idle = !self.start_pending && self.timers.is_empty() && self.inbox.is_empty();
+        if self.is_down { self.is_gone(rules) } else { is_idle }
     }
 
     /// Everything that can happen next at this node, except faults. With [`LinkOrder::Any`], that is all that is pending.
@@ -176,8 +176,8 @@ impl<S: Insight> Local<S> {
                 }
                 return Some((vec![timeout], Vec::new()));
             }
-            StepKind::Restart => {
-                (self.is_down && rules.budget().restarts).then(|| self.is_down = false)?;
+            StepKind::Restart if self.is_down && rules.budget().restarts => {
+                self.is_down = false;
                 Input::Start
             }
             _ if self.is_down => return None,
@@ -192,10 +192,8 @@ impl<S: Insight> Local<S> {
                 let signal = agents.message(node, neighbour, faults.suspected.clone());
                 let arrival = |neighbour| StepKind::Probe { neighbour };
                 probe = Some(InFlight::new(rules.container(), (node, neighbour), signal, arrival));
-                Input::Message {
-                    neighbour,
-                    message: agents.message(node, neighbour, faults.suspicion.clone()),
-                }
+                let message = agents.message(node, neighbour, faults.suspicion.clone());
+                Input::Message { neighbour, message }
             }
             _ => {
                 let in_flight = self.inbox.remove(self.position(kind)?);
@@ -207,7 +205,7 @@ impl<S: Insight> Local<S> {
         self.agent = Rc::clone(agent);
         self.timers.extend_from_slice(&outbox.timers);
         self.timers.sort_unstable();
-        self.arrange(agents);
+        self.arrange(agents, 0);
         let sent = outbox.sent.iter().map(|(to, message)| {
             self.sent[*to] += 1;
             let arrival = |neighbour| StepKind::Delivery { neighbour, number: self.sent[*to] };
@@ -230,11 +228,10 @@ impl<S: Insight> Local<S> {
         (self.is_down, self.start_pending) = (true, false);
         self.incarnation += 1;
         self.timers.clear();
-        self.inbox
-            .retain(|in_flight| restarts && matches!(in_flight.arrival.kind, StepKind::Detection { .. }));
+        self.inbox.retain(|one| restarts && matches!(one.arrival.kind, StepKind::Detection { .. }));
         if restarts {
             self.agent = agents.fresh(node, self.incarnation);
-            self.arrange(agents);
+            self.arrange(agents, 0);
         }
         let arrival = |neighbour| StepKind::Detection { neighbour, incarnation: self.incarnation.into() };
         let to = |to| {
@@ -247,16 +244,15 @@ impl<S: Insight> Local<S> {
     pub fn expect(&mut self, agents: &mut Agents<'_, S>, in_flight: InFlight<S::Message>) {
         if !self.is_gone(agents.rules) {
             self.inbox.push(in_flight);
-            self.arrange(agents);
+            self.arrange(agents, self.inbox.len() - 1);
         }
     }
 
-    /// Drops the messages that have no effect any more, and sorts the others.
-    fn arrange(&mut self, agents: &mut Agents<'_, S>) {
-        let mut position = 0;
+    /// Drops the messages that have no effect any more, and sorts the others. The effects before `position` are up to date.
+    fn arrange(&mut self, agents: &mut Agents<'_, S>, mut position: usize) {
         while let Some(in_flight) = self.inbox.get_mut(position) {
             match agents.effect(&self.agent, in_flight) {
-                Effect::Pending(effect) => (in_flight.effect, position) = (effect, position + 1),
+                Effect::Pending(effect) => (in_flight.effect, position) = (Some(effect), position + 1),
                 Effect::Absorbed(agent) => {
                     self.inbox.remove(position);
                     // The other messages may have another effect on the changed agent.
@@ -265,7 +261,11 @@ impl<S: Insight> Local<S> {
             }
         }
         fn rank<M>(one: &InFlight<M>) -> impl Ord {
-            (one.channel(), one.effect.plain(), one.effect.readings(), one.arrival)
+            (
+                one.channel(),
+                one.effect.as_ref().map(|effect| (effect.plain(), effect.readings())),
+                one.arrival,
+            )
         }
         self.inbox.sort_by(|one, other| rank(one).cmp(&rank(other)));
     }
@@ -289,7 +289,7 @@ impl<S: Insight> Local<S> {
             state.part(self.agent.summary.as_ref()?);
         }
         for in_flight in &self.inbox {
-            state.part(&in_flight.effect);
+            state.part(in_flight.effect.as_ref()?);
             if rules.order == LinkOrder::Fifo {
                 state.word(self.ahead_of(in_flight) as u64);
             }

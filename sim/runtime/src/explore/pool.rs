@@ -1,13 +1,25 @@
 //! Stores each local state of a node once, so that a system state takes one small number per node.
 //!
-//! What can happen next at a node is computed once per local state, however many system states share it.
+//! What can happen next at a node is computed once per local state, however many system states share it. It is a set of *bursts*: the
+//! events at the node up to and including its next message.
+//!
+//! ```text
+//! events of a node    receive, receive, timer + send │ receive + send │ receive, receive
+//!                     └─────────── burst ──────────┘   └─── burst ──┘   └──── rest ────┘
+//! ```
+//!
+//! An event that sends nothing is invisible to other nodes, so it commutes with everything that happens elsewhere. Every run can
+//! therefore be reordered into bursts, with what a node receives after its last message at the very end. Each node sees the same
+//! events in both orders, so both runs end alike, or neither ends. It is enough to explore runs made of bursts and, from each
+//! state, to bring every node to rest without a further message where that is possible.
 
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use huddle_agent::Insight;
 use huddle_problem::model::ContainerId;
 use indexmap::IndexMap;
-use rustc_hash::{FxBuildHasher, FxHashMap};
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
 use super::agents::Agents;
@@ -31,6 +43,20 @@ pub struct Move {
     pub sent: SmallVec<[(ContainerId, MessageId); 2]>,
 }
 
+/// Steps at one node that send nothing.
+pub type Silent = Rc<[Step]>;
+
+/// What can happen next at a node.
+#[derive(Default)]
+pub struct Bursts {
+    /// Ways to the node's next message.
+    pub bursts: Vec<(Silent, Move)>,
+    /// Ways to rest without a further message, and the node at rest: the shortest for each view that the node can end with.
+    pub rests: Vec<(Silent, LocalId)>,
+    /// The shortest way to a state in which the agent cannot go on, and why.
+    pub failure: Option<(Silent, String)>,
+}
+
 pub struct Pool<'a, S: Insight> {
     pub agents: Agents<'a, S>,
     /// Whether the strategy could describe every state so far.
@@ -40,6 +66,7 @@ pub struct Pool<'a, S: Insight> {
     signatures: Vec<Signature>,
     /// By local state, once they were asked for.
     moves: Vec<Option<Rc<[Move]>>>,
+    bursts: Vec<Option<Rc<Bursts>>>,
     ids: FxHashMap<u128, LocalId>,
     /// By the number of the content, and the arrival.
     messages: IndexMap<(u64, Step), InFlight<S::Message>, FxBuildHasher>,
@@ -48,8 +75,8 @@ pub struct Pool<'a, S: Insight> {
 
 impl<'a, S: Insight> Pool<'a, S> {
     pub fn new(agents: Agents<'a, S>) -> Self {
-        let (locals, signatures, moves, ids, messages, expected) = Default::default();
-        Self { agents, is_described: true, locals, signatures, moves, ids, messages, expected }
+        let (locals, signatures, moves, bursts, ids, messages, expected) = Default::default();
+        Self { agents, is_described: true, locals, signatures, moves, bursts, ids, messages, expected }
     }
 
     /// The key of the state in which the nodes have these local states.
@@ -64,6 +91,7 @@ impl<'a, S: Insight> Pool<'a, S> {
             self.is_described &= description.is_some();
             self.signatures.push(description.map(Signature::from).unwrap_or_default());
             self.moves.push(None);
+            self.bursts.push(None);
             self.locals.push(local);
             self.locals.len() as LocalId - 1
         })
@@ -93,9 +121,47 @@ impl<'a, S: Insight> Pool<'a, S> {
         Some(Move { steps: smallvec![Step { node: local.node, kind }], after: self.enter(local), sent })
     }
 
-    /// Everything that can happen next in a local state, except a crash. A message that will be lost is lost when it is sent, because
+    /// What can happen next in a local state.
+    pub fn bursts(&mut self, id: LocalId) -> &Rc<Bursts> {
+        if self.bursts[id as usize].is_none() {
+            self.bursts[id as usize] = Some(Rc::new(self.find_bursts(id)));
+        }
+        self.bursts[id as usize].as_ref().expect("they were found just now")
+    }
+
+    /// Without pruning, every event is a burst of its own.
+    fn find_bursts(&mut self, from: LocalId) -> Bursts {
+        let rules = self.agents.rules;
+        let mut found = Bursts::default();
+        let (mut seen, mut views) = (FxHashSet::default(), FxHashSet::default());
+        // Breadth first, so that the shortest way to each outcome comes first.
+        let mut open = VecDeque::from([(from, Silent::default())]);
+        while let Some((id, silent)) = open.pop_front() {
+            let local = &self.locals[id as usize];
+            if let Some(reason) = rules.strategy.failure(&local.agent.value) {
+                return Bursts { failure: Some((silent, reason)), ..found };
+            }
+            if local.is_at_rest(rules) && views.insert(rules.strategy.fingerprint(&local.agent.value)) {
+                found.rests.push((Rc::clone(&silent), id));
+            }
+            for next in self.moves(id).iter() {
+                if !self.agents.pruned || !next.sent.is_empty() || next.steps.len() > 1 {
+                    found.bursts.push((Rc::clone(&silent), next.clone()));
+                } else if seen.insert(next.after) {
+                    open.push_back((next.after, silent.iter().chain(&next.steps).copied().collect()));
+                }
+            }
+        }
+        // A node crashes before any event that would send nothing, because the crash would erase its effect.
+        if rules.budget().crashes > 0 {
+            found.bursts.extend(self.step(from, StepKind::Crash).map(|crash| (Silent::default(), crash)));
+        }
+        found
+    }
+
+    /// Every single event that can happen next in a local state, except a crash. A message that will be lost is lost when it is sent, because
     /// nobody can tell the difference.
-    pub fn moves(&mut self, id: LocalId) -> Rc<[Move]> {
+    fn moves(&mut self, id: LocalId) -> Rc<[Move]> {
         if let Some(moves) = &self.moves[id as usize] {
             return Rc::clone(moves);
         }

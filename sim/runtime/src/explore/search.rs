@@ -4,7 +4,7 @@ use huddle_problem::random::{Purpose, stream};
 use rand_chacha::ChaCha8Rng;
 
 use super::graph::{Graph, Reached, StateId};
-use super::{Checked, Finding, Searched, Settings};
+use super::{Checked, Explored, Finding, Searched, Settings};
 use crate::control::Control;
 
 /// States to expand between two looks at results, limits and cancellation.
@@ -16,16 +16,21 @@ pub const STEPS_MAX: usize = 20_000;
 /// A system whose runs are explored, and what must be true of them.
 pub trait Model {
     type State;
+    /// What can go wrong in a state, or soon after it.
+    type Violation;
 
     fn start(&mut self) -> Reached<Self::State>;
 
-    /// Lists the successors of a state, always in the same order. Returns `false` if it finds a counterexample on the way.
+    /// Lists the successors of a state, always in the same order, unless it finds a violation.
     fn expand(
         &mut self,
         id: StateId,
         state: &Self::State,
-        successors: &mut Vec<Reached<Self::State>>,
-    ) -> bool;
+        found: &mut Vec<Reached<Self::State>>,
+    ) -> Option<Self::Violation>;
+
+    /// Enters the counterexample for a violation in the state that this [way](Graph::way_to) leads to.
+    fn refute(&mut self, way: &[usize], violation: Self::Violation, checked: &mut Checked);
 
     /// Enters what follows from the graph so far. Returns whether more states would be of no use. If it `is_last`, none will come.
     fn conclude(&mut self, graph: &Graph<Self::State>, is_last: bool, checked: &mut Checked) -> bool;
@@ -42,12 +47,16 @@ pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) ->
     loop {
         checked.explored = graph.explored();
         tell(&checked);
-        let is_over = checked.explored.whole || graph.stopped_at.is_some();
-        let is_last = is_over || checked.explored.states >= settings.states || control.is_cancelled();
+        let Explored { whole, states, .. } = checked.explored;
+        let is_last = whole || states >= settings.states || control.is_cancelled();
         if model.conclude(&graph, is_last, &mut checked) || is_last {
             break;
         }
-        graph.expand(STRIDE, |id, state, successors| model.expand(id, state, successors));
+        if let Some((state, violation)) = graph.expand(model, STRIDE) {
+            checked.explored = Explored { whole: false, ..graph.explored() };
+            model.refute(&graph.way_to(state), violation, &mut checked);
+            break;
+        }
     }
     for index in 0..settings.schedules {
         if checked.finding != Finding::Undecided || control.is_cancelled() {

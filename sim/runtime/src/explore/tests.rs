@@ -183,7 +183,7 @@ fn replays<S: Insight>(strategy: S, plan: &Plan, budget: FaultBudget, states: u6
     let mut model = Convergence::new(&rules, true);
     let mut graph = Graph::new(model.start());
     while !graph.explored().whole && graph.explored().expanded < states {
-        graph.expand(256, |id, state, successors| model.expand(id, state, successors));
+        assert!(graph.expand(&mut model, 256).is_none());
     }
     let found = model.endings.found.clone();
     for ending in found.values() {

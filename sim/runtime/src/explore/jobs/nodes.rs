@@ -13,7 +13,7 @@ use serde::Serialize;
 use crate::explore::store::{Store, Stored};
 
 /// Steps depend on the time, so old ones are of no use. All are forgotten when there are so many.
-const REMEMBERED_STEPS_MAX: usize = 1 << 14;
+const REMEMBERED_STEPS_MAX: usize = 1 << 13;
 
 /// A node, and a hash that leaves out what does not influence its behaviour.
 pub type NodeRef = Rc<Stored<Node, u64>>;
@@ -24,21 +24,36 @@ pub type MessageRef = Rc<Stored<Message, u64>>;
 /// A node, the time, and the message with its sender or else the timer; neither for a start.
 type Cause = (u64, Nanos, Option<(u16, u64)>, Option<Timer>);
 
+/// Values with their hashes, by their bytes.
+type ByBytes<T> = Store<Vec<u8>, T, u64>;
+
 pub struct Nodes {
     pub net: ContractNet,
-    nodes: Store<Vec<u8>, Node, u64>,
-    messages: Store<Vec<u8>, Message, u64>,
+    remembers: bool,
+    nodes: ByBytes<Node>,
+    messages: ByBytes<Message>,
     steps: FxHashMap<Cause, (NodeRef, Outbox<MessageRef>)>,
 }
 
 impl Nodes {
     pub fn new(net: ContractNet) -> Self {
-        Self { net, nodes: Store::new(), messages: Store::new(), steps: FxHashMap::default() }
+        Self {
+            net,
+            remembers: true,
+            nodes: Store::new(),
+            messages: Store::new(),
+            steps: FxHashMap::default(),
+        }
+    }
+
+    /// From now on, nothing is shared or hashed. Random runs compare no states, and repeat too few steps.
+    pub fn stop_remembering(&mut self) {
+        (self.remembers, self.steps) = (false, FxHashMap::default());
     }
 
     /// A node before it starts.
     pub fn fresh(&mut self, id: ContainerId, incarnation: u16) -> NodeRef {
-        share(&mut self.nodes, self.net.node(id, incarnation))
+        share(&mut self.nodes, self.net.node(id, incarnation), self.remembers)
     }
 
     /// A node after a step, and what it did in that step.
@@ -48,7 +63,7 @@ impl Nodes {
         input: JobInput<MessageRef>,
         now: Nanos,
     ) -> &(NodeRef, Outbox<MessageRef>) {
-        if self.steps.len() >= REMEMBERED_STEPS_MAX {
+        if !self.remembers || self.steps.len() >= REMEMBERED_STEPS_MAX {
             self.steps.clear();
             self.nodes.clear();
             self.messages.clear();
@@ -65,16 +80,19 @@ impl Nodes {
             self.net.step(&mut node, input, now, &mut outbox);
             node.renumber();
             let Outbox { sent, timers, events } = outbox;
-            let sent =
-                sent.into_iter().map(|(to, message)| (to, share(&mut self.messages, message))).collect();
-            (share(&mut self.nodes, node), Outbox { sent, timers, events })
+            let stored = |(to, message)| (to, share(&mut self.messages, message, self.remembers));
+            let sent = sent.into_iter().map(stored).collect();
+            (share(&mut self.nodes, node, self.remembers), Outbox { sent, timers, events })
         })
     }
 }
 
 /// Values are shared only if they are equal in all bytes. Their hash leaves out the numbers of hellos, which neighbours must agree on.
-fn share<T: Serialize + Hash>(store: &mut Store<Vec<u8>, T, u64>, value: T) -> Rc<Stored<T, u64>> {
-    let bytes = postcard::to_stdvec(&value).ok();
+fn share<T: Serialize + Hash>(store: &mut ByBytes<T>, value: T, remembers: bool) -> Rc<Stored<T, u64>> {
+    if !remembers {
+        return store.share(None, value, |_| 0);
+    }
+    let bytes = postcard::to_extend(&value, Vec::with_capacity(size_of::<T>())).ok();
     store.share(bytes, value, |value| BuildHasherDefault::<DefaultHasher>::default().hash_one(value))
 }
 
