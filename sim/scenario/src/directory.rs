@@ -6,8 +6,10 @@ use std::fmt;
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::Value;
 use huddle_problem::plan::Plan;
+use itertools::Itertools;
 
-use crate::{hint, kubernetes, labels};
+use crate::kubernetes::Selector;
+use crate::{hint, labels};
 
 /// Labels with their values.
 pub type Labels = BTreeMap<String, String>;
@@ -75,48 +77,19 @@ impl Directory {
 
     /// Whether a node belongs to the control plane, without which there is no cluster.
     pub fn is_control_plane(&self, node: usize) -> bool {
-        ["control-plane", "master"]
-            .iter()
-            .any(|role| self.nodes[node].contains_key(&format!("node-role.kubernetes.io/{role}")))
+        let has_role = |role| self.nodes[node].contains_key(&format!("node-role.kubernetes.io/{role}"));
+        has_role("control-plane") || has_role("master")
     }
-}
 
-/// Kinds of objects that have pods, with the short names that `kubectl` knows.
-const SHORT_NAMES: [(&str, &str); 8] = [
-    ("cj", "cronjob"),
-    ("deploy", "deployment"),
-    ("job", "job"),
-    ("no", "node"),
-    ("po", "pod"),
-    ("rc", "replicationcontroller"),
-    ("rs", "replicaset"),
-    ("sts", "statefulset"),
-];
-
-/// The kind that a word stands for, such as `deploy`, `deployments` or `deployments.apps`.
-pub fn kind(word: &str) -> Option<&'static str> {
-    let word = word.to_lowercase();
-    let word = word.split('.').next().unwrap_or_default();
-    let is_meant = |(brief, kind): &&(&str, &'static str)| {
-        [*brief, *kind].contains(&word) || word.strip_suffix('s') == Some(kind)
-    };
-    SHORT_NAMES.iter().find(is_meant).map(|(_, kind)| *kind)
-}
-
-impl Directory {
     /// The nodes with each value of a label, which may be named by its end.
     ///
     /// # Errors
     /// When no node has it, or the name can mean several labels.
     pub fn nodes_by(&self, label: &str) -> Result<BTreeMap<&str, Vec<usize>>, String> {
-        let label = known(label, &self.nodes.iter().collect::<Vec<_>>())?;
-        let mut nodes: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-        for (node, labels) in self.nodes.iter().enumerate() {
-            if let Some(value) = labels.get(label) {
-                nodes.entry(value).or_default().push(node);
-            }
-        }
-        Ok(nodes)
+        let label = known(label, self.nodes.iter())?;
+        let nodes =
+            self.nodes.iter().enumerate().filter_map(|(node, labels)| Some((&**labels.get(label)?, node)));
+        Ok(nodes.into_group_map().into_iter().collect())
     }
 
     /// The nodes that a selector such as `zone=b,!gpu` means.
@@ -124,7 +97,7 @@ impl Directory {
     /// # Errors
     /// When it is no selector, or no node fits.
     pub fn nodes_with(&self, selector: &str) -> Result<Vec<usize>, String> {
-        selected(selector, &self.nodes.iter().collect::<Vec<_>>(), "node")
+        selected(selector, self.nodes.iter().enumerate(), "node")
     }
 
     /// The kinds of jobs whose pods a selector means.
@@ -132,9 +105,8 @@ impl Directory {
     /// # Errors
     /// When it is no selector, or no pod fits.
     pub fn kinds_with(&self, selector: &str) -> Result<BTreeSet<&str>, String> {
-        let labels: Vec<&Labels> = self.owners.values().map(|owner| &owner.labels).collect();
-        let names: Vec<&String> = self.owners.keys().collect();
-        Ok(selected(selector, &labels, "pod")?.into_iter().map(|position| names[position].as_str()).collect())
+        let kinds = self.owners.iter().map(|(kind, owner)| (kind.as_str(), &owner.labels));
+        selected(selector, kinds, "pod").map(BTreeSet::from_iter)
     }
 
     /// The kinds of jobs of one object, given as `deployment/checkout` or by its name alone.
@@ -142,61 +114,65 @@ impl Directory {
     /// # Errors
     /// When there is none, or several objects have this name.
     pub fn kinds_of(&self, object: &str, namespace: Option<&str>) -> Result<BTreeSet<&str>, String> {
-        let (wanted, name) = match object.split_once('/') {
-            Some((word, name)) => {
-                let kind = kind(word)
-                    .ok_or_else(|| format!("{} is no kind of object that has pods", quoted(word)))?;
-                (Some(kind), name)
-            }
-            None => (None, object),
+        let (word, name) = object.split_once('/').map_or((None, object), |(word, name)| (Some(word), name));
+        let unknown = |word| format!("{} is no kind of object that has pods", quoted(word));
+        let wanted = word.map(|word| kind(word).ok_or_else(|| unknown(word))).transpose()?;
+        let is_meant = |owner: &Owner| match wanted {
+            _ if namespace.is_some_and(|namespace| owner.namespace != namespace) => false,
+            Some("pod") if owner.kind != "pod" => owner.pods.iter().any(|pod| pod == name),
+            _ => owner.name == name && wanted.is_none_or(|kind| owner.kind == kind || owner.kind.is_empty()),
         };
-        let is_meant = |owner: &Owner| {
-            let is_pod = wanted != Some("pod") || owner.kind == "pod";
-            namespace.is_none_or(|namespace| owner.namespace == namespace)
-                && if is_pod {
-                    owner.name == name
-                        && wanted.is_none_or(|kind| owner.kind == kind || owner.kind.is_empty())
-                } else {
-                    owner.pods.iter().any(|pod| pod == name)
-                }
-        };
-        let found: Vec<(&str, &Owner)> = self
-            .owners
-            .iter()
-            .filter(|(_, owner)| is_meant(owner))
-            .map(|(kind, owner)| (kind.as_str(), owner))
-            .collect();
-        let place = namespace.map_or(String::new(), |namespace| format!(" in the namespace {namespace}"));
-        let Some((_, first)) = found.first() else {
-            let known: BTreeSet<&str> = self.owners.values().map(|owner| owner.name.as_str()).collect();
-            let hint = hint(name, known.iter().copied()).map_or(String::new(), |hint| format!("; {hint}"));
+        let found = self.owners.iter().filter(|(_, owner)| is_meant(owner));
+        let Some((_, first)) = found.clone().next() else {
+            let place = namespace.map_or(String::new(), |namespace| format!(" in the namespace {namespace}"));
+            let hint = advice(name, self.owners.values().map(|owner| &owner.name));
             return Err(format!("there is no {}{place}{hint}", quoted(object)));
         };
-        match found.iter().find(|(_, owner)| !owner.is(first)) {
+        match found.clone().find(|(_, owner)| !owner.is(first)) {
             Some((_, other)) => Err(format!("{} can be {first} or {other}", quoted(object))),
-            None => Ok(found.into_iter().map(|(kind, _)| kind).collect()),
+            None => Ok(found.map(|(kind, _)| kind.as_str()).collect()),
         }
     }
 }
 
+/// The kind that a word stands for, such as `deploy`, `deployments` or `deployments.apps`.
+pub fn kind(word: &str) -> Option<&'static str> {
+    Some(match word.to_lowercase().split('.').next()? {
+        "cj" | "cronjob" | "cronjobs" => "cronjob",
+        "deploy" | "deployment" | "deployments" => "deployment",
+        "job" | "jobs" => "job",
+        "no" | "node" | "nodes" => "node",
+        "po" | "pod" | "pods" => "pod",
+        "rc" | "replicationcontroller" | "replicationcontrollers" => "replicationcontroller",
+        "rs" | "replicaset" | "replicasets" => "replicaset",
+        "sts" | "statefulset" | "statefulsets" => "statefulset",
+        _ => return None,
+    })
+}
+
+/// The end of a message about an unknown name: what would fit.
+fn advice<'n>(name: &str, known: impl Iterator<Item = &'n String>) -> String {
+    hint(name, known.map(String::as_str).sorted().dedup()).map_or(String::new(), |hint| format!("; {hint}"))
+}
+
 /// The label that a name means.
-fn known<'l>(name: &str, all: &[&'l Labels]) -> Result<&'l str, String> {
-    let known = || all.iter().flat_map(|labels| labels.keys()).map(String::as_str).collect::<BTreeSet<_>>();
-    match labels::meant(name, known())[..] {
+fn known<'l>(name: &str, all: impl Iterator<Item = &'l Labels> + Clone) -> Result<&'l str, String> {
+    let keys = all.flat_map(Labels::keys);
+    match labels::meant(name, keys.clone().map(String::as_str))[..] {
         [label] => Ok(label),
-        [] => {
-            let hint = hint(name, known().iter().copied()).map_or(String::new(), |hint| format!("; {hint}"));
-            Err(format!("there is no label {}{hint}", quoted(name)))
-        }
+        [] => Err(format!("there is no label {}{}", quoted(name), advice(name, keys))),
         [one, other, ..] => Err(format!("the label {} can be {one} or {other}", quoted(name))),
     }
 }
 
-/// The positions of all that have the labels that a selector asks for.
-fn selected(selector: &str, all: &[&Labels], what: &str) -> Result<Vec<usize>, String> {
-    let selected = kubernetes::selected(selector, |name| known(name, all).map(str::to_owned), all)?;
-    match selected.is_empty() {
-        true => Err(format!("no {what} has these labels")),
-        false => Ok(selected),
-    }
+/// All things that have the labels that a selector asks for.
+fn selected<'l, T>(
+    selector: &str,
+    all: impl Iterator<Item = (T, &'l Labels)> + Clone,
+    what: &str,
+) -> Result<Vec<T>, String> {
+    let selector =
+        Selector::parse(selector, |name| known(name, all.clone().map(|pair| pair.1)).map(str::to_owned))?;
+    let selected = all.filter(|(_, labels)| selector.matches(labels)).map(|(thing, _)| thing).collect_vec();
+    if selected.is_empty() { Err(format!("no {what} has these labels")) } else { Ok(selected) }
 }

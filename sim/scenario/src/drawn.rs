@@ -13,27 +13,24 @@
 
 mod conditions;
 mod container;
-mod page;
 #[cfg(test)]
 mod tests;
-
-use std::path::Path;
 
 use huddle_problem::diagnostic::Diagnostics;
 use huddle_problem::model::{Condition, Container, ContainerId, Request, RequestId, Stitching, Value};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::random::{Purpose, stream};
-use huddle_solver::instances;
+use huddle_solver::instances::{self, SLOTS};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 use thiserror::Error;
 
 use super::attributes::OverlayError;
 use super::generate::TopologyError;
-use super::{Overrides, load_text};
+use super::writing;
+pub use crate::schema::topology::names as topology_names;
 pub use conditions::{CompositionKind, TestKind};
-use container::Ground;
-pub use container::topology_names;
+use container::DrawnContainer;
 
 /// The most request nodes, conditions and compositions, and the most types.
 pub const COUNT_MAX: u32 = 1_000;
@@ -112,43 +109,35 @@ pub fn draw(
     strategies: &[StrategySpec],
 ) -> Result<String, DrawError> {
     check(recipe).map_err(DrawError::Recipe)?;
-    let ground = Ground::new(recipe)?;
+    let drawn = DrawnContainer::new(recipe)?;
     let mut source = stream(recipe.seed, Purpose::Sampling, 2);
     let problem = match recipe.feasible {
-        true => planted(&mut source, recipe, &ground.container)?,
+        true => planted(&mut source, recipe, &drawn.container)?,
         false => Problem {
             request: instances::request(&mut source, recipe.requests, recipe.types),
-            conditions: conditions::any(&mut source, recipe),
+            conditions: conditions::holding(&mut source, recipe, |_| true).expect("every condition will do"),
             plant: None,
         },
     };
-    let text = page::write(name, origin, recipe, &ground, &problem);
-    let file = Path::new("the scenario drawn");
-    let plan = load_text(&text, file, &Overrides::default(), strategies)?;
-    if let Some(plant) = problem.plant
-        && !(plant.is_complete() && plan.instance.is_valid(&plant))
-    {
-        return Err(DrawError::InvalidPlant);
-    }
-    Ok(text)
+    let text = write(name, origin, recipe, &drawn, &problem);
+    let plan = writing::read_back(&text, strategies)?;
+    let is_valid = problem.plant.is_none_or(|plant| plant.is_complete() && plan.instance.is_valid(&plant));
+    if is_valid { Ok(text) } else { Err(DrawError::InvalidPlant) }
 }
 
 fn check(recipe: &Recipe) -> Result<(), String> {
-    let within = |what: &str, found: u32, least: u32, most: u32| match (least..=most).contains(&found) {
-        true => Ok(()),
-        false => Err(format!("{what}: found {found}, expected a number from {least} to {most}")),
-    };
+    fn within(what: &str, found: impl Into<f64>, least: u32, most: u32) -> Result<(), String> {
+        match found.into() {
+            found if (least.into()..=most.into()).contains(&found) => Ok(()),
+            found => Err(format!("{what}: found {found}, expected a number from {least} to {most}")),
+        }
+    }
     within("request nodes", recipe.requests, 1, COUNT_MAX)?;
     within("types", recipe.types, 1, 26)?;
     within("values of groups", recipe.groups, 1, 1_000_000)?;
     within("conditions", recipe.conditions, 0, COUNT_MAX)?;
     within("compositions", recipe.compositions.len() as u32, 0, COUNT_MAX)?;
-    if !(0.0..=1.0).contains(&recipe.soft) {
-        return Err(format!(
-            "the share of soft comparisons: found {}, expected a number from 0 to 1",
-            recipe.soft
-        ));
-    }
+    within("the share of soft comparisons", recipe.soft, 0, 1)?;
     if recipe.requests < 2 && !recipe.compositions.is_empty() {
         return Err("a composition is over two or more request nodes, but there is only one".to_owned());
     }
@@ -172,7 +161,7 @@ fn planted(source: &mut ChaCha8Rng, recipe: &Recipe, container: &Container) -> R
         let request = instances::request(source, recipe.requests, recipe.types);
         let candidates = candidates(container, &request);
         for _ in 0..PLANTS_MAX {
-            let Some(plant) = plant(source, recipe, container, &candidates) else { continue };
+            let Some(plant) = plant(source, container, &candidates) else { continue };
             let is_met = |condition: &Condition| conditions::is_met(condition, container, &plant);
             if let Some(conditions) = conditions::holding(source, recipe, is_met) {
                 return Ok(Problem { request, conditions, plant: Some(plant) });
@@ -182,13 +171,12 @@ fn planted(source: &mut ChaCha8Rng, recipe: &Recipe, container: &Container) -> R
     Err(DrawError::Infeasible(REQUESTS_MAX * PLANTS_MAX))
 }
 
-/// The container nodes of the largest part that fit each request node.
+/// The container nodes of the largest component that fit each request node.
 fn candidates(container: &Container, request: &Request) -> Vec<Vec<ContainerId>> {
-    let largest = container.parts().iter().rev().max_by_key(|part| part.len());
-    let part = largest.map(Vec::as_slice).unwrap_or_default();
+    let largest = container.parts().iter().rev().max_by_key(|component| component.len());
     let fitting = |fits: &[Value]| {
-        let takes = |node: &&ContainerId| container.kind(**node).is_some_and(|kind| fits.contains(kind));
-        part.iter().filter(takes).copied().collect()
+        let nodes = largest.into_iter().flatten().copied();
+        nodes.filter(|node| container.kind(*node).is_some_and(|kind| fits.contains(kind))).collect()
     };
     request.nodes.iter().map(|node| fitting(&node.fits)).collect()
 }
@@ -197,25 +185,62 @@ fn candidates(container: &Container, request: &Request) -> Vec<Vec<ContainerId>>
 /// nodes join an earlier one, so that `same` can be true.
 fn plant(
     source: &mut ChaCha8Rng,
-    recipe: &Recipe,
     container: &Container,
     candidates: &[Vec<ContainerId>],
 ) -> Option<Stitching> {
-    let mut plant = Stitching::empty(candidates.len());
-    let mut taken: Vec<ContainerId> = Vec::new();
+    let (mut plant, mut taken) = (Stitching::empty(candidates.len()), Vec::new());
     for (position, fitting) in candidates.iter().enumerate() {
-        let shared: Vec<ContainerId> = taken.iter().filter(|node| fitting.contains(node)).copied().collect();
+        let shared: Vec<ContainerId> = taken.iter().copied().filter(|node| fitting.contains(node)).collect();
         let from = if !shared.is_empty() && source.random_bool(0.3) { &shared } else { fitting };
-        if from.is_empty() {
-            return None;
-        }
-        let node = from[source.random_range(0..from.len() as u32) as usize];
+        let node = (!from.is_empty()).then(|| from[source.random_range(0..from.len() as u32) as usize])?;
         taken.push(node);
         let load = taken.iter().filter(|other| **other == node).count();
-        if recipe.capacity.is_some() && container::slots(container, node) < load as i64 {
+        if container.attribute(node, SLOTS).and_then(Value::number).is_some_and(|slots| slots < load as f64) {
             return None;
         }
         plant.set(RequestId::at(position), Some(node));
     }
     Some(plant)
+}
+
+/// The text of the scenario, with comments that say what can be changed.
+fn write(name: &str, origin: &str, recipe: &Recipe, drawn: &DrawnContainer, problem: &Problem) -> String {
+    let (Problem { request, conditions, plant }, DrawnContainer { topology, attributes, container }) =
+        (problem, drawn);
+    let (name, seed, requests, nodes, count) =
+        (writing::name(name), recipe.seed, recipe.requests, container.len(), conditions.len());
+    let promise = match plant {
+        None => "Nothing promises that it has a complete stitching.",
+        Some(_) => "It has a complete valid stitching; one is at the end. Others may be better.",
+    };
+    let mut text = format!(
+        "# A random scenario, made by `{origin}`.\n# {promise}\nversion: 1\nname: {name}\n\
+         description: \"{requests} request nodes on {nodes} container nodes under {count} conditions\"\n\n\
+         # The nodes that bid: a graph made by rule, and an attribute for each node drawn from the seed. Another seed makes\n\
+         # another graph of the same kind.\n\
+         container:\n  generate: {{{topology}, connected: true}}\n  attributes:\n{attributes}  seed: {seed}\n"
+    );
+    text += &format!("\n# What is bid on.\n{}", writing::request(request));
+    text += &format!("\n# Which container types each request type fits.\n{}", writing::mapping(request));
+    let comment =
+        "`enforce: soft` on a comparison only changes what a bid is worth; a hard one also rules nodes out.";
+    text += &writing::conditions(comment, request, conditions);
+    if recipe.capacity.is_some() {
+        text += &format!(
+            "\n# How many request nodes a container node takes.\ncapacity: {{attribute: {SLOTS}}}\n"
+        );
+    }
+    text += "\n# `huddle run --seed N` lets messages take other orders on the same container.\n";
+    text += &format!("network: {{latency: {{uniform: [1ms, 10ms]}}}}\nrun: {{seed: {seed}}}\n");
+    if let Some(plant) = plant {
+        text +=
+            "\n# What is expected of every run; `huddle test --bless` adds the stitching that comes out.\n";
+        text += "expect: {verdict: converged, complete: true, valid: true}\n# A complete stitching:\n";
+        text.extend(
+            plant
+                .stitches()
+                .map(|(id, node)| format!("#   {} -> {}\n", request.name(id), container.name(node))),
+        );
+    }
+    text
 }

@@ -4,7 +4,7 @@
 //! ```text
 //! container.json ──▶ import (any format of graphs) ──┐
 //! request.json   ──▶ import                        ──┤
-//! stitch.json    ──▶ literal ──▶ mapping           ──┼──▶ Instance ──▶ page ──▶ text ──▶ read back
+//! stitch.json    ──▶ literal ──▶ mapping           ──┼──▶ Instance ──▶ text ──▶ read back
 //! conditions     ──▶ literal ──▶ conditions        ──┘
 //! ```
 //!
@@ -15,24 +15,23 @@
 //! What a scenario cannot express becomes a notice and a comment at the top of the text.
 
 mod conditions;
-mod page;
 
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
-use huddle_problem::diagnostic::{Diagnostics, Finding, quoted};
+use huddle_problem::diagnostic::{Diagnostics, Finding, Place, escaped, quoted};
 use huddle_problem::model::{Condition, Container, Instance, Request, TYPE_ATTRIBUTE};
 use huddle_problem::parameter::StrategySpec;
 
 use super::findings::{Findings, Spot};
-use super::import::literal::{self, Kind, Literal};
-use super::import::{Format, Imported, Lines};
+use super::import::scanner::{Mistake, Scanner, locator};
+use super::import::{self, Format, literal};
 use super::schema::{Built, read_problem};
 use super::tree::{Content, Key, Mark, Node};
-use super::{Overrides, import, load_text, located, source};
+use super::{located, recorded, source, writing};
 
 /// The files of one problem.
 #[derive(Clone, Debug)]
@@ -56,62 +55,50 @@ pub struct Adopted {
     pub notices: Vec<String>,
 }
 
+impl Adopted {
+    /// Reads the text back as a scenario, and adds the notices of that.
+    pub(crate) fn checked(mut self, strategies: &[StrategySpec]) -> Result<Self, Diagnostics> {
+        self.notices.extend(writing::read_back(&self.text, strategies)?.notices);
+        Ok(self)
+    }
+}
+
 /// Makes a scenario of this name. Its text was read back as a scenario before it is returned.
 ///
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
 pub fn adopt(files: &Files, name: &str, strategies: &[StrategySpec]) -> Result<Adopted, Diagnostics> {
     let (mut found, mut notices) = (Vec::new(), Vec::new());
-    let [container, request] = [&files.container, &files.request].map(|path| {
+    let [container, graph] = [&files.container, &files.request].map(|path| {
         // Files of no known extension are read as JSON, which the tool takes.
-        let format = Format::from_extension(path).unwrap_or(Format::NodeLinkJson);
-        let imported =
-            import::read(path, Some(format), false).map_err(|findings| found.extend(findings)).ok();
-        imported.map(|Imported { builder, notices: told }| {
-            notices.extend(told.into_iter().map(|notice| format!("{}: {notice}", path.display())));
-            builder.build()
-        })
+        let format = Format::from_extension(path).or(Some(Format::NodeLinkJson));
+        let imported = import::read(path, format, false).map_err(|findings| found.extend(findings)).ok()?;
+        notices.extend(imported.notices.iter().map(|notice| format!("{}: {notice}", path.display())));
+        Some(imported.builder.build())
     });
+    // The position of a file here is the origin of its values.
     let paths = [Some(&files.request), Some(&files.mapping), files.conditions.as_ref()];
-    let texts = paths.map(|path| match path {
-        Some(path) => {
-            source::read_text_up_to(path, import::FILE_BYTES_MAX).map_err(|finding| found.push(finding)).ok()
-        }
-        None => Some(String::new()),
-    });
-    let findings = Findings::of_files(paths.into_iter().flatten().cloned());
-    let [of_request, mapping, conditions] = std::array::from_fn(|origin| {
-        Written::new(texts[origin].as_deref().unwrap_or_default(), origin, &findings)
-    });
-    let mut document = Vec::new();
-    document.extend(request.as_ref().map(|graph| ("request", request_section(graph, &of_request))));
-    let mapping = mapping.literal(0).map(|literal| mapping.node(&literal));
-    let kinds: Vec<String> = match mapping.as_ref().map(|mapping| &mapping.content) {
-        Some(Content::Map(kinds)) => kinds.iter().map(|(kind, _)| kind.text.clone()).collect(),
-        _ => Vec::new(),
+    let mut read = |path: &Path| {
+        source::read_text_up_to(path, import::FILE_BYTES_MAX).map_err(|finding| found.push(finding))
     };
-    document.extend(mapping.map(|mapping| ("mapping", mapping)));
-    if files.conditions.is_some() {
-        let literal = conditions.literal(conditions::start(conditions.text));
-        let list = literal.and_then(|literal| conditions::list(&literal, &conditions));
-        document.extend(list.map(|list| ("conditions", list)));
-    }
+    let [request, mapping, conditions] = paths.map(|path| path.and_then(|path| read(path).ok()));
+    let findings = Findings::of_files(paths.into_iter().flatten().cloned());
+    let request = graph.as_ref().map(|graph| request_section(graph, &request.unwrap_or_default()));
+    let mapping = mapping.and_then(|text| parse(&text, 0, 1, &findings));
+    let conditions = conditions.and_then(|text| conditions::read(&text, 2, &findings));
     let built = container.map(Built::from);
-    let problem = read_problem(&Node::map(document), built.as_ref(), &findings);
+    let problem = read_problem(&document(request, mapping.clone(), conditions), built.as_ref(), &findings);
     found.extend(findings.finish().0);
-    let (Some((request_read, conditions)), Some(Built { container, .. }), Some(graph), true) =
-        (problem, built, request, found.is_empty())
+    let (Some((request, conditions)), Some(built), Some(graph), Some(mapping), []) =
+        (problem, built, graph, mapping, &found[..])
     else {
         return Err(located(found, Path::new(""), ""));
     };
-    tell_left_out(files, &graph, &request_read, &kinds, &mut notices);
-    let instance = Instance { container, request: request_read, conditions, ..Instance::default() };
-    notices.extend(conditions::differences(&instance));
-    let text = page::write(name, files, &instance, &mut notices);
-    let plan =
-        load_text(&text, Path::new("the scenario made of these files"), &Overrides::default(), strategies)?;
-    notices.extend(plan.notices);
-    Ok(Adopted { text, notices })
+    notices.extend(left_out(files, &graph, &request, &mapping));
+    let instance = Instance { container: built.container, request, conditions, ..Instance::default() };
+    notices.extend(instance.conditions.iter().filter_map(|each| conditions::difference(each, &instance)));
+    let text = write(name, files, &instance, &mut notices);
+    Adopted { text, notices }.checked(strategies)
 }
 
 /// The conditions that a text states in the tool's notation, on a request and a container; `file` names it in findings.
@@ -125,133 +112,113 @@ pub fn parse_conditions(
     container: &Container,
 ) -> Result<Vec<Condition>, Vec<Finding>> {
     let findings = Findings::of_files([file.to_owned()]);
-    let written = Written::new(text, 0, &findings);
-    let kind = |kind: &str| Node::map([("type", Node::new(Content::Text(kind.to_owned())))]);
-    let nodes = request.nodes.iter().map(|node| (&*node.name, kind(&node.kind.to_string())));
-    let mapping = request.nodes.iter().map(|node| {
-        let fits = node.fits.iter().map(|fit| Node::new(fit.into())).collect();
-        (node.kind.to_string(), Node::new(Content::List(fits)))
-    });
-    let mut document =
-        vec![("request", Node::map([("nodes", Node::map(nodes))])), ("mapping", Node::map(mapping))];
-    let literal = written.literal(conditions::start(text));
-    document.extend(literal.and_then(|literal| Some(("conditions", conditions::list(&literal, &written)?))));
-    let built = Built::from(container.clone());
-    let problem = read_problem(&Node::map(document), Some(&built), &findings);
+    let section = |text: String, key| crate::tree::parse(&text, 0).ok()?.get(key).cloned();
+    let (nodes, mapping) =
+        (section(writing::request(request), "request"), section(writing::mapping(request), "mapping"));
+    let document = document(nodes, mapping, conditions::read(text, 0, &findings));
+    let problem = read_problem(&document, Some(&container.clone().into()), &findings);
     let (found, _) = findings.finish();
     problem.map(|(_, conditions)| conditions).filter(|_| found.is_empty()).ok_or(found)
 }
 
-/// A text in Python's notation, and where findings in it go.
-struct Written<'t> {
-    text: &'t str,
-    lines: Lines<'t>,
-    origin: usize,
-    findings: &'t Findings<'t>,
+/// A scenario with those of these sections that are there.
+fn document(request: Option<Node>, mapping: Option<Node>, conditions: Option<Node>) -> Node {
+    let sections = [("request", request), ("mapping", mapping), ("conditions", conditions)];
+    Node::map(sections.into_iter().filter_map(|(key, section)| Some((key, section?))))
 }
 
-impl<'t> Written<'t> {
-    fn new(text: &'t str, origin: usize, findings: &'t Findings<'t>) -> Self {
-        Self { text, lines: Lines::new(text), origin, findings }
-    }
-
-    /// The value that starts at a byte, or a finding.
-    fn literal(&self, from: usize) -> Option<Literal> {
-        let parsed = literal::parse(self.text, from);
-        parsed.map_or_else(|mistake| self.refuse(mistake.at, "", mistake.message, mistake.hint), Some)
-    }
-
-    fn mark(&self, at: usize) -> Mark {
-        let place = self.lines.place(at);
-        let (line, column) = (place.line as u32, place.column as u32);
-        Mark { origin: self.origin as u16, line, column, ..Mark::default() }
-    }
-
-    fn refuse<T>(&self, at: usize, field: &str, message: String, hint: Option<String>) -> Option<T> {
-        self.findings.refuse(&Spot { mark: self.mark(at), field: field.to_owned() }, message, hint);
-        None
-    }
-
-    /// The text of a literal that must be one.
-    fn text<'l>(&self, literal: &'l Literal, expected: &str) -> Option<&'l str> {
-        match &literal.kind {
-            Kind::Text(text) => Some(text),
-            kind => self.refuse(literal.at, "", format!("found {}, expected {expected}", kind.name()), None),
-        }
-    }
-
-    /// The same value in a scenario.
-    fn node(&self, literal: &Literal) -> Node {
-        let content = match &literal.kind {
-            Kind::Nothing => Content::Null,
-            Kind::Boolean(flag) => Content::Boolean(*flag),
-            Kind::Integer(number) => Content::Integer((*number).into()),
-            Kind::Float(number) => Content::Float(*number),
-            Kind::Text(text) => Content::Text(text.clone()),
-            Kind::List(items) => Content::List(items.iter().map(|item| self.node(item)).collect()),
-            Kind::Map(entries) => {
-                Content::Map(entries.iter().map(|(key, value)| (self.key(key), self.node(value))).collect())
-            }
-        };
-        Node { content, mark: self.mark(literal.at) }
-    }
-
-    fn key(&self, literal: &Literal) -> Key {
-        let content = self.node(literal).content;
-        let text = content.spelled().unwrap_or_else(|| literal.kind.name().to_owned());
-        let scalar = Some(content).filter(|content| !matches!(content, Content::Text(_)));
-        Key { text, scalar, mark: self.mark(literal.at) }
-    }
+/// The value of Python that starts at a byte of a text, with marks of this origin; or a finding.
+fn parse(text: &str, at: usize, origin: u16, findings: &Findings) -> Option<Node> {
+    let place = locator(text);
+    let mark = |at| {
+        let Place { line, column } = place(at);
+        Mark { origin, line: line as u32, column: column as u32, ..Mark::default() }
+    };
+    let refuse = |Mistake { at, field, message, hint }| {
+        findings.refuse(&Spot { mark: mark(at.unwrap_or(0)), field }, message, hint)
+    };
+    literal::parse(Scanner { text, at }, &mark).map_err(refuse).ok()
 }
 
 /// The section `request` of a graph. Its nodes stand where the text has them, if it is JSON.
-fn request_section(graph: &Container, written: &Written) -> Node {
-    let places: HashMap<String, Mark> = written_nodes(written).unwrap_or_default().into_iter().collect();
-    let nodes = graph.nodes().map(|id| {
-        let mark = places.get(graph.name(id)).copied().unwrap_or_default();
-        let kind = graph
-            .kind(id)
-            .map(|kind| (Key { mark, ..Key::new(TYPE_ATTRIBUTE) }, Node { content: kind.into(), mark }));
-        (
-            Key { mark, ..Key::new(graph.name(id)) },
-            Node { content: Content::Map(kind.into_iter().collect()), mark },
-        )
+fn request_section(graph: &Container, text: &str) -> Node {
+    let marks = node_marks(text).unwrap_or_default();
+    let nodes = graph.nodes().map(|node| {
+        let mark = marks.get(graph.name(node)).copied().unwrap_or_default();
+        let entry = |key: &str, content| (Key { mark, ..Key::new(key) }, Node { content, mark });
+        let kind = graph.kind(node).map(|kind| entry(TYPE_ATTRIBUTE, kind.into()));
+        entry(graph.name(node), Content::Map(kind.into_iter().collect()))
     });
-    let nodes = Node::new(Content::Map(nodes.collect()));
-    let edges = graph.edges().iter().map(|edge| {
-        let ends = [edge.from, edge.to].map(|end| Node::new(Content::Text(graph.name(end).to_owned())));
-        Node::new(Content::List(ends.into()))
-    });
-    Node::map([("nodes", nodes), ("edges", Node::new(Content::List(edges.collect())))])
+    let name = |node| Node::new(Content::Text(graph.name(node).to_owned()));
+    let edges =
+        graph.edges().iter().map(|edge| Node::new(Content::List(vec![name(edge.from), name(edge.to)])));
+    Node::map([
+        ("nodes", Node::new(Content::Map(nodes.collect()))),
+        ("edges", Node::new(Content::List(edges.collect()))),
+    ])
 }
 
-/// The ids of nodes in node-link JSON, with their places.
-fn written_nodes(written: &Written) -> Option<Vec<(String, Mark)>> {
-    let root = written.node(&literal::parse(written.text, 0).ok()?);
+/// Where the nodes stand in node-link JSON, by id; `None` for any other text.
+fn node_marks(text: &str) -> Option<HashMap<String, Mark>> {
+    let root = parse(text, 0, 0, &Findings::of_files([PathBuf::new()]))?;
     let Content::List(nodes) = &root.get("nodes")?.content else { return None };
     Some(nodes.iter().filter_map(|node| Some((node.get("id")?.content.spelled()?, node.mark))).collect())
 }
 
-fn tell_left_out(
-    files: &Files,
-    graph: &Container,
-    request: &Request,
-    kinds: &[String],
-    notices: &mut Vec<String>,
-) {
-    let file = files.request.display();
-    for attribute in graph.attributes().filter(|attribute| *attribute != TYPE_ATTRIBUTE) {
+/// Notices on what the request and the mapping have and a scenario has not.
+fn left_out(files: &Files, graph: &Container, request: &Request, mapping: &Node) -> Vec<String> {
+    let (file, mut notices) = (files.request.display(), Vec::new());
+    for name in graph.attributes().filter(|name| *name != TYPE_ATTRIBUTE).map(quoted) {
         notices.push(format!(
-            "{file}: the attribute {} is left out: request nodes have a type and nothing else",
-            quoted(attribute)
+            "{file}: the attribute {name} is left out: request nodes have a type and nothing else"
         ));
     }
     if graph.edges().iter().any(|edge| !edge.attributes.is_empty()) {
         notices.push(format!("{file}: the attributes of edges are left out: those of a request have none"));
     }
-    let asked: BTreeSet<String> = request.nodes.iter().map(|node| node.kind.to_string()).collect();
-    for kind in kinds.iter().filter(|kind| !asked.contains(*kind)) {
-        let file = files.mapping.display();
-        notices.push(format!("{file}: the type {} is left out: no request node is of it", quoted(kind)));
+    let Content::Map(kinds) = &mapping.content else { return notices };
+    let is_asked = |kind: &Key| request.nodes.iter().any(|node| node.kind.to_string() == kind.text);
+    for (kind, _) in kinds.iter().filter(|(kind, _)| !is_asked(kind)) {
+        let (file, kind) = (files.mapping.display(), quoted(&kind.text));
+        notices.push(format!("{file}: the type {kind} is left out: no request node is of it"));
     }
+    notices
+}
+
+/// The text of the scenario, with comments that say where each section comes from. A container that is too large to edit stays in its file.
+fn write(name: &str, files: &Files, instance: &Instance, notices: &mut Vec<String>) -> String {
+    let container = if recorded::fits_inline(&instance.container) {
+        writing::container(&instance.container)
+    } else {
+        let why = "it is very large, or an edge has an attribute `from`, `to` or `directed`";
+        notices.push(format!(
+            "the container is not written out, since {why}: the scenario reads it from its file"
+        ));
+        let format =
+            if Format::from_extension(&files.container).is_some() { "" } else { "  format: node_link\n" };
+        format!("  file: {}\n{format}", writing::text(&recorded::absolute(&files.container)))
+    };
+    let paths =
+        [&files.container, &files.request, &files.mapping, &files.conditions.clone().unwrap_or_default()];
+    let [container_file, request_file, mapping_file, conditions_file] =
+        paths.map(|path| escaped(&path.display().to_string()));
+    let comment = format!(
+        "From {conditions_file}. `lg` is called `gt` here. In the bidding of graph_stitcher, `lt` and `lg` rule nothing out:\n\
+         `enforce: soft` beside `value` would do the same."
+    );
+    let conditions = writing::conditions(&comment, &instance.request, &instance.conditions);
+    let (request, mapping) = (writing::request(&instance.request), writing::mapping(&instance.request));
+    let (changes, title) =
+        (writing::lines("# Changed: ", notices.iter().map(|notice| escaped(notice))), writing::name(name));
+    format!(
+        "# Made by `huddle import` of files of graph_stitcher (github.com/tmetsch/graph_stitcher).\n\
+         # Run it:   huddle run {name}.yaml\n\
+         # Keep it:  huddle test --bless {name}.yaml   (writes what comes out as the section `expect`)\n\
+         {changes}version: 1\nname: {title}\n\n\
+         # The nodes that bid, from {container_file}. Gossip travels on all edges both ways.\ncontainer:\n{container}\n\
+         # What is bid on, from {request_file}.\n{request}\n\
+         # Request type: container type, from {mapping_file}.\n{mapping}{conditions}\n\
+         # The default. `classic` is the bidding rule of graph_stitcher, made asynchronous.\n\
+         bidding: {{strategy: coalition}}\n"
+    )
 }

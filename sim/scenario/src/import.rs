@@ -1,8 +1,8 @@
 //! Reads container graphs from files.
 //!
 //! ```text
-//! path ──▶ source (kind, size, UTF-8) ──▶ one module per format ──▶ Draft ──▶ ContainerBuilder
-//!                                              └──▶ Findings (all at once, each with its place)
+//! path ──▶ source (kind, size, UTF-8) ──▶ one module per format ──▶ Draft ──┬──▶ ContainerBuilder
+//!                                                                           └──▶ findings (all at once, each with its place)
 //! ```
 //!
 //! In all formats a node's *name* is its id in the file. Labels need not be unique, so a label is an ordinary attribute.
@@ -19,11 +19,11 @@ mod dot;
 mod draft;
 mod edge_list;
 mod elements;
-mod findings;
 mod gml;
 mod graphml;
 pub(super) mod literal;
 mod node_link;
+pub(super) mod scanner;
 mod untyped;
 
 use std::path::Path;
@@ -32,9 +32,8 @@ use huddle_problem::diagnostic::Finding;
 use huddle_problem::model::ContainerBuilder;
 
 use super::source;
-use draft::Draft;
-use findings::Findings;
-pub(super) use findings::Lines;
+use draft::{Draft, VALUES_MAX};
+use scanner::Mistake;
 
 /// The largest graph file that is read, in bytes.
 pub const FILE_BYTES_MAX: u64 = 256 << 20;
@@ -103,7 +102,8 @@ pub fn read(path: &Path, format: Option<Format>, directed: bool) -> Result<Impor
     let text = source::read_text_up_to(path, FILE_BYTES_MAX).map_err(|finding| vec![finding])?;
     let Some(format) = format.or_else(|| Format::from_extension(path)) else {
         let hint = format!("name it with `format:`, one of {}", Format::NAMES.join(", "));
-        return Err(vec![of_file(path, "no graph format has this extension".to_owned(), Some(hint))]);
+        let mistake = Mistake::new(None, "no graph format has this extension").with_hint(hint);
+        return Err(Mistake::locate([mistake], path, ""));
     };
     parse(path, &text, format, directed)
 }
@@ -113,22 +113,17 @@ pub fn read(path: &Path, format: Option<Format>, directed: bool) -> Result<Impor
 /// # Errors
 /// As for [`read`], but for what concerns the file itself.
 pub fn parse(path: &Path, text: &str, format: Format, directed: bool) -> Result<Imported, Vec<Finding>> {
-    let mut findings = Findings::new(path, text);
-    let mut draft = Draft::default();
-    draft.directed = directed;
-    match format {
-        Format::NodeLinkJson => node_link::read(text, &mut draft, &mut findings),
-        Format::GraphMl => graphml::read(text, &mut draft, &mut findings),
-        Format::Gml => gml::read(text, &mut draft, &mut findings),
-        Format::Dot => dot::read(text, &mut draft, &mut findings),
-        Format::Csv => csv_edges::read(text, &mut draft, &mut findings),
-        Format::EdgeList => edge_list::read(text, &mut draft, &mut findings),
-    }
-    draft.finish(findings)
-}
-
-fn of_file(path: &Path, message: String, hint: Option<String>) -> Finding {
-    Finding { file: path.to_owned(), place: None, field: String::new(), message, hint }
+    let read = match format {
+        Format::NodeLinkJson => node_link::read,
+        Format::GraphMl => graphml::read,
+        Format::Gml => gml::read,
+        Format::Dot => dot::read,
+        Format::Csv => csv_edges::read,
+        Format::EdgeList => edge_list::read,
+    };
+    let mut draft = Draft::new(directed, VALUES_MAX);
+    read(text, &mut draft).unwrap_or_else(|mistake| draft.report(mistake));
+    draft.finish().map_err(|mistakes| Mistake::locate(mistakes, path, text))
 }
 
 #[cfg(test)]

@@ -15,12 +15,12 @@ mod kinds;
 mod network;
 mod object;
 mod objects;
+mod owners;
 mod page;
 mod quantity;
 mod rules;
 mod selector;
 mod volumes;
-mod written;
 
 use std::path::{Path, PathBuf};
 
@@ -30,9 +30,11 @@ use huddle_problem::plan::Plan;
 
 use crate::directory::Directory;
 use crate::graph_stitcher::Adopted;
-use crate::{Overrides, load_text, source};
+use crate::import::scanner::Mistake;
+use crate::{source, writing};
 use cluster::Cluster;
-pub(crate) use selector::selected;
+pub(crate) use object::Selector;
+use objects::Objects;
 
 /// The largest file of objects: some 400,000 pods.
 const FILE_BYTES_MAX: u64 = 4 << 30;
@@ -52,8 +54,7 @@ impl Source {
     /// # Errors
     /// When it is no text, or too large.
     pub fn read(path: &Path) -> Result<Self, Finding> {
-        let text = source::read_text_up_to(path, FILE_BYTES_MAX)?;
-        Ok(Self { file: path.to_owned(), text })
+        Ok(Self { file: path.to_owned(), text: source::read_text_up_to(path, FILE_BYTES_MAX)? })
     }
 
     /// Whether there are Kubernetes objects in it: each of them says which `apiVersion` it is of.
@@ -67,9 +68,7 @@ impl Source {
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
 pub fn adopt(sources: &[Source], name: &str, strategies: &[StrategySpec]) -> Result<Adopted, Diagnostics> {
-    let (adopted, _) = convert(sources, name)?;
-    let Plan { notices, .. } = read_back(&adopted, strategies)?;
-    Ok(Adopted { notices, ..adopted })
+    convert(sources, name)?.0.checked(strategies)
 }
 
 /// The plan of the scenario that [`adopt`] makes, and what its nodes and jobs are called in the cluster. Notices for those who edit the scenario
@@ -82,16 +81,10 @@ pub fn read(
     name: &str,
     strategies: &[StrategySpec],
 ) -> Result<(Plan, Directory), Diagnostics> {
-    let (mut adopted, directory) = convert(sources, name)?;
-    adopted.notices.retain(|notice| kinds::is_about_pods(notice));
-    Ok((read_back(&adopted, strategies)?, directory))
-}
-
-fn read_back(adopted: &Adopted, strategies: &[StrategySpec]) -> Result<Plan, Diagnostics> {
-    let file = Path::new("the scenario made of these files");
-    let mut plan = load_text(&adopted.text, file, &Overrides::default(), strategies)?;
-    plan.notices.splice(..0, adopted.notices.iter().cloned());
-    Ok(plan)
+    let (Adopted { text, notices }, directory) = convert(sources, name)?;
+    let mut plan = writing::read_back(&text, strategies)?;
+    plan.notices.splice(..0, notices.into_iter().filter(|notice| kinds::is_about_pods(notice)));
+    Ok((plan, directory))
 }
 
 fn convert(sources: &[Source], name: &str) -> Result<(Adopted, Directory), Diagnostics> {
@@ -99,30 +92,23 @@ fn convert(sources: &[Source], name: &str) -> Result<(Adopted, Directory), Diagn
         let with_source = |found: Diagnostics, source: &Source| found.with_source(&source.file, &source.text);
         sources.iter().fold(Diagnostics::new(found), with_source)
     };
-    let mut objects = objects::read(sources).map_err(located)?;
+    let mut objects = Objects::read(sources).map_err(located)?;
     let mut notices = objects.notices();
     admission::admit(&mut objects, &mut notices);
     let mut cluster = Cluster::new(&objects, &mut notices);
     if !cluster.has("pods") {
-        return Err(located(vec![without_nodes(sources)]));
+        let message = "no Node is ready and says how many `pods` it can run (`status.allocatable`)";
+        let mistake = Mistake::new(None, message).with_hint("add what `kubectl get nodes -o yaml` prints");
+        let file = sources.first().map_or(Path::new(""), |source| &source.file);
+        return Err(located(Mistake::locate([mistake], file, "")));
     }
-    let (kinds, fixed) = kinds::gather(&objects, &mut cluster, &mut notices);
-    let rules = rules::of_all((&kinds, &fixed), &mut cluster, &objects, &mut notices);
-    let text = page::write(name, sources, &cluster, &kinds, &rules, &mut notices);
+    let workload = kinds::gather(&objects, &mut cluster, &mut notices);
+    let rules = rules::of_all(&workload, &mut cluster, &objects, &mut notices);
+    let text = page::write(name, sources, &cluster, &workload.kinds, &rules, &mut notices);
     let directory = Directory {
         nodes: cluster.nodes.into_iter().map(|node| node.labels).collect(),
-        owners: kinds.into_iter().map(|kind| (kind.name, kind.owner)).collect(),
+        owners: workload.kinds.into_iter().map(|kind| (kind.name, kind.owner)).collect(),
         missing: objects.missing(),
     };
     Ok((Adopted { text, notices }, directory))
-}
-
-fn without_nodes(sources: &[Source]) -> Finding {
-    Finding {
-        file: sources.first().map(|source| source.file.clone()).unwrap_or_default(),
-        place: None,
-        field: String::new(),
-        message: "no Node is ready and says how many `pods` it can run (`status.allocatable`)".to_owned(),
-        hint: Some("add what `kubectl get nodes -o yaml` prints".to_owned()),
-    }
 }

@@ -6,13 +6,15 @@
 //!   too large to read; for these, and where an edge attribute is called `from`, `to` or `directed`, the copy has the
 //!   absolute path of the file. Lists of jobs, traces and learned tables are always named by their absolute paths.
 
+use std::ops::BitOr;
 use std::path::Path;
 
 use huddle_problem::diagnostic::escaped;
 use huddle_problem::model::{Container, Value};
 
 use super::overrides::Edit;
-use super::tree::{Content, Node};
+use super::tree::{Content, Key, Node};
+use super::writing;
 
 /// Nodes and edges that are written into the copy.
 const INLINED_MAX: usize = 100_000;
@@ -26,17 +28,13 @@ const KEYED_BY_VALUE: [&[&str]; 4] = [
 ];
 
 /// The text to record.
-pub fn write(text: &str, root: Node, edits: &[Edit], folder: &Path, container: &Container) -> String {
+pub fn write(text: &str, mut root: Node, edits: &[Edit], folder: &Path, container: &Container) -> String {
     let file = root.get("container").and_then(|section| section.get("file")).cloned();
-    let mut root = root;
     let names_others = make_absolute(&mut root, folder);
     if edits.is_empty() && file.is_none() && !names_others {
         return text.to_owned();
     }
-    let mut head = String::new();
-    for edit in edits {
-        head += &format!("# changed by {}\n", escaped(&edit.label));
-    }
+    let mut head = writing::lines("# changed by ", edits.iter().map(|edit| escaped(&edit.label)));
     if let Some(Content::Text(path)) = file.map(|node| node.content) {
         head += &format!("# container read from file {}\n", escaped(&path));
         replace_file(&mut root, &folder.join(path), container);
@@ -50,63 +48,57 @@ pub fn write(text: &str, root: Node, edits: &[Edit], folder: &Path, container: &
 
 /// Gives the absolute paths of files that exist beside the scenario, apart from that of the graph. Returns whether there are any.
 fn make_absolute(node: &mut Node, folder: &Path) -> bool {
-    match &mut node.content {
-        Content::Map(entries) => {
-            entries.iter_mut().fold(false, |found, (key, value)| match &mut value.content {
-                Content::Text(path) if ["file", "learned"].contains(&key.text.as_str()) => {
-                    let path_from_here = folder.join(&*path);
-                    let names_file = Path::new(path).is_relative() && path_from_here.is_file();
-                    if names_file && let Ok(absolute) = std::path::absolute(path_from_here) {
-                        *path = absolute.display().to_string();
-                    }
-                    found | names_file
-                }
-                _ if key.text == "container" => found,
-                _ => make_absolute(value, folder) | found,
-            })
+    let in_entry = |(key, value): &mut (Key, Node)| match (key.text.as_str(), &mut value.content) {
+        ("container", _) => false,
+        ("file" | "learned", Content::Text(path)) => {
+            let names_file = Path::new(path).is_relative() && folder.join(&*path).is_file();
+            if names_file {
+                *path = absolute(&folder.join(&*path));
+            }
+            names_file
         }
-        Content::List(entries) => {
-            entries.iter_mut().fold(false, |found, entry| make_absolute(entry, folder) | found)
+        _ => make_absolute(value, folder),
+    };
+    match &mut node.content {
+        Content::Map(entries) => entries.iter_mut().map(in_entry).fold(false, BitOr::bitor),
+        Content::List(items) => {
+            items.iter_mut().map(|item| make_absolute(item, folder)).fold(false, BitOr::bitor)
         }
         _ => false,
     }
 }
 
+/// The absolute form of a path, if it can be found.
+pub(super) fn absolute(path: &Path) -> String {
+    std::path::absolute(path).as_deref().unwrap_or(path).display().to_string()
+}
+
 /// Spells the keys under a path as values are written. All other keys are written as names, which keep their spelling.
 fn spell_values(node: &mut Node, path: &[&str]) {
     let Content::Map(entries) = &mut node.content else { return };
-    let Some((first, rest)) = path.split_first() else {
-        for (key, _) in entries {
-            key.text =
-                key.scalar.as_ref().and_then(Content::spelled).unwrap_or(std::mem::take(&mut key.text));
+    for (key, value) in entries {
+        match path {
+            [] if let Some(spelled) = key.scalar.as_ref().and_then(Content::spelled) => key.text = spelled,
+            [first, rest @ ..] if *first == "*" || key.text == *first => spell_values(value, rest),
+            _ => {}
         }
-        return;
-    };
-    let inside = entries.iter_mut().filter(|(key, _)| *first == "*" || key.text == *first);
-    inside.for_each(|(_, value)| spell_values(value, rest));
+    }
 }
 
 fn replace_file(root: &mut Node, path: &Path, container: &Container) {
     let Some(section) = root.get_mut("container") else { return };
     if fits_inline(container) {
         section.content = inlined(container);
-        return;
-    }
-    let absolute = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
-    if let Some(value) = section.get_mut("file") {
-        *value = Node::new(Content::Text(absolute.display().to_string()));
+    } else if let Some(file) = section.get_mut("file") {
+        file.content = Content::Text(absolute(path));
     }
 }
 
-/// Whether a graph can be written into a scenario.
+/// Whether a graph can be written into a scenario: it is small enough, and no edge has an attribute whose name means something else there.
 pub(super) fn fits_inline(container: &Container) -> bool {
-    container.len() + container.edges().len() <= INLINED_MAX && !clashes(container)
-}
-
-/// Whether an edge has an attribute whose name means something else inline.
-fn clashes(container: &Container) -> bool {
-    let taken = |name: &String| ["from", "to", "directed"].contains(&name.as_str());
-    container.edges().iter().any(|edge| edge.attributes.keys().any(taken))
+    let mut attributes = container.edges().iter().flat_map(|edge| edge.attributes.keys());
+    container.len() + container.edges().len() <= INLINED_MAX
+        && !attributes.any(|name| ["from", "to", "directed"].contains(&name.as_str()))
 }
 
 fn inlined(container: &Container) -> Content {

@@ -3,28 +3,40 @@
 //! The text reads back as the same values. Names and strings are in double quotes where YAML could take them for something
 //! else.
 
-use huddle_problem::diagnostic::drives_terminals;
-use huddle_problem::model::{
-    AttributeCondition, Composition, CompositionCondition, Condition, Container, ContainerId, Credits,
-    Enforce, Request, Test, Value,
-};
-use indexmap::IndexSet;
+use std::fmt::Display;
+use std::path::Path;
 
-/// The widest line of a list that goes over several lines, in characters.
-const WIDTH_MAX: usize = 110;
+use huddle_problem::diagnostic::{Diagnostics, drives_terminals};
+use huddle_problem::model::{
+    AttributeCondition, Composition, CompositionCondition, Condition, Container, Credits, Edge, Enforce,
+    Request, Test, Value,
+};
+use huddle_problem::parameter::StrategySpec;
+use huddle_problem::plan::Plan;
+use itertools::Itertools;
+
+use crate::{Overrides, load_text};
+
+/// The widest line where the writer has a choice, in characters.
+pub(crate) const WIDTH_MAX: usize = 110;
+
+/// Reads a scenario that was just written, so that none is handed out that cannot be run.
+pub(crate) fn read_back(text: &str, strategies: &[StrategySpec]) -> Result<Plan, Diagnostics> {
+    load_text(text, Path::new("the scenario made of these files"), &Overrides::default(), strategies)
+}
 
 /// A string as a scalar: plain where nobody could read anything else in it, in double quotes otherwise.
 pub fn text(text: &str) -> String {
     let starts = |character: char| character.is_ascii_alphabetic() || character == '_';
     let goes_on = |character: char| character.is_ascii_alphanumeric() || "_.-".contains(character);
-    let is_plain = text.starts_with(starts) && text.chars().all(goes_on) && !means_something_else(text);
-    if is_plain { text.to_owned() } else { quoted(text) }
-}
-
-/// Words that some YAML reader takes for something else than a string.
-fn means_something_else(text: &str) -> bool {
-    const WORDS: [&str; 7] = ["null", "true", "false", "yes", "no", "on", "off"];
-    WORDS.iter().any(|word| text.eq_ignore_ascii_case(word))
+    // Some YAML readers take these words for something else than a string.
+    let mut reserved = ["null", "true", "false", "yes", "no", "on", "off"].into_iter();
+    let is_plain = text.starts_with(starts) && text.chars().all(goes_on);
+    if is_plain && !reserved.any(|word| text.eq_ignore_ascii_case(word)) {
+        text.to_owned()
+    } else {
+        quoted(text)
+    }
 }
 
 fn quoted(text: &str) -> String {
@@ -46,10 +58,8 @@ fn quoted(text: &str) -> String {
 
 /// The name of a node: as [`text`], but digits alone stay as they are, since the format takes them for a name.
 pub fn name(name: &str) -> String {
-    let is_number = name.len() <= 18
-        && (name == "0" || !name.starts_with('0'))
-        && name.bytes().all(|byte| byte.is_ascii_digit());
-    if is_number && !name.is_empty() { name.to_owned() } else { text(name) }
+    let is_number = name.len() <= 18 && name.parse().is_ok_and(|number: u64| number.to_string() == name);
+    if is_number { name.to_owned() } else { text(name) }
 }
 
 /// A value of an attribute. A float stays one, whatever its value.
@@ -61,139 +71,125 @@ pub fn value(value: &Value) -> String {
     }
 }
 
-/// A line for each node below `container.nodes`, with its attributes in the order of the container.
-pub fn container_nodes(container: &Container) -> String {
-    container
-        .nodes()
-        .map(|node| format!("    {}: {{{}}}\n", name(container.name(node)), attributes(container, node)))
-        .collect()
+/// A list on one line.
+pub(crate) fn brackets(items: impl IntoIterator<Item: Display>) -> String {
+    format!("[{}]", items.into_iter().format(", "))
 }
 
-fn attributes(container: &Container, node: ContainerId) -> String {
-    let pairs = container.attributes().filter_map(|attribute| {
-        let found = container.attribute(node, attribute)?;
-        Some(format!("{}: {}", text(attribute), value(found)))
+/// A mapping on one line; each entry is a key with its value.
+pub(crate) fn braces(entries: impl IntoIterator<Item: Display>) -> String {
+    format!("{{{}}}", entries.into_iter().format(", "))
+}
+
+/// A list of strings on one line.
+pub(crate) fn texts<'t>(items: impl IntoIterator<Item = &'t String>) -> String {
+    brackets(items.into_iter().map(|item| text(item)))
+}
+
+/// A line for each item, which starts with the prefix.
+pub(crate) fn lines(prefix: &str, items: impl IntoIterator<Item: Display>) -> String {
+    items.into_iter().format_with("", |item, write| write(&format_args!("{prefix}{item}\n"))).to_string()
+}
+
+/// The key `edges` with a list in brackets, over as many lines as it takes; nothing if there are no edges.
+pub(crate) fn edges(edges: impl Iterator<Item = String>) -> String {
+    const START: &str = "  edges: [";
+    let indent = " ".repeat(START.len());
+    let mut lines = edges.coalesce(|line, edge| {
+        let fits = START.len() + line.chars().count() + edge.chars().count() + 3 <= WIDTH_MAX;
+        if fits { Ok(line + ", " + &edge) } else { Err((line, edge)) }
     });
-    pairs.collect::<Vec<_>>().join(", ")
+    let list = lines.join(&format!(",\n{indent}"));
+    if list.is_empty() { list } else { format!("{START}{list}]\n") }
 }
 
-/// The key `edges` of a container: pairs where no edge is more than a pair, otherwise a line for each.
-pub fn container_edges(container: &Container) -> String {
-    let is_pair = |edge: &huddle_problem::model::Edge| !edge.directed && edge.attributes.is_empty();
-    let shown = |node| name(container.name(node));
-    if container.edges().iter().all(is_pair) {
-        let pairs =
-            container.edges().iter().map(|edge| format!("[{}, {}]", shown(edge.from), shown(edge.to)));
-        return list("  edges", pairs);
-    }
-    let mut lines = "  edges:\n".to_owned();
-    for edge in container.edges() {
-        if is_pair(edge) {
-            lines += &format!("    - [{}, {}]\n", shown(edge.from), shown(edge.to));
-            continue;
-        }
-        lines += &format!("    - {{from: {}, to: {}", shown(edge.from), shown(edge.to));
-        if edge.directed {
-            lines += ", directed: true";
-        }
-        for (attribute, found) in edge.attributes.iter() {
-            lines += &format!(", {}: {}", text(attribute), value(found));
-        }
-        lines += "}\n";
-    }
-    lines
+/// The content of the section `container`. Edges are pairs where no edge is more than a pair; otherwise each has a line.
+pub(crate) fn container(container: &Container) -> String {
+    let entry = |key: &str, found: &Value| format!("{}: {}", text(key), value(found));
+    let nodes = container.nodes().map(|node| {
+        let attributes =
+            container.attributes().filter_map(|key| Some(entry(key, container.attribute(node, key)?)));
+        format!("{}: {}", name(container.name(node)), braces(attributes))
+    });
+    let is_pair = |edge: &Edge| !edge.directed && edge.attributes.is_empty();
+    let shown = container.edges().iter().map(|edge| {
+        let [from, to] = [edge.from, edge.to].map(|end| name(container.name(end)));
+        let ends = format!("from: {from}, to: {to}{}", if edge.directed { ", directed: true" } else { "" });
+        let attributes = edge.attributes.iter().map(|(key, found)| entry(key, found));
+        if is_pair(edge) { brackets([from, to]) } else { braces([ends].into_iter().chain(attributes)) }
+    });
+    let are_pairs = container.edges().iter().all(is_pair);
+    let edges = if are_pairs { edges(shown) } else { format!("  edges:\n{}", lines("    - ", shown)) };
+    format!("  nodes:\n{}{edges}", lines("    ", nodes))
 }
 
-/// A line for each node below `request.nodes`.
-pub fn request_nodes(request: &Request) -> String {
-    let nodes = request.nodes.iter();
-    nodes.map(|node| format!("    {}: {{type: {}}}\n", name(&node.name), value(&node.kind))).collect()
-}
-
-/// The key `edges` of a request.
-pub fn request_edges(request: &Request) -> String {
-    let shown = |node| name(request.name(node));
-    list("  edges", request.edges.iter().map(|(from, to)| format!("[{}, {}]", shown(*from), shown(*to))))
-}
-
-/// A key with a list in brackets, over as many lines as it takes.
-pub(crate) fn list(key: &str, items: impl Iterator<Item = String>) -> String {
-    let indent = " ".repeat(key.len() + 3);
-    let mut lines = vec![format!("{key}: [")];
-    for (position, item) in items.enumerate() {
-        let line = lines.last_mut().expect("there is a first line");
-        if position > 0 && line.chars().count() + item.chars().count() + 3 > WIDTH_MAX {
-            line.push(',');
-            lines.push(indent.clone() + &item);
-        } else {
-            line.push_str(if position > 0 { ", " } else { "" });
-            line.push_str(&item);
-        }
-    }
-    lines.join("\n") + "]\n"
+/// The section `request`.
+pub(crate) fn request(request: &Request) -> String {
+    let nodes =
+        request.nodes.iter().map(|node| format!("{}: {{type: {}}}", name(&node.name), value(&node.kind)));
+    let pairs =
+        request.edges.iter().map(|&(from, to)| brackets([from, to].map(|end| name(request.name(end)))));
+    format!("request:\n  nodes:\n{}{}", lines("    ", nodes), edges(pairs))
 }
 
 /// The section `mapping`: a line for each request type, in the order of the request.
-pub fn mapping(request: &Request) -> String {
-    let mut lines: IndexSet<String> = IndexSet::new();
-    for node in &request.nodes {
-        let fits: Vec<String> = node.fits.iter().map(value).collect();
-        let fits = if fits.len() == 1 { fits[0].clone() } else { format!("[{}]", fits.join(", ")) };
-        let line = format!("  {}: {fits}\n", name(&node.kind.to_string()));
-        lines.insert(line);
+pub(crate) fn mapping(request: &Request) -> String {
+    let entries = request.nodes.iter().map(|node| {
+        let fits =
+            if let [only] = &node.fits[..] { value(only) } else { brackets(node.fits.iter().map(value)) };
+        format!("{}: {fits}", name(&node.kind.to_string()))
+    });
+    format!("mapping:\n{}", lines("  ", entries.unique()))
+}
+
+/// The section `conditions` below an empty line and a comment; nothing if there are no conditions.
+pub(crate) fn conditions(comment: &str, request: &Request, conditions: &[Condition]) -> String {
+    let entries = lines("  - ", conditions.iter().filter_map(|entry| condition(request, entry)));
+    if conditions.is_empty() {
+        entries
+    } else {
+        format!("\n{}conditions:\n{entries}", lines("# ", comment.lines()))
     }
-    format!("mapping:\n{}", lines.into_iter().collect::<String>())
 }
 
 /// One entry of the section `conditions`; `None` for what the section `request` says.
-pub fn condition(request: &Request, condition: &Condition) -> Option<String> {
-    match condition {
-        Condition::Attribute(condition) => Some(attribute_condition(request, condition)),
-        Condition::Composition(condition) => composition_condition(request, condition),
-    }
-}
-
-fn attribute_condition(request: &Request, condition: &AttributeCondition) -> String {
-    let wanted = match &condition.test {
-        Test::Eq(wanted) | Test::Neq(wanted) => format!(", value: {}", value(wanted)),
-        Test::Compare { threshold, .. } => format!(", value: {threshold}"),
-        Test::Regex(pattern) => format!(", value: {}", quoted(pattern.as_str())),
-        Test::In(wanted) | Test::NotIn(wanted) => {
-            format!(", value: [{}]", wanted.iter().map(value).collect::<Vec<_>>().join(", "))
+fn condition(request: &Request, condition: &Condition) -> Option<String> {
+    let node = |node: &_| name(request.name(*node));
+    let list = |values: &[Value]| brackets(values.iter().map(value));
+    let (key, subject, attribute, argument, enforce) = match condition {
+        Condition::Attribute(AttributeCondition { node: id, attribute, test, enforce }) => {
+            let wanted = match test {
+                Test::Eq(wanted) | Test::Neq(wanted) => Some(value(wanted)),
+                Test::Compare { threshold, .. } => Some(threshold.to_string()),
+                Test::Regex(pattern) => Some(quoted(pattern.as_str())),
+                Test::In(wanted) | Test::NotIn(wanted) => Some(list(wanted)),
+                Test::Exists | Test::NotExists => None,
+            };
+            let argument = wanted.map(|wanted| format!("value: {wanted}"));
+            (test.key(), format!("node: {}", node(id)), Some(attribute.as_str()), argument, enforce)
         }
-        Test::Exists | Test::NotExists => String::new(),
-    };
-    let (key, node) = (condition.test.key(), name(request.name(condition.node)));
-    let enforce = enforced(condition.enforce);
-    format!("{key}: {{node: {node}, attribute: {}{wanted}{enforce}}}", name(&condition.attribute))
-}
-
-fn composition_condition(request: &Request, condition: &CompositionCondition) -> Option<String> {
-    let composition = &condition.composition;
-    let nodes: Vec<String> = condition.nodes.iter().map(|node| name(request.name(*node))).collect();
-    let attribute = composition.attribute().map(|attribute| format!(", attribute: {}", name(attribute)));
-    let more = match composition {
-        Composition::Near(_) | Composition::Together => return None,
-        Composition::AtMost { count, .. } => format!(", count: {count}"),
-        Composition::Spread { skew, values, .. } if values.is_empty() => format!(", skew: {skew}"),
-        Composition::Spread { skew, values, .. } => {
-            let values: Vec<String> = values.iter().map(value).collect();
-            format!(", skew: {skew}, values: [{}]", values.join(", "))
-        }
-        Composition::Same | Composition::Diff | Composition::Share(_) | Composition::Nshare(_) => {
-            String::new()
+        Condition::Composition(CompositionCondition { nodes, composition, enforce }) => {
+            let argument = match composition {
+                Composition::Near(_) | Composition::Together => return None,
+                Composition::AtMost { count, .. } => Some(format!("count: {count}")),
+                Composition::Spread { skew, values, .. } => Some(match &values[..] {
+                    [] => format!("skew: {skew}"),
+                    _ => format!("skew: {skew}, values: {}", list(values)),
+                }),
+                Composition::Same | Composition::Diff | Composition::Share(_) | Composition::Nshare(_) => {
+                    None
+                }
+            };
+            let subject = format!("nodes: {}", brackets(nodes.iter().map(node)));
+            (composition.key(), subject, composition.attribute(), argument, enforce)
         }
     };
-    let (key, enforce) = (composition.key(), enforced(condition.enforce));
-    Some(format!("{key}: {{nodes: [{}]{}{more}{enforce}}}", nodes.join(", "), attribute.unwrap_or_default()))
-}
-
-/// The keys `enforce` and `weight`, where they are not the default.
-fn enforced(enforce: Enforce) -> String {
-    match enforce {
-        Enforce::Hard => String::new(),
+    let enforce = match *enforce {
+        Enforce::Hard => None,
         // An ordered comparison.
-        Enforce::Soft(Credits::ZERO) => ", enforce: soft".to_owned(),
-        Enforce::Soft(weight) => format!(", enforce: soft, weight: {weight}"),
-    }
+        Enforce::Soft(Credits::ZERO) => Some("enforce: soft".to_owned()),
+        Enforce::Soft(weight) => Some(format!("enforce: soft, weight: {weight}")),
+    };
+    let fields = [Some(subject), attribute.map(|key| format!("attribute: {}", name(key))), argument, enforce];
+    Some(format!("{key}: {}", braces(fields.iter().flatten())))
 }

@@ -6,6 +6,7 @@ use huddle_problem::model::{
 };
 use huddle_solver::instances::conditions::{members, type_pattern};
 use huddle_solver::instances::{GROUPINGS, RANK};
+use itertools::Itertools;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
@@ -90,30 +91,21 @@ const MEMBERS_MAX: u32 = 3;
 /// How many conditions of a kind are drawn before giving up on one that is met.
 const DRAWS_MAX: u32 = 500;
 
-/// Conditions that no stitching needs to meet.
-pub(super) fn any(source: &mut ChaCha8Rng, recipe: &Recipe) -> Vec<Condition> {
-    holding(source, recipe, |_| true).expect("every condition will do")
-}
-
 /// Conditions that are all met; `None` after too many attempts.
 pub(super) fn holding(
     source: &mut ChaCha8Rng,
     recipe: &Recipe,
     is_met: impl Fn(&Condition) -> bool,
 ) -> Option<Vec<Condition>> {
-    let mut conditions: Vec<Condition> = Vec::new();
+    let mut conditions = Vec::new();
     for _ in 0..recipe.conditions {
         let kind = kind(source, &recipe.tests);
-        conditions.push(first(&is_met, || attribute_condition(source, recipe, kind))?);
+        conditions.push((0..DRAWS_MAX).map(|_| attribute_condition(source, recipe, kind)).find(&is_met)?);
     }
     for kind in &recipe.compositions {
-        conditions.push(first(&is_met, || composition_condition(source, recipe, *kind))?);
+        conditions.push((0..DRAWS_MAX).map(|_| composition_condition(source, recipe, *kind)).find(&is_met)?);
     }
     Some(conditions)
-}
-
-fn first(is_met: impl Fn(&Condition) -> bool, mut draw: impl FnMut() -> Condition) -> Option<Condition> {
-    (0..DRAWS_MAX).map(|_| draw()).find(is_met)
 }
 
 /// Whether a complete stitching meets a condition.
@@ -128,25 +120,19 @@ pub(super) fn is_met(condition: &Condition, container: &Container, stitching: &S
 }
 
 fn kind(source: &mut ChaCha8Rng, weights: &[(TestKind, u32)]) -> TestKind {
-    let total: u64 = weights.iter().map(|(_, weight)| u64::from(*weight)).sum();
-    let mut drawn = source.random_range(0..total);
-    for (kind, weight) in weights {
-        if drawn < u64::from(*weight) {
-            return *kind;
-        }
-        drawn -= u64::from(*weight);
-    }
-    unreachable!("the draw is below the sum of the weights")
+    let sum = |count: usize| weights[..count].iter().map(|(_, weight)| u64::from(*weight)).sum::<u64>();
+    let drawn = source.random_range(0..sum(weights.len()));
+    weights[(1..weights.len()).take_while(|count| sum(*count) <= drawn).count()].0
 }
 
 fn attribute_condition(source: &mut ChaCha8Rng, recipe: &Recipe, kind: TestKind) -> Condition {
     let node = RequestId(source.random_range(0..recipe.requests));
     let grouping = GROUPINGS[source.random_range(0..2_u32) as usize];
-    let group = |source: &mut ChaCha8Rng| Value::Integer(i64::from(source.random_range(0..recipe.groups)));
+    let mut group = || Value::Integer(i64::from(source.random_range(0..recipe.groups)));
     let (attribute, test) = match kind {
-        TestKind::Eq => (grouping, Test::Eq(group(source))),
-        TestKind::Neq => (grouping, Test::Neq(group(source))),
-        TestKind::In => (grouping, Test::In(two(source, group))),
+        TestKind::Eq => (grouping, Test::Eq(group())),
+        TestKind::Neq => (grouping, Test::Neq(group())),
+        TestKind::In => (grouping, Test::In([group(), group()].into_iter().dedup().collect())),
         TestKind::Exists => (grouping, Test::Exists),
         TestKind::Regex => (TYPE_ATTRIBUTE, Test::Regex(type_pattern(source, recipe.types))),
         TestKind::Lt => (RANK, comparison(source, Ordering::Lt)),
@@ -157,13 +143,6 @@ fn attribute_condition(source: &mut ChaCha8Rng, recipe: &Recipe, kind: TestKind)
     let is_soft = matches!(test, Test::Compare { .. }) && source.random_bool(recipe.soft);
     let enforce = if is_soft { Enforce::Soft(Credits::ZERO) } else { Enforce::Hard };
     Condition::Attribute(AttributeCondition { node, attribute: attribute.to_owned(), test, enforce })
-}
-
-/// Two different values where there are two.
-fn two(source: &mut ChaCha8Rng, draw: impl Fn(&mut ChaCha8Rng) -> Value) -> Vec<Value> {
-    let mut values = vec![draw(source), draw(source)];
-    values.dedup();
-    values
 }
 
 /// A comparison of a rank that about half of the nodes or more meet.

@@ -1,11 +1,14 @@
 //! Random scenarios can be read and repeated, are feasible when asked to be, and refuse recipes that do not fit.
 
+use std::path::Path;
+
 use huddle_problem::model::{Credits, Enforce};
 use huddle_problem::plan::Plan;
 use huddle_solver::{Limits, exact};
 
 use super::*;
 use crate::tests::strategies;
+use crate::{Overrides, load_text};
 
 fn recipe() -> Recipe {
     Recipe {

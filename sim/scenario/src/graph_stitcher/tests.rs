@@ -8,6 +8,7 @@ use tempfile::TempDir;
 
 use super::*;
 use crate::tests::strategies;
+use crate::{Overrides, load_text};
 
 const CONTAINER: &str = r#"{"directed": true, "multigraph": false, "graph": {"multigraph": true},
   "nodes": [{"type": "a", "id": "A", "rank": 0, "foo": "y"}, {"type": "b", "id": "C", "rank": 9},
@@ -94,6 +95,16 @@ fn the_scenario_says_what_the_files_say() {
     });
     let expected = ["eq", "neq", "lt", "gt", "regex", "diff", "same", "share", "nshare"];
     assert_eq!(keys.collect::<Vec<_>>(), expected);
+}
+
+#[test]
+fn conditions_alone_are_read_as_with_the_other_files() {
+    let (_folder, files) = folder(CONTAINER, REQUEST, MAPPING, Some(CONDITIONS));
+    let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
+    let read =
+        |text| parse_conditions(text, Path::new("c.py"), &made.instance.request, &made.instance.container);
+    assert_eq!(read(CONDITIONS).unwrap().len(), made.instance.conditions.len());
+    assert_eq!(read(&CONDITIONS.replace("'diff'", "'dif'")).unwrap_err().len(), 1);
 }
 
 #[test]

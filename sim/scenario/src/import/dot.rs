@@ -15,224 +15,255 @@
 //! nodes, with the attributes of all edges written for them. All edges of a `digraph` are directed. Ports, and attributes of
 //! graphs and subgraphs, are ignored. An empty value means that the attribute is missing, as Graphviz writes it.
 
-mod graph;
 mod tokens;
 
 use std::rc::Rc;
 
-use indexmap::IndexSet;
+use huddle_problem::model::{ContainerId, Value};
+use indexmap::{IndexMap, IndexSet};
+use itertools::{Itertools, iproduct};
+use rustc_hash::FxHashMap;
 
-use super::draft::Draft;
-use super::findings::{Findings, Mistake};
-use super::untyped;
-use graph::{Attributes, Graph, Overfull, Scope};
-use tokens::{Keyword, Token, Tokens};
+use super::{Draft, Mistake, untyped};
+use tokens::{Token, Tokens};
 
 /// How deep subgraphs may be nested; each level takes a few frames of the stack.
 const DEPTH_MAX: usize = 100;
 
+/// The most edges between groups and shared attributes, each counted every time, beyond the bytes of the text: few statements
+/// can stand for very many. This many take some 200 MB.
+const EXPANDED_MAX: usize = 2_000_000;
+
+/// Attributes by name; `None` where an empty text takes an attribute away.
+type Attributes = IndexMap<String, Option<Value>>;
+
+type Nodes = IndexSet<ContainerId>;
+
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft, findings: &mut Findings<'_>) {
-    let mut reader = Reader { tokens: Tokens::new(text), graph: Graph::of(text.len()), draft };
-    match reader.file() {
-        Ok(()) => {
-            let Reader { graph, draft, .. } = reader;
-            graph.lay_out(draft);
+pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
+    let mut tokens = Tokens::new(text)?;
+    let is_strict = tokens.take("strict")?;
+    draft.directed = tokens.take("digraph")?;
+    if !draft.directed && !tokens.take("graph")? {
+        return Err(tokens
+            .unexpected("`graph` or `digraph`")
+            .with_hint("DOT begins as in `graph { a -- b }`"));
+    }
+    tokens.take_id()?;
+    let graph = Graph { is_strict, expanded_max: EXPANDED_MAX + text.len(), ..Graph::default() };
+    let mut parser = Parser { tokens, graph, draft };
+    parser.statements(&mut Scope::default())?;
+    let Parser { tokens, graph, draft } = parser;
+    if tokens.is(&["strict", "graph", "digraph"]) {
+        return Err(Mistake::new(tokens.at, "there is more than one graph; only one can be read"));
+    }
+    if tokens.next != Token::End {
+        return Err(Mistake::new(tokens.at, format!("found {} after the graph", tokens.found())));
+    }
+    for (node, (defaults, own)) in graph.nodes.iter().enumerate() {
+        for (name, value) in merged(defaults, own) {
+            draft.attribute(ContainerId::at(node), &name, value)?;
         }
-        Err(mistake) => findings.add_mistake(mistake),
+    }
+    graph
+        .edges
+        .iter()
+        .try_for_each(|(ends, defaults, own)| draft.edge(*ends, None, merged(defaults, own).collect()))
+}
+
+/// The attributes of a node or an edge: its own laid over the defaults.
+fn merged<'a>(defaults: &'a Attributes, own: &'a Attributes) -> impl Iterator<Item = (String, Value)> {
+    let defaults = defaults.iter().filter(|(name, _)| !own.contains_key(*name));
+    defaults.chain(own).filter_map(|(name, value)| Some((name.clone(), value.clone()?)))
+}
+
+/// Defaults and nodes between the braces of a graph or a subgraph.
+#[derive(Default)]
+struct Scope {
+    depth: usize,
+    node_defaults: Rc<Attributes>,
+    edge_defaults: Rc<Attributes>,
+    /// The nodes that it names, those of subgraphs inside included.
+    members: Nodes,
+}
+
+/// What the statements have said so far; later ones can still change attributes.
+#[derive(Default)]
+struct Graph {
+    /// Whether two nodes are joined at most once.
+    is_strict: bool,
+    /// The defaults of each node, and its own attributes.
+    nodes: Vec<(Rc<Attributes>, Attributes)>,
+    /// The ends of each edge, its defaults, and its own attributes.
+    edges: Vec<([ContainerId; 2], Rc<Attributes>, Rc<Attributes>)>,
+    /// In a strict graph, the position of the edge between two nodes.
+    joined: FxHashMap<[ContainerId; 2], usize>,
+    /// What subgraphs of a name hold together.
+    subgraphs: FxHashMap<String, Nodes>,
+    /// How many edges and attributes groups and defaults stand for so far.
+    expanded: usize,
+    expanded_max: usize,
+}
+
+impl Graph {
+    /// Counts edges and attributes that the statement at `at` stands for. Fails when there are too many.
+    fn count(&mut self, more: usize, at: usize) -> Result<(), Mistake> {
+        self.expanded = self.expanded.saturating_add(more);
+        if self.expanded <= self.expanded_max {
+            return Ok(());
+        }
+        let amount = format!("more than {} edges and attributes", self.expanded_max);
+        Err(Mistake::new(at, format!("with this statement groups and defaults stand for {amount}")))
     }
 }
 
-struct Reader<'draft, 't> {
+struct Parser<'t> {
     tokens: Tokens<'t>,
     graph: Graph,
-    draft: &'draft mut Draft,
+    draft: &'t mut Draft,
 }
 
-impl Reader<'_, '_> {
-    fn file(&mut self) -> Result<(), Mistake> {
-        let (mut at, mut token) = self.tokens.next()?;
-        if token == Token::Keyword(Keyword::Strict) {
-            self.graph.strict = true;
-            (at, token) = self.tokens.next()?;
-        }
-        self.graph.directed = match token {
-            Token::Keyword(Keyword::Graph) => false,
-            Token::Keyword(Keyword::Digraph) => true,
-            _ => {
-                let message = format!("found {}, expected `graph` or `digraph`", token.shown());
-                return Err(Mistake::hinted(at, message, "DOT begins as in `graph { a -- b }`"));
-            }
-        };
-        if let (_, Token::Id(_)) = self.tokens.peek()? {
-            self.tokens.next()?;
-        }
-        self.statements(&mut Scope::default(), 0)?;
-        match self.tokens.next()? {
-            (_, Token::End) => Ok(()),
-            (at, Token::Keyword(Keyword::Strict | Keyword::Graph | Keyword::Digraph)) => {
-                Err(Mistake::new(at, "there is more than one graph; only one can be read"))
-            }
-            (at, token) => Err(Mistake::new(at, format!("found {} after the graph", token.shown()))),
-        }
-    }
-
+impl Parser<'_> {
     /// The statements between braces.
-    fn statements(&mut self, scope: &mut Scope, depth: usize) -> Result<(), Mistake> {
-        let (open, token) = self.tokens.next()?;
-        if token != Token::Sign('{') {
-            return Err(Mistake::new(open, format!("found {}, expected `{{`", token.shown())));
+    fn statements(&mut self, scope: &mut Scope) -> Result<(), Mistake> {
+        let open = self.tokens.at;
+        if !self.tokens.take("{")? {
+            return Err(self.tokens.unexpected("`{`"));
         }
-        if depth > DEPTH_MAX {
+        if scope.depth > DEPTH_MAX {
             return Err(Mistake::new(open, format!("subgraphs are nested more than {DEPTH_MAX} deep")));
         }
-        while !self.tokens.take('}')? {
-            if self.tokens.peek()?.1 == Token::End {
-                return Err(Mistake::new(open, "the graph that starts here is not closed by `}`"));
-            }
-            if !self.tokens.take(';')? {
-                self.statement(scope, depth)?;
+        while !self.tokens.take("}")? {
+            let at = self.tokens.at;
+            match self.tokens.next {
+                Token::End => {
+                    return Err(Mistake::new(open, "the graph that starts here is not closed by `}`"));
+                }
+                Token::Symbol(";") => self.tokens.advance()?,
+                Token::Symbol("graph") => self.defaults(&mut Rc::default())?,
+                Token::Symbol("node") => self.defaults(&mut scope.node_defaults)?,
+                Token::Symbol("edge") => self.defaults(&mut scope.edge_defaults)?,
+                Token::Symbol("subgraph" | "{") => {
+                    let nodes = self.end(scope)?;
+                    self.edges(at, nodes, scope)?;
+                }
+                _ => self.named_statement(scope)?,
             }
         }
         Ok(())
     }
 
-    fn statement(&mut self, scope: &mut Scope, depth: usize) -> Result<(), Mistake> {
-        let (at, token) = self.tokens.peek()?.clone();
-        match token {
-            Token::Keyword(keyword @ (Keyword::Graph | Keyword::Node | Keyword::Edge)) => {
-                self.tokens.next()?;
-                self.defaults(keyword, at, scope)
-            }
-            Token::Keyword(Keyword::Subgraph) | Token::Sign('{') => {
-                let group = self.subgraph(scope, depth)?;
-                self.edges(at, group, scope, depth)
-            }
-            Token::Id(name) => {
-                self.tokens.next()?;
-                if self.tokens.take('=')? {
-                    self.tokens.id("a value")?;
-                    return Ok(());
-                }
-                let node = self.node(&name, scope)?;
-                if let (_, Token::Edge(_)) = self.tokens.peek()? {
-                    return self.edges(at, IndexSet::from([node]), scope, depth);
-                }
-                let attributes = self.attributes()?;
-                self.graph.set(node, attributes);
-                Ok(())
-            }
-            _ => Err(Mistake::new(at, format!("found {}, expected a node, an edge or `}}`", token.shown()))),
+    /// A statement that starts with a name: an attribute of the graph, a node, or edges from a node.
+    fn named_statement(&mut self, scope: &mut Scope) -> Result<(), Mistake> {
+        let at = self.tokens.at;
+        let name = self.tokens.take_id()?.ok_or_else(|| self.tokens.unexpected("a node, an edge or `}`"))?;
+        if self.tokens.take("=")? {
+            return self.tokens.id("a value").map(drop);
         }
+        let node = self.node(&name, scope)?;
+        if self.tokens.is(&["--", "->"]) {
+            return self.edges(at, [node].into(), scope);
+        }
+        self.attributes().map(|attributes| self.graph.nodes[node.index()].1.extend(attributes))
     }
 
-    fn defaults(&mut self, keyword: Keyword, at: usize, scope: &mut Scope) -> Result<(), Mistake> {
-        let (next, token) = self.tokens.peek()?;
-        if *token != Token::Sign('[') {
-            let message = format!("found {}, expected `[` with defaults", token.shown());
-            return Err(Mistake::hinted(*next, message, "in quotes, `graph`, `node` and `edge` are names"));
+    /// A keyword with the attributes that it adds to these defaults.
+    fn defaults(&mut self, defaults: &mut Rc<Attributes>) -> Result<(), Mistake> {
+        let at = self.tokens.at;
+        self.tokens.advance()?;
+        if !self.tokens.is(&["["]) {
+            let hint = "in quotes, `graph`, `node` and `edge` are names";
+            return Err(self.tokens.unexpected("`[` with defaults").with_hint(hint));
         }
         let attributes = self.attributes()?;
-        let set = match keyword {
-            Keyword::Node => self.graph.set_defaults(&mut scope.node_defaults, attributes),
-            Keyword::Edge => self.graph.set_defaults(&mut scope.edge_defaults, attributes),
-            _ => Ok(()),
-        };
-        set.map_err(|Overfull| overfull(at, self.graph.most))
-    }
-
-    /// A subgraph, with or without a name: the nodes that it holds.
-    fn subgraph(&mut self, scope: &mut Scope, depth: usize) -> Result<IndexSet<usize>, Mistake> {
-        let (at, mut name) = (self.tokens.peek()?.0, None);
-        if self.tokens.peek()?.1 == Token::Keyword(Keyword::Subgraph) {
-            self.tokens.next()?;
-            if let (_, Token::Id(_)) = self.tokens.peek()? {
-                name = Some(self.tokens.id("the name of a subgraph")?);
-            }
-        }
-        let mut inner = scope.inner();
-        self.statements(&mut inner, depth + 1)?;
-        let members = match name {
-            Some(name) => {
-                self.graph.group(&name, inner.members).map_err(|Overfull| overfull(at, self.graph.most))?
-            }
-            None => inner.members,
-        };
-        scope.members.extend(&members);
-        Ok(members)
+        self.graph.count(defaults.len(), at).map(|()| Rc::make_mut(defaults).extend(attributes))
     }
 
     /// What follows the first end of an edge statement: the other ends, and attributes; or nothing.
-    fn edges(
-        &mut self,
-        at: usize,
-        first: IndexSet<usize>,
-        scope: &mut Scope,
-        depth: usize,
-    ) -> Result<(), Mistake> {
+    fn edges(&mut self, at: usize, first: Nodes, scope: &mut Scope) -> Result<(), Mistake> {
+        let (kind, sign) = if self.draft.directed { ("digraph", "->") } else { ("graph", "--") };
         let mut ends = vec![first];
-        while let (at, Token::Edge(directed)) = *self.tokens.peek()? {
-            if directed != self.graph.directed {
-                let (kind, sign) = if directed { ("graph", "--") } else { ("digraph", "->") };
-                let message = format!("the edges of a `{kind}` are written `{sign}`");
-                return Err(Mistake::new(at, message));
+        while self.tokens.take(sign)? {
+            ends.push(self.end(scope)?);
+        }
+        if self.tokens.is(&["--", "->"]) {
+            return Err(Mistake::new(
+                self.tokens.at,
+                format!("the edges of a `{kind}` are written `{sign}`"),
+            ));
+        }
+        let own = Rc::new(if ends.len() > 1 { self.attributes()? } else { Attributes::new() });
+        let (graph, defaults) = (&mut self.graph, &scope.edge_defaults);
+        for (from, to) in ends.iter().tuple_windows() {
+            let values = from.len().saturating_mul(to.len()).saturating_mul(1 + defaults.len() + own.len());
+            // The text itself has one edge with its attributes.
+            graph.count(values.saturating_sub(1 + own.len()), at)?;
+            for (&from, &to) in iproduct!(from, to) {
+                let pair = if self.draft.directed || from <= to { [from, to] } else { [to, from] };
+                let new = graph.edges.len();
+                let edge = if graph.is_strict { *graph.joined.entry(pair).or_insert(new) } else { new };
+                if edge == new {
+                    graph.edges.push(([from, to], defaults.clone(), own.clone()));
+                } else {
+                    graph.count(graph.edges[edge].2.len(), at)?;
+                    Rc::make_mut(&mut graph.edges[edge].2).extend(Attributes::clone(&own));
+                }
             }
-            self.tokens.next()?;
-            ends.push(self.end(scope, depth)?);
-        }
-        if ends.len() == 1 {
-            return Ok(());
-        }
-        let own = Rc::new(self.attributes()?);
-        for pair in ends.windows(2) {
-            let joined = self.graph.join(&pair[0], &pair[1], &scope.edge_defaults, &own);
-            joined.map_err(|Overfull| overfull(at, self.graph.most))?;
         }
         Ok(())
     }
 
-    fn end(&mut self, scope: &mut Scope, depth: usize) -> Result<IndexSet<usize>, Mistake> {
-        if let (_, Token::Keyword(Keyword::Subgraph) | Token::Sign('{')) = self.tokens.peek()? {
-            return self.subgraph(scope, depth);
+    /// A node, or the nodes of a subgraph with or without a name.
+    fn end(&mut self, scope: &mut Scope) -> Result<Nodes, Mistake> {
+        if !self.tokens.is(&["subgraph", "{"]) {
+            let name = self.tokens.id("a node or a subgraph")?;
+            return Ok([self.node(&name, scope)?].into());
         }
-        let name = self.tokens.id("a node or a subgraph")?;
-        Ok(IndexSet::from([self.node(&name, scope)?]))
+        let at = self.tokens.at;
+        let name = if self.tokens.take("subgraph")? { self.tokens.take_id()? } else { None };
+        let (node_defaults, edge_defaults) = (scope.node_defaults.clone(), scope.edge_defaults.clone());
+        let mut inner = Scope { depth: scope.depth + 1, node_defaults, edge_defaults, members: Nodes::new() };
+        self.statements(&mut inner)?;
+        if let Some(name) = name {
+            let all = self.graph.subgraphs.entry(name.into_owned()).or_default();
+            all.extend(inner.members);
+            inner.members = all.clone();
+            self.graph.count(inner.members.len(), at)?;
+        }
+        scope.members.extend(&inner.members);
+        Ok(inner.members)
     }
 
-    /// The node of a name that was just read, with the port behind it.
-    fn node(&mut self, name: &str, scope: &mut Scope) -> Result<usize, Mistake> {
-        let mut ports = 0;
-        while ports < 2 && self.tokens.take(':')? {
-            self.tokens.id("a port")?;
-            ports += 1;
+    /// The node of a name that was just read, with the port behind it. A new node has the defaults that hold here.
+    fn node(&mut self, name: &str, scope: &mut Scope) -> Result<ContainerId, Mistake> {
+        for _ in 0..2 {
+            if self.tokens.take(":")? {
+                self.tokens.id("a port")?;
+            }
         }
-        Ok(self.graph.node(name, scope))
+        let node = self.draft.node(name);
+        if node.index() == self.graph.nodes.len() {
+            self.graph.nodes.push((scope.node_defaults.clone(), Attributes::new()));
+        }
+        scope.members.insert(node);
+        Ok(node)
     }
 
-    /// Lists of attributes, in brackets; none at all is an empty one.
+    /// Any number of lists of attributes, in brackets.
     fn attributes(&mut self) -> Result<Attributes, Mistake> {
         let mut attributes = Attributes::new();
-        while self.tokens.take('[')? {
-            while !self.tokens.take(']')? {
+        while self.tokens.take("[")? {
+            while !self.tokens.take("]")? {
                 let name = self.tokens.id("an attribute or `]`")?;
-                let (at, token) = self.tokens.next()?;
-                if token != Token::Sign('=') {
-                    let message = format!("found {}, expected `=` and the value of `{name}`", token.shown());
-                    return Err(Mistake::new(at, message));
+                if !self.tokens.take("=")? {
+                    return Err(self.tokens.unexpected(&format!("`=` and the value of `{name}`")));
                 }
-                let value = self.tokens.id("a value")?;
-                attributes.insert(name.into_owned(), untyped::value(&value, self.draft));
-                if !self.tokens.take(',')? {
-                    self.tokens.take(';')?;
+                attributes.insert(name.into_owned(), untyped::value(&self.tokens.id("a value")?, self.draft));
+                if self.tokens.is(&[",", ";"]) {
+                    self.tokens.advance()?;
                 }
             }
         }
         Ok(attributes)
     }
-}
-
-fn overfull(at: usize, most: usize) -> Mistake {
-    let message =
-        format!("with this statement groups and defaults stand for more than {most} edges and attributes");
-    Mistake::new(at, message)
 }

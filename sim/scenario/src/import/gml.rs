@@ -16,28 +16,156 @@
 //! with a notice. Graphs inside nodes are refused; other keys of the graph and of the file are ignored.
 
 mod entities;
-mod syntax;
 
-use super::draft::Draft;
-use super::elements::{Given, Reader};
-use super::findings::Findings;
+use huddle_problem::diagnostic::quoted;
+
+use super::elements::{self, Element, Property, RawValue};
+use super::scanner::{NO_CLOSING_QUOTE, Scanner};
+use super::untyped::{is_nan, starts_number};
+use super::{Draft, Mistake};
+
+const KEY_HINT: &str = "a key is a word of letters, digits and `_`, and a value follows it";
+const VALUE_HINT: &str = "a value is a number, a text in double quotes, or a list in `[` and `]`";
+const NOT_CLOSED: &str = "the list that starts here is not closed by `]`";
 
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft, findings: &mut Findings<'_>) {
-    let graph = match syntax::parse(text) {
-        Ok(graph) => graph,
-        Err(mistake) => return findings.add_mistake(mistake),
-    };
-    if let Some(entry) = &graph.directed {
-        draft.directed = matches!(entry.value, Given::Number("1"));
-        if !matches!(entry.value, Given::Number("0" | "1")) {
-            findings.add(entry.value_at, "directed", "`directed` is 0 or 1");
+pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
+    let (mut parser, mut graph) = (Parser(Scanner { text, at: 0 }), None);
+    while let Some(property) = parser.property(None)? {
+        match (property.key, &graph) {
+            ("graph", None) => graph = Some(parser.graph(&property, draft)?),
+            ("graph", _) => {
+                return Err(Mistake::new(property.at, "there is more than one graph; only one can be read"));
+            }
+            _ => parser.skip(&property)?,
         }
     }
-    for (position, node) in graph.nodes.iter().enumerate() {
-        for nested in node.entries.iter().filter(|entry| entry.key == "graph") {
-            findings.add(nested.at, format!("node[{position}]"), "graphs inside nodes cannot be read");
+    let hint = "GML begins as in `graph [ node [ id 0 ] ]`";
+    let [nodes, edges] =
+        graph.ok_or_else(|| Mistake::new(0, "there is no graph in the text").with_hint(hint))?;
+    for node in &nodes {
+        for nested in node.properties.iter().filter(|property| property.key == "graph") {
+            draft.refuse(nested.at, &node.field, "graphs inside nodes cannot be read");
         }
     }
-    Reader { draft, findings, by_position: false }.graph(("node", graph.nodes), ("edge", graph.edges));
+    elements::add_all(draft, &nodes, &edges, false)
+}
+
+/// Reads keys, each followed by a number, a text in quotes or a list in brackets.
+struct Parser<'t>(Scanner<'t>);
+
+impl<'t> Parser<'t> {
+    /// The nodes and the edges in the list of a key `graph`.
+    fn graph(&mut self, graph: &Property, draft: &mut Draft) -> Result<[Vec<Element<'t>>; 2], Mistake> {
+        let (open, mut nodes, mut edges) = (list_start(graph, "nodes and edges")?, Vec::new(), Vec::new());
+        while let Some(property) = self.property(Some(open))? {
+            match (property.key, &property.value) {
+                ("node", _) => nodes.push(self.element(&property, nodes.len())?),
+                ("edge", _) => edges.push(self.element(&property, edges.len())?),
+                ("directed", RawValue::Number(flag @ ("0" | "1"))) => draft.directed = *flag == "1",
+                ("directed", _) => {
+                    draft.refuse(property.value_at, "directed", "`directed` is 0 or 1");
+                    self.skip(&property)?;
+                }
+                _ => self.skip(&property)?,
+            }
+        }
+        Ok([nodes, edges])
+    }
+
+    /// The list of a key `node` or `edge`.
+    fn element(&mut self, element: &Property, position: usize) -> Result<Element<'t>, Mistake> {
+        let (open, mut properties) = (list_start(element, "attributes")?, Vec::new());
+        while let Some(property) = self.property(Some(open))? {
+            self.skip(&property)?;
+            properties.push(property);
+        }
+        Ok(Element { at: element.at, field: format!("{}[{position}]", element.key), properties })
+    }
+
+    /// The next key with its value; of a list only the opening bracket is read. `None` where the list that starts at `open` ends, or,
+    /// outside of all lists, the text.
+    fn property(&mut self, open: Option<usize>) -> Result<Option<Property<'t>>, Mistake> {
+        let (at, key) = match (self.token()?, open) {
+            ((_, ""), None) | ((_, "]"), Some(_)) => return Ok(None),
+            ((_, ""), Some(open)) => return Err(Mistake::new(open, NOT_CLOSED)),
+            ((at, key), _) if key.starts_with(starts_key) => (at, key),
+            ((at, other), _) => {
+                let found =
+                    if other.starts_with('"') { "a text in quotes".to_owned() } else { quoted(other) };
+                return Err(Mistake::unexpected(at, &found, "a key").with_hint(KEY_HINT));
+            }
+        };
+        let (value_at, token) = self.token()?;
+        let refuse = |message: String| Err(Mistake::new(value_at, message).with_hint(VALUE_HINT));
+        let value = match token {
+            "" => return refuse(format!("the text ends where the value of `{key}` is expected")),
+            "]" => return refuse(format!("found `]`, expected the value of `{key}`")),
+            "[" => RawValue::Nested("a list"),
+            _ if token.starts_with('"') => RawValue::Text(entities::decoded(token.trim_matches('"'))),
+            _ => {
+                // Some tools write names without quotes: up to the next blank or bracket.
+                self.0.at = value_at;
+                match self.0.take_while(|character| !character.is_whitespace() && !"[]\"".contains(character))
+                {
+                    word if word.starts_with(starts_number) || is_nan(word) => RawValue::Number(word),
+                    word => RawValue::Text(entities::decoded(word)),
+                }
+            }
+        };
+        Ok(Some(Property { key, at, value, value_at }))
+    }
+
+    /// Skips the rest of a value that is a list. It counts brackets, so that no depth of them uses up the stack.
+    fn skip(&mut self, property: &Property) -> Result<(), Mistake> {
+        let mut depth = usize::from(matches!(property.value, RawValue::Nested(_)));
+        while depth > 0 {
+            match self.token()?.1 {
+                "[" => depth += 1,
+                "]" => depth -= 1,
+                "" => return Err(Mistake::new(property.value_at, NOT_CLOSED)),
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Where the next word, number, bracket or text in quotes starts, and how it is written. It is empty at the end of the text.
+    fn token(&mut self) -> Result<(usize, &'t str), Mistake> {
+        let Self(scanner) = self;
+        scanner.skip_space();
+        let at = scanner.at;
+        match scanner.take_char() {
+            None | Some('[' | ']') => {}
+            Some('"') => {
+                let unclosed = || Mistake::new(at, NO_CLOSING_QUOTE).with_hint("a quote inside is `&quot;`");
+                scanner.advance(scanner.rest().find('"').ok_or_else(unclosed)? + 1);
+            }
+            Some(first) if starts_key(first) => {
+                _ = scanner.take_while(|next| starts_key(next) || next.is_ascii_digit())
+            }
+            Some(first) if starts_number(first) => {
+                _ = scanner.take_while(|next| starts_number(next) || next.is_ascii_alphabetic())
+            }
+            Some(other) => {
+                let message = format!("found `{other}`, which has no meaning here");
+                return Err(Mistake::new(at, message).with_hint("write texts in double quotes"));
+            }
+        }
+        Ok((at, &scanner.text[at..scanner.at]))
+    }
+}
+
+fn starts_key(first: char) -> bool {
+    first.is_ascii_alphabetic() || first == '_'
+}
+
+/// Where the value of a property starts, which has to be a list of `content`.
+fn list_start(Property { key, value, value_at, .. }: &Property, content: &str) -> Result<usize, Mistake> {
+    match value {
+        RawValue::Nested(_) => Ok(*value_at),
+        _ => {
+            Err(Mistake::new(*value_at, format!("after `{key}`, its {content} are expected in `[` and `]`")))
+        }
+    }
 }

@@ -14,261 +14,234 @@
 //! Attributes of the graph itself, ports, namespaces and an edge's own `id` are ignored. Hyperedges are refused. The parser
 //! limits entities, so that a document type cannot hide a bomb.
 
-mod keys;
-
 use std::collections::BTreeMap;
 
-use huddle_problem::model::{ContainerId, Value};
+use huddle_problem::model::Value;
+use indexmap::IndexMap;
 use roxmltree::{Document, Error, Node, ParsingOptions};
 use rustc_hash::FxHashSet;
 
-use super::draft::Draft;
-use super::findings::Findings;
-use super::untyped;
+use super::elements::{ENDS, Element, Property, RawValue};
+use super::{Draft, Mistake, untyped};
 use crate::source::xml_mistake;
-use keys::{Key, Keys};
 
 /// The most XML nodes (elements, texts, comments) of a document; bounds the memory to some gigabytes.
 const XML_NODES_MAX: u32 = 50_000_000;
 
 /// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft, findings: &mut Findings<'_>) {
+pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     let options = ParsingOptions { nodes_limit: XML_NODES_MAX, allow_dtd: true, ..ParsingOptions::default() };
-    let document = match Document::parse_with_options(text, options) {
-        Ok(document) => document,
-        Err(error) => return syntax(&error, text, findings),
-    };
+    let document = Document::parse_with_options(text, options).map_err(|error| syntax(&error, text))?;
     let root = document.root_element();
-    if root.tag_name().name() != "graphml" {
+    if !root.has_tag_name("graphml") {
         let message = format!("found <{}>, but the document is a <graphml>", root.tag_name().name());
-        return findings.add(root.range().start, "", message);
+        return Err(Mistake::new(start(root), message));
     }
-    let keys = Keys::read(root, draft, findings);
-    if let Some(graph) = only_graph(root, findings) {
-        let directed = direction(graph, "graph", "edgedefault", ["directed", "undirected"], findings);
-        draft.directed = directed.unwrap_or(draft.directed);
-        Reader { draft, findings, keys }.graph(graph);
+    let keys = Keys::read(root, draft);
+    let mut graphs = children(root, "graph");
+    let graph =
+        graphs.next().ok_or_else(|| Mistake::new(start(root), "there is no <graph> in the document"))?;
+    for further in graphs {
+        draft.refuse(start(further), "", "there is more than one <graph>; only one can be read");
     }
-}
-
-fn syntax(error: &Error, text: &str, findings: &mut Findings<'_>) {
-    match error {
-        Error::NodesLimitReached => findings.add_general(format!(
-            "it has more than {XML_NODES_MAX} XML elements and texts, which is too many"
-        )),
-        _ => {
-            let (line, column, reason) = xml_mistake(text, error);
-            findings.add(offset(text, line, column), "", reason);
+    let directed = flag(graph, "graph", "edgedefault", ["directed", "undirected"], draft);
+    draft.directed = directed.unwrap_or(draft.directed);
+    add_nodes(graph, &keys, draft)?;
+    for (position, xml) in in_all_graphs(graph, "edge").enumerate() {
+        let edge = element(xml, position);
+        let directed = flag(xml, &edge.field, "directed", ["true", "false"], draft);
+        if let (Some(ends), attributes) = (edge.ends(draft, false), keys.attributes(xml, &edge, draft)) {
+            draft.edge(ends, directed, attributes)?;
         }
     }
+    for hyperedge in in_all_graphs(graph, "hyperedge") {
+        draft.refuse(start(hyperedge), "", "hyperedges cannot be read, only edges of two ends");
+    }
+    Ok(())
 }
 
-/// The byte of a line and a column, which count from 1.
-fn offset(text: &str, line: usize, column: usize) -> usize {
+fn syntax(error: &Error, text: &str) -> Mistake {
+    if matches!(error, Error::NodesLimitReached) {
+        let message = format!("it has more than {XML_NODES_MAX} XML elements and texts, which is too many");
+        return Mistake::new(None, message);
+    }
+    let (line, column, reason) = xml_mistake(text, error);
     let start: usize = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum();
-    let within = text[start..].char_indices().nth(column.saturating_sub(1));
-    start + within.map_or(text.len() - start, |(at, _)| at)
+    let before: usize = text[start..].chars().take(column.saturating_sub(1)).map(char::len_utf8).sum();
+    Mistake::new(start + before, reason)
+}
+
+fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake> {
+    let ends = in_all_graphs(graph, "edge").flat_map(|edge| ENDS.map(|end| edge.attribute(end)));
+    let ends: FxHashSet<&str> = ends.flatten().collect();
+    let mut nodes = Vec::new();
+    for (position, xml) in in_all_graphs(graph, "node").enumerate() {
+        let is_group = in_all_graphs(xml, "node").next().is_some();
+        if !is_group || xml.attribute("id").is_some_and(|id| ends.contains(id)) {
+            let node = element(xml, position);
+            nodes.extend(node.add_node(draft).map(|id| (id, xml, node)));
+        }
+    }
+    for (id, xml, node) in nodes {
+        let mut attributes = Vec::from_iter(keys.attributes(xml, &node, draft));
+        if let Some(group) = xml.ancestors().nth(2).filter(|group| group.has_tag_name("node")) {
+            attributes.extend(group.attribute("id").map(|id| ("group".to_owned(), draft.text(id))));
+            attributes.extend(drawn_label(group).map(|label| ("group_label".to_owned(), draft.text(&label))));
+        }
+        attributes.into_iter().try_for_each(|(name, value)| draft.attribute(id, &name, value))?;
+    }
+    Ok(())
+}
+
+/// A `<node>` or an `<edge>` with the XML attributes that name nodes.
+fn element<'a>(xml: Node<'a, '_>, position: usize) -> Element<'a> {
+    let properties = ["id", "source", "target"].into_iter().filter_map(|key| {
+        let (at, value) = xml.attribute_node(key).map(|found| (found.range().start, found.value()))?;
+        Some(Property { key, at, value: RawValue::Text(value.into()), value_at: at })
+    });
+    let field = format!("{}[{position}]", xml.tag_name().name());
+    Element { at: start(xml), field, properties: properties.collect() }
+}
+
+fn start(xml: Node) -> usize {
+    xml.range().start
 }
 
 /// The child elements of a name.
 fn children<'a, 'd>(parent: Node<'a, 'd>, name: &'static str) -> impl Iterator<Item = Node<'a, 'd>> {
-    parent.children().filter(move |child| child.is_element() && child.tag_name().name() == name)
+    parent.children().filter(move |child| child.has_tag_name(name))
 }
 
 /// The elements of a name in a graph and in the graphs inside its nodes.
 fn in_all_graphs<'a, 'd>(top: Node<'a, 'd>, name: &'static str) -> impl Iterator<Item = Node<'a, 'd>> {
-    let is_in_graph = |inside: &Node<'a, 'd>| {
-        inside.parent_element().is_some_and(|parent| parent.tag_name().name() == "graph")
-    };
-    top.descendants().skip(1).filter(move |inside| inside.tag_name().name() == name && is_in_graph(inside))
+    let named = top.descendants().skip(1).filter(move |inside| inside.has_tag_name(name));
+    named.filter(|inside| inside.parent().is_some_and(|parent| parent.has_tag_name("graph")))
 }
 
-fn only_graph<'a, 'd>(root: Node<'a, 'd>, findings: &mut Findings<'_>) -> Option<Node<'a, 'd>> {
-    let mut graphs = children(root, "graph");
-    let first = graphs.next();
-    if first.is_none() {
-        findings.add(root.range().start, "", "there is no <graph> in the document");
+/// Which of two words, for true and for false, an XML attribute says; `None` when it is absent or neither.
+fn flag(xml: Node, field: &str, attribute: &str, [yes, no]: [&str; 2], draft: &mut Draft) -> Option<bool> {
+    let (at, word) = xml.attribute_node(attribute).map(|found| (found.range().start, found.value()))?;
+    if word != yes && word != no {
+        draft.refuse(
+            at,
+            &format!("{field}.{attribute}"),
+            format!("found `{word}`, but it is `{yes}` or `{no}`"),
+        );
+        return None;
     }
-    for further in graphs {
-        findings.add(further.range().start, "", "there is more than one <graph>; only one can be read");
-    }
-    first
-}
-
-/// Which of two words, for true and for false, an attribute says; `None` when it is absent or neither.
-fn direction(
-    element: Node<'_, '_>,
-    field: &str,
-    attribute: &str,
-    words: [&str; 2],
-    findings: &mut Findings<'_>,
-) -> Option<bool> {
-    let found = element.attribute_node(attribute)?;
-    if words.contains(&found.value()) {
-        return Some(found.value() == words[0]);
-    }
-    let message = format!("found `{}`, but it is `{}` or `{}`", found.value(), words[0], words[1]);
-    findings.add(found.range().start, format!("{field}.{attribute}"), message);
-    None
+    Some(word == yes)
 }
 
 /// All text directly inside an element.
-fn text_of(element: Node<'_, '_>) -> String {
-    element.children().filter(Node::is_text).filter_map(|child| child.text()).collect()
+fn text_of(xml: Node) -> String {
+    xml.children().filter(Node::is_text).filter_map(|child| child.text()).collect()
 }
 
-struct Reader<'draft, 'findings, 'text> {
-    draft: &'draft mut Draft,
-    findings: &'findings mut Findings<'text>,
-    keys: Keys,
+/// The text that yEd shows at a node, a group or an edge.
+fn drawn_label(xml: Node) -> Option<String> {
+    children(xml, "data").find_map(label_in)
 }
 
-impl Reader<'_, '_, '_> {
-    fn graph(&mut self, graph: Node<'_, '_>) {
-        let edges: Vec<Node<'_, '_>> = in_all_graphs(graph, "edge").collect();
-        let ends = edges.iter().flat_map(|edge| ["source", "target"].map(|end| edge.attribute(end)));
-        let ends: FxHashSet<&str> = ends.flatten().collect();
-        let mut nodes = Vec::new();
-        for (position, element) in in_all_graphs(graph, "node").enumerate() {
-            let is_group = in_all_graphs(element, "node").next().is_some();
-            if is_group && element.attribute("id").is_none_or(|id| !ends.contains(id)) {
+fn label_in(data: Node) -> Option<String> {
+    let labels = data.descendants().filter(|xml| matches!(xml.tag_name().name(), "NodeLabel" | "EdgeLabel"));
+    labels.map(|label| text_of(label).trim().to_owned()).find(|text| !text.is_empty())
+}
+
+/// A declared attribute.
+struct Key<'a> {
+    name: &'a str,
+    /// Its type, in small letters.
+    kind: String,
+    /// The elements that it is for: `node`, `edge`, both or none.
+    domain: Vec<&'static str>,
+    default: Option<Value>,
+}
+
+/// All keys by id, in the order of the document. Some tools use the same id for nodes and for edges.
+struct Keys<'a>(IndexMap<&'a str, Vec<Key<'a>>>);
+
+impl<'a> Keys<'a> {
+    /// Reads the keys of a document and of its graph.
+    fn read(root: Node<'a, '_>, draft: &mut Draft) -> Self {
+        let mut keys: IndexMap<&str, Vec<Key>> = IndexMap::new();
+        let inside = children(root, "graph").flat_map(|graph| children(graph, "key"));
+        for (position, xml) in children(root, "key").chain(inside).enumerate() {
+            let field = format!("key[{position}]");
+            let Some((at, id)) = xml.attribute_node("id").map(|id| (id.range().start, id.value())) else {
+                draft.refuse(start(xml), &field, "the key has no `id`");
                 continue;
-            }
-            if let Some(node) = self.node(position, element) {
-                nodes.push((position, node, element));
-            }
-        }
-        for (position, node, element) in nodes {
-            if self.draft.is_overfull() {
-                return;
-            }
-            for (name, value) in self.attributes(&format!("node[{position}]"), element, Key::is_for_nodes) {
-                self.draft.attribute(node, &name, value);
-            }
-            let group = element.parent_element().and_then(|graph| graph.parent_element());
-            if let Some(group) = group.filter(|group| group.tag_name().name() == "node") {
-                let own = [
-                    ("group", group.attribute("id").map(str::to_owned)),
-                    ("group_label", drawn_label(group)),
-                ];
-                for (name, text) in own {
-                    if let Some(text) = text {
-                        let text = self.draft.text(&text);
-                        self.draft.attribute(node, name, text);
-                    }
+            };
+            let name = xml.attribute("attr.name").filter(|name| !name.is_empty()).unwrap_or(id);
+            let kind = xml.attribute("attr.type").unwrap_or("string").to_ascii_lowercase();
+            let is_for =
+                |tag: &&str| xml.attribute("for").is_none_or(|domain| [tag, "all"].contains(&domain));
+            let domain: Vec<&str> = ["node", "edge"].into_iter().filter(is_for).collect();
+            let default = children(xml, "default").next();
+            let default = default.and_then(|xml| typed(xml, &kind, [&field, "default"], draft));
+            match keys.entry(id).or_default() {
+                same if same.iter().all(|key| key.domain != domain) => {
+                    same.push(Key { name, kind, domain, default })
                 }
+                _ => draft.refuse(at, &field, format!("an earlier key has the id `{id}` already")),
             }
         }
-        for (position, element) in edges.into_iter().enumerate() {
-            if self.draft.is_overfull() {
-                return;
-            }
-            self.edge(&format!("edge[{position}]"), element);
-        }
-        for element in in_all_graphs(graph, "hyperedge") {
-            self.findings.add(element.range().start, "", "hyperedges cannot be read, only edges of two ends");
-        }
-    }
-
-    fn node(&mut self, position: usize, element: Node<'_, '_>) -> Option<ContainerId> {
-        let field = || format!("node[{position}]");
-        let Some(id) = element.attribute_node("id") else {
-            self.findings.add(element.range().start, field(), "the node has no `id`");
-            return None;
-        };
-        self.draft.new_node(id.value(), id.range().start, field, self.findings)
-    }
-
-    fn edge(&mut self, field: &str, element: Node<'_, '_>) {
-        let directed = direction(element, field, "directed", ["true", "false"], self.findings);
-        let (from, to) = (self.end(field, element, "source"), self.end(field, element, "target"));
-        let attributes = self.attributes(field, element, Key::is_for_edges);
-        if let (Some(from), Some(to)) = (from, to) {
-            self.draft.edge(from, to, directed, attributes);
-        }
-    }
-
-    /// The node at one end of an edge.
-    fn end(&mut self, field: &str, element: Node<'_, '_>, attribute: &str) -> Option<ContainerId> {
-        let Some(end) = element.attribute_node(attribute) else {
-            self.findings.add(element.range().start, field, format!("the edge has no `{attribute}`"));
-            return None;
-        };
-        let field = || format!("{field}.{attribute}");
-        self.draft.end(end.value(), end.range().start, field, self.findings)
+        Self(keys)
     }
 
     /// The attributes of a node or an edge, defaults included.
     fn attributes(
-        &mut self,
-        field: &str,
-        element: Node<'_, '_>,
-        applies: fn(&Key) -> bool,
+        &self,
+        xml: Node,
+        Element { field, .. }: &Element,
+        draft: &mut Draft,
     ) -> BTreeMap<String, Value> {
+        let applies = |key: &&Key| key.domain.contains(&xml.tag_name().name());
         let mut attributes = BTreeMap::new();
-        for data in children(element, "data") {
-            let Some((name, value)) = self.data(field, data, applies) else { continue };
-            if attributes.insert(name.clone(), value).is_some() {
-                self.findings.add(
-                    data.range().start,
-                    field,
-                    format!("the attribute `{name}` is given twice"),
-                );
+        for data in children(xml, "data") {
+            let Some(id) = data.attribute("key") else {
+                draft.refuse(start(data), field, "the data have no `key`");
+                continue;
+            };
+            let key = self.0.get(id).and_then(|keys| keys.iter().find(applies).or(keys.first()));
+            let (name, kind) = key.map_or((id, ""), |key| (key.name, &key.kind));
+            if data.first_element_child().is_some() {
+                if label_in(data).is_none() {
+                    draft.leave_out(format!("nested data of the key `{id}`"));
+                }
+            } else if let Some(value) = typed(data, kind, [field, name], draft)
+                && attributes.insert(name.to_owned(), value).is_some()
+            {
+                draft.refuse(start(data), field, format!("the attribute `{name}` is given twice"));
             }
         }
-        if let Some(label) = drawn_label(element).filter(|_| !attributes.contains_key(LABEL)) {
-            attributes.insert(LABEL.to_owned(), self.draft.text(&label));
-        }
-        for (name, default) in self.keys.defaults(applies) {
-            if !attributes.contains_key(name) {
-                attributes.insert(name.to_owned(), default.clone());
-            }
+        let label = drawn_label(xml).map(|label| ("label", draft.text(&label)));
+        let defaults = self.0.values().flatten().filter(applies);
+        for (name, value) in
+            label.into_iter().chain(defaults.filter_map(|key| Some((key.name, key.default.clone()?))))
+        {
+            attributes.entry(name.to_owned()).or_insert(value);
         }
         attributes
     }
-
-    /// The name and value of one `<data>`; `None` when it is missing, nested or does not fit.
-    fn data(
-        &mut self,
-        field: &str,
-        data: Node<'_, '_>,
-        applies: fn(&Key) -> bool,
-    ) -> Option<(String, Value)> {
-        let Some(id) = data.attribute_node("key") else {
-            self.findings.add(data.range().start, field, "the data have no `key`");
-            return None;
-        };
-        if data.children().any(|child| child.is_element()) {
-            if label_in(data).is_none() {
-                self.draft.leave_out(format!("nested data of the key `{}`", id.value()));
-            }
-            return None;
-        }
-        let text = text_of(data);
-        let Some(key) = self.keys.find(id.value(), applies) else {
-            return Some((id.value().to_owned(), untyped::value(text.trim(), self.draft)?));
-        };
-        match key.value(&text, self.draft) {
-            Ok(value) => Some((key.name.clone(), value?)),
-            Err(message) => {
-                let field = format!("{field}.{}", key.name);
-                self.findings.add(data.range().start, field, message);
-                None
-            }
-        }
-    }
 }
 
-/// The attribute with the text that yEd shows at a node or an edge.
-const LABEL: &str = "label";
-
-/// The text that yEd shows at a node, a group or an edge.
-fn drawn_label(element: Node<'_, '_>) -> Option<String> {
-    children(element, "data").find_map(label_in)
-}
-
-fn label_in(data: Node<'_, '_>) -> Option<String> {
-    let is_label = |inside: &Node<'_, '_>| matches!(inside.tag_name().name(), "NodeLabel" | "EdgeLabel");
-    let texts = data.descendants().filter(is_label).map(|label| text_of(label).trim().to_owned());
-    texts.into_iter().find(|text| !text.is_empty())
+/// The text of an element as a value of a type; `None` when it is missing. What does not fit is reported under the path `field`.
+fn typed(xml: Node, kind: &str, field: [&str; 2], draft: &mut Draft) -> Option<Value> {
+    let text = text_of(xml);
+    let word = text.trim();
+    let value = match kind {
+        "string" => Ok(draft.text(&text)),
+        _ if word.is_empty() || untyped::is_nan(word) => return None,
+        "int" | "integer" | "long" => {
+            word.parse().map(Value::Integer).map_err(|_| format!("`{word}` is not an integer of 64 bits"))
+        }
+        "float" | "double" => untyped::float(word),
+        "boolean" => match &*word.to_ascii_lowercase() {
+            "true" | "1" => Ok(Value::Boolean(true)),
+            "false" | "0" => Ok(Value::Boolean(false)),
+            _ => Err(format!("`{word}` is not a boolean; it is `true` or `false`")),
+        },
+        _ => return untyped::value(word, draft),
+    };
+    value.map_err(|message| draft.refuse(start(xml), &field.join("."), message)).ok()
 }

@@ -6,338 +6,220 @@
 
 use huddle_problem::diagnostic::quoted;
 
-use super::findings::Mistake;
-use super::untyped;
+use super::scanner::{NO_CLOSING_QUOTE, Scanner};
+use super::{Mistake, untyped};
+use crate::tree::{Content, Key, Mark, Node};
 
 /// How deep values may be nested; each level takes a few frames of the stack.
 const DEPTH_MAX: usize = 64;
 
-/// A value and its position in the text.
-#[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Literal {
-    pub at: usize,
-    pub kind: Kind,
-}
-
-/// What a value is.
-#[derive(Clone, PartialEq, Debug)]
-pub(crate) enum Kind {
-    Nothing,
-    Boolean(bool),
-    Integer(i64),
-    Float(f64),
-    Text(String),
-    /// A list or a tuple.
-    List(Vec<Literal>),
-    /// In the order of the text; keys may stand twice.
-    Map(Vec<(Literal, Literal)>),
-}
-
-impl Kind {
-    /// What kind of value this is, with its article.
-    pub fn name(&self) -> &'static str {
-        match self {
-            Self::Nothing => "nothing (None)",
-            Self::Boolean(_) => "a boolean",
-            Self::Integer(_) | Self::Float(_) => "a number",
-            Self::Text(_) => "a text",
-            Self::List(_) => "a list",
-            Self::Map(_) => "a dictionary",
-        }
-    }
-}
-
-/// Reads the one value between a byte of the text and its end; comments may follow.
-///
-/// # Errors
-/// The first thing that is no such value.
-pub(crate) fn parse(text: &str, from: usize) -> Result<Literal, Mistake> {
-    let mut reader = Reader { text, at: from };
-    let literal = reader.value(0)?;
-    reader.skip_space();
-    match reader.rest().chars().next() {
-        None => Ok(literal),
-        Some(_) => Err(Mistake::hinted(reader.at, format!("found {} after the value", reader.word()), HINT)),
-    }
-}
-
 const HINT: &str =
     "values are numbers, texts, True, False, None, lists, tuples and dictionaries; nothing is evaluated";
 
-struct Reader<'t> {
-    text: &'t str,
-    at: usize,
+/// Reads the one value in the rest of a text; comments may follow. `mark` gives the mark for a byte of the text. Tuples become lists.
+///
+/// # Errors
+/// The first thing that is no such value.
+pub(crate) fn parse(scanner: Scanner, mark: &dyn Fn(usize) -> Mark) -> Result<Node, Mistake> {
+    let mut parser = Parser { scanner, mark };
+    let node = parser.value(0)?;
+    if parser.is_at_end() {
+        return Ok(node);
+    }
+    Err(Mistake::new(parser.scanner.at, format!("found {} after the value", parser.found())).with_hint(HINT))
 }
 
-impl<'t> Reader<'t> {
-    fn rest(&self) -> &'t str {
-        &self.text[self.at..]
+/// What kind of value this is in the words of Python, with its article.
+pub(crate) fn kind(content: &Content) -> &'static str {
+    match content {
+        Content::Null => "nothing (None)",
+        Content::Boolean(_) => "a boolean",
+        Content::Integer(_) | Content::Float(_) => "a number",
+        Content::Text(_) => "a text",
+        Content::List(_) => "a list",
+        Content::Map(_) => "a dictionary",
+    }
+}
+
+/// Whether a character can be part of a name.
+pub(crate) fn is_of_name(character: char) -> bool {
+    character.is_alphanumeric() || character == '_'
+}
+
+struct Parser<'t> {
+    scanner: Scanner<'t>,
+    mark: &'t dyn Fn(usize) -> Mark,
+}
+
+impl Parser<'_> {
+    /// Reads a sign, and the blanks before it, if it is there.
+    fn take(&mut self, sign: &str) -> bool {
+        self.scanner.skip_space();
+        self.scanner.take(sign)
     }
 
-    fn skip_space(&mut self) {
-        loop {
-            let rest = self.rest();
-            let blank = rest.len() - rest.trim_start().len();
-            let comment = match rest[blank..].starts_with('#') {
-                true => rest[blank..].find('\n').unwrap_or(rest.len() - blank),
-                false => 0,
-            };
-            if blank + comment == 0 {
-                return;
-            }
-            self.at += blank + comment;
-        }
+    fn is_at_end(&mut self) -> bool {
+        self.scanner.skip_space();
+        self.scanner.rest().is_empty()
     }
 
-    /// Takes a sign, and the blanks before it, if it is there.
-    fn take(&mut self, sign: char) -> bool {
-        self.skip_space();
-        let is_there = self.rest().starts_with(sign);
-        self.at += if is_there { sign.len_utf8() } else { 0 };
-        is_there
-    }
-
-    /// The next word or sign for a message.
-    fn word(&self) -> String {
-        let rest = self.rest();
-        let end = rest.find(|character: char| !character.is_alphanumeric() && character != '_');
-        let length = match end {
-            Some(0) => rest.chars().next().map_or(0, char::len_utf8),
-            Some(end) => end,
-            None => rest.len(),
-        };
-        if length == 0 { "the end of the text".to_owned() } else { quoted(&rest[..length]) }
+    /// The next word or sign, for a message.
+    fn found(&self) -> String {
+        let rest = self.scanner.rest();
+        let end = rest.ceil_char_boundary(self.scanner.peek_while(is_of_name).len().max(1));
+        if rest.is_empty() { "the end of the text".to_owned() } else { quoted(&rest[..end]) }
     }
 
     fn unexpected(&self, expected: &str) -> Mistake {
-        Mistake::hinted(self.at, format!("found {}, expected {expected}", self.word()), HINT)
+        Mistake::unexpected(self.scanner.at, &self.found(), expected).with_hint(HINT)
     }
 
-    fn value(&mut self, depth: usize) -> Result<Literal, Mistake> {
-        self.skip_space();
-        let at = self.at;
-        if depth > DEPTH_MAX {
-            return Err(Mistake::new(at, format!("values are nested more than {DEPTH_MAX} deep")));
-        }
-        let rest = self.rest();
-        let kind = match rest.chars().next() {
-            Some('[') => Kind::List(self.items('[', ']', depth)?.0),
-            Some('(') => self.parentheses(depth)?,
-            Some('{') => Kind::Map(self.entries(depth)?),
-            Some(first) if first.is_ascii_digit() || "+-.".contains(first) => self.number()?,
-            _ if self.text_start().is_some() => Kind::Text(self.texts()?),
-            _ => self.name()?,
-        };
-        Ok(Literal { at, kind })
-    }
-
-    /// What stands between brackets, separated by commas, and whether a comma stood there.
-    fn items(&mut self, open: char, close: char, depth: usize) -> Result<(Vec<Literal>, bool), Mistake> {
-        let start = self.at;
-        self.take(open);
-        let (mut items, mut commas) = (Vec::new(), false);
-        while !self.take(close) {
-            self.check_end(start)?;
-            items.push(self.value(depth + 1)?);
-            if self.take(',') {
-                commas = true;
-            } else if !self.take(close) {
-                self.check_end(start)?;
-                return Err(self.unexpected(&format!("`,` or `{close}`")));
-            } else {
-                break;
+    fn value(&mut self, depth: usize) -> Result<Node, Mistake> {
+        self.scanner.skip_space();
+        let at = self.scanner.at;
+        let content = match self.scanner.rest().chars().next() {
+            _ if depth > DEPTH_MAX => {
+                return Err(Mistake::new(at, format!("values are nested more than {DEPTH_MAX} deep")));
             }
-        }
-        Ok((items, commas))
-    }
-
-    fn check_end(&mut self, open: usize) -> Result<(), Mistake> {
-        self.skip_space();
-        if self.rest().is_empty() { Err(Mistake::new(open, "this bracket is not closed")) } else { Ok(()) }
-    }
-
-    /// A tuple, or one value in parentheses, which only group.
-    fn parentheses(&mut self, depth: usize) -> Result<Kind, Mistake> {
-        let (mut items, commas) = self.items('(', ')', depth)?;
-        match items.len() {
-            1 if !commas => Ok(items.remove(0).kind),
-            _ => Ok(Kind::List(items)),
-        }
-    }
-
-    fn entries(&mut self, depth: usize) -> Result<Vec<(Literal, Literal)>, Mistake> {
-        let start = self.at;
-        self.take('{');
-        let mut entries = Vec::new();
-        while !self.take('}') {
-            self.check_end(start)?;
-            let key = self.value(depth + 1)?;
-            if !self.take(':') {
-                self.check_end(start)?;
-                return Err(self.unexpected("`:` and a value"));
-            }
-            entries.push((key, self.value(depth + 1)?));
-            if !self.take(',') {
-                if self.take('}') {
-                    break;
-                }
-                self.check_end(start)?;
-                return Err(self.unexpected("`,` or `}`"));
-            }
-        }
-        Ok(entries)
-    }
-
-    fn number(&mut self) -> Result<Kind, Mistake> {
-        let (at, rest) = (self.at, self.rest());
-        let mut previous = ' ';
-        let end = rest.find(|character: char| {
-            let goes_on = character.is_alphanumeric()
-                || "._".contains(character)
-                || ("+-".contains(character) && " eE".contains(previous));
-            previous = character;
-            !goes_on
-        });
-        let word = &rest[..end.unwrap_or(rest.len())];
-        self.at += word.len();
-        let digits = word.trim_start_matches(['+', '-']);
-        let is_written_well = digits.starts_with(|first: char| first.is_ascii_digit() || first == '.')
-            && word.len() - digits.len() <= 1
-            && !digits.contains("__")
-            && !digits.ends_with('_')
-            && digits.chars().all(|character| character.is_ascii_digit() || "._eE+-".contains(character));
-        let plain = word.replace('_', "");
-        let read = match is_written_well {
-            false => None,
-            true if digits.bytes().all(|byte| byte.is_ascii_digit() || byte == b'_') => match plain.parse() {
-                Ok(number) => Some(Kind::Integer(number)),
-                Err(_) => {
-                    let message = format!("the integer {} does not fit 64 bits with a sign", quoted(word));
-                    return Err(Mistake::new(at, message));
-                }
+            Some('[') => Content::List(self.items("]", |parser| parser.value(depth + 1))?.0),
+            Some('{') => Content::Map(self.items("}", |parser| parser.entry(at, depth + 1))?.0),
+            Some('(') => match self.items(")", |parser| parser.value(depth + 1))? {
+                // Without a comma, parentheses only group.
+                (mut items, false) if items.len() == 1 => items.remove(0).content,
+                (items, _) => Content::List(items),
             },
-            true => plain.parse().ok().filter(|number: &f64| number.is_finite()).map(Kind::Float),
+            Some(first) if untyped::starts_number(first) => self.number()?,
+            _ if let Some(text) = self.strings()? => Content::Text(text),
+            _ => self.constant()?,
         };
-        read.ok_or_else(|| {
-            Mistake::hinted(at, format!("{} is not a finite decimal number", quoted(word)), HINT)
-        })
+        Ok(Node { content, mark: (self.mark)(at) })
     }
 
-    fn name(&mut self) -> Result<Kind, Mistake> {
-        let rest = self.rest();
-        let end = rest.find(|character: char| !character.is_alphanumeric() && character != '_');
-        let word = &rest[..end.unwrap_or(rest.len())];
-        let kind = match word {
-            "None" | "null" => Kind::Nothing,
-            _ if untyped::is_nan(word) => Kind::Nothing,
-            "True" | "true" => Kind::Boolean(true),
-            "False" | "false" => Kind::Boolean(false),
+    /// The items from the bracket here to `close`, and whether there is a comma.
+    fn items<T>(
+        &mut self,
+        close: &str,
+        item: impl Fn(&mut Self) -> Result<T, Mistake>,
+    ) -> Result<(Vec<T>, bool), Mistake> {
+        let open = self.scanner.at;
+        self.scanner.advance(1);
+        let (mut items, mut commas) = (Vec::new(), 0);
+        while !self.take(close) {
+            self.check_closed(open)?;
+            if commas < items.len() {
+                return Err(self.unexpected(&format!("`,` or `{close}`")));
+            }
+            items.push(item(self)?);
+            commas += usize::from(self.take(","));
+        }
+        Ok((items, commas > 0))
+    }
+
+    fn check_closed(&mut self, open: usize) -> Result<(), Mistake> {
+        if self.is_at_end() { Err(Mistake::new(open, "this bracket is not closed")) } else { Ok(()) }
+    }
+
+    /// A key and its value in the dictionary that starts at `open`.
+    fn entry(&mut self, open: usize, depth: usize) -> Result<(Key, Node), Mistake> {
+        let Node { content, mark } = self.value(depth)?;
+        self.check_closed(open)?;
+        if !self.take(":") {
+            return Err(self.unexpected("`:` and a value"));
+        }
+        let text = content.spelled().unwrap_or_else(|| kind(&content).to_owned());
+        let scalar = Some(content).filter(|content| !matches!(content, Content::Text(_)));
+        Ok((Key { text, scalar, mark }, self.value(depth)?))
+    }
+
+    fn number(&mut self) -> Result<Content, Mistake> {
+        let (at, mut may_be_sign) = (self.scanner.at, true);
+        let word = self.scanner.take_while(|character| {
+            let is_sign =
+                std::mem::replace(&mut may_be_sign, "eE".contains(character)) && "+-".contains(character);
+            is_sign || is_of_name(character) || character == '.'
+        });
+        // Single underscores may group digits. Others stay, so that the word is refused.
+        let is_grouped = word.trim_start_matches(['+', '-']).split('_').all(|group| !group.is_empty());
+        let number = untyped::number(&if is_grouped { word.replace('_', "") } else { word.to_owned() });
+        Ok((&number.map_err(|why| Mistake::new(at, why).with_hint(HINT))?).into())
+    }
+
+    fn constant(&mut self) -> Result<Content, Mistake> {
+        let word = self.scanner.peek_while(is_of_name);
+        let content = match word {
+            "None" | "null" | "nan" | "NaN" | "NAN" => Content::Null,
+            "True" | "true" => Content::Boolean(true),
+            "False" | "false" => Content::Boolean(false),
             _ => return Err(self.unexpected("a value")),
         };
-        self.at += word.len();
-        Ok(kind)
+        self.scanner.advance(word.len());
+        Ok(content)
     }
 
-    /// The prefix and the quotes with which a text begins here, if one does.
-    fn text_start(&self) -> Option<(bool, &'static str)> {
-        let rest = self.rest();
-        let unprefixed = rest.trim_start_matches(['r', 'R', 'u', 'U']);
-        let prefix = &rest[..rest.len() - unprefixed.len()];
-        let quotes =
-            ["\"\"\"", "'''", "\"", "'"].into_iter().find(|quotes| unprefixed.starts_with(quotes))?;
-        (prefix.len() <= 1).then_some((prefix.eq_ignore_ascii_case("r"), quotes))
-    }
-
-    /// A text, or several that stand side by side, which are one.
-    fn texts(&mut self) -> Result<String, Mistake> {
-        let mut joined = String::new();
-        while let Some((is_raw, quotes)) = self.text_start() {
-            let open = self.at;
-            let prefix = self.rest().find(quotes).expect("the quotes were seen");
-            let inside_at = open + prefix + quotes.len();
-            let inside = &self.text[inside_at..];
-            let end = closing(inside, quotes)
-                .ok_or_else(|| Mistake::new(open, "the text that starts here has no closing quote"))?;
-            if quotes.len() == 1 && inside[..end].contains('\n') && !inside[..end].contains("\\\n") {
-                return Err(Mistake::new(open, "the text that starts here has no closing quote in its line"));
-            }
-            match is_raw {
-                true => joined.push_str(&inside[..end]),
-                false => unescape(&inside[..end], inside_at, &mut joined)?,
-            }
-            self.at = inside_at + end + quotes.len();
-            self.skip_space();
-        }
-        Ok(joined)
-    }
-}
-
-/// Where a text ends: its quotes, unless a backslash escapes them.
-fn closing(inside: &str, quotes: &str) -> Option<usize> {
-    let mut at = 0;
-    loop {
-        let rest = &inside[at..];
-        if rest.starts_with(quotes) {
-            return Some(at);
-        }
-        let mut characters = rest.chars();
-        let first = characters.next()?;
-        at += first.len_utf8();
-        if first == '\\' {
-            at += characters.next()?.len_utf8();
-        }
-    }
-}
-
-/// Appends a text with its escapes decoded; a backslash that escapes nothing stays, as in Python.
-fn unescape(inside: &str, start: usize, plain: &mut String) -> Result<(), Mistake> {
-    let mut rest = inside;
-    while let Some(position) = rest.find('\\') {
-        plain.push_str(&rest[..position]);
-        let at = start + (inside.len() - rest.len()) + position;
-        rest = &rest[position + 1..];
-        let Some(escape) = rest.chars().next() else { break };
-        rest = &rest[escape.len_utf8()..];
-        let digits = match escape {
-            'x' => 2,
-            'u' => 4,
-            'U' => 8,
-            _ => 0,
-        };
-        if digits > 0 {
-            let mut code = hexadecimal(rest, digits, at)?;
-            rest = &rest[digits..];
-            // JSON writes characters beyond 16 bits as two halves.
-            if escape == 'u' && (0xd800..0xdc00).contains(&code) && rest.starts_with("\\u") {
-                let low = hexadecimal(&rest[2..], 4, at)?;
-                if (0xdc00..0xe000).contains(&low) {
-                    code = 0x1_0000 + ((code - 0xd800) << 10) + (low - 0xdc00);
-                    rest = &rest[6..];
+    /// The string that starts here, if one does. Several side by side are one.
+    fn strings(&mut self) -> Result<Option<String>, Mistake> {
+        let mut joined = None;
+        loop {
+            self.scanner.skip_space();
+            let (open, rest) = (self.scanner.at, self.scanner.rest());
+            let prefix = usize::from(rest.starts_with(['r', 'R', 'u', 'U']));
+            let quotes =
+                ["\"\"\"", "'''", "\"", "'"].into_iter().find(|quotes| rest[prefix..].starts_with(quotes));
+            let Some(quotes) = quotes else { return Ok(joined) };
+            self.scanner.advance(prefix + quotes.len());
+            let text: &mut String = joined.get_or_insert_default();
+            while !self.scanner.take(quotes) {
+                match self.scanner.take_char().ok_or_else(|| Mistake::new(open, NO_CLOSING_QUOTE))? {
+                    '\n' if quotes.len() == 1 => {
+                        return Err(Mistake::new(open, format!("{NO_CLOSING_QUOTE} in its line")));
+                    }
+                    '\\' if rest.starts_with(['r', 'R']) => {
+                        text.extend(['\\'].into_iter().chain(self.scanner.take_char()))
+                    }
+                    '\\' => self.escape(text)?,
+                    character => text.push(character),
                 }
             }
-            let character = char::from_u32(code);
-            plain.push(character.ok_or_else(|| Mistake::new(at, "this escape is not a character"))?);
-            continue;
-        }
-        match escape {
-            'n' => plain.push('\n'),
-            't' => plain.push('\t'),
-            'r' => plain.push('\r'),
-            'b' => plain.push('\u{8}'),
-            'f' => plain.push('\u{c}'),
-            '\\' | '\'' | '"' => plain.push(escape),
-            '\n' => {}
-            _ => plain.extend(['\\', escape]),
         }
     }
-    plain.push_str(rest);
-    Ok(())
-}
 
-fn hexadecimal(text: &str, digits: usize, at: usize) -> Result<u32, Mistake> {
-    let code = text.get(..digits).filter(|code| code.bytes().all(|byte| byte.is_ascii_hexdigit()));
-    let code = code.and_then(|code| u32::from_str_radix(code, 16).ok());
-    code.ok_or_else(|| Mistake::new(at, format!("this escape needs {digits} hexadecimal digits")))
+    /// Decodes what follows a backslash. A backslash that escapes nothing stays, as in Python.
+    fn escape(&mut self, text: &mut String) -> Result<(), Mistake> {
+        let at = self.scanner.at - 1;
+        match self.scanner.take_char() {
+            None | Some('\n') => {}
+            Some('n') => text.push('\n'),
+            Some('t') => text.push('\t'),
+            Some('r') => text.push('\r'),
+            Some('b') => text.push('\u{8}'),
+            Some('f') => text.push('\u{c}'),
+            Some('x') => text.push(self.code_point(2, at)?),
+            Some('u') => text.push(self.code_point(4, at)?),
+            Some('U') => text.push(self.code_point(8, at)?),
+            Some(sign @ ('\\' | '\'' | '"')) => text.push(sign),
+            Some(other) => text.extend(['\\', other]),
+        }
+        Ok(())
+    }
+
+    /// The character that so many hexadecimal digits stand for, in the escape that starts at `at`.
+    fn code_point(&mut self, digits: usize, at: usize) -> Result<char, Mistake> {
+        let hexadecimal = |scanner: &mut Scanner| {
+            let code =
+                (0..digits).try_fold(0, |code, _| Some(code * 16 + scanner.take_char()?.to_digit(16)?));
+            code.ok_or_else(|| Mistake::new(at, format!("this escape needs {digits} hexadecimal digits")))
+        };
+        let code: u32 = hexadecimal(&mut self.scanner)?;
+        // JSON writes characters beyond 16 bits as two halves.
+        let character = if digits == 4 && (0xd800..0xdc00).contains(&code) && self.scanner.take("\\u") {
+            char::decode_utf16([code as u16, hexadecimal(&mut self.scanner)? as u16])
+                .next()
+                .and_then(Result::ok)
+        } else {
+            char::from_u32(code)
+        };
+        character.ok_or_else(|| Mistake::new(at, "this escape is not a character"))
+    }
 }
 
 #[cfg(test)]

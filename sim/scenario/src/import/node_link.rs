@@ -14,60 +14,74 @@
 //! Cytoscape holds both lists under `elements`, or one list of all, and each element's keys under `data`. Graphology calls the
 //! id of a node `key`, holds attributes under `attributes`, and says in `options.type` whether edges are directed.
 
-use std::borrow::Cow;
-
-use jsonc_parser::ast::{Array, Object, Value as Json};
+use jsonc_parser::ast::{Object, Value as Json};
 use jsonc_parser::common::Ranged;
-use jsonc_parser::errors::ParseError;
 use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
 use rustc_hash::FxHashSet;
 
-use super::draft::Draft;
-use super::elements::{Element, Entry, Given, Reader};
-use super::findings::Findings;
-use super::untyped;
-
-/// Reads a text into a draft.
-pub(super) fn read(text: &str, draft: &mut Draft, findings: &mut Findings<'_>) {
-    let parsed = match parse_to_ast(text, &CollectOptions::default(), &strict()) {
-        Ok(parsed) => parsed.value,
-        Err(error) => return syntax(&error, findings),
-    };
-    match parsed {
-        Some(Json::Object(root)) => graph(&root, draft, findings),
-        Some(other) => findings.add_hinted(
-            other.start(),
-            "",
-            format!("found {}, but a graph is an object with `nodes` and `links`", kind(&other)),
-            Some("networkx.node_link_data makes such an object".to_owned()),
-        ),
-        None => findings.add(0, "", "there is no JSON value"),
-    }
-}
-
-fn syntax(error: &ParseError, findings: &mut Findings<'_>) {
-    let (at, reason) = (error.range().start, error.kind().to_string().to_lowercase());
-    findings.add(at, "", format!("this is not valid JSON: {reason}"));
-}
+use super::elements::{self, ENDS, Element, Property, RawValue};
+use super::{Draft, Mistake, untyped};
 
 /// JSON without the extensions that the parser knows, but for `NaN` and `Infinity`, which Python writes.
-fn strict() -> ParseOptions {
-    ParseOptions {
-        allow_comments: false,
-        allow_loose_object_property_names: false,
-        allow_trailing_commas: false,
-        allow_missing_commas: false,
-        allow_single_quoted_strings: false,
-        allow_hexadecimal_numbers: false,
-        allow_unary_plus_numbers: false,
-        allow_bare_decimal_point_numbers: false,
-        allow_non_finite_numbers: true,
-        allow_extended_string_escapes: false,
+const STRICT: ParseOptions = ParseOptions {
+    allow_comments: false,
+    allow_loose_object_property_names: false,
+    allow_trailing_commas: false,
+    allow_missing_commas: false,
+    allow_single_quoted_strings: false,
+    allow_hexadecimal_numbers: false,
+    allow_unary_plus_numbers: false,
+    allow_bare_decimal_point_numbers: false,
+    allow_non_finite_numbers: true,
+    allow_extended_string_escapes: false,
+};
+
+/// Reads a text into a draft.
+pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
+    let parsed = parse_to_ast(text, &CollectOptions::default(), &STRICT).map_err(|error| {
+        let reason = error.kind().to_string().to_lowercase();
+        Mistake::new(error.range().start, format!("this is not valid JSON: {reason}"))
+    })?;
+    let json = parsed.value.ok_or_else(|| Mistake::new(0, "there is no JSON value"))?;
+    let Json::Object(root) = &json else {
+        let message = format!("found {}, but a graph is an object with `nodes` and `links`", kind(&json));
+        return Err(
+            Mistake::new(json.start(), message).with_hint("networkx.node_link_data makes such an object")
+        );
+    };
+    refuse_repeated_keys(root, "", draft);
+    let is_directed =
+        |options: &Object| options.get_string("type").is_none_or(|kind| kind.value != "undirected");
+    let of_graphology = root.get_object("options").map(is_directed);
+    draft.directed = flag(root, "directed", draft).or(of_graphology).unwrap_or(draft.directed);
+    flag(root, "multigraph", draft);
+    let (nodes, (key, edges)) = if let Some(all) = root.get_array("elements") {
+        let is_edge = |json: &&Json| unwrapped(json).is_some_and(|object| object.get("source").is_some());
+        let (edges, nodes) = all.elements.iter().partition(is_edge);
+        (nodes, ("elements", edges))
+    } else {
+        let lists = root.get_object("elements").unwrap_or(root);
+        (list(lists, "nodes", draft), edge_list(lists, draft))
+    };
+    let count = nodes.len();
+    let mut nodes = read_elements(nodes, "nodes", "a node is an object with an `id`", draft);
+    let edges = read_elements(edges, key, "an edge is an object with `source` and `target`", draft);
+    if nodes.iter().all(|node| node.get("id").or(node.get("key")).is_none()) {
+        for (position, Element { at, properties, .. }) in nodes.iter_mut().enumerate() {
+            let value = RawValue::Text(position.to_string().into());
+            properties.push(Property { key: "id", at: *at, value, value_at: *at });
+        }
     }
+    let ids: FxHashSet<&str> = nodes.iter().filter_map(|node| node.get("id")?.name().ok()).collect();
+    let is_position =
+        |end: &str| end.parse().is_ok_and(|position: usize| position < count) && !ids.contains(end);
+    let mut ends = edges.iter().flat_map(|edge| ENDS.map(|key| edge.get(key)));
+    let by_position = ends.all(|end| matches!(end, Some(RawValue::Number(end)) if is_position(end)));
+    elements::add_all(draft, &nodes, &edges, by_position)
 }
 
 /// What kind of value this is, with its article.
-fn kind(value: &Json<'_>) -> &'static str {
+fn kind(value: &Json) -> &'static str {
     match value {
         Json::StringLit(_) => "a string",
         Json::NumberLit(number) if untyped::is_nan(number.value) => "NaN",
@@ -79,183 +93,101 @@ fn kind(value: &Json<'_>) -> &'static str {
     }
 }
 
-fn graph(root: &Object<'_>, draft: &mut Draft, findings: &mut Findings<'_>) {
-    refuse_repeated_keys(root, "", findings);
-    draft.directed = flag(root, "directed", findings).or(graphology(root)).unwrap_or(draft.directed);
-    flag(root, "multigraph", findings);
-    let (nodes, edges) = match root.get("elements").map(|property| &property.value) {
-        Some(Json::Object(elements)) => (list(elements, "nodes", findings), edges_list(elements, findings)),
-        Some(Json::Array(elements)) => {
-            let is_edge = |element: &&Json<'_>| own(element).is_some_and(|own| own.get("source").is_some());
-            let (edges, nodes) = elements.elements.iter().partition(is_edge);
-            (nodes, ("elements", edges))
-        }
-        _ => (list(root, "nodes", findings), edges_list(root, findings)),
-    };
-    let has_id = |element: &&Json<'_>| own(element).is_some_and(|object| id(object).is_some());
-    let have_ids = nodes.iter().any(has_id);
-    let count = nodes.len();
-    let mut nodes = elements(nodes, "nodes", "a node is an object with an `id`", findings);
-    if !have_ids {
-        for node in &mut nodes {
-            let value = Given::Text(node.position.to_string().into());
-            node.entries.push(Entry { key: "id", at: node.at, value, value_at: node.at });
-        }
-    }
-    let names: FxHashSet<&str> = nodes
-        .iter()
-        .flat_map(|node| &node.entries)
-        .filter_map(|entry| match &entry.value {
-            Given::Text(text) if entry.key == "id" => Some(&**text),
-            Given::Number(number) if entry.key == "id" => Some(*number),
-            _ => None,
-        })
-        .collect();
-    // Edges name their ends by position if none of these numbers is the id of a node.
-    let ends = edges.1.iter().filter_map(|edge| own(edge));
-    let mut ends = ends.flat_map(|edge| ["source", "target"].map(|key| Some(&edge.get(key)?.value)));
-    let by_position = !edges.1.is_empty()
-        && ends.all(|end| {
-            let Some(Json::NumberLit(number)) = end else { return false };
-            number.value.parse().is_ok_and(|position: usize| position < count)
-                && !names.contains(number.value)
-        });
-    drop(names);
-    let expected = "an edge is an object with `source` and `target`";
-    let edges = (edges.0, elements(edges.1, edges.0, expected, findings));
-    Reader { draft, findings, by_position }.graph(("nodes", nodes), edges);
-}
-
-fn flag(root: &Object<'_>, key: &str, findings: &mut Findings<'_>) -> Option<bool> {
+fn flag(root: &Object, key: &str, draft: &mut Draft) -> Option<bool> {
     match &root.get(key)?.value {
         Json::BooleanLit(flag) => return Some(flag.value),
         Json::NullKeyword(_) => {}
-        other => findings.add(other.start(), key, format!("found {}, expected true or false", kind(other))),
+        other => draft.refuse(other.start(), key, format!("found {}, expected true or false", kind(other))),
     }
     None
 }
 
-fn list<'a, 't>(root: &'a Object<'t>, key: &str, findings: &mut Findings<'_>) -> Vec<&'a Json<'t>> {
+fn list<'a>(root: &'a Object, key: &str, draft: &mut Draft) -> Vec<&'a Json<'a>> {
     match root.get(key).map(|property| &property.value) {
         Some(Json::Array(list)) => return list.elements.iter().collect(),
-        Some(other) => findings.add(other.start(), key, format!("found {}, but it is a list", kind(other))),
-        None => findings.add(root.start(), "", format!("there is no list `{key}`")),
+        Some(other) => draft.refuse(other.start(), key, format!("found {}, but it is a list", kind(other))),
+        None => draft.refuse(root.start(), "", format!("there is no list `{key}`")),
     }
     Vec::new()
 }
 
-/// The edges and the key under which they stand.
-fn edges_list<'a, 't>(
-    root: &'a Object<'t>,
-    findings: &mut Findings<'_>,
-) -> (&'static str, Vec<&'a Json<'t>>) {
+/// The key under which the edges are listed, and the edges.
+fn edge_list<'a>(root: &'a Object, draft: &mut Draft) -> (&'static str, Vec<&'a Json<'a>>) {
+    const BOTH: &str = "edges are also listed under `links`; only one of the two is allowed";
     match (root.get("links"), root.get("edges")) {
-        (Some(_), Some(edges)) => {
-            let message = "edges are also listed under `links`; only one of the two is allowed";
-            findings.add(edges.start(), "edges", message);
-            ("links", Vec::new())
-        }
-        (None, Some(_)) => ("edges", list(root, "edges", findings)),
-        (Some(_), None) => ("links", list(root, "links", findings)),
-        (None, None) => {
-            findings.add(root.start(), "", "there is neither a list `links` nor a list `edges`");
-            ("links", Vec::new())
-        }
+        (Some(_), None) => return ("links", list(root, "links", draft)),
+        (None, Some(_)) => return ("edges", list(root, "edges", draft)),
+        (Some(_), Some(edges)) => draft.refuse(edges.start(), "edges", BOTH),
+        (None, None) => draft.refuse(root.start(), "", "there is neither a list `links` nor a list `edges`"),
     }
+    ("links", Vec::new())
 }
 
-/// Nodes or edges; those that are none are found wrong, and empty.
-fn elements<'a>(
-    list: Vec<&'a Json<'_>>,
-    field: &str,
-    expected: &str,
-    findings: &mut Findings<'_>,
-) -> Vec<Element<'a>> {
-    let element = |(position, json): (usize, &'a Json<'_>)| {
-        let (field, mut entries) = (format!("{field}[{position}]"), Vec::new());
-        let Some(object) = own(json) else {
-            findings.add(json.start(), field, format!("found {}, but {expected}", kind(json)));
-            return None;
-        };
-        add_entries(object, &field, &mut entries, findings);
-        Some(Element { at: object.start(), position, entries })
-    };
-    list.into_iter().enumerate().filter_map(element).collect()
+/// The nodes or edges that are listed under a key. Items that are no objects are reported.
+fn read_elements<'a>(list: Vec<&'a Json>, key: &str, expected: &str, draft: &mut Draft) -> Vec<Element<'a>> {
+    let mut elements = Vec::new();
+    for (position, json) in list.into_iter().enumerate() {
+        let field = format!("{key}[{position}]");
+        match unwrapped(json) {
+            Some(object) => {
+                elements.push(Element {
+                    at: object.start(),
+                    properties: properties(object, &field, draft),
+                    field,
+                });
+            }
+            None => draft.refuse(json.start(), &field, format!("found {}, but {expected}", kind(json))),
+        }
+    }
+    elements
 }
 
 /// All keys of an object, with those under `attributes`.
-fn add_entries<'a>(
-    object: &'a Object<'_>,
-    field: &str,
-    entries: &mut Vec<Entry<'a>>,
-    findings: &mut Findings<'_>,
-) {
-    refuse_repeated_keys(object, field, findings);
+fn properties<'a>(object: &'a Object, field: &str, draft: &mut Draft) -> Vec<Property<'a>> {
+    refuse_repeated_keys(object, field, draft);
+    let mut all = Vec::new();
     for property in &object.properties {
-        let (at, value_at) = (property.start(), property.value.start());
-        let value = match (property.name.as_str(), &property.value) {
+        let key = property.name.as_str();
+        let value = match (key, &property.value) {
             ("attributes", Json::Object(inside)) => {
-                add_entries(inside, &format!("{field}.attributes"), entries, findings);
+                all.extend(properties(inside, &format!("{field}.attributes"), draft));
                 continue;
             }
-            ("id" | "source" | "target" | "key", Json::Array(list)) if let Some(tuple) = tuple(list) => {
-                Given::Text(tuple.into())
+            ("id" | "source" | "target" | "key", json) if let Some(name) = tuple(json) => {
+                RawValue::Text(name.into())
             }
-            (_, Json::StringLit(text)) => Given::Text(Cow::Borrowed(&text.value)),
-            (_, Json::BooleanLit(flag)) => Given::Boolean(flag.value),
-            (_, Json::NumberLit(number)) => Given::Number(number.value),
-            (_, Json::NullKeyword(_)) => Given::Missing,
-            (_, nested) => Given::Nested(kind(nested)),
+            (_, Json::StringLit(text)) => RawValue::Text(text.value.as_ref().into()),
+            (_, Json::BooleanLit(flag)) => RawValue::Boolean(flag.value),
+            (_, Json::NumberLit(number)) => RawValue::Number(number.value),
+            (_, Json::NullKeyword(_)) => RawValue::Null,
+            (_, nested) => RawValue::Nested(kind(nested)),
         };
-        let is_id =
-            property.name.as_str() == "key" && object.get("id").is_none() && object.get("source").is_none();
-        let key = if is_id { "id" } else { property.name.as_str() };
-        entries.push(Entry { key, at, value, value_at });
+        let key = if key == "key" && !has_id_or_source(object) { "id" } else { key };
+        all.push(Property { key, at: property.start(), value, value_at: property.value.start() });
     }
+    all
 }
 
-fn refuse_repeated_keys(object: &Object<'_>, field: &str, findings: &mut Findings<'_>) {
-    // Nearly all objects are small: comparing is then cheaper than a set.
+fn refuse_repeated_keys(object: &Object, field: &str, draft: &mut Draft) {
     let mut seen = FxHashSet::default();
-    for (position, property) in object.properties.iter().enumerate() {
-        let key = property.name.as_str();
-        let repeated = if object.properties.len() <= 16 {
-            object.properties[..position].iter().any(|earlier| earlier.name.as_str() == key)
-        } else {
-            !seen.insert(key)
-        };
-        if repeated {
-            findings.add(property.start(), field, format!("the key `{key}` is given twice"));
-        }
+    for property in object.properties.iter().filter(|property| !seen.insert(property.name.as_str())) {
+        draft.refuse(property.start(), field, format!("the key `{}` is given twice", property.name.as_str()));
     }
 }
 
-/// A node or an edge itself: what Cytoscape holds under `data`.
-fn own<'a, 't>(element: &'a Json<'t>) -> Option<&'a Object<'t>> {
+fn has_id_or_source(object: &Object) -> bool {
+    object.get("id").or(object.get("source")).is_some()
+}
+
+/// A node or an edge itself: Cytoscape holds it under `data`.
+fn unwrapped<'a>(element: &'a Json) -> Option<&'a Object<'a>> {
     let object = element.as_object()?;
-    match object.get("data").map(|property| &property.value) {
-        Some(Json::Object(data)) if object.get("id").is_none() && object.get("source").is_none() => {
-            Some(data)
-        }
-        _ => Some(object),
-    }
+    Some(object.get_object("data").filter(|_| !has_id_or_source(object)).unwrap_or(object))
 }
 
-/// The id of a node, which Graphology calls `key`.
-fn id<'a, 't>(object: &'a Object<'t>) -> Option<&'a Json<'t>> {
-    Some(&object.get("id").or_else(|| object.get("key"))?.value)
-}
-
-/// Whether the edges of Graphology are directed that do not say `undirected`.
-fn graphology(root: &Object<'_>) -> Option<bool> {
-    let options = root.get("options")?.value.as_object()?;
-    let kind = options.get("type").and_then(|kind| kind.value.as_string_lit());
-    Some(kind.is_none_or(|kind| kind.value != "undirected"))
-}
-
-/// A tuple as Python writes it, so that a node has the same name in all files of networkx.
-fn tuple(list: &Array<'_>) -> Option<String> {
-    let items = list.elements.iter().map(|item| match item {
+/// A list as Python writes a tuple, so that a node has the same name in all files of networkx.
+fn tuple(list: &Json) -> Option<String> {
+    let items = list.as_array()?.elements.iter().map(|item| match item {
         Json::StringLit(text) => Some(format!("'{}'", text.value)),
         Json::NumberLit(number) => Some(number.value.to_owned()),
         _ => None,

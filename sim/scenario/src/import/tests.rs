@@ -392,10 +392,9 @@ fn a_small_graphml_file_cannot_fill_the_memory_by_its_defaults() {
     let edges = "<edge source='0' target='1'/>".repeat(5);
     let text = format!("<graphml>{keys}<graph>{nodes}{edges}</graph></graphml>");
     let finish = |values_max| {
-        let (mut draft, mut findings) =
-            (Draft::limited(values_max), Findings::new(Path::new("graph"), &text));
-        graphml::read(&text, &mut draft, &mut findings);
-        draft.finish(findings)
+        let mut draft = Draft::new(false, values_max);
+        graphml::read(&text, &mut draft).unwrap_or_else(|mistake| draft.report(mistake));
+        draft.finish()
     };
     assert_eq!(finish(50 * 9 + 50 * 5).unwrap().builder.len(), 9);
     for values_max in [50 * 9 + 50 * 5 - 1, 50 * 9 - 1, 0] {

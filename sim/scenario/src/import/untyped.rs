@@ -7,6 +7,7 @@
 //! - Nothing at all, or `nan`: the attribute is missing.
 //! - Anything else is a string.
 
+use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::Value;
 
 use super::draft::Draft;
@@ -16,43 +17,38 @@ pub(super) fn is_nan(word: &str) -> bool {
     matches!(word.strip_prefix(['+', '-']).unwrap_or(word), "nan" | "NaN" | "NAN")
 }
 
+/// Whether a number can start with a character.
+pub(super) fn starts_number(first: char) -> bool {
+    matches!(first, '0'..='9' | '+' | '-' | '.')
+}
+
 /// The value that a text stands for; `None` when it is missing.
 pub(super) fn value(text: &str, draft: &mut Draft) -> Option<Value> {
+    let unsigned = text.strip_prefix('-').unwrap_or(text).as_bytes();
+    let is_amount = matches!(unsigned, [b'1'..=b'9' | b'.', ..] | [b'0'] | [b'0', b'.' | b'e' | b'E', ..]);
     match text {
-        _ if text.is_empty() || is_nan(text) => return None,
-        "true" | "True" => return Some(Value::Boolean(true)),
-        "false" | "False" => return Some(Value::Boolean(false)),
-        _ => {}
-    }
-    Some(number(text).unwrap_or_else(|| draft.text(text)))
-}
-
-fn number(text: &str) -> Option<Value> {
-    let unsigned = text.strip_prefix('-').unwrap_or(text);
-    let (mantissa, exponent) = match unsigned.split_once(['e', 'E']) {
-        Some((mantissa, exponent)) => (mantissa, Some(exponent.strip_prefix(['+', '-']).unwrap_or(exponent))),
-        None => (unsigned, None),
-    };
-    let (whole, fraction) = match mantissa.split_once('.') {
-        Some((whole, fraction)) => (whole, Some(fraction)),
-        None => (mantissa, None),
-    };
-    let has_leading_zero = whole.len() > 1 && whole.starts_with('0');
-    if has_leading_zero || !are_digits(whole) || !are_digits(fraction.unwrap_or("")) {
-        return None;
-    }
-    if whole.is_empty() && fraction.unwrap_or("").is_empty() {
-        return None;
-    }
-    match (fraction, exponent) {
-        (None, None) => text.parse().ok().map(Value::Integer),
-        (_, Some(exponent)) if exponent.is_empty() || !are_digits(exponent) => None,
-        _ => text.parse().ok().filter(|number: &f64| number.is_finite()).map(Value::Float),
+        _ if text.is_empty() || is_nan(text) => None,
+        "true" | "True" => Some(Value::Boolean(true)),
+        "false" | "False" => Some(Value::Boolean(false)),
+        _ if is_amount && let Ok(number) = number(text) => Some(number),
+        _ => Some(draft.text(text)),
     }
 }
 
-fn are_digits(text: &str) -> bool {
-    text.bytes().all(|byte| byte.is_ascii_digit())
+/// A word that has to be a number: an integer if it has only digits, otherwise a float. The error says why it is neither.
+pub(super) fn number(word: &str) -> Result<Value, String> {
+    let digits = word.strip_prefix(['+', '-']).unwrap_or(word);
+    if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        return float(word);
+    }
+    let too_large = |_| format!("the integer {} does not fit 64 bits with a sign", quoted(word));
+    word.parse().map(Value::Integer).map_err(too_large)
+}
+
+/// A word that has to be a float. The error says that it is none.
+pub(super) fn float(word: &str) -> Result<Value, String> {
+    let finite = word.parse().ok().filter(|number: &f64| number.is_finite());
+    finite.map(Value::Float).ok_or_else(|| format!("{} is not a finite decimal number", quoted(word)))
 }
 
 #[cfg(test)]

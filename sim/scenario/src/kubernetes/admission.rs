@@ -3,154 +3,107 @@
 //!
 //! Pods that `kubectl` printed have all that already.
 
-use std::collections::BTreeMap;
+use itertools::chain;
 
-use super::object::{Expression, Labels, Limit, PodAffinity, PodSpec, PodTerm, Resources, Selector};
-use super::objects::{Found, Objects};
+use super::object::{Expression, Object, Pod, PodSpec, Selector, Terms};
+use super::objects::Objects;
 use super::quantity::Amounts;
-
-/// The classes that each cluster has.
-const BUILT_IN: [(&str, i64); 2] =
-    [("system-node-critical", 2_000_001_000), ("system-cluster-critical", 2_000_000_000)];
 
 /// The label that tells the revisions of a Deployment apart.
 pub(super) const HASH: &str = "pod-template-hash";
 
-/// Fills in what is missing in all templates, and in pods that nobody has made yet.
+/// Fills in what is missing in all templates, and in pods that nobody has made yet. Templates get the namespace and the place of their
+/// controllers.
 pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
-    let mut pods = std::mem::take(&mut objects.pods);
-    let mut controllers = std::mem::take(&mut objects.controllers);
-    for Found { object, place, .. } in pods.values_mut() {
-        let metadata = &object.metadata;
-        let is_made = metadata.creation_timestamp.is_some() || object.spec.node_name.is_some();
-        if !is_made {
-            complete(&mut object.spec, metadata.namespace(), &metadata.labels, objects, (place, notices));
-        }
-    }
-    for ((kind, _, name), Found { object, place, .. }) in &mut controllers {
-        let template = &mut object.spec.template;
+    let (mut pods, mut controllers) =
+        (std::mem::take(&mut objects.pods), std::mem::take(&mut objects.controllers));
+    let templates = controllers.iter_mut().map(|([kind, namespace, name], controller)| {
+        let template = &mut controller.spec.template;
+        (template.metadata.namespace, template.place) = (Some(namespace.clone()), controller.place.clone());
         if kind == "Deployment" {
             template.metadata.labels.entry(HASH.to_owned()).or_insert_with(|| format!("template of {name}"));
         }
-        let namespace = object.metadata.namespace();
-        complete(&mut template.spec, namespace, &template.metadata.labels, objects, (place, notices));
+        template
+    });
+    let is_new = |pod: &&mut Pod| pod.metadata.creation_timestamp.is_none() && pod.spec.node_name.is_none();
+    for pod in pods.values_mut().filter(is_new).chain(templates) {
+        set_requests(pod, objects);
+        let unknown = chain(set_priority(&mut pod.spec, objects), set_runtime(&mut pod.spec, objects));
+        notices.extend(unknown.map(|notice| format!("{}: {notice}", pod.place)));
+        merge_keys(pod);
     }
     (objects.pods, objects.controllers) = (pods, controllers);
 }
 
-fn complete(
-    spec: &mut PodSpec,
-    namespace: &str,
-    labels: &Labels,
-    objects: &Objects,
-    (place, notices): (&str, &mut Vec<String>),
-) {
-    let limits = objects.limits.iter().filter(|((_, of, _), _)| of == namespace);
-    for limit in
-        limits.flat_map(|(_, found)| &found.object.spec.limits).filter(|limit| limit.r#type == "Container")
-    {
-        for part in spec.containers.iter_mut().chain(&mut spec.init_containers) {
-            set_defaults(&mut part.resources, limit);
-        }
-    }
-    if spec.priority.is_none() {
-        set_priority(spec, objects, (place, notices));
-    }
-    if !spec.runtime_class_name.is_empty() {
-        let known =
-            objects.runtimes.values().find(|found| found.object.metadata.name == spec.runtime_class_name);
-        match known {
-            Some(Found { object, .. }) => {
-                spec.overhead = object.overhead.pod_fixed.clone();
-                spec.node_selector.extend(object.scheduling.node_selector.clone());
-                spec.tolerations.extend(object.scheduling.tolerations.clone());
-            }
-            None => notices.push(format!(
-                "{place}: the RuntimeClass {} is not in these files: what it adds to requests, and the nodes that it needs, are left out",
-                spec.runtime_class_name
-            )),
-        }
-    }
-    merge_keys(spec, labels);
-}
-
 /// Where only a limit is set, it is the request. Otherwise the default of the namespace is.
-fn set_defaults(resources: &mut Resources, limit: &Limit) {
-    let add = |to: &mut Amounts, from: &Amounts| {
-        for (name, amount) in from {
-            to.entry(name.clone()).or_insert(*amount);
+fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
+    // Of several amounts of a resource, the last one counts.
+    let overlaid = |layers: &[&Amounts]| layers.iter().copied().flat_map(Amounts::clone).collect();
+    let ranges = objects.limits.values().filter(|range| range.metadata.namespace() == metadata.namespace());
+    for limit in ranges.flat_map(|range| &range.spec.limits).filter(|limit| limit.r#type == "Container") {
+        let defaults = overlaid(&[&limit.min, &limit.max, &limit.default, &limit.default_request]);
+        for own in chain(&mut spec.containers, &mut spec.init_containers).map(|each| &mut each.resources) {
+            own.requests = overlaid(&[&defaults, &own.limits, &own.requests]);
+            own.limits = overlaid(&[&limit.max, &limit.default, &own.limits]);
         }
-    };
-    let mut limits = limit.default.clone();
-    add(&mut limits, &limit.max);
-    let mut requests = limit.default_request.clone();
-    add(&mut requests, &limits);
-    add(&mut requests, &limit.min);
-    let own = resources.limits.clone();
-    add(&mut resources.requests, &own);
-    add(&mut resources.requests, &requests);
-    add(&mut resources.limits, &limits);
+    }
 }
 
-fn set_priority(spec: &mut PodSpec, objects: &Objects, (place, notices): (&str, &mut Vec<String>)) {
-    let name = &spec.priority_class_name;
-    let classes = || objects.priorities.values().map(|found| &found.object);
-    let class = match name.is_empty() {
-        true => classes().find(|class| class.global_default),
-        false => classes().find(|class| class.metadata.name == *name),
-    };
-    let built_in = BUILT_IN.iter().find(|(known, _)| known == name).map(|(_, priority)| *priority);
-    if let Some(class) = class {
-        spec.priority = Some(class.value);
-        if spec.preemption_policy.is_empty() {
-            spec.preemption_policy.clone_from(&class.preemption_policy);
+/// Sets a missing priority by its class. Returns a notice if the class is unknown.
+fn set_priority(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
+    let name = spec.priority_class_name.as_str();
+    let mut classes = objects.priorities.values();
+    let class =
+        classes.find(|class| class.metadata.name == name || (name.is_empty() && class.spec.global_default));
+    match (class, name) {
+        _ if spec.priority.is_some() => {}
+        (Some(class), _) => {
+            spec.priority = Some(class.spec.value);
+            if spec.preemption_policy.is_empty() {
+                spec.preemption_policy.clone_from(&class.spec.preemption_policy);
+            }
         }
-    } else if built_in.is_some() {
-        spec.priority = built_in;
-    } else if !name.is_empty() {
-        notices.push(format!(
-            "{place}: the PriorityClass {name} is not in these files: its pods have the priority 0 and take nobody's room"
-        ));
+        // Each cluster has these two classes.
+        (None, "system-node-critical") => spec.priority = Some(2_000_001_000),
+        (None, "system-cluster-critical") => spec.priority = Some(2_000_000_000),
+        (None, "") => {}
+        (None, _) => {
+            let consequence = "its pods have the priority 0 and take nobody's room";
+            return Some(format!("the PriorityClass {name} is not in these files: {consequence}"));
+        }
     }
+    None
+}
+
+/// Adds what its RuntimeClass says. Returns a notice if the class is unknown.
+fn set_runtime(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
+    let name = Some(&spec.runtime_class_name).filter(|name| !name.is_empty())?;
+    let Some(class) = objects.runtimes.values().find(|class| class.metadata.name == *name) else {
+        let consequence = "what it adds to requests, and the nodes that it needs, are left out";
+        return Some(format!("the RuntimeClass {name} is not in these files: {consequence}"));
+    };
+    spec.overhead = class.spec.overhead.pod_fixed.clone();
+    spec.node_selector.extend(class.spec.scheduling.node_selector.clone());
+    spec.tolerations.extend(class.spec.scheduling.tolerations.clone());
+    None
 }
 
 /// `matchLabelKeys` and `mismatchLabelKeys` become part of the selectors.
-fn merge_keys(spec: &mut PodSpec, labels: &Labels) {
-    let merge = |selector: &mut Option<Selector>, keys: &[String], operator: &str| {
+fn merge_keys(Object { metadata, spec, .. }: &mut Pod) {
+    let merge = |selector: &mut Option<Selector>, keys: &[String], operator| {
         let Some(selector) = selector else { return };
-        for key in keys {
-            let Some(value) = labels.get(key) else { continue };
-            let expression =
-                Expression { key: key.clone(), operator: operator.to_owned(), values: vec![value.clone()] };
-            if !selector.match_expressions.contains(&expression) {
-                selector.match_expressions.push(expression);
-            }
-        }
+        let expression = |key: &String| Some(Expression::new(key, operator, [metadata.labels.get(key)?]));
+        selector.match_expressions.extend(keys.iter().filter_map(expression));
     };
-    for term in
-        pod_terms(&mut spec.affinity.pod_affinity).chain(pod_terms(&mut spec.affinity.pod_anti_affinity))
+    for Terms { required, preferred } in
+        [&mut spec.affinity.pod_affinity, &mut spec.affinity.pod_anti_affinity]
     {
-        merge(&mut term.label_selector, &term.match_label_keys, "In");
-        merge(&mut term.label_selector, &term.mismatch_label_keys, "NotIn");
+        for term in chain(required, preferred.iter_mut().map(|term| &mut term.pod_affinity_term)) {
+            merge(&mut term.label_selector, &term.match_label_keys, "In");
+            merge(&mut term.label_selector, &term.mismatch_label_keys, "NotIn");
+        }
     }
     for spread in &mut spec.topology_spread_constraints {
         merge(&mut spread.label_selector, &spread.match_label_keys, "In");
     }
-}
-
-fn pod_terms(affinity: &mut PodAffinity) -> impl Iterator<Item = &mut PodTerm> {
-    let preferred = affinity.preferred_during_scheduling_ignored_during_execution.iter_mut();
-    let required = affinity.required_during_scheduling_ignored_during_execution.iter_mut();
-    required.chain(preferred.map(|term| &mut term.pod_affinity_term))
-}
-
-/// The numbers of copies that autoscalers allow, by the kind, the namespace and the name of what they scale.
-pub(super) fn scaled(objects: &Objects) -> BTreeMap<(&str, &str, &str), (usize, usize)> {
-    let scaled = objects.autoscalers.values().map(|found| {
-        let target = &found.object.spec.scale_target_ref;
-        let least = found.object.spec.min_replicas.unwrap_or(1);
-        let most = found.object.spec.max_replicas.unwrap_or(usize::MAX).max(least);
-        ((target.kind.as_str(), found.object.metadata.namespace(), target.name.as_str()), (least, most))
-    });
-    scaled.collect()
 }

@@ -3,23 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::IndexMap;
+use itertools::Itertools;
 
-use super::object::{Controller, Labels, Machine, PORT, Pod, PodSpec, Taint};
-use super::objects::{Found, Objects};
+use super::object::{Labels, Machine, NodeTerm, NodeTerms, Object, PORT, PodSpec, Taint, has_all};
+use super::objects::Objects;
 use super::quantity::{Amounts, Quantity};
 
 pub(super) const HOSTNAME: &str = "kubernetes.io/hostname";
 pub(super) const ZONE: &str = "topology.kubernetes.io/zone";
 pub(super) const REGION: &str = "topology.kubernetes.io/region";
 
-/// Labels that were renamed.
-const RENAMED: [(&str, &str); 5] = [
-    ("beta.kubernetes.io/arch", "kubernetes.io/arch"),
-    ("beta.kubernetes.io/instance-type", "node.kubernetes.io/instance-type"),
-    ("beta.kubernetes.io/os", "kubernetes.io/os"),
-    ("failure-domain.beta.kubernetes.io/region", REGION),
-    ("failure-domain.beta.kubernetes.io/zone", ZONE),
-];
+/// The resources that always count, in the order in which people read them.
+pub(super) const USUAL_RESOURCES: [&str; 3] = ["cpu", "memory", "pods"];
 
 const UNSCHEDULABLE: &str = "node.kubernetes.io/unschedulable";
 
@@ -30,15 +25,65 @@ pub(super) struct Node<'o> {
     pub taints: Vec<Taint>,
     /// What pods may request; what those take that belong to the node is taken off.
     pub amounts: Amounts,
-    /// Attributes beside labels and resources, as they are written.
+    /// Attributes beside labels and resources, with their values as they are written.
     pub marks: Vec<(String, String)>,
 }
 
+impl<'o> Node<'o> {
+    fn new(Object { metadata, spec, status, .. }: &'o Machine) -> Self {
+        let mut labels = metadata.labels.clone();
+        labels
+            .extend(metadata.labels.iter().map(|(label, value)| (current(label).to_owned(), value.clone())));
+        labels.entry(HOSTNAME.to_owned()).or_insert_with(|| metadata.name.clone());
+        let mut taints = spec.taints.clone();
+        if spec.unschedulable && !taints.iter().any(|taint| taint.key == UNSCHEDULABLE) {
+            taints.push(Taint {
+                key: UNSCHEDULABLE.into(),
+                value: String::new(),
+                effect: "NoSchedule".into(),
+            });
+        }
+        let amounts = if status.allocatable.is_empty() { &status.capacity } else { &status.allocatable };
+        Self { name: &metadata.name, labels, taints, amounts: amounts.clone(), marks: Vec::new() }
+    }
+
+    /// Whether it meets all of a term. A term without any demand fits no node.
+    pub fn meets(&self, NodeTerm { match_expressions, match_fields }: &NodeTerm) -> bool {
+        let fields = || Labels::from([("metadata.name".to_owned(), self.name.to_owned())]);
+        !(match_expressions.is_empty() && match_fields.is_empty())
+            && match_expressions.iter().all(|expression| expression.matches(&self.labels))
+            && match_fields.iter().all(|expression| expression.matches(&fields()))
+    }
+
+    /// Whether it meets one of the terms, if any are required.
+    pub fn meets_any(&self, required: &Option<NodeTerms>) -> bool {
+        required.as_ref().is_none_or(|terms| terms.node_selector_terms.iter().any(|term| self.meets(term)))
+    }
+
+    /// Whether the selector and the required affinity of a pod allow it.
+    pub fn is_selected_by(&self, pod: &PodSpec) -> bool {
+        has_all(&self.labels, &pod.node_selector) && self.meets_any(&pod.affinity.node_affinity.required)
+    }
+
+    /// Whether a pod tolerates all taints that would keep it away.
+    pub fn is_tolerated_by(&self, pod: &PodSpec) -> bool {
+        self.taints.iter().all(|taint| !taint.is_hard() || pod.tolerates(taint))
+    }
+
+    /// Whether a pod may run on it, however full it is.
+    pub fn is_open_to(&self, pod: &PodSpec) -> bool {
+        self.is_selected_by(pod) && self.is_tolerated_by(pod)
+    }
+}
+
 /// All nodes.
+#[derive(Default)]
 pub(super) struct Cluster<'o> {
     pub nodes: Vec<Node<'o>>,
+    /// The position of each node, by name.
+    positions: BTreeMap<&'o str, usize>,
     /// The labels that become attributes, with their names as such.
-    labels: BTreeMap<String, String>,
+    pub labels: BTreeMap<String, String>,
     /// The same for resources.
     pub resources: BTreeMap<String, String>,
     /// Attributes that only some nodes have, by name.
@@ -47,37 +92,55 @@ pub(super) struct Cluster<'o> {
 
 impl<'o> Cluster<'o> {
     pub fn new(objects: &'o Objects, notices: &mut Vec<String>) -> Self {
-        let (ready, others): (Vec<_>, Vec<_>) = objects.machines.values().partition(|found| is_ready(found));
-        if let Some(first) = others.first() {
-            let (name, more) = (&first.object.metadata.name, others.len() - 1);
-            let others = if more == 0 { String::new() } else { format!(", and {more} more") };
-            notices.push(format!("{}: the node {name} is not ready and left out{others}", first.place));
+        // Nodes without a word about it, as in manifests, count as ready.
+        let (ready, others): (Vec<_>, Vec<_>) = objects.machines.values().partition(|machine| {
+            let ready = machine.status.conditions.iter().find(|condition| condition.r#type == "Ready");
+            ready.is_none_or(|condition| condition.status == "True")
+        });
+        if let [Object { metadata, place, .. }, more @ ..] = &others[..] {
+            let more = if more.is_empty() { String::new() } else { format!(", and {} more", more.len()) };
+            notices.push(format!("{place}: the node {} is not ready and left out{more}", metadata.name));
         }
-        let mut nodes: Vec<Node> = ready.into_iter().map(|found| node(&found.object)).collect();
-        let specs = || {
-            let pods = objects.pods.values().map(|Found { object: Pod { spec, .. }, .. }| spec);
-            let templates = objects.controllers.values();
-            pods.chain(templates.map(|Found { object: Controller { spec, .. }, .. }| &spec.template.spec))
-        };
-        let requested: BTreeSet<String> = specs().flat_map(|spec| spec.requests().into_keys()).collect();
-        for port in requested.iter().filter(|resource| resource.starts_with(PORT)) {
-            nodes.iter_mut().for_each(|node| _ = node.amounts.insert(port.clone(), Quantity(1000)));
+        let mut cluster = Self { nodes: ready.into_iter().map(Node::new).collect(), ..Self::default() };
+        let requested: BTreeSet<String> =
+            objects.pods_and_templates().flat_map(|pod| pod.spec.requests().into_keys()).collect();
+        for (position, node) in cluster.nodes.iter_mut().enumerate() {
+            let ports = requested.iter().filter(|resource| resource.starts_with(PORT));
+            node.amounts.extend(ports.map(|port| (port.clone(), Quantity::ONE)));
+            cluster.positions.insert(node.name, position);
         }
-        let resources = resources(&nodes, &requested);
-        let asked: BTreeSet<&str> = specs().flat_map(PodSpec::labels_of_nodes).map(current).collect();
-        let labels = labels(&nodes, &asked, &resources);
-        let cluster = Self { nodes, labels, resources, marks: BTreeMap::new() };
-        cluster.tell_annotations(objects, notices);
+        // Beside what pods request: cores, memory and pods, and what nodes have of their own kinds, such as GPUs.
+        let offered = cluster.nodes.iter().flat_map(|node| node.amounts.keys()).unique();
+        let offered = offered.filter(|name| {
+            USUAL_RESOURCES.contains(&name.as_str()) || (name.contains('/') && cluster.has(name))
+        });
+        cluster.resources = names(offered.chain(&requested).map(String::as_str).collect(), &[]);
+        let taken = cluster.resources.values().map(String::as_str).collect_vec();
+        cluster.labels = names(cluster.useful_labels(objects), &taken);
+        cluster.notice_annotations(objects, notices);
         cluster
     }
 
+    /// Labels that pods ask for, zones and regions, and those that divide the nodes into groups.
+    fn useful_labels(&self, objects: &Objects) -> BTreeSet<&str> {
+        let asked = objects.pods_and_templates().flat_map(|pod| pod.spec.labels_of_nodes());
+        let asked: BTreeSet<&str> = asked.map(|label| current(label)).chain([ZONE, REGION]).collect();
+        let mut values: BTreeMap<&str, Vec<&String>> = BTreeMap::new();
+        for (label, value) in self.nodes.iter().flat_map(|node| &node.labels) {
+            values.entry(label).or_default().push(value);
+        }
+        values.retain(|label, values| {
+            let divides = !values.iter().all_unique()
+                && (values.len() < self.nodes.len() || !values.iter().all_equal());
+            *label != HOSTNAME && current(label) == *label && (divides || asked.contains(label))
+        });
+        values.into_keys().collect()
+    }
+
     /// Tells of annotations that look like requests: some schedulers beside that of Kubernetes count them.
-    fn tell_annotations(&self, objects: &Objects, notices: &mut Vec<String>) {
-        let pods = objects.pods.values().map(|found| (&found.place, &found.object.metadata));
-        let templates =
-            objects.controllers.values().map(|found| (&found.place, &found.object.spec.template.metadata));
+    fn notice_annotations(&self, objects: &Objects, notices: &mut Vec<String>) {
         let mut like_requests: IndexMap<&String, (&String, usize)> = IndexMap::new();
-        for (place, metadata) in pods.chain(templates) {
+        for Object { metadata, place, .. } in objects.pods_and_templates() {
             for (name, value) in &metadata.annotations {
                 let is_resource = self.resources.contains_key(name) || short(name).contains("gpu");
                 if is_resource && Quantity::parse(value).is_some() {
@@ -87,10 +150,8 @@ impl<'o> Cluster<'o> {
         }
         for (name, (place, count)) in like_requests {
             let more = if count == 1 { String::new() } else { format!(", here and in {} more", count - 1) };
-            notices.push(format!(
-                "{place}: the annotation {name} looks like a request{more}. Kubernetes does not count it; if your scheduler does, add it to \
-                 `demand`"
-            ));
+            let advice = "Kubernetes does not count it; if your scheduler does, add it to `demand`";
+            notices.push(format!("{place}: the annotation {name} looks like a request{more}. {advice}"));
         }
     }
 
@@ -99,17 +160,26 @@ impl<'o> Cluster<'o> {
         self.labels.get(current(label)).map(String::as_str)
     }
 
+    /// The position of the node on which a pod runs, if that node is there.
+    pub fn node_of(&self, pod: &PodSpec) -> Option<usize> {
+        self.positions.get(pod.node_name.as_deref()?).copied()
+    }
+
     /// Whether any node has some of a resource.
     pub fn has(&self, resource: &str) -> bool {
         self.nodes.iter().any(|node| node.amounts.get(resource).is_some_and(|amount| amount.0 > 0))
     }
 
+    /// Whether something holds, for each node.
+    pub fn which(&self, holds: impl Fn(&Node) -> bool) -> Vec<bool> {
+        self.nodes.iter().map(holds).collect()
+    }
+
     /// Gives some nodes an attribute, and returns its name: this one, or another if it has a different meaning already.
     pub fn mark(&mut self, name: &str, nodes: &[bool]) -> String {
-        let numbered = (2..).map(|number| format!("{name}-{number}"));
+        let mut names = [name.to_owned()].into_iter().chain((2..).map(|number| format!("{name}-{number}")));
         let is_free = |name: &String| self.marks.get(name).is_none_or(|known| known == nodes);
-        let name =
-            std::iter::once(name.to_owned()).chain(numbered).find(is_free).expect("there are many numbers");
+        let name = names.find(is_free).expect("there are many numbers");
         if self.marks.insert(name.clone(), nodes.to_vec()).is_none() {
             for (node, _) in self.nodes.iter_mut().zip(nodes).filter(|(_, holds)| **holds) {
                 node.marks.push((name.clone(), "true".to_owned()));
@@ -117,21 +187,18 @@ impl<'o> Cluster<'o> {
         }
         name
     }
-
-    /// The labels of a node that become attributes, with their names as such.
-    pub fn attributes<'a>(&'a self, node: &'a Node) -> impl Iterator<Item = (&'a str, &'a str)> {
-        let first = |label: &&String| ![REGION, ZONE].contains(&label.as_str());
-        let mut known: Vec<(&String, &String)> = self.labels.iter().collect();
-        known.sort_by_key(|(label, _)| first(label));
-        known
-            .into_iter()
-            .filter_map(|(label, attribute)| Some((attribute.as_str(), node.labels.get(label)?.as_str())))
-    }
 }
 
 /// The present name of a label.
 pub(super) fn current(label: &str) -> &str {
-    RENAMED.iter().find(|(old, _)| *old == label).map_or(label, |(_, new)| new)
+    match label {
+        "beta.kubernetes.io/arch" => "kubernetes.io/arch",
+        "beta.kubernetes.io/instance-type" => "node.kubernetes.io/instance-type",
+        "beta.kubernetes.io/os" => "kubernetes.io/os",
+        "failure-domain.beta.kubernetes.io/region" => REGION,
+        "failure-domain.beta.kubernetes.io/zone" => ZONE,
+        _ => label,
+    }
 }
 
 /// What follows the last `/`.
@@ -139,75 +206,13 @@ pub(super) fn short(name: &str) -> &str {
     name.rsplit('/').next().unwrap_or(name)
 }
 
-/// Nodes without a word about it, as in manifests, count as ready.
-fn is_ready(found: &Found<Machine>) -> bool {
-    let ready = found.object.status.conditions.iter().find(|state| state.r#type == "Ready");
-    ready.is_none_or(|state| state.status == "True")
-}
-
-fn node(machine: &Machine) -> Node<'_> {
-    let Machine { metadata, spec, status } = machine;
-    let mut labels = metadata.labels.clone();
-    labels.extend(metadata.labels.iter().map(|(label, value)| (current(label).to_owned(), value.clone())));
-    labels.entry(HOSTNAME.to_owned()).or_insert_with(|| metadata.name.clone());
-    let mut taints = spec.taints.clone();
-    if spec.unschedulable && !taints.iter().any(|taint| taint.key == UNSCHEDULABLE) {
-        taints.push(Taint {
-            key: UNSCHEDULABLE.to_owned(),
-            value: String::new(),
-            effect: "NoSchedule".to_owned(),
-        });
-    }
-    let amounts = if status.allocatable.is_empty() { &status.capacity } else { &status.allocatable };
-    Node { name: &metadata.name, labels, taints, amounts: amounts.clone(), marks: Vec::new() }
-}
-
-/// Cores, memory and pods; what pods request; and what nodes have of their own kinds, such as GPUs.
-fn resources(nodes: &[Node], requested: &BTreeSet<String>) -> BTreeMap<String, String> {
-    let has = |resource: &str| {
-        nodes.iter().any(|node| node.amounts.get(resource).is_some_and(|amount| amount.0 > 0))
+/// For each full name the short one where that is clear and not taken, otherwise the full one.
+pub(super) fn names(full: BTreeSet<&str>, taken: &[&str]) -> BTreeMap<String, String> {
+    let uses = full.iter().map(|name| short(name)).counts();
+    let shown = |name: &str| match short(name) {
+        brief if uses[brief] == 1 && !taken.contains(&brief) => brief.to_owned(),
+        _ if taken.contains(&name) => format!("label:{name}"),
+        _ => name.to_owned(),
     };
-    let known: BTreeSet<&str> =
-        nodes.iter().flat_map(|node| node.amounts.keys()).map(String::as_str).collect();
-    let counted = known.into_iter().chain(requested.iter().map(String::as_str)).filter(|resource| {
-        let is_own = resource.contains('/') && has(resource);
-        ["cpu", "memory", "pods"].contains(resource) || requested.contains(*resource) || is_own
-    });
-    names(&counted.collect(), &BTreeSet::new())
-}
-
-/// Labels that pods ask for, zones and regions, and those that divide the nodes into groups.
-fn labels(
-    nodes: &[Node],
-    asked: &BTreeSet<&str>,
-    resources: &BTreeMap<String, String>,
-) -> BTreeMap<String, String> {
-    let mut values: BTreeMap<&str, BTreeMap<&str, usize>> = BTreeMap::new();
-    for (label, value) in nodes.iter().flat_map(|node| &node.labels) {
-        *values.entry(label).or_default().entry(value).or_default() += 1;
-    }
-    let wanted = values.into_iter().filter(|(label, values)| {
-        let most = values.values().max().copied().unwrap_or_default();
-        let divides = most > 1 && most < nodes.len();
-        *label != HOSTNAME
-            && current(label) == *label
-            && (divides || asked.contains(label) || [ZONE, REGION].contains(label))
-    });
-    let taken = resources.values().map(String::as_str).collect();
-    names(&wanted.map(|(label, _)| label).collect(), &taken)
-}
-
-/// Short names where they are clear, otherwise the full ones.
-fn names(full: &BTreeSet<&str>, taken: &BTreeSet<&str>) -> BTreeMap<String, String> {
-    let is_clear =
-        |name: &str| !taken.contains(name) && full.iter().filter(|other| short(other) == name).count() == 1;
-    let named = full.iter().map(|name| {
-        let shown = match short(name) {
-            brief if is_clear(brief) => brief.to_owned(),
-            _ if taken.contains(name) => format!("label:{name}"),
-            _ => (*name).to_owned(),
-        };
-        ((*name).to_owned(), shown)
-    });
-    named.collect()
+    full.iter().map(|name| ((*name).to_owned(), shown(name))).collect()
 }

@@ -1,16 +1,16 @@
 //! What runs: each controller, and each pod without one, becomes a kind of job.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 
-use indexmap::IndexMap;
+use itertools::Itertools;
 
-use super::admission::{HASH, scaled};
-use super::cluster::Cluster;
-use super::object::{Budget, Controller, Labels, Metadata, PORT, Pod, PodSpec, State, Taint};
-use super::objects::{Found, Identity, Objects};
+use super::cluster::{Cluster, Node};
+use super::object::{ControllerSpec, Metadata, Object, PORT, Pod, PodSpec, Taint};
+use super::objects::{Identity, Objects, identity};
+use super::owners::{Family, families, without_hash};
 use super::quantity::{Amounts, Quantity};
-use super::volumes::{Reach, Volumes};
+use super::volumes::{Claimant, Reach, Volumes};
 use crate::directory::Owner;
 
 /// Notices for those who run the scenario. They say nothing about where the pods of the cluster go.
@@ -23,22 +23,25 @@ pub(super) fn is_about_pods(notice: &str) -> bool {
     !notice.ends_with(DIFFER) && !notice.ends_with(GOES_ON) && !notice.contains(SPLIT)
 }
 
+/// All pods.
+pub(super) struct Workload<'o> {
+    pub kinds: Vec<Kind<'o>>,
+    /// Pods that never leave their nodes (those of a DaemonSet, and static pods): their namespace and labels, and the nodes with such pods.
+    pub fixed: Vec<(&'o Metadata, Vec<usize>)>,
+}
+
 /// Pods that are alike.
 pub(super) struct Kind<'o> {
     pub name: String,
-    /// What they belong to, and what they are called.
+    /// What they belong to, with their namespace, labels and names.
     pub owner: Owner,
-    pub namespace: &'o str,
-    pub labels: &'o Labels,
     pub spec: &'o PodSpec,
     pub requests: Amounts,
     pub replicas: usize,
     /// The positions of the nodes on which copies run.
     pub running: Vec<usize>,
     /// Kinds with the same number are pods of one controller.
-    pub group: usize,
-    /// Whether the scheduler spreads the pods of this controller without being asked to.
-    pub is_spread: bool,
+    pub family: usize,
     pub reach: Reach,
     /// So many copies should keep running when others need their room.
     pub available: usize,
@@ -46,464 +49,259 @@ pub(super) struct Kind<'o> {
     pub place: &'o str,
 }
 
-/// Pods that never leave their nodes: those of a DaemonSet, and static pods.
-pub(super) struct Fixed<'o> {
-    pub namespace: &'o str,
-    pub labels: &'o Labels,
-    pub nodes: Vec<usize>,
-}
-
-/// A controller with its pods. Without an object of its own it is known from its pods alone.
-#[derive(Default)]
-struct Group<'o> {
-    controller: Option<&'o Found<Controller>>,
-    pods: Vec<&'o Found<Pod>>,
-}
-
 /// A pod that runs, waits, or has not been made yet.
-struct Copy<'o> {
-    /// `None` if it has not been made.
-    name: Option<&'o str>,
-    labels: &'o Labels,
-    spec: &'o PodSpec,
+struct Replica<'o> {
+    /// The pod, or the template if it has not been made.
+    pod: &'o Pod,
+    is_made: bool,
     requests: Amounts,
     node: Option<usize>,
     reach: Reach,
 }
 
-/// Makes the kinds. What pods request that belong to their node is taken off what the node has; these are returned, too.
+/// Makes the kinds. What pods request that belong to their node is taken off what the node has.
 pub(super) fn gather<'o>(
     objects: &'o Objects,
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
-) -> (Vec<Kind<'o>>, Vec<Fixed<'o>>) {
-    let groups = groups(objects);
-    let scaled = scaled(objects);
-    let nodes: BTreeMap<String, usize> =
-        cluster.nodes.iter().enumerate().map(|(position, node)| (node.name.to_owned(), position)).collect();
-    let mut volumes = Volumes::new(objects);
-    let (mut kinds, mut fixed): (Vec<Kind>, Vec<Fixed>) = (Vec::new(), Vec::new());
-    let mut taken: BTreeMap<(usize, String), i128> = BTreeMap::new();
-    for (number, ((kind, namespace, name), group)) in groups.iter().enumerate() {
-        match kind.as_str() {
-            "DaemonSet" | "Node" => {
-                for (node, requests, namespace, labels) in group.on_their_nodes(cluster, &nodes) {
-                    for (resource, amount) in requests {
-                        *taken.entry((node, resource)).or_default() += amount.0;
-                    }
-                    let is_alike = |pods: &&mut Fixed| pods.namespace == namespace && pods.labels == labels;
-                    match fixed.last_mut().filter(is_alike) {
-                        Some(pods) => pods.nodes.push(node),
-                        None => fixed.push(Fixed { namespace, labels, nodes: vec![node] }),
-                    }
-                }
-            }
-            _ => {
-                let limits = scaled.get(&(kind.as_str(), namespace.as_str(), name.as_str()));
-                let wanted = group.controller.map_or(0, |found| wanted(kind, &found.object));
-                let wanted = limits.map_or(wanted, |(least, most)| wanted.clamp(*least, *most));
-                let copies = group.copies(wanted, name, (cluster, &nodes), &mut volumes);
-                let made = group.kinds((kind, name, number), copies);
-                group.tell((kind, name, wanted), &made, notices);
-                kinds.extend(made);
-            }
+) -> Workload<'o> {
+    let autoscalers = objects.autoscalers.values().map(|Object { metadata, spec, .. }| {
+        let (target, least) = (&spec.scale_target_ref, spec.min_replicas.unwrap_or(1));
+        let most = spec.max_replicas.unwrap_or(usize::MAX).max(least);
+        (identity(&target.kind, metadata.namespace(), &target.name), (least, most))
+    });
+    let scaled: HashMap<_, _> = autoscalers.collect();
+    let (mut kinds, mut fixed, mut volumes) = (Vec::new(), Vec::new(), Volumes::default());
+    for (number, (owner @ [kind, _, name], family)) in families(objects).iter().enumerate() {
+        if kind == "DaemonSet" || kind == "Node" {
+            fixed.extend(place_fixed(family, cluster));
+            continue;
         }
+        let wanted = family.controller.map_or(0, |controller| wanted(kind, &controller.spec));
+        let wanted = scaled.get(owner).map_or(wanted, |(least, most)| wanted.clamp(*least, *most));
+        let replicas = replicas(family, name, wanted, objects, cluster, &mut volumes);
+        let made = kinds_of(family, owner, number, replicas);
+        notices.extend(differences(family, owner, wanted, &made));
+        kinds.extend(made);
     }
-    for (class, counts) in &volumes.local {
-        let resource = volume_of(class);
-        for (node, count) in cluster.nodes.iter_mut().zip(counts) {
-            node.amounts.insert(resource.clone(), Quantity(*count as i128 * 1000));
-        }
-        cluster.resources.insert(resource.clone(), resource);
-    }
-    notices.extend(volumes.notices());
-    for ((node, resource), amount) in taken {
-        if let Some(free) = cluster.nodes[node].amounts.get_mut(&resource) {
-            free.0 = (free.0 - amount).max(0);
-        }
-    }
+    volumes.finish(cluster, notices);
     // Ports that only pods on each node need are taken, and nobody else asks for them.
     let is_asked = |resource: &str| kinds.iter().any(|kind| kind.requests.contains_key(resource));
     cluster.resources.retain(|resource, _| !resource.starts_with(PORT) || is_asked(resource));
     keep_budgets(objects, &mut kinds, notices);
     make_room(&kinds, cluster);
     name_apart(&mut kinds);
-    (kinds, fixed)
+    Workload { kinds, fixed }
+}
+
+/// How many pods a controller wants to run at once.
+fn wanted(kind: &str, spec: &ControllerSpec) -> usize {
+    match kind {
+        "Job" | "CronJob" => spec.parallelism.unwrap_or(1).min(spec.completions.unwrap_or(usize::MAX)),
+        _ => spec.replicas.unwrap_or(1),
+    }
+}
+
+/// The requests of a pod and the pod itself, of which a node takes a limited number.
+fn demand(pod: &Pod) -> Amounts {
+    let mut requests = pod.spec.requests();
+    requests.insert("pods".to_owned(), Quantity::ONE);
+    requests
+}
+
+/// Takes what pods need off the nodes that they never leave. Returns those nodes, for each run of pods that are alike.
+fn place_fixed<'o>(family: &Family<'o>, cluster: &mut Cluster) -> Vec<(&'o Metadata, Vec<usize>)> {
+    let template = family.model();
+    // Such pods tolerate what Kubernetes itself finds wrong with a node.
+    let bears = |taint: &Taint| {
+        taint.key.starts_with("node.kubernetes.io/") || !taint.is_hard() || template.spec.tolerates(taint)
+    };
+    let gets_one = |node: &Node| node.is_selected_by(&template.spec) && node.taints.iter().all(bears);
+    let placed: Vec<(&Pod, usize)> = match &family.pods[..] {
+        [] => cluster.nodes.iter().positions(gets_one).map(|node| (template, node)).collect(),
+        pods => pods.iter().filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?))).collect(),
+    };
+    for (pod, node) in &placed {
+        for (resource, amount) in demand(pod) {
+            if let Some(free) = cluster.nodes[*node].amounts.get_mut(&resource) {
+                free.0 = (free.0 - amount.0).max(0);
+            }
+        }
+    }
+    let traits = |pod: &'o Pod| (pod.metadata.namespace(), &pod.metadata.labels);
+    let runs = placed.chunk_by(|one, other| traits(one.0) == traits(other.0));
+    runs.map(|run| (&run[0].0.metadata, run.iter().map(|(_, node)| *node).collect())).collect()
+}
+
+/// All pods: those that there are, and as many more as are wanted. These request what the template says; if no pod does, since the cluster
+/// adds defaults, what most of them do.
+fn replicas<'o>(
+    family: &Family<'o>,
+    name: &str,
+    wanted: usize,
+    objects: &Objects,
+    cluster: &Cluster,
+    volumes: &mut Volumes,
+) -> Vec<Replica<'o>> {
+    let (pods, model) = (&family.pods, family.model());
+    let claims = family.controller.map_or(&[][..], |controller| &controller.spec.volume_claim_templates);
+    let some_run = pods.iter().any(|pod| pod.spec.node_name.is_some());
+    let mut replica = |pod: &'o Pod, name: &str, is_made| {
+        let node = cluster.node_of(&pod.spec);
+        let claimant = Claimant { pod, name, place: &model.place, runs: node.is_some() || some_run };
+        let mut reach = volumes.reach(&claimant, claims, objects, cluster);
+        let absent = pod.spec.node_name.as_ref().filter(|_| node.is_none() && pods.is_empty());
+        reach.held =
+            absent.map(|node| format!("its node {node} is not there")).or(held(&pod.spec)).or(reach.held);
+        let mut requests = demand(pod);
+        requests.extend(reach.takes.clone().map(|disk| (disk, Quantity::ONE)));
+        Replica { pod, is_made, requests, node, reach }
+    };
+    let mut replicas = pods.iter().map(|pod| replica(pod, &pod.metadata.name, true)).collect_vec();
+    let counts = pods.iter().map(|pod| pod.spec.requests()).counts();
+    let is_changed = !counts.contains_key(&model.spec.requests());
+    let usual = counts.into_iter().map(|(requests, count)| (count, requests)).max().filter(|_| is_changed);
+    let names = (0..).map(|number| format!("{name}-{number}"));
+    let free = names.filter(|name| pods.iter().all(|pod| pod.metadata.name != *name));
+    for name in free.take(family.controller.map_or(0, |_| wanted.saturating_sub(pods.len()))) {
+        let mut missing = replica(model, &name, false);
+        missing.requests.extend(usual.iter().flat_map(|(_, requests)| requests.clone()));
+        replicas.push(missing);
+    }
+    replicas
+}
+
+/// Why the scheduler does not look at a pod.
+fn held(spec: &PodSpec) -> Option<String> {
+    match (spec.scheduling_gates.first(), spec.scheduler_name.as_str()) {
+        (Some(gate), _) => Some(format!("waits for the scheduling gate {} to be removed", gate.name)),
+        (None, "" | "default-scheduler") => None,
+        (None, other) => Some(format!("left to the scheduler {other}")),
+    }
+}
+
+/// A kind for all replicas that are alike: first those as in the template, then the most.
+fn kinds_of<'o>(
+    family: &Family<'o>,
+    [kind, _, name]: &Identity,
+    number: usize,
+    replicas: Vec<Replica<'o>>,
+) -> Vec<Kind<'o>> {
+    let mut alike: Vec<Vec<Replica>> = Vec::new();
+    for replica in replicas {
+        let is_alike = |other: &Replica| other.requests == replica.requests && other.reach == replica.reach;
+        match alike.iter_mut().find(|replicas| is_alike(&replicas[0])) {
+            Some(replicas) => replicas.push(replica),
+            None => alike.push(vec![replica]),
+        }
+    }
+    let template = family.controller.map(|controller| &controller.spec.template);
+    let written = template.map(demand);
+    alike.sort_by_key(|replicas| (Some(&replicas[0].requests) != written.as_ref(), Reverse(replicas.len())));
+    let kinds = (1..).zip(alike).map(|(position, mut replicas): (usize, Vec<Replica<'o>>)| {
+        replicas.sort_by_key(|replica| replica.node.unwrap_or(usize::MAX));
+        // Pods of an earlier revision count as those of the present one.
+        let pod = template.unwrap_or(replicas[0].pod);
+        let deployment = without_hash(name, pod);
+        let name = deployment.unwrap_or(name);
+        let kind = if kind == "ReplicaSet" && deployment.is_some() { "Deployment" } else { kind };
+        let made = replicas.iter().filter(|replica| replica.is_made);
+        let owner = Owner {
+            kind: kind.to_lowercase(),
+            namespace: family.model().metadata.namespace().to_owned(),
+            name: name.to_owned(),
+            labels: pod.metadata.labels.clone(),
+            pods: made.map(|replica| replica.pod.metadata.name.clone()).collect(),
+        };
+        Kind {
+            name: if position == 1 { name.to_owned() } else { format!("{name}-{position}") },
+            owner,
+            spec: &pod.spec,
+            requests: replicas[0].requests.clone(),
+            replicas: replicas.len(),
+            running: replicas.iter().filter_map(|replica| replica.node).collect(),
+            family: number,
+            reach: replicas[0].reach.clone(),
+            available: 0,
+            place: &family.model().place,
+        }
+    });
+    kinds.collect()
+}
+
+/// Notices on what is not as the objects say.
+fn differences(family: &Family, [kind, _, name]: &Identity, wanted: usize, kinds: &[Kind]) -> Vec<String> {
+    let (is_controlled, pods) = (family.controller.is_some(), family.pods.len());
+    let mut ports =
+        kinds.iter().flat_map(|kind| &kind.spec.containers).flat_map(|container| &container.ports);
+    let needs_address = ports.any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str()));
+    let claims_devices = kinds.iter().any(|kind| !kind.spec.resource_claims.is_empty());
+    let notices = [
+        (is_controlled && pods > wanted)
+            .then(|| format!("{name} asks for {wanted} pods and has {pods}: all are imported")),
+        (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
+        (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),
+        claims_devices
+            .then(|| format!("{name} claims devices, which are not counted here: it may run on any node")),
+        needs_address.then(|| {
+            format!("{name} needs ports of one address of its node; here, they are taken for all addresses")
+        }),
+    ];
+    notices.into_iter().flatten().map(|notice| format!("{}: {notice}", family.model().place)).collect()
 }
 
 /// What disruption budgets say about each kind.
 fn keep_budgets(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>) {
-    for Found { object: Budget { metadata, spec }, place, .. } in objects.budgets.values() {
-        let is_meant =
-            |kind: &Kind| kind.namespace == metadata.namespace() && spec.selector.matches(kind.labels);
-        let covered: Vec<usize> = (0..kinds.len()).filter(|kind| is_meant(&kinds[*kind])).collect();
-        let copies: usize = covered.iter().map(|kind| kinds[*kind].replicas).sum();
-        let available = match (spec.min_available, spec.max_unavailable) {
-            (Some(least), _) => least.of(copies),
-            (None, Some(most)) => copies.saturating_sub(most.of(copies)),
+    for Object { metadata, spec, place, .. } in objects.budgets.values() {
+        let is_covered =
+            |owner: &Owner| owner.namespace == metadata.namespace() && spec.selector.matches(&owner.labels);
+        let covered = kinds.iter_mut().filter(|kind| is_covered(&kind.owner)).collect_vec();
+        let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
+        let spare = match (&spec.min_available, &spec.max_unavailable) {
+            (Some(least), _) => pods.saturating_sub(least.of(pods)),
+            (None, Some(most)) => most.of(pods).min(pods),
             (None, None) => continue,
         };
-        let spare = copies.saturating_sub(available);
         if covered.len() > 1 {
-            let is_split = covered.iter().all(|kind| kinds[*kind].group == kinds[covered[0]].group);
-            let covers = if is_split { SPLIT } else { "covers several kinds of pods" };
-            let name = &metadata.name;
+            let is_split = covered.iter().map(|kind| kind.family).all_equal();
+            let (name, covers) =
+                (&metadata.name, if is_split { SPLIT } else { "covers several kinds of pods" });
             notices.push(format!(
                 "{place}: the budget {name} {covers}; here, each of them alone can spare {spare}"
             ));
         }
         for kind in covered {
-            let available = kinds[kind].replicas.saturating_sub(spare);
-            kinds[kind].available = kinds[kind].available.max(available);
+            kind.available = kind.available.max(kind.replicas.saturating_sub(spare));
         }
     }
 }
 
 /// What runs has room: where the amounts say otherwise, they are rounded, or the node has shrunk since.
 fn make_room(kinds: &[Kind], cluster: &mut Cluster) {
-    let mut used: BTreeMap<usize, Amounts> = BTreeMap::new();
+    let mut used: HashMap<(usize, &String), i128> = HashMap::new();
     for kind in kinds {
-        for node in &kind.running {
-            let used = used.entry(*node).or_default();
-            for (resource, amount) in &kind.requests {
-                // Scenarios have demands that are rounded up, see `Quantity::shown`.
-                used.entry(resource.clone()).or_default().0 += amount.rounded_up(resource).0;
-            }
+        for (node, (resource, amount)) in kind.running.iter().cartesian_product(&kind.requests) {
+            // Scenarios have demands that are rounded up, see `Quantity::shown`.
+            let used = used.entry((*node, resource)).or_default();
+            *used += amount.rounded_up(resource).0;
+            let has = cluster.nodes[*node].amounts.entry(resource.clone()).or_default();
+            has.0 = has.0.max(*used);
         }
-    }
-    for (node, used) in used {
-        for (resource, used) in used {
-            let has = cluster.nodes[node].amounts.entry(resource).or_default();
-            *has = (*has).max(used);
-        }
-    }
-}
-
-/// Controllers and their pods, in the order of the files.
-fn groups(objects: &Objects) -> IndexMap<Identity, Group<'_>> {
-    let mut groups: IndexMap<Identity, Group> = IndexMap::new();
-    for (identity, found) in &objects.controllers {
-        if root(objects, identity) == *identity && !is_over(&found.object) {
-            groups.insert(identity.clone(), Group { controller: Some(found), pods: Vec::new() });
-        }
-    }
-    let by_namespace = selecting(&groups);
-    for (identity, found) in &objects.pods {
-        let Pod { metadata, status, .. } = &found.object;
-        let is_over = ["Succeeded", "Failed"].contains(&status.phase.as_str());
-        if !is_over && metadata.deletion_timestamp.is_none() {
-            let owner = owner(objects, &groups, &by_namespace, identity, &found.object);
-            groups.entry(owner).or_default().pods.push(found);
-        }
-    }
-    // Of the pods that wait already, the scheduler looks at the most important ones first, and then at those that were made first.
-    let since = |group: &Group| {
-        let waiting = group.pods.iter().map(|pod| &pod.object).filter(|pod| pod.spec.node_name.is_none());
-        let made = waiting.filter_map(|Pod { metadata, spec, .. }| {
-            Some((Reverse(spec.priority.unwrap_or(0)), metadata.creation_timestamp.clone()?))
-        });
-        made.min()
-    };
-    let number = |group: &Group| {
-        let pod = group.pods.first().map(|pod| pod.number);
-        group.controller.map(|found| found.number).or(pod)
-    };
-    groups.sort_by_cached_key(|_, group| (since(group), number(group)));
-    groups
-}
-
-/// For each namespace, the controllers there.
-type Selecting = BTreeMap<String, Vec<Identity>>;
-
-fn selecting(groups: &IndexMap<Identity, Group>) -> Selecting {
-    let mut selecting = Selecting::new();
-    for identity in groups.keys() {
-        selecting.entry(identity.1.clone()).or_default().push(identity.clone());
-    }
-    selecting
-}
-
-/// The controller that looks after this one, such as the Deployment of a ReplicaSet; otherwise itself.
-fn root(objects: &Objects, identity: &Identity) -> Identity {
-    let owner = objects.controllers.get(identity).and_then(|found| found.object.metadata.controller());
-    let owner = owner.map(|owner| (owner.kind.clone(), identity.1.clone(), owner.name.clone()));
-    owner.filter(|owner| objects.controllers.contains_key(owner)).unwrap_or_else(|| identity.clone())
-}
-
-/// Whether a Job has ended, or nothing is wanted of a controller.
-fn is_over(controller: &Controller) -> bool {
-    let ended = |state: &State| ["Complete", "Failed"].contains(&state.r#type.as_str());
-    controller.spec.suspend
-        || controller.status.conditions.iter().any(|state| ended(state) && state.status == "True")
-}
-
-/// What a pod belongs to: what its owner says, otherwise the controller whose selector matches it. `kubectl get pods,deployments`
-/// prints no ReplicaSets, which are the owners of most pods.
-fn owner(
-    objects: &Objects,
-    groups: &IndexMap<Identity, Group>,
-    selecting: &Selecting,
-    pod: &Identity,
-    object: &Pod,
-) -> Identity {
-    let owner = object.metadata.controller();
-    let named = owner.map(|owner| {
-        let namespace = if owner.kind == "Node" { String::new() } else { pod.1.clone() };
-        root(objects, &(owner.kind.clone(), namespace, owner.name.clone()))
-    });
-    if let Some(named) = &named
-        && groups.contains_key(named)
-    {
-        return named.clone();
-    }
-    // Their names are made of that of the Deployment and a hash.
-    let hash = object.metadata.labels.get(HASH).map(|hash| format!("-{hash}"));
-    let deployment = owner.zip(hash).and_then(|(owner, hash)| owner.name.strip_suffix(&hash));
-    let deployment = deployment.map(|name| ("Deployment".to_owned(), pod.1.clone(), name.to_owned()));
-    if let Some(deployment) = deployment.filter(|deployment| groups.contains_key(deployment)) {
-        return deployment;
-    }
-    let may_own = |kind: &str| match owner.map(|owner| owner.kind.as_str()) {
-        None => true,
-        Some("ReplicaSet") => ["Deployment", "ReplicaSet"].contains(&kind),
-        Some(owner) => kind == owner,
-    };
-    let selects = |identity: &&Identity| {
-        groups[*identity].controller.is_some_and(|found| {
-            let selector = &found.object.spec.selector;
-            let is_empty = selector.match_labels.is_empty() && selector.match_expressions.is_empty();
-            !is_empty && selector.matches(&object.metadata.labels)
-        })
-    };
-    let mut here = selecting.get(&pod.1).into_iter().flatten();
-    let selecting = here.find(|identity| may_own(&identity.0) && selects(identity));
-    selecting.cloned().or(named).unwrap_or_else(|| pod.clone())
-}
-
-/// The resource that stands for free volumes of a class on their nodes.
-fn volume_of(class: &str) -> String {
-    format!("disk:{class}")
-}
-
-/// Whether a taint keeps pods away that do not tolerate it.
-pub(super) fn is_hard(taint: &Taint) -> bool {
-    taint.effect != "PreferNoSchedule"
-}
-
-/// The requests of a pod and the pod itself, of which a node takes a limited number.
-fn with_pod(mut requests: Amounts) -> Amounts {
-    requests.insert("pods".to_owned(), Quantity(1000));
-    requests
-}
-
-impl<'o> Group<'o> {
-    /// The nodes of pods that never leave them, with what each takes, its namespace and its labels.
-    fn on_their_nodes(
-        &self,
-        cluster: &Cluster,
-        nodes: &BTreeMap<String, usize>,
-    ) -> Vec<(usize, Amounts, &'o str, &'o Labels)> {
-        let fixed = |node, metadata: &'o Metadata, namespace, spec: &PodSpec| {
-            (node, with_pod(spec.requests()), namespace, &metadata.labels)
-        };
-        let Some(Found { object, .. }) = self.controller.filter(|_| self.pods.is_empty()) else {
-            let placed =
-                self.pods.iter().filter_map(|Found { object: Pod { metadata, spec, .. }, .. }| {
-                    let node = *nodes.get(spec.node_name.as_deref()?)?;
-                    Some(fixed(node, metadata, metadata.namespace(), spec))
-                });
-            return placed.collect();
-        };
-        let template = &object.spec.template;
-        // Such pods tolerate what Kubernetes itself finds wrong with a node.
-        let bears = |taint: &Taint| {
-            taint.key.starts_with("node.kubernetes.io/") || !is_hard(taint) || template.spec.tolerates(taint)
-        };
-        let nodes = cluster.nodes.iter().enumerate().filter(|(_, node)| {
-            template.spec.selects(node.name, &node.labels) && node.taints.iter().all(bears)
-        });
-        let namespace = object.metadata.namespace();
-        nodes.map(|(node, _)| fixed(node, &template.metadata, namespace, &template.spec)).collect()
-    }
-
-    /// All pods: those that there are, and as many more as are wanted. These request what the template says; if no pod does, since the cluster adds
-    /// defaults, what most of them do.
-    fn copies(
-        &self,
-        wanted: usize,
-        name: &str,
-        (cluster, nodes): (&Cluster, &BTreeMap<String, usize>),
-        volumes: &mut Volumes,
-    ) -> Vec<Copy<'o>> {
-        let made = self.controller.map_or(&[][..], |found| &found.object.spec.volume_claim_templates);
-        let place = self.place().unwrap_or_default();
-        let mut copy =
-            |metadata: &'o Metadata, spec: &'o PodSpec, (namespace, name): (&str, &str), is_made: bool| {
-                let node = spec.node_name.as_deref();
-                let place_of = node.and_then(|node| nodes.get(node).copied());
-                let runs = place_of.is_some()
-                    || (is_made && !self.pods.iter().all(|pod| pod.object.spec.node_name.is_none()));
-                let mut reach = volumes.reach(cluster, (namespace, name, place), spec, made, runs);
-                reach.held = held(spec).or(reach.held);
-                if let (Some(node), None, false) = (node, place_of, is_made) {
-                    reach.held = Some(format!("its node {node} is not there"));
-                }
-                let mut requests = with_pod(spec.requests());
-                requests.extend(reach.takes.as_ref().map(|class| (volume_of(class), Quantity(1000))));
-                Copy { name: None, labels: &metadata.labels, spec, requests, node: place_of, reach }
-            };
-        let mut copies: Vec<Copy> = Vec::new();
-        for Found { object: Pod { metadata, spec, .. }, .. } in &self.pods {
-            let made = copy(metadata, spec, (metadata.namespace(), &metadata.name), true);
-            copies.push(Copy { name: Some(&metadata.name), ..made });
-        }
-        let Some(Found { object, .. }) = self.controller else { return copies };
-        let names = (0..).map(|number| format!("{name}-{number}"));
-        let is_free = |name: &String| self.pods.iter().all(|pod| pod.object.metadata.name != *name);
-        let template = &object.spec.template;
-        let requests: Vec<Amounts> = self.pods.iter().map(|pod| pod.object.spec.requests()).collect();
-        let mut counts: BTreeMap<&Amounts, usize> = BTreeMap::new();
-        requests.iter().for_each(|requests| *counts.entry(requests).or_default() += 1);
-        let is_changed = !counts.contains_key(&template.spec.requests());
-        let usual = counts.into_iter().max_by_key(|(_, count)| *count).filter(|_| is_changed);
-        let missing = wanted.saturating_sub(copies.len());
-        let is_made = !self.pods.is_empty();
-        for name in names.filter(is_free).take(missing) {
-            let mut missing =
-                copy(&template.metadata, &template.spec, (object.metadata.namespace(), &name), is_made);
-            missing.requests.extend(usual.into_iter().flat_map(|(requests, _)| requests.clone()));
-            copies.push(missing);
-        }
-        copies
-    }
-
-    /// A kind for all copies that are alike, the largest first.
-    fn kinds(&self, (owner, name, group): (&str, &str, usize), copies: Vec<Copy<'o>>) -> Vec<Kind<'o>> {
-        let mut alike: Vec<Vec<Copy>> = Vec::new();
-        for copy in copies {
-            let is_alike = |known: &Copy| known.requests == copy.requests && known.reach == copy.reach;
-            match alike.iter_mut().find(|copies| is_alike(&copies[0])) {
-                Some(copies) => copies.push(copy),
-                None => alike.push(vec![copy]),
-            }
-        }
-        let written = self.controller.map(|found| with_pod(found.object.spec.template.spec.requests()));
-        alike
-            .sort_by_key(|copies| (Some(&copies[0].requests) != written.as_ref(), usize::MAX - copies.len()));
-        let kind = |(position, mut copies): (usize, Vec<Copy<'o>>)| {
-            copies.sort_by_key(|copy| copy.node.unwrap_or(usize::MAX));
-            let running: Vec<usize> = copies.iter().filter_map(|copy| copy.node).collect();
-            let pods = copies.iter().filter_map(|copy| copy.name).map(str::to_owned).collect();
-            let replicas = copies.len();
-            let Copy { labels, spec, requests, reach, .. } = copies.into_iter().next()?;
-            // Pods of an earlier revision count as those of the present one.
-            let template = self.controller.map(|found| &found.object.spec.template);
-            let (labels, spec) = template.map_or((labels, spec), |it| (&it.metadata.labels, &it.spec));
-            let hash = labels.get(HASH).map(|hash| format!("-{hash}")).unwrap_or_default();
-            let own = name.strip_suffix(&hash).unwrap_or(name);
-            // A ReplicaSet whose name ends with the hash of its template is that of a Deployment.
-            let owner = if owner == "ReplicaSet" && own != name { "Deployment" } else { owner };
-            let (name, namespace) = (own, self.metadata()?.namespace());
-            Some(Kind {
-                name: if position == 0 { name.to_owned() } else { format!("{name}-{}", position + 1) },
-                owner: Owner {
-                    kind: owner.to_lowercase(),
-                    namespace: namespace.to_owned(),
-                    name: name.to_owned(),
-                    labels: labels.clone(),
-                    pods,
-                },
-                namespace,
-                labels,
-                spec,
-                requests,
-                replicas,
-                running,
-                group,
-                is_spread: ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"]
-                    .contains(&owner),
-                reach,
-                available: 0,
-                place: self.place()?,
-            })
-        };
-        alike.into_iter().enumerate().filter_map(kind).collect()
-    }
-
-    fn metadata(&self) -> Option<&'o Metadata> {
-        let controller = self.controller.map(|found| &found.object.metadata);
-        controller.or(self.pods.first().map(|pod| &pod.object.metadata))
-    }
-
-    fn place(&self) -> Option<&'o str> {
-        self.controller.map(|found| found.place.as_str()).or(self.pods.first().map(|pod| pod.place.as_str()))
-    }
-
-    /// What is not as the objects say.
-    fn tell(&self, (owner, name, wanted): (&str, &str, usize), kinds: &[Kind], notices: &mut Vec<String>) {
-        let place = self.place().unwrap_or_default();
-        let running = self.pods.len();
-        if self.controller.is_some() && running > wanted {
-            notices
-                .push(format!("{place}: {name} asks for {wanted} pods and has {running}: all are imported"));
-        }
-        if kinds.len() > 1 {
-            notices.push(format!("{place}: the pods of {name} {DIFFER}"));
-        }
-        if owner.ends_with("Job") && self.controller.is_some() {
-            notices.push(format!("{place}: {name} {GOES_ON}"));
-        }
-        if kinds.iter().any(|kind| !kind.spec.resource_claims.is_empty()) {
-            notices.push(format!(
-                "{place}: {name} claims devices, which are not counted here: it may run on any node"
-            ));
-        }
-        let ports = || kinds.iter().flat_map(|kind| &kind.spec.containers).flat_map(|part| &part.ports);
-        if ports().any(|port| !["", "0.0.0.0", "::"].contains(&port.host_i_p.as_str())) {
-            notices.push(format!("{place}: {name} needs ports of one address of its node; here, they are taken for all addresses"));
-        }
-    }
-}
-
-/// Why the scheduler does not look at a pod.
-fn held(spec: &PodSpec) -> Option<String> {
-    if let Some(gate) = spec.scheduling_gates.first() {
-        return Some(format!("waits for the scheduling gate {} to be removed", gate.name));
-    }
-    let is_other = !["", "default-scheduler"].contains(&spec.scheduler_name.as_str());
-    is_other.then(|| format!("left to the scheduler {}", spec.scheduler_name))
-}
-
-/// How many pods a controller wants to run at once.
-fn wanted(kind: &str, controller: &Controller) -> usize {
-    let spec = &controller.spec;
-    match kind {
-        "Job" | "CronJob" => {
-            let parallel = spec.parallelism.unwrap_or(1);
-            spec.completions.map_or(parallel, |completions| parallel.min(completions))
-        }
-        _ => spec.replicas.unwrap_or(1),
     }
 }
 
 /// Adds the namespace to names that several kinds have, and a number where that is not enough.
 fn name_apart(kinds: &mut [Kind]) {
-    let count = |kinds: &[Kind]| {
-        let mut names: BTreeMap<String, usize> = BTreeMap::new();
-        for kind in kinds {
-            *names.entry(kind.name.clone()).or_default() += 1;
-        }
-        names
-    };
-    let names = count(kinds);
-    for kind in kinds.iter_mut().filter(|kind| names[&kind.name] > 1) {
-        kind.name = format!("{}.{}", kind.name, kind.namespace);
+    for (_, kind) in namesakes(kinds) {
+        kind.name = format!("{}.{}", kind.name, kind.owner.namespace);
     }
-    let names = count(kinds);
-    let mut seen: BTreeMap<String, usize> = BTreeMap::new();
-    for kind in kinds.iter_mut().filter(|kind| names[&kind.name] > 1) {
-        let number = seen.entry(kind.name.clone()).or_default();
-        *number += 1;
+    for (number, kind) in namesakes(kinds) {
         kind.name = format!("{}-{number}", kind.name);
     }
+}
+
+/// The kinds that share their name with another, each with its number among them, from 1.
+fn namesakes<'k, 'o>(kinds: &'k mut [Kind<'o>]) -> impl Iterator<Item = (usize, &'k mut Kind<'o>)> {
+    let by_name = kinds.iter_mut().into_group_map_by(|kind| kind.name.clone());
+    by_name.into_values().filter(|same| same.len() > 1).flat_map(|same| (1..).zip(same))
 }

@@ -1,7 +1,7 @@
 //! Links between nodes, of which Kubernetes objects say nothing: a few in each zone, and a few from zone to zone.
 
-use huddle_problem::model::ContainerId;
 use indexmap::IndexMap;
+use itertools::Itertools;
 
 use super::cluster::{Cluster, REGION, ZONE};
 use crate::generate::{Topology, generate};
@@ -24,43 +24,31 @@ const LINKED_ZONES: u32 = 6;
 /// A link, and the latency of one that leaves its zone.
 pub(super) type Link = ([usize; 2], Option<&'static str>);
 
-/// Zones in the order of their first nodes.
-type Zones<'c> = IndexMap<[Option<&'c String>; 2], Vec<usize>>;
-
-/// All links, by the positions of the nodes.
+/// All links, by the positions of the nodes: first those between zones.
 pub(super) fn links(cluster: &Cluster) -> Vec<Link> {
-    let mut zones = Zones::new();
+    let mut zones: IndexMap<_, Vec<usize>> = IndexMap::new();
     for (position, node) in cluster.nodes.iter().enumerate() {
         zones.entry([REGION, ZONE].map(|label| node.labels.get(label))).or_default().push(position);
     }
-    let inner = zones.values().flat_map(|nodes| {
-        let pairs = pairs(nodes.len(), DEGREE + 1);
-        pairs.into_iter().map(|pair| (pair.map(|end| nodes[end]), None))
-    });
-    let outer = pairs(zones.len(), LINKED_ZONES).into_iter().flat_map(|pair| between(&zones, pair));
-    outer.chain(inner).collect()
+    let (zones, mut links) = (Vec::from_iter(zones), Vec::new());
+    for [([one, _], from), ([other, _], to)] in pairs(&zones, LINKED_ZONES) {
+        let latency = if one == other { BETWEEN_ZONES } else { BETWEEN_REGIONS };
+        let count = BETWEEN.min(from.len()).min(to.len());
+        // Spread over both zones, so that no single node holds them together.
+        let ends = |number| [from, to].map(|nodes| nodes[number * nodes.len() / count]);
+        links.extend((0..count).map(|number| (ends(number), Some(latency))));
+    }
+    let inner = zones.iter().flat_map(|(_, nodes)| pairs(nodes, DEGREE + 1));
+    links.into_iter().chain(inner.map(|[from, to]| ([*from, *to], None))).collect()
 }
 
-/// Every pair of up to `joined` things; of more, those of a random regular graph that holds together.
-fn pairs(count: usize, joined: u32) -> Vec<[usize; 2]> {
-    let nodes = count as u32;
-    let topology = match nodes {
-        0 => return Vec::new(),
-        _ if nodes <= joined => Topology::Complete { nodes },
-        _ => Topology::RandomRegular { nodes, degree: DEGREE },
+/// Every pair of up to `joined` things; of more, those of a random regular graph that holds together. There is at least one thing.
+fn pairs<T>(things: &[T], joined: u32) -> Vec<[&T; 2]> {
+    let topology = match things.len() as u32 {
+        nodes if nodes <= joined => Topology::Complete { nodes },
+        nodes => Topology::RandomRegular { nodes, degree: DEGREE },
     };
     let graph = generate(&topology, true, 0).build();
-    let ends = |ends: [ContainerId; 2]| ends.map(ContainerId::index);
-    let mut pairs: Vec<_> = graph.edges().iter().map(|edge| ends([edge.from, edge.to])).collect();
-    pairs.sort_unstable();
-    pairs
-}
-
-fn between(zones: &Zones, pair: [usize; 2]) -> Vec<Link> {
-    let [(one, from), (other, to)] = pair.map(|zone| zones.get_index(zone).expect("pairs are of zones"));
-    let latency = if one[0] == other[0] { BETWEEN_ZONES } else { BETWEEN_REGIONS };
-    let count = BETWEEN.min(from.len()).min(to.len());
-    // Spread over both zones, so that no single node holds them together.
-    let nth = |nodes: &[usize], number: usize| nodes[number * nodes.len() / count];
-    (0..count).map(|number| ([nth(from, number), nth(to, number)], Some(latency))).collect()
+    let pairs = graph.edges().iter().map(|edge| [edge.from, edge.to]).sorted();
+    pairs.map(|ends| ends.map(|end| &things[end.index()])).collect()
 }

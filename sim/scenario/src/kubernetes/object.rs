@@ -1,10 +1,10 @@
 //! The fields of Kubernetes objects that say where pods may run. All others are skipped.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Deserializer};
 
 use super::quantity::{Amounts, Quantity};
+pub(super) use crate::directory::Labels;
 
 /// The beginning of the resources that stand for ports of a node.
 pub(super) const PORT: &str = "port:";
@@ -14,53 +14,71 @@ fn present<'de, T: Deserialize<'de> + Default, D: Deserializer<'de>>(value: D) -
     Option::deserialize(value).map(Option::unwrap_or_default)
 }
 
-/// Labels or annotations.
-pub(super) type Labels = BTreeMap<String, String>;
+/// A value that can be read, and that is its default where it is missing.
+pub(crate) trait Field: DeserializeOwned + Default {}
 
+impl<T: DeserializeOwned + Default> Field for T {}
+
+/// Declares structs whose fields may all be missing, and are spelled in camel case.
 macro_rules! objects {
-    ($($(#[$about:meta])* $name:ident { $($field:ident: $kind:ty),* $(,)? })*) => {$(
+    ($($(#[$about:meta])* $name:ident $(<$($generic:ident),+>)? { $($(#[$option:meta])* $field:ident: $kind:ty),* $(,)? })*) => {$(
         $(#[$about])*
-        #[derive(Clone, PartialEq, Debug, Default, Deserialize)]
-        #[serde(default, rename_all = "camelCase")]
-        pub(super) struct $name {
-            $(#[serde(deserialize_with = "present")] pub $field: $kind),*
+        #[derive(Clone, Default, Deserialize)]
+        #[serde(default, rename_all = "camelCase", expecting = "a mapping", bound = "")]
+        pub(crate) struct $name $(<$($generic: Field),+>)? {
+            $($(#[$option])* #[serde(deserialize_with = "present")] pub(super) $field: $kind),*
         }
     )*};
 }
 
+/// An object whose status does not matter.
+pub(super) type Plain<Spec> = Object<Spec, IgnoredAny>;
+pub(super) type Machine = Object<MachineSpec, MachineStatus>;
+/// A pod, or the template of pods.
+pub(super) type Pod = Object<PodSpec, Phase>;
+/// A Deployment, ReplicaSet, StatefulSet, DaemonSet or Job.
+pub(super) type Controller = Object<ControllerSpec, ControllerStatus>;
+/// A PersistentVolumeClaim.
+pub(super) type Claim = Object<ClaimSpec, Phase>;
+
 objects! {
+    Object<Spec, Status> {
+        metadata: Metadata,
+        spec: Spec,
+        status: Status,
+        /// Its position among the objects of all files.
+        #[serde(skip)] number: usize,
+        /// The file and line where it starts.
+        #[serde(skip)] place: String,
+    }
     Metadata {
         name: String,
         namespace: Option<String>,
         labels: Labels,
         annotations: Labels,
-        owner_references: Vec<Owner>,
+        owner_references: Vec<Reference>,
         creation_timestamp: Option<String>,
         deletion_timestamp: Option<String>,
     }
-    Owner { kind: String, name: String, controller: bool }
-    /// What most statuses have.
-    State { r#type: String, status: String }
+    Reference { kind: String, name: String, controller: bool }
+    StatusCondition { r#type: String, status: String }
+    Phase { phase: String }
 
-    Machine { metadata: Metadata, spec: MachineSpec, status: MachineStatus }
     MachineSpec { taints: Vec<Taint>, unschedulable: bool }
-    MachineStatus { allocatable: Amounts, capacity: Amounts, conditions: Vec<State> }
+    MachineStatus { allocatable: Amounts, capacity: Amounts, conditions: Vec<StatusCondition> }
     Taint { key: String, value: String, effect: String }
 
-    Pod { metadata: Metadata, spec: PodSpec, status: PodStatus }
-    PodStatus { phase: String }
-    Named { name: String }
     PodSpec {
         node_name: Option<String>,
         node_selector: Labels,
         affinity: Affinity,
         tolerations: Vec<Toleration>,
         topology_spread_constraints: Vec<Spread>,
-        containers: Vec<Part>,
-        init_containers: Vec<Part>,
+        containers: Vec<PodContainer>,
+        init_containers: Vec<PodContainer>,
         overhead: Amounts,
         resources: Resources,
-        scheduling_gates: Vec<Named>,
+        scheduling_gates: Vec<Reference>,
         scheduler_name: String,
         priority_class_name: String,
         priority: Option<i64>,
@@ -68,11 +86,10 @@ objects! {
         runtime_class_name: String,
         host_network: bool,
         volumes: Vec<PodVolume>,
-        resource_claims: Vec<Named>,
+        resource_claims: Vec<Reference>,
     }
-    Part { restart_policy: String, resources: Resources, ports: Vec<Port> }
-    /// `host_i_p` is spelled `hostIP` there.
-    Port { container_port: u16, host_port: u16, protocol: String, host_i_p: String }
+    PodContainer { restart_policy: String, resources: Resources, ports: Vec<Port> }
+    Port { container_port: u16, host_port: u16, protocol: String, #[serde(rename = "hostIP")] host_ip: String }
     PodVolume { name: String, persistent_volume_claim: Option<ClaimName>, ephemeral: Option<Ephemeral> }
     ClaimName { claim_name: String }
     Ephemeral { volume_claim_template: Claim }
@@ -88,19 +105,20 @@ objects! {
         node_affinity_policy: String,
         node_taints_policy: String,
     }
-    Affinity { node_affinity: NodeAffinity, pod_affinity: PodAffinity, pod_anti_affinity: PodAffinity }
-    NodeAffinity {
-        required_during_scheduling_ignored_during_execution: Option<NodeTerms>,
-        preferred_during_scheduling_ignored_during_execution: Vec<PreferredNodes>,
+    Affinity {
+        node_affinity: Terms<Option<NodeTerms>, PreferredNodes>,
+        pod_affinity: Terms<Vec<PodTerm>, PreferredPods>,
+        pod_anti_affinity: Terms<Vec<PodTerm>, PreferredPods>,
     }
+    Terms<Required, Preferred> {
+        #[serde(rename = "requiredDuringSchedulingIgnoredDuringExecution")] required: Required,
+        #[serde(rename = "preferredDuringSchedulingIgnoredDuringExecution")] preferred: Vec<Preferred>,
+    }
+    /// One of them must hold.
     NodeTerms { node_selector_terms: Vec<NodeTerm> }
-    PreferredNodes { weight: f64, preference: NodeTerm }
     /// All of it must hold.
     NodeTerm { match_expressions: Vec<Expression>, match_fields: Vec<Expression> }
-    PodAffinity {
-        required_during_scheduling_ignored_during_execution: Vec<PodTerm>,
-        preferred_during_scheduling_ignored_during_execution: Vec<PreferredPods>,
-    }
+    PreferredNodes { weight: f64, preference: NodeTerm }
     PreferredPods { weight: f64, pod_affinity_term: PodTerm }
     PodTerm {
         label_selector: Option<Selector>,
@@ -113,51 +131,32 @@ objects! {
     Selector { match_labels: Labels, match_expressions: Vec<Expression> }
     Expression { key: String, operator: String, values: Vec<String> }
 
-    /// A Deployment, ReplicaSet, StatefulSet, DaemonSet or Job.
-    Controller { metadata: Metadata, spec: ControllerSpec, status: ControllerStatus }
     ControllerSpec {
         replicas: Option<usize>,
         parallelism: Option<usize>,
         completions: Option<usize>,
         suspend: bool,
         selector: Selector,
-        template: Template,
+        template: Pod,
         volume_claim_templates: Vec<Claim>,
     }
-    ControllerStatus { conditions: Vec<State> }
-    Template { metadata: Metadata, spec: PodSpec }
-    CronJob { metadata: Metadata, spec: CronJobSpec }
-    CronJobSpec { suspend: bool, job_template: Box<Controller> }
-    ReplicationController { metadata: Metadata, spec: ReplicationControllerSpec }
-    ReplicationControllerSpec { replicas: Option<usize>, selector: Labels, template: Template }
-    Namespace { metadata: Metadata }
+    ControllerStatus { conditions: Vec<StatusCondition> }
+    CronJob { suspend: bool, job_template: Controller }
+    ReplicationController { replicas: Option<usize>, selector: Labels, template: Pod }
 
-    Autoscaler { metadata: Metadata, spec: AutoscalerSpec }
-    AutoscalerSpec { scale_target_ref: Target, min_replicas: Option<usize>, max_replicas: Option<usize> }
-    Target { kind: String, name: String }
-    Service { metadata: Metadata, spec: ServiceSpec }
-    ServiceSpec { selector: Labels }
-    Budget { metadata: Metadata, spec: BudgetSpec }
-    BudgetSpec { selector: Selector, min_available: Option<Share>, max_unavailable: Option<Share> }
-    PriorityClass { metadata: Metadata, value: i64, global_default: bool, preemption_policy: String }
-    LimitRange { metadata: Metadata, spec: LimitRangeSpec }
-    LimitRangeSpec { limits: Vec<Limit> }
+    Autoscaler { scale_target_ref: Reference, min_replicas: Option<usize>, max_replicas: Option<usize> }
+    Service { selector: Labels }
+    Budget { selector: Selector, min_available: Option<Share>, max_unavailable: Option<Share> }
+    PriorityClass { value: i64, global_default: bool, preemption_policy: String }
+    LimitRange { limits: Vec<Limit> }
     Limit { r#type: String, default: Amounts, default_request: Amounts, min: Amounts, max: Amounts }
-    RuntimeClass { metadata: Metadata, overhead: Overhead, scheduling: RuntimeScheduling }
+    RuntimeClass { overhead: Overhead, scheduling: RuntimeScheduling }
     Overhead { pod_fixed: Amounts }
     RuntimeScheduling { node_selector: Labels, tolerations: Vec<Toleration> }
 
-    /// A PersistentVolumeClaim.
-    Claim { metadata: Metadata, spec: ClaimSpec, status: PodStatus }
-    ClaimSpec {
-        volume_name: String,
-        storage_class_name: Option<String>,
-        access_modes: Vec<String>,
-        resources: Resources,
-    }
+    ClaimSpec { volume_name: String, storage_class_name: Option<String>, access_modes: Vec<String>, resources: Resources }
     /// A PersistentVolume.
-    Volume { metadata: Metadata, spec: VolumeSpec }
-    VolumeSpec {
+    Volume {
         storage_class_name: String,
         capacity: Amounts,
         access_modes: Vec<String>,
@@ -165,48 +164,29 @@ objects! {
         node_affinity: VolumeNodes,
     }
     VolumeNodes { required: Option<NodeTerms> }
-    StorageClass {
-        metadata: Metadata,
-        provisioner: String,
-        volume_binding_mode: String,
-        allowed_topologies: Vec<Topology>,
-    }
+    StorageClass { provisioner: String, volume_binding_mode: String, allowed_topologies: Vec<Topology> }
     Topology { match_label_expressions: Vec<Expression> }
 }
 
 /// A number of pods, or a percentage of them.
-#[derive(Clone, Copy, PartialEq, Debug, Deserialize)]
-#[serde(from = "Written")]
+#[derive(Clone, Deserialize)]
+#[serde(untagged, expecting = "expected a number of pods, or a percentage such as `25%`")]
 pub(super) enum Share {
-    Pods(usize),
-    Percent(f64),
-}
-
-#[derive(Deserialize)]
-#[serde(untagged)]
-enum Written {
     Number(usize),
     Text(String),
 }
 
-impl From<Written> for Share {
-    fn from(written: Written) -> Self {
-        match written {
-            Written::Number(pods) => Self::Pods(pods),
-            Written::Text(text) => match text.strip_suffix('%') {
-                Some(percent) => Self::Percent(percent.trim().parse().unwrap_or(0.0)),
-                None => Self::Pods(text.parse().unwrap_or(0)),
-            },
-        }
-    }
-}
-
 impl Share {
     /// How many of so many pods these are, rounded up.
-    pub fn of(self, pods: usize) -> usize {
+    pub fn of(&self, pods: usize) -> usize {
         match self {
-            Self::Pods(number) => number,
-            Self::Percent(percent) => (percent * pods as f64 / 100.0).ceil() as usize,
+            Self::Number(number) => *number,
+            Self::Text(text) => match text.strip_suffix('%') {
+                Some(percent) => {
+                    (percent.trim().parse().unwrap_or(0.0_f64) * pods as f64 / 100.0).ceil() as usize
+                }
+                None => text.parse().unwrap_or(0),
+            },
         }
     }
 }
@@ -217,19 +197,31 @@ impl Metadata {
     }
 
     /// What made this object and looks after it.
-    pub fn controller(&self) -> Option<&Owner> {
+    pub fn controller(&self) -> Option<&Reference> {
         self.owner_references.iter().find(|owner| owner.controller)
     }
 }
 
+/// Whether all wanted labels are there, with their values.
+pub(super) fn has_all(labels: &Labels, wanted: &Labels) -> bool {
+    wanted.iter().all(|(key, value)| labels.get(key) == Some(value))
+}
+
 impl Selector {
     pub fn matches(&self, labels: &Labels) -> bool {
-        self.match_labels.iter().all(|(key, value)| labels.get(key) == Some(value))
-            && self.match_expressions.iter().all(|expression| expression.matches(labels))
+        has_all(labels, &self.match_labels) && self.match_expressions.iter().all(|test| test.matches(labels))
     }
 }
 
 impl Expression {
+    pub fn new(key: &str, operator: &str, values: impl IntoIterator<Item: Into<String>>) -> Self {
+        Self {
+            key: key.into(),
+            operator: operator.into(),
+            values: values.into_iter().map(Into::into).collect(),
+        }
+    }
+
     pub fn matches(&self, labels: &Labels) -> bool {
         let found = labels.get(&self.key);
         let number = |text: &String| text.parse::<i64>().ok();
@@ -246,138 +238,96 @@ impl Expression {
     }
 }
 
-impl NodeTerm {
-    /// A term without any demand fits no node.
-    pub fn matches(&self, name: &str, labels: &Labels) -> bool {
-        let fields = Labels::from([("metadata.name".to_owned(), name.to_owned())]);
-        let is_empty = self.match_expressions.is_empty() && self.match_fields.is_empty();
-        !is_empty
-            && self.match_expressions.iter().all(|expression| expression.matches(labels))
-            && self.match_fields.iter().all(|expression| expression.matches(&fields))
-    }
-}
-
-impl Toleration {
-    pub fn covers(&self, taint: &Taint) -> bool {
-        (self.effect.is_empty() || self.effect == taint.effect)
-            && (self.key.is_empty() || self.key == taint.key)
-            && (self.operator == "Exists" || self.value == taint.value)
-    }
-}
-
-impl Resources {
-    /// What is requested; where only a limit is set, the limit.
-    fn requested(&self) -> Amounts {
-        let mut requested = self.limits.clone();
-        requested.extend(self.requests.iter().map(|(name, amount)| (name.clone(), *amount)));
-        requested
+impl Taint {
+    /// Whether it keeps pods away that do not tolerate it. Others only advise against a node.
+    pub fn is_hard(&self) -> bool {
+        self.effect != "PreferNoSchedule"
     }
 }
 
 impl PodSpec {
-    /// What the scheduler sets aside for the pod: the sum of its containers, or what an init container needs beside the sidecars
-    /// that started before it, whichever is more; and the overhead. After `PodRequests` of k8s.io/component-helpers.
+    /// What the scheduler sets aside for the pod.
     pub fn requests(&self) -> Amounts {
-        let mut running = Amounts::new();
-        let mut most = Amounts::new();
-        for part in &self.init_containers {
-            let mut needed = part.resources.requested();
-            if part.restart_policy == "Always" {
-                add(&mut running, &needed);
-            } else {
-                add(&mut needed, &running);
-                raise(&mut most, &needed);
-            }
-        }
-        for part in &self.containers {
-            add(&mut running, &part.resources.requested());
-        }
-        raise(&mut most, &running);
-        // What is requested for the pod as a whole counts in place of its containers.
-        most.extend(self.resources.requested());
-        add(&mut most, &self.overhead);
-        most.extend(self.host_ports().map(|port| (port, Quantity(1000))));
-        most
+        let mut requests = self.requests_with(&[]);
+        requests.extend(self.host_ports().map(|port| (port, Quantity::ONE)));
+        requests
     }
 
     /// What the scheduler counts in scores: containers without a request as 100m of a core, or 200 MiB. (`GetNonzeroRequests`.)
     pub fn scored(&self) -> Amounts {
-        let mut spec = self.clone();
-        for part in spec.containers.iter_mut().chain(&mut spec.init_containers) {
-            let mut requests = part.resources.requested();
-            requests.entry("cpu".to_owned()).or_insert(Quantity(100));
-            requests.entry("memory".to_owned()).or_insert(Quantity(200 * 1024 * 1024 * 1000));
-            part.resources.requests = requests;
-        }
-        let mut scored = spec.requests();
+        let mut scored =
+            self.requests_with(&[("cpu", Quantity(100)), ("memory", Quantity((200 << 20) * 1000))]);
         scored.retain(|resource, _| ["cpu", "memory"].contains(&resource.as_str()));
         scored
     }
 
-    /// The ports of its node that it needs for itself, as resources of which each node has one.
-    pub fn host_ports(&self) -> impl Iterator<Item = String> {
-        let sidecars = self.init_containers.iter().filter(|part| part.restart_policy == "Always");
-        let ports = self.containers.iter().chain(sidecars).flat_map(|part| &part.ports);
-        let name = |port: &Port| {
-            let number =
-                if self.host_network { port.host_port.max(port.container_port) } else { port.host_port };
-            match port.protocol.as_str() {
-                _ if number == 0 => None,
-                "" | "TCP" => Some(format!("{PORT}{number}")),
-                protocol => Some(format!("{PORT}{number}-{protocol}")),
-            }
+    /// The sum of its containers, or what an init container needs beside the sidecars that started before it, whichever is more; and the
+    /// overhead. Where a container sets only a limit, that counts; where it sets nothing, the defaults. After `PodRequests` of
+    /// k8s.io/component-helpers.
+    fn requests_with(&self, defaults: &[(&str, Quantity)]) -> Amounts {
+        let requested = |PodContainer { resources, .. }: &PodContainer| {
+            let defaults = defaults.iter().map(|(resource, amount)| ((*resource).to_owned(), *amount));
+            defaults.chain(resources.limits.clone()).chain(resources.requests.clone()).collect()
         };
-        ports.filter_map(name)
+        let (mut running, mut most) = (Amounts::new(), Amounts::new());
+        for container in &self.init_containers {
+            let needed = combined(requested(container), &running, i128::saturating_add);
+            match container.restart_policy.as_str() {
+                "Always" => running = needed,
+                _ => most = combined(most, &needed, i128::max),
+            }
+        }
+        for container in &self.containers {
+            running = combined(running, &requested(container), i128::saturating_add);
+        }
+        let mut most = combined(most, &running, i128::max);
+        // What is requested for the pod as a whole counts in place of its containers.
+        most.extend(self.resources.limits.clone().into_iter().chain(self.resources.requests.clone()));
+        combined(most, &self.overhead, i128::saturating_add)
+    }
+
+    /// The ports of its node that it needs for itself, as resources of which each node has one.
+    fn host_ports(&self) -> impl Iterator<Item = String> {
+        let sidecars = self.init_containers.iter().filter(|container| container.restart_policy == "Always");
+        self.containers.iter().chain(sidecars).flat_map(|container| &container.ports).filter_map(
+            |port| match (
+                port.host_port.max(if self.host_network { port.container_port } else { 0 }),
+                &*port.protocol,
+            ) {
+                (0, _) => None,
+                (number, "" | "TCP") => Some(format!("{PORT}{number}")),
+                (number, protocol) => Some(format!("{PORT}{number}-{protocol}")),
+            },
+        )
     }
 
     pub fn tolerates(&self, taint: &Taint) -> bool {
-        self.tolerations.iter().any(|toleration| toleration.covers(taint))
-    }
-
-    /// Whether its selector and its required affinity allow a node.
-    pub fn selects(&self, name: &str, labels: &Labels) -> bool {
-        self.node_selector.iter().all(|(key, value)| labels.get(key) == Some(value))
-            && self.required_nodes().is_none_or(|terms| terms.iter().any(|term| term.matches(name, labels)))
-    }
-
-    /// Alternatives, one of which a node must meet.
-    pub fn required_nodes(&self) -> Option<&[NodeTerm]> {
-        let required = &self.affinity.node_affinity.required_during_scheduling_ignored_during_execution;
-        required.as_ref().map(|terms| terms.node_selector_terms.as_slice())
+        self.tolerations.iter().any(|Toleration { key, operator, value, effect }| {
+            (effect.is_empty() || *effect == taint.effect)
+                && (key.is_empty() || *key == taint.key)
+                && (operator == "Exists" || *value == taint.value)
+        })
     }
 
     /// The labels of nodes that its rules ask for.
-    pub fn labels_of_nodes(&self) -> BTreeSet<&str> {
-        let nodes = &self.affinity.node_affinity;
-        let preferred = &nodes.preferred_during_scheduling_ignored_during_execution;
-        let terms =
-            self.required_nodes().into_iter().flatten().chain(preferred.iter().map(|term| &term.preference));
-        let pods = [&self.affinity.pod_affinity, &self.affinity.pod_anti_affinity].into_iter().flat_map(
-            |affinity| {
-                let preferred = &affinity.preferred_during_scheduling_ignored_during_execution;
-                let required = &affinity.required_during_scheduling_ignored_during_execution;
-                required.iter().chain(preferred.iter().map(|term| &term.pod_affinity_term))
-            },
-        );
-        let keys = self.node_selector.keys();
-        let keys =
-            keys.chain(terms.flat_map(|term| &term.match_expressions).map(|expression| &expression.key));
-        let keys = keys.chain(pods.map(|term| &term.topology_key));
-        keys.chain(self.topology_spread_constraints.iter().map(|spread| &spread.topology_key))
-            .map(String::as_str)
-            .collect()
+    pub fn labels_of_nodes(&self) -> impl Iterator<Item = &String> {
+        let Affinity { node_affinity: nodes, pod_affinity, pod_anti_affinity } = &self.affinity;
+        let required = nodes.required.iter().flat_map(|terms| &terms.node_selector_terms);
+        let terms = required.chain(nodes.preferred.iter().map(|term| &term.preference));
+        let of_nodes = terms.flat_map(|term| &term.match_expressions).map(|expression| &expression.key);
+        let pods = [pod_affinity, pod_anti_affinity].into_iter().flat_map(|Terms { required, preferred }| {
+            required.iter().chain(preferred.iter().map(|term| &term.pod_affinity_term))
+        });
+        let of_spreads = self.topology_spread_constraints.iter().map(|spread| &spread.topology_key);
+        self.node_selector.keys().chain(of_nodes).chain(pods.map(|term| &term.topology_key)).chain(of_spreads)
     }
 }
 
-fn add(sum: &mut Amounts, more: &Amounts) {
-    for (name, amount) in more {
-        sum.entry(name.clone()).or_default().0 += amount.0;
+/// Combines amounts resource by resource; missing ones are 0.
+fn combined(mut amounts: Amounts, other: &Amounts, combine: fn(i128, i128) -> i128) -> Amounts {
+    for (resource, amount) in other {
+        let known = amounts.entry(resource.clone()).or_default();
+        known.0 = combine(known.0, amount.0);
     }
-}
-
-fn raise(most: &mut Amounts, other: &Amounts) {
-    for (name, amount) in other {
-        let known = most.entry(name.clone()).or_insert(Quantity(0));
-        *known = (*known).max(*amount);
-    }
+    amounts
 }

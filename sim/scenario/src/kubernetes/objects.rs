@@ -4,306 +4,184 @@ use std::collections::BTreeMap;
 
 use huddle_problem::diagnostic::{Finding, escaped};
 use indexmap::IndexMap;
-use serde::de::DeserializeOwned;
+use itertools::Itertools;
+use serde::de::IgnoredAny;
 
 use super::Source;
-use super::document::Mistake;
-use super::object::{
-    Autoscaler, Budget, Claim, Controller, ControllerSpec, CronJob, Labels, LimitRange, Machine, Metadata,
-    Namespace, Pod, PodSpec, PriorityClass, ReplicationController, RuntimeClass, Selector, Service,
-    StorageClass, Volume,
-};
-use super::written::{self, Head, Written};
-use crate::tree::{self, SyntaxError};
+use super::document::{self, Document, Head, Mismatch};
+use super::object::*;
 
 /// How objects are told apart: by kind, namespace and name.
-pub(super) type Identity = (String, String, String);
+pub(super) type Identity = [String; 3];
 
-/// An object, and the file and line where it starts.
-pub(super) struct Found<T> {
-    /// How many objects of all kinds come before it.
-    pub number: usize,
-    pub place: String,
-    pub object: T,
+pub(super) fn identity(kind: &str, namespace: &str, name: &str) -> Identity {
+    [kind, namespace, name].map(str::to_owned)
 }
 
 /// Objects in the order of the files. Of two with the same identity, the later one counts.
 #[derive(Default)]
 pub(super) struct Objects {
-    pub machines: IndexMap<Identity, Found<Machine>>,
-    pub pods: IndexMap<Identity, Found<Pod>>,
-    pub controllers: IndexMap<Identity, Found<Controller>>,
+    pub machines: IndexMap<Identity, Machine>,
+    pub pods: IndexMap<Identity, Pod>,
+    pub controllers: IndexMap<Identity, Controller>,
     /// The labels of namespaces.
     pub namespaces: BTreeMap<String, Labels>,
-    pub autoscalers: IndexMap<Identity, Found<Autoscaler>>,
-    pub services: IndexMap<Identity, Found<Service>>,
-    pub budgets: IndexMap<Identity, Found<Budget>>,
-    pub priorities: IndexMap<Identity, Found<PriorityClass>>,
-    pub limits: IndexMap<Identity, Found<LimitRange>>,
-    pub runtimes: IndexMap<Identity, Found<RuntimeClass>>,
-    pub claims: IndexMap<Identity, Found<Claim>>,
-    pub volumes: IndexMap<Identity, Found<Volume>>,
-    pub storage: IndexMap<Identity, Found<StorageClass>>,
+    pub autoscalers: IndexMap<Identity, Plain<Autoscaler>>,
+    pub services: IndexMap<Identity, Plain<Service>>,
+    pub budgets: IndexMap<Identity, Plain<Budget>>,
+    pub priorities: IndexMap<Identity, Plain<PriorityClass>>,
+    pub limits: IndexMap<Identity, Plain<LimitRange>>,
+    pub runtimes: IndexMap<Identity, Plain<RuntimeClass>>,
+    pub claims: IndexMap<Identity, Claim>,
+    pub volumes: IndexMap<Identity, Plain<Volume>>,
+    pub storage: IndexMap<Identity, Plain<StorageClass>>,
     /// How many there are of all kinds.
     count: usize,
     /// Other kinds: the place of the first one, and how many there are.
     others: IndexMap<String, (String, usize)>,
 }
 
-/// Groups whose objects say nothing about where pods go.
-const WITHOUT_PODS: [&str; 10] = [
-    "admissionregistration.k8s.io",
-    "apiextensions.k8s.io",
-    "apiregistration.k8s.io",
-    "authentication.k8s.io",
-    "authorization.k8s.io",
-    "coordination.k8s.io",
-    "discovery.k8s.io",
-    "events.k8s.io",
-    "networking.k8s.io",
-    "rbac.authorization.k8s.io",
-];
-
-/// The same for kinds without a group, and for some of other groups.
-const KINDS_WITHOUT_PODS: [&str; 9] = [
-    "ComponentStatus",
-    "ConfigMap",
-    "ControllerRevision",
-    "CSIDriver",
-    "Endpoints",
-    "Event",
-    "Secret",
-    "ServiceAccount",
-    "VolumeAttachment",
-];
-
-/// What each of these objects would change.
-const NOT_SIMULATED: [(&str, &str); 5] = [
-    ("ResourceQuota", "a quota can keep pods from being made; here, all are"),
-    ("CSINode", "the number of volumes that a node can attach is not limited here"),
-    ("CSIStorageCapacity", "volumes find room everywhere here"),
-    ("ResourceSlice", "devices that pods claim are not counted here"),
-    (
-        "KubeSchedulerConfiguration",
-        "nodes get points by the default rules here; `credits: most_allocated` fills them up instead",
-    ),
-];
-
-/// Reads all files.
-pub(super) fn read(sources: &[Source]) -> Result<Objects, Vec<Finding>> {
-    let mut reading = Reading { objects: Objects::default(), findings: Vec::new() };
-    for source in sources {
-        if let Some(items) = written::split(&source.text) {
-            items.into_iter().for_each(|item| reading.document(source, item, None));
-            continue;
-        }
-        match tree::parse_all(&source.text) {
-            Ok(documents) => {
-                documents.iter().for_each(|document| reading.document(source, Written::Tree(document), None));
-            }
-            Err(SyntaxError { place, message }) => {
-                let hint = None;
-                reading.findings.push(Finding {
-                    file: source.file.clone(),
-                    place,
-                    field: String::new(),
-                    message,
-                    hint,
-                });
-            }
-        }
-    }
-    if reading.findings.is_empty() { Ok(reading.objects) } else { Err(reading.findings) }
+/// An object that is about to be kept.
+struct Incoming<'t> {
+    document: &'t Document<'t>,
+    number: usize,
+    place: String,
 }
 
-struct Reading {
-    objects: Objects,
-    findings: Vec<Finding>,
-}
-
-impl Reading {
-    /// Takes in an object, or those of a list. What the API returns as a `DeploymentList` has items that do not say themselves what they are:
-    /// `of_list` is their group and kind.
-    fn document(&mut self, source: &Source, written: Written, of_list: Option<(&str, &str)>) {
-        if written.is_empty() {
-            return;
+impl Incoming<'_> {
+    /// Puts the object among those of its kind.
+    fn keep<Spec: Field, Status: Field>(
+        self,
+        object: Object<Spec, Status>,
+        kept: &mut IndexMap<Identity, Object<Spec, Status>>,
+    ) -> Result<(), Mismatch> {
+        let (kind, metadata) = (self.document.head.kind, &object.metadata);
+        if metadata.name.is_empty() {
+            return Err(Mismatch::new(
+                Some(self.document.place),
+                format!("this {kind} has no `metadata.name`"),
+            ));
         }
-        let Head { api_version, kind } = written.head();
-        let Some(kind) = kind.as_deref().or(of_list.map(|(_, kind)| kind)) else {
-            let found = written.describe();
-            let message = format!("expected a Kubernetes object with a `kind`, found {found}");
-            return self.refuse(source, Mistake::at(written.mark(), message));
-        };
-        let group_of =
-            |version: &'_ str| version.split_once('/').map_or(String::new(), |(group, _)| group.to_owned());
-        let group = api_version.as_deref().map(group_of).or(of_list.map(|(group, _)| group.to_owned()));
-        let group = group.unwrap_or_default();
-        if let (Some(items), Some(list)) = (kind.strip_suffix("List"), written.items()) {
-            let items = Some((group.as_str(), items)).filter(|(_, kind)| !kind.is_empty());
-            return list.iter().for_each(|item| self.document(source, Written::Tree(item), items));
-        }
-        let result = match (group.as_str(), kind) {
-            ("", "Node") => self.keep(source, written, kind, |objects| &mut objects.machines),
-            ("", "Pod") => self.keep(source, written, kind, |objects| &mut objects.pods),
-            ("apps", "Deployment" | "ReplicaSet" | "StatefulSet" | "DaemonSet") | ("batch", "Job") => {
-                self.keep(source, written, kind, |objects| &mut objects.controllers)
-            }
-            ("batch", "CronJob") => self.cron_job(source, written),
-            ("", "ReplicationController") => self.replication_controller(source, written),
-            ("autoscaling", "HorizontalPodAutoscaler") => {
-                self.keep(source, written, kind, |objects| &mut objects.autoscalers)
-            }
-            ("", "Service") => self.keep(source, written, kind, |objects| &mut objects.services),
-            ("policy", "PodDisruptionBudget") => {
-                self.keep(source, written, kind, |objects| &mut objects.budgets)
-            }
-            ("scheduling.k8s.io", "PriorityClass") => {
-                self.keep(source, written, kind, |objects| &mut objects.priorities)
-            }
-            ("", "LimitRange") => self.keep(source, written, kind, |objects| &mut objects.limits),
-            ("node.k8s.io", "RuntimeClass") => {
-                self.keep(source, written, kind, |objects| &mut objects.runtimes)
-            }
-            ("", "PersistentVolumeClaim") => self.keep(source, written, kind, |objects| &mut objects.claims),
-            ("", "PersistentVolume") => self.keep(source, written, kind, |objects| &mut objects.volumes),
-            ("storage.k8s.io", "StorageClass") => {
-                self.keep(source, written, kind, |objects| &mut objects.storage)
-            }
-            ("", "Namespace") => written.read().map(|Namespace { metadata }| {
-                self.objects.namespaces.insert(metadata.name, metadata.labels);
-            }),
-            (group, kind) if WITHOUT_PODS.contains(&group) || KINDS_WITHOUT_PODS.contains(&kind) => Ok(()),
-            _ => {
-                let place = place(source, written);
-                self.objects.others.entry(kind.to_owned()).or_insert((place, 0)).1 += 1;
-                Ok(())
-            }
-        };
-        if let Err(mistake) = result {
-            self.refuse(source, mistake);
-        }
-    }
-
-    fn keep<T: DeserializeOwned + HasMetadata>(
-        &mut self,
-        source: &Source,
-        written: Written,
-        kind: &str,
-        place_for: impl Fn(&mut Objects) -> &mut IndexMap<Identity, Found<T>>,
-    ) -> Result<(), Mistake> {
-        let object: T = written.read()?;
-        let identity = identity(written, kind, object.metadata())?;
-        let found = self.found(source, written, object);
-        place_for(&mut self.objects).insert(identity, found);
+        let identity = identity(kind, metadata.namespace(), &metadata.name);
+        kept.insert(identity, Object { number: self.number, place: self.place, ..object });
         Ok(())
     }
-
-    /// One run of it counts as a Job that goes on.
-    fn cron_job(&mut self, source: &Source, written: Written) -> Result<(), Mistake> {
-        let CronJob { metadata, spec } = written.read()?;
-        let mut object = *spec.job_template;
-        object.spec.suspend |= spec.suspend;
-        let identity = identity(written, "CronJob", &metadata)?;
-        object.metadata = metadata;
-        let found = self.found(source, written, object);
-        self.objects.controllers.insert(identity, found);
-        Ok(())
-    }
-
-    /// It is like a ReplicaSet, but for its selector.
-    fn replication_controller(&mut self, source: &Source, written: Written) -> Result<(), Mistake> {
-        let ReplicationController { metadata, spec } = written.read()?;
-        let identity = identity(written, "ReplicationController", &metadata)?;
-        let selector = Selector { match_labels: spec.selector, ..Selector::default() };
-        let spec = ControllerSpec {
-            replicas: spec.replicas,
-            selector,
-            template: spec.template,
-            ..ControllerSpec::default()
-        };
-        let found = self.found(source, written, Controller { metadata, spec, ..Controller::default() });
-        self.objects.controllers.insert(identity, found);
-        Ok(())
-    }
-
-    fn found<T>(&mut self, source: &Source, written: Written, object: T) -> Found<T> {
-        self.objects.count += 1;
-        Found { number: self.objects.count, place: place(source, written), object }
-    }
-
-    fn refuse(&mut self, source: &Source, mistake: Mistake) {
-        self.findings.push(Finding {
-            file: source.file.clone(),
-            place: mistake.mark.map(|mark| mark.place()),
-            field: mistake.field(),
-            message: mistake.message,
-            hint: None,
-        });
-    }
 }
 
-fn identity(written: Written, kind: &str, metadata: &Metadata) -> Result<Identity, Mistake> {
-    if metadata.name.is_empty() {
-        return Err(Mistake::at(written.mark(), format!("this {kind} has no `metadata.name`")));
-    }
-    Ok((kind.to_owned(), metadata.namespace().to_owned(), metadata.name.clone()))
+/// Reads a class, which has its fields beside `metadata` and not under `spec`.
+fn read_class<Spec: Field>(document: &Document) -> Result<Plain<Spec>, Mismatch> {
+    let Object { metadata, .. }: Plain<IgnoredAny> = document.read()?;
+    Ok(Object { metadata, spec: document.read()?, ..Object::default() })
 }
 
-fn place(source: &Source, written: Written) -> String {
-    format!("{}:{}", escaped(&source.file.display().to_string()), written.line())
-}
-
-/// Objects that have a name.
-pub(super) trait HasMetadata {
-    fn metadata(&self) -> &Metadata;
-}
-
-macro_rules! have_metadata {
-    ($($name:ident)*) => {$(
-        impl HasMetadata for $name {
-            fn metadata(&self) -> &Metadata {
-                &self.metadata
-            }
-        }
-    )*};
-}
-
-have_metadata! {
-    Machine Pod Controller Autoscaler Service Budget PriorityClass LimitRange RuntimeClass Claim Volume StorageClass
+/// Whether objects of a group and a kind say nothing about where pods go.
+fn is_irrelevant(group: &str, kind: &str) -> bool {
+    const GROUPS: &str = "admissionregistration apiextensions apiregistration authentication authorization coordination \
+                          discovery events networking rbac.authorization";
+    const KINDS: &str = "ComponentStatus ConfigMap ControllerRevision CSIDriver Endpoints Event Secret ServiceAccount \
+                         VolumeAttachment";
+    GROUPS.split(' ').any(|known| group.strip_suffix(".k8s.io") == Some(known))
+        || KINDS.split(' ').contains(&kind)
 }
 
 impl Objects {
-    /// Kinds that would matter, but of which there are none. Whoever leaves them out of `kubectl get` may not know.
-    pub fn missing(&self) -> Vec<String> {
-        let templates = self.controllers.values().map(|found| &found.object.spec);
-        let pods = self.pods.values().map(|found| &found.object.spec);
-        let claims =
-            |spec: &PodSpec| spec.volumes.iter().any(|volume| volume.persistent_volume_claim.is_some());
-        let has_claims = pods.chain(templates.map(|spec| &spec.template.spec)).any(claims);
-        let missing = [
-            (self.budgets.is_empty(), "PodDisruptionBudget"),
-            (has_claims && self.claims.is_empty(), "PersistentVolumeClaim"),
-            (has_claims && self.volumes.is_empty(), "PersistentVolume"),
-        ];
-        missing.into_iter().filter(|(is_missing, _)| *is_missing).map(|(_, kind)| kind.to_owned()).collect()
+    /// Reads all files.
+    pub fn read(sources: &[Source]) -> Result<Self, Vec<Finding>> {
+        let (mut objects, mut findings) = (Self::default(), Vec::new());
+        for Source { file, text } in sources {
+            let shown = escaped(&file.display().to_string());
+            for Mismatch { place, field, message } in
+                document::visit(text, |document| objects.add(document, &shown))
+            {
+                let field = field.trim_start_matches('.').to_owned();
+                findings.push(Finding { file: file.clone(), place, field, message, hint: None });
+            }
+        }
+        if findings.is_empty() { Ok(objects) } else { Err(findings) }
     }
 
-    /// What was left out, but for objects that have nothing to do with pods.
-    pub fn notices(&self) -> Vec<String> {
-        let told = self.others.iter().map(|(kind, (place, count))| {
-            let more = match count {
-                1 => String::new(),
-                2 => " and 1 more".to_owned(),
-                count => format!(" and {} more", count - 1),
-            };
-            match NOT_SIMULATED.iter().find(|(known, _)| known == kind) {
-                Some((_, consequence)) => format!("{place}: the {kind}{more} is left out: {consequence}"),
-                None if *count == 1 => {
-                    format!("{place}: the {kind} is left out: if it starts pods, import these")
-                }
-                None => format!("{place}: this {kind}{more} are left out: if they start pods, import these"),
+    fn add(&mut self, document: Document, file: &str) -> Result<(), Mismatch> {
+        self.count += 1;
+        let Head { version, kind } = document.head;
+        let new = Incoming {
+            document: &document,
+            number: self.count,
+            place: format!("{file}:{}", document.place.line),
+        };
+        match (version.split_once('/').map_or("", |(group, _)| group), kind) {
+            ("", "Node") => new.keep(document.read()?, &mut self.machines),
+            ("", "Pod") => new.keep(document.read()?, &mut self.pods),
+            ("", "Service") => new.keep(document.read()?, &mut self.services),
+            ("", "LimitRange") => new.keep(document.read()?, &mut self.limits),
+            ("", "PersistentVolumeClaim") => new.keep(document.read()?, &mut self.claims),
+            ("", "PersistentVolume") => new.keep(document.read()?, &mut self.volumes),
+            ("autoscaling", "HorizontalPodAutoscaler") => new.keep(document.read()?, &mut self.autoscalers),
+            ("policy", "PodDisruptionBudget") => new.keep(document.read()?, &mut self.budgets),
+            ("scheduling.k8s.io", "PriorityClass") => new.keep(read_class(&document)?, &mut self.priorities),
+            ("node.k8s.io", "RuntimeClass") => new.keep(read_class(&document)?, &mut self.runtimes),
+            ("storage.k8s.io", "StorageClass") => new.keep(read_class(&document)?, &mut self.storage),
+            ("apps", "Deployment" | "ReplicaSet" | "StatefulSet" | "DaemonSet") | ("batch", "Job") => {
+                new.keep(document.read()?, &mut self.controllers)
             }
+            // One run of it counts as a Job that goes on.
+            ("batch", "CronJob") => {
+                let Object { metadata, mut spec, .. }: Plain<CronJob> = document.read()?;
+                spec.job_template.spec.suspend |= spec.suspend;
+                new.keep(Object { metadata, ..spec.job_template }, &mut self.controllers)
+            }
+            // It is like a ReplicaSet, but for its selector.
+            ("", "ReplicationController") => {
+                let Object { metadata, spec, .. }: Plain<ReplicationController> = document.read()?;
+                let ReplicationController { replicas, selector, template } = spec;
+                let selector = Selector { match_labels: selector, ..Selector::default() };
+                let spec = ControllerSpec { replicas, selector, template, ..ControllerSpec::default() };
+                new.keep(Object { metadata, spec, ..Object::default() }, &mut self.controllers)
+            }
+            ("", "Namespace") => document.read().map(|Object { metadata, .. }: Plain<IgnoredAny>| {
+                self.namespaces.insert(metadata.name, metadata.labels);
+            }),
+            (group, kind) if is_irrelevant(group, kind) => Ok(()),
+            _ => {
+                self.others.entry(kind.to_owned()).or_insert((new.place, 0)).1 += 1;
+                Ok(())
+            }
+        }
+    }
+
+    /// All pods, and then the templates of all controllers.
+    pub fn pods_and_templates(&self) -> impl Iterator<Item = &Pod> {
+        self.pods.values().chain(self.controllers.values().map(|controller| &controller.spec.template))
+    }
+
+    /// Kinds that would matter, but of which there are none. Whoever leaves them out of `kubectl get` may not know.
+    pub fn missing(&self) -> Vec<String> {
+        let mut volumes = self.pods_and_templates().flat_map(|pod| &pod.spec.volumes);
+        let has_claims = volumes.any(|volume| volume.persistent_volume_claim.is_some());
+        let missing = [
+            self.budgets.is_empty().then_some("PodDisruptionBudget"),
+            (has_claims && self.claims.is_empty()).then_some("PersistentVolumeClaim"),
+            (has_claims && self.volumes.is_empty()).then_some("PersistentVolume"),
+        ];
+        missing.into_iter().flatten().map(str::to_owned).collect()
+    }
+
+    /// What was left out and what that changes, except for objects that have nothing to do with pods.
+    pub fn notices(&self) -> Vec<String> {
+        let notices = self.others.iter().map(|(kind, (place, count))| {
+            let more = if *count > 1 { format!(" and {} more", count - 1) } else { String::new() };
+            let consequence = match kind.as_str() {
+                "ResourceQuota" => "a quota can keep pods from being made; here, all are",
+                "CSINode" => "the number of volumes that a node can attach is not limited here",
+                "CSIStorageCapacity" => "volumes find room everywhere here",
+                "ResourceSlice" => "devices that pods claim are not counted here",
+                "KubeSchedulerConfiguration" => {
+                    "nodes get points by the default rules here; `credits: most_allocated` fills them up instead"
+                }
+                _ if *count == 1 => "if it starts pods, import these",
+                _ => return format!("{place}: this {kind}{more} are left out: if they start pods, import these"),
+            };
+            format!("{place}: the {kind}{more} is left out: {consequence}")
         });
-        told.collect()
+        notices.collect()
     }
 }

@@ -6,38 +6,29 @@ use std::fmt;
 use serde::de::{self, Deserialize, Deserializer, Visitor};
 
 /// Thousandths of a core, a byte or a unit, rounded up as Kubernetes does it.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub(super) struct Quantity(pub i128);
 
 /// Amounts by resource, with the names of Kubernetes.
 pub(super) type Amounts = BTreeMap<String, Quantity>;
 
-/// Suffixes, with what they stand for; those that end like others come first.
-const SUFFIXES: [(&str, f64); 16] = [
-    ("Ki", 1024.0),
-    ("Mi", 1_048_576.0),
-    ("Gi", 1_073_741_824.0),
-    ("Ti", 1_099_511_627_776.0),
-    ("Pi", 1_125_899_906_842_624.0),
-    ("Ei", 1_152_921_504_606_846_976.0),
-    ("n", 1e-9),
-    ("u", 1e-6),
-    ("m", 1e-3),
-    ("k", 1e3),
-    ("M", 1e6),
-    ("G", 1e9),
-    ("T", 1e12),
-    ("P", 1e15),
-    ("E", 1e18),
-    ("", 1.0),
-];
+/// Suffixes for the powers of 1024, from the first.
+const BINARY: [&str; 6] = ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
+
+/// The other suffixes, and what they stand for.
+const DECIMAL: [&str; 10] = ["n", "u", "m", "k", "M", "G", "T", "P", "E", ""];
+const DECIMAL_FACTORS: [f64; 10] = [1e-9, 1e-6, 1e-3, 1e3, 1e6, 1e9, 1e12, 1e15, 1e18, 1.0];
 
 const MIB: f64 = 1_048_576.0;
 
 impl Quantity {
+    /// One core, byte or unit.
+    pub const ONE: Self = Self(1000);
+
     /// Reads a number that is not negative, with an optional suffix, or with an exponent.
     pub fn parse(text: &str) -> Option<Self> {
-        SUFFIXES.iter().find_map(|(suffix, factor)| {
+        let binary = BINARY.into_iter().zip((1..).map(|power| (1_u64 << (10 * power)) as f64));
+        binary.chain(DECIMAL.into_iter().zip(DECIMAL_FACTORS)).find_map(|(suffix, factor)| {
             let number = text.strip_suffix(suffix)?;
             let is_plain = number.bytes().all(|byte| byte.is_ascii_digit() || b"+-.eE".contains(&byte));
             let number: f64 = number.parse().ok().filter(|number| is_plain && *number >= 0.0)?;

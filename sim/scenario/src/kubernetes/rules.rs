@@ -9,297 +9,238 @@ mod spreading;
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::workload::refusal::{TAINT, VOLUMES};
+use itertools::Itertools;
 
-use super::cluster::{Cluster, HOSTNAME, Node, current, short};
-use super::kinds::{Fixed, Kind, is_hard};
-use super::object::{Expression, Labels, NodeTerm, PodSpec, Service, Taint};
+use super::cluster::{Cluster, HOSTNAME, current, names, short};
+use super::kinds::{Kind, Workload};
+use super::object::{Expression, NodeTerm, PreferredNodes, Taint};
 use super::objects::Objects;
-use crate::writing::text;
+use crate::writing::{braces, brackets, text, texts};
 
-/// The conditions of one kind.
-#[derive(Debug, Default)]
+/// The conditions of one kind, as they are written.
+#[derive(Default)]
 pub(super) struct Rules {
     /// Taints that keep copies away.
     pub taints: Vec<String>,
-    /// Attributes with the values that fit.
-    pub fits: BTreeMap<String, Vec<String>>,
+    /// Attributes with the list of values that fit.
+    pub fits: BTreeMap<String, String>,
     /// Other conditions.
     pub conditions: Vec<String>,
 }
 
 /// The conditions of all kinds.
 pub(super) fn of_all(
-    (kinds, fixed): (&[Kind], &[Fixed]),
+    workload: &Workload,
     cluster: &mut Cluster,
     objects: &Objects,
     notices: &mut Vec<String>,
 ) -> Vec<Rules> {
-    mark_taints(cluster);
-    let nodes: Vec<Labels> = cluster.nodes.iter().map(|node| node.labels.clone()).collect();
-    let services: Vec<&Service> = objects.services.values().map(|found| &found.object).collect();
-    let of_kind = |own: usize| {
-        let namespaces = &objects.namespaces;
-        let (nodes, services, rules) = (&nodes[..], &services[..], Rules::default());
-        let spec = &kinds[own].spec;
-        let is_open = |node: &Node| spec.selects(node.name, &node.labels) && tolerates_all(spec, node);
-        let open: Vec<bool> = cluster.nodes.iter().map(is_open).collect();
+    let taints = [true, false].into_iter().flat_map(|is_hard| mark_taints(cluster, is_hard)).collect_vec();
+    let rules = workload.kinds.iter().enumerate().map(|(own, kind)| {
+        let open = cluster.which(|node| node.is_open_to(kind.spec));
         let mut writer =
-            Writer { own, kinds, fixed, nodes, open, cluster, namespaces, services, notices, rules };
-        writer.taints();
+            Writer { own, kind, workload, objects, open, cluster, notices, rules: Rules::default() };
+        taints.iter().for_each(|attribute| writer.taints(attribute));
         writer.nodes();
-        writer.volumes();
-        let before = std::mem::take(&mut writer.rules.conditions);
-        // These are checked last, but close nodes that a spread would count.
+        // Affinity to pods is checked last, but closes nodes that a spread would count.
+        let count = writer.rules.conditions.len();
         writer.pods();
-        let last = std::mem::replace(&mut writer.rules.conditions, before);
+        let last = writer.rules.conditions.split_off(count);
         writer.spreading();
         writer.rules.conditions.extend(last);
         writer.rules
-    };
-    (0..kinds.len()).map(of_kind).collect()
+    });
+    rules.collect()
 }
 
-/// The keys of taints, with the attributes that stand for them; and of those that only advise against a node.
-fn keys_of_taints(cluster: &Cluster, hard: bool) -> BTreeMap<String, String> {
-    let taints = cluster.nodes.iter().flat_map(|node| &node.taints);
-    let keys: BTreeSet<&String> =
-        taints.filter(|taint| is_hard(taint) == hard).map(|taint| &taint.key).collect();
-    let beginning = if hard { TAINT } else { "avoid:" };
-    let is_clear = |key: &str| keys.iter().filter(|other| short(other) == short(key)).count() == 1;
-    let attribute = |key: &str| format!("{beginning}{}", if is_clear(key) { short(key) } else { key });
-    keys.iter().map(|key| ((*key).clone(), attribute(key))).collect()
+/// The attribute of nodes that stands for the hard taints of one key, or for those that only advise against a node.
+struct TaintAttribute {
+    name: String,
+    is_hard: bool,
+    /// Its values, each with the taints that it stands for on some node.
+    values: Vec<(String, Vec<Taint>)>,
 }
 
-/// Writes taints into the attributes of nodes.
-fn mark_taints(cluster: &mut Cluster) {
-    for (key, attribute) in keys_of_taints(cluster, true) {
-        let is_meant = |taint: &&Taint| taint.key == key && is_hard(taint);
-        let all = cluster.nodes.iter().flat_map(|node| &node.taints).filter(is_meant);
-        let effects: BTreeSet<String> = all.map(|taint| taint.effect.clone()).collect();
-        for node in &mut cluster.nodes {
-            let values: Vec<String> = node
-                .taints
-                .iter()
-                .filter(is_meant)
-                .map(|taint| taint_value(taint, effects.len() > 1))
-                .collect();
-            if !values.is_empty() {
-                node.marks.push((attribute.clone(), text(&values.join(","))));
+/// Writes hard taints, or the others, into the attributes of nodes.
+fn mark_taints(cluster: &mut Cluster, is_hard: bool) -> Vec<TaintAttribute> {
+    let all = cluster.nodes.iter().flat_map(|node| &node.taints).filter(|taint| taint.is_hard() == is_hard);
+    let all = all.cloned().collect_vec();
+    let attributes =
+        names(all.iter().map(|taint| &*taint.key).collect(), &[]).into_iter().map(|(key, name)| {
+            let name = format!("{}{name}", if is_hard { TAINT } else { "avoid:" });
+            let is_meant = |taint: &&Taint| taint.key == key && taint.is_hard() == is_hard;
+            let has_one_effect = all.iter().filter(is_meant).map(|taint| &taint.effect).all_equal();
+            // The effect stands for a missing value, and beside the value where the key occurs with several effects.
+            let value = |Taint { value, effect, .. }: &Taint| match value.as_str() {
+                "" => effect.clone(),
+                _ if has_one_effect => value.clone(),
+                _ => format!("{value}:{effect}"),
+            };
+            let mut values = Vec::new();
+            for node in &mut cluster.nodes {
+                let taints = node.taints.iter().filter(is_meant).cloned().collect_vec();
+                let Some(first) = taints.first() else { continue };
+                let shown = text(&if is_hard { taints.iter().map(value).join(",") } else { value(first) });
+                node.marks.push((name.clone(), shown.clone()));
+                match is_hard {
+                    true => values.push((shown, taints)),
+                    false => values.extend(taints.into_iter().map(|taint| (value(&taint), vec![taint]))),
+                }
             }
-        }
-    }
-    for (key, attribute) in keys_of_taints(cluster, false) {
-        for node in &mut cluster.nodes {
-            let advice = node.taints.iter().find(|taint| taint.key == key && !is_hard(taint));
-            let advice = advice.map(|taint| (attribute.clone(), text(&taint_value(taint, false))));
-            node.marks.extend(advice);
-        }
-    }
-}
-
-/// The value of a taint; its effect where it has none, and beside it where the key occurs with several effects.
-fn taint_value(taint: &Taint, effects_differ: bool) -> String {
-    match taint.value.as_str() {
-        "" => taint.effect.clone(),
-        value if effects_differ => format!("{value}:{}", taint.effect),
-        value => value.to_owned(),
-    }
+            TaintAttribute { name, is_hard, values }
+        });
+    attributes.collect()
 }
 
 /// Writes the conditions of one kind.
-struct Writer<'w, 'o, 'c> {
+struct Writer<'w, 'c> {
+    /// The position of the kind.
     own: usize,
-    kinds: &'w [Kind<'o>],
-    fixed: &'w [Fixed<'o>],
-    /// The labels of all nodes.
-    nodes: &'w [Labels],
+    kind: &'w Kind<'w>,
+    workload: &'w Workload<'w>,
+    objects: &'w Objects,
     /// Whether copies may run on each node, however full it is.
     open: Vec<bool>,
     cluster: &'w mut Cluster<'c>,
-    namespaces: &'w BTreeMap<String, Labels>,
-    services: &'w [&'w Service],
     notices: &'w mut Vec<String>,
     rules: Rules,
 }
 
-impl<'w, 'o> Writer<'w, 'o, '_> {
-    fn kind(&self) -> &'w Kind<'o> {
-        &self.kinds[self.own]
+/// A condition; with a weight it is a preference.
+fn condition(key: &str, fields: impl IntoIterator<Item = String>, weight: Option<f64>) -> String {
+    let soft = weight.map(|_| "enforce: soft".to_owned());
+    let weight = weight.filter(|weight| *weight != 1.0).map(|weight| format!("weight: {weight}"));
+    format!("{key}: {}", braces(fields.into_iter().chain(soft).chain(weight)))
+}
+
+/// A condition on an attribute of nodes.
+pub(super) fn test(key: &str, attribute: &str, value: Option<&str>, weight: Option<f64>) -> String {
+    let fields =
+        [Some(format!("attribute: {}", text(attribute))), value.map(|value| format!("value: {value}"))];
+    condition(key, fields.into_iter().flatten(), weight)
+}
+
+impl Writer<'_, '_> {
+    fn add_test(&mut self, key: &str, attribute: &str, value: Option<&str>, weight: Option<f64>) {
+        self.rules.conditions.push(test(key, attribute, value, weight));
     }
 
-    fn add(&mut self, key: &str, fields: &[(&str, String)], weight: Option<f64>) {
-        let fields = fields.iter().map(|(field, value)| format!("{field}: {value}"));
-        let soft = weight.map(|weight| match weight {
-            1.0 => "enforce: soft".to_owned(),
-            weight => format!("enforce: soft, weight: {weight}"),
+    /// Taints that the kind does not tolerate.
+    fn taints(&mut self, TaintAttribute { name, is_hard, values }: &TaintAttribute) {
+        let is_tolerated = |taints: &[Taint]| taints.iter().all(|taint| self.kind.spec.tolerates(taint));
+        let (tolerated, refused): (Vec<_>, Vec<_>) =
+            values.iter().partition(|(_, taints)| is_tolerated(taints));
+        let refused: BTreeSet<&String> = refused.into_iter().map(|(value, _)| value).collect();
+        let (list, weight) =
+            if *is_hard { (&mut self.rules.taints, None) } else { (&mut self.rules.conditions, Some(1.0)) };
+        list.extend(match (refused.len(), tolerated.len()) {
+            (0, _) => None,
+            (_, 0) => Some(test("not_exists", name, None, weight)),
+            _ => Some(test(
+                "not_in",
+                name,
+                Some(&if *is_hard { brackets(refused) } else { texts(refused) }),
+                weight,
+            )),
         });
-        let fields: Vec<String> = fields.chain(soft).collect();
-        self.rules.conditions.push(format!("{key}: {{{}}}", fields.join(", ")));
     }
 
-    fn notice(&mut self, sentence: &str) {
-        let Kind { place, name, .. } = self.kind();
-        self.notices.push(format!("{place}: {name}: {sentence}"));
-    }
-
-    /// Node selectors and node affinity.
+    /// Node selectors, node affinity, and the nodes that can use its volumes.
     fn nodes(&mut self) {
-        let spec = &self.kind().spec;
-        let selected = |(key, value): (&String, &String)| {
-            let operator = "In".to_owned();
-            Expression { key: key.clone(), operator, values: vec![value.clone()] }
-        };
-        spec.node_selector.iter().map(selected).for_each(|expression| self.label(&expression, None));
-        match spec.required_nodes() {
+        let Kind { spec, reach, .. } = self.kind;
+        let affinity = &spec.affinity.node_affinity;
+        for (key, value) in &spec.node_selector {
+            self.label(&Expression::new(key, "In", [value]), None);
+        }
+        match affinity.required.as_ref().map(|terms| &terms.node_selector_terms[..]) {
             None => {}
             Some([NodeTerm { match_expressions, match_fields }]) if match_fields.is_empty() => {
                 match_expressions.iter().for_each(|expression| self.label(expression, None));
             }
-            Some(terms) => {
-                self.marked(
-                    "fits",
-                    |node| terms.iter().any(|term| term.matches(node.name, &node.labels)),
-                    None,
-                );
+            Some(_) => {
+                self.marked("fits", &self.cluster.which(|node| node.meets_any(&affinity.required)), None)
             }
         }
-        let preferred = &spec.affinity.node_affinity.preferred_during_scheduling_ignored_during_execution;
-        for term in preferred {
-            let weight = Some(term.weight);
-            match &term.preference {
-                NodeTerm { match_expressions, match_fields }
-                    if match_fields.is_empty() && match_expressions.is_empty() => {}
+        for PreferredNodes { weight, preference } in &affinity.preferred {
+            match (&preference.match_expressions[..], &preference.match_fields[..]) {
+                ([], []) => {}
                 // Soft conditions that something is missing count as taints do.
-                NodeTerm { match_expressions, match_fields }
-                    if match_fields.is_empty()
-                        && match_expressions.len() == 1
-                        && !["NotIn", "DoesNotExist"].contains(&match_expressions[0].operator.as_str()) =>
-                {
-                    self.label(&match_expressions[0], weight);
+                ([only], []) if !["NotIn", "DoesNotExist"].contains(&&*only.operator) => {
+                    self.label(only, Some(*weight))
                 }
-                preference => {
-                    self.marked("suits", |node| preference.matches(node.name, &node.labels), weight)
-                }
+                _ => self.marked("suits", &self.cluster.which(|node| node.meets(preference)), Some(*weight)),
             }
         }
-    }
-
-    /// The nodes that can use its volumes.
-    fn volumes(&mut self) {
-        let nodes = &self.kind().reach.nodes;
-        if !nodes.is_empty() {
-            self.marked_as(VOLUMES.trim_end_matches(':'), nodes, None);
+        if !reach.nodes.is_empty() {
+            self.marked(VOLUMES.trim_end_matches(':'), &reach.nodes, None);
         }
     }
 
     /// For what no condition can express: an attribute of the nodes for which it holds.
-    fn marked(&mut self, what: &str, holds: impl Fn(&Node) -> bool, weight: Option<f64>) {
-        let holds: Vec<bool> = self.cluster.nodes.iter().map(holds).collect();
-        self.marked_as(what, &holds, weight);
-    }
-
-    fn marked_as(&mut self, what: &str, nodes: &[bool], weight: Option<f64>) {
-        if weight.is_none() {
-            self.open.iter_mut().zip(nodes).for_each(|(open, holds)| *open &= holds);
-        }
-        let attribute = text(&self.cluster.mark(&format!("{what}:{}", self.kind().name), nodes));
-        self.add("exists", &[("attribute", attribute)], weight);
+    fn marked(&mut self, what: &str, nodes: &[bool], weight: Option<f64>) {
+        self.open.iter_mut().zip(nodes).for_each(|(open, holds)| *open &= *holds || weight.is_some());
+        let attribute = self.cluster.mark(&format!("{what}:{}", self.kind.name), nodes);
+        self.add_test("exists", &attribute, None, weight);
     }
 
     /// A condition on a label.
-    fn label(&mut self, expression: &Expression, weight: Option<f64>) {
-        let Expression { key, operator, values } = expression;
+    fn label(&mut self, expression @ Expression { key, operator, values }: &Expression, weight: Option<f64>) {
         if current(key) == HOSTNAME {
-            return self.marked("fits", |node| expression.matches(&node.labels), weight);
+            return self.marked("fits", &self.cluster.which(|node| expression.matches(&node.labels)), weight);
         }
-        let attribute = self.cluster.attribute(key).map(str::to_owned);
-        let is_known = attribute.is_some();
-        let name = attribute.unwrap_or_else(|| short(key).to_owned());
-        let attribute = ("attribute", text(&name));
+        let is_known = self.cluster.attribute(key).is_some();
+        let name = self.cluster.attribute(key).unwrap_or(short(key)).to_owned();
         let values = match operator.as_str() {
             "NotIn" | "DoesNotExist" if !is_known => return,
-            "NotIn" => return self.add("not_in", &[attribute, ("value", list(values))], weight),
-            "DoesNotExist" => return self.add("not_exists", &[attribute], weight),
+            "NotIn" => return self.add_test("not_in", &name, Some(&texts(values)), weight),
+            "DoesNotExist" => return self.add_test("not_exists", &name, None, weight),
+            "Exists" => return self.add_test("exists", &name, None, weight),
             // What no node has fits none.
-            "Exists" => return self.add("exists", &[attribute], weight),
             _ if !is_known => {
-                let attribute = text(&format!("{name}={}", values.join("|")));
-                return self.add("exists", &[("attribute", attribute)], weight);
+                return self.add_test("exists", &format!("{name}={}", values.join("|")), None, weight);
             }
             "In" => values.clone(),
             // Labels are text, so that the numbers that fit are listed.
             _ => {
                 let fitting = self.cluster.nodes.iter().filter(|node| expression.matches(&node.labels));
-                let fitting: BTreeSet<&String> = fitting.filter_map(|node| node.labels.get(key)).collect();
-                if fitting.is_empty() {
-                    return self.marked("fits", |_| false, weight);
-                }
-                fitting.into_iter().cloned().collect()
+                fitting.filter_map(|node| node.labels.get(key)).sorted().dedup().cloned().collect()
             }
         };
-        if weight.is_none() && !self.rules.fits.contains_key(&name) {
-            self.rules.fits.insert(name, values);
-        } else {
-            match values.as_slice() {
-                [value] => self.add("eq", &[attribute, ("value", text(value))], weight),
-                values => self.add("in", &[attribute, ("value", list(values))], weight),
+        match &values[..] {
+            [] if operator != "In" => self.marked("fits", &self.cluster.which(|_| false), weight),
+            _ if weight.is_none() && !self.rules.fits.contains_key(&name) => {
+                self.rules.fits.insert(name, texts(&values));
             }
+            [value] => self.add_test("eq", &name, Some(&text(value)), weight),
+            _ => self.add_test("in", &name, Some(&texts(&values)), weight),
         }
     }
 
-    fn taints(&mut self) {
-        for (key, attribute) in keys_of_taints(self.cluster, true) {
-            let (mut refused, mut bears_some) = (BTreeSet::new(), false);
-            for node in &self.cluster.nodes {
-                let Some((_, value)) = node.marks.iter().find(|(mark, _)| *mark == attribute) else {
-                    continue;
-                };
-                let mut taints = node.taints.iter().filter(|taint| taint.key == key && is_hard(taint));
-                if taints.all(|taint| self.kind().spec.tolerates(taint)) {
-                    bears_some = true;
-                } else {
-                    refused.insert(value.clone());
-                }
-            }
-            let attribute = text(&attribute);
-            if refused.is_empty() {
-                continue;
-            }
-            self.rules.taints.push(match bears_some {
-                true => {
-                    let refused: Vec<String> = refused.into_iter().collect();
-                    format!("not_in: {{attribute: {attribute}, value: [{}]}}", refused.join(", "))
-                }
-                false => format!("not_exists: {{attribute: {attribute}}}"),
-            });
-        }
-        for (key, attribute) in keys_of_taints(self.cluster, false) {
-            let taints = self.cluster.nodes.iter().flat_map(|node| &node.taints);
-            let taints = taints.filter(|taint| taint.key == key && !is_hard(taint));
-            let (borne, heeded): (Vec<&Taint>, Vec<&Taint>) =
-                taints.partition(|taint| self.kind().spec.tolerates(taint));
-            let attribute = ("attribute", text(&attribute));
-            if heeded.is_empty() {
-                continue;
-            }
-            if borne.is_empty() {
-                self.add("not_exists", &[attribute], Some(1.0));
-            } else {
-                let values: BTreeSet<String> =
-                    heeded.into_iter().map(|taint| taint_value(taint, false)).collect();
-                let values: Vec<String> = values.into_iter().collect();
-                self.add("not_in", &[attribute, ("value", list(&values))], Some(1.0));
-            }
-        }
+    /// Rules out nodes without a label.
+    fn needs_label(&mut self, label: &str) {
+        self.open
+            .iter_mut()
+            .zip(&self.cluster.nodes)
+            .for_each(|(open, node)| *open &= node.labels.contains_key(label));
+        self.rules.conditions.push(test(
+            "exists",
+            self.cluster.attribute(label).unwrap_or(short(label)),
+            None,
+            None,
+        ));
     }
-}
 
-fn tolerates_all(spec: &PodSpec, node: &Node) -> bool {
-    node.taints.iter().all(|taint| !is_hard(taint) || spec.tolerates(taint))
-}
+    /// The positions of the kinds for which something holds.
+    fn kinds_where(&self, holds: impl Fn(&Kind) -> bool) -> Vec<usize> {
+        self.workload.kinds.iter().positions(holds).collect()
+    }
 
-/// Values as a list.
-pub(super) fn list(values: &[String]) -> String {
-    let values: Vec<String> = values.iter().map(|value| text(value)).collect();
-    format!("[{}]", values.join(", "))
+    /// The fields that say which pods count and by which label. `jobs` is left out where it names this kind alone and need not be there.
+    fn scope(&self, kinds: &[usize], needs_jobs: bool, label: &str) -> Vec<String> {
+        let names = kinds.iter().map(|kind| &self.workload.kinds[*kind].name);
+        let jobs = (needs_jobs || kinds != [self.own]).then(|| format!("jobs: {}", texts(names)));
+        jobs.into_iter()
+            .chain(self.cluster.attribute(label).map(|name| format!("attribute: {}", text(name))))
+            .collect()
+    }
 }

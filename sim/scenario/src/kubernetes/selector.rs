@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use huddle_problem::diagnostic::quoted;
 use regex::Regex;
 
-use super::object::{Expression, Labels, Selector};
+use super::object::{Expression, Selector};
 
 /// One requirement: a label that must be there or not, one of some values, or one value.
 static REQUIREMENT: LazyLock<Regex> = LazyLock::new(|| {
@@ -13,27 +13,15 @@ static REQUIREMENT: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(pattern).expect("the pattern is correct")
 });
 
-/// The positions of all that a selector means; `label` says which label a name stands for.
-///
-/// # Errors
-/// When it is no selector.
-pub(crate) fn selected(
-    selector: &str,
-    label: impl Fn(&str) -> Result<String, String>,
-    all: &[&Labels],
-) -> Result<Vec<usize>, String> {
-    let selector = Selector::parse(selector, label)?;
-    Ok((0..all.len()).filter(|position| selector.matches(all[*position])).collect())
-}
-
 impl Selector {
-    fn parse(text: &str, label: impl Fn(&str) -> Result<String, String>) -> Result<Self, String> {
+    /// Reads a selector; `label` says which label a name stands for.
+    pub fn parse(text: &str, label: impl Fn(&str) -> Result<String, String>) -> Result<Self, String> {
         let (mut rest, mut match_expressions) = (text, Vec::new());
         while !rest.trim().is_empty() {
             let Some(found) = REQUIREMENT.captures(rest) else {
+                let text = quoted(text);
                 return Err(format!(
-                    "{} is no selector; `zone=b`, `zone in (a, b)`, `gpu` and `!gpu` are",
-                    quoted(text)
+                    "{text} is no selector; `zone=b`, `zone in (a, b)`, `gpu` and `!gpu` are"
                 ));
             };
             let group = |number| found.get(number).map(|group| group.as_str());
@@ -44,11 +32,7 @@ impl Selector {
                 (None, Some("notin" | "!=")) => "NotIn",
                 _ => "In",
             };
-            match_expressions.push(Expression {
-                key: label(&found[2])?,
-                operator: operator.to_owned(),
-                values: values.map(|value| value.trim().to_owned()).collect(),
-            });
+            match_expressions.push(Expression::new(&label(&found[2])?, operator, values.map(str::trim)));
             rest = &rest[found[0].len()..];
         }
         Ok(Self { match_expressions, ..Self::default() })
@@ -58,6 +42,7 @@ impl Selector {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::directory::Labels;
 
     #[test]
     fn selectors_mean_what_they_mean_to_kubectl() {

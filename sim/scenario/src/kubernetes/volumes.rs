@@ -10,8 +10,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::cluster::{Cluster, Node};
-use super::object::{Claim, NodeTerms, PodSpec, StorageClass, Volume};
-use super::objects::{Found, Objects};
+use super::object::{Claim, Expression, Object, Pod, Volume};
+use super::objects::{Identity, Objects, identity};
+use super::quantity::Quantity;
+
+/// The provisioner of volumes that somebody else makes.
+const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
+
+/// The annotation of the class of claims that name none.
+const IS_DEFAULT: &str = "storageclass.kubernetes.io/is-default-class";
 
 /// What claims of volumes mean for a pod.
 #[derive(Clone, PartialEq, Default)]
@@ -20,202 +27,175 @@ pub(super) struct Reach {
     pub nodes: Vec<bool>,
     /// Why it cannot start anywhere.
     pub held: Option<String>,
-    /// The class whose free volumes it takes, each of which is on one node.
+    /// The resource that stands for the free volumes of a class on their nodes, if it takes one.
     pub takes: Option<String>,
 }
 
-/// Resolves the claims of pods.
-pub(super) struct Volumes<'o> {
-    objects: &'o Objects,
-    /// What was assumed, with the place of the first object for which it was.
-    assumed: BTreeMap<String, String>,
-    /// Free volumes that are on one node each: their class, and how many there are on each node.
-    pub local: BTreeMap<String, Vec<usize>>,
-    /// Claims for one pod at a time that a pod has, by namespace and name.
-    exclusive: BTreeSet<(String, String)>,
+impl Reach {
+    fn restrict(&mut self, cluster: &Cluster, holds: impl Fn(&Node) -> bool) {
+        let nodes = cluster.which(holds);
+        if nodes.contains(&false) {
+            self.nodes.resize(nodes.len(), true);
+            self.nodes.iter_mut().zip(nodes).for_each(|(reached, holds)| *reached &= holds);
+        }
+    }
 }
 
-/// The provisioner of volumes that somebody else makes.
-const NOBODY: &str = "kubernetes.io/no-provisioner";
+/// A pod whose claims are resolved.
+pub(super) struct Claimant<'c> {
+    /// The pod or its template.
+    pub pod: &'c Pod,
+    pub name: &'c str,
+    /// The place that notices name.
+    pub place: &'c str,
+    /// Whether it runs, or another pod of its controller.
+    pub runs: bool,
+}
 
-impl<'o> Volumes<'o> {
-    pub fn new(objects: &'o Objects) -> Self {
-        Self { objects, assumed: BTreeMap::new(), local: BTreeMap::new(), exclusive: BTreeSet::new() }
-    }
+/// Resolves the claims of pods.
+#[derive(Default)]
+pub(super) struct Volumes {
+    /// What was assumed, with the place of the first object for which it was.
+    assumed: BTreeMap<String, String>,
+    /// Free volumes that are on one node each: the resource that stands for them, and how many there are on each node.
+    local: BTreeMap<String, Vec<usize>>,
+    /// Claims for one pod at a time that a pod has.
+    exclusive: BTreeSet<Identity>,
+}
 
-    pub fn notices(self) -> impl Iterator<Item = String> {
-        self.assumed.into_iter().map(|(what, place)| format!("{place}: {what}"))
-    }
-
-    /// Resolves the claims of a pod. `made` are those that its StatefulSet makes for it.
+impl Volumes {
+    /// Resolves the claims of a pod. `of_set` are those that its StatefulSet makes for it.
     pub fn reach(
         &mut self,
+        claimant: &Claimant,
+        of_set: &[Claim],
+        objects: &Objects,
         cluster: &Cluster,
-        (namespace, name, place): (&str, &str, &str),
-        spec: &PodSpec,
-        made: &[Claim],
-        runs: bool,
     ) -> Reach {
-        let mut reach = Reach::default();
-        let of_set = |volume: &str| made.iter().find(|claim| claim.metadata.name == volume);
-        for claim in made {
-            let claimed = format!("{}-{name}", claim.metadata.name);
-            self.add(&mut reach, cluster, (namespace, &claimed, place), Some(claim), runs);
-        }
-        for volume in spec.volumes.iter().filter(|volume| of_set(&volume.name).is_none()) {
-            let claimed = volume.persistent_volume_claim.as_ref().map(|claim| claim.claim_name.clone());
+        let Claimant { pod, name: pod_name, place, runs } = *claimant;
+        let volumes =
+            pod.spec.volumes.iter().filter(|own| of_set.iter().all(|claim| claim.metadata.name != own.name));
+        let own = volumes.filter_map(|volume| {
+            let named = volume.persistent_volume_claim.as_ref().map(|claim| claim.claim_name.clone());
             let template = volume.ephemeral.as_ref().map(|ephemeral| &ephemeral.volume_claim_template);
-            if let Some(claimed) = claimed.or(template.map(|_| format!("{name}-{}", volume.name))) {
-                self.add(&mut reach, cluster, (namespace, &claimed, place), template, runs);
+            Some((named.or(template.map(|_| format!("{pod_name}-{}", volume.name)))?, template))
+        });
+        let made = of_set.iter().map(|claim| (format!("{}-{pod_name}", claim.metadata.name), Some(claim)));
+        let mut reach = Reach::default();
+        for (name, template) in made.chain(own) {
+            let key = identity("PersistentVolumeClaim", pod.metadata.namespace(), &name);
+            let claim = objects.claims.get(&key).or(template);
+            let is_exclusive = claim
+                .is_some_and(|claim| claim.spec.access_modes.iter().any(|mode| mode == "ReadWriteOncePod"));
+            if is_exclusive && !self.exclusive.insert(key) && !runs {
+                reach.held =
+                    Some(format!("another pod has the volume of {name}, which is for one at a time"));
+            }
+            let volume = claim.and_then(|claim| {
+                objects.volumes.get(&identity("PersistentVolume", "default", &claim.spec.volume_name))
+            });
+            let mut assumed = None;
+            match (claim, volume) {
+                (None, _) if !runs => {
+                    reach.held = Some(format!("the PersistentVolumeClaim {name} is in no file"))
+                }
+                (Some(claim), _) if claim.spec.volume_name.is_empty() => {
+                    assumed = self.bind(&name, claim, &mut reach, objects, cluster);
+                }
+                (_, Some(volume)) => reach.restrict(cluster, |node| reaches(node, &volume.spec)),
+                _ => {
+                    assumed = Some(format!(
+                        "the volume of the claim {name} is in no file: its pods can use it on any node"
+                    ))
+                }
+            }
+            if let Some(assumed) = assumed {
+                self.assumed.entry(assumed).or_insert_with(|| place.to_owned());
             }
         }
         reach
     }
 
-    fn add(
+    /// Resolves a claim that has no volume yet, and returns what had to be assumed.
+    fn bind(
         &mut self,
-        reach: &mut Reach,
-        cluster: &Cluster,
-        (namespace, name, place): (&str, &str, &str),
-        template: Option<&Claim>,
-        runs: bool,
-    ) {
-        let identity = ("PersistentVolumeClaim".to_owned(), namespace.to_owned(), name.to_owned());
-        let found = self.objects.claims.get(&identity).map(|found| &found.object);
-        let Some(claim) = found.or(template) else {
-            if runs {
-                self.assume(
-                    place,
-                    format!("the volume of the claim {name} is in no file: its pods can use it on any node"),
-                );
-            } else {
-                reach.held = Some(format!("the PersistentVolumeClaim {name} is in no file"));
-            }
-            return;
-        };
-        let is_exclusive = claim.spec.access_modes.iter().any(|mode| mode == "ReadWriteOncePod");
-        if is_exclusive && !self.exclusive.insert((namespace.to_owned(), name.to_owned())) && !runs {
-            reach.held = Some(format!("another pod has the volume of {name}, which is for one at a time"));
-        }
-        if !claim.spec.volume_name.is_empty() {
-            let volume =
-                ("PersistentVolume".to_owned(), "default".to_owned(), claim.spec.volume_name.clone());
-            match self.objects.volumes.get(&volume).map(|found| &found.object) {
-                Some(volume) => restrict(reach, cluster, |node| is_reached(volume, node)),
-                None => self.assume(
-                    place,
-                    format!("the volume of the claim {name} is in no file: its pods can use it on any node"),
-                ),
-            }
-            return;
-        }
-        self.add_unbound(reach, cluster, (name, place), claim);
-    }
-
-    /// A claim that has no volume yet.
-    fn add_unbound(
-        &mut self,
-        reach: &mut Reach,
-        cluster: &Cluster,
-        (name, place): (&str, &str),
+        name: &str,
         claim: &Claim,
-    ) {
+        reach: &mut Reach,
+        objects: &Objects,
+        cluster: &Cluster,
+    ) -> Option<String> {
         let wanted = claim.spec.storage_class_name.as_deref();
-        let class = self.objects.storage.values().map(|found: &Found<StorageClass>| &found.object);
-        let is_default = |class: &&StorageClass| {
-            class
-                .metadata
-                .annotations
-                .get("storageclass.kubernetes.io/is-default-class")
-                .is_some_and(|it| it == "true")
-        };
-        let mut class = class.filter(|class| match wanted {
-            Some(wanted) => class.metadata.name == wanted,
-            None => is_default(class),
+        let class = objects.storage.values().find(|Object { metadata, .. }| match wanted {
+            Some(wanted) => metadata.name == wanted,
+            None => metadata.annotations.get(IS_DEFAULT).is_some_and(|flag| flag == "true"),
         });
-        let class = class.next();
-        let free: Vec<&Volume> =
-            self.free(claim, wanted.or(class.map(|class| class.metadata.name.as_str()))).collect();
-        let waits = class.is_some_and(|class| class.volume_binding_mode == "WaitForFirstConsumer");
-        let is_made = class.is_none_or(|class| class.provisioner != NOBODY) && wanted != Some("");
-        if !free.is_empty() {
-            let nodes_of =
-                |volume: &&Volume| cluster.nodes.iter().filter(|node| is_reached(volume, node)).count();
-            if !is_made && free.iter().all(|volume| nodes_of(volume) == 1) {
-                let on_node = |node| free.iter().filter(|volume| is_reached(volume, node)).count();
-                let class = wanted.unwrap_or_default().to_owned();
-                self.local.insert(class.clone(), cluster.nodes.iter().map(on_node).collect());
-                reach.takes = Some(class);
-            }
-            return restrict(reach, cluster, |node| {
-                is_made || free.iter().any(|volume| is_reached(volume, node))
-            });
-        }
+        let class_name = wanted.or(class.map(|class| &*class.metadata.name)).unwrap_or_default();
+        let volumes = objects.volumes.values().map(|volume| &volume.spec);
+        let free: Vec<&Volume> = volumes
+            .filter(|volume| volume.storage_class_name == class_name && suits(volume, claim))
+            .collect();
+        let free_on = |node: &Node| free.iter().filter(|volume| reaches(node, volume)).count();
+        let is_local =
+            |volume: &&Volume| cluster.nodes.iter().filter(|node| reaches(node, volume)).count() == 1;
+        let waits = class.is_some_and(|class| class.spec.volume_binding_mode == "WaitForFirstConsumer");
+        let can_make =
+            class.is_none_or(|class| class.spec.provisioner != NO_PROVISIONER) && wanted != Some("");
+        let is_made = can_make && (waits || claim.status.phase != "Pending");
         match class {
-            Some(class) if is_made && (waits || claim.status.phase != "Pending") => {
-                let fits = |node: &Node| {
-                    let of_one = |topology: &super::object::Topology| {
-                        topology.match_label_expressions.iter().all(|expression| {
-                            node.labels
-                                .get(&expression.key)
-                                .is_some_and(|value| expression.values.contains(value))
-                        })
-                    };
-                    class.allowed_topologies.is_empty() || class.allowed_topologies.iter().any(of_one)
-                };
-                restrict(reach, cluster, fits);
-                if !waits {
-                    self.assume(place, format!("the volume of {name} is made before its pod, in any zone: here, the pod may run in all of them"));
+            _ if !free.is_empty() && can_make => {}
+            _ if !free.is_empty() => {
+                if free.iter().all(is_local) {
+                    let resource = reach.takes.insert(format!("disk:{}", wanted.unwrap_or_default()));
+                    self.local.insert(resource.clone(), cluster.nodes.iter().map(free_on).collect());
                 }
+                reach.restrict(cluster, |node| free_on(node) > 0);
             }
-            None if is_made && claim.status.phase != "Pending" => {
-                self.assume(place, format!("the StorageClass of the claim {name} is in no file: its volume can be used on any node"));
+            _ if !is_made => reach.held = Some(format!("the PersistentVolumeClaim {name} has no volume")),
+            None => {
+                let consequence = "its volume can be used on any node";
+                return Some(format!("the StorageClass of the claim {name} is in no file: {consequence}"));
             }
-            _ => reach.held = Some(format!("the PersistentVolumeClaim {name} has no volume")),
+            Some(Object { spec, .. }) => {
+                reach.restrict(cluster, |node| {
+                    let holds = |test: &Expression| {
+                        node.labels.get(&test.key).is_some_and(|value| test.values.contains(value))
+                    };
+                    let allowed = &spec.allowed_topologies;
+                    allowed.is_empty()
+                        || allowed.iter().any(|term| term.match_label_expressions.iter().all(holds))
+                });
+                let consequence = "here, the pod may run in all of them";
+                return (!waits).then(|| {
+                    format!("the volume of {name} is made before its pod, in any zone: {consequence}")
+                });
+            }
         }
+        None
     }
 
-    /// Volumes that a claim could get.
-    fn free(&self, claim: &Claim, class: Option<&str>) -> impl Iterator<Item = &'o Volume> {
-        let class = class.unwrap_or_default().to_owned();
-        let (modes, needs) = (claim.spec.access_modes.clone(), claim.spec.resources.requests.clone());
-        let name = (claim.metadata.namespace().to_owned(), claim.metadata.name.clone());
-        let volumes = self.objects.volumes.values().map(|found| &found.object);
-        volumes.filter(move |volume| {
-            let spec = &volume.spec;
-            let is_free = spec
-                .claim_ref
-                .as_ref()
-                .is_none_or(|claim| (claim.namespace(), claim.name.as_str()) == (&name.0, &name.1));
-            let is_large =
-                needs.iter().all(|(what, amount)| spec.capacity.get(what).is_some_and(|has| has >= amount));
-            is_free
-                && is_large
-                && spec.storage_class_name == class
-                && modes.iter().all(|mode| spec.access_modes.contains(mode))
-        })
-    }
-
-    fn assume(&mut self, place: &str, what: String) {
-        self.assumed.entry(what).or_insert_with(|| place.to_owned());
+    /// Gives nodes their free volumes as resources, and tells what was assumed.
+    pub fn finish(self, cluster: &mut Cluster, notices: &mut Vec<String>) {
+        for (resource, counts) in self.local {
+            for (node, count) in cluster.nodes.iter_mut().zip(counts) {
+                node.amounts.insert(resource.clone(), Quantity(count as i128 * Quantity::ONE.0));
+            }
+            cluster.resources.insert(resource.clone(), resource);
+        }
+        notices.extend(self.assumed.into_iter().map(|(what, place)| format!("{place}: {what}")));
     }
 }
 
-fn is_reached(volume: &Volume, node: &Node) -> bool {
-    let matches = |terms: &NodeTerms| {
-        terms.node_selector_terms.iter().any(|term| term.matches(node.name, &node.labels))
-    };
-    volume.spec.node_affinity.required.as_ref().is_none_or(matches)
+/// Whether a claim could get a volume of its class.
+fn suits(volume: &Volume, Object { metadata, spec, .. }: &Claim) -> bool {
+    volume
+        .claim_ref
+        .as_ref()
+        .is_none_or(|claim| claim.namespace() == metadata.namespace() && claim.name == metadata.name)
+        && spec.resources.requests.iter().all(|(what, amount)| volume.capacity.get(what) >= Some(amount))
+        && spec.access_modes.iter().all(|mode| volume.access_modes.contains(mode))
 }
 
-fn restrict(reach: &mut Reach, cluster: &Cluster, holds: impl Fn(&Node) -> bool) {
-    let nodes: Vec<bool> = cluster.nodes.iter().map(holds).collect();
-    if !nodes.contains(&false) {
-        return;
-    }
-    if reach.nodes.is_empty() {
-        reach.nodes = nodes;
-    } else {
-        reach.nodes.iter_mut().zip(nodes).for_each(|(reached, holds)| *reached &= holds);
-    }
+fn reaches(node: &Node, volume: &Volume) -> bool {
+    node.meets_any(&volume.node_affinity.required)
 }

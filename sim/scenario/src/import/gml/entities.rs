@@ -10,53 +10,35 @@ const LATIN_1: &str = "nbsp iexcl cent pound curren yen brvbar sect uml copy ord
     agrave aacute acirc atilde auml aring aelig ccedil egrave eacute ecirc euml igrave iacute icirc iuml \
     eth ntilde ograve oacute ocirc otilde ouml divide oslash ugrave uacute ucirc uuml yacute thorn yuml";
 
-/// The longest entity that is looked for, from `&` to `;`.
-const LENGTH_MAX: usize = 12;
+/// The longest name of an entity, between `&` and `;`, in bytes.
+const LENGTH_MAX: usize = 10;
 
 /// The text with its entities decoded; unknown ones stay as they are.
 pub(super) fn decoded(text: &str) -> Cow<'_, str> {
-    if !text.contains('&') {
-        return Cow::Borrowed(text);
+    let mut pieces = text.split('&');
+    let mut decoded = Cow::Borrowed(pieces.next().unwrap_or_default());
+    for piece in pieces {
+        let entity = piece.split_once(';').and_then(|(name, rest)| Some((character(name)?, rest)));
+        let (character, rest) = entity.unwrap_or(('&', piece));
+        decoded.to_mut().push(character);
+        decoded += rest;
     }
-    let mut decoded = String::with_capacity(text.len());
-    let mut rest = text;
-    while let Some(start) = rest.find('&') {
-        decoded.push_str(&rest[..start]);
-        rest = &rest[start..];
-        let end = rest.bytes().take(LENGTH_MAX).position(|byte| byte == b';');
-        match end.and_then(|end| Some((end, character(&rest[1..end])?))) {
-            Some((end, character)) => {
-                decoded.push(character);
-                rest = &rest[end + 1..];
-            }
-            None => {
-                decoded.push('&');
-                rest = &rest[1..];
-            }
-        }
-    }
-    decoded.push_str(rest);
-    Cow::Owned(decoded)
+    decoded
 }
 
 fn character(name: &str) -> Option<char> {
-    match name {
-        "quot" => return Some('"'),
-        "amp" => return Some('&'),
-        "lt" => return Some('<'),
-        "gt" => return Some('>'),
-        "apos" => return Some('\''),
-        _ => {}
-    }
-    if let Some(number) = name.strip_prefix('#') {
-        let code = match number.strip_prefix(['x', 'X']) {
-            Some(digits) => u32::from_str_radix(digits, 16),
-            None => number.parse(),
-        };
-        return code.ok().and_then(char::from_u32);
-    }
-    let position = LATIN_1.split_whitespace().position(|known| known == name)?;
-    char::from_u32(0xa0 + position as u32)
+    let code = match name {
+        "quot" => '"'.into(),
+        "amp" => '&'.into(),
+        "lt" => '<'.into(),
+        "gt" => '>'.into(),
+        "apos" => '\''.into(),
+        _ if name.len() > LENGTH_MAX => return None,
+        _ if name.starts_with("#x") || name.starts_with("#X") => u32::from_str_radix(&name[2..], 16).ok()?,
+        _ if let Some(digits) = name.strip_prefix('#') => digits.parse().ok()?,
+        _ => 0xa0 + LATIN_1.split_whitespace().position(|known| known == name)? as u32,
+    };
+    char::from_u32(code)
 }
 
 #[cfg(test)]

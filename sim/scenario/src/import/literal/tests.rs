@@ -2,27 +2,34 @@
 
 use super::*;
 
-fn read(text: &str) -> Literal {
-    parse(text, 0).unwrap_or_else(|mistake| panic!("{text}: {mistake:?}"))
+fn parsed(text: &str) -> Result<Node, Mistake> {
+    parse(Scanner { text, at: 0 }, &|at| Mark { byte: at as u32, ..Mark::default() })
 }
 
-fn text(content: &str) -> Kind {
-    Kind::Text(content.to_owned())
+fn read(text: &str) -> Node {
+    parsed(text).unwrap_or_else(|mistake| panic!("{text}: {mistake:?}"))
+}
+
+fn text(content: &str) -> Content {
+    Content::Text(content.to_owned())
 }
 
 #[test]
 fn values_of_python_and_json_are_read_and_tuples_are_lists() {
     let found = read("{'a': [1, -2.5, True], \"b\": ('x',), # why\n 3: (None), 'é': (), }");
-    let Kind::Map(entries) = found.kind else { panic!("a dictionary") };
-    let kinds: Vec<_> = entries.iter().map(|(key, value)| (key.kind.clone(), value.kind.clone())).collect();
-    let Kind::List(first) = &kinds[0].1 else { panic!("a list") };
-    assert_eq!(first.iter().map(|item| item.at).collect::<Vec<_>>(), [7, 10, 16]);
-    let first: Vec<_> = first.iter().map(|item| item.kind.clone()).collect();
-    assert_eq!(first, [Kind::Integer(1), Kind::Float(-2.5), Kind::Boolean(true)]);
-    assert_eq!(kinds[1], (text("b"), Kind::List(vec![Literal { at: 29, kind: text("x") }])));
-    assert_eq!(kinds[2], (Kind::Integer(3), Kind::Nothing));
-    assert_eq!(kinds[3], (text("é"), Kind::List(Vec::new())));
-    assert_eq!(read("[null, true, 1e3, 1_000, .5]").kind.name(), "a list");
+    let items = |key| match &found.get(key).unwrap().content {
+        Content::List(items) => items.iter().map(|it| (it.mark.byte, it.content.clone())).collect::<Vec<_>>(),
+        other => panic!("{other:?} is no list"),
+    };
+    assert_eq!(
+        items("a"),
+        [(7, Content::Integer(1)), (10, Content::Float(-2.5)), (16, Content::Boolean(true))]
+    );
+    assert_eq!(items("b"), [(29, text("x"))]);
+    assert_eq!(items("é"), []);
+    let Content::Map(entries) = &found.content else { panic!("a dictionary") };
+    assert_eq!((&entries[2].0.scalar, &entries[2].1.content), (&Some(Content::Integer(3)), &Content::Null));
+    assert_eq!(read("[null, true, 1e3, 1_000, .5]").to_string(), "[null, true, 1000, 1000, 0.5]");
 }
 
 #[test]
@@ -34,7 +41,7 @@ fn texts_keep_what_their_escapes_and_prefixes_say() {
         (r#""\ud83d\ude00\U0001f600""#, "😀😀"),
         ("'''two\nlines'''", "two\nlines"),
     ] {
-        assert_eq!(read(written).kind, text(content), "{written}");
+        assert_eq!(read(written).content, text(content), "{written}");
     }
 }
 
@@ -62,8 +69,8 @@ fn expressions_are_refused_at_their_place() {
         "(1,2)(3)",
     ];
     let reported = refused.map(|text| {
-        let mistake = parse(text, 0).expect_err(text);
-        format!("{text:?}: {}: {}", mistake.at, mistake.message)
+        let mistake = parsed(text).expect_err(text);
+        format!("{text:?}: {}: {}", mistake.at.unwrap(), mistake.message)
     });
     insta::assert_snapshot!(reported.join("\n"));
 }
@@ -71,6 +78,6 @@ fn expressions_are_refused_at_their_place() {
 #[test]
 fn deep_nesting_is_refused_without_overflow() {
     for text in ["[".repeat(1_000_000), "{1:".repeat(500_000), "(".repeat(1_000_000)] {
-        assert!(parse(&text, 0).unwrap_err().message.contains("nested"));
+        assert!(parsed(&text).unwrap_err().message.contains("nested"));
     }
 }

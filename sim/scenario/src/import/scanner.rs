@@ -1,0 +1,104 @@
+//! What all readers of text share: a position that moves through the text, and mistakes at a position.
+
+use std::path::Path;
+
+use huddle_problem::diagnostic::{Finding, Place};
+
+/// The message for a quote that nothing closes.
+pub(super) const NO_CLOSING_QUOTE: &str = "the text that starts here has no closing quote";
+
+/// Something that is wrong in a text.
+#[derive(Debug)]
+pub(crate) struct Mistake {
+    /// The byte at which it starts; `None` if it is about the whole file.
+    pub at: Option<usize>,
+    /// The path of the field; may be empty.
+    pub field: String,
+    pub message: String,
+    /// What would fit, if there is more to say.
+    pub hint: Option<String>,
+}
+
+impl Mistake {
+    pub fn new(at: impl Into<Option<usize>>, message: impl Into<String>) -> Self {
+        Self { at: at.into(), field: String::new(), message: message.into(), hint: None }
+    }
+
+    pub fn unexpected(at: usize, found: &str, expected: &str) -> Self {
+        Self::new(at, format!("found {found}, expected {expected}"))
+    }
+
+    pub fn with_hint(self, hint: impl Into<String>) -> Self {
+        Self { hint: Some(hint.into()), ..self }
+    }
+
+    /// Turns mistakes in the text of a file into findings with line and column.
+    pub fn locate(mistakes: impl IntoIterator<Item = Self>, file: &Path, text: &str) -> Vec<Finding> {
+        let place = locator(text);
+        let finding = |Self { at, field, message, hint }| {
+            let place = at.map(&place);
+            Finding { file: file.to_owned(), place, field, message, hint }
+        };
+        mistakes.into_iter().map(finding).collect()
+    }
+}
+
+/// A function that gives the line and column of a byte of this text.
+pub(crate) fn locator(text: &str) -> impl Fn(usize) -> Place {
+    let starts: Vec<usize> = [0].into_iter().chain(text.match_indices('\n').map(|(at, _)| at + 1)).collect();
+    move |at| {
+        let at = text.floor_char_boundary(at);
+        let line = starts.partition_point(|start| *start <= at);
+        Place { line, column: text[starts[line - 1]..at].chars().count() + 1 }
+    }
+}
+
+/// A position in a text.
+pub(crate) struct Scanner<'t> {
+    pub text: &'t str,
+    /// The next byte to read.
+    pub at: usize,
+}
+
+impl<'t> Scanner<'t> {
+    /// What has not been read yet.
+    pub fn rest(&self) -> &'t str {
+        &self.text[self.at..]
+    }
+
+    /// The longest beginning of the rest whose characters all fit.
+    pub fn peek_while(&self, mut fits: impl FnMut(char) -> bool) -> &'t str {
+        let rest = self.rest();
+        &rest[..rest.find(|character| !fits(character)).unwrap_or(rest.len())]
+    }
+
+    /// Reads this many bytes.
+    pub fn advance(&mut self, bytes: usize) -> &'t str {
+        self.at += bytes;
+        &self.text[self.at - bytes..self.at]
+    }
+
+    /// Reads one character.
+    pub fn take_char(&mut self) -> Option<char> {
+        self.rest().chars().next().inspect(|character| self.at += character.len_utf8())
+    }
+
+    /// Reads as long as characters fit.
+    pub fn take_while(&mut self, fits: impl FnMut(char) -> bool) -> &'t str {
+        self.advance(self.peek_while(fits).len())
+    }
+
+    /// Reads this text if it comes next.
+    pub fn take(&mut self, expected: &str) -> bool {
+        self.rest().starts_with(expected).then(|| self.at += expected.len()).is_some()
+    }
+
+    /// Skips blanks, and comments from `#` to the end of the line.
+    pub fn skip_space(&mut self) {
+        self.take_while(char::is_whitespace);
+        while self.take("#") {
+            self.take_while(|character| character != '\n');
+            self.take_while(char::is_whitespace);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! Which pods belong to which controller.
+
+use std::cmp::Reverse;
+
+use indexmap::IndexMap;
+use itertools::Itertools;
+
+use super::admission::HASH;
+use super::object::{Controller, Pod, StatusCondition};
+use super::objects::{Identity, Objects, identity};
+
+/// A controller with its pods. Without an object of its own it is known from its pods alone.
+#[derive(Default)]
+pub(super) struct Family<'o> {
+    pub controller: Option<&'o Controller>,
+    pub pods: Vec<&'o Pod>,
+}
+
+impl<'o> Family<'o> {
+    /// The template of its pods, or else the first of them.
+    pub fn model(&self) -> &'o Pod {
+        self.controller.map_or_else(|| self.pods[0], |controller| &controller.spec.template)
+    }
+}
+
+/// Controllers and their pods, in the order in which the scheduler would look at them.
+pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
+    let active = objects.controllers.iter().filter(|(_, controller)| !is_over(controller));
+    let roots = active.filter(|(id, _)| root(objects, id) == **id);
+    let by_namespace = roots.clone().into_group_map_by(|&([_, namespace, _], _)| namespace);
+    let childless = |controller| Family { controller: Some(controller), pods: Vec::new() };
+    let mut families: IndexMap<_, _> =
+        roots.map(|(id, controller)| (id.clone(), childless(controller))).collect();
+    let has_ended = |pod: &Pod| ["Succeeded", "Failed"].contains(&pod.status.phase.as_str());
+    let pods =
+        objects.pods.iter().filter(|(_, pod)| !has_ended(pod) && pod.metadata.deletion_timestamp.is_none());
+    for (own @ [_, namespace, _], pod) in pods {
+        // `kubectl get pods,deployments` prints no ReplicaSets, which are the owners of most pods. So where the owner is unknown, it is
+        // the Deployment that the owner is named after, or else the controller whose selector matches.
+        let owner = pod.metadata.controller();
+        let named = owner.map(|owner| {
+            let namespace = if owner.kind == "Node" { "" } else { namespace };
+            root(objects, &identity(&owner.kind, namespace, &owner.name))
+        });
+        let deployment =
+            owner.and_then(|owner| Some(identity("Deployment", namespace, without_hash(&owner.name, pod)?)));
+        let known = [named.clone(), deployment].into_iter().flatten().find(|id| families.contains_key(id));
+        let mut here = by_namespace.get(namespace).into_iter().flatten();
+        let selecting =
+            || Some(here.find(|([kind, ..], controller)| may_own(kind, controller, pod))?.0.clone());
+        let owner = known.or_else(selecting).or(named).unwrap_or_else(|| own.clone());
+        families.entry(owner).or_default().pods.push(pod);
+    }
+    // Of the pods that wait already, the scheduler looks at the most important ones first, and then at those that were made first.
+    let urgency =
+        |pod: &Pod| Some((Reverse(pod.spec.priority.unwrap_or(0)), pod.metadata.creation_timestamp.clone()?));
+    families.sort_by_cached_key(|_, Family { controller, pods }| {
+        let waiting = pods.iter().filter(|pod| pod.spec.node_name.is_none()).filter_map(|pod| urgency(pod));
+        (waiting.min(), controller.map_or_else(|| pods[0].number, |controller| controller.number))
+    });
+    families
+}
+
+/// The name of a ReplicaSet without the hash of its pod's template: that of its Deployment. `None` if it does not end with the hash.
+pub(super) fn without_hash<'n>(name: &'n str, pod: &Pod) -> Option<&'n str> {
+    name.strip_suffix(pod.metadata.labels.get(HASH)?)?.strip_suffix('-')
+}
+
+/// The controller that looks after this one, such as the Deployment of a ReplicaSet; otherwise itself.
+fn root(objects: &Objects, own @ [_, namespace, _]: &Identity) -> Identity {
+    let owner = objects.controllers.get(own).and_then(|controller| controller.metadata.controller());
+    let owner = owner.map(|owner| identity(&owner.kind, namespace, &owner.name));
+    owner.filter(|owner| objects.controllers.contains_key(owner)).unwrap_or_else(|| own.clone())
+}
+
+/// Whether a Job has ended, or nothing is wanted of a controller.
+fn is_over(controller: &Controller) -> bool {
+    let has_ended =
+        |state: &StatusCondition| ["Complete", "Failed"].contains(&&*state.r#type) && state.status == "True";
+    controller.spec.suspend || controller.status.conditions.iter().any(has_ended)
+}
+
+/// Whether a controller of this kind selects a pod, and can be what the pod names as its owner.
+fn may_own(kind: &str, controller: &Controller, pod: &Pod) -> bool {
+    let (selector, owner) = (&controller.spec.selector, pod.metadata.controller());
+    owner.is_none_or(|owner| owner.kind == kind || (owner.kind == "ReplicaSet" && kind == "Deployment"))
+        && !(selector.match_labels.is_empty() && selector.match_expressions.is_empty())
+        && selector.matches(&pod.metadata.labels)
+}
