@@ -4,28 +4,22 @@
 //! machine: each purpose has its own random stream, and all functions return the same bits everywhere. Time and memory grow
 //! with nodes plus edges.
 
-mod barabasi_albert;
-mod erdos_renyi;
-mod fat_tree;
-mod graph;
-mod join;
-mod lattice;
 mod limits;
 mod neighbours;
-mod random_geometric;
-mod random_regular;
+mod random;
+mod regular;
 mod shortcuts;
-mod watts_strogatz;
 
 use std::fmt;
 
-use huddle_problem::model::ContainerBuilder;
-use huddle_problem::random::{self, Purpose};
-use rand_chacha::ChaCha8Rng;
+use huddle_problem::model::{ContainerBuilder, ContainerId};
+use huddle_problem::random::{Purpose, stream};
 
-use graph::Graph;
-pub use limits::Limits;
+pub use limits::{Limits, TopologyError};
 pub use shortcuts::{MOST_SHORTCUTS, shortcuts};
+
+/// Undirected edges by the numbers of their nodes, each pair at most once.
+type Edges = Vec<(u32, u32)>;
 
 /// Declares topologies with their names and numbers, which are keys of `container.generate`.
 macro_rules! topologies {
@@ -93,51 +87,8 @@ topologies! {
     RandomRegular("random_regular") { nodes: u32, degree: u32 },
 }
 
-/// The first size or parameter of a topology that does not fit, and what would fit, in one sentence.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("{0}")]
-pub struct TopologyError(String);
-
-impl Topology {
-    /// Checks sizes and parameters.
-    ///
-    /// # Errors
-    /// When one does not fit.
-    pub fn check(&self) -> Result<(), TopologyError> {
-        self.check_within(Limits::default())
-    }
-
-    /// As [`Topology::check`], within other limits.
-    ///
-    /// # Errors
-    /// As for [`Topology::check`].
-    pub fn check_within(&self, limits: Limits) -> Result<(), TopologyError> {
-        limits::check(self, limits).map_err(TopologyError)
-    }
-
-    /// Number of nodes that it has.
-    pub fn nodes(&self) -> u64 {
-        match *self {
-            Self::Grid { rows, columns } | Self::Torus { rows, columns } => {
-                u64::from(rows) * u64::from(columns)
-            }
-            Self::FatTree { k } => fat_tree::node_count(k),
-            Self::Ring { nodes }
-            | Self::Path { nodes }
-            | Self::Star { nodes }
-            | Self::Complete { nodes }
-            | Self::ErdosRenyi { nodes, .. }
-            | Self::BarabasiAlbert { nodes, .. }
-            | Self::WattsStrogatz { nodes, .. }
-            | Self::RandomGeometric { nodes, .. }
-            | Self::RandomRegular { nodes, .. } => u64::from(nodes),
-        }
-    }
-}
-
-/// Makes a graph. With `connected`, the parts of a random graph that fell apart are joined by extra edges: each
-/// part, in the order of its lowest node, from one of its nodes to one of any earlier part, both drawn uniformly
-/// from a stream of their own, so that the other edges are the same either way.
+/// Makes a graph. With `connected`, the components of a random graph are joined by extra edges. These are drawn from a stream of their
+/// own, so that the other edges are the same either way.
 ///
 /// # Panics
 /// When [`Topology::check`] does not pass.
@@ -155,35 +106,34 @@ pub fn generate_named(
     connected: bool,
     seed: u64,
 ) -> ContainerBuilder {
-    topology
-        .check_within(Limits { nodes: u64::MAX, edges: u64::MAX })
-        .expect("a topology is checked before it is made");
-    let mut stream = random::stream(seed, Purpose::Topology, 0);
-    let mut graph = make(topology, &mut stream);
-    if connected {
-        join::join_parts(&mut graph, &mut random::stream(seed, Purpose::Topology, 1));
-    }
-    if !names.is_empty() {
-        graph.names = names;
-    }
-    graph.into_builder()
-}
-
-fn make(topology: &Topology, stream: &mut ChaCha8Rng) -> Graph {
+    let unlimited = Limits { nodes: u64::MAX, edges: u64::MAX };
+    topology.check_within(unlimited).expect("a topology is checked before it is made");
+    let (count, mut builder) = (topology.nodes() as u32, ContainerBuilder::default());
     match *topology {
-        Topology::Ring { nodes } => lattice::ring(nodes),
-        Topology::Path { nodes } => lattice::path(nodes),
-        Topology::Star { nodes } => lattice::star(nodes),
-        Topology::Complete { nodes } => lattice::complete(nodes),
-        Topology::Grid { rows, columns } => lattice::grid(rows, columns),
-        Topology::Torus { rows, columns } => lattice::torus(rows, columns),
-        Topology::ErdosRenyi { nodes, probability } => erdos_renyi::graph(nodes, probability, stream),
-        Topology::BarabasiAlbert { nodes, m } => barabasi_albert::graph(nodes, m, stream),
-        Topology::WattsStrogatz { nodes, k, rewire } => watts_strogatz::graph(nodes, k, rewire, stream),
-        Topology::RandomGeometric { nodes, radius } => random_geometric::graph(nodes, radius, stream),
-        Topology::FatTree { k } => fat_tree::graph(k),
-        Topology::RandomRegular { nodes, degree } => random_regular::graph(nodes, degree, stream),
+        _ if !names.is_empty() => names.iter().for_each(|name| _ = builder.node(name)),
+        Topology::FatTree { k } => regular::fat_tree_nodes(k).for_each(|(name, ..)| _ = builder.node(name)),
+        _ => (0..count).for_each(|number| _ = builder.node(format!("n{number}"))),
     }
+    let draws = &mut stream(seed, Purpose::Topology, 0);
+    let mut edges = match *topology {
+        Topology::Ring { nodes } => (0..nodes).map(|node| (node, (node + 1) % nodes)).collect(),
+        Topology::Path { nodes } => (1..nodes).map(|node| (node - 1, node)).collect(),
+        Topology::Star { nodes } => (1..nodes).map(|node| (0, node)).collect(),
+        Topology::Complete { nodes } => regular::all_pairs(nodes).collect(),
+        Topology::Grid { rows, columns } => regular::grid(rows, columns, false, &mut builder),
+        Topology::Torus { rows, columns } => regular::grid(rows, columns, true, &mut builder),
+        Topology::FatTree { k } => regular::fat_tree(k, &mut builder),
+        Topology::ErdosRenyi { nodes, probability } => random::erdos_renyi(nodes, probability, draws),
+        Topology::BarabasiAlbert { nodes, m } => random::barabasi_albert(nodes, m, draws),
+        Topology::WattsStrogatz { nodes, k, rewire } => random::watts_strogatz(nodes, k, rewire, draws),
+        Topology::RandomGeometric { nodes, radius } => random::geometric(nodes, radius, draws, &mut builder),
+        Topology::RandomRegular { nodes, degree } => random::regular(nodes, degree, draws),
+    };
+    if connected {
+        random::join_components(count, &mut edges, &mut stream(seed, Purpose::Topology, 1));
+    }
+    edges.into_iter().for_each(|(from, to)| builder.undirected(ContainerId(from), ContainerId(to)));
+    builder
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! Checks the sizes and parameters of a topology.
 
-use super::{Topology, fat_tree};
+use super::Topology;
 
 /// How large a generated container may be. The default suits a large machine; servers that take
 /// scenarios from strangers use less.
@@ -23,82 +23,106 @@ impl Default for Limits {
     }
 }
 
-/// Nodes, then edges, then the parameters that are particular to one topology.
-pub(super) fn check(topology: &Topology, limits: Limits) -> Result<(), String> {
-    parameters(topology)?;
-    let nodes = topology.nodes();
-    demand(nodes >= 1, || "a container needs at least 1 node".to_owned())?;
-    let most = limits.nodes;
-    demand(nodes <= most, || format!("{nodes} nodes are too many; at most {most} are generated"))?;
-    let edges = edges(topology);
-    let most = limits.edges;
-    demand(edges <= most as f64, || {
-        format!("about {edges:.0} edges are too many; at most {most} are generated")
-    })
-}
+/// The first size or parameter of a topology that does not fit, and what would fit, in one sentence.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{0}")]
+pub struct TopologyError(String);
 
-fn demand(is_met: bool, otherwise: impl FnOnce() -> String) -> Result<(), String> {
-    if is_met { Ok(()) } else { Err(otherwise()) }
-}
-
-fn parameters(topology: &Topology) -> Result<(), String> {
-    match *topology {
-        Topology::Ring { nodes } => {
-            demand(nodes >= 3, || format!("a ring needs at least 3 nodes, not {nodes}"))
-        }
-        Topology::Torus { rows, columns } => demand(rows >= 3 && columns >= 3, || {
-            format!("a torus needs at least 3 rows and 3 columns, not {rows} and {columns}")
-        }),
-        Topology::Grid { rows, columns } => demand(rows >= 1 && columns >= 1, || {
-            format!("a grid needs at least 1 row and 1 column, not {rows} and {columns}")
-        }),
-        Topology::ErdosRenyi { probability, .. } => share("probability", probability),
-        Topology::BarabasiAlbert { nodes, m } => demand(m >= 1 && m < nodes, || {
-            format!("m is {m}; it must be at least 1 and less than the number of nodes, {nodes}")
-        }),
-        Topology::WattsStrogatz { nodes, k, rewire } => {
-            demand(k >= 2 && k.is_multiple_of(2) && k < nodes, || {
-                format!("k is {k}; it must be even, at least 2 and less than the number of nodes, {nodes}")
-            })?;
-            share("rewire", rewire)
-        }
-        Topology::RandomGeometric { radius, .. } => demand(radius > 0.0 && radius.is_finite(), || {
-            format!("radius is {radius}; it must be a number above 0, in sides of the unit square")
-        }),
-        Topology::FatTree { k } => demand(k >= 2 && k.is_multiple_of(2), || {
-            format!("k is {k}; it must be even and at least 2: the ports of each switch")
-        }),
-        Topology::RandomRegular { nodes, degree } => demand(
-            degree >= 1 && degree < nodes && (u64::from(nodes) * u64::from(degree)).is_multiple_of(2),
-            || {
-                format!(
-                    "degree is {degree}; it must be at least 1 and less than the number of nodes, {nodes}, and one of \
-                     both must be even"
-                )
-            },
-        ),
-        Topology::Path { .. } | Topology::Star { .. } | Topology::Complete { .. } => Ok(()),
+impl Topology {
+    /// Checks sizes and parameters.
+    ///
+    /// # Errors
+    /// When one does not fit.
+    pub fn check(&self) -> Result<(), TopologyError> {
+        self.check_within(Limits::DEFAULT)
     }
-}
 
-fn share(name: &str, found: f64) -> Result<(), String> {
-    demand((0.0..=1.0).contains(&found), || format!("{name} is {found}; it must be from 0 to 1"))
-}
+    /// As [`Topology::check`], within other limits.
+    ///
+    /// # Errors
+    /// As for [`Topology::check`].
+    pub fn check_within(&self, limits: Limits) -> Result<(), TopologyError> {
+        let (count, edges) = (self.nodes(), self.edges());
+        let below = format!("less than the number of nodes, {count}");
+        Err(TopologyError(match *self {
+            Self::Ring { nodes: ..3 } => format!("a ring needs at least 3 nodes, not {count}"),
+            Self::Torus { rows, columns } if rows.min(columns) < 3 => {
+                format!("a torus needs at least 3 rows and 3 columns, not {rows} and {columns}")
+            }
+            Self::Grid { rows, columns } if count == 0 => {
+                format!("a grid needs at least 1 row and 1 column, not {rows} and {columns}")
+            }
+            Self::ErdosRenyi { probability, .. } if !(0.0..=1.0).contains(&probability) => {
+                format!("probability is {probability}; it must be from 0 to 1")
+            }
+            Self::BarabasiAlbert { nodes, m } if !(1..nodes).contains(&m) => {
+                format!("m is {m}; it must be at least 1 and {below}")
+            }
+            Self::WattsStrogatz { nodes, k, .. } if !(2..nodes).contains(&k) || k % 2 == 1 => {
+                format!("k is {k}; it must be even, at least 2 and {below}")
+            }
+            Self::WattsStrogatz { rewire, .. } if !(0.0..=1.0).contains(&rewire) => {
+                format!("rewire is {rewire}; it must be from 0 to 1")
+            }
+            Self::RandomGeometric { radius, .. } if !radius.is_finite() || radius <= 0.0 => {
+                format!("radius is {radius}; it must be a number above 0, in sides of the unit square")
+            }
+            Self::FatTree { k } if k == 0 || k % 2 == 1 => {
+                format!("k is {k}; it must be even and at least 2: the ports of each switch")
+            }
+            Self::RandomRegular { nodes, degree }
+                if !(1..nodes).contains(&degree) || (nodes % 2 == 1 && degree % 2 == 1) =>
+            {
+                format!("degree is {degree}; it must be at least 1 and {below}, and one of both must be even")
+            }
+            _ if count == 0 => "a container needs at least 1 node".to_owned(),
+            _ if count > limits.nodes => {
+                format!("{count} nodes are too many; at most {} are generated", limits.nodes)
+            }
+            _ if edges > limits.edges as f64 => {
+                format!("about {edges:.0} edges are too many; at most {} are generated", limits.edges)
+            }
+            _ => return Ok(()),
+        }))
+    }
 
-/// How many edges there are; for random graphs how many are expected at most.
-fn edges(topology: &Topology) -> f64 {
-    let nodes = topology.nodes() as f64;
-    let pairs = nodes * (nodes - 1.0) / 2.0;
-    match *topology {
-        Topology::Ring { .. } | Topology::Path { .. } | Topology::Star { .. } => nodes,
-        Topology::Complete { .. } => pairs,
-        Topology::Grid { .. } | Topology::Torus { .. } => 2.0 * nodes,
-        Topology::ErdosRenyi { probability, .. } => pairs * probability,
-        Topology::BarabasiAlbert { m, .. } => f64::from(m) * (nodes - f64::from(m)),
-        Topology::WattsStrogatz { k, .. } => nodes * f64::from(k) / 2.0,
-        // An upper bound: the disc around a point may reach beyond the border of the square.
-        Topology::RandomGeometric { radius, .. } => pairs * (std::f64::consts::PI * radius * radius).min(1.0),
-        Topology::FatTree { k } => fat_tree::edge_count(k) as f64,
-        Topology::RandomRegular { degree, .. } => nodes * f64::from(degree) / 2.0,
+    /// Number of nodes that it has.
+    pub fn nodes(&self) -> u64 {
+        match *self {
+            Self::Grid { rows, columns } | Self::Torus { rows, columns } => {
+                u64::from(rows) * u64::from(columns)
+            }
+            // 5k²/4 switches and k³/4 hosts.
+            Self::FatTree { k } => u64::from(k / 2).pow(2).saturating_mul(5 + u64::from(k)),
+            Self::Ring { nodes }
+            | Self::Path { nodes }
+            | Self::Star { nodes }
+            | Self::Complete { nodes }
+            | Self::ErdosRenyi { nodes, .. }
+            | Self::BarabasiAlbert { nodes, .. }
+            | Self::WattsStrogatz { nodes, .. }
+            | Self::RandomGeometric { nodes, .. }
+            | Self::RandomRegular { nodes, .. } => u64::from(nodes),
+        }
+    }
+
+    /// How many edges there are; for random graphs how many are expected at most.
+    fn edges(&self) -> f64 {
+        let nodes = self.nodes() as f64;
+        let pairs = nodes * (nodes - 1.0) / 2.0;
+        match *self {
+            Self::Ring { .. } | Self::Path { .. } | Self::Star { .. } => nodes,
+            Self::Complete { .. } => pairs,
+            Self::Grid { .. } | Self::Torus { .. } => 2.0 * nodes,
+            Self::ErdosRenyi { probability, .. } => pairs * probability,
+            Self::BarabasiAlbert { m, .. } => f64::from(m) * (nodes - f64::from(m)),
+            Self::WattsStrogatz { k: degree, .. } | Self::RandomRegular { degree, .. } => {
+                nodes * f64::from(degree) / 2.0
+            }
+            // An upper bound: the disc around a point may reach beyond the border of the square.
+            Self::RandomGeometric { radius, .. } => pairs * (std::f64::consts::PI * radius * radius).min(1.0),
+            // k³/4 in each of the three layers.
+            Self::FatTree { k } => 0.75 * f64::from(k).powi(3),
+        }
     }
 }

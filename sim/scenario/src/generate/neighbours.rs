@@ -1,113 +1,83 @@
 //! The neighbours in a graph that is being generated, and random choices among the other nodes.
 
 use rand_chacha::rand_core::Rng;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
-use super::graph::draw_below;
+use super::random::draw_below;
 
 /// The neighbours of every node.
 pub(super) struct Neighbours {
-    nodes: u32,
     degrees: Vec<u32>,
     pairs: Pairs,
 }
 
 enum Pairs {
-    /// Joined pairs, the lower node first: for graphs in which a blind draw soon meets a free node.
+    /// Joined pairs: for graphs in which a blind draw soon meets a free node.
     Sparse(FxHashSet<(u32, u32)>),
     /// A row of bits per node, one bit per possible neighbour; where more than every eighth pair is joined this is
     /// smaller than the set. A node counts as joined to itself.
-    Dense { words: usize, bits: Vec<u64> },
+    Dense(Vec<Vec<u64>>),
 }
 
 impl Neighbours {
     /// The neighbours by these edges.
     pub fn of(nodes: u32, edges: &[(u32, u32)]) -> Self {
-        let dense = edges.len() as u64 * 16 > u64::from(nodes) * u64::from(nodes);
-        let words = nodes.div_ceil(64) as usize;
-        let pairs = if dense {
-            Pairs::Dense { words, bits: vec![0; words * nodes as usize] }
-        } else {
-            Pairs::Sparse(FxHashSet::with_capacity_and_hasher(edges.len(), Default::default()))
+        let row = |node: u32| {
+            (0..nodes.div_ceil(64)).map(|word| u64::from(word == node / 64) << (node % 64)).collect()
         };
-        let mut neighbours = Self { nodes, degrees: vec![0; nodes as usize], pairs };
-        if dense {
-            (0..nodes).for_each(|node| neighbours.pairs.set(node, node, true));
-        }
-        for &(from, to) in edges {
-            neighbours.join(from, to);
-        }
+        let pairs = match edges.len() as u64 * 16 > u64::from(nodes).pow(2) {
+            true => Pairs::Dense((0..nodes).map(row).collect()),
+            false => Pairs::Sparse(FxHashSet::with_capacity_and_hasher(edges.len(), FxBuildHasher)),
+        };
+        let mut neighbours = Self { degrees: vec![0; nodes as usize], pairs };
+        edges.iter().for_each(|&(from, to)| neighbours.set(from, to, true));
         neighbours
     }
 
     /// A node uniform among those that `node` is not joined to; none when it is joined to all.
     pub fn free_end(&self, node: u32, stream: &mut impl Rng) -> Option<u32> {
-        let free = self.nodes - 1 - self.degrees[node as usize];
-        if free == 0 {
-            return None;
-        }
+        let free = self.degrees.len() - 1 - self.degrees[node as usize] as usize;
         match &self.pairs {
-            Pairs::Sparse(pairs) => loop {
-                let end = draw_below(self.nodes as usize, stream) as u32;
-                if end != node && !pairs.contains(&ordered(node, end)) {
-                    return Some(end);
+            _ if free == 0 => None,
+            Pairs::Sparse(pairs) => {
+                let mut draws = std::iter::repeat_with(|| draw_below(self.degrees.len(), stream) as u32);
+                draws.find(|end| *end != node && !pairs.contains(&ordered(node, *end)))
+            }
+            Pairs::Dense(rows) => {
+                let (row, mut word, mut before) = (&rows[node as usize], 0, draw_below(free, stream));
+                while let Some(rest) = before.checked_sub(row[word].count_zeros() as usize) {
+                    (before, word) = (rest, word + 1);
                 }
-            },
-            Pairs::Dense { words, bits } => {
-                let row = &bits[node as usize * words..][..*words];
-                Some(free_bit(row, draw_below(free as usize, stream) as u32))
+                (0..64)
+                    .filter(|bit| row[word] & (1 << bit) == 0)
+                    .nth(before)
+                    .map(|bit| word as u32 * 64 + bit)
             }
         }
     }
 
     /// Gives an edge of `node` another end.
     pub fn move_end(&mut self, node: u32, from: u32, to: u32) {
-        self.pairs.set(node, from, false);
-        self.degrees[node as usize] -= 1;
-        self.degrees[from as usize] -= 1;
-        self.join(node, to);
+        self.set(node, from, false);
+        self.set(node, to, true);
     }
 
-    fn join(&mut self, one: u32, other: u32) {
-        self.pairs.set(one, other, true);
-        self.degrees[one as usize] += 1;
-        self.degrees[other as usize] += 1;
-    }
-}
-
-impl Pairs {
+    /// Joins two nodes that are not joined, or parts two that are.
     fn set(&mut self, one: u32, other: u32, joined: bool) {
-        match self {
-            Self::Sparse(pairs) if joined => _ = pairs.insert(ordered(one, other)),
-            Self::Sparse(pairs) => _ = pairs.remove(&ordered(one, other)),
-            Self::Dense { words, bits } => {
-                for (row, bit) in [(one, other), (other, one)] {
-                    let word = &mut bits[row as usize * *words + bit as usize / 64];
-                    let mask = 1_u64 << (bit % 64);
-                    *word = if joined { *word | mask } else { *word & !mask };
-                }
+        for (node, end) in [(one as usize, other as usize), (other as usize, one as usize)] {
+            self.degrees[node] = if joined { self.degrees[node] + 1 } else { self.degrees[node] - 1 };
+            if let Pairs::Dense(rows) = &mut self.pairs {
+                rows[node][end / 64] ^= 1 << (end % 64);
             }
         }
+        if let Pairs::Sparse(pairs) = &mut self.pairs {
+            _ = if joined { pairs.insert(ordered(one, other)) } else { pairs.remove(&ordered(one, other)) };
+        }
     }
 }
 
-/// The position of the zero bit that has `rank` zero bits before it.
-fn free_bit(row: &[u64], mut before: u32) -> u32 {
-    for (position, word) in row.iter().enumerate() {
-        let mut free = !word;
-        if before >= free.count_ones() {
-            before -= free.count_ones();
-            continue;
-        }
-        for _ in 0..before {
-            free &= free - 1;
-        }
-        return position as u32 * 64 + free.trailing_zeros();
-    }
-    unreachable!("a row has as many free bits as its node has nodes that it is not joined to")
-}
-
-fn ordered(one: u32, other: u32) -> (u32, u32) {
+/// A pair with the lower node first.
+pub(super) fn ordered(one: u32, other: u32) -> (u32, u32) {
     (one.min(other), one.max(other))
 }
 

@@ -1,4 +1,4 @@
-//! Shortcuts over a container: a random regular graph over the nodes of each part, laid beside its edges.
+//! Shortcuts over a container: a random regular graph over the nodes of each component, laid beside its edges.
 //!
 //! Two shortcuts per node are a random Hamiltonian cycle, and an odd one is a random perfect matching, which leaves one node of an
 //! odd number out. Few random links are enough: a connected graph of n nodes to which every pair is added with probability ε/n
@@ -10,18 +10,18 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::random::{self, Purpose};
 use rand_chacha::rand_core::Rng;
 
-use super::graph::draw_below;
+use super::random::draw_below;
 
 /// The most shortcuts per node that can be asked for.
 pub const MOST_SHORTCUTS: u32 = 100;
 
-/// Draws `degree` shortcuts per node. Pairs may coincide with edges or with each other; they are then one link. Each part has its
-/// own random stream, so that its shortcuts do not depend on other parts.
+/// Draws `degree` shortcuts per node. Pairs may coincide with edges or with each other; they are then one link. Each component has its
+/// own random stream, so that its shortcuts do not depend on other components.
 pub fn shortcuts(container: &Container, degree: u32, seed: u64) -> Vec<(ContainerId, ContainerId)> {
     let mut pairs = Vec::with_capacity(container.len() * degree as usize / 2);
-    for (number, part) in container.parts().iter().enumerate() {
+    for (number, component) in container.parts().iter().enumerate() {
         let mut stream = random::stream(seed, Purpose::Shortcuts, number as u64);
-        let mut order = part.clone();
+        let mut order = component.clone();
         for _ in 0..degree / 2 {
             shuffle(&mut order, &mut stream);
             pairs.extend(order.windows(2).map(|pair| (pair[0], pair[1])));
