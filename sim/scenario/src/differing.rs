@@ -3,7 +3,8 @@
 use std::path::Path;
 
 use huddle_problem::diagnostic::Diagnostics;
-use rustc_hash::FxHashMap;
+use indexmap::IndexMap;
+use itertools::Itertools;
 
 use super::tree::{self, Content, Node};
 use super::unparsed;
@@ -50,80 +51,59 @@ pub fn differing(documents: &[(&Path, &str)]) -> Result<Differing, Diagnostics> 
 
 impl Differing {
     fn compare(&mut self, path: &str, nodes: &[Option<&Node>]) {
-        let present: Vec<&Node> = nodes.iter().copied().flatten().collect();
-        if let Some(keys) = keys_of_all(&present) {
-            let tables: Vec<Option<FxHashMap<&str, &Node>>> =
-                nodes.iter().map(|node| node.map(table)).collect();
-            for key in keys {
-                let path = if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") };
-                let values = tables.iter().map(|table| table.as_ref()?.get(key).copied());
-                self.compare(&path, &values.collect::<Vec<_>>());
+        if let Some(inside) = fields(nodes).or_else(|| items(nodes)) {
+            for (step, values) in inside {
+                let step = step.strip_prefix('.').filter(|_| path.is_empty()).unwrap_or(&step);
+                self.compare(&format!("{path}{step}"), &values);
             }
-        } else if let Some(length) = length_of_all(&present).filter(|_| present.len() == nodes.len()) {
-            for index in 0..length {
-                let values = present.iter().map(|node| entries(node)?.get(index));
-                self.compare(&format!("{path}[{index}]"), &values.collect::<Vec<_>>());
-            }
-        } else {
-            self.leaf(path, nodes);
-        }
-    }
-
-    fn leaf(&mut self, path: &str, nodes: &[Option<&Node>]) {
-        let values: Vec<Option<String>> =
-            nodes.iter().map(|node| node.map(|node| format!("{node:#}"))).collect();
-        if values.windows(2).all(|pair| pair[0] == pair[1]) {
             return;
         }
-        if self.fields.len() == Self::MOST {
-            self.more += 1;
-            return;
+        let values = nodes.iter().map(|node| node.map(|node| format!("{node:#}"))).collect_vec();
+        match values.iter().all_equal() {
+            true => {}
+            false if self.fields.len() == Self::MOST => self.more += 1,
+            false => {
+                let values = values.into_iter().map(|value| value.map(shortened)).collect();
+                self.fields.push(DifferingField { field: path.to_owned(), values });
+            }
         }
-        let values = values.into_iter().map(|value| value.map(shortened)).collect();
-        self.fields.push(DifferingField { field: path.to_owned(), values });
     }
 }
 
-/// The keys of the mappings, in the order of first appearance; `None` when some are not mappings, or all are empty.
-fn keys_of_all<'n>(nodes: &[&'n Node]) -> Option<Vec<&'n str>> {
-    let mut keys = indexmap::IndexSet::new();
-    for node in nodes {
+/// For each step into a value, such as `.latency` or `[2]`, what each document has there.
+type Inside<'n> = IndexMap<String, Vec<Option<&'n Node>>>;
+
+/// The fields of mappings in the order of first appearance, of duplicate keys the first; `None` when some are not mappings, or all are empty.
+fn fields<'n>(nodes: &[Option<&'n Node>]) -> Option<Inside<'n>> {
+    let mut inside = Inside::new();
+    for (document, node) in nodes.iter().enumerate().filter_map(|(document, node)| Some((document, (*node)?)))
+    {
         let Content::Map(fields) = &node.content else { return None };
-        keys.extend(fields.iter().map(|(key, _)| key.text.as_str()));
+        for (key, value) in fields {
+            let values = inside.entry(format!(".{}", key.text)).or_insert_with(|| vec![None; nodes.len()]);
+            values[document].get_or_insert(value);
+        }
     }
-    (!keys.is_empty()).then(|| keys.into_iter().collect())
+    (!inside.is_empty()).then_some(inside)
 }
 
-/// The fields of a mapping by key; of duplicate keys the first.
-fn table(node: &Node) -> FxHashMap<&str, &Node> {
-    match &node.content {
-        Content::Map(fields) => fields.iter().rev().map(|(key, value)| (key.text.as_str(), value)).collect(),
-        _ => FxHashMap::default(),
-    }
-}
-
-fn entries(node: &Node) -> Option<&[Node]> {
-    match &node.content {
-        Content::List(entries) => Some(entries),
+/// The items of lists that all have the same length and hold more than plain values.
+fn items<'n>(nodes: &[Option<&'n Node>]) -> Option<Inside<'n>> {
+    let lists = nodes.iter().map(|node| match &(*node)?.content {
+        Content::List(items) if items.iter().any(Node::is_nested) => Some(items),
         _ => None,
-    }
-}
-
-/// The common length of lists that hold more than plain values; `None` when their lengths differ.
-fn length_of_all(nodes: &[&Node]) -> Option<usize> {
-    let is_nested = |node: &Node| matches!(node.content, Content::List(_) | Content::Map(_));
-    let lists: Option<Vec<&[Node]>> = nodes.iter().map(|node| entries(node)).collect();
-    let lists = lists?;
-    let length = lists.first()?.len();
-    let fits = |list: &&[Node]| list.len() == length && list.iter().any(is_nested);
-    lists.iter().all(fits).then_some(length)
+    });
+    let lists: Vec<_> = lists.collect::<Option<_>>()?;
+    let length = lists.iter().map(|items| items.len()).all_equal_value().ok()?;
+    Some(
+        (0..length)
+            .map(|at| (format!("[{at}]"), lists.iter().map(|items| items.get(at)).collect()))
+            .collect(),
+    )
 }
 
 fn shortened(text: String) -> String {
-    match text.char_indices().nth(SHOWN_MAX) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text,
-    }
+    text.char_indices().nth(SHOWN_MAX).map(|(end, _)| format!("{}…", &text[..end])).unwrap_or(text)
 }
 
 #[cfg(test)]

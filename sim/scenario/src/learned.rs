@@ -7,6 +7,7 @@ use std::path::Path;
 use huddle_problem::model::Container;
 use huddle_problem::workload::{Learned, Row, WHOLE, Workload};
 use indexmap::IndexMap;
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 use crate::source;
@@ -70,16 +71,10 @@ pub fn largest(workload: &Workload, container: &Container) -> IndexMap<String, f
 
 /// The text of a table's file.
 pub fn write(table: &Learned, workload: &Workload, trained_on: TrainedOn) -> String {
-    let name = |resource: usize| &*workload.resources[resource].name;
-    let together = table.together.iter().enumerate().flat_map(|(resource, others)| {
-        let pair = move |(other, worth): (usize, &f64)| {
-            (format!("{} {}", name(other), name(resource)), round(*worth))
-        };
-        others.iter().enumerate().map(pair)
-    });
+    let together = pairs(workload).zip(table.together.iter().flatten().copied().map(round));
     let row = |row: &Row| FileRow {
         kind: workload.kinds[row.kind as usize].name.to_string(),
-        part: part(workload, row.kind as usize, row.part),
+        part: task_name(workload, row.kind as usize, row.part),
         needs: needs(workload, row.kind as usize, row.part),
         worth: round(row.worth),
     };
@@ -95,19 +90,26 @@ pub fn write(table: &Learned, workload: &Workload, trained_on: TrainedOn) -> Str
     serde_json::to_string_pretty(&file).expect("the table has only names and finite numbers") + "\n"
 }
 
+/// The names of all pairs of resources, in the order of [`Learned::together`].
+fn pairs(workload: &Workload) -> impl Iterator<Item = String> {
+    let name = |resource: usize| &workload.resources[resource].name;
+    let with_earlier = move |one| (0..=one).map(move |other| format!("{} {}", name(other), name(one)));
+    (0..workload.resources.len()).flat_map(with_earlier)
+}
+
 /// Six digits are enough, and keep the file readable.
 fn round(number: f64) -> f64 {
     format!("{number:.5e}").parse().unwrap_or(number)
 }
 
-/// The name of a part, if its kind has several.
-fn part(workload: &Workload, kind: usize, part: u16) -> Option<String> {
+/// The name of a task, if its kind has several.
+fn task_name(workload: &Workload, kind: usize, task: u16) -> Option<String> {
     let nodes = &workload.kinds[kind].request.nodes;
-    (nodes.len() > 1).then(|| nodes[usize::from(part)].name.to_string())
+    (nodes.len() > 1).then(|| nodes[usize::from(task)].name.to_string())
 }
 
-fn needs(workload: &Workload, kind: usize, part: u16) -> IndexMap<String, f64> {
-    let demand = workload.kinds[kind].demands[usize::from(part)].iter().zip(&workload.resources);
+fn needs(workload: &Workload, kind: usize, task: u16) -> IndexMap<String, f64> {
+    let demand = workload.kinds[kind].demands[usize::from(task)].iter().zip(&workload.resources);
     let wanted = demand.filter(|(amount, _)| **amount > 0);
     wanted.map(|(amount, resource)| (resource.name.to_string(), *amount as f64 / WHOLE as f64)).collect()
 }
@@ -121,64 +123,51 @@ pub fn read(
     workload: &Workload,
     container: &Container,
 ) -> Result<(Learned, TrainedOn), (String, String)> {
-    let again = || "`huddle learn` makes a table for this scenario".to_owned();
-    let refuse = |message: String| (message, again());
-    let text = source::read_text_up_to(path, BYTES_MAX).map_err(|finding| refuse(finding.message))?;
-    let file: File =
-        serde_json::from_str(&text).map_err(|error| refuse(format!("this is no learned table: {error}")))?;
-    if file.version != VERSION {
-        return Err(refuse(format!("the table has version {}, expected {VERSION}", file.version)));
+    let text = source::read_text_up_to(path, BYTES_MAX).map_err(|finding| finding.message);
+    let table = text.and_then(|text| parse(&text, workload, container));
+    table.map_err(|message| (message, "`huddle learn` makes a table for this scenario".to_owned()))
+}
+
+fn parse(text: &str, workload: &Workload, container: &Container) -> Result<(Learned, TrainedOn), String> {
+    let File { version, trained_on, exponent, price, together: worths, kinds, .. } =
+        serde_json::from_str(text).map_err(|error| format!("this is no learned table: {error}"))?;
+    if version != VERSION {
+        return Err(format!("the table has version {version}, expected {VERSION}"));
     }
-    let scenario = &file.trained_on.scenario;
-    let nodes = largest(workload, container);
-    if file.trained_on.nodes != nodes {
-        let words = |amounts: &IndexMap<String, f64>| {
-            amounts.iter().map(|(name, amount)| format!("{amount} {name}")).collect::<Vec<_>>().join(", ")
+    let (trained, nodes) =
+        (format!("the table was trained on `{}`", trained_on.scenario), largest(workload, container));
+    if trained_on.nodes != nodes {
+        let [there, here] = [&trained_on.nodes, &nodes]
+            .map(|amounts| amounts.iter().map(|(name, amount)| format!("{amount} {name}")).join(", "));
+        return Err(format!("{trained}, where nodes have up to {there}; here they have up to {here}"));
+    }
+    // JSON has no numbers that are not finite.
+    if let Some(FileRow { kind, worth, .. }) = kinds.iter().find(|row| row.worth < 0.0) {
+        return Err(format!("the worth of `{kind}` is {worth}, expected a number from 0"));
+    }
+    let rows = kinds.iter().filter_map(|row| {
+        let kind = workload.kinds.iter().position(|kind| *kind.name == row.kind)?;
+        let fits = |task: &u16| {
+            task_name(workload, kind, *task) == row.part && needs(workload, kind, *task) == row.needs
         };
-        return Err(refuse(format!(
-            "the table was trained on `{scenario}`, where nodes have up to {}; here they have up to {}",
-            words(&file.trained_on.nodes),
-            words(&nodes)
-        )));
-    }
-    let mut rows = Vec::new();
-    for row in &file.kinds {
-        if !(row.worth.is_finite() && row.worth >= 0.0) {
-            return Err(refuse(format!(
-                "the worth of `{}` is {}, expected a number from 0",
-                row.kind, row.worth
-            )));
-        }
-        let found = workload.kinds.iter().enumerate().find(|(_, kind)| *kind.name == row.kind);
-        let parts =
-            found.iter().flat_map(|(kind, of)| (0..of.demands.len()).map(move |part| (*kind, part as u16)));
-        let mut parts = parts.filter(|(kind, number)| part(workload, *kind, *number) == row.part);
-        if let Some((kind, part)) = parts.find(|(kind, part)| needs(workload, *kind, *part) == row.needs) {
-            rows.push(Row { kind: kind as u32, part, worth: row.worth });
-        }
-    }
-    let shares = workload.importance();
-    let mut known: Vec<u32> = rows.iter().map(|row| row.kind).collect();
-    known.dedup();
-    let known: f64 = known.iter().map(|kind| shares[*kind as usize]).sum();
+        let task = (0..workload.kinds[kind].demands.len() as u16).find(fits)?;
+        Some(Row { kind: kind as u32, part: task, worth: row.worth })
+    });
+    let (rows, shares) = (rows.collect_vec(), workload.importance());
+    let known: f64 = rows.iter().map(|row| row.kind).dedup().map(|kind| shares[kind as usize]).sum();
     if known < KNOWN_LEAST {
-        return Err(refuse(format!(
-            "the table was trained on `{scenario}` and knows only {:.0} % of the jobs here, but must know {:.0} %",
-            known * 100.0,
-            KNOWN_LEAST * 100.0
-        )));
+        let (known, least) = (known * 100.0, KNOWN_LEAST * 100.0);
+        return Err(format!(
+            "{trained} and knows only {known:.0} % of the jobs here, but must know {least:.0} %"
+        ));
+    }
+    if !(0.0..=2.0).contains(&exponent) || price.is_some_and(|price| price <= 0.0) {
+        return Err("`exponent` must be from 0 to 2, and `price` above 0".to_owned());
     }
     let mut together = Learned::untrained(workload).together;
-    for (resource, others) in together.iter_mut().enumerate() {
-        for (other, worth) in others.iter_mut().enumerate() {
-            let name = format!("{} {}", workload.resources[other].name, workload.resources[resource].name);
-            *worth = file.together.get(&name).copied().filter(|worth| worth.is_finite()).unwrap_or(0.0);
-        }
-    }
-    if !(0.0..=2.0).contains(&file.exponent)
-        || file.price.is_some_and(|price| !(price.is_finite() && price > 0.0))
-    {
-        return Err(refuse("`exponent` must be from 0 to 2, and `price` above 0".to_owned()));
-    }
-    Ok((Learned { rows, exponent: file.exponent, together, price: file.price }, file.trained_on))
+    together
+        .iter_mut()
+        .flatten()
+        .set_from(pairs(workload).map(|pair| worths.get(&pair).copied().unwrap_or(0.0)));
+    Ok((Learned { rows, exponent, together, price }, trained_on))
 }

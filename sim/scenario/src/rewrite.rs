@@ -6,7 +6,7 @@
 //!   └────▶ layout (spans) ────────┴──▶ edits (ranges) ──▶ new text ──▶ read again: it must be the changed tree
 //! ```
 //!
-//! `layout` finds the values of the section, in block and flow style, and `edit` the bytes to replace where the tree has changed. The new
+//! `layout` finds the values of the text, in block and flow style, and `edit` the bytes to replace where the tree has changed. The new
 //! text must also have all comments. A text in which that fails (because of anchors, tags or block scalars) is refused and stays as it is.
 
 mod change;
@@ -84,17 +84,14 @@ pub enum RewriteError {
 /// # Errors
 /// When the text cannot be changed in place; it is then left as it is.
 pub fn rewrite(text: &str, changes: &[Change]) -> Result<String, RewriteError> {
-    let (mark, old) = match text.strip_prefix('\u{feff}') {
-        Some(rest) => ("\u{feff}", rest),
-        None => ("", text),
-    };
+    let (mark, old) = text.strip_prefix('\u{feff}').map_or(("", text), |rest| ("\u{feff}", rest));
     let unreadable = |error: SyntaxError| RewriteError::Unreadable(error.message);
     let (mut new, mut root) = (old.to_owned(), tree::parse(old, 0).map_err(unreadable)?);
     // The layout is read again for each change, since the one before may have moved things.
     for change in changes {
         let before = root.get("expect").cloned();
         change::make(&mut root, change)?;
-        new = edit::edited(&new, &layout::read(&new)?, before.as_ref(), root.get("expect"))?;
+        new = edit::edited(&new, before.as_ref(), root.get("expect"))?;
     }
     let found = tree::parse(&new, 0).map_err(|_| RewriteError::SideEffect("the result would not be YAML"))?;
     if !change::same(&root, &found) {

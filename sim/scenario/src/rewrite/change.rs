@@ -1,5 +1,7 @@
 //! Makes a change in the tree of a document, which does not depend on the layout of the text.
 
+use itertools::Itertools;
+
 use super::{Change, RewriteError, Written};
 use crate::tree::{Content, Key, Node};
 
@@ -11,29 +13,27 @@ pub fn make(root: &mut Node, change: &Change) -> Result<(), RewriteError> {
         Change::Bounds { path, least, most } => bound(at(root, path)?, *least, *most),
         Change::Add { entries } => {
             if root.get("expect").is_none() {
-                push(root, "expect", Written::Map(Vec::new()).node());
+                extend(root, [(Key::new("expect"), Node::new(Content::Null))]);
             }
-            let section = at(root, &[])?;
-            if section.content == Content::Null {
-                section.content = Content::Map(Vec::new());
-            }
-            entries.iter().for_each(|(key, value)| push(section, key, value.node()));
+            extend(at(root, &[])?, entries.iter().map(|(key, value)| (Key::new(key), value.node())));
         }
     }
     Ok(())
 }
 
 fn at<'n>(root: &'n mut Node, path: &[String]) -> Result<&'n mut Node, RewriteError> {
-    let mut node = root.get_mut("expect");
-    for key in path {
-        node = node.and_then(|node| node.get_mut(key));
-    }
+    let node = root
+        .get_mut("expect")
+        .and_then(|section| path.iter().try_fold(section, |node, key| node.get_mut(key)));
     node.ok_or(RewriteError::SideEffect("there is nothing to change"))
 }
 
-fn push(node: &mut Node, key: &str, value: Node) {
-    if let Content::Map(entries) = &mut node.content {
-        entries.push((Key::new(key), value));
+/// Adds entries to a mapping; nothing counts as an empty one.
+fn extend(node: &mut Node, more: impl IntoIterator<Item = (Key, Node)>) {
+    match &mut node.content {
+        Content::Map(entries) => entries.extend(more),
+        Content::Null => node.content = Content::Map(more.into_iter().collect()),
+        _ => {}
     }
 }
 
@@ -51,36 +51,31 @@ fn set(node: &mut Node, value: &Written) {
 }
 
 fn choose(node: &mut Node, values: &[Written]) {
-    if let Content::List(items) = &mut node.content {
-        for value in values.iter().map(Written::node) {
-            if !items.iter().any(|item| same(item, &value)) {
-                items.push(value);
+    match (&mut node.content, values) {
+        (Content::List(items), _) => {
+            for value in values.iter().map(Written::node) {
+                items.extend(Some(value).filter(|value| !items.iter().any(|item| same(item, value))));
             }
         }
-        return;
-    }
-    let [value] = values else {
-        let mut list: Vec<Node> = values.iter().map(Written::node).collect();
-        if let Some(present) = list.iter().position(|value| same(value, node)) {
-            list[..=present].rotate_right(1);
+        (_, [value]) => set(node, value),
+        // The present value comes first, so that it can stay as it is written.
+        _ => {
+            node.content = Content::List(
+                values.iter().map(Written::node).sorted_by_key(|item| !same(item, node)).collect(),
+            )
         }
-        node.content = Content::List(list);
-        return;
-    };
-    set(node, value);
+    }
 }
 
 fn bound(node: &mut Node, least: f64, most: f64) {
-    if !matches!(node.content, Content::Map(_)) {
-        return set(node, &Written::bounds(least, most));
-    }
-    for (key, number, rules_out) in
-        [("at_least", least, f64::gt as fn(&f64, &f64) -> bool), ("at_most", most, f64::lt)]
-    {
-        if let Some(bound) = node.get_mut(key)
-            && bound.content.number().is_none_or(|present| rules_out(&present, &number))
-        {
-            bound.content = Content::Float(number);
+    let Content::Map(entries) = &mut node.content else { return set(node, &Written::bounds(least, most)) };
+    for (key, Node { content, .. }) in entries {
+        match key.text.as_str() {
+            "at_least" if content.number().is_none_or(|bound| bound > least) => {
+                *content = Content::Float(least)
+            }
+            "at_most" if content.number().is_none_or(|bound| bound < most) => *content = Content::Float(most),
+            _ => {}
         }
     }
 }
