@@ -1,11 +1,12 @@
 //! Stores names of nodes in a single string, which takes less memory than one string each.
 
+use std::fmt;
 use std::sync::OnceLock;
 
 use super::ContainerId;
 
 /// The names of container nodes.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Default)]
 pub struct NodeNames {
     text: String,
     /// The end of each name in `text`.
@@ -45,6 +46,13 @@ impl NodeNames {
         });
         let first = sorted.partition_point(|node| self.of(*node) < name);
         sorted.get(first).copied().filter(|node| self.of(*node) == name)
+    }
+}
+
+/// The same whether a name has been looked up or not.
+impl fmt::Debug for NodeNames {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_list().entries(self.iter()).finish()
     }
 }
 

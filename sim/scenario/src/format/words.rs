@@ -76,9 +76,9 @@ pub fn parameter(kind: ParameterKind) -> String {
     }
 }
 
-/// A link to the heading of a section. Renderers of Markdown leave the points out of its anchor, and write spaces as hyphens.
+/// A link to the heading of a section. Renderers of Markdown leave punctuation out of its anchor, and write spaces as hyphens.
 fn link(section: &Section) -> String {
-    format!("[{}](#{})", section.name, section.name.replace('.', "").replace(' ', "-"))
+    format!("[{}](#{})", section.name, section.name.replace(['.', '*'], "").replace(' ', "-"))
 }
 
 fn whole(least: i128, most: i128) -> String {

@@ -300,7 +300,8 @@ fn read_churn(event: &Event, entry: &At, at: &At) -> Option<Churn> {
 
 /// Whether a condition comes from the section `request`, and not from `conditions`.
 fn is_of_request(condition: &Condition) -> bool {
-    matches!(condition, Condition::Composition(condition) if matches!(condition.composition, Composition::Near(_) | Composition::Together))
+    let Condition::Composition(condition) = condition else { return false };
+    matches!(condition.composition, Composition::Near(_) | Composition::Together)
 }
 
 /// What is left of a condition when only some request nodes are there.
