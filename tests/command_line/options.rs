@@ -71,6 +71,10 @@ spec:
 /// What `perf script` prints, with two kinds of events.
 const TRACE: &str = "fn 1 [000] 1.5: cycles:\n\t1 main (/fn)\n\nfn 1 [000] 1.6: faults:\n\t1 other (/fn)\n";
 
+/// What `--processes` says where it cannot help.
+const UNDIVIDED: &str =
+    "notice: s.yaml: `central` sends no messages, so every process simulates the whole run\n";
+
 /// The files of a folder, by their paths in it.
 type Files = BTreeMap<PathBuf, Vec<u8>>;
 
@@ -103,6 +107,7 @@ impl Kind {
         let place = Place::with(&[
             ("s.yaml", scenario),
             ("unmet.yaml", &unmet),
+            ("few.yaml", &scenario.replace("jobs: 4", "jobs: 1")),
             ("objects.yaml", OBJECTS),
             ("pair.yaml", PAIR),
             ("trace.txt", TRACE),
@@ -152,6 +157,7 @@ impl Kind {
                 Some("html" | "xml" | "journal") => (file, Vec::new()),
                 _ => (file, bytes),
             };
+        let error = error.replace(UNDIVIDED, "");
         Done { code, output: self::steady(&output), error, files: files.into_iter().map(steady).collect() }
     }
 }
@@ -328,6 +334,7 @@ fn options_of_run() {
         ("s.yaml --no-charts +--wait 1s --hosts hosts --process 0", Keeps),
     ];
     try_all("run", &*KINDS, &table);
+    assert_eq!(KINDS[1].place().run("run s.yaml --no-charts --processes 2").error, UNDIVIDED);
     for alone in ["--wait 1s", "--wait 1s --processes 2", "--checkpoint 1s"] {
         assert_eq!(KINDS[0].did(&format!("run s.yaml {alone}")).code, Some(2), "{alone}");
     }
@@ -457,7 +464,7 @@ fn options_of_learn() {
         ("learn s.yaml --episodes 4; s.yaml --episodes 4 +--from learned.json", Changes),
         ("s.yaml --episodes 4 +--set name=other", Changes),
         ("s.yaml --episodes 4 +--parallel 1", Keeps),
-        ("s.yaml --episodes 4 +--quiet", Keeps),
+        ("s.yaml --episodes 4 +--quiet", ChangesSome),
     ];
     try_all("learn", &*KINDS, &table);
     let [told, quiet] = ["", "--quiet"]
@@ -491,7 +498,7 @@ fn options_of_ask() {
         "NODE",
         &[("-f s.yaml +--selector zone=b", Changes), ("-f s.yaml +--each zone", Changes)],
     );
-    ask("ask shrink", "", &[("-f s.yaml +--keep zone", Changes)]);
+    ask("ask shrink", "", &[("-f few.yaml +--keep zone", Changes)]);
     ask("ask upgrade", "", &[("-f s.yaml +--at-once 2", Changes)]);
 }
 
