@@ -148,7 +148,7 @@ pub struct RequestSummary {
     #[serde(default)]
     pub cycle: Option<CycleSummary>,
     /// One entry per part; the largest [`RequestSummary::MOST_PARTS`] if there are more.
-    pub parts: Vec<PartSummary>,
+    pub parts: Vec<ComponentSummary>,
 }
 
 impl RequestSummary {
@@ -171,6 +171,16 @@ impl RequestSummary {
 }
 
 impl Summary {
+    /// The strategy, with the kind of auction if the strategy follows `bidding.auction`: `coalition, english auction`.
+    pub fn strategy_in_words(&self) -> String {
+        match (&self.placed, self.strategy.as_str()) {
+            (PlacedSummary::Request(request), "coalition" | "classic" | "cbba") => {
+                format!("{}, {} auction", self.strategy, request.auction)
+            }
+            _ => self.strategy.clone(),
+        }
+    }
+
     /// Name of the file in the run's folder.
     pub const FILE_NAME: &str = "summary.json";
 
@@ -396,7 +406,7 @@ impl PropertySummary {
 
 /// One connected part.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct PartSummary {
+pub struct ComponentSummary {
     /// Name of its lowest node.
     pub lowest: String,
     /// Number of its nodes.

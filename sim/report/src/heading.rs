@@ -1,6 +1,6 @@
 //! The text around every chart: a title with the result, which run it is, how to read the chart, and notes below it.
 
-use huddle_record::{PlacedSummary, Summary};
+use huddle_record::Summary;
 
 use crate::font::Face;
 use crate::scene::Scene;
@@ -11,8 +11,6 @@ use crate::wording::counted;
 pub const SUBTITLE: Face = Face::new(12.5).color(style::MUTED);
 /// The width between the margins.
 const WIDTH: f64 = style::RIGHT - style::MARGIN;
-/// The strategies that follow `bidding.auction`. All others ignore it.
-const WITH_AUCTION: [&str; 3] = ["coalition", "classic", "cbba"];
 
 /// Starts a scene. `title` is the result, `which` says which runs these are, and `reading` how to read the chart.
 pub fn begin(title: &str, which: &str, reading: &str) -> Scene {
@@ -30,7 +28,7 @@ pub fn begin(title: &str, which: &str, reading: &str) -> Scene {
 pub fn begin_run(summary: &Summary, title: &str, reading: &str) -> Scene {
     let which = [
         SUBTITLE.shorten(&summary.scenario, 250.0),
-        SUBTITLE.shorten(&strategy(summary), 240.0),
+        SUBTITLE.shorten(&summary.strategy_in_words(), 240.0),
         format!("seed {}", summary.seed),
         format!("{} runtime", SUBTITLE.shorten(&summary.runtime, 70.0)),
         format!("{}, {}", counted(summary.nodes, "node"), counted(summary.edges, "edge")),
@@ -41,16 +39,6 @@ pub fn begin_run(summary: &Summary, title: &str, reading: &str) -> Scene {
         scene.text_row(&format!("{limit}."), SUBTITLE.color(style::VERMILLION));
     }
     scene
-}
-
-/// The strategy of a run, with the kind of auction if that matters to it.
-pub fn strategy(summary: &Summary) -> String {
-    match &summary.placed {
-        PlacedSummary::Request(request) if WITH_AUCTION.contains(&summary.strategy.as_str()) => {
-            format!("{}, {} auction", summary.strategy, request.auction)
-        }
-        _ => summary.strategy.clone(),
-    }
 }
 
 /// Completes a scene with notes.
@@ -65,14 +53,13 @@ pub fn end(mut scene: Scene, notes: impl IntoIterator<Item = impl AsRef<str>>) -
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use crate::tests::example;
 
     #[test]
     fn the_kind_of_auction_is_only_named_for_strategies_that_follow_it() {
         let mut summary = example::recording(2, example::path(2), 1).summary;
-        assert_eq!(strategy(&summary), "coalition, english auction");
+        assert_eq!(summary.strategy_in_words(), "coalition, english auction");
         summary.strategy = "contract_net".to_owned();
-        assert_eq!(strategy(&summary), "contract_net");
+        assert_eq!(summary.strategy_in_words(), "contract_net");
     }
 }

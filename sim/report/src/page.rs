@@ -21,7 +21,7 @@ use huddle_record::{Measured, Recording, Summary};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::{heading, style};
+use crate::style;
 
 pub mod answer;
 pub mod comparison;
@@ -164,7 +164,7 @@ fn of_run(recording: &Recording, live: &Live<'_, impl Serialize>, connect: &str)
     let data = Data {
         summary: Summary { measured: Measured::default(), ..summary.clone() },
         seed: summary.seed.to_string(),
-        strategy: heading::strategy(summary),
+        strategy: summary.strategy_in_words(),
         end: end(recording).max(if has_jobs { 0 } else { traffic::last_event(recording) }),
         palette: (0..COLORS).map(style::kind).map(style::css).collect(),
         figures: metrics(summary),

@@ -41,7 +41,7 @@ fn whole(plan: &Plan, run: &SavedRun) -> String {
             let shortcuts =
                 only_if(summary.shortcuts > 0, counted(summary.shortcuts as u64, "shortcut") + ", ");
             let requests = counted(found.request_nodes as u64, "request node");
-            format!("{strategy}, {} auction, {common}, {shortcuts}{requests}", found.auction)
+            format!("{}, {common}, {shortcuts}{requests}", summary.strategy_in_words())
         }
         PlacedSummary::Jobs(found) => {
             jobs::add(&mut rows, found);

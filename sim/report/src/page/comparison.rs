@@ -13,7 +13,6 @@ use serde_json::{Value, json};
 
 use super::{Sheet, composed, end, metrics, request};
 use crate::chart::captions::Captions;
-use crate::heading;
 
 /// Name of the file where none is given.
 pub const FILE_NAME: &str = "comparison.html";
@@ -85,7 +84,7 @@ fn run(Compared { name, recording }: &Compared) -> Value {
     json!({
         "name": name,
         "scenario": summary.scenario,
-        "strategy": heading::strategy(summary),
+        "strategy": summary.strategy_in_words(),
         "runtime": format!("{}, seed {}", summary.runtime, summary.seed),
         "verdict": format!("{}{}", summary.verdict, if summary.partial { ", interrupted" } else { "" }),
         "figures": metrics(summary),
