@@ -90,7 +90,7 @@ impl Round {
             central: own(&central, Subject::Virtual1, 0)?.seconds,
             two_threads: run(&format!("{large} --set run.threads=2"))?.0.seconds,
             two_processes: run(&format!("{large} --set run.threads=1 --processes 2"))?.0.seconds,
-            check: huddle("check benches/check.yaml", "states")?.0,
+            check: huddle("check --links fifo benches/check.yaml", "states")?.0,
             stateright: stateright(1).zip(stateright(2)).map(Into::into),
             first_fit: run("benches/first-fit.yaml")?.1,
             dslab: arguments.dslab.as_deref().map(dslab).transpose()?,
@@ -206,7 +206,13 @@ fn goals(rounds: &[Round]) -> Section {
         None,
     );
     let states = |round: &Round| round.check.rate() / 1e3;
-    row("`huddle check benches/check.yaml`", "1,000 states/s", Goal::AtLeast(500.0), states, None);
+    row(
+        "`huddle check --links fifo benches/check.yaml`",
+        "1,000 states/s",
+        Goal::AtLeast(500.0),
+        states,
+        None,
+    );
     let reading = "Times leave out reading the scenario and writing results. The floor is a bare event loop on one thread that \
         delivers as many messages over the same graph.";
     Section { title: "Goals", reading, table }
@@ -229,6 +235,7 @@ fn others(rounds: &[Round]) -> Section {
         `iaas-benchmark`, and Huddle runs `benches/first-fit.yaml`, with the same hosts and the same mix of machines. DSLab also \
         simulates the messages between its scheduler and the hosts; `central` sends none, but Huddle reads a scenario and writes its \
         results. [stateright](https://github.com/stateright/stateright) checks the model in `benches/rivals/stateright`, and Huddle \
-        checks `benches/check.yaml`.";
+        checks `benches/check.yaml`, with the same nodes, links and bids. stateright finds far more states there, since it tries all \
+        orders of events that commute, and is stopped early. So only rates are compared. Huddle checks on one thread.";
     Section { title: "Other simulators", reading, table }
 }

@@ -32,7 +32,7 @@ pub fn graph(text: &str, format: Format) {
     match import::parse(Path::new(FILE), text, format, false) {
         Ok(imported) => {
             let container = imported.builder.build();
-            let parts = container.parts().iter().map(Vec::len).sum::<usize>();
+            let parts = container.components().iter().map(Vec::len).sum::<usize>();
             assert_eq!(parts, container.len(), "every node is in one part");
             container.nodes().for_each(|node| {
                 assert_eq!(container.find(container.name(node)), Some(node), "names are unique");

@@ -206,7 +206,7 @@ fn describe(id: &str, plan: &Plan) -> Json {
         "runtime": plan.run.runtime.name(),
         "nodes": container.len(),
         "edges": container.edges().len(),
-        "parts": container.parts().len(),
+        "parts": container.components().len(),
         "requests": request.ids().take(REQUESTS_MAX).map(|id| request.name(id)).collect::<Vec<_>>(),
         "requests_total": request.len(),
         "can_be_paused": plan.run.runtime == RuntimeKind::Virtual,

@@ -136,12 +136,12 @@ impl RunStatus {
         let points =
             points.map(|it| (micros(it.at), it.agreement, it.welfare.to_f64(), it.messages, it.in_flight));
         (self.trail, self.trail_version) = (points.collect(), self.trail_version + 1);
-        let (last, best) = (request.course.samples.last(), request.headline_part());
+        let (last, best) = (request.course.samples.last(), request.headline_component());
         let in_flight = last.filter(|_| request.quiescent_at.is_none()).map_or(0, |last| last.in_flight);
         self.now = Some(Now {
             at: micros(outcome.ended_at),
             agreement: request.agreement,
-            live: request.parts.iter().map(|component| component.nodes as u32).sum(),
+            live: request.components.iter().map(|component| component.nodes as u32).sum(),
             views: last.map_or(0, |last| last.views),
             welfare: best.map_or(0.0, |best| best.welfare.to_f64()),
             stitched: best.map_or(0, |best| best.stitching.stitched()),

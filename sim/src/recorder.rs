@@ -144,7 +144,9 @@ impl FinishedRun {
             draw(folder.path())?;
         }
         let (lowest, problem) = match outcome.placed {
-            Placed::Request(request) => (request.headline_part().map(|part| part.lowest), request.problem),
+            Placed::Request(request) => {
+                (request.headline_component().map(|part| part.lowest), request.problem)
+            }
             Placed::Jobs(_) => (None, Arc::clone(&plan.instance)),
         };
         let has_replaced = folder.target().exists();

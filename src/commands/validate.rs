@@ -59,7 +59,7 @@ fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
     let (file, strategy, runtime) =
         (file.display().to_string(), &plan.bidding.strategy, plan.run.runtime.name());
     let (nodes, edges, shortcuts) = (container.len(), container.edges().len(), container.shortcuts().count());
-    let (components, requests) = (container.parts().len(), plan.instance.request.len());
+    let (components, requests) = (container.components().len(), plan.instance.request.len());
     if printing == Printing::Json {
         return json_line(&json!({
             "file": file, "ok": true, "scenario": name, "strategy": strategy, "runtime": runtime,

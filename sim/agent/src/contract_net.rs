@@ -195,16 +195,16 @@ pub enum JobEvent {
     Waits,
     /// This node does not look after it any more.
     LetGo,
-    /// This node gave room to parts of it.
-    Reserved(Parts),
+    /// This node gave room to tasks of it.
+    Reserved(Tasks),
     /// This node has no room for it any more.
     Denied,
-    /// This node has the room of these parts back.
-    Returned(Parts),
+    /// This node has the room of these tasks back.
+    Returned(Tasks),
 }
 
-/// Parts of a job, and the units that each has.
-pub type Parts = SmallVec<[(u16, Held); 1]>;
+/// Tasks of a job, and the units that each has.
+pub type Tasks = SmallVec<[(u16, Held); 1]>;
 
 /// The outside world, as a node sees it.
 pub trait JobWorld<M = Message> {
@@ -262,7 +262,7 @@ pub struct ContractNet {
     lowest_priority: i64,
     /// Until when jobs may have to leave for others of a higher priority.
     last_eviction: Nanos,
-    care: Option<Reliability>,
+    reliability: Option<Reliability>,
     #[cfg(test)]
     without: Option<Rule>,
 }
@@ -409,7 +409,7 @@ const LEASE: &str = "lease";
 
 /// A number of hops within which all connected nodes lie: twice as many as from one node to the furthest.
 fn hops_max(container: &Container) -> usize {
-    let reached = container.parts().iter().flat_map(|part| container.by_hops(part[0], |_| true));
+    let reached = container.components().iter().flat_map(|nodes| container.by_hops(nodes[0], |_| true));
     reached.map(|(_, hops)| 2 * hops as usize).fold(1, usize::max)
 }
 
@@ -465,7 +465,7 @@ impl ContractNet {
         whole(parameters, LEASE, 10) * SECOND
     }
 
-    /// The protocol for the jobs of a run, with the problem at its start and after each change. It takes `care` if messages can get lost, or
+    /// The protocol for the jobs of a run, with the problem at its start and after each change. It needs `reliability` if messages can get lost, or
     /// nodes fail. Jobs with higher numbers are those of the list again: frameworks take many hosts, but need few descriptions.
     pub fn new(
         workload: &Arc<Workload>,
@@ -473,7 +473,7 @@ impl ContractNet {
         jobs: Arc<[Job]>,
         parameters: &Parameters,
         seed: u64,
-        care: Option<Reliability>,
+        reliability: Option<Reliability>,
     ) -> Self {
         let arrivals = Arrivals::new(&jobs);
         let problem = |instance: &Arc<Instance>| Problem {
@@ -481,10 +481,10 @@ impl ContractNet {
             scorer: Scorer::new(workload, instance, seed),
         };
         let problems: Vec<Problem> = problems.iter().map(problem).collect();
-        let lease = care.map_or_else(|| Self::lease(parameters), |care| care.lease);
+        let lease = reliability.map_or_else(|| Self::lease(parameters), |reliability| reliability.lease);
         let last_arrival = arrivals.last();
         // A node waits for answers as long as they may take from so many hops away.
-        let hops = match care {
+        let hops = match reliability {
             // The way around a broken link can be long.
             Some(Reliability { has_outages: true, .. }) => usize::from(MOST_HOPS),
             _ => hops_max(&problems[0].instance.container),
@@ -504,7 +504,7 @@ impl ContractNet {
             lease,
             lowest_priority: workload.kinds.iter().map(|kind| kind.priority).min().unwrap_or_default(),
             last_eviction: last_arrival.filter(|_| workload.has_priorities()).map_or(0, |last| last + lease),
-            care,
+            reliability,
             #[cfg(test)]
             without: None,
         }
@@ -634,7 +634,7 @@ impl ContractNet {
 
     /// Whether nodes or links can fail, so that neighbours watch each other.
     fn has_outages(&self) -> bool {
-        self.care.is_some_and(|care| care.has_outages)
+        self.reliability.is_some_and(|reliability| reliability.has_outages)
     }
 
     /// Whether a job waits if there is no room for it.
@@ -670,13 +670,13 @@ impl ContractNet {
         let is_related = !scorer.affinities().is_plain(kind);
         let shared = (!is_alone).then(|| Arc::new(room.clone()));
         let mut bids = Vec::new();
-        for (item, parts) in shape.items.iter().enumerate() {
+        for (item, tasks) in shape.items.iter().enumerate() {
             if shape.alike[item] < item
-                || !parts.iter().all(|part| scorer.may_run(kind, usize::from(*part), id))
+                || !tasks.iter().all(|task| scorer.may_run(kind, usize::from(*task), id))
             {
                 continue;
             }
-            let credits: Option<Credits> = scorer.bid(job as usize, kind, parts, id, room);
+            let credits: Option<Credits> = scorer.bid(job as usize, kind, tasks, id, room);
             let credits =
                 credits.or_else(|| self.victims(node, job).map(|victims| self.last_resort(&victims)));
             if credits.is_some() || is_related {

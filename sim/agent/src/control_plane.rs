@@ -30,7 +30,7 @@ use huddle_problem::workload::{Demand, Held, Job, Kind, Room, Scorer, Workload};
 use serde::{Deserialize, Serialize};
 
 use crate::arrivals::Arrivals;
-use crate::contract_net::{JobEvent, JobInput, JobWorld, Parts, Reliability, Route};
+use crate::contract_net::{JobEvent, JobInput, JobWorld, Reliability, Route, Tasks};
 use crate::strategy::Timer;
 use server::{Change, Server};
 
@@ -123,12 +123,12 @@ pub struct Report {
     /// Whether it is about to stop.
     leaves: bool,
     /// What the leader has not confirmed yet.
-    news: Vec<News>,
+    news: Vec<JobUpdate>,
 }
 
 /// What became of a job at a node.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-struct News {
+struct JobUpdate {
     number: u32,
     job: u32,
     what: What,
@@ -166,7 +166,7 @@ pub struct ControlPlane {
     settled: BTreeMap<u32, Place>,
     servers: Vec<ContainerId>,
     times: Times,
-    care: Option<Reliability>,
+    reliability: Option<Reliability>,
 }
 
 /// After which time somebody acts.
@@ -191,7 +191,7 @@ pub struct Node {
     room: Room,
     /// The jobs that run here, what they hold, and since when.
     running: BTreeMap<u32, (Held, Nanos)>,
-    news: Vec<News>,
+    news: Vec<JobUpdate>,
     /// The number of the last news.
     told: u32,
     /// For each server, the next neighbour on the way, and the number of the last beacon.
@@ -320,7 +320,7 @@ impl ControlPlane {
         times.heartbeat + times.not_ready + times.evict + times.takeover + 2 * server::MONITOR
     }
 
-    /// A scheduler for the jobs of a run, with the problem at its start and after each change. It takes `care` if messages can get lost, or
+    /// A scheduler for the jobs of a run, with the problem at its start and after each change. It needs `reliability` if messages can get lost, or
     /// nodes fail.
     pub fn new(
         workload: &Arc<Workload>,
@@ -328,7 +328,7 @@ impl ControlPlane {
         jobs: Arc<[Job]>,
         parameters: &Parameters,
         seed: u64,
-        care: Option<Reliability>,
+        reliability: Option<Reliability>,
     ) -> Self {
         let workload = workload.with_counts();
         let problem =
@@ -344,7 +344,7 @@ impl ControlPlane {
             arrivals: Arrivals::new(&jobs),
             jobs,
             problems,
-            care,
+            reliability,
         }
     }
 
@@ -419,8 +419,9 @@ impl ControlPlane {
             Message::Up { back, content, .. } => {
                 let content = match content {
                     Content::Report(report) => {
-                        let news =
-                            |news: &News| 9 + if news.what == What::Arrived { spec(news.job) } else { 0 };
+                        let news = |news: &JobUpdate| {
+                            9 + if news.what == What::Arrived { spec(news.job) } else { 0 }
+                        };
                         20 + report.news.iter().map(news).sum::<usize>()
                     }
                     Content::Append { changes, .. } => 10 + changes.len() * 14,
@@ -510,7 +511,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// Whether messages may get lost, and something can still fail.
     fn is_watchful(&self) -> bool {
-        self.net.care.is_some_and(|care| self.now < care.until)
+        self.net.reliability.is_some_and(|reliability| self.now < reliability.until)
     }
 
     fn start(&mut self) {
@@ -537,7 +538,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.skip_arrivals();
         self.expect_arrival();
         for (job, (held, _)) in std::mem::take(&mut self.node.running) {
-            self.world.tell(job, JobEvent::Returned(parts(&held)));
+            self.world.tell(job, JobEvent::Returned(tasks(&held)));
             self.node.room.give_back(self.net.demand(job), &held);
             self.begin(job, held);
         }
@@ -585,7 +586,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     fn tell_leader(&mut self, job: u32, what: What) {
         self.node.told += 1;
-        self.node.news.push(News { number: self.node.told, job, what });
+        self.node.news.push(JobUpdate { number: self.node.told, job, what });
         self.node.repeats.1 = 0;
         self.report(false);
     }
@@ -603,7 +604,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             self.post(leader, Route::new(), Content::Report(report));
         }
         let (at, times) = self.node.repeats;
-        let may_be_lost = self.is_watchful() || self.net.care.is_some() && times < MOST_REPEATS;
+        let may_be_lost = self.is_watchful() || self.net.reliability.is_some() && times < MOST_REPEATS;
         if may_be_lost && !self.node.news.is_empty() && at <= self.now {
             let pause = (REPEAT << times.min(10)).min(self.net.times.heartbeat);
             self.node.repeats = (self.now + pause, times + 1);
@@ -671,7 +672,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if (term, version) < self.node.orders || term < self.node.term {
             return;
         }
-        let is_known = |news: &News| news.number <= heard;
+        let is_known = |news: &JobUpdate| news.number <= heard;
         for news in self.node.news.iter().filter(|news| is_known(news) && news.what == What::Arrived) {
             self.world.tell(news.job, JobEvent::LetGo);
         }
@@ -699,7 +700,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             self.world.tell(job, JobEvent::Denied);
             return self.tell_leader(job, What::Refused);
         }
-        self.world.tell(job, JobEvent::Reserved(parts(&held)));
+        self.world.tell(job, JobEvent::Reserved(tasks(&held)));
         self.world.tell(job, JobEvent::Started(vec![Place { node: self.node.id, held: held.clone() }]));
         self.node.running.insert(job, (held, self.now));
         self.expect_end(job);
@@ -708,7 +709,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     fn stop(&mut self, job: u32) {
         if let Some((held, _)) = self.node.running.remove(&job) {
             self.node.room.give_back(self.net.demand(job), &held);
-            self.world.tell(job, JobEvent::Returned(parts(&held)));
+            self.world.tell(job, JobEvent::Returned(tasks(&held)));
         }
     }
 
@@ -749,6 +750,6 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 }
 
 /// What the only task of a job holds.
-fn parts(held: &Held) -> Parts {
+fn tasks(held: &Held) -> Tasks {
     std::iter::once((0, held.clone())).collect()
 }

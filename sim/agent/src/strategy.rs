@@ -305,12 +305,12 @@ pub trait Insight: Strategy {
         String::new()
     }
 
-    /// What agents have told the strategy itself since the last call, if it keeps books of a run. Other processes get it.
+    /// What agents have told the strategy itself since the last call, if it tracks the jobs of a run. Other processes get it.
     fn take_reports(&self) -> Vec<u8> {
         Vec::new()
     }
 
-    /// Enters the reports of all processes, its own among them, into these books.
+    /// Enters the reports of all processes, its own among them.
     fn hear_reports(&self, reports: Vec<Vec<u8>>) {
         let _ = reports;
     }

@@ -41,7 +41,7 @@ impl Training {
         let mut traits: Vec<Vec<f64>> = vec![Vec::new(); base.rows.len()];
         for resource in 0..workload.resources.len() {
             let needs =
-                |row: &Row| workload.kinds[row.kind as usize].demands[usize::from(row.part)][resource] as f64;
+                |row: &Row| workload.kinds[row.kind as usize].demands[usize::from(row.task)][resource] as f64;
             let mean = base.rows.iter().map(needs).sum::<f64>() / base.rows.len().max(1) as f64;
             let of_rows = traits.iter_mut().zip(&base.rows);
             of_rows.for_each(|(traits, row)| traits.push((needs(row) / mean.max(1.0)).max(TRAIT_LEAST)));

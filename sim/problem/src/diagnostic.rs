@@ -1,11 +1,11 @@
 //! Mistakes in a user's file: where they are, what is wrong, and what would fit.
 //!
 //! ```
-//! use huddle_problem::diagnostic::{Diagnostics, Finding, Place};
+//! use huddle_problem::diagnostic::{Diagnostics, Finding, TextPosition};
 //!
 //! let finding = Finding {
 //!     file: "city.yaml".into(),
-//!     place: Some(Place { line: 3, column: 7 }),
+//!     place: Some(TextPosition { line: 3, column: 7 }),
 //!     field: "run.seed".to_owned(),
 //!     message: "expected a whole number, found `x`".to_owned(),
 //!     hint: None,
@@ -34,7 +34,7 @@ const QUOTED_MAX: usize = 60;
 
 /// A place in a file; lines and columns count from 1, columns in characters.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Place {
+pub struct TextPosition {
     /// The line.
     pub line: usize,
     /// The column.
@@ -47,7 +47,7 @@ pub struct Finding {
     /// The file, as the user named it.
     pub file: PathBuf,
     /// The place in the file; `None` if it concerns the whole file.
-    pub place: Option<Place>,
+    pub place: Option<TextPosition>,
     /// The path of the field, such as `conditions[2].gt.node`; empty for the document itself.
     pub field: String,
     /// What is wrong.
@@ -58,7 +58,12 @@ pub struct Finding {
 
 impl Finding {
     /// A finding about a file, at a place in it or as a whole, without a field.
-    pub fn new(file: &Path, place: Option<Place>, message: impl ToString, hint: Option<String>) -> Self {
+    pub fn new(
+        file: &Path,
+        place: Option<TextPosition>,
+        message: impl ToString,
+        hint: Option<String>,
+    ) -> Self {
         Self { file: file.to_owned(), place, field: String::new(), message: message.to_string(), hint }
     }
 
@@ -74,7 +79,8 @@ impl Finding {
 /// One line: `file:line:column: field: message (hint)`.
 impl fmt::Display for Finding {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let place = self.place.map_or(String::new(), |Place { line, column }| format!(":{line}:{column}"));
+        let place =
+            self.place.map_or(String::new(), |TextPosition { line, column }| format!(":{line}:{column}"));
         let hint = self.hint.as_ref().map_or(String::new(), |hint| format!(" ({})", escaped(hint)));
         write!(formatter, "{}{place}: {}{hint}", escaped(&self.file.to_string_lossy()), self.title())
     }
@@ -194,7 +200,7 @@ mod tests {
     use super::*;
 
     fn finding(line: usize, message: &str) -> Finding {
-        let place = Some(Place { line, column: 3 });
+        let place = Some(TextPosition { line, column: 3 });
         Finding { file: "a.yaml".into(), place, field: String::new(), message: message.into(), hint: None }
     }
 
@@ -240,7 +246,7 @@ mod tests {
     fn a_finding_in_a_long_line_shows_only_the_text_around_it() {
         let line = "x, ".repeat(100_000);
         let mut far = finding(1, "here");
-        far.place = Some(Place { line: 1, column: 150_001 });
+        far.place = Some(TextPosition { line: 1, column: 150_001 });
         let shown = Diagnostics::new(vec![far]).with_source(Path::new("a.yaml"), &line).render(false);
         assert!(shown.len() < 1_000 && shown.contains("a.yaml:1:150001"), "{shown}");
     }
@@ -248,7 +254,7 @@ mod tests {
     #[test]
     fn the_mark_is_below_the_place_even_if_the_line_is_shortened() {
         let mut far = finding(1, "here");
-        far.place = Some(Place { line: 1, column: 101 });
+        far.place = Some(TextPosition { line: 1, column: 101 });
         let line = "word ".repeat(40);
         let shown = Diagnostics::new(vec![far]).with_source(Path::new("a.yaml"), &line).render(false);
         let drawn = [

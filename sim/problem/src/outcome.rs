@@ -1,7 +1,7 @@
 //! The result of a run: its verdict, its cost, and what became of the request or of the jobs.
 //!
-//! A run is *quiescent* when no message is in flight and no timer is set. Nodes of different connected parts cannot gossip, so
-//! each part has its own stitching. The best of them is the *headline* stitching.
+//! A run is *quiescent* when no message is in flight and no timer is set. Nodes of different connected components cannot gossip, so
+//! each component has its own stitching. The best of them is the *headline* stitching.
 
 use std::fmt;
 use std::sync::Arc;
@@ -14,9 +14,9 @@ named! {
     /// How a run ended.
     #[derive(Clone, Copy, PartialEq, Eq, Debug)]
     pub enum Verdict {
-        /// The run is quiescent, and all nodes of each part agree.
+        /// The run is quiescent, and all nodes of each component agree.
         Converged = "converged",
-        /// The run is quiescent, but nodes of a part disagree.
+        /// The run is quiescent, but nodes of a component disagree.
         Disagreement = "disagreement",
         /// The run repeats the same states for ever.
         Oscillating = "oscillating",
@@ -98,13 +98,13 @@ impl Outcome {
         *jobs
     }
 
-    /// The best stitching of all parts.
+    /// The best stitching of all components.
     ///
     /// # Panics
     /// When the container has no nodes, which scenarios do not allow, or the plan had jobs.
     pub fn stitching(&self) -> &Stitching {
         let request = self.request();
-        &request.parts[request.headline].stitching
+        &request.components[request.headline].stitching
     }
 }
 
@@ -113,16 +113,16 @@ impl Outcome {
 pub struct RequestOutcome {
     /// The problem at the end of the run. Events may have changed that of the plan.
     pub problem: Arc<Instance>,
-    /// One entry per connected part, in the order of [`Container::parts`](crate::model::Container::parts). If nodes or links
-    /// were lost for good, one per part of the rest of the container, ordered by lowest node.
-    pub parts: Vec<PartOutcome>,
-    /// Position in `parts` of the part with the best stitching; of equal ones, the first.
+    /// One entry per connected component, in the order of [`Container::components`](crate::model::Container::components). If nodes or links
+    /// were lost for good, one per component of the rest of the container, ordered by lowest node.
+    pub components: Vec<ComponentOutcome>,
+    /// Position in `components` of the component with the best stitching; of equal ones, the first.
     pub headline: usize,
     /// Length of the longest causal chain of messages.
     pub hops: u32,
     /// Reassignments after the first full placement; `None` if there was no full placement.
     pub flips: Option<u64>,
-    /// Share of nodes that agree with the final stitching of their part at the end.
+    /// Share of nodes that agree with the final stitching of their component at the end.
     pub agreement: f64,
     /// The time of the last change of any node's view, if the run converged.
     pub converged_at: Option<Nanos>,
@@ -143,9 +143,9 @@ pub struct RequestOutcome {
 }
 
 impl RequestOutcome {
-    /// The part with the best stitching; `None` for a container without nodes.
-    pub fn headline_part(&self) -> Option<&PartOutcome> {
-        self.parts.get(self.headline)
+    /// The component with the best stitching; `None` for a container without nodes.
+    pub fn headline_component(&self) -> Option<&ComponentOutcome> {
+        self.components.get(self.headline)
     }
 }
 
@@ -173,9 +173,9 @@ pub struct HolderChange {
     pub to: Option<ContainerId>,
 }
 
-/// The result of one connected part.
+/// The result of one connected component.
 #[derive(Clone, Debug)]
-pub struct PartOutcome {
+pub struct ComponentOutcome {
     /// Its lowest node.
     pub lowest: ContainerId,
     /// Number of its nodes.
@@ -212,7 +212,7 @@ impl Course {
 pub struct Sample {
     /// The time.
     pub at: Nanos,
-    /// Share of live nodes with the view that most nodes of their part hold when nodes next crash or return, or at the end.
+    /// Share of live nodes with the view that most nodes of their component hold when nodes next crash or return, or at the end.
     pub agreement: f64,
     /// Number of different views in the whole container.
     pub views: usize,

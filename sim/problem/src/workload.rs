@@ -1,7 +1,7 @@
 //! Jobs that come and go: what they need, when they arrive, and how long they run.
 //!
 //! A [`Job`] is a request that arrives at a container node, its *entry*, runs for a while or for ever, and leaves. What it needs is
-//! said by its [`Kind`]: one part or several, each with a demand on the [`Resource`]s of a node. A [`Workload`] provides jobs. It
+//! said by its [`Kind`]: one task or several, each with a demand on the [`Resource`]s of a node. A [`Workload`] provides jobs. It
 //! draws all of them before anything is placed, so that every strategy gets the same jobs in the same order:
 //!
 //! ```
@@ -56,11 +56,11 @@ pub struct Kind {
     pub weight: f64,
     /// What it is worth that one of its jobs runs.
     pub worth: f64,
-    /// The parts. A part without types that fit (`fits`) may run on a node of any type.
+    /// The tasks. A task without types that fit (`fits`) may run on a node of any type.
     pub request: Request,
     /// What nodes must meet. A job is placed whole or not at all.
     pub conditions: Vec<Condition>,
-    /// What each part needs, by position in the request.
+    /// What each task needs, by position in the request.
     pub demands: Vec<Demand>,
     /// How long its jobs run; `None` for as long as the workload says.
     pub lifetime: Option<Distribution>,
@@ -68,7 +68,7 @@ pub struct Kind {
     pub replicas: u32,
     /// Nodes that run one of its first jobs each when the run starts.
     pub running: Vec<ContainerId>,
-    /// What must hold between its jobs and others that run. Only for jobs of one part.
+    /// What must hold between its jobs and others that run. Only for jobs of one task.
     pub relations: Vec<Relation>,
     /// Why none of its jobs can be placed, if so.
     pub held: Option<Arc<str>>,
@@ -85,14 +85,14 @@ pub struct Kind {
 }
 
 impl Kind {
-    /// Jobs of one part that may run on any node.
+    /// Jobs of one task that may run on any node.
     pub fn single(name: &str, demand: impl IntoIterator<Item = u64>) -> Self {
-        let part = RequestNode { name: name.into(), kind: Value::text(""), ..RequestNode::default() };
+        let task = RequestNode { name: name.into(), kind: Value::text(""), ..RequestNode::default() };
         Self {
             name: name.into(),
             weight: 1.0,
             worth: 1.0,
-            request: Request { nodes: vec![part], edges: Vec::new() },
+            request: Request { nodes: vec![task], edges: Vec::new() },
             conditions: Vec::new(),
             demands: vec![demand.into_iter().collect()],
             lifetime: None,
@@ -108,19 +108,19 @@ impl Kind {
         }
     }
 
-    /// The sum of its parts' demands on a resource, in millionths.
+    /// The sum of its tasks' demands on a resource, in millionths.
     pub fn total(&self, resource: usize) -> u64 {
         self.demands.iter().map(|demand| demand[resource]).sum()
     }
 
-    /// The base credits of a node for a part (1 and the terms of conditions), or `None` if its type or its attributes do not fit. Looks
+    /// The base credits of a node for a task (1 and the terms of conditions), or `None` if its type or its attributes do not fit. Looks
     /// at no resource.
-    pub fn base(&self, container: &Container, node: ContainerId, part: RequestId) -> Option<f64> {
-        let fits = &self.request.nodes[part.index()].fits;
+    pub fn base(&self, container: &Container, node: ContainerId, task: RequestId) -> Option<f64> {
+        let fits = &self.request.nodes[task.index()].fits;
         if !fits.is_empty() && !container.kind(node).is_some_and(|kind| fits.contains(kind)) {
             return None;
         }
-        Condition::base_credits(1.0, &self.conditions, container, node, part).ok()
+        Condition::base_credits(1.0, &self.conditions, container, node, task).ok()
     }
 }
 

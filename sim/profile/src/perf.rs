@@ -20,7 +20,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use flate2::bufread::MultiGzDecoder;
-use huddle_problem::diagnostic::{Diagnostics, Finding, Place, quoted};
+use huddle_problem::diagnostic::{Diagnostics, Finding, TextPosition, quoted};
 use huddle_problem::plan::{Nanos, SECOND};
 use indexmap::IndexMap;
 use regex::Regex;
@@ -120,7 +120,7 @@ pub fn read(file: &Path, source: impl BufRead, event: Option<&str>) -> Result<Tr
     let mut text = Vec::new();
     reader.read(source, &mut text).map_err(|Mistake { column, message, hint }| {
         let (line, field) = (reader.lines, String::new());
-        let place = column.map(|column| Place { line, column });
+        let place = column.map(|column| TextPosition { line, column });
         let finding = Finding { file: file.to_owned(), place, field, message, hint: Some(hint) };
         Diagnostics::new(vec![finding]).with_line(file, line, &String::from_utf8_lossy(&text))
     })?;

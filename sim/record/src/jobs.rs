@@ -26,7 +26,7 @@ use crate::mobility::{MobilityRecording, MobilitySummary};
 
 pub use auction::{AuctionRecord, SaidRecord};
 pub use disturbance::{DisturbanceSummary, Disturbed, MoveRecord, Unplaced};
-pub use replay::{Attribute, JobLine, News, Replay, Stage, StayLine};
+pub use replay::{Attribute, Incident, JobLine, Replay, Stage, StayLine};
 
 /// What became of the jobs of a run: a part of its [`Summary`](crate::Summary).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

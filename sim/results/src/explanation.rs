@@ -258,7 +258,7 @@ impl<'a> Explainer<'a> {
         }
         let headline = found.parts.iter().find(|component| component.stitching == found.stitching);
         let lowest = headline.map(|component| node_of(&component.lowest)).transpose()?;
-        let component = lowest.and_then(|lowest| container.part_of(*lowest)).unwrap_or(0);
+        let component = lowest.and_then(|lowest| container.component_of(*lowest)).unwrap_or(0);
         let (is_valid, boosts) = (instance.is_valid(&stitching), auction::boosts(plan));
         Ok(Self { recording, instance, stitching, is_valid, component, boosts, settings })
     }
@@ -314,7 +314,7 @@ impl<'a> Explainer<'a> {
     /// The nodes that do not hold a request node, but could take it if nothing else were stitched, those with the most credits first.
     /// Also how many could with the holder, and why the others of the component cannot.
     fn rivals(&self, request: RequestId) -> (Vec<ContainerId>, usize, Vec<RuledOut>) {
-        let nodes = self.instance.container.parts().get(self.component).into_iter().flatten();
+        let nodes = self.instance.container.components().get(self.component).into_iter().flatten();
         let (bidders, ruled_out) = rule_out(&self.instance, nodes.copied(), request);
         let rivals = bidders.iter().copied().filter(|node| Some(*node) != self.stitching.get(request));
         let rivals = rivals.sorted_by_cached_key(|node| (Reverse(self.credits(*node, request)), *node));
@@ -348,7 +348,7 @@ impl<'a> Explainer<'a> {
     fn best_with(&self, request: RequestId, node: ContainerId) -> Option<Alternative> {
         let pinned = swap::pinned(&self.instance, request, node);
         let solved = exact::solve(&pinned, Limits::time(self.settings.time));
-        let solved = solved.parts.get(self.component)?;
+        let solved = solved.components.get(self.component)?;
         solved.violations.is_empty().then(|| Alternative {
             stitched: solved.stitching.stitched(),
             welfare: solved.welfare.to_f64(),

@@ -193,7 +193,7 @@ fn write_jobs(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
 fn write_reservations(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
     let mut columns = Columns::<Reservation>::new();
     columns.whole("job", |reservation| u64::from(reservation.job));
-    columns.text("tasks", |reservation| reservation.parts.iter().map(|(task, _)| task).join(" "));
+    columns.text("tasks", |reservation| reservation.tasks.iter().map(|(task, _)| task).join(" "));
     columns.text("node", |reservation| plan.instance.container.name(reservation.node));
     columns.number("from_ms", |reservation| milliseconds(reservation.from));
     columns.number("to_ms", |reservation| reservation.to.map(milliseconds));

@@ -108,7 +108,7 @@ impl Properties {
     /// Two nodes of one component whose shared states differ. Events only tell a state when it changes. Nodes whose state never changed
     /// are left out: others may have returned to that same state after a fault. Their views are still compared, in `one_outcome`.
     fn different_states(&self, judged: &Judged) -> Option<String> {
-        judged.parts().iter().find_map(|nodes| {
+        judged.components().iter().find_map(|nodes| {
             let mut states = nodes.iter().filter_map(|node| Some((node, self.fingerprints[node.index()]?)));
             let (first, state) = states.next()?;
             let (other, _) = states.find(|(_, other)| *other != state)?;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use huddle_agent::strategy::QRouting;
 use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Violation};
-use huddle_problem::outcome::{Cycle, Outcome, PartOutcome, Placed, RequestOutcome};
+use huddle_problem::outcome::{ComponentOutcome, Cycle, Outcome, Placed, RequestOutcome};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_record::*;
 use huddle_runtime::faults::Step;
@@ -85,7 +85,7 @@ fn planned(plan: &Plan, seed: u64, until: Nanos) -> Summary {
         nodes: container.len(),
         edges: container.edges().len(),
         shortcuts: container.shortcuts().count(),
-        components: container.parts().len(),
+        components: container.components().len(),
         disturbances: disturbances(plan, seed, until),
         notices: plan.notices.clone(),
         ..Summary::default()
@@ -94,7 +94,7 @@ fn planned(plan: &Plan, seed: u64, until: Nanos) -> Summary {
 
 fn summarise_request(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> RequestSummary {
     let (instance, links) = (&*outcome.problem, outcome.problem.container.link_pairs());
-    let headline = outcome.headline_part().map(|part| part.stitching.clone());
+    let headline = outcome.headline_component().map(|part| part.stitching.clone());
     let stitching = headline.unwrap_or_else(|| Stitching::empty(instance.request.len()));
     let violations = violations(instance, &stitching);
     let is_needed = |request: &RequestId| {
@@ -128,7 +128,7 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> Re
         ceiling_budget_exhausted: outcome.ceiling_budget_exhausted,
         decision_budget_exhausted: outcome.decision_budget_exhausted,
         cycle: outcome.cycle.as_ref().map(|cycle| cycle_summary(instance, cycle)),
-        parts: parts(instance, &outcome.parts),
+        parts: parts(instance, &outcome.components),
     }
 }
 
@@ -202,9 +202,9 @@ pub fn validators(instance: &Instance, stitching: &Stitching) -> Vec<ValidatorSu
 }
 
 /// The largest parts; of equal size, those with the lower lowest node first.
-fn parts(instance: &Instance, parts: &[PartOutcome]) -> Vec<PartSummary> {
+fn parts(instance: &Instance, parts: &[ComponentOutcome]) -> Vec<ComponentSummary> {
     let order = parts.iter().sorted_by_key(|part| (Reverse(part.nodes), part.lowest));
-    let summary = |part: &PartOutcome| PartSummary {
+    let summary = |part: &ComponentOutcome| ComponentSummary {
         lowest: instance.container.name(part.lowest).to_owned(),
         nodes: part.nodes,
         stitching: by_name(instance, &part.stitching),
@@ -222,7 +222,7 @@ fn notices_of(outcome: &RequestOutcome, plan: &Plan) -> Vec<String> {
     let out_of_range = out_of_range.filter(|notice| !plan.notices.contains(notice));
     let out_of_range = out_of_range.map(|notice| format!("at the end of the run, {notice}"));
     let [most_parts, most_conditions] = [RequestSummary::MOST_PARTS, RequestSummary::MOST_CONDITIONS];
-    let parts = outcome.parts.len();
+    let parts = outcome.components.len();
     let cut =
         (parts > most_parts).then(|| format!("`parts` lists the {most_parts} largest of {parts} parts"));
     let conditions = outcome.problem.conditions.len();
@@ -253,7 +253,7 @@ mod tests {
     #[test]
     fn a_broken_condition_and_an_overfull_node_are_named() {
         let mut outcome = samples::outcome();
-        outcome.request_mut().parts[0].stitching = Stitching::from(vec![Some(ContainerId(1)); 2]);
+        outcome.request_mut().components[0].stitching = Stitching::from(vec![Some(ContainerId(1)); 2]);
         let summary = summarise(&samples::plan(), 42, &outcome, Measured::default());
         assert!(!summary.request().valid);
         assert_eq!(
@@ -273,7 +273,7 @@ mod tests {
             |outcome: &Outcome| expectation(&summarise(&plan, 42, outcome, Measured::default()), "stitching");
         let mut outcome = samples::outcome();
         assert_eq!((judged(&outcome).ok, judged(&outcome).found), (false, json!({"x": "A"})));
-        outcome.request_mut().parts[0].stitching = Stitching::empty(2);
+        outcome.request_mut().components[0].stitching = Stitching::empty(2);
         assert_eq!((judged(&outcome).ok, judged(&outcome).found), (true, json!({"x": null})));
     }
 
@@ -281,7 +281,7 @@ mod tests {
     fn the_largest_parts_are_listed_and_ties_go_to_the_lowest_node() {
         let names: Vec<String> = (0..150).map(|node| format!("n{node}")).collect();
         let instance = samples::named_instance(&names, &[]);
-        let part = |node: u32| PartOutcome {
+        let part = |node: u32| ComponentOutcome {
             lowest: ContainerId(node),
             nodes: if node == 149 { 2 } else { 1 },
             stitching: Stitching::empty(0),
@@ -297,7 +297,7 @@ mod tests {
     #[test]
     fn an_outcome_without_parts_leaves_everything_unstitched() {
         let mut outcome = samples::outcome();
-        outcome.request_mut().parts.clear();
+        outcome.request_mut().components.clear();
         let summary = summarise(&samples::plan(), 42, &outcome, Measured::default());
         assert_eq!(summary.request().unstitched, ["x", "y"]);
     }

@@ -57,13 +57,17 @@ pub fn run(
         count => (0..count).map(|number| frameworks.host(number)).collect(),
     };
     let schedule = plan.needs_resilience().then(|| faults::FaultTimeline::new(plan, seed)).transpose()?;
-    let care = schedule.as_ref().map(|schedule| faults::reliability(plan, schedule));
+    let reliability = schedule.as_ref().map(|schedule| faults::reliability(plan, schedule));
     let at_the_start = [Arc::clone(&plan.instance)];
     let problems = schedule.as_ref().map_or(&at_the_start[..], |schedule| schedule.problems());
     let jobs_too = Arc::clone(&jobs);
     let net = match ControlPlane::is_meant(parameters) {
-        true => Protocol::Central(ControlPlane::new(workload, problems, jobs_too, parameters, seed, care)),
-        false => Protocol::Bidding(ContractNet::new(workload, problems, jobs_too, parameters, seed, care)),
+        true => {
+            Protocol::Central(ControlPlane::new(workload, problems, jobs_too, parameters, seed, reliability))
+        }
+        false => {
+            Protocol::Bidding(ContractNet::new(workload, problems, jobs_too, parameters, seed, reliability))
+        }
     };
     let is_listed = plan.frameworks().is_empty();
     let mut job_tracker =
@@ -75,8 +79,8 @@ pub fn run(
         job_tracker.expect_faults(&faults::FaultTimeline::new(plan, seed)?);
     }
     for (job, place) in net.settled() {
-        let parts = std::iter::once((0, place.held.clone())).collect();
-        job_tracker.enter(0, place.node, job as usize, JobEvent::Reserved(parts));
+        let tasks = std::iter::once((0, place.held.clone())).collect();
+        job_tracker.enter(0, place.node, job as usize, JobEvent::Reserved(tasks));
         job_tracker.enter(0, jobs[job as usize].entry, job as usize, JobEvent::Started(vec![place.clone()]));
     }
     let traced = control.traced().map(|job| job * frameworks.numbers());

@@ -589,14 +589,14 @@ impl Central<'_> {
         let Best { places, is_cut_short } = self.search(job, kind, &self.rooms, &self.is_up);
         self.searches_cut_short += u64::from(is_cut_short);
         let places = places?;
-        for (part, place) in places.iter().enumerate() {
-            self.rooms[place.node.index()].take_held(&self.workload.kinds[kind].demands[part], &place.held);
+        for (task, place) in places.iter().enumerate() {
+            self.rooms[place.node.index()].take_held(&self.workload.kinds[kind].demands[task], &place.held);
             self.bids.changed(place.node, &self.rooms[place.node.index()]);
         }
         Some(places)
     }
 
-    /// Takes what a job of one part needs from a node that has it.
+    /// Takes what a job of one task needs from a node that has it.
     fn take(&mut self, kind: usize, node: ContainerId) -> Place {
         let held = self.scorer.take(kind, 0, node, &mut self.rooms[node.index()]);
         self.bids.changed(node, &self.rooms[node.index()]);
@@ -606,9 +606,9 @@ impl Central<'_> {
 
     /// Whether any node has the attributes that a kind asks for.
     fn has_candidates(&self, kind: usize) -> bool {
-        let parts = 0..self.workload.kinds[kind].demands.len();
-        let mut nodes = parts
-            .map(|part| self.instance.container.nodes().any(|node| self.scorer.may_run(kind, part, node)));
+        let tasks = 0..self.workload.kinds[kind].demands.len();
+        let mut nodes = tasks
+            .map(|task| self.instance.container.nodes().any(|node| self.scorer.may_run(kind, task, node)));
         nodes.all(|any| any)
     }
 
@@ -628,7 +628,7 @@ impl Central<'_> {
                 candidates.push(Vec::new());
                 continue;
             }
-            let may_run = |node| item.iter().all(|part| self.scorer.may_run(kind, usize::from(*part), node));
+            let may_run = |node| item.iter().all(|task| self.scorer.may_run(kind, usize::from(*task), node));
             let bids =
                 container.nodes().filter(|node| is_up[node.index()] && may_run(*node)).filter_map(|node| {
                     let credits = self.scorer.bid(job, kind, item, node, &rooms[node.index()])?;

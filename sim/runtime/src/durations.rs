@@ -44,7 +44,7 @@ impl<'a> Durations<'a> {
         }
     }
 
-    /// The nodes that start on their own, and when: at least one in each part of the container, and in each that faults leave.
+    /// The nodes that start on their own, and when: at least one in each component of the container, and in each that faults leave.
     pub fn starts(
         &self,
         container: &Container,
@@ -59,19 +59,21 @@ impl<'a> Durations<'a> {
             Start::Nodes(listed) => {
                 let listed: BTreeSet<ContainerId> = listed.iter().copied().collect();
                 let mut starts = Vec::new();
-                for part in container.parts() {
+                for component in container.components() {
                     let before = starts.len();
-                    starts.extend(part.iter().filter(|node| listed.contains(node)).map(|node| (*node, 0)));
+                    starts
+                        .extend(component.iter().filter(|node| listed.contains(node)).map(|node| (*node, 0)));
                     if starts.len() == before {
-                        starts.push((part[0], 0));
+                        starts.push((component[0], 0));
                     }
                 }
                 if let Some(faults) = faults {
                     let by_itself: BTreeSet<ContainerId> = starts.iter().map(|(node, _)| *node).collect();
-                    let left = faults.judged().parts().iter();
+                    let left = faults.judged().components().iter();
                     // Whoever could have woken these nodes may be gone.
-                    let asleep = left.filter(|part| part.iter().all(|node| !by_itself.contains(node)));
-                    starts.extend(asleep.map(|part| (part[0], faults.last())));
+                    let asleep =
+                        left.filter(|component| component.iter().all(|node| !by_itself.contains(node)));
+                    starts.extend(asleep.map(|component| (component[0], faults.last())));
                 }
                 starts
             }

@@ -3,11 +3,13 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use huddle_agent::contract_net::{JobEvent, Parts};
+use huddle_agent::contract_net::{JobEvent, Tasks};
 use huddle_problem::model::{Container, ContainerId, Instance};
 use huddle_problem::plan::Nanos;
 use huddle_problem::thinned::Thinned;
-use huddle_problem::workload::outcome::{Awards, JobRecord, JobState, JobsOutcome, Load, Reservation, Stay};
+use huddle_problem::workload::outcome::{
+    JobRecord, JobState, JobsOutcome, Load, Reservation, ReservationCounts, Stay,
+};
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Demand, Job, Room, Workload};
 use rustc_hash::FxHashMap;
@@ -24,7 +26,7 @@ pub struct JobTracker {
     allocated_time: Vec<f64>,
     /// What each node has free, by what nodes report; with faults, what it has when nothing runs.
     rooms: Vec<Room>,
-    awards: Awards,
+    awards: ReservationCounts,
     amounts: Vec<(Nanos, ContainerId, Demand)>,
     interrupted: Vec<Stay>,
     /// Which nodes look after a job that waits.
@@ -65,7 +67,7 @@ impl JobTracker {
             course: Thinned::new(JobsOutcome::MOST_LOADS),
             allocated_time: vec![0.0; nothing.len()],
             rooms: empty_rooms(workload, container),
-            awards: Awards::default(),
+            awards: ReservationCounts::default(),
             amounts: Vec::new(),
             interrupted: Vec::new(),
             waiting: BTreeSet::new(),
@@ -106,8 +108,8 @@ impl JobTracker {
     pub fn enter(&mut self, now: Nanos, node: ContainerId, job: usize, event: JobEvent) {
         self.follow(now);
         match event {
-            JobEvent::Reserved(parts) => return self.reserved(now, node, job, parts),
-            JobEvent::Returned(parts) => return self.returned(now, node, job, &parts),
+            JobEvent::Reserved(tasks) => return self.reserved(now, node, job, tasks),
+            JobEvent::Returned(tasks) => return self.returned(now, node, job, &tasks),
             JobEvent::Denied => return self.awards.refused += 1,
             // Nodes tell by themselves which room is gone.
             JobEvent::Arrived | JobEvent::Interrupted => return,
@@ -156,13 +158,13 @@ impl JobTracker {
 
     /// Whether all of these places of a job still have room for it.
     fn is_whole(&self, job: usize, places: &[Place]) -> bool {
-        places.iter().enumerate().all(|(part, place)| self.has_room(job, part, place))
+        places.iter().enumerate().all(|(task, place)| self.has_room(job, task, place))
     }
 
-    fn has_room(&self, job: usize, part: usize, place: &Place) -> bool {
+    fn has_room(&self, job: usize, task: usize, place: &Place) -> bool {
         let Some(faults) = &self.faults else { return true };
         let held = faults.open.get(&(job as u32, place.node)).map(|position| &faults.reservations[*position]);
-        held.is_some_and(|held| held.parts.iter().any(|(own, _)| usize::from(*own) == part))
+        held.is_some_and(|held| held.tasks.iter().any(|(own, _)| usize::from(*own) == task))
     }
 
     /// A place of a job has its room back.
@@ -193,9 +195,9 @@ impl JobTracker {
         let (runs, now) = (self.jobs[job].job.runs, self.load.at);
         let is_due = |stay: &Stay| runs.is_some_and(|runs| stay.started.saturating_add(runs) <= now);
         let was_whole = |stay: &Stay| {
-            let mut parts = stay.places.iter().enumerate();
+            let mut tasks = stay.places.iter().enumerate();
             stay.places.iter().any(|place| place.node == node)
-                && parts.all(|(part, place)| place.node == node || self.has_room(job, part, place))
+                && tasks.all(|(task, place)| place.node == node || self.has_room(job, task, place))
         };
         let ended = self
             .interrupted
@@ -260,20 +262,20 @@ impl JobTracker {
         held.into_iter().for_each(|(job, _)| self.lost_room(job as usize, node));
     }
 
-    fn reserved(&mut self, now: Nanos, node: ContainerId, job: usize, parts: Parts) {
+    fn reserved(&mut self, now: Nanos, node: ContainerId, job: usize, tasks: Tasks) {
         self.awards.made += 1;
         if let Some(faults) = &mut self.faults {
             faults.open.insert((job as u32, node), faults.reservations.len());
-            let (job, parts) = (job as u32, parts.into_vec());
-            return faults.reservations.push(Reservation { job, node, parts, from: now, to: None });
+            let (job, tasks) = (job as u32, tasks.into_vec());
+            return faults.reservations.push(Reservation { job, node, tasks, from: now, to: None });
         }
         let demands = &self.workload.kinds[self.jobs[job].job.kind as usize].demands;
-        for (part, held) in &parts {
-            self.rooms[node.index()].take_held(&demands[usize::from(*part)], held);
+        for (task, held) in &tasks {
+            self.rooms[node.index()].take_held(&demands[usize::from(*task)], held);
         }
     }
 
-    fn returned(&mut self, now: Nanos, node: ContainerId, job: usize, parts: &Parts) {
+    fn returned(&mut self, now: Nanos, node: ContainerId, job: usize, tasks: &Tasks) {
         if let Some(faults) = &mut self.faults {
             if let Some(position) = faults.open.remove(&(job as u32, node)) {
                 faults.reservations[position].to = Some(now);
@@ -283,8 +285,8 @@ impl JobTracker {
             return;
         }
         let demands = &self.workload.kinds[self.jobs[job].job.kind as usize].demands;
-        for (part, held) in parts {
-            self.rooms[node.index()].give_back(&demands[usize::from(*part)], held);
+        for (task, held) in tasks {
+            self.rooms[node.index()].give_back(&demands[usize::from(*task)], held);
         }
     }
 
@@ -426,8 +428,8 @@ impl JobTracker {
         for Stay { job, ended: lost, places, settled, .. } in self.interrupted[first..].iter().rev() {
             let record = &self.jobs[*job as usize];
             let now = next.insert(*job, places).unwrap_or(&record.places);
-            let mut parts = places.iter().zip(now);
-            let moved = parts.find(|(before, now)| before.node != now.node);
+            let mut tasks = places.iter().zip(now);
+            let moved = tasks.find(|(before, now)| before.node != now.node);
             let moved = moved.map(|(before, now)| (before.node, Some(now.node)));
             let (from, to) = moved.unwrap_or((places[0].node, now.first().map(|place| place.node)));
             let (job, kind, lost, settled) = (*job, record.job.kind, *lost, *settled);
@@ -482,8 +484,8 @@ impl JobTracker {
         let Some(faults) = self.faults.take() else { return Vec::new() };
         for ((job, node), position) in &faults.open {
             let demands = &self.workload.kinds[self.jobs[*job as usize].job.kind as usize].demands;
-            let parts = faults.reservations[*position].parts.iter();
-            self.rooms[node.index()].keep(parts.map(|(part, held)| (&demands[usize::from(*part)], held)));
+            let tasks = faults.reservations[*position].tasks.iter();
+            self.rooms[node.index()].keep(tasks.map(|(task, held)| (&demands[usize::from(*task)], held)));
         }
         faults.reservations
     }

@@ -22,7 +22,7 @@ use std::sync::Arc;
 
 use huddle_agent::Decision;
 use huddle_problem::model::{ContainerId, Credits, Instance, Stitching};
-use huddle_problem::outcome::{Outcome, PartOutcome, Placed, RequestOutcome, Sample, Verdict};
+use huddle_problem::outcome::{ComponentOutcome, Outcome, Placed, RequestOutcome, Sample, Verdict};
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::mix;
 use rustc_hash::FxHashMap;
@@ -125,7 +125,7 @@ impl Tracker {
         let bound = (count > MOST_WATCHED).then(|| (u64::MAX / count as u64).saturating_mul(WATCHED));
         let mut nodes = vec![TrackedNode::default(); instance.container.len()];
         let (mut views, mut sizes) = (Views::new(instance), Vec::new());
-        for (component, members) in (0..).zip(judged.parts()) {
+        for (component, members) in (0..).zip(judged.components()) {
             for node in members {
                 let is_watched = bound.is_none_or(|bound| mix(u64::from(node.0) ^ WATCH) < bound);
                 let (is_judged, is_up) = (true, true);
@@ -326,7 +326,7 @@ impl Tracker {
         let mut all = self.views.clone();
         let is_missing =
             |node: &ContainerId| self.nodes[node.index()].is_up && !self.nodes[node.index()].is_watched;
-        for (component, members) in (0..).zip(self.judged.parts()) {
+        for (component, members) in (0..).zip(self.judged.components()) {
             all.add_empty(component, members.iter().filter(|node| is_missing(node)));
         }
         let changed = self.instance.container.nodes().filter(|node| self.nodes[node.index()].is_changed);
@@ -350,27 +350,33 @@ impl Tracker {
             }
             self.sample(at, traffic, decide)?;
         }
-        let (parts, live): (Vec<PartOutcome>, Vec<usize>) = self.components().into_iter().unzip();
-        let agreed: f64 = parts.iter().zip(&live).map(|(part, live)| part.agreement * *live as f64).sum();
+        let (components, live): (Vec<ComponentOutcome>, Vec<usize>) = self.components().into_iter().unzip();
+        let agreed: f64 =
+            components.iter().zip(&live).map(|(component, live)| component.agreement * *live as f64).sum();
         let agreement = agreed / live.iter().sum::<usize>().max(1) as f64;
         self.samples.end_phase(|| {
-            (0..).zip(&parts).map(|(component, part)| (component, hash_of(&part.stitching))).collect()
+            (0..)
+                .zip(&components)
+                .map(|(number, component)| (number, hash_of(&component.stitching)))
+                .collect()
         });
         let mut course = self.samples.course();
         if let (Some(_), Some(last)) = (&self.all_views, course.samples.last_mut()) {
             (last.agreement, course.watched) = (agreement, Some(self.live as usize));
         }
         let verdict = match ending {
-            Ending::Silent if parts.iter().all(|part| part.agreement == 1.0) => Verdict::Converged,
+            Ending::Silent if components.iter().all(|component| component.agreement == 1.0) => {
+                Verdict::Converged
+            }
             Ending::Silent => Verdict::Disagreement,
             Ending::Oscillating => Verdict::Oscillating,
             Ending::Limit | Ending::Cancelled => Verdict::Exhausted,
         };
-        let rank = |position: &usize| parts[*position].stitching.rank(parts[*position].welfare);
+        let rank = |position: &usize| components[*position].stitching.rank(components[*position].welfare);
         let request = RequestOutcome {
             problem: self.instance,
-            headline: (0..parts.len()).min_by_key(rank).unwrap_or(0),
-            parts,
+            headline: (0..components.len()).min_by_key(rank).unwrap_or(0),
+            components,
             hops: traffic.hops,
             flips: self.holders.are_counted.then(|| self.holders.flips.iter().sum()),
             agreement,
@@ -398,12 +404,12 @@ impl Tracker {
     }
 
     /// For each component, the view that most of its nodes hold, and how many of its nodes are up.
-    fn components(&self) -> Vec<(PartOutcome, usize)> {
+    fn components(&self) -> Vec<(ComponentOutcome, usize)> {
         let leading = self.all_views.as_ref().unwrap_or(&self.views).leading_by_component();
         let outcome = |(component, members): (u32, &Vec<ContainerId>)| {
             let (view, count): (Option<&View>, _) = leading.get(&component).copied().unzip();
             let live = members.iter().filter(|node| self.nodes[node.index()].is_up).count();
-            let outcome = PartOutcome {
+            let outcome = ComponentOutcome {
                 lowest: members[0],
                 nodes: members.len(),
                 stitching: view
@@ -413,6 +419,6 @@ impl Tracker {
             };
             (outcome, live)
         };
-        (0..).zip(self.judged.parts()).map(outcome).collect()
+        (0..).zip(self.judged.components()).map(outcome).collect()
     }
 }

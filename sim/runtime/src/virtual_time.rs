@@ -71,7 +71,7 @@ pub fn run_inspected<S: Speed>(
     simulate(strategy, (plan, seed), windows, observer, control, &mut inspect)
 }
 
-/// Like [`run_inspected`], but always handles events in time order and on one thread, as strategies need that keep books of a run.
+/// Like [`run_inspected`], but always handles events in time order and on one thread, as strategies need that track the jobs of a run.
 ///
 /// # Errors
 /// As for [`run`].

@@ -315,11 +315,11 @@ fn container(source: &mut ChaCha8Rng, mix: &Mix, types: u32) -> ContainerBuilder
 /// The edges of one, two or three random trees, and some more edges inside each.
 fn edges(source: &mut ChaCha8Rng, mix: &Mix, count: u32) -> Vec<(ContainerId, ContainerId)> {
     let parts = if source.random_bool(mix.disconnected) { source.random_range(2..=3) } else { 1 };
-    let part_of: Vec<u32> = (0..count).map(|_| source.random_range(0..parts)).collect();
+    let component_of: Vec<u32> = (0..count).map(|_| source.random_range(0..parts)).collect();
     let mut edges = Vec::new();
     for node in 0..count {
         let earlier: Vec<u32> =
-            (0..node).filter(|other| part_of[*other as usize] == part_of[node as usize]).collect();
+            (0..node).filter(|other| component_of[*other as usize] == component_of[node as usize]).collect();
         if earlier.is_empty() {
             continue;
         }

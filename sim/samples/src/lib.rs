@@ -8,7 +8,7 @@ use huddle_problem::model::{
     Composition, CompositionCondition, Condition, Container, ContainerBuilder, ContainerId, Credits, Enforce,
     Instance, Request, RequestId, RequestNode, Stitching, Validator, Value,
 };
-use huddle_problem::outcome::{Course, Outcome, PartOutcome, Placed, RequestOutcome, Sample, Verdict};
+use huddle_problem::outcome::{ComponentOutcome, Course, Outcome, Placed, RequestOutcome, Sample, Verdict};
 use huddle_problem::plan::{
     Bidding, Expectations, Expected, MILLISECOND, Network, Plan, Range, RunSettings, Work,
 };
@@ -109,7 +109,7 @@ pub fn plan() -> Plan {
 /// An outcome for [`instance`] that stitches x to A and y to C.
 pub fn outcome() -> Outcome {
     let stitching = Stitching::from(vec![Some(ContainerId(0)), Some(ContainerId(2))]);
-    let part = PartOutcome {
+    let part = ComponentOutcome {
         lowest: ContainerId(0),
         nodes: 3,
         stitching,
@@ -118,7 +118,7 @@ pub fn outcome() -> Outcome {
     };
     let request = RequestOutcome {
         problem: Arc::new(instance()),
-        parts: vec![part],
+        components: vec![part],
         headline: 0,
         hops: 2,
         flips: None,

@@ -173,7 +173,7 @@ fn planted(source: &mut ChaCha8Rng, recipe: &Recipe, container: &Container) -> R
 
 /// The container nodes of the largest component that fit each request node.
 fn candidates(container: &Container, request: &Request) -> Vec<Vec<ContainerId>> {
-    let largest = container.parts().iter().rev().max_by_key(|component| component.len());
+    let largest = container.components().iter().rev().max_by_key(|component| component.len());
     let fitting = |fits: &[Value]| {
         let nodes = largest.into_iter().flatten().copied();
         nodes.filter(|node| container.kind(*node).is_some_and(|kind| fits.contains(kind))).collect()

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use huddle_problem::diagnostic::{Finding, Place, quoted};
+use huddle_problem::diagnostic::{Finding, TextPosition, quoted};
 use itertools::Itertools;
 
 use super::generate::Limits;
@@ -96,7 +96,8 @@ impl<'t> Findings<'t> {
 
     /// A place in words, for messages that refer to another place of the same text.
     pub fn place(&self, mark: Mark) -> String {
-        let (Place { line, column }, (name, is_file)) = (mark.place(), &self.origins[mark.origin as usize]);
+        let (TextPosition { line, column }, (name, is_file)) =
+            (mark.place(), &self.origins[mark.origin as usize]);
         if *is_file { format!("line {line}, column {column}") } else { name.display().to_string() }
     }
 

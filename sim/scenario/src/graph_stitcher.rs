@@ -22,7 +22,7 @@ mod tests;
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
-use huddle_problem::diagnostic::{Diagnostics, Finding, Place, escaped, quoted};
+use huddle_problem::diagnostic::{Diagnostics, Finding, TextPosition, escaped, quoted};
 use huddle_problem::model::{Condition, Container, Instance, Request, TYPE_ATTRIBUTE};
 use huddle_problem::parameter::StrategySpec;
 
@@ -131,7 +131,7 @@ fn document(request: Option<Node>, mapping: Option<Node>, conditions: Option<Nod
 fn parse(text: &str, at: usize, origin: u16, findings: &Findings) -> Option<Node> {
     let place = locator(text);
     let mark = |at| {
-        let Place { line, column } = place(at);
+        let TextPosition { line, column } = place(at);
         Mark { origin, line: line as u32, column: column as u32, ..Mark::default() }
     };
     let refuse = |Mistake { at, field, message, hint }| {

@@ -74,8 +74,8 @@ pub fn write(table: &Learned, workload: &Workload, trained_on: TrainedOn) -> Str
     let together = pairs(workload).zip(table.together.iter().flatten().copied().map(round));
     let row = |row: &Row| FileRow {
         kind: workload.kinds[row.kind as usize].name.to_string(),
-        part: task_name(workload, row.kind as usize, row.part),
-        needs: needs(workload, row.kind as usize, row.part),
+        part: task_name(workload, row.kind as usize, row.task),
+        needs: needs(workload, row.kind as usize, row.task),
         worth: round(row.worth),
     };
     let file = File {
@@ -151,7 +151,7 @@ fn parse(text: &str, workload: &Workload, container: &Container) -> Result<(Lear
             task_name(workload, kind, *task) == row.part && needs(workload, kind, *task) == row.needs
         };
         let task = (0..workload.kinds[kind].demands.len() as u16).find(fits)?;
-        Some(Row { kind: kind as u32, part: task, worth: row.worth })
+        Some(Row { kind: kind as u32, task, worth: row.worth })
     });
     let (rows, shares) = (rows.collect_vec(), workload.importance());
     let known: f64 = rows.iter().map(|row| row.kind).dedup().map(|kind| shares[kind as usize]).sum();

@@ -5,7 +5,7 @@
 
 use std::{fmt, iter, panic, thread};
 
-use huddle_problem::diagnostic::{Place, quoted};
+use huddle_problem::diagnostic::{TextPosition, quoted};
 use huddle_problem::model::Value;
 use itertools::Itertools;
 use serde::de::{Deserialize, Deserializer, Error as _, MapAccess, SeqAccess, Visitor};
@@ -47,8 +47,8 @@ pub struct Mark {
 
 impl Mark {
     /// The place inside its origin.
-    pub fn place(self) -> Place {
-        Place { line: self.line as usize, column: self.column as usize }
+    pub fn place(self) -> TextPosition {
+        TextPosition { line: self.line as usize, column: self.column as usize }
     }
 }
 
@@ -98,7 +98,7 @@ pub enum Content {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SyntaxError {
     /// Where, if known.
-    pub place: Option<Place>,
+    pub place: Option<TextPosition>,
     /// What is wrong.
     pub message: String,
 }
@@ -155,7 +155,7 @@ fn options(documents: usize) -> serde_yaml::Options {
 
 fn syntax_error(error: serde_yaml::Error) -> SyntaxError {
     let location = error.location().filter(|at| at.line() > 0);
-    let place = location.map(|at| Place { line: at.line() as usize, column: at.column() as usize });
+    let place = location.map(|at| TextPosition { line: at.line() as usize, column: at.column() as usize });
     SyntaxError { place, message: own_words(&error).unwrap_or_else(|| complaint(&error)) }
 }
 

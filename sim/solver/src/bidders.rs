@@ -1,4 +1,4 @@
-//! The bids of one connected part, from which heuristic solvers build stitchings.
+//! The bids of one connected component, from which heuristic solvers build stitchings.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -12,10 +12,10 @@ use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
 use super::limits::{Limits, Meter};
-use super::solved::{Solved, SolvedPart};
+use super::solved::{Solved, SolvedComponent};
 
-/// Solves each connected part by a heuristic, which gets the bids of the part and random numbers of its own.
-pub fn solve_parts(
+/// Solves each connected component by a heuristic, which gets the bids of the component and random numbers of its own.
+pub fn solve_components(
     instance: &Instance,
     seed: u64,
     limits: Limits,
@@ -23,7 +23,7 @@ pub fn solve_parts(
 ) -> Solved {
     Solved::part_by_part(&instance.container, limits, |number, nodes, meter| {
         let mut source = stream(seed, Purpose::Solving, number);
-        SolvedPart::judged(instance, heuristic(&Bidders::new(instance, nodes), &mut source, meter))
+        SolvedComponent::judged(instance, heuristic(&Bidders::new(instance, nodes), &mut source, meter))
     })
 }
 
@@ -36,7 +36,7 @@ pub fn bids_on(
     nodes.iter().filter_map(|node| Some((*node, instance.base_credits(*node, request).ok()?))).collect()
 }
 
-/// The bids of one part.
+/// The bids of one component.
 pub struct Bidders<'a> {
     instance: &'a Instance,
     /// Whether some container node has no room for the whole request.

@@ -12,7 +12,7 @@ use itertools::Itertools;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
-use super::bidders::{Bidders, Score, below, solve_parts};
+use super::bidders::{Bidders, Score, below, solve_components};
 use super::limits::{Limits, Meter};
 use super::solved::Solved;
 use super::solver::{Solver, number, whole};
@@ -89,7 +89,7 @@ impl Solver for Evolution {
 
     /// A step is one generation.
     fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-        solve_parts(instance, seed, limits, |bidders, source, meter| self.evolve(bidders, source, meter))
+        solve_components(instance, seed, limits, |bidders, source, meter| self.evolve(bidders, source, meter))
     }
 }
 

@@ -27,7 +27,7 @@ use self::search::{Found, search};
 use super::bidders::Bidders;
 use super::greedy;
 use super::limits::{Limits, Meter};
-use super::solved::{Bound, Solved, SolvedPart, Status};
+use super::solved::{Bound, Solved, SolvedComponent, Status};
 use super::solver::Solver;
 
 /// The solver `exact`.
@@ -48,7 +48,7 @@ impl Solver for Exact {
     }
 }
 
-/// The best stitching of every part. The limits are for all parts together.
+/// The best stitching of every component. The limits are for all components together.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {
     Solved::part_by_part(&instance.container, limits, |_, nodes, meter| {
         let start = greedy::grow(&Bidders::new(instance, nodes), None, &mut Meter::new(Limits::NONE));
@@ -64,7 +64,7 @@ pub fn solve(instance: &Instance, limits: Limits) -> Solved {
             Proof::Bound => Status::Bounded(bound),
             _ => Status::Optimal { lowest: proof == Proof::Lowest },
         };
-        SolvedPart { welfare: instance.welfare(&stitching), stitching, status, violations: Vec::new() }
+        SolvedComponent { welfare: instance.welfare(&stitching), stitching, status, violations: Vec::new() }
     })
 }
 
@@ -150,13 +150,13 @@ pub enum Completion {
     Unknown,
 }
 
-/// Looks for a complete valid stitching of any part, whatever its welfare.
+/// Looks for a complete valid stitching of any component, whatever its welfare.
 pub fn complete(instance: &Instance, meter: &mut Meter) -> Completion {
     if !instance.request.nodes.iter().any(RequestNode::is_requested) {
         return Completion::Possible(Stitching::empty(instance.request.len()));
     }
     let mut known = true;
-    for nodes in instance.container.parts() {
+    for nodes in instance.container.components() {
         match complete_part(instance, nodes, meter) {
             Completion::Possible(stitching) => return Completion::Possible(stitching),
             Completion::Impossible => {}

@@ -1,4 +1,4 @@
-//! Brute force: tries every stitching of every part, for small instances.
+//! Brute force: tries every stitching of every component, for small instances.
 //!
 //! Tests compare strategies and other solvers with it, so it is simple rather than fast, and has its own implementation of
 //! composition conditions. It has one shortcut: it skips branches that cannot stitch as many request nodes as the best so far.
@@ -13,10 +13,10 @@ use itertools::Itertools;
 
 use super::bidders::bids_on;
 use super::limits::Limits;
-use super::solved::{Bound, Solved, SolvedPart, Status};
+use super::solved::{Bound, Solved, SolvedComponent, Status};
 use super::solver::Solver;
 
-/// The most stitchings that the solver tries; parts with more are not solved.
+/// The most stitchings that the solver tries; components with more are not solved.
 const MOST_STEPS: u64 = 20_000_000;
 
 /// The solver `exhaustive`.
@@ -32,7 +32,7 @@ impl Solver for Exhaustive {
         "the optimum by trying every stitching, for small problems"
     }
 
-    /// A step is one stitching. Parts with too many of them stay unstitched, with an upper bound. There is no time limit.
+    /// A step is one stitching. Components with too many of them stay unstitched, with an upper bound. There is no time limit.
     fn solve(&self, instance: &Instance, _seed: u64, limits: Limits) -> Solved {
         Solved::part_by_part(
             &instance.container,
@@ -45,19 +45,23 @@ impl Solver for Exhaustive {
     }
 }
 
-/// The best valid stitching of every part, however long it takes.
+/// The best valid stitching of every component, however long it takes.
 pub fn best(instance: &Instance) -> Solved {
     Solved::part_by_part(&instance.container, Limits::NONE, |_, nodes, _| {
         BruteForce::new(instance, nodes).run()
     })
 }
 
-/// The best valid stitching of one part with its welfare; `None` if there are more than `most_candidates` stitchings to try.
+/// The best valid stitching of one component with its welfare; `None` if there are more than `most_candidates` stitchings to try.
 ///
 /// # Panics
-/// When the part does not exist.
-pub fn best_of_part(instance: &Instance, part: usize, most_candidates: u64) -> Option<(Stitching, Credits)> {
-    let search = BruteForce::new(instance, &instance.container.parts()[part]);
+/// When the component does not exist.
+pub fn best_of_part(
+    instance: &Instance,
+    component: usize,
+    most_candidates: u64,
+) -> Option<(Stitching, Credits)> {
+    let search = BruteForce::new(instance, &instance.container.components()[component]);
     (search.stitchings() <= u128::from(most_candidates))
         .then(|| search.run())
         .map(|best| (best.stitching, best.welfare))
@@ -76,12 +80,12 @@ pub struct Candidate {
     pub passes: bool,
 }
 
-/// Lists all *candidates*: the stitchings of every request node to a container node of a fitting type, all in one connected part.
-/// They are ordered by part, then by container nodes, where the last request node varies fastest. The list is lazy, so it may be
+/// Lists all *candidates*: the stitchings of every request node to a container node of a fitting type, all in one connected component.
+/// They are ordered by component, then by container nodes, where the last request node varies fastest. The list is lazy, so it may be
 /// long.
 pub fn candidates(instance: &Instance) -> impl Iterator<Item = Candidate> {
-    let of_parts = instance.container.parts().iter().map(|nodes| fitting(instance, nodes));
-    of_parts.flat_map(Itertools::multi_cartesian_product).map(Stitching::from).map(|stitching| {
+    let of_components = instance.container.components().iter().map(|nodes| fitting(instance, nodes));
+    of_components.flat_map(Itertools::multi_cartesian_product).map(Stitching::from).map(|stitching| {
         let (welfare, is_valid) = (instance.welfare(&stitching), instance.is_valid(&stitching));
         let mut validators = instance.validators.iter();
         let passes = is_valid && validators.all(|it| it.broken_by(&stitching, &instance.container).is_none());
@@ -91,9 +95,9 @@ pub fn candidates(instance: &Instance) -> impl Iterator<Item = Candidate> {
 
 /// The number of all [`candidates`].
 pub fn count_candidates(instance: &Instance) -> u128 {
-    let of_parts = instance.container.parts().iter().map(|nodes| fitting(instance, nodes));
+    let of_components = instance.container.components().iter().map(|nodes| fitting(instance, nodes));
     let counts =
-        of_parts.map(|fitting| fitting.map(|nodes| nodes.len() as u128).fold(1, u128::saturating_mul));
+        of_components.map(|fitting| fitting.map(|nodes| nodes.len() as u128).fold(1, u128::saturating_mul));
     counts.fold(0, u128::saturating_add)
 }
 
@@ -111,7 +115,7 @@ fn fitting(instance: &Instance, nodes: &[ContainerId]) -> impl Iterator<Item = V
     })
 }
 
-/// The search in one part. Tries container nodes in ascending order, so that the first of equally good stitchings has the lowest
+/// The search in one component. Tries container nodes in ascending order, so that the first of equally good stitchings has the lowest
 /// positions.
 struct BruteForce<'a> {
     instance: &'a Instance,
@@ -144,18 +148,23 @@ impl<'a> BruteForce<'a> {
     }
 
     /// Stitches nothing. The bound is a stitching in which every request node has its highest bid.
-    fn give_up(self) -> SolvedPart {
+    fn give_up(self) -> SolvedComponent {
         let highest =
             self.bids.iter().map(|bids| bids.iter().map(|bid| bid.1).fold(Credits::ZERO, Credits::max));
         let status = Status::Bounded(Bound { stitched: self.bids.len(), welfare: highest.sum() });
-        SolvedPart { stitching: self.current.into(), welfare: Credits::ZERO, status, violations: Vec::new() }
+        SolvedComponent {
+            stitching: self.current.into(),
+            welfare: Credits::ZERO,
+            status,
+            violations: Vec::new(),
+        }
     }
 
-    fn run(mut self) -> SolvedPart {
+    fn run(mut self) -> SolvedComponent {
         self.decide(0, 0, Credits::ZERO);
         let (_, welfare, entries) = self.best.expect("stitching nothing is always valid");
         let status = Status::Optimal { lowest: true };
-        SolvedPart { stitching: entries.into(), welfare, status, violations: Vec::new() }
+        SolvedComponent { stitching: entries.into(), welfare, status, violations: Vec::new() }
     }
 
     /// Tries all choices for the request node at `position` and those after it. `stitched` and `welfare` are those of the request

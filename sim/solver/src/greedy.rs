@@ -7,7 +7,7 @@ use huddle_problem::model::{Instance, RequestId, Stitching};
 use itertools::Itertools;
 use rand_chacha::ChaCha8Rng;
 
-use super::bidders::{Bidders, below, solve_parts};
+use super::bidders::{Bidders, below, solve_components};
 use super::limits::{Limits, Meter};
 use super::solved::Solved;
 use super::solver::Solver;
@@ -27,7 +27,7 @@ impl Solver for Greedy {
     }
 
     fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-        solve_parts(instance, seed, limits, |bidders, _, meter| grow(bidders, None, meter))
+        solve_components(instance, seed, limits, |bidders, _, meter| grow(bidders, None, meter))
     }
 }
 
@@ -49,7 +49,7 @@ impl Solver for Random {
     }
 
     fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-        solve_parts(instance, seed, limits, |bidders, source, meter| grow(bidders, Some(source), meter))
+        solve_components(instance, seed, limits, |bidders, source, meter| grow(bidders, Some(source), meter))
     }
 }
 

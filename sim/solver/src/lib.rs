@@ -33,7 +33,7 @@ mod solved;
 mod solver;
 
 pub use limits::Limits;
-pub use solved::{Bound, Solved, SolvedPart, Status};
+pub use solved::{Bound, Solved, SolvedComponent, Status};
 pub use solver::{Solver, all, by_name, with_parameters};
 
 #[cfg(test)]

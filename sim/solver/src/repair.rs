@@ -10,7 +10,7 @@ use huddle_problem::parameter::{self, ParameterSpec, Parameters};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
-use super::bidders::{Bidders, below, solve_parts};
+use super::bidders::{Bidders, below, solve_components};
 use super::limits::{Limits, Meter};
 use super::solved::Solved;
 use super::solver::{Solver, number, whole};
@@ -107,6 +107,6 @@ impl Solver for Repair {
 
     /// A step is one repair.
     fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-        solve_parts(instance, seed, limits, |bidders, source, meter| self.repair(bidders, source, meter))
+        solve_components(instance, seed, limits, |bidders, source, meter| self.repair(bidders, source, meter))
     }
 }

@@ -42,9 +42,9 @@ pub struct Bound {
     pub welfare: Credits,
 }
 
-/// The stitching of one connected part.
+/// The stitching of one connected component.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct SolvedPart {
+pub struct SolvedComponent {
     /// One entry per request node.
     pub stitching: Stitching,
     /// Its welfare.
@@ -55,7 +55,7 @@ pub struct SolvedPart {
     pub violations: Vec<Violation>,
 }
 
-impl SolvedPart {
+impl SolvedComponent {
     /// Checks whether a stitching is valid.
     pub fn judged(instance: &Instance, stitching: Stitching) -> Self {
         let violations = instance.violations(&stitching);
@@ -68,7 +68,7 @@ impl SolvedPart {
         Bound { stitched: self.stitching.stitched(), welfare: self.welfare }
     }
 
-    /// The proven upper bound of the part.
+    /// The proven upper bound of the component.
     fn bound(&self) -> Option<Bound> {
         match self.status {
             Status::Optimal { .. } => Some(self.value()),
@@ -81,9 +81,9 @@ impl SolvedPart {
 /// The result of a solver.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Solved {
-    /// One entry per connected part, in the order of [`Container::parts`](huddle_problem::model::Container::parts). A container
-    /// without nodes has one part, with nothing stitched.
-    pub parts: Vec<SolvedPart>,
+    /// One entry per connected component, in the order of [`Container::components`](huddle_problem::model::Container::components). A container
+    /// without nodes has one component, with nothing stitched.
+    pub components: Vec<SolvedComponent>,
     /// Position in `parts` of the best stitching: valid ones first, then by [`Stitching::rank`].
     pub headline: usize,
     /// Number of steps taken.
@@ -91,44 +91,48 @@ pub struct Solved {
 }
 
 impl Solved {
-    /// The result from at least one part.
-    pub fn new(parts: Vec<SolvedPart>, steps: u64) -> Self {
-        let rank = |part: &SolvedPart| (part.status == Status::Invalid, part.stitching.rank(part.welfare));
-        let headline = parts.iter().map(rank).position_min().unwrap_or(0);
-        Self { parts, headline, steps }
+    /// The result from at least one component.
+    pub fn new(components: Vec<SolvedComponent>, steps: u64) -> Self {
+        let rank = |component: &SolvedComponent| {
+            (component.status == Status::Invalid, component.stitching.rank(component.welfare))
+        };
+        let headline = components.iter().map(rank).position_min().unwrap_or(0);
+        Self { components, headline, steps }
     }
 
-    /// Solves each connected part, given by its number and its nodes, within limits for all together. A container without nodes
-    /// has one empty part.
+    /// Solves each connected component, given by its number and its nodes, within limits for all together. A container without nodes
+    /// has one empty component.
     pub(crate) fn part_by_part(
         container: &Container,
         limits: Limits,
-        mut solve: impl FnMut(u64, &[ContainerId], &mut Meter) -> SolvedPart,
+        mut solve: impl FnMut(u64, &[ContainerId], &mut Meter) -> SolvedComponent,
     ) -> Self {
         let mut meter = Meter::new(limits);
-        let parts = if container.parts().is_empty() { &[Vec::new()] } else { container.parts() };
-        let parts = (0..).zip(parts).map(|(number, nodes)| solve(number, nodes, &mut meter)).collect();
-        Self::new(parts, meter.steps())
+        let components =
+            if container.components().is_empty() { &[Vec::new()] } else { container.components() };
+        let components =
+            (0..).zip(components).map(|(number, nodes)| solve(number, nodes, &mut meter)).collect();
+        Self::new(components, meter.steps())
     }
 
-    /// The best stitching of all parts.
+    /// The best stitching of all components.
     pub fn stitching(&self) -> &Stitching {
-        &self.parts[self.headline].stitching
+        &self.components[self.headline].stitching
     }
 
     /// The welfare of this stitching.
     pub fn welfare(&self) -> Credits {
-        self.parts[self.headline].welfare
+        self.components[self.headline].welfare
     }
 
-    /// The upper bound over all parts; `None` if any part has none.
+    /// The upper bound over all components; `None` if any component has none.
     pub fn bound(&self) -> Option<Bound> {
-        self.parts.iter().map(SolvedPart::bound).collect::<Option<Vec<Bound>>>()?.into_iter().max()
+        self.components.iter().map(SolvedComponent::bound).collect::<Option<Vec<Bound>>>()?.into_iter().max()
     }
 
-    /// What is proven about this stitching. It is optimal only if no other part can have a better one.
+    /// What is proven about this stitching. It is optimal only if no other component can have a better one.
     pub fn status(&self) -> Status {
-        let own = &self.parts[self.headline];
+        let own = &self.components[self.headline];
         match (own.status, self.bound()) {
             (Status::Invalid, _) => Status::Invalid,
             (_, None) => Status::Valid,

@@ -16,12 +16,12 @@ fn a_stitching_that_a_solver_calls_valid_breaks_no_rule_and_stays_in_its_part() 
             let instance = random(seed, &mix);
             for solver in all() {
                 let solved = solver.solve(&instance, seed, Limits::steps(100_000));
-                for (number, part) in solved.parts.iter().enumerate() {
+                for (number, part) in solved.components.iter().enumerate() {
                     let case = format!("{} on seed {seed}, part {number}", solver.name());
                     assert_eq!(part.violations, instance.violations(&part.stitching), "{case}");
                     assert_eq!(part.status == Status::Invalid, !part.violations.is_empty(), "{case}");
                     assert_eq!(part.welfare, instance.welfare(&part.stitching), "{case}");
-                    let inside = |node| instance.container.part_of(node) == Some(number);
+                    let inside = |node| instance.container.component_of(node) == Some(number);
                     assert!(part.stitching.stitches().all(|(_, node)| inside(node)), "{case}");
                 }
             }
@@ -31,7 +31,7 @@ fn a_stitching_that_a_solver_calls_valid_breaks_no_rule_and_stays_in_its_part() 
 
 #[test]
 fn no_solver_is_better_than_the_optimum_and_no_bound_is_below_it() {
-    let key = |part: &SolvedPart| (part.stitching.stitched(), part.welfare);
+    let key = |part: &SolvedComponent| (part.stitching.stitched(), part.welfare);
     for seed in 0..120 {
         let mix = if seed % 2 == 0 { Mix::everything() } else { Mix::further() };
         let instance = random(seed, &mix);
@@ -40,7 +40,9 @@ fn no_solver_is_better_than_the_optimum_and_no_bound_is_below_it() {
             for steps in [0, 1, 5, 100_000] {
                 let solved = solver.solve(&instance, seed, Limits::steps(steps));
                 assert!(solved.steps <= steps, "{} takes more than {steps} steps", solver.name());
-                for (part, SolvedPart { stitching, welfare, .. }) in solved.parts.iter().zip(&best.parts) {
+                for (part, SolvedComponent { stitching, welfare, .. }) in
+                    solved.components.iter().zip(&best.components)
+                {
                     let case = format!("{} on seed {seed} in {steps} steps", solver.name());
                     let optimum = (stitching.stitched(), *welfare);
                     match part.status {
@@ -114,15 +116,15 @@ fn extreme_parameters_cause_no_panic() {
         Evolution { population: 0, cutoff: -1.0, diversity: 9.0, growth: -3.0, ..Evolution::default() };
     let most = Evolution { population: 5, cutoff: 1.0, growth: 50.0, max_steps: 4, ..Evolution::default() };
     for evolution in [least, most, Evolution { stabiliser: true, ..Evolution::default() }] {
-        assert_eq!(evolution.solve(&instance, 1, Limits::NONE).parts.len(), 1);
+        assert_eq!(evolution.solve(&instance, 1, Limits::NONE).components.len(), 1);
     }
     let repair = Repair { noise: 7.0, bidders: 0, max_steps: 50 };
-    assert_eq!(repair.solve(&instance, 1, Limits::NONE).parts.len(), 1);
+    assert_eq!(repair.solve(&instance, 1, Limits::NONE).components.len(), 1);
 }
 
 #[test]
 fn a_stitching_is_optimal_only_if_no_other_part_can_have_a_better_one() {
-    let part = |status, credits| SolvedPart {
+    let part = |status, credits| SolvedComponent {
         stitching: vec![Some(huddle_problem::model::ContainerId(0))].into(),
         welfare: Credits::from_micros(credits),
         status,

@@ -105,7 +105,7 @@ fn every_message_order_ends_in_the_sequential_greedy_assignment() {
     let mix = Mix { capacity: 0.8, demands: 0.5, promoted: 0.2, expression: 0.2, ..plain() };
     for seed in 0..from_environment("HUDDLE_INSTANCES", 400) {
         check(seed, &mix, |instance, outcome, case| {
-            for (part, nodes) in outcome.request().parts.iter().zip(instance.container.parts()) {
+            for (part, nodes) in outcome.request().components.iter().zip(instance.container.components()) {
                 assert!(
                     instance.is_valid(&part.stitching),
                     "{case}: {:?}",
@@ -131,7 +131,7 @@ fn welfare_is_at_least_half_of_the_highest_if_no_bid_is_negative() {
     for seed in 1_000_000..1_000_000 + from_environment("HUDDLE_INSTANCES", 300) {
         let instance = instances::random(seed, &mix);
         let outcome = run(&instance, seed);
-        for (part, nodes) in outcome.request().parts.iter().zip(instance.container.parts()) {
+        for (part, nodes) in outcome.request().components.iter().zip(instance.container.components()) {
             let most = most_welfare(&instance, nodes);
             let twice = part.welfare + part.welfare;
             assert!(twice >= most, "seed {seed}: {} of {most}", part.welfare);
@@ -189,7 +189,7 @@ fn larger_graphs_end_in_the_greedy_assignment_under_scarce_capacity() {
         Mix { nodes: 40..=60, requests: 8..=12, edge_density: 0.02, capacity: 1.0, missing: 0.0, ..plain() };
     for seed in 4_000_000..4_000_000 + from_environment("HUDDLE_INSTANCES", 20) {
         check(seed, &mix, |instance, outcome, case| {
-            for (part, nodes) in outcome.request().parts.iter().zip(instance.container.parts()) {
+            for (part, nodes) in outcome.request().components.iter().zip(instance.container.components()) {
                 assert_eq!(part.stitching, greedy(instance, nodes), "{case}");
             }
         });

@@ -13,7 +13,7 @@ use huddle_sim::model::{Composition, ContainerId, Instance, Ordering, RequestId,
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{Auction, Bidding, MILLISECOND, Nanos, Plan, Start};
 use huddle_sim::runtime::{Control, virtual_time};
-use huddle_sim::solver::{Limits, SolvedPart, Status, exact, exhaustive};
+use huddle_sim::solver::{Limits, SolvedComponent, Status, exact, exhaustive};
 
 use crate::support::sketch::{Sketch, nshare, over, share, soft};
 use crate::support::{from_environment, varied_latency};
@@ -41,7 +41,7 @@ fn run(plan: &Plan, order: u64, case: &str) -> Outcome {
     let strategy = Coalition::new(&plan.instance, &plan.bidding);
     let container = &plan.instance.container;
     let outcome = virtual_time::run_inspected(&strategy, plan, order, None, &Control::default(), |agents| {
-        for (part, nodes) in container.parts().iter().enumerate() {
+        for (part, nodes) in container.components().iter().enumerate() {
             let wanted = strategy.retained_of_part(part);
             for node in nodes {
                 let held = agents[node.index()].retained();
@@ -59,7 +59,9 @@ fn check(seed: u64, instance: &Instance, orders: u64) {
         let outcome = run(&plan(instance.clone(), order), order, &case);
         assert_eq!(outcome.verdict, Verdict::Converged, "{case}");
         assert_eq!(outcome.stitching(), best.stitching(), "{case}: stitching");
-        for (part, SolvedPart { stitching, welfare, .. }) in outcome.request().parts.iter().zip(&best.parts) {
+        for (part, SolvedComponent { stitching, welfare, .. }) in
+            outcome.request().components.iter().zip(&best.components)
+        {
             assert_eq!(
                 (&part.stitching, part.welfare),
                 (stitching, *welfare),
@@ -81,8 +83,8 @@ fn further_conditions_lead_to_an_optimum_whatever_the_order_of_messages() {
             let case = format!("seed {seed}, order {order}");
             let outcome = run(&plan(instance.clone(), order), order, &case);
             assert_eq!(outcome.verdict, Verdict::Converged, "{case}");
-            for (part, SolvedPart { stitching, welfare, .. }) in
-                outcome.request().parts.iter().zip(&best.parts)
+            for (part, SolvedComponent { stitching, welfare, .. }) in
+                outcome.request().components.iter().zip(&best.components)
             {
                 assert!(
                     instance.is_valid(&part.stitching),
@@ -92,7 +94,8 @@ fn further_conditions_lead_to_an_optimum_whatever_the_order_of_messages() {
                 let found = (part.stitching.stitched(), part.welfare);
                 assert_eq!(found, (stitching.stitched(), *welfare), "{case}: {:?}", instance.conditions);
             }
-            let parts: Vec<_> = outcome.request().parts.iter().map(|part| part.stitching.clone()).collect();
+            let parts: Vec<_> =
+                outcome.request().components.iter().map(|part| part.stitching.clone()).collect();
             assert_eq!(*first.get_or_insert_with(|| parts.clone()), parts, "{case}: another stitching");
         }
     }
@@ -282,7 +285,7 @@ fn every_message_order_ends_in_the_best_stitching_with_more_outside_ties_than_ca
             let case = format!("seed {seed}, order {order}");
             let outcome = run(&plan(instance.clone(), order), order, &case);
             assert_eq!(outcome.verdict, Verdict::Converged, "{case}");
-            for (found, best) in outcome.request().parts.iter().zip(&solved.parts) {
+            for (found, best) in outcome.request().components.iter().zip(&solved.components) {
                 assert_eq!(
                     best.status,
                     Status::Optimal { lowest: true },
@@ -417,7 +420,7 @@ fn run_without_ceilings(plan: &Plan, order: u64, case: &str) -> Outcome {
     let unlimited = Coalition::new(&plan.instance, &Bidding::default());
     let container = &plan.instance.container;
     let outcome = virtual_time::run_inspected(&strategy, plan, order, None, &Control::default(), |agents| {
-        for (part, nodes) in container.parts().iter().enumerate() {
+        for (part, nodes) in container.components().iter().enumerate() {
             let set = agents[nodes[0].index()].retained();
             let wanted = unlimited.retained_of_part(part);
             assert!(wanted.ids().iter().all(|id| set.ids().contains(id)), "{case}: a bid is missing");

@@ -95,7 +95,7 @@ fn pruning_changes_the_number_of_states_but_no_finding() {
 
 /// By part, the stitching that a replay ends with.
 fn ends(outcome: &Outcome) -> Vec<Stitching> {
-    outcome.request().parts.iter().map(|part| part.stitching.clone()).collect()
+    outcome.request().components.iter().map(|part| part.stitching.clone()).collect()
 }
 
 #[test]
@@ -218,7 +218,7 @@ fn after_a_crash_the_remaining_nodes_find_their_best_stitching() {
             };
             for (node, view) in end.left() {
                 let here = left.iter().position(|other| *other == node).expect("it is left");
-                let part = smaller.container.part_of(ContainerId::at(here)).expect("it is left");
+                let part = smaller.container.component_of(ContainerId::at(here)).expect("it is left");
                 let best = exhaustive::best_of_part(&smaller, part, u64::MAX);
                 let (stitching, _) = best.expect("there is no limit");
                 let stitches = stitching.stitches();
@@ -299,13 +299,13 @@ fn saved_counterexamples_with_faults_replay_to_the_outcome_that_was_found() {
             let read = Replay::read(&text, &plan).unwrap_or_else(|error| panic!("{error}\n{text}"));
             assert_eq!((&read.steps, read.resilient), (&schedule.steps, true));
             let outcome = replay(&plan, &read).expect("the schedule fits");
-            let parts = outcome.request().parts.iter().map(|part| part.nodes).sum::<usize>();
+            let parts = outcome.request().components.iter().map(|part| part.nodes).sum::<usize>();
             assert_eq!(parts, end.left().count(), "crashed nodes are not judged");
             let (_, view) = end.left().next().expect("a node is left");
             match checked.finding {
                 Finding::SeveralOutcomes => {
                     assert_eq!(outcome.verdict, Verdict::Converged);
-                    assert_eq!(&outcome.request().parts[0].stitching, view);
+                    assert_eq!(&outcome.request().components[0].stitching, view);
                 }
                 Finding::Disagreement => assert_eq!(outcome.verdict, Verdict::Disagreement),
                 _ => {}

@@ -42,13 +42,13 @@ fn once_faults_stop_every_remaining_part_finds_its_best_stitching_and_falls_sile
         let outcome = watched(&plan, seed, &replay);
         assert_eq!(outcome.verdict, Verdict::Converged, "{replay}");
         // Dead nodes are parts of their own here.
-        let parts = left.container.parts().iter().zip(exhaustive::best(&left).parts);
+        let parts = left.container.components().iter().zip(exhaustive::best(&left).components);
         let best: Vec<(Stitching, Credits)> = parts
             .filter(|(nodes, _)| !dead.contains(&nodes[0]))
             .map(|(_, best)| (best.stitching, best.welfare))
             .collect();
         let found: Vec<(Stitching, Credits)> =
-            outcome.request().parts.iter().map(|part| (part.stitching.clone(), part.welfare)).collect();
+            outcome.request().components.iter().map(|part| (part.stitching.clone(), part.welfare)).collect();
         assert_eq!(found, best, "{replay}");
         judged += 1;
     }

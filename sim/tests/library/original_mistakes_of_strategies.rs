@@ -34,7 +34,9 @@ fn classic_ends_in_every_case_and_respects_conditions_on_single_nodes() {
     for strategy in ["classic", "classic_sync"] {
         for Case { name, instance, .. } in cases() {
             let outcome = run(&instance, strategy, Start::default());
-            for (request, node) in outcome.request().parts.iter().flat_map(|part| part.stitching.stitches()) {
+            for (request, node) in
+                outcome.request().components.iter().flat_map(|part| part.stitching.stitches())
+            {
                 assert!(
                     instance.base_credits(node, request).is_ok(),
                     "{strategy}, {name}: {request} to {node}"

@@ -48,7 +48,7 @@ fn strategies_with_one_outcome_find_the_same_outcome_with_and_without_shortcuts(
                 let stitchings = |outcome: &Outcome| {
                     outcome
                         .request()
-                        .parts
+                        .components
                         .iter()
                         .map(|part| (part.stitching.clone(), part.welfare))
                         .collect::<Vec<_>>()

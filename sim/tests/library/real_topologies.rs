@@ -62,7 +62,7 @@ fn every_part_of_every_real_network_converges_to_its_best_stitching() {
         let what = format!("{}, seed {seed}", file.display());
         assert_eq!(outcome.verdict, Verdict::Converged, "{what}");
         assert_eq!(outcome.request().agreement, 1.0, "{what}");
-        for (part, reached) in outcome.request().parts.iter().enumerate() {
+        for (part, reached) in outcome.request().components.iter().enumerate() {
             assert!(plan.instance.is_valid(&reached.stitching), "{what}, part {part}");
             let best = exhaustive::best_of_part(&plan.instance, part, MOST_CANDIDATES);
             let best = best.unwrap_or_else(|| panic!("{what}, part {part}: too large for brute force"));

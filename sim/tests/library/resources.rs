@@ -99,7 +99,7 @@ fn the_exact_solver_finds_the_best_of_all_stitchings_that_nodes_have_enough_for(
     for seed in 0..from_environment("HUDDLE_INSTANCES", 400) {
         let instance = instances::random(seed, &scarce());
         let solved = exact::solve(&instance, Limits::NONE);
-        for (part, nodes) in solved.parts.iter().zip(instance.container.parts()) {
+        for (part, nodes) in solved.components.iter().zip(instance.container.components()) {
             let (mut best, mut without_limits) = (None, None);
             for_all(&instance, nodes, &mut |stitching, credits| {
                 let mut conditions = instance.composition_conditions();

@@ -105,7 +105,7 @@ fn coalition_stitches_what_brute_force_finds_best() {
             continue;
         }
         let outcome = outcome(&plan, None);
-        for (part, reached) in outcome.request().parts.iter().enumerate() {
+        for (part, reached) in outcome.request().components.iter().enumerate() {
             if let Some((best, welfare)) =
                 exhaustive::best_of_part(&outcome.request().problem, part, MOST_CANDIDATES)
             {

@@ -109,7 +109,7 @@ fn check(seed: u64, mix: &Mix, order: u64) -> u64 {
     let strategy = Coalition::new(&instance, &bidding);
     let container = &instance.container;
     let starts: Vec<usize> = match bidding.start {
-        Start::Nodes(_) => container.parts().iter().map(|part| part[0].index()).collect(),
+        Start::Nodes(_) => container.components().iter().map(|part| part[0].index()).collect(),
         _ => (0..container.len()).collect(),
     };
     let mut runtime = SlowRuntime {
@@ -120,7 +120,7 @@ fn check(seed: u64, mix: &Mix, order: u64) -> u64 {
         superseded: 0,
     };
     runtime.run(&mut ChaCha8Rng::seed_from_u64(seed ^ (order << 32)), [1, 8, 64][order as usize % 3]);
-    for (part, nodes) in container.parts().iter().enumerate() {
+    for (part, nodes) in container.components().iter().enumerate() {
         let wanted = strategy.retained_of_part(part);
         for node in nodes {
             let held = runtime.agents[node.index()].retained();

@@ -24,7 +24,7 @@ const CHAIN_MAX: usize = 12;
 pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
     let SavedRun { summary, problem, .. } = run;
     rows.add("stitched", stitched(problem, request));
-    let component = run.lowest.and_then(|node| problem.container.part_of(node));
+    let component = run.lowest.and_then(|node| problem.container.component_of(node));
     let is_cut_short = request.decision_budget_exhausted || request.retention_capped;
     let unstitched = request.unstitched.iter().map(|name| {
         let why = problem.request.find(name).map(|id| why_unstitched(problem, id, component, is_cut_short));
@@ -102,8 +102,9 @@ fn why_unstitched(
     is_cut_short: bool,
 ) -> String {
     let container = &problem.container;
-    let nodes = container.parts().iter().flatten().copied();
-    let (inside, outside): (Vec<_>, Vec<_>) = nodes.partition(|node| container.part_of(*node) == component);
+    let nodes = container.components().iter().flatten().copied();
+    let (inside, outside): (Vec<_>, Vec<_>) =
+        nodes.partition(|node| container.component_of(*node) == component);
     let nodes = |nodes: &[_]| counted(nodes.len() as u64, "container node");
     let (bidders, ruled_out) = rule_out(problem, inside.iter().copied(), request);
     if bidders.is_empty() {

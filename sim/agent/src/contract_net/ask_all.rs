@@ -28,7 +28,7 @@ use crate::strategy::{Coming, Decision, Footprint, Input, Insight, Speed, Strate
 #[derive(Debug)]
 pub struct AskAll {
     rules: Coalition,
-    /// The node of each connected part at which the request arrives, ascending.
+    /// The node of each connected component at which the request arrives, ascending.
     entries: Vec<ContainerId>,
 }
 
@@ -39,7 +39,7 @@ pub enum Message {
     Ask,
     /// The bids of the sender, and of all nodes that it asked.
     Bids(Retained),
-    /// All bids of the part that can matter.
+    /// All bids of the component that can matter.
     Outcome(Retained),
 }
 
@@ -66,11 +66,11 @@ impl AskAll {
             Start::Nodes(nodes) => nodes,
         };
         let container = &instance.container;
-        let entry = |(number, part): (usize, &Vec<ContainerId>)| {
-            let own = starting.iter().copied().filter(|node| container.part_of(*node) == Some(number));
-            own.min().unwrap_or(part[0])
+        let entry = |(number, component): (usize, &Vec<ContainerId>)| {
+            let own = starting.iter().copied().filter(|node| container.component_of(*node) == Some(number));
+            own.min().unwrap_or(component[0])
         };
-        let mut entries: Vec<ContainerId> = container.parts().iter().enumerate().map(entry).collect();
+        let mut entries: Vec<ContainerId> = container.components().iter().enumerate().map(entry).collect();
         entries.sort_unstable();
         Self { rules: Coalition::without_ceilings(instance, bidding), entries }
     }

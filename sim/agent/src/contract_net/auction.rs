@@ -12,7 +12,7 @@
 //!
 //! A node waits only for nodes with a lower level than its own, so no circle of nodes can wait for each other.
 //!
-//! With care, a node repeats its questions, and answers repeated ones in the same way. A neighbour that answers none of several counts as gone:
+//! On an unreliable network, a node repeats its questions, and answers repeated ones in the same way. A neighbour that answers none of several counts as gone:
 //! nodes still ask it, but do not wait for it until they hear from it again. A node with a higher level waits longer, since the others may have to
 //! wait for their own neighbours.
 
@@ -38,7 +38,7 @@ pub struct Auctions {
     old: VecDeque<(Nanos, AuctionId)>,
     /// Whether each neighbour seems to be gone.
     is_gone: SmallVec<[bool; 8]>,
-    /// Auctions with open questions, by the number of their timer. Only with care.
+    /// Auctions with open questions, by the number of their timer. Only on an unreliable network.
     asking: Table<u32, AuctionId>,
 }
 
@@ -161,7 +161,7 @@ impl<W: JobWorld> Step<'_, W> {
                 self.world.send(neighbour as u16, Message::Announce { auction: id, hops: level - 1 });
             }
         }
-        if auction.waiting > 0 && self.net.care.is_some() {
+        if auction.waiting > 0 && self.net.reliability.is_some() {
             let is_free = |number: &u32| !auctions.asking.contains_key(number);
             let number = (0..u32::MAX >> 2).find(is_free).expect("there are fewer auctions");
             auctions.asking.insert(number, id);
@@ -171,21 +171,24 @@ impl<W: JobWorld> Step<'_, W> {
     }
 
     fn set_question(&mut self, number: u32, level: u8) {
-        if let Some(care) = self.net.care {
-            self.set(self.now + care.round_trip * u64::from(level), Alarm::Auction(number));
+        if let Some(reliability) = self.net.reliability {
+            self.set(self.now + reliability.round_trip * u64::from(level), Alarm::Auction(number));
         }
     }
 
     /// Repeats the questions of an auction that are still open, or gives them up.
     pub(super) fn ask_again(&mut self, number: u32) {
         let auctions = &mut self.node.auctions;
-        let (Some(care), Some(id)) = (self.net.care, auctions.asking.get(&number).copied()) else { return };
+        let (Some(reliability), Some(id)) = (self.net.reliability, auctions.asking.get(&number).copied())
+        else {
+            return;
+        };
         let Some(auction) = auctions.all.get_mut(&id).filter(|auction| auction.waiting > 0) else {
             auctions.asking.remove(&number);
             return;
         };
         auction.tries += 1;
-        let (level, is_over) = (auction.level, auction.tries >= care.attempts);
+        let (level, is_over) = (auction.level, auction.tries >= reliability.attempts);
         for (neighbour, link) in auction.links.iter_mut().enumerate().filter(|(_, link)| link.is_asked) {
             if is_over {
                 link.is_asked = false;

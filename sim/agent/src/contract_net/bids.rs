@@ -24,7 +24,7 @@ pub struct Bid {
     pub credits: Option<Credits>,
     /// The way to the node; the next step is last.
     pub way: Route,
-    /// What the node has free; only for jobs with several parts, which may share a node.
+    /// What the node has free; only for jobs with several tasks, which may share a node.
     pub room: Option<Arc<Room>>,
 }
 
@@ -72,11 +72,11 @@ pub(super) fn keep_best(bids: &mut Vec<Bid>, kind: &Kind, shape: &Shape, contain
 
 /// The attributes by which conditions relate an item to others, and whether all of them ask for different values. `None` if it matters which
 /// node it is.
-fn grouping<'k>(kind: &'k Kind, parts: &[u16]) -> Option<(Vec<&'k str>, bool)> {
+fn grouping<'k>(kind: &'k Kind, tasks: &[u16]) -> Option<(Vec<&'k str>, bool)> {
     let (mut attributes, mut is_apart) = (Vec::new(), true);
     for condition in &kind.conditions {
         let Condition::Composition(condition) = condition else { continue };
-        if !condition.nodes.iter().any(|part| parts.iter().any(|own| u32::from(*own) == part.0)) {
+        if !condition.nodes.iter().any(|task| tasks.iter().any(|own| u32::from(*own) == task.0)) {
             continue;
         }
         let is_hard = condition.enforce == Enforce::Hard;

@@ -93,8 +93,8 @@ impl ContractNet {
     pub(super) fn settle(&self, node: &mut Node) {
         for (job, place) in self.settled().filter(|(_, place)| place.node == node.id) {
             node.room.take_held(&self.kind(job).demands[0], &place.held);
-            let parts = SmallVec::from_elem((0, place.held.clone()), 1);
-            node.tenancies.insert(job, Tenancy::own(node.id, parts));
+            let tasks = SmallVec::from_elem((0, place.held.clone()), 1);
+            node.tenancies.insert(job, Tenancy::own(node.id, tasks));
             node.held.insert(job, Holding::settled(place, self.job(job).runs));
         }
     }
@@ -328,12 +328,12 @@ impl<W: JobWorld> Step<'_, W> {
     }
 
     /// Asks for jobs whose holders may be gone together with all that knew them, and claims those for which nobody answers.
-    pub(super) fn ask_for_silent_holders(&mut self, care: &Reliability) {
+    pub(super) fn ask_for_silent_holders(&mut self, reliability: &Reliability) {
         let (now, id) = (self.now, self.node.id);
-        for (job, claim) in self.node.claims.unanswered_since(now.saturating_sub(care.lease)) {
+        for (job, claim) in self.node.claims.unanswered_since(now.saturating_sub(reliability.lease)) {
             self.claim(job, claim);
         }
-        let patience = care.lease * SILENT_LEASES + self.jitter(id, care) * 8;
+        let patience = reliability.lease * SILENT_LEASES + self.jitter(id, reliability) * 8;
         let Some(moment) = now.checked_sub(patience).filter(|_| self.net.follows(Rule::Ask)) else { return };
         let mut silent = self.node.claims.unchanged_since(moment, id);
         for known in self.node.groups.values_mut() {

@@ -388,8 +388,8 @@ impl<W: JobWorld> Step<'_, W> {
         let (node, way, version) = (worker.node, worker.way.clone(), holding.reserved);
         let award =
             packet::Award { incarnation: worker.incarnation, is_claimed, workers: holding.workers.clone() };
-        if let Some(care) = net.care {
-            self.wake(job, now + care.within(way.as_ref()) + care.round_trip);
+        if let Some(reliability) = net.reliability {
+            self.wake(job, now + reliability.within(way.as_ref()) + reliability.round_trip);
         }
         self.post(node, way, job, version, Content::Award(Box::new(award)));
     }
@@ -465,7 +465,7 @@ impl<W: JobWorld> Step<'_, W> {
     }
 
     fn remember_answer(&mut self, job: u32, version: u32, takes: bool) {
-        if self.net.care.is_some() {
+        if self.net.reliability.is_some() {
             self.node.answered.insert(self.now, self.net.lease * 3, (job, version), takes);
         }
     }
@@ -516,13 +516,16 @@ impl<W: JobWorld> Step<'_, W> {
         let is_running = holding.runs();
         let patience = if is_running { net.lease } else { net.lease / 4 };
         let version = holding.reserved;
-        let lease = match net.care {
-            Some(care) if net.is_once(job) && now < care.until => {
+        let lease = match net.reliability {
+            Some(reliability) if net.is_once(job) && now < reliability.until => {
                 holding.permits.valid_until(net.voters(job).len()).saturating_sub(now)
             }
             // From some time after the last fault, nobody needs to renew it any more.
-            Some(care) if care.has_outages && now + if is_running { care.lease } else { 0 } < care.until => {
-                care.lease + care.lease / 2
+            Some(reliability)
+                if reliability.has_outages
+                    && now + if is_running { reliability.lease } else { 0 } < reliability.until =>
+            {
+                reliability.lease + reliability.lease / 2
             }
             _ => Nanos::MAX,
         };
@@ -536,9 +539,14 @@ impl<W: JobWorld> Step<'_, W> {
                 return self.refused(job, version, node);
             }
             let way = worker.way.clone().filter(|_| !net.has_outages() || waited < net.lease / 8);
-            if let Some(care) = net.care {
-                next = next
-                    .min(now + care.within(way.as_ref()).max(if way.is_none() { net.lease / 16 } else { 0 }));
+            if let Some(reliability) = net.reliability {
+                next = next.min(
+                    now + reliability.within(way.as_ref()).max(if way.is_none() {
+                        net.lease / 16
+                    } else {
+                        0
+                    }),
+                );
             }
             let (tasks, incarnation) = (worker.tasks.clone(), worker.incarnation);
             // What the holder runs itself needs no renewal.
@@ -567,7 +575,7 @@ impl<W: JobWorld> Step<'_, W> {
         let worker = &mut holding.workers[position];
         worker.since = None;
         worker.held = held;
-        if self.net.care.is_some() {
+        if self.net.reliability.is_some() {
             worker.way = Some(back);
         }
         match holding.state {
@@ -617,8 +625,9 @@ impl<W: JobWorld> Step<'_, W> {
         let (net, now, id) = (self.net, self.now, self.node.id);
         let Some(holding) = self.node.held.get(&job) else { return };
         // Some may have been given shortly before the end of all leases.
-        let may_have =
-            net.care.is_some_and(|care| care.has_outages && now < care.until.saturating_add(care.lease));
+        let may_have = net.reliability.is_some_and(|reliability| {
+            reliability.has_outages && now < reliability.until.saturating_add(reliability.lease)
+        });
         let has_leases = may_have && holding.workers.iter().any(|worker| worker.node != id);
         let renewal = if has_leases { now + net.lease / 4 } else { Nanos::MAX };
         self.wake(job, renewal.min(self.next_duty(job)));
@@ -656,7 +665,7 @@ impl<W: JobWorld> Step<'_, W> {
                 let is_award = holding.claim.born == version && !self.net.is_once(job);
                 let giver = if is_award { holding.giver.take() } else { None };
                 // A copy of the question may still get room from the node that refused.
-                let may_give = |worker: &Worker| worker.node != node || self.net.care.is_some();
+                let may_give = |worker: &Worker| worker.node != node || self.net.reliability.is_some();
                 let workers = workers.into_iter().filter(may_give);
                 self.release(job, version, workers.collect::<SmallVec<[Worker; 1]>>());
                 match giver {
@@ -730,7 +739,7 @@ impl<W: JobWorld> Step<'_, W> {
         // Without outages, jobs that end, or jobs that leave for others, nothing will change.
         let may_change = may_change
             || now < net.last_eviction
-            || net.care.is_some_and(|care| care.has_outages && now < care.until);
+            || net.reliability.is_some_and(|reliability| reliability.has_outages && now < reliability.until);
         let next = if may_change { now + ((net.lease / 4) << doublings) } else { Nanos::MAX };
         self.wake(job, next);
     }
@@ -887,7 +896,10 @@ impl<W: JobWorld> Step<'_, W> {
 
     /// Whether enough neighbours know a list of jobs.
     fn is_safe(&self, list: u32) -> bool {
-        let watches = self.net.care.is_some_and(|care| care.has_outages && self.now < care.until);
+        let watches = self
+            .net
+            .reliability
+            .is_some_and(|reliability| reliability.has_outages && self.now < reliability.until);
         !watches || self.is_guarded(list, GUARDS, None) || !self.net.follows(Rule::Guard)
     }
 

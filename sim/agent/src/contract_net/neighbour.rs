@@ -245,14 +245,14 @@ impl<W: JobWorld> Step<'_, W> {
     }
 
     /// A random time in which one neighbour of a lost node claims its jobs before the others do.
-    pub(super) fn jitter(&self, about: ContainerId, care: &Reliability) -> Nanos {
+    pub(super) fn jitter(&self, about: ContainerId, reliability: &Reliability) -> Nanos {
         let bits = draw(
             self.net.seed,
             Purpose::Pause,
             u64::from(self.node.id.0) << 32 | u64::from(about.0),
             self.now,
         );
-        below(care.beat(), bits)
+        below(reliability.beat(), bits)
     }
 
     /// Whether any neighbour has been heard.
@@ -298,9 +298,11 @@ impl<W: JobWorld> Step<'_, W> {
 
     /// A neighbour says hello.
     pub(super) fn greeted(&mut self, from: u16, hello: Hello) {
-        let Some(care) = self.net.care.filter(|care| care.has_outages) else { return };
+        let Some(reliability) = self.net.reliability.filter(|reliability| reliability.has_outages) else {
+            return;
+        };
         let (now, position, depth) = (self.now, usize::from(from), self.depth(None));
-        let claims_at = now + self.jitter(self.id_of(position), &care);
+        let claims_at = now + self.jitter(self.id_of(position), &reliability);
         let own = self.node.incarnation;
         let neighbour = &mut self.node.neighbours[position];
         if neighbour.has_heard(&hello) {
@@ -446,10 +448,12 @@ impl<W: JobWorld> Step<'_, W> {
 
     /// What this node knows has changed. Neighbours hear it soon, so that several changes share a hello.
     pub(super) fn hello_soon(&mut self) {
-        let Some(care) = self.net.care.filter(|care| care.has_outages) else { return };
+        let Some(reliability) = self.net.reliability.filter(|reliability| reliability.has_outages) else {
+            return;
+        };
         let present = self.present();
         if self.node.neighbours.iter().any(|other| !other.is_lost && other.told != present) {
-            self.beat_at(self.now + care.round_trip / 2);
+            self.beat_at(self.now + reliability.round_trip / 2);
         }
     }
 
@@ -462,16 +466,18 @@ impl<W: JobWorld> Step<'_, W> {
 
     /// Says hello where it is time, and claims the jobs of lost neighbours.
     pub(super) fn beat(&mut self) {
-        let Some(care) = self.net.care.filter(|care| care.has_outages) else { return };
+        let Some(reliability) = self.net.reliability.filter(|reliability| reliability.has_outages) else {
+            return;
+        };
         let now = self.now;
         if now < self.node.beats_at {
             return;
         }
-        let watches = now < care.until;
+        let watches = now < reliability.until;
         for position in 0..self.node.neighbours.len() {
-            let claims_at = now + self.jitter(self.id_of(position), &care);
+            let claims_at = now + self.jitter(self.id_of(position), &reliability);
             let neighbour = &mut self.node.neighbours[position];
-            if watches && !neighbour.is_lost && neighbour.heard + care.lease < now {
+            if watches && !neighbour.is_lost && neighbour.heard + reliability.lease < now {
                 (neighbour.is_lost, neighbour.claims_at) = (true, claims_at);
             }
             if now >= neighbour.claims_at {
@@ -486,29 +492,29 @@ impl<W: JobWorld> Step<'_, W> {
         }
         self.node.depth = depth;
         if watches {
-            self.forget_finished(&care);
-            self.ask_for_silent_holders(&care);
+            self.forget_finished(&reliability);
+            self.ask_for_silent_holders(&reliability);
         }
         self.coordinate();
-        let is_regular = watches && now >= self.node.last_beat + care.beat();
+        let is_regular = watches && now >= self.node.last_beat + reliability.beat();
         if is_regular {
             self.node.last_beat = now;
         }
-        let mut next = if watches { self.node.last_beat + care.beat() } else { Nanos::MAX };
+        let mut next = if watches { self.node.last_beat + reliability.beat() } else { Nanos::MAX };
         for position in 0..self.node.neighbours.len() {
             let (present, neighbour) = (self.present(), &self.node.neighbours[position]);
-            let is_silent = watches && neighbour.heard + care.lease / 2 < now;
+            let is_silent = watches && neighbour.heard + reliability.lease / 2 < now;
             let is_behind = !neighbour.is_lost && (neighbour.is_behind(present) || is_silent);
-            let is_due = neighbour.told != present || now >= neighbour.said.1 + care.retry();
+            let is_due = neighbour.told != present || now >= neighbour.said.1 + reliability.retry();
             if is_regular || is_behind && is_due {
                 self.hello(position, is_behind, false);
             }
             let neighbour = &self.node.neighbours[position];
             if is_behind {
-                next = next.min(neighbour.said.1 + care.retry());
+                next = next.min(neighbour.said.1 + reliability.retry());
             }
             // Whoever is silent for half a lease is asked from then on, not only from the next regular hello on.
-            let silent_at = neighbour.heard + care.lease / 2 + 1;
+            let silent_at = neighbour.heard + reliability.lease / 2 + 1;
             if watches && !neighbour.is_lost && silent_at > now {
                 next = next.min(silent_at);
             }
@@ -520,8 +526,8 @@ impl<W: JobWorld> Step<'_, W> {
     }
 
     /// Forgets jobs that ended so long ago that no cut can hide a copy of them any more.
-    fn forget_finished(&mut self, care: &Reliability) {
-        let Some(moment) = self.now.checked_sub(care.lease * LEASES_REMEMBERED) else { return };
+    fn forget_finished(&mut self, reliability: &Reliability) {
+        let Some(moment) = self.now.checked_sub(reliability.lease * LEASES_REMEMBERED) else { return };
         let old: Vec<u32> = self.node.over.iter().filter(|it| *it.1 < moment).map(|it| *it.0).collect();
         for job in old {
             self.node.over.remove(&job);

@@ -55,21 +55,23 @@ impl<W: JobWorld> Step<'_, W> {
     /// When to ask the voters again. Until there are permits, and shortly before they run out, that is often.
     pub(super) fn next_question(&self, job: u32) -> Nanos {
         let (net, now) = (self.net, self.now);
-        let Some(care) = net.care.filter(|care| now < care.until && net.is_once(job)) else {
+        let Some(reliability) =
+            net.reliability.filter(|reliability| now < reliability.until && net.is_once(job))
+        else {
             return Nanos::MAX;
         };
         let Some(holding) = self.node.held.get(&job) else { return Nanos::MAX };
         let valid_until = holding.permits.valid_until(net.voters(job).len());
         let is_fresh = valid_until > now + net.permit() / 2;
-        let next = now + if is_fresh { care.beat() } else { net.lease / 20 };
+        let next = now + if is_fresh { reliability.beat() } else { net.lease / 20 };
         if valid_until > now { next.min(valid_until) } else { next }
     }
 
     /// Renews the permits of a job, and stops it when it has lost them.
     pub(super) fn ask_for_permits(&mut self, job: u32) {
         let (net, now) = (self.net, self.now);
-        let Some(care) = net.care.filter(|_| net.is_once(job)) else { return };
-        if now >= care.until {
+        let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else { return };
+        if now >= reliability.until {
             // So long after the last fault, no other copy can run.
             return self.start_permitted(job);
         }
@@ -78,7 +80,7 @@ impl<W: JobWorld> Step<'_, W> {
         if holding.runs() && holding.permits.valid_until(voters.len()) <= now && net.follows(Rule::Fence) {
             return self.pause(job);
         }
-        if self.asks_since(job).is_some_and(|since| now > since + 2 * care.lease) {
+        if self.asks_since(job).is_some_and(|since| now > since + 2 * reliability.lease) {
             // Another node may reach more voters.
             return self.look_for_place(job);
         }

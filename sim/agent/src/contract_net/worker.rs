@@ -1,4 +1,4 @@
-//! Room for the tasks of a job, seen from both sides: the holder of the job reserves it, and the nodes that give it keep their books.
+//! Room for the tasks of a job, seen from both sides: the holder of the job reserves it, and the nodes that give it note what they gave.
 //!
 //! The holder runs the first tasks itself. Nodes that run the others lease their room: the holder renews the lease, and they have their room back
 //! if it falls silent. If one of them is lost, the job has stopped, and its holder looks for new nodes.
@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::packet::{Content, Reserve, Route};
-use super::{Alarm, ContractNet, JobEvent, JobWorld, Node, Parts, Step};
+use super::{Alarm, ContractNet, JobEvent, JobWorld, Node, Step, Tasks};
 
 /// A node that runs tasks of a job.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
@@ -43,7 +43,7 @@ impl Worker {
 /// Room that a node gives to a job.
 #[derive(Clone, Hash, Serialize, Deserialize)]
 pub struct Tenancy {
-    pub parts: Parts,
+    pub tasks: Tasks,
     /// The holder of the job, and the way to it.
     holder: (ContainerId, Route),
     /// The version of the job with which its holder began to reserve room.
@@ -54,8 +54,8 @@ pub struct Tenancy {
 
 impl Tenancy {
     /// Room for a job that its own node holds.
-    pub fn own(holder: ContainerId, parts: Parts) -> Self {
-        Self { parts, holder: (holder, Route::new()), version: 1, until: Nanos::MAX, is_running: true }
+    pub fn own(holder: ContainerId, tasks: Tasks) -> Self {
+        Self { tasks, holder: (holder, Route::new()), version: 1, until: Nanos::MAX, is_running: true }
     }
 }
 
@@ -118,7 +118,7 @@ struct Candidate<'n> {
 impl Tenants for Candidate<'_> {
     fn set_aside(&mut self, job: u32, is_aside: bool) {
         let demand = &self.net.kind(job).demands[0];
-        for (_, held) in &self.node.tenancies[&job].parts {
+        for (_, held) in &self.node.tenancies[&job].tasks {
             if is_aside {
                 self.room.give_back(demand, held);
             } else {
@@ -170,7 +170,7 @@ impl<W: JobWorld> Step<'_, W> {
                 tenancy.until = tenancy.until.max(until);
                 tenancy.is_running |= reserve.is_running;
                 tenancy.holder.1 = back.clone();
-                let held = tenancy.parts.iter().map(|(_, held)| held.clone()).collect();
+                let held = tenancy.tasks.iter().map(|(_, held)| held.clone()).collect();
                 self.expect_renewal(job);
                 return Some(held);
             }
@@ -188,20 +188,20 @@ impl<W: JobWorld> Step<'_, W> {
         let victims = self.net.victims(self.node, job).into_iter().flat_map(|victims| victims.jobs);
         let victims: Vec<_> = victims.filter_map(|victim| self.stop(victim)).collect();
         let mut room = self.node.room.clone();
-        let mut parts = Parts::new();
+        let mut tasks = Tasks::new();
         for task in &reserve.tasks {
             if !room.fits(&self.net.workload.kinds[kind].demands[usize::from(*task)]) {
                 self.world.tell(job, JobEvent::Denied);
                 return None;
             }
             let scorer = self.net.scorer(self.node.problem);
-            parts.push((*task, scorer.take(kind, *task, self.node.id, &mut room)));
+            tasks.push((*task, scorer.take(kind, *task, self.node.id, &mut room)));
         }
         self.node.room = room;
-        self.world.tell(job, JobEvent::Reserved(parts.clone()));
-        let held = parts.iter().map(|(_, held)| held.clone()).collect();
+        self.world.tell(job, JobEvent::Reserved(tasks.clone()));
+        let held = tasks.iter().map(|(_, held)| held.clone()).collect();
         let holder = (from, back.clone());
-        self.node.tenancies.insert(job, Tenancy { parts, holder, version, until, is_running: false });
+        self.node.tenancies.insert(job, Tenancy { tasks, holder, version, until, is_running: false });
         self.expect_renewal(job);
         // They look for other places only now, so that they do not take back this one.
         victims.into_iter().for_each(|(victim, holder, version)| self.evict(victim, holder, version));
@@ -229,7 +229,7 @@ impl<W: JobWorld> Step<'_, W> {
         if lasted {
             self.free(job);
         }
-        if self.net.care.is_some() && from != self.node.id {
+        if self.net.reliability.is_some() && from != self.node.id {
             let known = self.node.given_back.get(&(job, from)).copied();
             // A repeated message gets the same answer.
             lasted |= known == Some((version, true));
@@ -243,10 +243,10 @@ impl<W: JobWorld> Step<'_, W> {
     fn free(&mut self, job: u32) {
         let Some(tenancy) = self.node.tenancies.remove(&job) else { return };
         let kind = self.net.kind(job);
-        for (task, held) in &tenancy.parts {
+        for (task, held) in &tenancy.tasks {
             self.node.room.give_back(&kind.demands[usize::from(*task)], held);
         }
-        self.world.tell(job, JobEvent::Returned(tenancy.parts));
+        self.world.tell(job, JobEvent::Returned(tenancy.tasks));
     }
 
     /// The node has other amounts from now on. If they are too small for all jobs here, those that arrived last must go.
@@ -256,8 +256,8 @@ impl<W: JobWorld> Step<'_, W> {
         let mut too_many = Vec::new();
         for job in self.tenants() {
             let demands = &self.net.kind(job).demands;
-            let parts = self.node.tenancies[&job].parts.iter();
-            if !room.keep(parts.map(|(task, held)| (&demands[usize::from(*task)], held))) {
+            let tasks = self.node.tenancies[&job].tasks.iter();
+            if !room.keep(tasks.map(|(task, held)| (&demands[usize::from(*task)], held))) {
                 too_many.push(job);
             }
         }
@@ -265,7 +265,7 @@ impl<W: JobWorld> Step<'_, W> {
         for job in too_many {
             // Its room is gone already.
             let Some(tenancy) = self.node.tenancies.remove(&job) else { continue };
-            self.world.tell(job, JobEvent::Returned(tenancy.parts));
+            self.world.tell(job, JobEvent::Returned(tenancy.tasks));
             self.evict(job, tenancy.holder, tenancy.version);
         }
     }
@@ -305,7 +305,7 @@ impl<W: JobWorld> Step<'_, W> {
                 continue;
             }
             self.post(worker.node, worker.way.clone(), job, version, Content::GiveBack);
-            if self.net.care.is_some() && worker.node != self.node.id {
+            if self.net.reliability.is_some() && worker.node != self.node.id {
                 let Worker { node, way, .. } = worker;
                 self.node.returns.push(Return { job, version, node, way, since: self.now });
                 self.expect_returns();
@@ -314,8 +314,8 @@ impl<W: JobWorld> Step<'_, W> {
     }
 
     fn expect_returns(&mut self) {
-        let Some(care) = self.net.care else { return };
-        let ways = self.node.returns.iter().map(|it| care.within(it.way.as_ref()));
+        let Some(reliability) = self.net.reliability else { return };
+        let ways = self.node.returns.iter().map(|it| reliability.within(it.way.as_ref()));
         if let Some(next) = ways.min().filter(|_| self.node.returns_at <= self.now) {
             self.node.returns_at = self.now + next;
             self.set(self.node.returns_at, Alarm::Returns);
@@ -324,9 +324,11 @@ impl<W: JobWorld> Step<'_, W> {
 
     /// Repeats what nobody has confirmed.
     pub(super) fn repeat_returns(&mut self) {
-        let Some(care) = self.net.care.filter(|_| self.node.returns_at <= self.now) else { return };
+        let Some(reliability) = self.net.reliability.filter(|_| self.node.returns_at <= self.now) else {
+            return;
+        };
         // With outages, leases end by themselves.
-        let since = if care.has_outages { self.now.saturating_sub(care.lease * 2) } else { 0 };
+        let since = if reliability.has_outages { self.now.saturating_sub(reliability.lease * 2) } else { 0 };
         self.node.returns.retain(|it| it.since >= since);
         for Return { job, version, node, way, .. } in self.node.returns.clone() {
             self.post(node, way, job, version, Content::GiveBack);

@@ -158,7 +158,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let (now, is_watchful) = (self.now, self.is_watchful());
         let Some(server) = &mut self.node.server else { return };
         let is_pending = server.watches_at > now;
-        let may_be_lost = self.net.care.is_some() && server.spare > 0 && server.has_open_orders();
+        let may_be_lost = self.net.reliability.is_some() && server.spare > 0 && server.has_open_orders();
         if !is_pending && (is_watchful || may_be_lost) {
             server.spare -= u32::from(!is_watchful);
             server.watches_at = now + WATCH;

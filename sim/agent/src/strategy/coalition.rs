@@ -158,7 +158,7 @@ impl Coalition {
 
     /// The set that every node of a part must hold when the run is at rest: what is retained of all the part's bids.
     pub fn retained_of_part(&self, part: usize) -> Retained {
-        let nodes = &self.problem.instance().container.parts()[part];
+        let nodes = &self.problem.instance().container.components()[part];
         Retained::select(&self.problem, nodes.iter().flat_map(|node| self.problem.ids_of(*node)).copied())
     }
 }

@@ -2,7 +2,7 @@
 
 use annotate_snippets::{AnnotationKind, Group, Level, Origin, Renderer, Snippet};
 
-use crate::diagnostic::{Finding, Place, escaped};
+use crate::diagnostic::{Finding, TextPosition, escaped};
 
 /// The number of characters to show before and after the place. Lines of data can be megabytes long.
 const SURROUNDINGS: usize = 60;
@@ -15,7 +15,7 @@ pub(super) fn render(renderer: &Renderer, finding: &Finding, line: Option<&str>)
     let file = escaped(&finding.file.to_string_lossy());
     let help = finding.hint.as_ref().map(|hint| Level::HELP.message(escaped(hint)));
     let titled = |title: String| Group::with_title(Level::ERROR.primary_title(title));
-    let Some(Place { line: number, column }) = finding.place else {
+    let Some(TextPosition { line: number, column }) = finding.place else {
         return renderer.render(&[titled(format!("{file}: {}", finding.title())).elements(help)]);
     };
     let group = titled(finding.title());

@@ -9,7 +9,7 @@
 //! builder.undirected(a, b);
 //! let container = builder.build();
 //! assert_eq!(container.neighbours(a), [b]);
-//! assert_eq!(container.parts(), [vec![a, b], vec![c]]); // two connected parts
+//! assert_eq!(container.components(), [vec![a, b], vec![c]]); // two connected components
 //! ```
 //!
 //! Attributes are stored in columns and links in flat arrays, so that a million nodes fit into memory.
@@ -81,8 +81,8 @@ pub struct Container {
     neighbours: Vec<ContainerId>,
     reverse: Vec<LinkId>,
     shortcut: Vec<bool>,
-    part_of: Vec<Option<u32>>,
-    parts: Vec<Vec<ContainerId>>,
+    component_of: Vec<Option<u32>>,
+    components: Vec<Vec<ContainerId>>,
     incoming: Vec<u32>,
     latencies: Option<Arc<Latencies>>,
 }
@@ -217,14 +217,15 @@ impl Container {
             .filter(|(from, to)| from < to)
     }
 
-    /// The same graph with additional gossip links. Shortcuts are not edges, so they change neither parts nor incoming edges.
+    /// The same graph with additional gossip links. Shortcuts are not edges, so they change neither components nor incoming edges.
     /// Pairs that already have a link are ignored.
     ///
     /// # Panics
-    /// When a pair belongs to different parts.
+    /// When a pair belongs to different components.
     pub fn with_shortcuts(mut self, pairs: impl IntoIterator<Item = (ContainerId, ContainerId)>) -> Self {
         let shortcuts: Vec<(ContainerId, ContainerId)> = self.shortcuts().chain(pairs).collect();
-        let within = |(from, to): &(ContainerId, ContainerId)| self.part_of(*from) == self.part_of(*to);
+        let within =
+            |(from, to): &(ContainerId, ContainerId)| self.component_of(*from) == self.component_of(*to);
         assert!(shortcuts.iter().all(within), "a shortcut joins nodes of one part");
         self.lay_links(shortcuts);
         self
@@ -261,21 +262,21 @@ impl Container {
         let mut number_by_root = vec![None; self.len()];
         for node in self.nodes() {
             let number = *number_by_root[components.find_mut(node.0) as usize].get_or_insert_with(|| {
-                self.parts.push(Vec::new());
-                self.parts.len() as u32 - 1
+                self.components.push(Vec::new());
+                self.components.len() as u32 - 1
             });
-            self.part_of.push(Some(number));
-            self.parts[number as usize].push(node);
+            self.component_of.push(Some(number));
+            self.components[number as usize].push(node);
         }
     }
 
-    /// The same graph without what was lost for good: only these parts are left, and nodes in none of them take nothing.
-    pub fn reduced_to(mut self, parts: &[Vec<ContainerId>]) -> Self {
-        self.part_of.fill(None);
-        for (part, nodes) in parts.iter().enumerate() {
-            nodes.iter().for_each(|node| self.part_of[node.index()] = Some(part as u32));
+    /// The same graph without what was lost for good: only these components are left, and nodes in none of them take nothing.
+    pub fn reduced_to(mut self, components: &[Vec<ContainerId>]) -> Self {
+        self.component_of.fill(None);
+        for (component, nodes) in components.iter().enumerate() {
+            nodes.iter().for_each(|node| self.component_of[node.index()] = Some(component as u32));
         }
-        self.parts = parts.to_vec();
+        self.components = components.to_vec();
         self
     }
 
@@ -322,14 +323,14 @@ impl Container {
         least
     }
 
-    /// The connected parts, each with its nodes in ascending order; parts are ordered by their lowest node.
-    pub fn parts(&self) -> &[Vec<ContainerId>] {
-        &self.parts
+    /// The connected components, each with its nodes in ascending order; components are ordered by their lowest node.
+    pub fn components(&self) -> &[Vec<ContainerId>] {
+        &self.components
     }
 
-    /// The part of a node: an index into [`Container::parts`]; `None` if the node was lost.
-    pub fn part_of(&self, node: ContainerId) -> Option<usize> {
-        self.part_of[node.index()].map(|part| part as usize)
+    /// The component of a node: an index into [`Container::components`]; `None` if the node was lost.
+    pub fn component_of(&self, node: ContainerId) -> Option<usize> {
+        self.component_of[node.index()].map(|component| component as usize)
     }
 
     /// The nodes that can be reached from one over links that are open, each with its number of hops; the nearest first.
@@ -381,7 +382,7 @@ impl ContainerBuilder {
         self.edge(Edge { from, to, directed: false, attributes: EdgeAttributes::default() });
     }
 
-    /// Builds the container, with its links and connected parts.
+    /// Builds the container, with its links and connected components.
     pub fn build(self) -> Container {
         let Self(mut container) = self;
         container.edges.shrink_to_fit();
@@ -392,7 +393,7 @@ impl ContainerBuilder {
     }
 }
 
-/// The nodes, attributes and edges added so far. There are no links and no parts yet: asking for those of a node panics.
+/// The nodes, attributes and edges added so far. There are no links and no components yet: asking for those of a node panics.
 impl Deref for ContainerBuilder {
     type Target = Container;
 

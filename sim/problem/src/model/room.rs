@@ -40,7 +40,7 @@ pub enum Free {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct Room(SmallVec<[Free; 2]>);
 
-/// The units that a part got: positions of a resource and of one of its units.
+/// The units that a task got: positions of a resource and of one of its units.
 pub type Held = SmallVec<[(u8, u16); 1]>;
 
 /// The amount of a resource that a node has, in millionths. Values that are no amounts count as 0; scenarios are checked for them.
@@ -121,7 +121,7 @@ impl Room {
         self.lacking(demands).next().is_none()
     }
 
-    /// Takes what several parts need together, and says what each holds; `None` if there is too little for all of them, in whatever order
+    /// Takes what several tasks need together, and says what each holds; `None` if there is too little for all of them, in whatever order
     /// they come.
     pub fn take_together(&mut self, demands: &[&Demand]) -> Option<Vec<Held>> {
         if !self.holds(demands.iter().copied()) {
@@ -139,7 +139,7 @@ impl Room {
         Some(held)
     }
 
-    /// Takes what a part needs; the room must fit it. A part of a unit comes from the unit `preferred`, or else from the fullest one that
+    /// Takes what a task needs; the room must fit it. A part of a unit comes from the unit `preferred`, or else from the fullest one that
     /// fits.
     pub fn take(&mut self, demand: &Demand, preferred: Option<u16>) -> Held {
         let mut held = Held::new();
@@ -167,10 +167,10 @@ impl Room {
         held
     }
 
-    /// Takes what several parts hold if there is enough for all of them, and returns whether there was.
-    pub fn keep<'d>(&mut self, parts: impl Iterator<Item = (&'d Demand, &'d Held)>) -> bool {
+    /// Takes what several tasks hold if there is enough for all of them, and returns whether there was.
+    pub fn keep<'d>(&mut self, tasks: impl Iterator<Item = (&'d Demand, &'d Held)>) -> bool {
         let mut rest = self.clone();
-        for (demand, held) in parts {
+        for (demand, held) in tasks {
             let has_unit = |(resource, unit): &(u8, u16)| match &rest.0[usize::from(*resource)] {
                 Free::Units(units) => {
                     let wanted = demand[usize::from(*resource)].min(WHOLE);
@@ -189,7 +189,7 @@ impl Room {
         true
     }
 
-    /// Takes what a part needs, from these units.
+    /// Takes what a task needs, from these units.
     pub fn take_held(&mut self, demand: &Demand, held: &Held) {
         for (free, wanted) in self.0.iter_mut().zip(demand) {
             if let Free::Amount(amount) = free {
@@ -203,7 +203,7 @@ impl Room {
         }
     }
 
-    /// Takes back what a part held.
+    /// Takes back what a task held.
     pub fn give_back(&mut self, demand: &Demand, held: &Held) {
         for (free, wanted) in self.0.iter_mut().zip(demand) {
             if let Free::Amount(amount) = free {
@@ -236,9 +236,9 @@ mod tests {
     #[test]
     fn every_unit_keeps_its_own_rest() {
         let mut room = room(10, &[1_000_000, 1_000_000]);
-        let part: Demand = smallvec![1, 600_000];
-        assert_eq!(room.take(&part, None).as_slice(), [(1, 0)]);
-        assert_eq!(room.take(&part, None).as_slice(), [(1, 1)]);
+        let task: Demand = smallvec![1, 600_000];
+        assert_eq!(room.take(&task, None).as_slice(), [(1, 0)]);
+        assert_eq!(room.take(&task, None).as_slice(), [(1, 1)]);
         assert!(!room.fits(&smallvec![0, 500_000]), "two rests of 0.4 cannot hold 0.5");
         assert!(room.fits(&smallvec![0, 400_000]) && !room.fits(&smallvec![0, 1_000_000]));
     }
@@ -247,11 +247,11 @@ mod tests {
     fn a_part_of_a_unit_goes_to_the_fullest_unit_that_fits_and_returns_to_it() {
         let start = room(5, &[1_000_000, 300_000, 700_000]);
         let mut room = start.clone();
-        let part: Demand = smallvec![5, 500_000];
-        let held = room.take(&part, None);
+        let task: Demand = smallvec![5, 500_000];
+        let held = room.take(&task, None);
         assert_eq!(held.as_slice(), [(1, 2)]);
-        assert!(!room.fits(&part), "no cpu is left");
-        room.give_back(&part, &held);
+        assert!(!room.fits(&task), "no cpu is left");
+        room.give_back(&task, &held);
         assert_eq!(room, start);
     }
 

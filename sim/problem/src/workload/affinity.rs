@@ -77,7 +77,7 @@ enum Sort {
 }
 
 impl Sort {
-    /// `None` for conditions that hold between parts of one job.
+    /// `None` for conditions that hold between tasks of one job.
     fn of(composition: &Composition) -> Option<Self> {
         Some(match composition {
             Composition::Same | Composition::Share(_) => Self::Near,
@@ -214,7 +214,7 @@ impl Affinities {
         if self.has_points { points::most_compared(nodes) } else { nodes }
     }
 
-    /// The best node for a job of one part, of the first `most` that bid and that the conditions allow. `is_there` leaves out nodes that are gone,
+    /// The best node for a job of one task, of the first `most` that bid and that the conditions allow. `is_there` leaves out nodes that are gone,
     /// which count for no `spread`.
     pub fn best(
         &self,

@@ -71,7 +71,7 @@ pub struct JobRecord {
     pub started: Option<Nanos>,
     /// When it left.
     pub ended: Option<Nanos>,
-    /// Where each part ran; empty if it never did.
+    /// Where each task ran; empty if it never did.
     pub places: Vec<Place>,
 }
 
@@ -84,7 +84,7 @@ pub struct Stay {
     pub started: Nanos,
     /// When it was interrupted.
     pub ended: Nanos,
-    /// Where each part ran.
+    /// Where each task ran.
     pub places: Vec<Place>,
     /// When it ran again, or was given up; `None` if it still waited at the end, or nobody looked for a place any more.
     pub settled: Option<Nanos>,
@@ -92,15 +92,15 @@ pub struct Stay {
     pub messages: u64,
 }
 
-/// Room that a node gave to parts of a job.
+/// Room that a node gave to tasks of a job.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Reservation {
     /// The position of the job.
     pub job: u32,
     /// The node.
     pub node: ContainerId,
-    /// The parts, and the units that each had.
-    pub parts: Vec<(u16, Held)>,
+    /// The tasks, and the units that each had.
+    pub tasks: Vec<(u16, Held)>,
     /// When the node gave the room.
     pub from: Nanos,
     /// When it had it back, or went down.
@@ -126,7 +126,7 @@ pub struct Load {
 
 /// Reservations that the entries of jobs asked other nodes for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Awards {
+pub struct ReservationCounts {
     /// Granted.
     pub made: u64,
     /// Refused, since the room had been given to another job.
@@ -209,7 +209,7 @@ pub struct JobsOutcome {
     /// How many searches for a placement ended early.
     pub searches_cut_short: u64,
     /// Reservations that jobs asked for.
-    pub awards: Awards,
+    pub awards: ReservationCounts,
     /// What became of entities, if there are any.
     pub mobility: Option<MobilityOutcome>,
     /// What became of each framework; then the jobs above are its hosts.

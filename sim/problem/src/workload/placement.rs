@@ -1,7 +1,7 @@
-//! Finds the best nodes for a job of several parts.
+//! Finds the best nodes for a job of several tasks.
 //!
-//! Parts that must run on one node (`same`) are one *item*. The credit of an item on a node is that of taking it alone; the best placement
-//! has the largest sum of credits, meets all conditions, and has room for every part.
+//! Tasks that must run on one node (`same`) are one *item*. The credit of an item on a node is that of taking it alone; the best placement
+//! has the largest sum of credits, meets all conditions, and has room for every task.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,13 +11,13 @@ use crate::model::{Composition, CompositionCondition, Condition, Container, Cont
 /// How many nodes a search tries. A longer search keeps the best placement found so far.
 const MOST_TRIES: u32 = 50_000;
 
-/// Parts that must run on one node.
+/// Tasks that must run on one node.
 pub type Item = Vec<u16>;
 
-/// How the parts of a kind belong together.
+/// How the tasks of a kind belong together.
 #[derive(Clone, Debug)]
 pub struct Shape {
-    /// The parts in groups that must run on one node, by first part.
+    /// The tasks in groups that must run on one node, by first task.
     pub items: Vec<Item>,
     /// For each item, the first one that needs the same and is bound by the same conditions.
     pub alike: Vec<usize>,
@@ -34,7 +34,7 @@ pub struct Candidate {
     pub credits: Credits,
 }
 
-/// Where a part runs, and the units that it holds there.
+/// Where a task runs, and the units that it holds there.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Place {
     /// The node.
@@ -46,7 +46,7 @@ pub struct Place {
 /// The best placement of a job.
 #[derive(Clone, Debug, Default)]
 pub struct Best {
-    /// The place of every part; `None` if there is no room.
+    /// The place of every task; `None` if there is no room.
     pub places: Option<Vec<Place>>,
     /// Whether the search ended early.
     pub is_cut_short: bool,
@@ -67,23 +67,23 @@ impl Shape {
             condition.composition == Composition::Same && condition.enforce == Enforce::Hard
         };
         for condition in compositions().filter(is_same) {
-            let joined: Vec<usize> = condition.nodes.iter().map(|part| item_of[part.index()]).collect();
+            let joined: Vec<usize> = condition.nodes.iter().map(|task| item_of[task.index()]).collect();
             let first = joined.iter().copied().min().unwrap_or(0);
             item_of.iter_mut().filter(|item| joined.contains(item)).for_each(|item| *item = first);
         }
-        let members = |item| (0..count as u16).filter(|part| item_of[usize::from(*part)] == item).collect();
+        let members = |item| (0..count as u16).filter(|task| item_of[usize::from(*task)] == item).collect();
         let items: Vec<Item> = (0..count).map(members).filter(|item: &Item| !item.is_empty()).collect();
-        let relates = |condition: &CompositionCondition, part: u16| {
-            condition.nodes.iter().any(|node| node.0 == u32::from(part))
+        let relates = |condition: &CompositionCondition, task: u16| {
+            condition.nodes.iter().any(|node| node.0 == u32::from(task))
         };
-        let is_restricted = |part: u16| {
-            let on_it = |condition: &Condition| matches!(condition, Condition::Attribute(condition) if condition.node.0 == u32::from(part));
+        let is_restricted = |task: u16| {
+            let on_it = |condition: &Condition| matches!(condition, Condition::Attribute(condition) if condition.node.0 == u32::from(task));
             kind.conditions.iter().any(on_it)
         };
         let alike = |item: &Item, other: &Item| {
             let [one, another] = [item, other].map(|item| item.as_slice());
             let ([one], [another]) = (one, another) else { return false };
-            let fits = |part: u16| &kind.request.nodes[usize::from(part)].fits;
+            let fits = |task: u16| &kind.request.nodes[usize::from(task)].fits;
             kind.demands[usize::from(*one)] == kind.demands[usize::from(*another)]
                 && fits(*one) == fits(*another)
                 && compositions().all(|condition| relates(condition, *one) == relates(condition, *another))
@@ -115,7 +115,7 @@ pub fn best<'r>(
     for item in (0..shape.items.len()).rev() {
         most[item] = most[item + 1] + candidates[item][0].credits;
     }
-    let mut search = Search {
+    let mut search = PlacementSearch {
         kind_number,
         kind,
         shape,
@@ -135,7 +135,7 @@ pub fn best<'r>(
     Best { places, is_cut_short }
 }
 
-struct Search<'a, F> {
+struct PlacementSearch<'a, F> {
     kind_number: usize,
     kind: &'a Kind,
     shape: &'a Shape,
@@ -144,7 +144,7 @@ struct Search<'a, F> {
     candidates: &'a [&'a [Candidate]],
     room: F,
     most: Vec<Credits>,
-    /// For each item placed so far, the position of its candidate and what its parts hold.
+    /// For each item placed so far, the position of its candidate and what its tasks hold.
     chosen: Vec<(usize, Vec<Held>)>,
     /// What is left on the nodes in use.
     rooms: Vec<(ContainerId, Room)>,
@@ -152,7 +152,7 @@ struct Search<'a, F> {
     tries: u32,
 }
 
-impl<'r, F: Fn(ContainerId) -> &'r Room> Search<'_, F> {
+impl<'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'_, F> {
     /// Places all further items. Returns whether the search is over.
     fn place(&mut self, sum: Credits) -> bool {
         let item = self.chosen.len();
@@ -194,9 +194,9 @@ impl<'r, F: Fn(ContainerId) -> &'r Room> Search<'_, F> {
             self.rooms.push((node, (self.room)(node).clone()));
             self.rooms.len() - 1
         });
-        let parts = &self.shape.items[item];
+        let tasks = &self.shape.items[item];
         let room = &mut self.rooms[position].1;
-        if let Some(held) = self.scorer.take_all(self.kind_number, parts, node, room) {
+        if let Some(held) = self.scorer.take_all(self.kind_number, tasks, node, room) {
             return Some(held);
         }
         // Those that came before may share units in another way.
@@ -222,8 +222,8 @@ impl<'r, F: Fn(ContainerId) -> &'r Room> Search<'_, F> {
     fn give_back(&mut self, item: usize, node: ContainerId, held: &[Held]) {
         let (_, room) =
             self.rooms.iter_mut().find(|(used, _)| *used == node).expect("it was taken from there");
-        for (part, held) in self.shape.items[item].iter().zip(held) {
-            room.give_back(&self.kind.demands[usize::from(*part)], held);
+        for (task, held) in self.shape.items[item].iter().zip(held) {
+            room.give_back(&self.kind.demands[usize::from(*task)], held);
         }
     }
 
@@ -242,17 +242,17 @@ impl<'r, F: Fn(ContainerId) -> &'r Room> Search<'_, F> {
         self.compositions().map(|(condition, held)| condition.cost_of(&held, self.container)).sum()
     }
 
-    /// The conditions that relate parts, each with the nodes of those placed so far.
+    /// The conditions that relate tasks, each with the nodes of those placed so far.
     fn compositions(&self) -> impl Iterator<Item = (&CompositionCondition, Vec<ContainerId>)> {
-        let node = |part: u32| {
-            let holds = |item: &Item| item.iter().any(|member| u32::from(*member) == part);
+        let node = |task: u32| {
+            let holds = |item: &Item| item.iter().any(|member| u32::from(*member) == task);
             let item = self.shape.items.iter().position(holds)?;
             let (position, _) = self.chosen.get(item)?;
             Some(self.candidates[item][*position].node)
         };
         self.kind.conditions.iter().filter_map(move |condition| match condition {
             Condition::Composition(condition) => {
-                Some((condition, condition.nodes.iter().filter_map(|part| node(part.0)).collect()))
+                Some((condition, condition.nodes.iter().filter_map(|task| node(task.0)).collect()))
             }
             Condition::Attribute(_) => None,
         })
@@ -262,11 +262,11 @@ impl<'r, F: Fn(ContainerId) -> &'r Room> Search<'_, F> {
         let mut places: Vec<(u16, Place)> = Vec::with_capacity(self.kind.demands.len());
         for (item, (position, held)) in self.chosen.iter().enumerate() {
             let node = self.candidates[item][*position].node;
-            for (part, held) in self.shape.items[item].iter().zip(held) {
-                places.push((*part, Place { node, held: held.clone() }));
+            for (task, held) in self.shape.items[item].iter().zip(held) {
+                places.push((*task, Place { node, held: held.clone() }));
             }
         }
-        places.sort_by_key(|(part, _)| *part);
+        places.sort_by_key(|(task, _)| *task);
         places.into_iter().map(|(_, place)| place).collect()
     }
 }

@@ -93,7 +93,7 @@ impl Refusal {
     /// How many of the nearest nodes are named.
     pub const MOST_MISSES: usize = 3;
 
-    /// Finds out why no node takes a job of a kind; of several parts, for the one that fits the fewest nodes.
+    /// Finds out why no node takes a job of a kind; of several tasks, for the one that fits the fewest nodes.
     pub fn new(workload: &Workload, scorer: &Scorer, kind: usize, nodes: &Nodes, tally: &Tally) -> Self {
         let number = kind;
         let kind = &workload.kinds[number];
@@ -105,12 +105,12 @@ impl Refusal {
         let related = |node| {
             Some(relation_text(kind.relations.get(view.closed_by(node)?)?, workload, nodes.container, node))
         };
-        let of_part = |part: usize| -> Vec<Miss> {
-            let obstacle = |node| obstacle((workload, kind, part), nodes, node, &related);
+        let of_task = |task: usize| -> Vec<Miss> {
+            let obstacle = |node| obstacle((workload, kind, task), nodes, node, &related);
             nodes.container.nodes().map(obstacle).collect()
         };
         let open = |misses: &Vec<Miss>| misses.iter().filter(|it| it.obstacle.check == Check::Passed).count();
-        let misses = (0..kind.demands.len()).map(of_part).min_by_key(open).unwrap_or_default();
+        let misses = (0..kind.demands.len()).map(of_task).min_by_key(open).unwrap_or_default();
         let mut obstacles: IndexMap<&Obstacle, u64, FxBuildHasher> = IndexMap::default();
         misses.iter().for_each(|miss| *obstacles.entry(&miss.obstacle).or_default() += 1);
         obstacles.sort_by(|one, few, other, many| many.cmp(few).then(one.check.cmp(&other.check)));
@@ -151,9 +151,9 @@ impl std::fmt::Display for Refusal {
     }
 }
 
-/// What is wrong with a node for a part.
+/// What is wrong with a node for a task.
 fn obstacle(
-    (workload, kind, part): (&Workload, &Kind, usize),
+    (workload, kind, task): (&Workload, &Kind, usize),
     nodes: &Nodes,
     node: ContainerId,
     related: &dyn Fn(ContainerId) -> Option<String>,
@@ -163,13 +163,13 @@ fn obstacle(
     if !(nodes.is_up)(node) {
         return miss(Check::Up, "down".to_owned(), Vec::new());
     }
-    let fits = &kind.request.nodes[part].fits;
+    let fits = &kind.request.nodes[task].fits;
     if !fits.is_empty() && !container.kind(node).is_some_and(|kind| fits.contains(kind)) {
         return miss(Check::Attributes, "of another type".to_owned(), Vec::new());
     }
     let unmet = |of_volumes: bool| {
         let conditions = kind.conditions.iter().filter_map(|condition| match condition {
-            Condition::Attribute(condition) if condition.node.index() == part => Some(condition),
+            Condition::Attribute(condition) if condition.node.index() == task => Some(condition),
             _ => None,
         });
         let mut conditions = conditions.filter(|it| it.attribute.starts_with(VOLUMES) == of_volumes);
@@ -180,7 +180,7 @@ fn obstacle(
     if let Some(what) = unmet(false) {
         return miss(Check::Attributes, what, Vec::new());
     }
-    let demand = &kind.demands[part];
+    let demand = &kind.demands[task];
     let lacking: Vec<usize> = room.lacking(std::iter::once(demand)).collect();
     if !lacking.is_empty() {
         let lacks = |resource: &usize| (*resource, demand[*resource].saturating_sub(room.amount(*resource)));

@@ -86,11 +86,11 @@ pub struct Scorer {
     workload: Arc<Workload>,
     instance: Arc<Instance>,
     seed: u64,
-    /// For each kind and part, which nodes it may run on; `None` for all.
+    /// For each kind and task, which nodes it may run on; `None` for all.
     may_run: Vec<Vec<Option<Box<[bool]>>>>,
-    /// For each kind and part, what each node is worth by soft conditions; `None` if there are none.
+    /// For each kind and task, what each node is worth by soft conditions; `None` if there are none.
     worth: Vec<Vec<Option<Box<[f64]>>>>,
-    /// For each kind, the first kind to whose single part all nodes bid the same, wherever they bid for both.
+    /// For each kind, the first kind to whose single task all nodes bid the same, wherever they bid for both.
     alike: Vec<usize>,
     /// The largest amount of each resource on any node.
     largest: Vec<f64>,
@@ -150,10 +150,10 @@ impl Scorer {
         }
     }
 
-    /// Whether a node may run a part, however full it is.
+    /// Whether a node may run a task, however full it is.
     #[inline]
-    pub fn may_run(&self, kind: usize, part: usize, node: ContainerId) -> bool {
-        self.may_run[kind][part].as_ref().is_none_or(|nodes| nodes[node.index()])
+    pub fn may_run(&self, kind: usize, task: usize, node: ContainerId) -> bool {
+        self.may_run[kind][task].as_ref().is_none_or(|nodes| nodes[node.index()])
     }
 
     /// What kinds ask of the places of other jobs.
@@ -161,7 +161,7 @@ impl Scorer {
         &self.affinities
     }
 
-    /// The first kind for whose single part every node bids as much as for that of `kind`, if it may run both.
+    /// The first kind for whose single task every node bids as much as for that of `kind`, if it may run both.
     pub fn alike(&self, kind: usize) -> usize {
         self.alike[kind]
     }
@@ -197,16 +197,16 @@ impl Scorer {
         matches!(self.workload.rule, Rule::Random)
     }
 
-    /// What a node bids for parts that must run together, if there is room for all of them. Does not ask whether it may run them.
+    /// What a node bids for tasks that must run together, if there is room for all of them. Does not ask whether it may run them.
     pub fn bid(
         &self,
         job: usize,
         kind: usize,
-        parts: &[u16],
+        tasks: &[u16],
         node: ContainerId,
         room: &Room,
     ) -> Option<Credits> {
-        self.bid_again(job, kind, parts, (node, &mut None), room)
+        self.bid_again(job, kind, tasks, (node, &mut None), room)
     }
 
     /// As [`bid`](Self::bid), where the node's room may not have changed since an earlier bid: that leaves in `known` what it need not compute
@@ -215,32 +215,32 @@ impl Scorer {
         &self,
         job: usize,
         kind: usize,
-        parts: &[u16],
+        tasks: &[u16],
         (node, known): (ContainerId, &mut Option<f64>),
         room: &Room,
     ) -> Option<Credits> {
         let demands = &self.workload.kinds[kind].demands;
-        if !parts.iter().all(|part| room.fits(&demands[usize::from(*part)])) {
+        if !tasks.iter().all(|task| room.fits(&demands[usize::from(*task)])) {
             return None;
         }
         let worth = &self.worth[kind];
         let worth = || {
-            parts
+            tasks
                 .iter()
-                .filter_map(|part| Some(worth[usize::from(*part)].as_ref()?[node.index()]))
+                .filter_map(|task| Some(worth[usize::from(*task)].as_ref()?[node.index()]))
                 .sum::<f64>()
         };
         let random = || unit(draw(self.seed, Purpose::JobCredits, job as u64, node.0.into()));
-        if let (Rule::Random, [_]) = (&self.workload.rule, parts) {
+        if let (Rule::Random, [_]) = (&self.workload.rule, tasks) {
             return Credits::from_f64(random() + worth());
         }
         let mut before = |valuer: &Valuer| *known.get_or_insert_with(|| valuer.worth(node, room));
-        if let (Some(valuer), [part]) = (&self.valuer, parts) {
-            let (after, _) = valuer.after(node, room, &demands[usize::from(*part)]);
+        if let (Some(valuer), [task]) = (&self.valuer, tasks) {
+            let (after, _) = valuer.after(node, room, &demands[usize::from(*task)]);
             return Credits::from_f64(valuer.credits(kind, before(valuer) - after)? + worth());
         }
         let mut after = room.clone();
-        self.take_all(kind, parts, node, &mut after)?;
+        self.take_all(kind, tasks, node, &mut after)?;
         let credits = match &self.workload.rule {
             Rule::Random => random(),
             Rule::BestFit => {
@@ -255,7 +255,7 @@ impl Scorer {
                 sum / f64::from(count.max(1))
             }
             Rule::LeastAllocated | Rule::MostAllocated => {
-                let demands = parts.iter().map(|part| &demands[usize::from(*part)]);
+                let demands = tasks.iter().map(|task| &demands[usize::from(*task)]);
                 self.allocated.as_ref()?.points(&self.amounts[node.index()], &after, demands)
             }
             Rule::Fragmentation => self.fragments.as_ref()?.credits(node, room, &after),
@@ -265,7 +265,7 @@ impl Scorer {
             }
             // The base credits in a formula have it already.
             Rule::Formula(formula) => {
-                return Credits::from_f64(self.evaluate(formula, kind, parts, node, room)?);
+                return Credits::from_f64(self.evaluate(formula, kind, tasks, node, room)?);
             }
         };
         Credits::from_f64(credits + worth())
@@ -276,7 +276,7 @@ impl Scorer {
         Some(self.valuer.as_ref()?.worth(node, room))
     }
 
-    /// The jobs for which a node would no longer have room if it took the only part of a job of this kind, with what that costs. Empty unless
+    /// The jobs for which a node would no longer have room if it took the only task of a job of this kind, with what that costs. Empty unless
     /// credits come from a learned table.
     pub fn losses(&self, kind: usize, node: ContainerId, room: &Room) -> Vec<Loss> {
         let mut after = room.clone();
@@ -284,29 +284,29 @@ impl Scorer {
         self.valuer.as_ref().map(|valuer| valuer.losses(node, room, &after)).unwrap_or_default()
     }
 
-    /// Takes what several parts need from a node, each from the unit that suits the rule best. If that leaves too little for one of them, they
+    /// Takes what several tasks need from a node, each from the unit that suits the rule best. If that leaves too little for one of them, they
     /// share units in another way. `None` if there is none.
     pub fn take_all(
         &self,
         kind: usize,
-        parts: &[u16],
+        tasks: &[u16],
         node: ContainerId,
         room: &mut Room,
     ) -> Option<Vec<Held>> {
-        let demand = |part: &u16| &self.workload.kinds[kind].demands[usize::from(*part)];
+        let demand = |task: &u16| &self.workload.kinds[kind].demands[usize::from(*task)];
         let mut rest = room.clone();
-        let take = |part| rest.fits(demand(part)).then(|| self.take(kind, *part, node, &mut rest));
-        let held: Option<Vec<Held>> = parts.iter().map(take).collect();
+        let take = |task| rest.fits(demand(task)).then(|| self.take(kind, *task, node, &mut rest));
+        let held: Option<Vec<Held>> = tasks.iter().map(take).collect();
         if held.is_some() {
             *room = rest;
             return held;
         }
-        room.take_together(&parts.iter().map(demand).collect::<Vec<_>>())
+        room.take_together(&tasks.iter().map(demand).collect::<Vec<_>>())
     }
 
-    /// Takes what a part needs from a node, from the unit that suits the rule best. There must be room.
-    pub fn take(&self, kind: usize, part: u16, node: ContainerId, room: &mut Room) -> Held {
-        let demand = &self.workload.kinds[kind].demands[usize::from(part)];
+    /// Takes what a task needs from a node, from the unit that suits the rule best. There must be room.
+    pub fn take(&self, kind: usize, task: u16, node: ContainerId, room: &mut Room) -> Held {
+        let demand = &self.workload.kinds[kind].demands[usize::from(task)];
         let preferred = match (&self.fragments, &self.valuer) {
             (Some(fragments), _) => fragments.best_unit(node, room, demand),
             (_, Some(valuer)) => valuer.after(node, room, demand).1,
@@ -319,7 +319,7 @@ impl Scorer {
         &self,
         formula: &Expression,
         kind: usize,
-        parts: &[u16],
+        tasks: &[u16],
         node: ContainerId,
         room: &Room,
     ) -> Option<f64> {
@@ -331,11 +331,11 @@ impl Scorer {
             }
             None => self.instance.container.attribute(node, name).and_then(Value::number),
         };
-        let credits = parts.iter().map(|part| {
+        let credits = tasks.iter().map(|task| {
             let base = self.workload.kinds[kind].base(
                 &self.instance.container,
                 node,
-                RequestId(u32::from(*part)),
+                RequestId(u32::from(*task)),
             )?;
             formula.evaluate_with(base, value)
         });
@@ -343,23 +343,23 @@ impl Scorer {
     }
 }
 
-/// For each part of a kind, which nodes it may run on; `None` for all.
+/// For each task of a kind, which nodes it may run on; `None` for all.
 fn may_run(kind: &super::Kind, container: &Container) -> Vec<Option<Box<[bool]>>> {
-    let of_part = |part: RequestId| {
+    let of_task = |task: RequestId| {
         if kind.held.is_some() {
             return Some(vec![false; container.len()].into());
         }
-        let is_free = kind.request.nodes[part.index()].fits.is_empty() && kind.conditions.is_empty();
-        (!is_free).then(|| container.nodes().map(|node| kind.base(container, node, part).is_some()).collect())
+        let is_free = kind.request.nodes[task.index()].fits.is_empty() && kind.conditions.is_empty();
+        (!is_free).then(|| container.nodes().map(|node| kind.base(container, node, task).is_some()).collect())
     };
-    kind.request.ids().map(of_part).collect()
+    kind.request.ids().map(of_task).collect()
 }
 
-/// For each part of a kind, the weights of the soft conditions that each node meets; `None` if there are none.
+/// For each task of a kind, the weights of the soft conditions that each node meets; `None` if there are none.
 fn worth(kind: &super::Kind, container: &Container) -> Vec<Option<Box<[f64]>>> {
-    let of_part = |part: RequestId| {
+    let of_task = |task: RequestId| {
         let soft = kind.conditions.iter().filter_map(|condition| match condition {
-            Condition::Attribute(condition) if condition.node == part => match condition.enforce {
+            Condition::Attribute(condition) if condition.node == task => match condition.enforce {
                 Enforce::Soft(weight) if weight != Credits::ZERO => Some((condition, weight.to_f64())),
                 _ => None,
             },
@@ -375,7 +375,7 @@ fn worth(kind: &super::Kind, container: &Container) -> Vec<Option<Box<[f64]>>> {
         };
         (!soft.is_empty()).then(|| container.nodes().map(worth).collect())
     };
-    kind.request.ids().map(of_part).collect()
+    kind.request.ids().map(of_task).collect()
 }
 
 fn alike(workload: &Workload, worth: &[Vec<Option<Box<[f64]>>>]) -> Vec<usize> {

@@ -28,7 +28,7 @@ pub struct Stage {
     /// What jobs need: the name of each kind, and the amounts for each of its parts.
     pub kinds: Vec<(String, Vec<Vec<f64>>)>,
     /// What happens to nodes and links, by time.
-    pub news: Vec<News>,
+    pub news: Vec<Incident>,
     /// When a tile changes: its state from then on (`u` up, `d` down, `c` closed, as it is drained), and what it has.
     pub turns: Vec<(u64, u32, char, Vec<f64>)>,
 }
@@ -46,7 +46,7 @@ pub struct Attribute {
 
 /// Something that happens to nodes or links.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct News {
+pub struct Incident {
     /// When.
     pub at: u64,
     /// What, such as `zone a crashes (4 nodes)`.

@@ -64,7 +64,7 @@ impl Judge {
     ///
     /// `None` if they stitch different numbers of request nodes, or if the optimum is not proven or not positive.
     fn optimality(&self, outcome: &RequestOutcome) -> Option<f64> {
-        let headline = outcome.headline_part()?;
+        let headline = outcome.headline_component()?;
         let solve = || {
             let solved = exact::solve(&outcome.problem, Limits::steps(STEPS_MAX));
             let is_proven = matches!(solved.status(), Status::Optimal { .. });
@@ -177,16 +177,16 @@ mod tests {
         let found = optimality(|_| {});
         assert!(found.as_f64().is_some_and(|share| share > 0.0 && share <= 1.0), "{found}");
         assert_eq!(
-            optimality(|outcome| outcome.request_mut().parts[0].stitching = Stitching::empty(2)),
+            optimality(|outcome| outcome.request_mut().components[0].stitching = Stitching::empty(2)),
             Json::Null
         );
-        assert_eq!(optimality(|outcome| outcome.request_mut().parts.clear()), Json::Null);
+        assert_eq!(optimality(|outcome| outcome.request_mut().components.clear()), Json::Null);
     }
 
     #[test]
     fn validators_are_expected_to_pass_all_together_or_by_name() {
         let full = |outcome: &mut Outcome| {
-            outcome.request_mut().parts[0].stitching = Stitching::from(vec![Some(ContainerId(1)); 2]);
+            outcome.request_mut().components[0].stitching = Stitching::from(vec![Some(ContainerId(1)); 2]);
         };
         let expecting = |validators, change: &dyn Fn(&mut Outcome)| {
             judged(Expectations { validators: Some(validators), ..Expectations::default() }, change)

@@ -425,7 +425,7 @@ pub fn summary(registry: &Registry, plan: &Plan, seed: u64, control: &Control) -
 /// What a solver found, with the keys of `summary.json`.
 fn solved(problem: &Instance, (solved, wall_seconds): &(Solved, f64), seed: u64) -> Json {
     let stitching = solved.stitching();
-    let parts = solved.parts.iter().map(|part| json!({"stitching": by_name(problem, &part.stitching)}));
+    let parts = solved.components.iter().map(|part| json!({"stitching": by_name(problem, &part.stitching)}));
     json!({
         "seed": seed,
         "verdict": solved.status().name(),

@@ -2,10 +2,10 @@
 //!
 //! | property | what holds |
 //! |---|---|
-//! | `not_oversubscribed` | at every moment, the parts on a node need at most what it has, units included |
+//! | `not_oversubscribed` | at every moment, the tasks on a node need at most what it has, units included |
 //! | `one_state` | every job ended in one state, and its times and nodes fit that state |
 //! | `nothing_leaks` | at the end, nodes lack exactly what running jobs hold |
-//! | `placed_whole` | when a job starts, all of its parts have room |
+//! | `placed_whole` | when a job starts, all of its tasks have room |
 //! | `never_twice` | no task has room on two nodes some time after the last fault, and none of a job that may run at most once ever has |
 //! | `stays_put` | a running job stops only when a node of it is gone or has less than before, takes a job of a higher priority, or when another copy runs |
 //! | `none_is_lost` | a job is only lost with most of the nodes that knew it |
@@ -67,8 +67,8 @@ pub(super) fn reservations(outcome: &JobsOutcome) -> Cow<'_, [Reservation]> {
     let mut all = Vec::new();
     for Stay { job, started, ended, places, .. } in stays(outcome) {
         for (place, task) in places.into_iter().zip(0..) {
-            let parts = vec![(task, place.held)];
-            all.push(Reservation { job, node: place.node, parts, from: started, to: Some(ended) });
+            let tasks = vec![(task, place.held)];
+            all.push(Reservation { job, node: place.node, tasks, from: started, to: Some(ended) });
         }
     }
     Cow::Owned(all)
@@ -112,7 +112,7 @@ impl Checker<'_> {
     /// What a job takes from where.
     fn taken(&self, reservation: &Reservation) -> Vec<(Supply, u64)> {
         let (node, mut taken) = (reservation.node, Vec::new());
-        for (task, held) in &reservation.parts {
+        for (task, held) in &reservation.tasks {
             let demand = &self.kind(reservation.job).demands[usize::from(*task)];
             let amounts = demand.iter().enumerate().filter(|(_, amount)| **amount > 0);
             taken.extend(amounts.map(|(resource, amount)| ((node, resource, None), *amount)));
@@ -220,7 +220,7 @@ impl Checker<'_> {
                     reservation.node == place.node
                         && reservation.from <= started
                         && reservation.to.is_none_or(lasts)
-                        && reservation.parts.contains(&(task as u16, place.held.clone()))
+                        && reservation.tasks.contains(&(task as u16, place.held.clone()))
                 });
                 if !has_room {
                     let name = self.name(place.node);
@@ -234,7 +234,7 @@ impl Checker<'_> {
     fn never_twice(&self) -> Result<(), String> {
         // Only what nodes have reported can overlap.
         let lasting = self.outcome.reservations.iter().filter(|it| it.to != Some(it.from));
-        let tasks = lasting.flat_map(|it| it.parts.iter().map(move |(task, _)| ((it.job, *task), it)));
+        let tasks = lasting.flat_map(|it| it.tasks.iter().map(move |(task, _)| ((it.job, *task), it)));
         for ((job, task), mut all) in tasks.into_group_map() {
             all.sort_by_key(|reservation| reservation.from);
             let is_strict = self.kind(job).at_most_once;

@@ -107,7 +107,7 @@ fn statistics(outages: &[&Outage]) -> DisturbanceSummary {
 
 /// When jobs ran twice: their first task had room on two nodes at once, from when until when.
 pub(super) fn doubled(reservations: &[Reservation], ended_at: Nanos) -> Vec<(u32, Nanos, Nanos)> {
-    let first_tasks = reservations.iter().filter(|it| it.parts.iter().any(|(task, _)| *task == 0));
+    let first_tasks = reservations.iter().filter(|it| it.tasks.iter().any(|(task, _)| *task == 0));
     let stays = first_tasks.map(|it| (it.job, it.from, it.to.unwrap_or(ended_at).min(ended_at)));
     let (mut doubled, mut last) = (Vec::new(), (u32::MAX, 0));
     for (job, from, to) in stays.sorted_unstable() {
@@ -170,7 +170,7 @@ fn refusal(
         let mut room = Room::of(&workload.resources, container, node);
         let tasks = by_node.get(&node).into_iter().flatten().flat_map(|reservation| {
             let demands = &workload.kinds[kind_of(reservation) as usize].demands;
-            reservation.parts.iter().map(|(task, held)| (&demands[usize::from(*task)], held))
+            reservation.tasks.iter().map(|(task, held)| (&demands[usize::from(*task)], held))
         });
         room.keep(tasks);
         room

@@ -6,7 +6,7 @@ use huddle_problem::model::{Container, ContainerId, Value};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome, Stay};
 use huddle_problem::workload::{Demand, Kind, Room, Workload};
-use huddle_record::jobs::{Attribute, News, Replay, Stage, StayLine};
+use huddle_record::jobs::{Attribute, Incident, Replay, Stage, StayLine};
 use huddle_runtime::faults::{FaultTimeline, Step, news};
 use itertools::Itertools;
 
@@ -76,7 +76,7 @@ fn attribute(container: &Container, nodes: &[ContainerId], name: &str) -> Option
 }
 
 /// What happens, and when everything that it takes away is back.
-fn told(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> Vec<News> {
+fn told(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> Vec<Incident> {
     let (steps, links) = (schedule.steps(), schedule.link_changes());
     let until = |at: Nanos| -> Option<Nanos> {
         let hit = steps.iter().filter(|step| step.at == at).map(|step| step.node).unique().collect_vec();
@@ -88,7 +88,7 @@ fn told(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> 
             .try_fold(0, |last, node| Some(returns.clone().find(|step| step.node == *node)?.at.max(last)))
     };
     let all = news(schedule, container, resources).into_iter().take(MOST_NEWS);
-    let told = all.map(|news| News {
+    let told = all.map(|news| Incident {
         at: micros(news.at),
         what: news.text,
         is_loss: news.is_loss,

@@ -108,7 +108,7 @@ fn files_of_another_run_are_refused_with_their_path() {
         ..samples::plan()
     };
     let mut outcome = samples::outcome();
-    outcome.request_mut().parts.clear();
+    outcome.request_mut().components.clear();
     outcome.request_mut().problem = small;
     let writer = RunWriter::begin(other.path(), RecordLevel::Summary, EventFormat::Parquet).unwrap();
     finish(writer, &plan, &outcome).unwrap();

@@ -1,4 +1,4 @@
-//! Remembers what nodes bid for jobs of one part. Nodes in the same state bid the same: of each state, only one node is asked.
+//! Remembers what nodes bid for jobs of one task. Nodes in the same state bid the same: of each state, only one node is asked.
 
 use std::cmp::Reverse;
 use std::collections::btree_map::Entry;
@@ -74,7 +74,7 @@ impl Bids {
         self.shared.resize(self.numbers.len(), None);
     }
 
-    /// What nodes bid for the only part of a job, if they are up, may run it, and have room; from the node on at which the last call stopped.
+    /// What nodes bid for the only task of a job, if they are up, may run it, and have room; from the node on at which the last call stopped.
     pub fn in_turn(
         &mut self,
         scorer: &Scorer,
@@ -98,7 +98,7 @@ impl Bids {
         })
     }
 
-    /// The node that bids most for the only part of a job; the lowest of several.
+    /// The node that bids most for the only task of a job; the lowest of several.
     pub fn best_node(
         &mut self,
         scorer: &Scorer,

@@ -30,20 +30,20 @@ pub fn enter(
             kept += 1;
             continue;
         };
-        let mut part = Job { arrives: job.arrives.max(term.from), entry: term.leader, ..job };
+        let mut leg = Job { arrives: job.arrives.max(term.from), entry: term.leader, ..job };
         while let Some(term) = terms.next_if(|_| mobility.jobs_follow) {
-            let ran = term.from - part.arrives;
-            if part.runs.is_some_and(|runs| runs <= ran) {
+            let ran = term.from - leg.arrives;
+            if leg.runs.is_some_and(|runs| runs <= ran) {
                 break;
             }
-            if term.leader == part.entry {
+            if term.leader == leg.entry {
                 continue;
             }
-            jobs.push(Job { runs: Some(ran), ..part });
-            let left = part.runs.map(|runs| runs - ran);
-            part = Job { arrives: term.from, runs: left, entry: term.leader, ..part };
+            jobs.push(Job { runs: Some(ran), ..leg });
+            let left = leg.runs.map(|runs| runs - ran);
+            leg = Job { arrives: term.from, runs: left, entry: term.leader, ..leg };
         }
-        jobs.push(part);
+        jobs.push(leg);
     }
     jobs.sort_by_key(|job| job.arrives);
     (jobs, kept)

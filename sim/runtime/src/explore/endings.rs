@@ -98,5 +98,7 @@ impl Endings {
 /// Whether the remaining nodes agree on one view in each component that they form.
 pub fn agree(container: &Container, views: &Views) -> bool {
     let left = Judged::survivors(container, |node| views[node.index()].is_some(), |_| true);
-    left.parts().iter().all(|nodes| nodes.iter().all(|node| views[node.index()] == views[nodes[0].index()]))
+    left.components()
+        .iter()
+        .all(|nodes| nodes.iter().all(|node| views[node.index()] == views[nodes[0].index()]))
 }

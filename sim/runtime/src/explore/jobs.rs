@@ -47,7 +47,7 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
     let parameters = &plan.bidding.parameters;
     let lease = ContractNet::lease(parameters);
     let budget = settings.faults;
-    let care = (!budget.is_empty()).then_some(Reliability {
+    let reliability = (!budget.is_empty()).then_some(Reliability {
         round_trip: lease / ROUND_TRIPS_PER_LEASE,
         attempts: u32::from(budget.losses) + 2,
         has_outages: budget.crashes > 0,
@@ -55,7 +55,8 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
         until: lease * (1 + LEASES_AFTER),
     });
     let problems = [Arc::clone(&plan.instance)];
-    let net = ContractNet::new(workload, &problems, Arc::clone(&jobs), parameters, settings.seed, care);
+    let net =
+        ContractNet::new(workload, &problems, Arc::clone(&jobs), parameters, settings.seed, reliability);
     let (last_fault, last_arrival) =
         if budget.crashes > 0 { (lease / 2, lease) } else { (Nanos::MAX, Nanos::MAX) };
     let (nodes, promises) = (Nodes::new(net), Rc::new(Promises::new(workload, container, &jobs)));

@@ -303,16 +303,16 @@ impl<'a> Draft<'a> {
             !timeline.links.get(&link.min(container.reverse(link))).is_some_and(Outages::last_for_ever)
         };
         let judged = Judged::survivors(container, is_alive, carries);
-        if judged.parts().is_empty() && !container.is_empty() {
+        if judged.components().is_empty() && !container.is_empty() {
             return Err(
                 "no container node is alive at the end of `events`: there is nothing to judge".to_owned()
             );
         }
         timeline.problems.iter_mut().skip(1).for_each(|problem| Arc::make_mut(problem).find_places());
         let mut left = Arc::clone(&timeline.problems[timeline.problems.len() - 1]);
-        if judged.parts() != container.parts() {
+        if judged.components() != container.components() {
             let problem = Arc::make_mut(&mut left);
-            problem.container = std::mem::take(&mut problem.container).reduced_to(judged.parts());
+            problem.container = std::mem::take(&mut problem.container).reduced_to(judged.components());
         }
         Ok(FaultTimeline { judged, left, ..timeline })
     }

@@ -1,23 +1,26 @@
-//! The nodes whose views are judged: those that are alive at the end, in the parts that working links still connect.
+//! The nodes whose views are judged: those that are alive at the end, in the components that working links still connect.
 
 use huddle_problem::model::{Container, ContainerId, LinkId};
 use petgraph::unionfind::UnionFind;
 
-/// The judged nodes, by part.
+/// The judged nodes, by component.
 #[derive(Clone, Debug, Default)]
 pub struct Judged {
-    part_of: Vec<Option<u32>>,
-    parts: Vec<Vec<ContainerId>>,
+    component_of: Vec<Option<u32>>,
+    components: Vec<Vec<ContainerId>>,
 }
 
 impl Judged {
-    /// All nodes, in the container's own parts.
+    /// All nodes, in the container's own components.
     pub fn all(container: &Container) -> Self {
-        let part_of = container.nodes().map(|node| container.part_of(node).map(|part| part as u32)).collect();
-        Self { part_of, parts: container.parts().to_vec() }
+        let component_of = container
+            .nodes()
+            .map(|node| container.component_of(node).map(|component| component as u32))
+            .collect();
+        Self { component_of, components: container.components().to_vec() }
     }
 
-    /// The nodes that are alive, in the parts that links connect if they still carry messages.
+    /// The nodes that are alive, in the components that links connect if they still carry messages.
     pub fn survivors(
         container: &Container,
         is_alive: impl Fn(ContainerId) -> bool,
@@ -32,32 +35,32 @@ impl Judged {
                 }
             }
         }
-        let mut part_of_root: Vec<Option<u32>> = vec![None; container.len()];
-        let mut judged = Self { part_of: vec![None; container.len()], parts: Vec::new() };
+        let mut component_of_root: Vec<Option<u32>> = vec![None; container.len()];
+        let mut judged = Self { component_of: vec![None; container.len()], components: Vec::new() };
         for node in container.nodes().filter(|node| is_alive(*node)) {
             let root = union.find_mut(node.0) as usize;
-            let part = *part_of_root[root].get_or_insert_with(|| {
-                judged.parts.push(Vec::new());
-                judged.parts.len() as u32 - 1
+            let component = *component_of_root[root].get_or_insert_with(|| {
+                judged.components.push(Vec::new());
+                judged.components.len() as u32 - 1
             });
-            judged.part_of[node.index()] = Some(part);
-            judged.parts[part as usize].push(node);
+            judged.component_of[node.index()] = Some(component);
+            judged.components[component as usize].push(node);
         }
         judged
     }
 
-    /// The parts, each a list of nodes in ascending order, ordered by their lowest node.
-    pub fn parts(&self) -> &[Vec<ContainerId>] {
-        &self.parts
+    /// The components, each a list of nodes in ascending order, ordered by their lowest node.
+    pub fn components(&self) -> &[Vec<ContainerId>] {
+        &self.components
     }
 
-    /// The part of a node; `None` if it is not judged.
-    pub fn part_of(&self, node: ContainerId) -> Option<usize> {
-        self.part_of[node.index()].map(|part| part as usize)
+    /// The component of a node; `None` if it is not judged.
+    pub fn component_of(&self, node: ContainerId) -> Option<usize> {
+        self.component_of[node.index()].map(|component| component as usize)
     }
 
     /// Number of nodes judged.
     pub fn nodes(&self) -> usize {
-        self.parts.iter().map(Vec::len).sum()
+        self.components.iter().map(Vec::len).sum()
     }
 }

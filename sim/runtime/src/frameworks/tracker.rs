@@ -30,12 +30,12 @@ pub enum Note {
 /// The courses of all frameworks of a run.
 pub struct FrameworkTracker {
     frameworks: Arc<Frameworks>,
-    books: Vec<Book>,
+    records: Vec<FrameworkRecord>,
     /// When entries go down, with the positions of their frameworks.
     downs: VecDeque<(Nanos, usize)>,
 }
 
-struct Book {
+struct FrameworkRecord {
     jobs: Vec<QueuedJob>,
     stints: Vec<Stint>,
     /// The present stint of each running job.
@@ -57,7 +57,7 @@ struct Ratio {
 impl FrameworkTracker {
     /// The state before the first job has arrived.
     pub fn new(frameworks: &Arc<Frameworks>, schedule: Option<&FaultTimeline>) -> Self {
-        let book = |(number, framework): (usize, &huddle_problem::framework::Framework)| Book {
+        let record = |(number, framework): (usize, &huddle_problem::framework::Framework)| FrameworkRecord {
             jobs: frameworks.queues[number]
                 .iter()
                 // Somebody must be at the entry to receive it.
@@ -88,7 +88,7 @@ impl FrameworkTracker {
             here.map(|(number, _)| (step.at, number))
         });
         Self {
-            books: frameworks.all.iter().enumerate().map(book).collect(),
+            records: frameworks.all.iter().enumerate().map(record).collect(),
             downs: downs.collect(),
             frameworks: Arc::clone(frameworks),
         }
@@ -100,11 +100,11 @@ impl FrameworkTracker {
         match note {
             Note::Arrived { job, fits } => {
                 let state = if fits { JobState::Waiting } else { JobState::TooLarge };
-                self.books[framework].jobs[job as usize].state = state;
+                self.records[framework].jobs[job as usize].state = state;
             }
-            Note::Started { job, hosts } => self.books[framework].started(job, hosts, now),
-            Note::Finished(job) => self.books[framework].finished(job),
-            Note::Interrupted(job) => self.books[framework].interrupted(job, now),
+            Note::Started { job, hosts } => self.records[framework].started(job, hosts, now),
+            Note::Finished(job) => self.records[framework].finished(job),
+            Note::Interrupted(job) => self.records[framework].interrupted(job, now),
             Note::State { queue, held, wanted } => self.sample(framework, now, &queue, held, wanted),
         }
     }
@@ -113,8 +113,8 @@ impl FrameworkTracker {
     fn follow(&mut self, now: Nanos) {
         while let Some((at, framework)) = self.downs.front().copied().filter(|(at, _)| *at <= now) {
             self.downs.pop_front();
-            let book = &mut self.books[framework];
-            for job in &mut book.jobs {
+            let record = &mut self.records[framework];
+            for job in &mut record.jobs {
                 job.state = match job.state {
                     JobState::Running => JobState::Lost,
                     JobState::Waiting => JobState::EntryDown,
@@ -122,8 +122,8 @@ impl FrameworkTracker {
                 };
                 job.started = job.started.filter(|_| job.state == JobState::Finished);
             }
-            for stint in std::mem::take(&mut book.open).into_values() {
-                book.stints[stint].to = Some(at);
+            for stint in std::mem::take(&mut record.open).into_values() {
+                record.stints[stint].to = Some(at);
             }
             self.sample(framework, at, &Queue::default(), 0, 0);
         }
@@ -132,46 +132,46 @@ impl FrameworkTracker {
     /// Whether all jobs have ended, so that nothing more can happen.
     pub fn are_over(&self) -> bool {
         let is_open = |state| matches!(state, JobState::Waiting | JobState::Running);
-        let mut jobs = self.books.iter().flat_map(|book| &book.jobs);
-        !self.books.is_empty() && !jobs.any(|job| is_open(job.state))
+        let mut jobs = self.records.iter().flat_map(|record| &record.jobs);
+        !self.records.is_empty() && !jobs.any(|job| is_open(job.state))
     }
 
     /// The state of a framework from `now` on.
     fn sample(&mut self, framework: usize, now: Nanos, queue: &Queue, held: u32, wanted: u32) {
         let controller = &self.frameworks.all[framework].controller;
-        let book = &mut self.books[framework];
+        let record = &mut self.records[framework];
         let (waiting, running) = (queue.waiting, queue.running);
         let ratio = controller.ratio().of(queue);
         let moment = Moment { at: now, waiting, running, held, wanted, ratio };
-        if moment == (Moment { at: now, ..book.last }) && !book.course.items().is_empty() {
+        if moment == (Moment { at: now, ..record.last }) && !record.course.items().is_empty() {
             return;
         }
-        book.ratio.pass(&book.last, now, controller.target());
-        book.ratio.reach(ratio, controller.target());
-        book.course.push(moment);
-        book.last = moment;
+        record.ratio.pass(&record.last, now, controller.target());
+        record.ratio.reach(ratio, controller.target());
+        record.course.push(moment);
+        record.last = moment;
     }
 
     /// What became of all frameworks, by position.
     pub fn close(mut self, ended_at: Nanos) -> Vec<FrameworkOutcome> {
         self.follow(ended_at);
-        let close = |(mut book, framework): (Book, &huddle_problem::framework::Framework)| {
-            book.ratio.pass(&book.last, ended_at, framework.controller.target());
-            book.jobs.truncate(book.jobs.partition_point(|job| job.job.arrives <= ended_at));
-            let (mut course, _) = book.course.into_parts();
-            if course.last() != Some(&book.last) {
-                course.push(book.last);
+        let close = |(mut record, framework): (FrameworkRecord, &huddle_problem::framework::Framework)| {
+            record.ratio.pass(&record.last, ended_at, framework.controller.target());
+            record.jobs.truncate(record.jobs.partition_point(|job| job.job.arrives <= ended_at));
+            let (mut course, _) = record.course.into_parts();
+            if course.last() != Some(&record.last) {
+                course.push(record.last);
             }
-            let Ratio { sum, time, course: ratio } = book.ratio;
+            let Ratio { sum, time, course: ratio } = record.ratio;
             let mean = (time > 0.0).then(|| sum / time);
             let ratio = RatioCourse { mean, ..ratio };
-            FrameworkOutcome { jobs: book.jobs, stints: book.stints, course, ratio }
+            FrameworkOutcome { jobs: record.jobs, stints: record.stints, course, ratio }
         };
-        self.books.into_iter().zip(self.frameworks.all.iter()).map(close).collect()
+        self.records.into_iter().zip(self.frameworks.all.iter()).map(close).collect()
     }
 }
 
-impl Book {
+impl FrameworkRecord {
     fn started(&mut self, job: u32, hosts: Vec<u32>, now: Nanos) {
         let record = &mut self.jobs[job as usize];
         (record.state, record.started) = (JobState::Running, Some(now));

@@ -48,7 +48,7 @@ fn path(nodes: usize) -> Instance {
 }
 
 fn stitchings(outcome: &Outcome) -> Vec<Stitching> {
-    outcome.request().parts.iter().map(|part| part.stitching.clone()).collect()
+    outcome.request().components.iter().map(|part| part.stitching.clone()).collect()
 }
 
 fn live(plan: &Plan, observer: Option<&mut dyn Observer>) -> io::Result<Outcome> {
@@ -155,7 +155,7 @@ fn every_message_is_recorded_when_sent_and_when_delivered() {
         let outcome = live(&plan(instances::random(seed, &Mix::everything())), Some(&mut watcher)).unwrap();
         assert_eq!(assert_consistent(&watcher.events), outcome.messages);
         let started = watcher.events.iter().filter(|event| event.kind == EventKind::Started).count();
-        assert_eq!(started, outcome.request().parts.iter().map(|part| part.nodes).sum::<usize>());
+        assert_eq!(started, outcome.request().components.iter().map(|part| part.nodes).sum::<usize>());
     }
 }
 
@@ -250,7 +250,7 @@ fn runs_with_one_node_or_none_end_at_once() {
     let single = live(&plan(path(1)), None).unwrap();
     assert_eq!((single.verdict, single.messages), (Verdict::Converged, 0));
     let empty = live(&plan(path(0)), None).unwrap();
-    assert_eq!((empty.verdict, empty.request().parts.len()), (Verdict::Converged, 0));
+    assert_eq!((empty.verdict, empty.request().components.len()), (Verdict::Converged, 0));
 }
 
 #[test]

@@ -45,7 +45,7 @@ fn nodes_that_are_down_are_not_sampled() {
     tracker.sample(GRID, Traffic::default(), &mut decide).unwrap();
     assert!((3_000..5_500).contains(&asked.get()), "{asked:?} of about 4,096 watched nodes that are up");
     let outcome = tracker.finish(silent(2 * GRID), &mut decide).unwrap();
-    assert_eq!(outcome.request().parts[0].nodes, stays.len() + falls.len());
+    assert_eq!(outcome.request().components[0].nodes, stays.len() + falls.len());
     assert_eq!(outcome.request().agreement, 1.0, "of those that are up");
 }
 

@@ -80,10 +80,10 @@ pub trait Simulation: Sync {
     fn footprints(&self) -> Footprints;
 
     /// See [`Insight::take_reports`](huddle_agent::Insight::take_reports).
-    fn take_books(&self) -> Vec<u8>;
+    fn take_job_reports(&self) -> Vec<u8>;
 
     /// See [`Insight::hear_reports`](huddle_agent::Insight::hear_reports).
-    fn enter_books(&self, books: Vec<Vec<u8>>);
+    fn enter_job_reports(&self, job_reports: Vec<Vec<u8>>);
 
     /// See [`Insight::notices`](huddle_agent::Insight::notices).
     fn notices(&self) -> Vec<String>;
@@ -357,12 +357,12 @@ impl<S: Speed> Simulation for Shards<'_, S> {
         footprints
     }
 
-    fn take_books(&self) -> Vec<u8> {
+    fn take_job_reports(&self) -> Vec<u8> {
         self.strategy.take_reports()
     }
 
-    fn enter_books(&self, books: Vec<Vec<u8>>) {
-        self.strategy.hear_reports(books);
+    fn enter_job_reports(&self, job_reports: Vec<Vec<u8>>) {
+        self.strategy.hear_reports(job_reports);
     }
 
     fn notices(&self) -> Vec<String> {

@@ -49,8 +49,8 @@ struct TurnReport {
     next: Option<Key>,
     reports: Vec<Report>,
     decisions: FxHashMap<u64, Decision>,
-    /// See [`Simulation::take_books`].
-    books: Vec<u8>,
+    /// See [`Simulation::take_job_reports`].
+    job_reports: Vec<u8>,
     is_cancelled: bool,
     /// Whether it is time to save all nodes.
     is_saved: bool,
@@ -92,20 +92,20 @@ impl<'a> Team<'a> {
         is_cancelled: bool,
     ) -> io::Result<(Option<Key>, Vec<Report>)> {
         self.segment.end_turn(reports.iter_mut().flat_map(|report| report.notes.drain(..)).collect())?;
-        let (decisions, books) = (std::mem::take(&mut self.untold), self.simulation.take_books());
+        let (decisions, job_reports) = (std::mem::take(&mut self.untold), self.simulation.take_job_reports());
         let is_saved = self.peers.checkpoints().is_some_and(Checkpoints::is_due);
-        let own = write(&TurnReport { next, reports, decisions, books, is_cancelled, is_saved });
-        let (mut next, mut reports, mut books, mut is_saved) = (None, Vec::new(), Vec::new(), false);
+        let own = write(&TurnReport { next, reports, decisions, job_reports, is_cancelled, is_saved });
+        let (mut next, mut reports, mut job_reports, mut is_saved) = (None, Vec::new(), Vec::new(), false);
         for bytes in told(self.peers, || self.exchange_with_mail(&own))? {
             let report: TurnReport = read(&mut &bytes[..])?;
             next = next.into_iter().chain(report.next).min();
             reports.extend(report.reports);
-            books.push(report.books);
+            job_reports.push(report.job_reports);
             is_saved |= report.is_saved;
             self.known.extend(report.decisions);
             self.is_cancelled |= report.is_cancelled;
         }
-        self.simulation.enter_books(books);
+        self.simulation.enter_job_reports(job_reports);
         if let Some(checkpoints) = self.peers.checkpoints().filter(|_| is_saved) {
             self.save_or_restore(checkpoints)?;
         }

@@ -15,10 +15,10 @@ fn sizes_stay_within_the_mix() {
         let instance = random(seed, &Mix::small());
         assert!((6..=12).contains(&instance.container.len()));
         assert!((2..=4).contains(&instance.request.len()));
-        assert_eq!(instance.container.parts().len(), 1);
+        assert_eq!(instance.container.components().len(), 1);
         assert!(instance.composition_conditions().count() <= 4);
     }
-    assert!((0..50).any(|seed| random(seed, &Mix::everything()).container.parts().len() > 1));
+    assert!((0..50).any(|seed| random(seed, &Mix::everything()).container.components().len() > 1));
 }
 
 /// The key and the members of every composition of one instance.

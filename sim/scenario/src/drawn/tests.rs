@@ -56,7 +56,7 @@ fn every_topology_has_about_the_size_asked_for_and_one_part() {
         for nodes in [6, 25, 97, 400] {
             let plan = plan(&drawn(&Recipe { topology: name.to_owned(), nodes, ..recipe() }));
             let container = &plan.instance.container;
-            assert_eq!(container.parts().len(), 1, "{name}");
+            assert_eq!(container.components().len(), 1, "{name}");
             let found = container.len() as f64 / f64::from(nodes);
             let most = if name == "fat_tree" { 4.0 } else { 1.7 };
             assert!((1.0 / most..=most).contains(&found), "{name}: {} for {nodes}", container.len());

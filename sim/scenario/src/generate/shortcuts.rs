@@ -19,7 +19,7 @@ pub const MOST_SHORTCUTS: u32 = 100;
 /// own random stream, so that its shortcuts do not depend on other components.
 pub fn shortcuts(container: &Container, degree: u32, seed: u64) -> Vec<(ContainerId, ContainerId)> {
     let mut pairs = Vec::with_capacity(container.len() * degree as usize / 2);
-    for (number, component) in container.parts().iter().enumerate() {
+    for (number, component) in container.components().iter().enumerate() {
         let mut stream = random::stream(seed, Purpose::Shortcuts, number as u64);
         let mut order = component.clone();
         for _ in 0..degree / 2 {
@@ -51,7 +51,7 @@ mod tests {
     use super::*;
     use crate::generate::{Topology, generate};
 
-    /// The most hops from a node to any other of its part.
+    /// The most hops from a node to any other of its component.
     fn eccentricity(container: &Container, from: ContainerId) -> u32 {
         let mut hops = vec![None; container.len()];
         hops[from.index()] = Some(0);
@@ -111,13 +111,13 @@ mod tests {
     fn shortcuts_stay_inside_their_part_and_depend_on_the_seed_alone() {
         let scattered = Topology::ErdosRenyi { nodes: 300, probability: 0.005 };
         let bare = generate(&scattered, false, 5).build();
-        assert!(bare.parts().len() > 5);
+        assert!(bare.components().len() > 5);
         let pairs = shortcuts(&bare, 3, 9);
-        assert!(pairs.iter().all(|(from, to)| bare.part_of(*from) == bare.part_of(*to)));
+        assert!(pairs.iter().all(|(from, to)| bare.component_of(*from) == bare.component_of(*to)));
         assert_eq!(pairs, shortcuts(&bare, 3, 9));
         assert_ne!(pairs, shortcuts(&bare, 3, 10));
         let container = bare.clone().with_shortcuts(pairs);
-        assert_eq!(container.parts(), bare.parts());
+        assert_eq!(container.components(), bare.components());
         let distinct: BTreeSet<_> = container.shortcuts().collect();
         assert_eq!(container.link_pairs(), bare.link_pairs() + distinct.len());
     }

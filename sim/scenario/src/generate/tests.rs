@@ -94,9 +94,13 @@ fn connected_graphs_have_one_part_and_keep_their_other_edges() {
     for topology in examples() {
         for seed in 0..5 {
             let (apart, joined) = (made(topology, seed), generate(&topology, true, seed).build());
-            assert_eq!(joined.parts().len(), 1, "{topology:?}");
+            assert_eq!(joined.components().len(), 1, "{topology:?}");
             assert_eq!(joined.edges()[..apart.edges().len()], *apart.edges(), "{topology:?}");
-            assert_eq!(joined.edges().len(), apart.edges().len() + apart.parts().len() - 1, "{topology:?}");
+            assert_eq!(
+                joined.edges().len(),
+                apart.edges().len() + apart.components().len() - 1,
+                "{topology:?}"
+            );
         }
     }
 }
@@ -116,7 +120,7 @@ fn regular_graphs_have_the_degrees_of_their_definition() {
     for (topology, expected) in cases {
         let container = made(topology, 0);
         assert_eq!(degrees(&container).into_iter().collect::<Vec<_>>(), expected, "{topology:?}");
-        assert_eq!(container.parts().len(), 1, "{topology:?}");
+        assert_eq!(container.components().len(), 1, "{topology:?}");
     }
 }
 
@@ -165,7 +169,7 @@ fn barabasi_albert_has_m_edges_for_every_node_after_the_first_m_and_one_part() {
     for (nodes, m) in [(2, 1), (50, 1), (100, 3), (30, 29), (40, 20)] {
         let container = made(Topology::BarabasiAlbert { nodes, m }, 9);
         assert_eq!(container.edges().len() as u32, m * (nodes - m));
-        assert_eq!(container.parts().len(), 1);
+        assert_eq!(container.components().len(), 1);
     }
 }
 
@@ -228,7 +232,7 @@ fn a_fat_tree_has_the_layers_of_its_definition() {
         let switches = sizes[..3].iter().sum::<usize>();
         assert_eq!((switches, container.len() - switches), (5 * k * k / 4, k * k * k / 4));
         assert_eq!(container.edges().len(), 3 * k * k * k / 4);
-        assert_eq!(container.parts().len(), 1);
+        assert_eq!(container.components().len(), 1);
         let ports = |node: &ContainerId| container.neighbours(*node).len();
         assert!(
             ["core", "aggregation", "edge"]
@@ -315,7 +319,7 @@ proptest! {
             let container = generate(&topology, true, seed).build();
             prop_assert_eq!(container.len() as u64, topology.nodes());
             prop_assert_eq!(container.link_pairs(), container.edges().len());
-            prop_assert_eq!(container.parts().len(), 1);
+            prop_assert_eq!(container.components().len(), 1);
         }
     }
 }

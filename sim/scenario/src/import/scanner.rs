@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use huddle_problem::diagnostic::{Finding, Place};
+use huddle_problem::diagnostic::{Finding, TextPosition};
 
 /// The message for a quote that nothing closes.
 pub(super) const NO_CLOSING_QUOTE: &str = "the text that starts here has no closing quote";
@@ -44,12 +44,12 @@ impl Mistake {
 }
 
 /// A function that gives the line and column of a byte of this text.
-pub(crate) fn locator(text: &str) -> impl Fn(usize) -> Place {
+pub(crate) fn locator(text: &str) -> impl Fn(usize) -> TextPosition {
     let starts: Vec<usize> = [0].into_iter().chain(text.match_indices('\n').map(|(at, _)| at + 1)).collect();
     move |at| {
         let at = text.floor_char_boundary(at);
         let line = starts.partition_point(|start| *start <= at);
-        Place { line, column: text[starts[line - 1]..at].chars().count() + 1 }
+        TextPosition { line, column: text[starts[line - 1]..at].chars().count() + 1 }
     }
 }
 

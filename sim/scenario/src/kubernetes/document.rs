@@ -5,7 +5,7 @@
 
 use std::fmt::Display;
 
-use huddle_problem::diagnostic::{Place, quoted};
+use huddle_problem::diagnostic::{TextPosition, quoted};
 use regex::Regex;
 use serde::de::value::{MapDeserializer, SeqDeserializer};
 use serde::de::{self, DeserializeOwned, Deserializer, Expected, IntoDeserializer, Unexpected, Visitor};
@@ -18,14 +18,14 @@ use crate::tree::{self, Content, Node, SyntaxError};
 #[error("{message}")]
 pub(super) struct Mismatch {
     /// Where it stands; `None` until the error has left the value.
-    pub place: Option<Place>,
+    pub place: Option<TextPosition>,
     /// The path of the field, such as `.spec.containers[0].resources`.
     pub field: String,
     pub message: String,
 }
 
 impl Mismatch {
-    pub fn new(place: Option<Place>, message: String) -> Self {
+    pub fn new(place: Option<TextPosition>, message: String) -> Self {
         Self { place, field: String::new(), message }
     }
 }
@@ -59,7 +59,7 @@ impl de::Error for Mismatch {
 pub(super) struct Document<'t> {
     pub head: Head<'t>,
     /// Where it starts.
-    pub place: Place,
+    pub place: TextPosition,
     body: Body<'t>,
 }
 
@@ -89,7 +89,8 @@ impl Document<'_> {
                 tree::parse_all(text).map_err(|error| Mismatch::new(Some(self.place), error.message))?;
             let node =
                 nodes.first().ok_or_else(|| Mismatch::new(Some(self.place), "this is empty".to_owned()))?;
-            let in_file = |place: Place| Place { line: place.line + self.place.line - 1, ..place };
+            let in_file =
+                |place: TextPosition| TextPosition { line: place.line + self.place.line - 1, ..place };
             let read = T::deserialize(Located { node, step: String::new() });
             read.map_err(|mismatch| Mismatch { place: mismatch.place.map(in_file), ..mismatch })
         })
@@ -146,7 +147,7 @@ fn in_json(text: &str) -> Option<Vec<Document<'_>>> {
         let mut heads = serde_json::Deserializer::from_str(rest).into_iter();
         let head = heads.next()?.ok()?;
         let (object, after) = rest.split_at(heads.byte_offset());
-        documents.push(Document { head, place: Place { line, column: 1 }, body: Body::Json(object) });
+        documents.push(Document { head, place: TextPosition { line, column: 1 }, body: Body::Json(object) });
         (uncounted, rest) = (rest, after);
     }
 }

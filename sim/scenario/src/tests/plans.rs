@@ -358,7 +358,7 @@ fn names_stay_names_whatever_they_look_like() {
     let container = &plan.instance.container;
     let names: Vec<&str> = container.nodes().map(|node| container.name(node)).collect();
     assert_eq!(names, ["007", "7", "no", "true"]);
-    assert_eq!(container.parts().len(), 2);
+    assert_eq!(container.components().len(), 2);
 }
 
 #[test]

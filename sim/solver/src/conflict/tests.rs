@@ -47,7 +47,7 @@ fn meets(instance: &Instance, demand: Demand, stitching: &Stitching) -> bool {
 /// All complete stitchings of any part, whatever they break.
 fn complete_stitchings(instance: &Instance) -> Vec<Stitching> {
     let mut all = Vec::new();
-    for nodes in instance.container.parts() {
+    for nodes in instance.container.components() {
         let typed = || nodes.iter().filter(|node| instance.container.kind(**node).is_some());
         let mut grown = vec![Stitching::empty(instance.request.len())];
         for request in instance.request.ids() {

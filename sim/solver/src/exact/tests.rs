@@ -12,7 +12,7 @@ fn check(seed: u64, mix: &Mix) {
     let instance = random(seed, mix);
     let (solved, best) = (solve(&instance, Limits::NONE), exhaustive::best(&instance));
     assert_eq!(solved.headline, best.headline, "seed {seed}");
-    for (part, SolvedPart { stitching, welfare, .. }) in solved.parts.iter().zip(&best.parts) {
+    for (part, SolvedComponent { stitching, welfare, .. }) in solved.components.iter().zip(&best.components) {
         assert_eq!(part.status, Status::Optimal { lowest: true }, "seed {seed}");
         assert_eq!((&part.stitching, part.welfare), (stitching, *welfare), "seed {seed}");
     }

@@ -29,7 +29,7 @@ fn the_best_stitching_has_the_lowest_rank_of_all_valid_ones() {
     for seed in 0..800 {
         let instance = random(seed, if seed % 2 == 0 { &small } else { &further });
         let best = best(&instance);
-        for (nodes, found) in instance.container.parts().iter().zip(&best.parts) {
+        for (nodes, found) in instance.container.components().iter().zip(&best.components) {
             assert_eq!((found.stitching.clone(), found.welfare), naive(&instance, nodes), "seed {seed}");
         }
     }
@@ -74,7 +74,7 @@ fn it_judges_compositions_as_the_model_does() {
 fn the_best_stitching_is_valid_and_has_the_right_welfare() {
     for seed in 0..500 {
         let instance = random(seed, &Mix::everything());
-        for SolvedPart { stitching, welfare, .. } in best(&instance).parts {
+        for SolvedComponent { stitching, welfare, .. } in best(&instance).components {
             assert!(instance.is_valid(&stitching), "seed {seed}: {:?}", instance.violations(&stitching));
             assert_eq!(instance.welfare(&stitching), welfare, "seed {seed}");
         }
@@ -85,9 +85,9 @@ fn the_best_stitching_is_valid_and_has_the_right_welfare() {
 fn a_part_with_too_many_candidates_is_not_solved() {
     let instance = feasible(3, &Mix::small());
     let candidates =
-        u64::try_from(BruteForce::new(&instance, &instance.container.parts()[0]).stitchings()).unwrap();
+        u64::try_from(BruteForce::new(&instance, &instance.container.components()[0]).stitchings()).unwrap();
     assert_eq!(best_of_part(&instance, 0, candidates - 1), None);
-    let best = best(&instance).parts.remove(0);
+    let best = best(&instance).components.remove(0);
     assert_eq!(best_of_part(&instance, 0, candidates), Some((best.stitching, best.welfare)));
 }
 
@@ -95,7 +95,7 @@ fn a_part_with_too_many_candidates_is_not_solved() {
 fn the_headline_is_the_best_part_or_the_lowest_of_equal_ones() {
     let empty = (Stitching::empty(2), Credits::ZERO);
     let headline = |parts: &[(Stitching, Credits)]| {
-        let part = |(stitching, welfare)| SolvedPart {
+        let part = |(stitching, welfare)| SolvedComponent {
             stitching,
             welfare,
             status: Status::Valid,

@@ -84,7 +84,7 @@ fn run_by(
     let mut agents: Vec<CbbaAgent> = container.nodes().map(|node| strategy.agent(node, 0)).collect();
     let mut pending: Vec<Pending> = match &bidding.start {
         Start::All(_) => container.nodes().map(Pending::Start).collect(),
-        Start::Nodes(_) => container.parts().iter().map(|nodes| Pending::Start(nodes[0])).collect(),
+        Start::Nodes(_) => container.components().iter().map(|nodes| Pending::Start(nodes[0])).collect(),
     };
     let mut carried = BTreeMap::new();
     let speeds: Vec<u32> = (0..997).map(|_| source.random_range(0..1_000_000)).collect();
@@ -153,7 +153,7 @@ fn diameter(container: &Container, nodes: &[ContainerId]) -> u32 {
 
 /// Checks that agents at rest hold the greedy assignment.
 fn judge(instance: &Instance, agents: &[CbbaAgent], case: &str) {
-    for nodes in instance.container.parts() {
+    for nodes in instance.container.components() {
         let expected = greedy(instance, nodes);
         for node in nodes {
             let view = agents[node.index()].beliefs().winners().collect::<Vec<_>>();
@@ -228,8 +228,8 @@ fn beliefs_only_rise_to_the_greedy_assignment_within_the_proven_number_of_messag
             let case = format!("seed {seed}, {order:?}");
             judge(&instance, &agents, &case);
             for ((from, to), messages) in carried {
-                let part = instance.container.part_of(from).expect("no node is lost");
-                let part = &instance.container.parts()[part];
+                let part = instance.container.component_of(from).expect("no node is lost");
+                let part = &instance.container.components()[part];
                 let bound = bids(&instance, part) + 1;
                 assert!(
                     messages <= bound,
@@ -253,7 +253,7 @@ fn runs_converge_within_the_proven_time() {
             let outcome = outcome_of_seed(&plan, order, None);
             let hop = latency_most + plan.bidding.gossip_interval;
             let container = &instance.container;
-            let most = container.parts().iter().map(|nodes| {
+            let most = container.components().iter().map(|nodes| {
                 let hops = u64::from(diameter(container, nodes)) * hop;
                 let begun = match plan.bidding.start {
                     Start::Nodes(_) => hops,

@@ -42,10 +42,10 @@ fn every_link_leads_back_by_its_reverse() {
 fn parts_are_ordered_by_their_lowest_node_and_list_their_nodes_in_order() {
     let container = container();
     assert_eq!(
-        container.parts(),
+        container.components(),
         [vec![ContainerId(0), ContainerId(2)], vec![ContainerId(1), ContainerId(3)]]
     );
-    assert_eq!(container.part_of(ContainerId(3)), Some(1));
+    assert_eq!(container.component_of(ContainerId(3)), Some(1));
 }
 
 #[test]
@@ -63,8 +63,8 @@ fn an_isolated_node_is_its_own_part_and_a_container_may_be_empty() {
     let mut builder = ContainerBuilder::default();
     builder.node("A");
     builder.node("B");
-    assert_eq!(builder.build().parts().len(), 2);
-    assert_eq!(ContainerBuilder::default().build().parts().len(), 0);
+    assert_eq!(builder.build().components().len(), 2);
+    assert_eq!(ContainerBuilder::default().build().components().len(), 0);
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn shortcuts_are_links_and_change_neither_edges_nor_parts_nor_incoming_counts() 
         }
         assert_eq!(container.incoming(node), bare.incoming(node));
     }
-    assert_eq!((container.edges(), container.parts()), (bare.edges(), bare.parts()));
+    assert_eq!((container.edges(), container.components()), (bare.edges(), bare.components()));
     let more = container.with_shortcuts([(b, d)]);
     assert_eq!(more.shortcuts().collect::<Vec<_>>(), [(a, d), (b, d)]);
 }

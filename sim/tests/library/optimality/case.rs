@@ -93,7 +93,7 @@ impl Case {
         let solved = exact::solve(instance, Limits::time(exact_limit));
         let mut judgement = Judgement {
             about: describe(instance),
-            proven: solved.parts.iter().all(|part| matches!(part.status, Status::Optimal { .. })),
+            proven: solved.components.iter().all(|part| matches!(part.status, Status::Optimal { .. })),
             gap: gap(&solved),
             exact_ms: started.elapsed().as_millis() as u64,
             ..Judgement::unfinished(self.name())
@@ -106,7 +106,7 @@ impl Case {
         judgement.run_ms = started.elapsed().as_millis() as u64;
         judgement.ended = true;
         judgement.agreed = outcome.verdict == Verdict::Converged && outcome.request().agreement == 1.0;
-        judgement.valid = outcome.request().parts.iter().all(|part| instance.is_valid(&part.stitching));
+        judgement.valid = outcome.request().components.iter().all(|part| instance.is_valid(&part.stitching));
         judgement.complete = outcome.stitching().is_complete();
         judgement.optimal = compare(&outcome, &solved, |run, exact| run == exact);
         judgement.beyond = !compare(&outcome, &solved, |run, exact| run <= exact);
@@ -147,7 +147,7 @@ impl Case {
 
 /// Whether a comparison of (request nodes stitched, welfare) holds in every part.
 fn compare(outcome: &Outcome, solved: &Solved, holds: impl Fn((usize, i64), (usize, i64)) -> bool) -> bool {
-    outcome.request().parts.iter().zip(&solved.parts).all(|(run, exact)| {
+    outcome.request().components.iter().zip(&solved.components).all(|(run, exact)| {
         holds(
             (run.stitching.stitched(), run.welfare.micros()),
             (exact.stitching.stitched(), exact.welfare.micros()),
@@ -157,7 +157,7 @@ fn compare(outcome: &Outcome, solved: &Solved, holds: impl Fn((usize, i64), (usi
 
 /// Whether every part ends in its lowest optimum where that is proven.
 fn is_lowest(outcome: &Outcome, solved: &Solved) -> bool {
-    outcome.request().parts.iter().zip(&solved.parts).all(|(run, exact)| {
+    outcome.request().components.iter().zip(&solved.components).all(|(run, exact)| {
         exact.status != Status::Optimal { lowest: true } || run.stitching == exact.stitching
     })
 }
@@ -165,7 +165,7 @@ fn is_lowest(outcome: &Outcome, solved: &Solved) -> bool {
 /// How far the bound is from the best stitching found in parts without a proof: in request nodes or, if these are
 /// equal, in welfare.
 fn gap(solved: &Solved) -> String {
-    let gaps = solved.parts.iter().filter_map(|part| {
+    let gaps = solved.components.iter().filter_map(|part| {
         let Status::Bounded(bound) = part.status else { return None };
         Some((bound.stitched - part.stitching.stitched(), bound.welfare.micros() - part.welfare.micros()))
     });

@@ -393,7 +393,7 @@ impl<'a> World<'a> {
     fn used(&self, node: usize) -> usize {
         let tenancies = self.parties[node].node.tenancies.iter();
         let cores = |job: u32| self.case.jobs[job as usize].demand as usize;
-        tenancies.map(|(job, tenancy)| cores(*job) * tenancy.parts.len()).sum()
+        tenancies.map(|(job, tenancy)| cores(*job) * tenancy.tasks.len()).sum()
     }
 
     /// Whether a node has had room for a demand since some time before the end.

@@ -2,9 +2,9 @@
 //!
 //! # Why it terminates
 //!
-//! **Claim.** Assume that the neighbours and bids of a connected part do not change, that every message is delivered
+//! **Claim.** Assume that the neighbours and bids of a connected component do not change, that every message is delivered
 //! once, at any later time and in any order, and that every timer runs out. Then a node changes its beliefs at most as
-//! often as there are bids in the part, and it sends each neighbour at most one message more than that. When all nodes
+//! often as there are bids in the component, and it sends each neighbour at most one message more than that. When all nodes
 //! are silent, all hold the sequential greedy assignment. The paper's synchronous agents renew their time stamps in
 //! every iteration; that is not needed here.
 //!

@@ -1,7 +1,7 @@
 //! `classic_sync`: the original traversal, one synchronous depth-first walk over the container.
 //!
 //! A walker carries all knowledge from node to node. A visited node learns, bids and claims, sends the walker to each
-//! neighbour that may know less, and returns it to where it came from. In each part, one message is in flight at a
+//! neighbour that may know less, and returns it to where it came from. In each component, one message is in flight at a
 //! time, so the outcome depends on the start node and nothing else.
 
 use std::sync::Arc;
@@ -72,7 +72,7 @@ impl ClassicSync {
             Start::All(_) => true,
             Start::Nodes(listed) => listed.contains(node),
         };
-        let starts = instance.container.parts().iter().map(|nodes| {
+        let starts = instance.container.components().iter().map(|nodes| {
             let named = named.iter().filter(|node| nodes.contains(node));
             named.chain(nodes).find(can_begin).copied().unwrap_or(nodes[0])
         });

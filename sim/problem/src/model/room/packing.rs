@@ -42,7 +42,8 @@ pub fn holds(units: &[u32], wanted: impl Iterator<Item = u64> + Clone) -> bool {
     };
     place_all(true)
         || place_all(false)
-        || parts.len() <= MOST_SEARCHED && Search { parts, failed: FxHashSet::default() }.place(0, rests)
+        || parts.len() <= MOST_SEARCHED
+            && PackingSearch { parts, failed: FxHashSet::default() }.place(0, rests)
 }
 
 /// Units for demands that these units [hold](holds) together: for each demand, the positions of those that it takes.
@@ -76,14 +77,14 @@ fn take(rests: &mut Sizes, unit: usize, part: u32) {
     rests.insert(rests.partition_point(|rest| *rest > left), left);
 }
 
-struct Search {
+struct PackingSearch {
     /// Largest first.
     parts: Sizes,
     /// The number of parts placed, and the rests then, from which the others cannot be placed.
     failed: FxHashSet<(usize, Sizes)>,
 }
 
-impl Search {
+impl PackingSearch {
     /// Whether the parts from `first` on fit into these rests, given in descending order.
     fn place(&mut self, first: usize, mut rests: Sizes) -> bool {
         let Some(least) = self.parts[first..].last() else { return true };

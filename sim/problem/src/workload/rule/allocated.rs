@@ -28,7 +28,7 @@ impl Allocated {
         Some(Self { prefers_full, resources: resources.collect() })
     }
 
-    /// The points of a node with these amounts for parts that need this, once it has taken them.
+    /// The points of a node with these amounts for tasks that need this, once it has taken them.
     pub fn points<'d>(
         &self,
         amounts: &Demand,

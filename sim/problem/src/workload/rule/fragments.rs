@@ -1,7 +1,7 @@
 //! Fragments: free units that popular jobs cannot use.
 //!
 //! After Weng et al., "Beware of Fragmentation: Scheduling GPU-Sharing Workloads with Fragmentation Gradient Descent", USENIX ATC 2023.
-//! The fragments of a node are F = Σ p_k f_k over the kinds k of parts that make up the most popular 95 % of the workload, with shares
+//! The fragments of a node are F = Σ p_k f_k over the kinds k of tasks that make up the most popular 95 % of the workload, with shares
 //! p_k. If k cannot run on the node, or needs no unit, f_k is all that is idle of its units; otherwise it is the sum of those rests of
 //! units that are too small for k.
 //!
@@ -34,9 +34,9 @@ pub(super) struct Fragments {
 
 #[derive(Default)]
 struct Class {
-    /// The share of parts that no such node can run, or that need no unit.
+    /// The share of tasks that no such node can run, or that need no unit.
     useless: f64,
-    /// The other parts by what they need, each with its share.
+    /// The other tasks by what they need, each with its share.
     popular: Vec<(Demand, f64)>,
 }
 
@@ -48,11 +48,11 @@ impl Fragments {
         amounts: &[Demand],
     ) -> Option<Self> {
         let resource = workload.resources.iter().position(|resource| resource.in_units)?;
-        let popular = popular_parts(workload, &workload.shares());
+        let popular = popular_tasks(workload, &workload.shares());
         let runs = |node: usize| -> Vec<bool> {
             let runs =
-                |(kind, part): (usize, usize)| may_run[kind][part].as_ref().is_none_or(|nodes| nodes[node]);
-            popular.iter().map(|(part, _)| runs(*part)).collect()
+                |(kind, task): (usize, usize)| may_run[kind][task].as_ref().is_none_or(|nodes| nodes[node]);
+            popular.iter().map(|(task, _)| runs(*task)).collect()
         };
         let mut different = IndexSet::new();
         let class_of = (0..amounts.len()).map(|node| different.insert_full(runs(node)).0 as u32).collect();
@@ -114,7 +114,7 @@ impl Fragments {
                 _ => rests.push(rest),
             }
         }
-        // The most that one part can get: free units, or else the largest rest.
+        // The most that one task can get: free units, or else the largest rest.
         let most = if whole > 0 { whole } else { rests.iter().copied().max().unwrap_or(0) };
         let mut free: Demand = (0..self.per_unit.len()).map(|resource| room.amount(resource)).collect();
         free[self.resource] = most;
@@ -132,8 +132,8 @@ impl Fragments {
 impl Class {
     fn new(workload: &Workload, resource: usize, popular: &[((usize, usize), f64)], runs: &[bool]) -> Self {
         let mut class = Self::default();
-        for (((kind, part), share), runs) in popular.iter().zip(runs) {
-            let demand = &workload.kinds[*kind].demands[*part];
+        for (((kind, task), share), runs) in popular.iter().zip(runs) {
+            let demand = &workload.kinds[*kind].demands[*task];
             if !runs || demand[resource] == 0 {
                 class.useless += share;
                 continue;
@@ -147,8 +147,8 @@ impl Class {
     }
 }
 
-/// The parts of the kinds with the largest shares, with their shares: positions of a kind and of one of its parts.
-pub(super) fn popular_parts(workload: &Workload, shares: &[f64]) -> Vec<((usize, usize), f64)> {
+/// The tasks of the kinds with the largest shares, with their shares: positions of a kind and of one of its tasks.
+pub(super) fn popular_tasks(workload: &Workload, shares: &[f64]) -> Vec<((usize, usize), f64)> {
     let mut kinds: Vec<(usize, f64)> = shares.iter().copied().enumerate().collect();
     kinds.sort_by(|(left, left_share), (right, right_share)| {
         right_share.total_cmp(left_share).then(left.cmp(right))
@@ -160,11 +160,11 @@ pub(super) fn popular_parts(workload: &Workload, shares: &[f64]) -> Vec<((usize,
         is_needed
     });
     let count = count.count();
-    let parts = kinds[..count].iter().flat_map(|(kind, share)| {
-        let parts = workload.kinds[*kind].demands.len();
-        (0..parts).map(move |part| ((*kind, part), share / parts as f64))
+    let tasks = kinds[..count].iter().flat_map(|(kind, share)| {
+        let tasks = workload.kinds[*kind].demands.len();
+        (0..tasks).map(move |task| ((*kind, task), share / tasks as f64))
     });
-    parts.collect()
+    tasks.collect()
 }
 
 #[cfg(test)]

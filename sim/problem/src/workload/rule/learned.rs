@@ -13,7 +13,7 @@ use std::collections::HashMap;
 use indexmap::IndexSet;
 use smallvec::SmallVec;
 
-use super::fragments::popular_parts;
+use super::fragments::popular_tasks;
 use crate::model::ContainerId;
 use crate::workload::{Demand, Free, Room, WHOLE, Workload};
 
@@ -34,13 +34,13 @@ pub struct Learned {
     pub price: Option<f64>,
 }
 
-/// What room for a part of a job is worth.
+/// What room for a task of a job is worth.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Row {
     /// The position of the kind.
     pub kind: u32,
-    /// The position of the part in its request.
-    pub part: u16,
+    /// The position of the task in its request.
+    pub task: u16,
     /// What room for one is worth.
     pub worth: f64,
 }
@@ -48,10 +48,10 @@ pub struct Row {
 impl Learned {
     /// A table from which learning starts: room is worth as much as the kinds that fit are popular.
     pub fn untrained(workload: &Workload) -> Self {
-        let parts = popular_parts(workload, &workload.importance());
-        let row = |((kind, part), share)| Row { kind: kind as u32, part: part as u16, worth: share };
+        let tasks = popular_tasks(workload, &workload.importance());
+        let row = |((kind, task), share)| Row { kind: kind as u32, task: task as u16, worth: share };
         Self {
-            rows: parts.into_iter().map(row).collect(),
+            rows: tasks.into_iter().map(row).collect(),
             exponent: 0.5,
             together: (0..workload.resources.len()).map(|resource| vec![0.2; resource + 1]).collect(),
             price: workload.has_worth().then_some(1.0),
@@ -117,7 +117,7 @@ impl Valuer {
         let resources = workload.resources.len();
         let mut needs: Vec<Vec<Need>> = (0..resources).map(|_| vec![Need::new(0)]).collect();
         let mut needs_of = |row: &Row| -> SmallVec<[u16; 4]> {
-            let demand = &workload.kinds[row.kind as usize].demands[usize::from(row.part)];
+            let demand = &workload.kinds[row.kind as usize].demands[usize::from(row.task)];
             let position = |(known, amount): (&mut Vec<Need>, &u64)| {
                 known.iter().position(|need| need.amount == *amount).unwrap_or_else(|| {
                     known.push(Need::new(*amount));
@@ -130,7 +130,7 @@ impl Valuer {
             table.rows.iter().map(|row| (needs_of(row), row)).collect();
         let runs = |node: usize| -> Vec<bool> {
             let runs = |row: &Row| {
-                may_run[row.kind as usize][usize::from(row.part)].as_ref().is_none_or(|nodes| nodes[node])
+                may_run[row.kind as usize][usize::from(row.task)].as_ref().is_none_or(|nodes| nodes[node])
             };
             table.rows.iter().map(runs).collect()
         };
@@ -199,7 +199,7 @@ impl Valuer {
         (drop <= self.limits[kind]).then_some(-drop)
     }
 
-    /// What a node is worth after it has taken a part, and the unit that a part of one is best taken from: that which leaves most; of
+    /// What a node is worth after it has taken a task, and the unit that a part of one is best taken from: that which leaves most; of
     /// several, the fullest. There must be room.
     pub fn after(&self, node: ContainerId, room: &Room, demand: &Demand) -> (f64, Option<u16>) {
         let worth = |unit: Option<u16>| {

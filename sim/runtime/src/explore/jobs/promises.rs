@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use huddle_agent::Description;
-use huddle_agent::contract_net::{JobEvent, Parts};
+use huddle_agent::contract_net::{JobEvent, Tasks};
 use huddle_problem::model::{Container, ContainerId, Value};
 use huddle_problem::workload::{Job, Kind, WHOLE, Workload};
 
@@ -25,7 +25,7 @@ pub struct Promises<'a> {
     container: &'a Container,
     jobs: &'a [Job],
     /// The tasks of each job that a node gave room to.
-    held: BTreeMap<(u32, ContainerId), Parts>,
+    held: BTreeMap<(u32, ContainerId), Tasks>,
     /// By job.
     fates: Vec<Fate>,
     /// By node, its incarnation and whether it is down.
@@ -101,7 +101,8 @@ impl<'a> Promises<'a> {
         let sides = self.sides();
         self.fates.iter().zip(0..).find_map(|(fate, job)| {
             let (held, wanted) = (self.tasks_held(job, |_| true), self.kind(job).demands.len());
-            let on_side_of = |node| self.tasks_held(job, |other| sides.part_of(other) == sides.part_of(node));
+            let on_side_of =
+                |node| self.tasks_held(job, |other| sides.component_of(other) == sides.component_of(node));
             Some(match fate {
                 _ if self.hosts(job).any(|(node, _)| on_side_of(node) != wanted) => {
                     format!("job {job} ends with room for {held} of its {wanted} parts")
@@ -121,7 +122,7 @@ impl<'a> Promises<'a> {
     }
 
     /// The nodes that gave room to a job, and to which of its tasks.
-    fn hosts(&self, job: u32) -> impl Iterator<Item = (ContainerId, &Parts)> {
+    fn hosts(&self, job: u32) -> impl Iterator<Item = (ContainerId, &Tasks)> {
         self.held.iter().filter(move |((other, _), _)| *other == job).map(|((_, node), tasks)| (*node, tasks))
     }
 
@@ -175,7 +176,7 @@ impl<'a> Promises<'a> {
         let (other, _) = self.hosts(job).find(|(node, tasks)| {
             // Room is hardly ever given twice, so only then it matters who can reach whom.
             let is_twice = *node != id && tasks.iter().any(|(task, _)| self.holds(id, job, *task));
-            is_twice && self.sides().part_of(*node) == self.sides().part_of(id)
+            is_twice && self.sides().component_of(*node) == self.sides().component_of(id)
         })?;
         let [name, other] = [id, other].map(|node| self.container.name(node));
         Some(format!("job {job} has room for the same part on {name} and on {other}"))

@@ -5,7 +5,7 @@
 use std::path::Path;
 
 use csv::{ReaderBuilder, Trim};
-use huddle_problem::diagnostic::{Finding, Place};
+use huddle_problem::diagnostic::{Finding, TextPosition};
 use huddle_problem::mobility::{Point, WayPoint};
 use indexmap::IndexMap;
 
@@ -107,7 +107,7 @@ impl Stops<'_> {
         let path = self.path;
         let mistake = |position: Option<&csv::Position>, column: usize, message: String, hint| {
             let line = position.map_or(1, |position| position.line() as usize);
-            Finding::new(path, Some(Place { line, column }), message, hint)
+            Finding::new(path, Some(TextPosition { line, column }), message, hint)
         };
         let malformed = |error: csv::Error| mistake(error.position(), 1, error.to_string(), None);
         let mut reader = ReaderBuilder::new().trim(Trim::All).from_reader(text.as_bytes());
@@ -150,7 +150,7 @@ impl Stops<'_> {
     fn read_fcd(&mut self, text: &str) -> Result<(), Finding> {
         let path = self.path;
         let mistake = |(line, column, message): (usize, usize, String)| {
-            Finding::new(path, Some(Place { line, column }), message, None)
+            Finding::new(path, Some(TextPosition { line, column }), message, None)
         };
         let document =
             roxmltree::Document::parse(text).map_err(|error| mistake(source::xml_mistake(text, &error)))?;

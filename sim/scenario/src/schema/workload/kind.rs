@@ -12,7 +12,7 @@ use crate::schema::request::{self, MAPPING, read_mapping};
 
 /// A kind without its tasks and conditions.
 pub const KIND: Reader<Kind> = reader! {
-    /// A kind of job: one part with a `demand`, or a `request` with several.
+    /// A kind of job: one task with a `demand`, or a `request` with several.
     Kind("workload.jobs") {
         /// how often it is drawn, relative to other kinds; with `running`, 0 means that only its first jobs come
         weight = Number(0.0, 1e9).or("1"),
@@ -23,15 +23,15 @@ pub const KIND: Reader<Kind> = reader! {
         /// the nodes that may run a job: attributes, each with the values that fit, or a list of conditions
         "where" = Any(&[SELECTOR, condition::OF_JOB])
             .such_as(&["{model: [V100, A10]}", "[{spread: {attribute: zone, skew: 1}}]"]),
-        /// the parts of a job
+        /// the tasks of a job
         "request" = TASKS,
-        /// types of parts, and the container types that fit each
+        /// types of tasks, and the container types that fit each
         "mapping" = MAPPING,
-        /// what the nodes of the parts must meet
+        /// what the nodes of the tasks must meet
         "conditions" = CONDITIONS,
         /// how many jobs arrive at once each time that the kind is drawn
         replicas = Whole(1, request::MOST_REQUEST_NODES as i128).or("1"),
-        /// whether the replicas are the parts of one job: all start, or none
+        /// whether the replicas are the tasks of one job: all start, or none
         "together" = Boolean.or("false"),
         /// nodes that run one of the replicas each when the run starts; the kind arrives then, whatever `arrivals` says
         running = NODE_LIST => |at| at.list().and_then(|_| read_listed(at)),
@@ -68,9 +68,9 @@ pub const WORTH_MAX: f64 = 1e9;
 const PRIORITY_MAX: i128 = 1 << 31;
 
 const TASKS: Form = declare! {
-    /// The parts of a job.
+    /// The tasks of a job.
     ("workload.jobs.request") {
-        /// the parts
+        /// the tasks
         "nodes" = Map(&by("part names", TASK.form, 1)).required()
             .such_as(&["{web: {demand: {cpu: 2}}, db: {demand: {cpu: 4}}}"]),
         "edges" = request::EDGES,
@@ -78,9 +78,9 @@ const TASKS: Form = declare! {
 };
 
 const TASK: Reader<RequestNode> = reader! {
-    /// A part of a job.
+    /// A task of a job.
     RequestNode("workload.jobs.request.nodes") {
-        /// a key of the mapping; without a type, the part may run on nodes of any type
+        /// a key of the mapping; without a type, the task may run on nodes of any type
         "type" = Value,
         /// what it needs of each resource
         demand = Demand::FORM => Demand::read,

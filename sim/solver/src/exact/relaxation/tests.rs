@@ -33,7 +33,7 @@ fn no_multipliers_give_a_bound_below_the_best_choice() {
     let mut tight = 0;
     for seed in 0..200 {
         let instance = random(seed, &small);
-        for program in compile(&instance, &instance.container.parts()[0]) {
+        for program in compile(&instance, &instance.container.components()[0]) {
             let credits = program.credits();
             let mut relaxation = Relaxation::new(&program, credits.clone());
             let everything = Subproblem {
