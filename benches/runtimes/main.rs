@@ -42,6 +42,10 @@ use huddle_sim::Registry;
 use self::arguments::Arguments;
 use self::page::Circumstances;
 
+/// The same as in the program.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     let done = match arguments.measure {

@@ -241,7 +241,7 @@ fn relation_text(
     node: ContainerId,
 ) -> String {
     let Relation { kinds, composition, enforce } = relation;
-    debug_assert!(*enforce == Enforce::Hard, "soft conditions close no node");
+    assert!(*enforce == Enforce::Hard, "soft conditions close no node");
     let others: Vec<&str> = kinds.iter().take(3).map(|kind| &*workload.kinds[*kind as usize].name).collect();
     let others = match kinds.len() {
         0 => "the jobs that it needs nearby".to_owned(),

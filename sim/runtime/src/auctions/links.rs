@@ -14,7 +14,7 @@ impl LinkCounts {
         Self((0..container.directed_links()).map(|_| Default::default()).collect())
     }
 
-    /// Counts a message. Only its sender counts for a link, so this needs no lock, which would take a tenth of a run.
+    /// Counts a message. Only its sender counts for a link, so this needs no lock.
     pub fn add(&self, link: LinkId, bytes: u32) {
         for (count, more) in self.0[link as usize].iter().zip([1, u64::from(bytes)]) {
             count.store(count.load(Ordering::Relaxed) + more, Ordering::Relaxed);
