@@ -69,7 +69,7 @@ fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
     }
     let mut size = format!("{}, {}", counted(nodes as u64, "node"), counted(edges as u64, "edge"));
     size += &only_if(shortcuts > 0, format!(", {}", counted(shortcuts as u64, "shortcut")));
-    size += &only_if(components > 1, format!(" in {}", counted(components as u64, "part")));
+    size += &only_if(components > 1, format!(" in {}", counted(components as u64, "component")));
     let requests = counted(requests as u64, "request node");
     let line = printable(&format!("{file}: {name}: {size}; {requests}; {strategy}, {runtime}"));
     let notices =

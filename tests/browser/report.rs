@@ -363,7 +363,7 @@ fn the_report_says_which_part_the_stitching_belongs_to() {
     assert_eq!(stitching(run)["x"], "D");
     assert_eq!(tab.rows("#inspector"), [["x", "B", "D"]], "by most nodes, and above");
     let notes = tab.text("#replay-notes");
-    assert!(notes.contains("best of the 2 connected parts. Its final holders of x"), "{notes}");
+    assert!(notes.contains("best of the 2 components. Its final holders of x"), "{notes}");
     let charts = tab.text("#charts");
     assert!(charts.contains("filled: D, the holder in the reported stitching"), "{charts}");
     assert!(charts.contains("the best part's, is 8"), "{charts}");

@@ -157,7 +157,7 @@ static GROUPS: &[Group] = &[
         main("messages", "messages", Count, Less, "messages sent").of_every_run(),
         metric("flips", "flips", Count, Less, "reassignments after the first full placement").or_none("there was none"),
         main("converged_at_ms", "time to converge", Milliseconds, Less, "milliseconds until the run converged").or_none("it did not"),
-        metric("agreement", "agreement", Share, More, "the share of nodes that agree on the final stitching of their part"),
+        metric("agreement", "agreement", Share, More, "the share of nodes that agree on the final stitching of their component"),
         metric("stitched", "stitched", Count, More, "how many request nodes are stitched").computed(stitched),
         metric("messages_per_edge", "messages per link", Number, Less, "messages by links between nodes").or_none("there are no links"),
         metric("hops", "hops", Count, Less, "the longest causal chain of messages"),

@@ -286,7 +286,7 @@ impl<'a> Explainer<'a> {
         let nodes = bidders + ruled_out.iter().map(|ruled_out| ruled_out.nodes).sum::<usize>();
         let elsewhere = instance.container.len() - nodes;
         if elsewhere > 0 {
-            let reason = "gone at the end of the run, or in another part of the container".to_owned();
+            let reason = "gone at the end of the run, or in another component of the container".to_owned();
             ruled_out.push(RuledOut { reason, nodes: elsewhere, names: Vec::new() });
         }
         let holder = self.stitching.get(request);

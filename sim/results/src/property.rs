@@ -75,7 +75,7 @@ impl Properties {
         if matches!(outcome.verdict, Verdict::Converged | Verdict::Disagreement) {
             broken.push(("silence_is_real", self.false_silence(outcome)));
             if let Some(judged) = &self.must_agree {
-                let views = "nodes of one part end with different views".to_owned();
+                let views = "nodes of one component end with different views".to_owned();
                 broken.push(("one_outcome", (outcome.verdict == Verdict::Disagreement).then_some(views)));
                 broken.push(("shared_state_is_equal", self.different_states(judged)));
             }
@@ -112,7 +112,7 @@ impl Properties {
             let mut states = nodes.iter().filter_map(|node| Some((node, self.fingerprints[node.index()]?)));
             let (first, state) = states.next()?;
             let (other, _) = states.find(|(_, other)| *other != state)?;
-            Some(format!("nodes {first} and {other} of one part have different shared states"))
+            Some(format!("nodes {first} and {other} of one component have different shared states"))
         })
     }
 

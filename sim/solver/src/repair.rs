@@ -18,7 +18,7 @@ use super::solver::{Solver, number, whole};
 /// Iterative repair with its parameters.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Repair {
-    /// The most repairs per part.
+    /// The most repairs per component.
     pub max_steps: u64,
     /// The probability that a request node goes to a random bidder, or is left out, instead of the best choice.
     pub noise: f64,
@@ -95,7 +95,7 @@ impl Solver for Repair {
     fn parameters(&self) -> Vec<ParameterSpec> {
         let Self { max_steps, noise, bidders } = Self::default();
         vec![
-            whole("max_steps", 0, 1_000_000_000, max_steps, "the most repairs per part"),
+            whole("max_steps", 0, 1_000_000_000, max_steps, "the most repairs per component"),
             number("noise", 1.0, noise, "how often to take a random bidder instead of the best"),
             whole("bidders", 1, u32::MAX.into(), bidders, "the most bidders to compare in one repair"),
         ]

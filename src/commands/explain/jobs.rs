@@ -51,7 +51,7 @@ pub fn explain(plan: &Plan, arguments: &Arguments, console: &mut Console) -> Res
     }
     for job in wanted {
         let is_single = kind(&jobs[job]).demands.len() == 1;
-        ensure!(is_single, "job {job} has several parts; only jobs of one part can be explained");
+        ensure!(is_single, "job {job} has several tasks; only jobs of one task can be explained");
         let moment = Moment::before(job, jobs, plan, workload);
         console.result(&moment.explain(&scorer, arguments.rivals, arguments.format))?;
     }

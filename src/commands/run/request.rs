@@ -46,7 +46,7 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
     rows.add("validators", first_rows(validators));
     let never = "not all request nodes ever had a holder".to_owned();
     let flips = request.flips.map_or(never, |flips| counted(flips, "flip"));
-    let best = format!("; shows the best of {} unconnected parts", summary.components);
+    let best = format!("; shows the best of {} components", summary.components);
     let best = only_if(summary.components > 1, best);
     rows.add("agreement", [format!("{} of the nodes, {flips}{best}", percent(request.agreement))]);
     rows.add("cost", [cost(summary, request)]);
@@ -113,7 +113,7 @@ fn why_unstitched(
         return match elsewhere.is_empty() {
             true => format!("0 of {} can hold it: {}", nodes(&inside), reasons.join(", ")),
             false => {
-                format!("{} could hold it, but only in another part of the container", nodes(&elsewhere))
+                format!("{} could hold it, but only in another component of the container", nodes(&elsewhere))
             }
         };
     }
@@ -201,7 +201,7 @@ conditions:
     fn nodes_in_another_component_are_mentioned() {
         assert_eq!(
             why("far", false),
-            "1 container node could hold it, but only in another part of the container"
+            "1 container node could hold it, but only in another component of the container"
         );
     }
 

@@ -226,7 +226,7 @@ impl Container {
         let shortcuts: Vec<(ContainerId, ContainerId)> = self.shortcuts().chain(pairs).collect();
         let within =
             |(from, to): &(ContainerId, ContainerId)| self.component_of(*from) == self.component_of(*to);
-        assert!(shortcuts.iter().all(within), "a shortcut joins nodes of one part");
+        assert!(shortcuts.iter().all(within), "a shortcut joins nodes of one component");
         self.lay_links(shortcuts);
         self
     }

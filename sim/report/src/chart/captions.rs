@@ -28,7 +28,7 @@ impl Captions {
             _ => "at each sample; in virtual runs of up to 256 nodes, maximum since the previous sample",
         };
         Self {
-            agreement: ("Agreement", "share of live nodes that hold what their part settles on"),
+            agreement: ("Agreement", "share of live nodes that hold what their component settles on"),
             welfare: ("Welfare", "of the view that most nodes hold, in credits"),
             in_flight: ("Messages in flight", in_flight),
         }

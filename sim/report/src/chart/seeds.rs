@@ -48,7 +48,7 @@ pub fn compose(results: &Results, courses: &BTreeMap<u64, CourseRecord>) -> Opti
     let needed = seeds.iter().filter_map(|seed| Some(seed.end_ms.max(TIMES_LONGEST * seed.converged_at_ms?)));
     let end_ms =
         Some(greatest(needed)).filter(|needed| *needed > 0.0).map_or(longest_ms, |end| end.min(longest_ms));
-    let reading = "Each panel is a seed. Curve: agreement, the share of live nodes that hold what their part settles on. \
+    let reading = "Each panel is a seed. Curve: agreement, the share of live nodes that hold what their component settles on. \
                    Ticks: changes of holder.";
     let mut scene = heading::begin(&title(results), &which(&results.summary), reading);
     scene.grid(&seeds, COLUMNS.min(seeds.len()), 112.0, |scene, seed, cell| seed.draw(scene, cell, end_ms));

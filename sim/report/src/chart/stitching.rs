@@ -58,7 +58,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     let stitches = Stitches::of(graph, &summary.request().stitching);
     let which = match summary.components {
         0 | 1 => "stitches".to_owned(),
-        components => format!("the stitches of the best of its {} connected parts", count(components)),
+        components => format!("the stitches of the best of its {} components", count(components)),
     };
     let reading = format!("Request nodes above, the container graph below; dotted lines are {which}.");
     let mut scene = heading::begin_run(summary, &title(summary, &stitches), &reading);

@@ -45,7 +45,7 @@ function addCourse() {
 /** A note if the final welfare differs from that of the reported stitching. */
 function welfareApart({ welfare }) {
   const isApart = SUMMARY.components > 1 && Math.abs(welfare.at(-1) - SUMMARY.welfare) > 1e-6;
-  return isApart ? `; that of the reported stitching, the best part's, is ${trimmed(SUMMARY.welfare)}` : "";
+  return isApart ? `; that of the reported stitching, the best component's, is ${trimmed(SUMMARY.welfare)}` : "";
 }
 
 function addCharts() {

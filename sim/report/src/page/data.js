@@ -69,7 +69,7 @@ function headlineHolder(request) {
 }
 
 /** Explains the reported stitching. */
-const HEADLINE_TEXT = SUMMARY.components > 1 ? `that of the best of the ${trimmed(SUMMARY.components)} connected parts` : "the view that most nodes hold as a whole";
+const HEADLINE_TEXT = SUMMARY.components > 1 ? `that of the best of the ${trimmed(SUMMARY.components)} components` : "the view that most nodes hold as a whole";
 /** The request nodes for which both holders are shown. */
 const divergentAt = (time) => (time >= AXIS.end ? DIVERGENT : []);
 

@@ -103,7 +103,7 @@ function lacking(tile, demand, { has, used, units }) {
   });
 }
 
-/** The nodes that came nearest to taking a job when it arrived; of a job with several parts, for the one that needs most. */
+/** The nodes that came nearest to taking a job when it arrived; of a job with several tasks, for the one that needs most. */
 function nearestMisses(job) {
   const [kind, , arrives] = JOBS[job], scene = sceneAt(arrives), size = (demand) => sumOf(demand.map((amount, resource) => amount / Math.max(TOTALS[resource], 1e-9)));
   const demand = STAGE.kinds[kind][1].reduce((most, other) => (size(other) > size(most) ? other : most));

@@ -78,7 +78,7 @@ RUN.isStill = !((RUN.course || TRAFFIC) && RUN.end > 0) && !RUN.isLive;
 const VIEWER = {
   which: [
     RUN.strategy, `seed ${RUN.seed}`, `${SUMMARY.runtime} runtime`, `${counted(SUMMARY.nodes, "container node")}, ${counted(SUMMARY.edges, "edge")}`,
-    SUMMARY.shortcuts > 0 && counted(SUMMARY.shortcuts, "shortcut"), SUMMARY.components > 1 && `${trimmed(SUMMARY.components)} connected parts`, counted(SUMMARY.request_nodes, "request node"),
+    SUMMARY.shortcuts > 0 && counted(SUMMARY.shortcuts, "shortcut"), SUMMARY.components > 1 && `${trimmed(SUMMARY.components)} components`, counted(SUMMARY.request_nodes, "request node"),
   ],
   verdict: () => [
     toned(SUMMARY.verdict === "converged" && !SUMMARY.partial, `${SUMMARY.verdict}${SUMMARY.partial ? ", interrupted" : ""}`, "verdict"),

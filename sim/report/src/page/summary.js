@@ -1,8 +1,8 @@
 // The texts of the page: verdict, figures, stitching, conditions, notices.
 
 const MEANS = {
-  converged: "No more messages were sent, and all live nodes of each connected part agree on the stitching.",
-  disagreement: "No more messages were sent, but nodes of the same connected part disagree on the stitching.",
+  converged: "No more messages were sent, and all live nodes of each component agree on the stitching.",
+  disagreement: "No more messages were sent, but nodes of the same component disagree on the stitching.",
   oscillating: "The state of the run repeats, so it would continue forever.",
   exhausted: "The run reached a limit before it had a result.",
 };
@@ -13,7 +13,7 @@ function showStitching() {
   const stitching = byId("placed");
   if (rows.length) stitching.append(...titledTable("Stitching", ["request node", "container node"], shown, rows.length));
   else stitching.append(element("h3", "Stitching"), element("p", "There are no request nodes.", "muted"));
-  if (SUMMARY.components > 1) stitching.append(element("p", `Of the best of the connected parts.${DIVERGENT.length > 0 ? " The replay shows the view of most nodes, which is different." : ""}`, "muted small"));
+  if (SUMMARY.components > 1) stitching.append(element("p", `Of the best component.${DIVERGENT.length > 0 ? " The replay shows the view of most nodes, which is different." : ""}`, "muted small"));
 }
 
 function showConditions() {

@@ -224,7 +224,7 @@ impl Checker<'_> {
                 });
                 if !has_room {
                     let name = self.name(place.node);
-                    return Err(format!("job {job} starts, but {name} gave no room to its part {task}"));
+                    return Err(format!("job {job} starts, but {name} gave no room to its task {task}"));
                 }
             }
         }

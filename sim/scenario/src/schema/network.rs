@@ -90,7 +90,7 @@ section! {
 }
 
 section! {
-    /// Shortcuts: drawn links that carry gossip beside the container's edges, inside each of its connected parts, so that news needs few hops
+    /// Shortcuts: drawn links that carry gossip beside the container's edges, inside each of its components, so that news needs few hops
     /// on graphs of large diameter. They are no edges: validators do not count them.
     struct Shortcuts("network.overlay") {
         /// the kind of graph that they form

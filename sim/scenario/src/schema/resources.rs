@@ -157,7 +157,7 @@ pub fn demand(amount: f64, resource: &Resource) -> Result<u64, String> {
     }
     if resource.in_units && amount > 1.0 && amount.fract() != 0.0 {
         let name = quoted(&resource.name);
-        return Err(format!("{name} comes in units: a part takes up to 1, or a whole number of units"));
+        return Err(format!("{name} comes in units: a task takes up to 1, or a whole number of units"));
     }
     Ok((amount * WHOLE as f64).round() as u64)
 }

@@ -107,7 +107,7 @@ fn shortcuts_are_links_and_change_neither_edges_nor_parts_nor_incoming_counts() 
 }
 
 #[test]
-#[should_panic(expected = "a shortcut joins nodes of one part")]
+#[should_panic(expected = "a shortcut joins nodes of one component")]
 fn a_shortcut_between_two_parts_is_refused() {
     container().with_shortcuts([(ContainerId(0), ContainerId(1))]);
 }

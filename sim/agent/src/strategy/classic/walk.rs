@@ -52,8 +52,7 @@ impl ClassicSync {
     pub fn spec() -> StrategySpec {
         let mut spec =
             super::spec("classic_sync", "the published bidding rule as one synchronous depth-first walk");
-        let summary =
-            "the start node of the walk; by default, and in other parts, the first node of the part";
+        let summary = "the start node of the walk; by default, and in other components, the first node of the component";
         spec.parameters.push(ParameterSpec {
             name: "start",
             summary,

@@ -83,7 +83,7 @@ impl<'a> Promises<'a> {
                     .zip(0..)
                     .all(|(place, task)| has_crashed(place.node) || self.holds(place.node, job, task))
                 {
-                    return Some(format!("job {job} starts although not all of its parts have room"));
+                    return Some(format!("job {job} starts although not all of its tasks have room"));
                 }
             }
             JobEvent::Finished | JobEvent::Refused => self.fates[job as usize] = Fate::IsOver,
@@ -105,7 +105,7 @@ impl<'a> Promises<'a> {
                 |node| self.tasks_held(job, |other| sides.component_of(other) == sides.component_of(node));
             Some(match fate {
                 _ if self.hosts(job).any(|(node, _)| on_side_of(node) != wanted) => {
-                    format!("job {job} ends with room for {held} of its {wanted} parts")
+                    format!("job {job} ends with room for {held} of its {wanted} tasks")
                 }
                 Fate::Waits | Fate::IsOver if held > 0 => {
                     format!("job {job} does not run, and still has room")
@@ -179,6 +179,6 @@ impl<'a> Promises<'a> {
             is_twice && self.sides().component_of(*node) == self.sides().component_of(id)
         })?;
         let [name, other] = [id, other].map(|node| self.container.name(node));
-        Some(format!("job {job} has room for the same part on {name} and on {other}"))
+        Some(format!("job {job} has room for the same task on {name} and on {other}"))
     }
 }

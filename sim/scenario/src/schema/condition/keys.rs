@@ -51,7 +51,7 @@ pub const OF_REQUEST: Form = declare! {
 
 /// A condition of a job.
 pub const OF_JOB: Form = declare! {
-    /// A condition on the node that runs a job of one part, or on where other jobs run.
+    /// A condition on the node that runs a job of one task, or on where other jobs run.
     ("workload.jobs.where") {
         /// the attribute equals the value
         "eq" = Section(&JOB_EQUAL).such_as(&["{attribute: zone, value: z1}"]),

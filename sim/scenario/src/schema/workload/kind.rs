@@ -71,7 +71,7 @@ const TASKS: Form = declare! {
     /// The tasks of a job.
     ("workload.jobs.request") {
         /// the tasks
-        "nodes" = Map(&by("part names", TASK.form, 1)).required()
+        "nodes" = Map(&by("task names", TASK.form, 1)).required()
             .such_as(&["{web: {demand: {cpu: 2}}, db: {demand: {cpu: 4}}}"]),
         "edges" = request::EDGES,
     }
@@ -152,7 +152,7 @@ fn join(at: &At, position: u32, kind: &mut Kind) -> Option<()> {
     kind.conditions = kind.conditions.drain(..).cartesian_product(&tasks).filter_map(on_each).collect();
     for Relation { kinds, composition, enforce } in kind.relations.drain(..) {
         if kinds != [position] {
-            return at.fail("the parts of one job cannot depend on other jobs", "leave out `together`");
+            return at.fail("the tasks of one job cannot depend on other jobs", "leave out `together`");
         }
         kind.conditions.push(Condition::Composition(CompositionCondition {
             nodes: tasks.clone(),

@@ -35,7 +35,7 @@ section! {
         lifetime: Option<Expression> = Text.such_as(&["end - start"]) => read_formula,
         /// a formula: how long its user expects a job to run, in seconds; `when_full: backfill` plans with it
         estimate: Option<Expression> = Text.such_as(&["Timelimit"]) => read_formula,
-        /// a formula: the number of equal parts of a job, each with this demand
+        /// a formula: the number of equal tasks of a job, each with this demand
         parts: Option<Expression> = Text.such_as(&["NNodes"]) => read_formula,
     }
 }
@@ -213,7 +213,7 @@ impl Table<'_> {
         }
         let tasks = optional(&columns.parts)?.unwrap_or(1.0);
         if !(1.0..=f64::from(u16::MAX)).contains(&tasks) {
-            return Err(Unfit::Wrong(format!("the job has {tasks} parts, expected 1 to {}", u16::MAX)));
+            return Err(Unfit::Wrong(format!("the job has {tasks} tasks, expected 1 to {}", u16::MAX)));
         }
         let kind = *known
             .entry((needs, cells.collect(), worth.map(f64::to_bits), tasks as usize))
