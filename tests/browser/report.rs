@@ -366,7 +366,7 @@ fn the_report_says_which_part_the_stitching_belongs_to() {
     assert!(notes.contains("best of the 2 components. Its final holders of x"), "{notes}");
     let charts = tab.text("#charts");
     assert!(charts.contains("filled: D, the holder in the reported stitching"), "{charts}");
-    assert!(charts.contains("the best part's, is 8"), "{charts}");
+    assert!(charts.contains("the best component's, is 8"), "{charts}");
     tab.choose("#look", "D");
     let told = tab.text("#inspector");
     assert!(told.contains("holds, in most views\nnothing"), "{told}");

@@ -51,7 +51,7 @@ function holderName(request, time) {
 
 const placeOf = (holder) => NAMED[holder][1];
 
-/** Request node → holder in the reported stitching. If the container has several parts, it is that of the best part,
+/** Request node → holder in the reported stitching. If the container has several components, it is that of the best one,
  * while the replay shows the view of most nodes. */
 const HEADLINE = new Map(RUN.stitching);
 /** Request nodes whose final holder in the view of most nodes is another. */
