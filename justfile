@@ -52,6 +52,10 @@ peers:
 solvers:
     cargo test --release --workspace --lib -- --ignored solver::
 
+# Compare the reader of scenarios with their JSON Schema on all changes of a key or a value
+schema:
+    HUDDLE_STEP=1 cargo test --workspace --test library -- --nocapture the_reader_refuses_what
+
 # Compare the default strategy with the exact solver: 10,000 instances of up to 30 nodes and 300 of up to 2,000. Takes
 # hours; HUDDLE_FIRST and HUDDLE_INSTANCES select a part
 optimality size="":

@@ -499,7 +499,7 @@ fn options_of_ask() {
         &[("-f s.yaml +--selector zone=b", Changes), ("-f s.yaml +--each zone", Changes)],
     );
     ask("ask shrink", "", &[("-f few.yaml +--keep zone", Changes)]);
-    ask("ask upgrade", "", &[("-f s.yaml +--at-once 2", Changes)]);
+    ask("ask upgrade", "", &[("-f few.yaml +--at-once 2", ChangesSome)]);
 }
 
 #[test]

@@ -18,7 +18,7 @@ use huddle_sim::scenario::format::shape::Section;
 use huddle_sim::scenario::{Overrides, SCENARIO, format, load_text};
 use serde_json::Value;
 
-use crate::support::{files, shipped, stem, workspace};
+use crate::support::{files, from_environment, shipped, stem, workspace};
 use mutation::{Mutation, mutations};
 use validator::{Validator, validates_against_the_meta_schema};
 use visit::{described, met};
@@ -174,6 +174,8 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
         covered.extend(keys);
         covered.len() > before
     });
+    // `just schema` replaces each value by all others, which takes minutes.
+    let step = from_environment("HUDDLE_STEP", 5) as usize;
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let (tried, refused) = std::thread::scope(|scope| {
         let part = |first| {
@@ -181,7 +183,7 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
             scope.spawn(move || {
                 let mutations = documents
                     .iter()
-                    .flat_map(|(path, document)| mutations(document).into_iter().zip(repeat(path)));
+                    .flat_map(|(path, document)| mutations(document, step).into_iter().zip(repeat(path)));
                 judge(&Validator::new(schema.clone()), mutations.skip(first).step_by(threads))
             })
         };
@@ -287,7 +289,7 @@ fn the_reader_refuses_a_study_that_the_schema_refuses() {
     let mut covered = BTreeSet::new();
     for document in [base, other] {
         covered.extend(met(&schema, &document));
-        for mutation in mutations(&document) {
+        for mutation in mutations(&document, 1) {
             std::fs::write(&file, mutation.document.to_string()).expect("the file can be written");
             let by_reader = read_study(&file);
             let told = by_reader.as_ref().err().map(ToString::to_string).unwrap_or_default();

@@ -8,10 +8,11 @@ pub struct Mutation {
     pub document: Value,
 }
 
-/// All changes: each key is removed and renamed, keys are added, and each value is replaced by several others.
-pub fn mutations(document: &Value) -> Vec<Mutation> {
+/// All changes: each key is removed and renamed, keys are added, and each value is replaced by others. Of these, every `step`th is taken,
+/// beginning with the next one at each place.
+pub fn mutations(document: &Value, step: usize) -> Vec<Mutation> {
     let mut mutations = Vec::new();
-    for pointer in places(document, String::new()) {
+    for (number, pointer) in places(document, String::new()).into_iter().enumerate() {
         let mut add = |what: &str, change: &dyn Fn(&mut Value)| {
             let mut document = document.clone();
             if let Some(place) = document.pointer_mut(&pointer) {
@@ -19,7 +20,7 @@ pub fn mutations(document: &Value) -> Vec<Mutation> {
                 mutations.push(Mutation { what: format!("{pointer}: {what}"), document });
             }
         };
-        for value in others() {
+        for value in others().into_iter().skip(number % step).step_by(step) {
             add(&format!("replaced by {value}"), &|place| *place = value.clone());
         }
         let Some(place) = document.pointer(&pointer) else { continue };
