@@ -107,7 +107,7 @@ impl Kind {
         let place = Place::with(&[
             ("s.yaml", scenario),
             ("unmet.yaml", &unmet),
-            ("few.yaml", &scenario.replace("jobs: 4", "jobs: 1")),
+            ("few.yaml", &scenario.replace("jobs: 4", "jobs: 2")),
             ("objects.yaml", OBJECTS),
             ("pair.yaml", PAIR),
             ("trace.txt", TRACE),
