@@ -30,6 +30,15 @@ resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {rate: 100}, until: {jobs: 4}}
 ";
 
+/// Two jobs, which need two of three nodes.
+const FEW: &str = "\
+version: 1
+name: few
+container: {nodes: {a: {cpu: 1, zone: a}, b: {cpu: 1, zone: b}, c: {cpu: 1, zone: c}}, edges: [[a, b], [b, c]]}
+resources: {cpu: {}}
+workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {rate: 100}, until: {jobs: 2}}
+";
+
 /// A queue that takes hosts from a cluster.
 const FRAMEWORKS: &str = "\
 container: {nodes: {a: {cpu: 2, zone: a}, b: {cpu: 1, zone: b}}, edges: [[a, b]]}
@@ -107,7 +116,7 @@ impl Kind {
         let place = Place::with(&[
             ("s.yaml", scenario),
             ("unmet.yaml", &unmet),
-            ("few.yaml", &scenario.replace("jobs: 4", "jobs: 2")),
+            ("few.yaml", FEW),
             ("objects.yaml", OBJECTS),
             ("pair.yaml", PAIR),
             ("trace.txt", TRACE),
@@ -499,7 +508,7 @@ fn options_of_ask() {
         &[("-f s.yaml +--selector zone=b", Changes), ("-f s.yaml +--each zone", Changes)],
     );
     ask("ask shrink", "", &[("-f few.yaml +--keep zone", Changes)]);
-    ask("ask upgrade", "", &[("-f few.yaml +--at-once 2", ChangesSome)]);
+    ask("ask upgrade", "", &[("-f few.yaml +--at-once 2", Changes)]);
 }
 
 #[test]

@@ -86,7 +86,7 @@ const ENOUGH: u64 = 20_000;
 
 #[test]
 fn the_checker_notices_each_rule_that_is_switched_off() {
-    for (rule, modes) in RULES {
+    let notice = |(rule, modes): (Rule, &[Mode])| {
         let mut schedules = (0..ENOUGH).flat_map(|seed| modes.iter().map(move |mode| (seed, *mode)));
         let is_broken = |(seed, mode): &(u64, Mode)| {
             !World::new(&draw(*seed, *mode), *mode, Some(rule)).run().broken.is_empty()
@@ -94,5 +94,6 @@ fn the_checker_notices_each_rule_that_is_switched_off() {
         let found = schedules.position(|schedule| is_broken(&schedule));
         println!("{rule:?}: {found:?}");
         assert!(found.is_some(), "without {rule:?}, {ENOUGH} schedules are as promised");
-    }
+    };
+    std::thread::scope(|scope| RULES.into_iter().for_each(|rule| _ = scope.spawn(move || notice(rule))));
 }
