@@ -50,7 +50,7 @@ pub(super) fn keep_best(bids: &mut Vec<Bid>, kind: &Kind, shape: &Shape, contain
     bids.dedup_by_key(|bid| (bid.item, bid.node));
     bids.sort_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node));
     // For each value of the present item, how many bids there were.
-    let mut values: SmallVec<[(Vec<Option<&Value>>, usize); 1]> = SmallVec::new();
+    let mut values: SmallVec<[(_, usize); 1]> = SmallVec::new();
     let mut item = None;
     bids.retain(|bid| {
         if item.replace(bid.item) != Some(bid.item) {
