@@ -78,7 +78,8 @@ pub fn carry(
         input.advance_to(call + 1);
         while frontier.get() <= call {
             if status.lost().is_some() {
-                return;
+                // The end of the worker closes the sockets. Others would then take this process for the lost one, so it waits to be closed.
+                return calls.iter().for_each(drop);
             }
             worker.step_or_park(Some(LOOK));
         }
