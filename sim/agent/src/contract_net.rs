@@ -60,6 +60,7 @@ use crate::strategy::Timer;
 pub use ask_all::AskAll;
 use auction::Auctions;
 pub use bids::Bid;
+use bids::Bids;
 use claim_log::ClaimLog;
 pub use claim_log::{Claim, Phase};
 use coordinator::Group;
@@ -67,7 +68,7 @@ use holding::Holding;
 pub use neighbour::Hello;
 use neighbour::Neighbour;
 pub use packet::{Content, Packet, Route};
-use table::{Recent, Table};
+use table::{Ring, Table};
 use worker::{Return, Tenancy};
 
 /// An auction. Every announcement of a job is one of its own, so that late answers to an earlier one change nothing.
@@ -325,9 +326,9 @@ pub struct Node {
     returns: Vec<Return>,
     returns_at: Nanos,
     /// The last version with which room was given back here, by job and holder, and whether the job had it until then. A late request for it is void.
-    given_back: Recent<(u32, ContainerId), (u32, bool)>,
+    given_back: Ring<(u32, ContainerId), (u32, bool)>,
     /// Awards that it has answered, by job and version, and whether it took the job.
-    answered: Recent<(u32, u32), bool>,
+    answered: Ring<(u32, u32), bool>,
     /// Jobs that were handed over to it, whose givers wait for the news that they are safe.
     unconfirmed: Vec<u32>,
     /// Jobs that have run as long as they should, and when it heard so.
@@ -345,7 +346,7 @@ pub struct Node {
     /// Nodes that may run a job that must never run twice, and until when.
     permits: BTreeMap<u32, (ContainerId, Nanos)>,
     /// Searches that it has passed on.
-    searches: Recent<(ContainerId, u32), ()>,
+    searches: Ring<(ContainerId, u32), ()>,
     searched: u32,
 }
 
@@ -354,6 +355,11 @@ impl Node {
     #[inline]
     pub fn id(&self) -> ContainerId {
         self.id
+    }
+
+    /// See [`Speed::read_ahead`](crate::Speed::read_ahead).
+    pub fn read_ahead(&self) -> u64 {
+        self.auctions.read_ahead() ^ self.room.read_ahead() ^ self.groups.len() as u64 ^ u64::from(self.id.0)
     }
 }
 
@@ -538,8 +544,8 @@ impl ContractNet {
             tenancies: Table::default(),
             returns: Vec::new(),
             returns_at: 0,
-            given_back: Recent::default(),
-            answered: Recent::default(),
+            given_back: Ring::default(),
+            answered: Ring::default(),
             unconfirmed: Vec::new(),
             over: BTreeMap::new(),
             claims: ClaimLog::default(),
@@ -550,7 +556,7 @@ impl ContractNet {
             beats_at: 0,
             groups: BTreeMap::new(),
             permits: BTreeMap::new(),
-            searches: Recent::default(),
+            searches: Ring::default(),
             searched: 0,
         };
         if incarnation == 0 {
@@ -560,7 +566,7 @@ impl ContractNet {
     }
 
     /// One step. This is the only way in which a node changes.
-    pub fn step(&self, node: &mut Node, input: JobInput, now: Nanos, world: &mut impl JobWorld) {
+    pub fn step(&self, node: &mut Node, input: JobInput, now: Nanos, world: &mut dyn JobWorld) {
         node.auctions.forget(now);
         let mut step = Step { net: self, node, now, world };
         match input {
@@ -629,7 +635,7 @@ impl ContractNet {
     }
 
     fn job(&self, job: u32) -> &Job {
-        &self.jobs[job as usize % self.jobs.len()]
+        self.jobs.get(job as usize).unwrap_or_else(|| &self.jobs[job as usize % self.jobs.len()])
     }
 
     /// Whether nodes or links can fail, so that neighbours watch each other.
@@ -662,14 +668,14 @@ impl ContractNet {
     }
 
     /// What a node bids on the items of a job.
-    fn own_bids(&self, node: &Node, job: u32) -> Vec<Bid> {
+    fn own_bids(&self, node: &Node, job: u32) -> Bids {
         let (id, room, scorer) = (node.id, &node.room, self.scorer(node.problem));
         let kind = self.job(job).kind as usize;
         let shape = &self.shapes[kind];
         let is_alone = self.workload.kinds[kind].demands.len() == 1;
         let is_related = !scorer.affinities().is_plain(kind);
         let shared = (!is_alone).then(|| Arc::new(room.clone()));
-        let mut bids = Vec::new();
+        let mut bids = Bids::new();
         for (item, tasks) in shape.items.iter().enumerate() {
             if shape.alike[item] < item
                 || !tasks.iter().all(|task| scorer.may_run(kind, usize::from(*task), id))
@@ -706,14 +712,14 @@ fn zones(workload: &Workload, container: &Container) -> Vec<u32> {
 }
 
 /// One step of a node.
-struct Step<'s, W> {
+struct Step<'s> {
     net: &'s ContractNet,
     node: &'s mut Node,
     now: Nanos,
-    world: &'s mut W,
+    world: &'s mut dyn JobWorld,
 }
 
-impl<W: JobWorld> Step<'_, W> {
+impl Step<'_> {
     fn set(&mut self, at: Nanos, alarm: Alarm) {
         self.world.wake_after(at.saturating_sub(self.now), alarm.into());
     }

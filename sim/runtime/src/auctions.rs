@@ -16,6 +16,7 @@ use std::sync::atomic::AtomicU32;
 
 use huddle_agent::contract_net::{ContractNet, JobEvent, JobInput, JobWorld};
 use huddle_agent::control_plane::ControlPlane;
+use huddle_agent::strategy::Coming;
 use huddle_agent::{Decision, Disturbance, Footprint, Input, Insight, Speed, Strategy, Timer, World};
 use huddle_problem::event::{EventKind, JobChange, Observer, Topic};
 use huddle_problem::model::{ContainerId, Instance, Stitching};
@@ -260,7 +261,11 @@ impl Insight for Auctions {
     }
 }
 
-impl Speed for Auctions {}
+impl Speed for Auctions {
+    fn read_ahead(&self, (node, _): &(Node, Seat), _: Coming<'_, Message>) -> u64 {
+        if let Node::Bidding(node) = node { node.read_ahead() } else { 0 }
+    }
+}
 
 /// The world of a runtime, the tracker of jobs and the trace of auctions.
 struct Outside<'w, W> {

@@ -16,15 +16,13 @@
 //! nodes still ask it, but do not wait for it until they hear from it again. A node with a higher level waits longer, since the others may have to
 //! wait for their own neighbours.
 
-use std::collections::VecDeque;
-
 use huddle_problem::plan::{Nanos, SECOND};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::bids::keep_best;
+use super::bids::{Bids, keep_best};
 use super::coordinator::keep_best_of_places;
-use super::{Alarm, AuctionId, Bid, JobWorld, Message, Step, Table};
+use super::{Alarm, AuctionId, Bid, Message, Ring, Step, Table};
 
 /// For so long a node remembers an auction after it has answered. A message that arrives later makes it ask its neighbours again, for
 /// nothing.
@@ -33,9 +31,7 @@ const MEMORY: Nanos = 2 * SECOND;
 /// The auctions that a node takes part in.
 #[derive(Clone, Hash, Serialize, Deserialize)]
 pub struct Auctions {
-    all: Table<AuctionId, Auction>,
-    /// Auctions by the time at which they began.
-    old: VecDeque<(Nanos, AuctionId)>,
+    all: Ring<AuctionId, Auction>,
     /// Whether each neighbour seems to be gone.
     is_gone: SmallVec<[bool; 8]>,
     /// Auctions with open questions, by the number of their timer. Only on an unreliable network.
@@ -54,7 +50,7 @@ struct Auction {
     waiting: u32,
     /// How often open questions were repeated.
     tries: u32,
-    bids: Vec<Bid>,
+    bids: Bids,
     /// Whether a node that was asked will have more room, once a job there ends.
     may_change: bool,
     /// Whether its holder has all answers.
@@ -73,8 +69,7 @@ struct Link {
 impl Auctions {
     pub fn new(neighbours: usize) -> Self {
         Self {
-            all: Table::default(),
-            old: VecDeque::new(),
+            all: Ring::default(),
             is_gone: SmallVec::from_elem(false, neighbours),
             asking: Table::default(),
         }
@@ -87,20 +82,22 @@ impl Auctions {
 
     /// Forgets auctions that ended some time ago.
     pub fn forget(&mut self, now: Nanos) {
-        while let Some((begun, id)) = self.old.front().copied()
-            && begun + MEMORY < now
-        {
-            self.old.pop_front();
-            if self.all.get(&id).is_some_and(|auction| auction.waiting > 0) {
-                self.old.push_back((now, id));
-            } else {
-                self.all.remove(&id);
+        while let Some((id, auction)) = self.all.pop_before(now.saturating_sub(MEMORY)) {
+            if auction.waiting > 0 {
+                self.all.push(now, id, auction);
             }
         }
     }
+
+    /// See [`Speed::read_ahead`](crate::Speed::read_ahead).
+    pub fn read_ahead(&self) -> u64 {
+        self.all.ends().fold(self.is_gone.len() as u64, |read, auction| {
+            read ^ u64::from(auction.waiting) ^ auction.bids.first().map_or(0, |bid| bid.way.len() as u64)
+        })
+    }
 }
 
-impl<W: JobWorld> Step<'_, W> {
+impl Step<'_> {
     /// Begins an auction at the entry.
     pub(super) fn open(&mut self, id: AuctionId) {
         self.join(id);
@@ -115,14 +112,13 @@ impl<W: JobWorld> Step<'_, W> {
             // Somebody believes that it does not run.
             Some(claim) => {
                 self.publish(id.job, claim);
-                Vec::new()
+                Bids::new()
             }
             None => self.net.own_bids(self.node, id.job),
         };
         // Even a node that bids may have too little room for all tasks, or be ruled out by other jobs.
         let may_change = self.has_jobs_that_end();
         let auctions = &mut self.node.auctions;
-        auctions.old.push_back((self.now, id));
         let auction = Auction {
             level: 0,
             parent: None,
@@ -134,7 +130,7 @@ impl<W: JobWorld> Step<'_, W> {
             may_change,
             is_over: false,
         };
-        auctions.all.insert(id, auction);
+        auctions.all.push(self.now, id, auction);
     }
 
     /// Whether there will be more room here once a job ends. Only jobs that wait for room need to know.
@@ -207,7 +203,7 @@ impl<W: JobWorld> Step<'_, W> {
 
     /// A neighbour asks for bids.
     pub(super) fn announced(&mut self, from: u16, id: AuctionId, hops: u8) {
-        let is_first = !self.node.auctions.all.contains_key(&id);
+        let is_first = self.node.auctions.all.get(&id).is_none();
         if is_first {
             self.join(id);
         }
@@ -229,7 +225,7 @@ impl<W: JobWorld> Step<'_, W> {
             return;
         }
         if hops == auction.level && auction.answered == Some(from) {
-            let (bids, may_change) = (auction.bids.clone(), auction.may_change);
+            let (bids, may_change) = (auction.bids.to_vec(), auction.may_change);
             return self.world.send(from, Message::Answer { auction: id, hops, bids, may_change });
         }
         if !link.is_asked {
@@ -280,10 +276,10 @@ impl<W: JobWorld> Step<'_, W> {
         };
         if let Some(parent) = auction.parent.take() {
             auction.answered = Some(parent);
-            let (hops, bids, may_change) = (auction.level, auction.bids.clone(), auction.may_change);
+            let (hops, bids, may_change) = (auction.level, auction.bids.to_vec(), auction.may_change);
             self.world.send(parent, Message::Answer { auction: id, hops, bids, may_change });
         } else if id.by == self.node.id && !std::mem::replace(&mut auction.is_over, true) {
-            let (bids, may_change) = (std::mem::take(&mut auction.bids), auction.may_change);
+            let (bids, may_change) = (std::mem::take(&mut auction.bids).into_vec(), auction.may_change);
             self.award(id.job, id.number, bids, may_change);
         }
     }

@@ -28,6 +28,9 @@ pub struct Bid {
     pub room: Option<Arc<Room>>,
 }
 
+/// The bids that a node has in an auction. Most nodes are the last on their way, and have only their own.
+pub(super) type Bids = SmallVec<[Bid; 1]>;
+
 impl Bid {
     /// The bid, as seen from the next node on its way.
     pub(super) fn through(mut self, neighbour: u16) -> Self {
@@ -44,11 +47,14 @@ impl Bid {
 /// Keeps the bids that the best placement may need. Let R be the number of items: others can take at most R − 1 nodes away, so the R best bids
 /// on an item are enough; of items that a condition relates by an attribute the R best in each of its values, and of those with `nshare` alone the R
 /// best in each of the R best values. One more is kept, for the case that a node refuses. Where the node itself counts, all are kept.
-pub(super) fn keep_best(bids: &mut Vec<Bid>, kind: &Kind, shape: &Shape, container: &Container) {
+pub(super) fn keep_best(bids: &mut Bids, kind: &Kind, shape: &Shape, container: &Container) {
     let most = shape.items.len() + 1;
     bids.sort_by_key(|bid| (bid.item, bid.node));
     bids.dedup_by_key(|bid| (bid.item, bid.node));
     bids.sort_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node));
+    if shape.items.len() == 1 && kind.conditions.is_empty() {
+        return bids.truncate(most);
+    }
     // For each value of the present item, how many bids there were.
     let mut values: SmallVec<[(_, usize); 1]> = SmallVec::new();
     let mut item = None;

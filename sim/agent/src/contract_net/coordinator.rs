@@ -20,11 +20,12 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
+use super::bids::Bids;
 use super::claim_log::{Claim, Phase};
 use super::holding::Holding;
 use super::packet::Content;
 use super::worker::Tenancy;
-use super::{Bid, ContractNet, JobWorld, Node, Reliability, Rule, Step};
+use super::{Bid, ContractNet, Node, Reliability, Rule, Step};
 
 /// The number of the job that coordinates the first group. Other jobs have lower ones.
 pub(super) const FIRST: u32 = 1 << 28;
@@ -101,7 +102,7 @@ impl ContractNet {
 }
 
 /// Keeps the two best bids in each combination of places, and of those without room one.
-pub(super) fn keep_best_of_places(bids: &mut Vec<Bid>, kind: usize, affinities: &Affinities) {
+pub(super) fn keep_best_of_places(bids: &mut Bids, kind: usize, affinities: &Affinities) {
     const MOST: usize = 2;
     bids.sort_by_key(|bid| (Reverse(bid.credits), bid.node));
     let mut counts: FxHashMap<SmallVec<[u32; 8]>, usize> = FxHashMap::default();
@@ -116,7 +117,7 @@ pub(super) fn keep_best_of_places(bids: &mut Vec<Bid>, kind: usize, affinities: 
     });
 }
 
-impl<W: JobWorld> Step<'_, W> {
+impl Step<'_> {
     /// The first job of a group has arrived here, so this node coordinates them, unless another one does since this node was lost.
     pub(super) fn found_group(&mut self, job: u32) {
         let Some(group) = self.net.group(job) else { return };

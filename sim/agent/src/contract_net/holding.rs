@@ -28,7 +28,7 @@ use super::neighbour::GUARDS;
 use super::packet::{self, Content, Reserve, Route};
 use super::permit::Permits;
 use super::worker::Worker;
-use super::{Alarm, AuctionId, Bid, ContractNet, JobEvent, JobWorld, Rule, Step};
+use super::{Alarm, AuctionId, Bid, ContractNet, JobEvent, Rule, Step};
 
 /// A job, as the node sees it that looks after it.
 #[derive(Clone, Hash, Serialize, Deserialize)]
@@ -242,7 +242,7 @@ impl ContractNet {
     }
 }
 
-impl<W: JobWorld> Step<'_, W> {
+impl Step<'_> {
     /// A job arrives here.
     pub(super) fn take_charge(&mut self, job: u32) {
         self.node.held.insert(job, Holding::arrives(self.node.id, self.now));

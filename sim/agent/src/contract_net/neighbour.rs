@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 
 use super::claim_log::{Claim, Phase};
 use super::holding::Holding;
-use super::{Alarm, JobWorld, Message, Node, Reliability, Rule, Step};
+use super::{Alarm, Message, Node, Reliability, Rule, Step};
 
 /// So many neighbours must know a job before somebody else may forget it.
 pub const GUARDS: usize = 2;
@@ -235,7 +235,7 @@ impl Reliability {
     }
 }
 
-impl<W: JobWorld> Step<'_, W> {
+impl Step<'_> {
     fn present(&self) -> Told {
         Told { list: self.node.list, claims: self.node.claims.last() }
     }

@@ -9,7 +9,7 @@ use smallvec::SmallVec;
 
 use super::claim_log::Claim;
 use super::worker::Worker;
-use super::{JobWorld, Message, Step};
+use super::{Message, Step};
 
 /// The way to a node: at each node on it, the position of the next one among its neighbours. The first step is last.
 pub type Route = SmallVec<[u16; 6]>;
@@ -125,7 +125,7 @@ impl Content {
     }
 }
 
-impl<W: JobWorld> Step<'_, W> {
+impl Step<'_> {
     /// Sends a packet to a node: on this way, or on all ways at once. One to the node itself is read at once.
     pub(super) fn post(
         &mut self,

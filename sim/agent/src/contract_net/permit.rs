@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::packet::{Content, Route};
-use super::{ContractNet, JobWorld, Rule, Step};
+use super::{ContractNet, Rule, Step};
 
 /// The permits that a node has to run a job.
 #[derive(Clone, Default, Hash, Serialize, Deserialize)]
@@ -51,7 +51,7 @@ impl ContractNet {
     }
 }
 
-impl<W: JobWorld> Step<'_, W> {
+impl Step<'_> {
     /// When to ask the voters again. Until there are permits, and shortly before they run out, that is often.
     pub(super) fn next_question(&self, job: u32) -> Nanos {
         let (net, now) = (self.net, self.now);

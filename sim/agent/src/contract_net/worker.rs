@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::packet::{Content, Reserve, Route};
-use super::{Alarm, ContractNet, JobEvent, JobWorld, Node, Step, Tasks};
+use super::{Alarm, ContractNet, JobEvent, Node, Step, Tasks};
 
 /// A node that runs tasks of a job.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
@@ -132,7 +132,7 @@ impl Tenants for Candidate<'_> {
     }
 }
 
-impl<W: JobWorld> Step<'_, W> {
+impl Step<'_> {
     /// Gives room to tasks if there is room for all of them, or renews the lease.
     pub(super) fn reserve(
         &mut self,

@@ -21,6 +21,7 @@ use std::sync::{Arc, OnceLock};
 
 use indexmap::IndexMap;
 use petgraph::unionfind::UnionFind;
+use rustc_hash::FxBuildHasher;
 
 use super::{Column, ContainerId, NodeNames, Value};
 use crate::plan::Nanos;
@@ -75,7 +76,7 @@ impl Deref for EdgeAttributes {
 #[derive(Clone, Debug, Default)]
 pub struct Container {
     names: NodeNames,
-    columns: IndexMap<String, Column>,
+    columns: IndexMap<String, Column, FxBuildHasher>,
     edges: Vec<Edge>,
     offsets: Vec<LinkId>,
     neighbours: Vec<ContainerId>,
@@ -246,7 +247,12 @@ impl Container {
         self.offsets = (0..=self.len()).map(first_link).collect();
         (self.neighbours, self.shortcut) =
             links.iter().map(|&(_, to, is_shortcut)| (to, is_shortcut)).unzip();
-        let back = links.iter().map(|&(from, to, _)| self.link(to, from).expect("links are made in pairs"));
+        // The links to a node come in the order of its neighbours.
+        let mut next = self.offsets.clone();
+        let back = self.neighbours.iter().map(|to| {
+            next[to.index()] += 1;
+            next[to.index()] - 1
+        });
         self.reverse = back.collect();
     }
 

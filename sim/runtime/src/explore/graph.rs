@@ -5,7 +5,9 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
-use rustc_hash::FxHashMap;
+use indexmap::IndexMap;
+use indexmap::map::Entry;
+use rustc_hash::FxBuildHasher;
 
 use super::Explored;
 use super::key::Key;
@@ -31,9 +33,9 @@ struct Vertex {
 }
 
 pub struct Graph<T> {
-    /// Keys are split in halves, since the alignment of `u128` would make each entry a third larger.
-    ids: FxHashMap<(u64, u64), StateId>,
-    vertices: Vec<Vertex>,
+    /// In the order in which they were found. Most transitions lead to a recent state, which is then still in the processor's cache.
+    /// Keys are split in halves, since the alignment of `u128` would make each entry larger.
+    vertices: IndexMap<(u64, u64), Vertex, FxBuildHasher>,
     edges: Vec<StateId>,
     /// The states to expand, by distance.
     open: BTreeMap<u64, VecDeque<(StateId, T)>>,
@@ -42,8 +44,8 @@ pub struct Graph<T> {
 
 impl<T> Graph<T> {
     pub fn new(start: Reached<T>) -> Self {
-        let (ids, vertices, edges, open) = Default::default();
-        let mut graph = Self { ids, vertices, edges, open, expanded: 0 };
+        let (vertices, edges, open) = Default::default();
+        let mut graph = Self { vertices, edges, open, expanded: 0 };
         graph.enter(start, (0, 0));
         graph
     }
@@ -59,7 +61,7 @@ impl<T> Graph<T> {
     }
 
     pub fn find(&self, key: Key) -> Option<StateId> {
-        self.ids.get(&halves(key)).copied()
+        self.vertices.get_index_of(&halves(key)).map(|id| id as StateId)
     }
 
     pub fn distance(&self, state: StateId) -> u64 {
@@ -123,13 +125,12 @@ impl<T> Graph<T> {
     }
 
     fn enter(&mut self, Reached { key, distance, state }: Reached<T>, origin: (StateId, u32)) -> StateId {
-        let id = *self.ids.entry(halves(key)).or_insert(self.vertices.len() as StateId);
-        let vertex = Vertex { distance, origin, edges: 0..0 };
-        match self.vertices.get_mut(id as usize) {
-            Some(known) if known.distance <= distance => return id,
-            Some(known) => *known = vertex,
-            None => self.vertices.push(vertex),
+        let entry = self.vertices.entry(halves(key));
+        let id = entry.index() as StateId;
+        if matches!(&entry, Entry::Occupied(known) if known.get().distance <= distance) {
+            return id;
         }
+        entry.insert_entry(Vertex { distance, origin, edges: 0..0 });
         self.open.entry(distance).or_default().push_back((id, state));
         id
     }

@@ -40,6 +40,8 @@ pub struct Queue<M> {
     opened: Option<u64>,
     /// The events of that bucket, in reverse order.
     sorted: Vec<Scheduled<M>>,
+    /// How many of them [`upcoming`](Self::upcoming) has not shown.
+    unseen: usize,
     /// Events that were added after their bucket was opened, with numbers that tell equal keys apart.
     late: BinaryHeap<Reverse<(Key, u64)>>,
     late_events: FxHashMap<u64, Pending<M>>,
@@ -59,6 +61,7 @@ impl<M> Queue<M> {
             numbers: BinaryHeap::new(),
             opened: None,
             sorted: Vec::new(),
+            unseen: 0,
             late: BinaryHeap::new(),
             late_events: FxHashMap::default(),
             late_count: 0,
@@ -92,6 +95,7 @@ impl<M> Queue<M> {
             if emptied.capacity() <= SPARE_CAPACITY && self.spare.len() < NEAR as usize {
                 self.spare.push(emptied);
             }
+            self.unseen = self.sorted.len();
             let (order, start) = (self.order, number << self.shift);
             self.sorted.sort_by_cached_key(|scheduled| Reverse(rank(order, start, scheduled.key)));
         }
@@ -119,9 +123,12 @@ impl<M> Queue<M> {
         self.sorted.last().is_none_or(|next| *late < next.key || is_other_node(next.key))
     }
 
-    /// About the next `count` events of the open bucket.
-    pub fn upcoming(&self, count: usize) -> &[Scheduled<M>] {
-        &self.sorted[self.sorted.len().saturating_sub(count)..]
+    /// About the next `count` events of the open bucket, once those of the last call have left.
+    pub fn upcoming(&mut self, count: usize) -> Option<&[Scheduled<M>]> {
+        (self.sorted.len() <= self.unseen).then(|| {
+            self.unseen = self.sorted.len().saturating_sub(count);
+            &self.sorted[self.unseen..]
+        })
     }
 
     /// The events in the bucket of a moment, which is not open yet.

@@ -24,7 +24,7 @@ use crate::peers::{read, write};
 const AHEAD: usize = 16;
 
 /// Buckets of the queue within the typical latency, unless buckets are windows.
-const BUCKETS: Nanos = 16;
+const BUCKETS: Nanos = 2;
 
 /// Lists of mail keep no more room than this: some windows have far more mail than others.
 const KEPT_CAPACITY: usize = 256;
@@ -208,9 +208,16 @@ impl<'a, S: Speed> Shards<'a, S> {
         shard.route(position, self.division);
     }
 
+    fn read_ahead(&self, shard: &mut Shard<S>) {
+        if let Some(upcoming) = shard.queue.upcoming(AHEAD) {
+            shard.nodes.read_ahead(self.strategy, upcoming);
+        }
+    }
+
     fn advance_in_time_order(&self, position: usize, shard: &mut Shard<S>, turn: Turn) {
         for _ in 0..turn.events_max {
             shard.queue.open();
+            self.read_ahead(shard);
             let Some(key) = shard.queue.peek().filter(|key| *key <= turn.last) else { return };
             let Some(scheduled) = shard.queue.pop() else { return };
             self.handle(position, shard, scheduled);
@@ -224,10 +231,8 @@ impl<'a, S: Speed> Shards<'a, S> {
     fn advance_node_by_node(&self, position: usize, shard: &mut Shard<S>, last: Key) {
         shard.queue.open();
         let (mut left_over, mut finished_node) = (Vec::new(), None);
-        for count in 0_usize.. {
-            if count.is_multiple_of(AHEAD) {
-                shard.nodes.read_ahead(self.strategy, shard.queue.upcoming(AHEAD));
-            }
+        loop {
+            self.read_ahead(shard);
             let Some(scheduled @ Scheduled { key, .. }) = shard.queue.pop() else { break };
             if key > last || finished_node == Some(key.receiver) {
                 left_over.push(scheduled);

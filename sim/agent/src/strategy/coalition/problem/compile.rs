@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use huddle_problem::model::{Composition, Container, Credits, Enforce, Instance, RequestId};
+use huddle_problem::model::{Composition, Container, ContainerId, Credits, Enforce, Instance, RequestId};
 use itertools::Itertools;
 use petgraph::unionfind::UnionFind;
 use rustc_hash::FxHashMap;
@@ -239,8 +239,8 @@ impl Problem {
     /// Lists the bids of all nodes for all items that they can take.
     fn number_bids(&mut self) {
         let mut keys: FxHashMap<SmallVec<[Symbol; 4]>, u32> = FxHashMap::default();
-        // Each with its position in `by_node`.
-        let mut bids: Vec<(Bid, usize)> = Vec::new();
+        let mut by_item: Vec<Vec<(Reverse<Credits>, ContainerId, u32)>> = vec![Vec::new(); self.items.len()];
+        let mut count = 0;
         for node in self.instance.container.nodes() {
             let symbol = |attribute: &AttributeId| self.symbols[*attribute][node.index()];
             for (position, item) in self.items.iter().enumerate() {
@@ -251,18 +251,23 @@ impl Problem {
                 if can_take && let Ok(credits) = credits.sum::<Result<Credits, _>>() {
                     let next = keys.len() as u32;
                     let key = *keys.entry(item.key.iter().map(symbol).collect()).or_insert(next);
-                    bids.push((Bid { credits, item: position, node, key }, bids.len()));
+                    by_item[position].push((Reverse(credits), node, key));
+                    count += 1;
                 }
             }
-            self.node_starts.push(bids.len() as u32);
+            self.node_starts.push(count);
         }
-        bids.sort_unstable_by_key(|(bid, _)| (bid.item, Reverse(bid.credits), bid.node));
-        self.by_node = vec![BidId(0); bids.len()];
-        bids.iter().zip(0..).for_each(|((_, position), id)| self.by_node[*position] = BidId(id));
-        (self.keys, self.bids) = (keys.len(), bids.into_iter().map(|(bid, _)| bid).collect());
-        self.bids.shrink_to_fit();
-        for (position, item) in self.items.iter_mut().enumerate() {
-            item.bids_end = self.bids.partition_point(|bid| bid.item <= position) as u32;
+        (self.keys, self.by_node) = (keys.len(), vec![BidId(0); count as usize]);
+        self.bids.reserve_exact(count as usize);
+        let mut next = self.node_starts.clone();
+        for (item, mut bids) in by_item.into_iter().enumerate() {
+            bids.sort_unstable_by_key(|(credits, node, _)| (*credits, *node));
+            for (Reverse(credits), node, key) in bids {
+                self.by_node[next[node.index()] as usize] = BidId(self.bids.len() as u32);
+                next[node.index()] += 1;
+                self.bids.push(Bid { credits, item, node, key });
+            }
+            self.items[item].bids_end = self.bids.len() as u32;
         }
     }
 }
