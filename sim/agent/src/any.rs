@@ -38,11 +38,16 @@ impl<S: Insight> From<Arc<S>> for AnyStrategy {
 pub struct AnyValue(Box<dyn Value>);
 
 impl AnyValue {
-    fn new(value: impl Portable) -> Self {
+    /// Hides the type of a value.
+    pub fn new(value: impl Portable) -> Self {
         Self(Box::new(value))
     }
 
-    fn get<T: Portable>(&self) -> &T {
+    /// The value.
+    ///
+    /// # Panics
+    /// If it has another type.
+    pub fn get<T: Portable>(&self) -> &T {
         let value: &dyn Any = &*self.0;
         value.downcast_ref().unwrap_or_else(|| {
             let written: &Serialized = value.downcast_ref().expect(FOREIGN);

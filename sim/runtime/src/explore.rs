@@ -40,12 +40,12 @@ use huddle_problem::model::{ContainerId, Stitching};
 
 use crate::schedule::Replay;
 
-pub use convergence::check;
 pub use faults::FaultBudget;
-pub use faulty::Faulty;
 
 pub(super) use agents::Rules;
+pub(super) use convergence::check;
 pub(super) use faults::Faults;
+pub(super) use faulty::with_faults;
 pub(super) use jobs::check as check_jobs;
 pub(super) use key::Key;
 pub(super) use local::InFlight;

@@ -12,8 +12,6 @@
 
 mod jobs;
 mod reassignments;
-#[cfg(test)]
-mod tests;
 mod trail;
 
 use std::time::{Duration, Instant};

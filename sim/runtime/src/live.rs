@@ -21,8 +21,6 @@
 mod log;
 mod node;
 mod recorder;
-#[cfg(test)]
-mod tests;
 
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -17,7 +17,7 @@ use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Bidding, Jobs, Plan, RuntimeKind, Work};
 use huddle_problem::workload::{WhenFull, Workload};
 
-use crate::explore::{self, Checked, Faulty, Settings};
+use crate::explore::{self, Checked, Settings, with_faults};
 use crate::faults::{self, timing};
 use crate::schedule::{Replay, replay};
 use crate::{Control, auctions, central, clusters, live, virtual_time};
@@ -214,8 +214,8 @@ impl Registry {
         if !schedule.resilient {
             return replay(&strategy, plan, schedule, None, observer, control);
         }
-        let faults = Faulty::<AnyStrategy>::faults(schedule.faults());
-        replay(&Faulty::new(strategy, &plan.instance), plan, schedule, Some(faults), observer, control)
+        let (strategy, faults) = with_faults(strategy, &plan.instance, schedule.faults());
+        replay(&strategy, plan, schedule, Some(faults), observer, control)
     }
 
     /// Explores every interleaving of a plan, with the strategy that it names.
@@ -265,8 +265,8 @@ fn explore_all(strategy: AnyStrategy, plan: &Plan, settings: &Settings, control:
     if settings.faults.is_empty() {
         return explore::check(&strategy, plan, settings, None, control);
     }
-    let faults = Faulty::<AnyStrategy>::faults(settings.faults);
-    explore::check(&Faulty::new(strategy, &plan.instance), plan, settings, Some(faults), control)
+    let (strategy, faults) = with_faults(strategy, &plan.instance, settings.faults);
+    explore::check(&strategy, plan, settings, Some(faults), control)
 }
 
 /// Rejects a plan with faults: they would be ignored, and the result would say nothing about the plan.

@@ -20,7 +20,7 @@ use huddle_problem::plan::Plan;
 use crate::explore::FaultBudget;
 
 pub use file::ScheduleError;
-pub use replay::replay;
+pub(crate) use replay::replay;
 
 /// An event at a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -2,15 +2,20 @@
 
 mod bless;
 mod cbba;
+mod check_jobs;
 mod classic;
 mod coalition;
 mod control_plane;
+mod disturbances;
 mod explore;
+mod failing_agents;
 mod faults;
+mod follow;
 mod frameworks;
 mod job_lists;
 mod jobs;
 mod learning;
+mod live;
 mod mobility;
 mod model;
 mod optimality;

@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use huddle_agent::{Description, Input, Insight, Strategy, Timer, World};
+use huddle_agent::{AnyStrategy, AnyValue, Description, Input, Insight, Strategy, Timer, World};
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};
@@ -18,15 +18,15 @@ use super::local::InFlight;
 use super::store::{Store, Stored};
 
 /// What does not change during a check or a replay.
-pub struct Rules<'a, S: Insight> {
-    pub strategy: &'a S,
+pub struct Rules<'a> {
+    pub strategy: &'a AnyStrategy,
     pub plan: &'a Plan,
     pub order: LinkOrder,
     /// The faults to explore, if any.
-    pub faults: Option<Faults<S::Message>>,
+    pub faults: Option<Faults>,
 }
 
-impl<'a, S: Insight> Rules<'a, S> {
+impl<'a> Rules<'a> {
     pub fn container(&self) -> &'a Container {
         &self.plan.instance.container
     }
@@ -37,13 +37,13 @@ impl<'a, S: Insight> Rules<'a, S> {
 }
 
 /// An agent, with its description if the strategy has one.
-pub type AgentRef<S> = Rc<Stored<<S as Strategy>::Agent, Option<Description>>>;
+pub type AgentRef = Rc<Stored<AnyValue, Option<Description>>>;
 
 /// A message on one directed link.
-pub type MessageRef<M> = Rc<Stored<M>>;
+pub type MessageRef = Rc<Stored<AnyValue>>;
 
 /// An agent after a step, and what it did in that step.
-pub type Reaction<S> = Rc<(AgentRef<S>, Outbox<MessageRef<<S as Strategy>::Message>>)>;
+pub type Reaction = Rc<(AgentRef, Outbox<MessageRef>)>;
 
 /// What a message in flight can still do to its receiver.
 #[derive(Clone)]
@@ -53,36 +53,36 @@ pub enum Effect<A> {
     Pending(Rc<Description>),
 }
 
-pub struct Agents<'a, S: Insight> {
-    pub rules: &'a Rules<'a, S>,
+pub struct Agents<'a> {
+    pub rules: &'a Rules<'a>,
     /// Whether messages without effect are dropped, and events that commute are explored in one order only.
     pub pruned: bool,
     remembers: bool,
-    agents: Store<u128, S::Agent, Option<Description>>,
-    messages: Store<u128, S::Message>,
+    agents: Store<u128, AnyValue, Option<Description>>,
+    messages: Store<u128, AnyValue>,
     /// By node and incarnation.
-    fresh: FxHashMap<(ContainerId, u16), AgentRef<S>>,
+    fresh: FxHashMap<(ContainerId, u16), AgentRef>,
     /// By agent, and by message or timer; neither for a start.
-    reactions: FxHashMap<(u64, Option<u64>, Option<Timer>), Reaction<S>>,
+    reactions: FxHashMap<(u64, Option<u64>, Option<Timer>), Reaction>,
     /// By agent and message.
-    effects: FxHashMap<(u64, u64), Effect<AgentRef<S>>>,
+    effects: FxHashMap<(u64, u64), Effect<AgentRef>>,
 }
 
-impl<'a, S: Insight> Agents<'a, S> {
+impl<'a> Agents<'a> {
     /// Agents for a single run.
-    pub fn of_run(rules: &'a Rules<'a, S>) -> Self {
+    pub fn of_run(rules: &'a Rules<'a>) -> Self {
         let (agents, messages) = (Store::new(), Store::new());
         let (fresh, reactions, effects) = Default::default();
         Self { rules, pruned: false, remembers: false, agents, messages, fresh, reactions, effects }
     }
 
     /// Agents for a graph. Their steps must not depend on the time.
-    pub fn of_graph(rules: &'a Rules<'a, S>, pruned: bool) -> Self {
+    pub fn of_graph(rules: &'a Rules<'a>, pruned: bool) -> Self {
         Self { pruned, remembers: true, ..Self::of_run(rules) }
     }
 
     /// The agent of a node before it starts.
-    pub fn fresh(&mut self, node: ContainerId, incarnation: u16) -> AgentRef<S> {
+    pub fn fresh(&mut self, node: ContainerId, incarnation: u16) -> AgentRef {
         if !self.fresh.contains_key(&(node, incarnation)) {
             let agent = self.agent(node, self.rules.strategy.agent(node, incarnation));
             self.fresh.insert((node, incarnation), agent);
@@ -91,7 +91,7 @@ impl<'a, S: Insight> Agents<'a, S> {
     }
 
     /// Agents are shared only if they are equal with all counters. Otherwise a node would speak with the numbers of another run.
-    fn agent(&mut self, node: ContainerId, agent: S::Agent) -> AgentRef<S> {
+    fn agent(&mut self, node: ContainerId, agent: AnyValue) -> AgentRef {
         let mut state = Description::default();
         state.word(node.0.into());
         let state = self.rules.strategy.describe(node, &agent, &mut state).then_some(state);
@@ -100,12 +100,7 @@ impl<'a, S: Insight> Agents<'a, S> {
     }
 
     /// A message from a node to the neighbour at this position.
-    pub fn message(
-        &mut self,
-        from: ContainerId,
-        neighbour: usize,
-        message: S::Message,
-    ) -> MessageRef<S::Message> {
+    pub fn message(&mut self, from: ContainerId, neighbour: usize, message: AnyValue) -> MessageRef {
         let to = self.rules.container().neighbours(from)[neighbour];
         let mut content = Description::default();
         content.word(u64::from(from.0) << 32 | neighbour as u64);
@@ -117,10 +112,10 @@ impl<'a, S: Insight> Agents<'a, S> {
     /// One step of the agent of a node.
     pub fn step(
         &mut self,
-        (node, agent): (ContainerId, &AgentRef<S>),
-        input: Input<MessageRef<S::Message>>,
+        (node, agent): (ContainerId, &AgentRef),
+        input: Input<MessageRef>,
         now: Nanos,
-    ) -> Reaction<S> {
+    ) -> Reaction {
         let key = match &input {
             Input::Message { message, .. } => (agent.id, Some(message.id), None),
             Input::Timer(timer) => (agent.id, None, Some(*timer)),
@@ -148,7 +143,7 @@ impl<'a, S: Insight> Agents<'a, S> {
     }
 
     /// What a message in flight can still do to this agent of its receiver.
-    pub fn effect(&mut self, agent: &AgentRef<S>, in_flight: &InFlight<S::Message>) -> Effect<AgentRef<S>> {
+    pub fn effect(&mut self, agent: &AgentRef, in_flight: &InFlight) -> Effect<AgentRef> {
         let key = (agent.id, in_flight.message.id);
         if let Some(effect) = self.effects.get(&key) {
             return effect.clone();

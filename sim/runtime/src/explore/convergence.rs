@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use huddle_agent::Insight;
+use huddle_agent::{AnyStrategy, Insight};
 use huddle_problem::plan::Plan;
 use rand_chacha::ChaCha8Rng;
 use smallvec::SmallVec;
@@ -40,11 +40,11 @@ const ROUNDS_MAX: usize = 8;
 const ROUNDS_SHOWN: usize = 3;
 
 /// Checks a plan. `faults` are the faults to explore, if any.
-pub fn check<S: Insight>(
-    strategy: &S,
+pub fn check(
+    strategy: &AnyStrategy,
     plan: &Plan,
     settings: &Settings,
-    faults: Option<Faults<S::Message>>,
+    faults: Option<Faults>,
     control: &Control,
 ) -> Checked {
     let rules = Rules { strategy, plan, order: settings.order, faults };
@@ -64,9 +64,9 @@ pub struct State {
     faults: FaultCount,
 }
 
-pub struct Convergence<'a, S: Insight> {
-    rules: &'a Rules<'a, S>,
-    pool: Pool<'a, S>,
+pub struct Convergence<'a> {
+    rules: &'a Rules<'a>,
+    pool: Pool<'a>,
     /// The state after the common start.
     start: State,
     pub endings: Endings,
@@ -75,8 +75,8 @@ pub struct Convergence<'a, S: Insight> {
     patience_ends: Option<u64>,
 }
 
-impl<'a, S: Insight> Convergence<'a, S> {
-    pub fn new(rules: &'a Rules<'a, S>, pruned: bool) -> Self {
+impl<'a> Convergence<'a> {
+    pub fn new(rules: &'a Rules<'a>, pruned: bool) -> Self {
         let Run { agents, locals, steps, faults } = Run::with(Agents::of_graph(rules, pruned)).started();
         let mut pool = Pool::new(agents);
         let locals = locals.into_iter().map(|local| pool.enter(local)).collect();
@@ -162,7 +162,7 @@ impl<'a, S: Insight> Convergence<'a, S> {
     }
 
     /// Follows a way through the graph with real agents.
-    fn follow(&mut self, way: &[usize]) -> (Run<'a, S>, State) {
+    fn follow(&mut self, way: &[usize]) -> (Run<'a>, State) {
         let (mut run, mut state) = (Run::new(self.rules).started(), self.start.clone());
         for position in way {
             let (next, steps) = self.transitions(&state).swap_remove(*position);
@@ -172,12 +172,12 @@ impl<'a, S: Insight> Convergence<'a, S> {
         (run, state)
     }
 
-    fn views(&mut self, run: &Run<'_, S>) -> Views {
+    fn views(&mut self, run: &Run<'_>) -> Views {
         run.locals.iter().map(|local| self.endings.view(self.rules.strategy, local)).collect()
     }
 
     /// The whole run to an end. `way` leads to its state.
-    pub fn run_to(&mut self, way: &[usize], ending: &Ending) -> Run<'a, S> {
+    pub fn run_to(&mut self, way: &[usize], ending: &Ending) -> Run<'a> {
         let (mut run, _) = self.follow(way);
         run.take_all(&ending.steps);
         // The graph has dropped the messages without effect.
@@ -201,7 +201,7 @@ impl<'a, S: Insight> Convergence<'a, S> {
         graph: &Graph<State>,
         component: &[StateId],
         entry: StateId,
-    ) -> Option<(Run<'a, S>, Vec<usize>)> {
+    ) -> Option<(Run<'a>, Vec<usize>)> {
         let cycle = shortest_cycle(graph, component, entry)?;
         let (mut run, mut state) = self.follow(&graph.way_to(entry));
         let pending = run.choices(LinkOrder::Any);
@@ -240,12 +240,12 @@ impl<'a, S: Insight> Convergence<'a, S> {
 }
 
 /// Enters a run after which an agent cannot go on.
-fn fail<S: Insight>(run: Run<'_, S>, reason: &str, checked: &mut Checked) {
+fn fail(run: Run<'_>, reason: &str, checked: &mut Checked) {
     (checked.finding, checked.schedules) = (Finding::Fails, vec![run.schedule(Vec::new())]);
     checked.story = reason.lines().map(str::to_owned).collect();
 }
 
-impl<S: Insight> Model for Convergence<'_, S> {
+impl Model for Convergence<'_> {
     type State = State;
     /// The steps after which an agent cannot go on, and why.
     type Violation = (Silent, String);

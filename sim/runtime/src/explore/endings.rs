@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use huddle_agent::Insight;
+use huddle_agent::{AnyStrategy, Insight, Strategy};
 use huddle_problem::model::{Container, Stitching};
 use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
@@ -41,7 +41,7 @@ pub struct Endings {
 
 impl Endings {
     /// The view of a node. Equal fingerprints are decided only once.
-    pub fn view<S: Insight>(&mut self, strategy: &S, local: &Local<S>) -> Option<usize> {
+    pub fn view(&mut self, strategy: &AnyStrategy, local: &Local) -> Option<usize> {
         let agent = (!local.is_down).then_some(&local.agent.value)?;
         Some(*self.of_fingerprint.entry(strategy.fingerprint(agent)).or_insert_with(|| {
             let decision = strategy.decide(&strategy.snapshot(agent));
@@ -62,7 +62,7 @@ impl Endings {
 
     /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that differ although the same nodes remain.
     /// The last of its ends costs most.
-    pub fn counterexample<S: Insight>(&self, rules: &Rules<'_, S>) -> Option<(Finding, Vec<Ending>)> {
+    pub fn counterexample(&self, rules: &Rules<'_>) -> Option<(Finding, Vec<Ending>)> {
         let disagrees =
             |end: &&Ending| !rules.strategy.views_are_local() && !agree(rules.container(), &end.views);
         let disagreements =

@@ -4,6 +4,8 @@
 //! again, the moment at which a neighbour notices a crash, and the probe by which a node that was wrongly taken for dead is found
 //! again. They happen at any later time, and always happen.
 
+use huddle_agent::AnyValue;
+
 use super::key::Key;
 use crate::schedule::StepKind;
 
@@ -61,14 +63,14 @@ impl FaultCount {
 }
 
 /// The faults to explore, and the signals by which nodes learn of them.
-pub struct Faults<M> {
+pub struct Faults {
     pub budget: FaultBudget,
     /// Tells the sender of a lost message to send it again; `None` if it does not wait for an acknowledgement.
-    pub overdue: fn(&M) -> Option<M>,
+    pub overdue: fn(&AnyValue) -> Option<AnyValue>,
     /// Tells a neighbour that this incarnation of a node has crashed.
-    pub crashed: fn(u16) -> M,
+    pub crashed: fn(u16) -> AnyValue,
     /// Makes a node take a neighbour for dead.
-    pub suspicion: M,
+    pub suspicion: AnyValue,
     /// Makes a living node probe a neighbour that took it for dead.
-    pub suspected: M,
+    pub suspected: AnyValue,
 }

@@ -13,7 +13,7 @@
 use std::sync::Arc;
 
 use huddle_agent::strategy::{Decision, Footprint, Input, Insight, Strategy, World};
-use huddle_agent::{Description, Packet, Resilient, ResilientAgent, TIMELESS};
+use huddle_agent::{AnyStrategy, AnyValue, Description, Packet, Resilient, ResilientAgent, TIMELESS};
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
@@ -21,19 +21,21 @@ use serde::{Deserialize, Serialize};
 use super::agents::Outbox;
 use super::faults::{FaultBudget, Faults};
 
+type Agent = ResilientAgent<AnyStrategy>;
+
 /// A resilient strategy without time.
-pub struct Faulty<S> {
-    resilient: Resilient<S>,
+struct Faulty {
+    resilient: Resilient<AnyStrategy>,
     instance: Arc<Instance>,
 }
 
 /// What a node can receive.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum Wire<M> {
+#[derive(Clone, Serialize, Deserialize)]
+pub enum Wire {
     /// A packet.
-    Packet(Packet<M>),
+    Packet(Packet<AnyValue>),
     /// The time-out of a packet that it sent.
-    Overdue(Packet<M>),
+    Overdue(Packet<AnyValue>),
     /// The crash of a neighbour in this incarnation.
     Crashed(u16),
     /// The wrong suspicion that a neighbour is dead.
@@ -41,50 +43,43 @@ pub enum Wire<M> {
     /// The time to probe a neighbour that took this node for dead.
     Suspected,
     /// The probe. It is repeated until it arrives, so its loss is no event.
-    Probe(Packet<M>),
+    Probe(Packet<AnyValue>),
     /// Nothing. Used instead of a time-out, it makes a loss permanent.
     #[cfg(test)]
     Answered,
 }
 
-impl<S: Insight> Faulty<S> {
-    /// Wraps a strategy.
-    pub fn new(strategy: S, instance: &Arc<Instance>) -> Self {
-        let resilient = Resilient::new(vec![strategy], &instance.container, TIMELESS);
-        Self { resilient, instance: Arc::clone(instance) }
-    }
-
-    /// The faults to explore, and how agents learn of them.
-    pub fn faults(budget: FaultBudget) -> Faults<Wire<S::Message>> {
-        let (suspicion, suspected) = (Wire::Suspicion, Wire::Suspected);
-        Faults { budget, overdue, crashed: Wire::Crashed, suspicion, suspected }
-    }
+/// Makes a strategy resilient. Returns it with the faults to explore, and the signals by which its agents learn of them.
+pub fn with_faults(
+    strategy: AnyStrategy,
+    instance: &Arc<Instance>,
+    budget: FaultBudget,
+) -> (AnyStrategy, Faults) {
+    let resilient = Resilient::new(vec![strategy], &instance.container, TIMELESS);
+    let crashed = |incarnation| AnyValue::new(Wire::Crashed(incarnation));
+    let (suspicion, suspected) = (AnyValue::new(Wire::Suspicion), AnyValue::new(Wire::Suspected));
+    let faulty = AnyStrategy::new(Faulty { resilient, instance: Arc::clone(instance) });
+    (faulty, Faults { budget, overdue, crashed, suspicion, suspected })
 }
 
 /// The time-out of a lost packet. Only packets that ask for an answer are sent again.
-fn overdue<M: Clone>(wire: &Wire<M>) -> Option<Wire<M>> {
-    match wire {
-        Wire::Packet(packet) if packet.asks => Some(Wire::Overdue(packet.clone())),
+fn overdue(wire: &AnyValue) -> Option<AnyValue> {
+    match wire.get() {
+        Wire::Packet(packet) if packet.asks => Some(AnyValue::new(Wire::Overdue(packet.clone()))),
         _ => None,
     }
 }
 
-impl<S: Insight> Strategy for Faulty<S> {
-    type Agent = ResilientAgent<S>;
-    type Message = Wire<S::Message>;
-    type Snapshot = <Resilient<S> as Strategy>::Snapshot;
+impl Strategy for Faulty {
+    type Agent = Agent;
+    type Message = Wire;
+    type Snapshot = <Resilient<AnyStrategy> as Strategy>::Snapshot;
 
-    fn agent(&self, node: ContainerId, incarnation: u16) -> ResilientAgent<S> {
+    fn agent(&self, node: ContainerId, incarnation: u16) -> Agent {
         self.resilient.agent(node, incarnation)
     }
 
-    fn step<W: World<Wire<S::Message>>>(
-        &self,
-        agent: &mut ResilientAgent<S>,
-        input: Input<Wire<S::Message>>,
-        _now: Nanos,
-        world: &mut W,
-    ) {
+    fn step<W: World<Wire>>(&self, agent: &mut Agent, input: Input<Wire>, _now: Nanos, world: &mut W) {
         let (resilient, mut outbox) = (&self.resilient, Outbox::new());
         let mut probed = None;
         match input {
@@ -127,11 +122,11 @@ impl<S: Insight> Strategy for Faulty<S> {
         }
     }
 
-    fn fingerprint(&self, agent: &ResilientAgent<S>) -> u64 {
+    fn fingerprint(&self, agent: &Agent) -> u64 {
         self.resilient.fingerprint(agent)
     }
 
-    fn snapshot(&self, agent: &ResilientAgent<S>) -> Self::Snapshot {
+    fn snapshot(&self, agent: &Agent) -> Self::Snapshot {
         self.resilient.snapshot(agent)
     }
 
@@ -139,33 +134,33 @@ impl<S: Insight> Strategy for Faulty<S> {
         self.resilient.decide(snapshot)
     }
 
-    fn wire_bytes(&self, message: &Wire<S::Message>) -> u32 {
+    fn wire_bytes(&self, message: &Wire) -> u32 {
         match message {
             Wire::Packet(packet) | Wire::Probe(packet) => self.resilient.wire_bytes(packet),
             _ => 0,
         }
     }
 
-    fn footprint(&self, agent: &ResilientAgent<S>) -> Footprint {
+    fn footprint(&self, agent: &Agent) -> Footprint {
         self.resilient.footprint(agent)
     }
 }
 
-impl<S: Insight> Insight for Faulty<S> {
-    fn failure(&self, agent: &ResilientAgent<S>) -> Option<String> {
+impl Insight for Faulty {
+    fn failure(&self, agent: &Agent) -> Option<String> {
         self.resilient.failure(agent)
     }
 
-    fn describe(&self, node: ContainerId, agent: &ResilientAgent<S>, state: &mut Description) -> bool {
+    fn describe(&self, node: ContainerId, agent: &Agent, state: &mut Description) -> bool {
         let neighbours = self.instance.container.neighbours(node);
         agent.describe(&self.resilient, (node, neighbours), state)
     }
 
     fn describe_message(
         &self,
-        (node, receiver): (ContainerId, &ResilientAgent<S>),
+        (node, receiver): (ContainerId, &Agent),
         neighbour: usize,
-        message: &Wire<S::Message>,
+        message: &Wire,
         state: &mut Description,
     ) {
         let sender = self.instance.container.neighbours(node)[neighbour];
@@ -186,7 +181,7 @@ impl<S: Insight> Insight for Faulty<S> {
     fn describe_content(
         &self,
         way: (ContainerId, ContainerId),
-        message: &Wire<S::Message>,
+        message: &Wire,
         state: &mut Description,
     ) -> bool {
         let (kind, packet) = match message {
@@ -211,7 +206,7 @@ impl<S: Insight> Insight for Faulty<S> {
         })
     }
 
-    fn is_spent(&self, receiver: &ResilientAgent<S>, neighbour: usize, message: &Wire<S::Message>) -> bool {
+    fn is_spent(&self, receiver: &Agent, neighbour: usize, message: &Wire) -> bool {
         match message {
             Wire::Packet(packet) | Wire::Probe(packet) => {
                 receiver.is_spent(&self.resilient, neighbour, packet)
@@ -225,7 +220,7 @@ impl<S: Insight> Insight for Faulty<S> {
         }
     }
 
-    fn absorb(&self, receiver: &mut ResilientAgent<S>, neighbour: usize, message: &Wire<S::Message>) -> bool {
+    fn absorb(&self, receiver: &mut Agent, neighbour: usize, message: &Wire) -> bool {
         let is_spent = self.is_spent(receiver, neighbour, message);
         if let (true, Wire::Packet(packet)) = (is_spent, message) {
             receiver.note_number(neighbour, packet);
@@ -237,7 +232,7 @@ impl<S: Insight> Insight for Faulty<S> {
         self.resilient.strategy(0).views_are_local()
     }
 
-    fn summarise(&self, message: &Wire<S::Message>) -> String {
+    fn summarise(&self, message: &Wire) -> String {
         let (Wire::Packet(packet) | Wire::Probe(packet)) = message else { return String::new() };
         let strategy = self.resilient.strategy(packet.tag.problem);
         let said = packet.body.as_ref().map(|(_, message)| strategy.summarise(message)).unwrap_or_default();

@@ -17,15 +17,15 @@ use crate::schedule::{Step, StepKind};
 
 /// A message in flight, or a signal that follows from a fault.
 #[derive(Clone)]
-pub struct InFlight<M> {
+pub struct InFlight {
     /// The step in which it arrives: a delivery, a time-out, a detection or a probe.
     pub arrival: Step,
-    pub message: MessageRef<M>,
+    pub message: MessageRef,
     /// What it can still do to its receiver; `None` until it is in the inbox.
     effect: Option<Rc<Description>>,
 }
 
-impl<M> InFlight<M> {
+impl InFlight {
     /// Position of the sender among the receiver's neighbours.
     pub fn neighbour(&self) -> usize {
         self.arrival.kind.neighbour().expect("it comes from a neighbour") as usize
@@ -51,7 +51,7 @@ impl<M> InFlight<M> {
     fn new(
         container: &Container,
         (from, neighbour): (ContainerId, usize),
-        message: MessageRef<M>,
+        message: MessageRef,
         arrival: impl FnOnce(u32) -> StepKind,
     ) -> Self {
         let (node, back) = other_end(container, from, neighbour);
@@ -59,7 +59,7 @@ impl<M> InFlight<M> {
     }
 
     /// The time-out at the sender if this message or its acknowledgement is lost; `None` if the sender does not wait for one.
-    pub fn timeout<S: Insight<Message = M>>(&self, agents: &mut Agents<'_, S>) -> Option<Self> {
+    pub fn timeout(&self, agents: &mut Agents<'_>) -> Option<Self> {
         let Step { node, kind: StepKind::Delivery { number, .. } } = self.arrival else { return None };
         let signal = (agents.rules.faults.as_ref()?.overdue)(&self.message.value)?;
         let signal = agents.message(node, self.neighbour(), signal);
@@ -83,12 +83,12 @@ pub fn other_end(container: &Container, node: ContainerId, neighbour: usize) -> 
 }
 
 /// What leaves a node in an event, and its notes for the recording.
-pub type Output<M> = (Vec<InFlight<M>>, Vec<EventKind>);
+pub type Output = (Vec<InFlight>, Vec<EventKind>);
 
 /// One node and everything pending there.
-pub struct Local<S: Insight> {
+pub struct Local {
     pub node: ContainerId,
-    pub agent: AgentRef<S>,
+    pub agent: AgentRef,
     /// Whether it has yet to start by itself.
     pub start_pending: bool,
     pub timers: SmallVec<[Timer; 2]>,
@@ -99,57 +99,57 @@ pub struct Local<S: Insight> {
     /// Whether it has crashed and not restarted.
     pub is_down: bool,
     /// Sorted by sender and remaining effect, so that states with equal descriptions list their messages in the same order.
-    pub inbox: Vec<InFlight<S::Message>>,
+    pub inbox: Vec<InFlight>,
 }
 
-impl<S: Insight> Clone for Local<S> {
+impl Clone for Local {
     fn clone(&self) -> Self {
         let (agent, inbox) = (Rc::clone(&self.agent), self.inbox.clone());
         Self { agent, inbox, timers: self.timers.clone(), sent: self.sent.clone(), ..*self }
     }
 }
 
-impl<S: Insight> Local<S> {
+impl Local {
     /// A node in its initial state. It waits to be woken.
-    pub fn new(agents: &mut Agents<'_, S>, node: ContainerId) -> Self {
+    pub fn new(agents: &mut Agents<'_>, node: ContainerId) -> Self {
         let sent = SmallVec::from_elem(0, agents.rules.container().neighbours(node).len());
         let (agent, timers, inbox) = (agents.fresh(node, 0), SmallVec::new(), Vec::new());
         Self { node, agent, start_pending: false, timers, sent, incarnation: 0, is_down: false, inbox }
     }
 
     /// Whether it is down for good.
-    pub fn is_gone(&self, rules: &Rules<'_, S>) -> bool {
+    pub fn is_gone(&self, rules: &Rules<'_>) -> bool {
         self.is_down && !rules.budget().restarts
     }
 
     /// Whether nothing is pending.
-    pub fn is_at_rest(&self, rules: &Rules<'_, S>) -> bool {
+    pub fn is_at_rest(&self, rules: &Rules<'_>) -> bool {
         let is_idle = !self.start_pending && self.timers.is_empty() && self.inbox.is_empty();
         if self.is_down { self.is_gone(rules) } else { is_idle }
     }
 
     /// Everything that can happen next at this node, except faults. With [`LinkOrder::Any`], that is all that is pending.
-    pub fn events(&self, rules: &Rules<'_, S>, order: LinkOrder) -> Vec<StepKind> {
+    pub fn events(&self, rules: &Rules<'_>, order: LinkOrder) -> Vec<StepKind> {
         if self.is_down {
             return Vec::from_iter(rules.budget().restarts.then_some(StepKind::Restart));
         }
         let mut events = Vec::from_iter(self.start_pending.then_some(StepKind::Start));
         events.extend(self.timers.iter().copied().map(StepKind::Timer));
         events.dedup();
-        let must_wait = |in_flight: &InFlight<_>| in_flight.is_message() && self.ahead_of(in_flight) > 0;
+        let must_wait = |in_flight: &InFlight| in_flight.is_message() && self.ahead_of(in_flight) > 0;
         let next = self.inbox.iter().filter(|in_flight| order == LinkOrder::Any || !must_wait(in_flight));
         events.extend(next.map(|in_flight| in_flight.arrival.kind));
         events
     }
 
     /// How many messages in flight were sent before this one on its channel.
-    fn ahead_of(&self, in_flight: &InFlight<S::Message>) -> usize {
+    fn ahead_of(&self, in_flight: &InFlight) -> usize {
         let earlier = self.inbox.iter().filter(|other| other.arrival < in_flight.arrival);
         earlier.filter(|other| other.channel() == in_flight.channel()).count()
     }
 
     /// The wrong suspicions that this node can have now, if they are explored.
-    pub fn suspicions(&self, rules: &Rules<'_, S>) -> Vec<StepKind> {
+    pub fn suspicions(&self, rules: &Rules<'_>) -> Vec<StepKind> {
         let faults = rules.faults.as_ref().filter(|faults| faults.budget.false_alarms > 0 && !self.is_down);
         let Some(faults) = faults else { return Vec::new() };
         let matters =
@@ -159,12 +159,7 @@ impl<S: Insight> Local<S> {
     }
 
     /// Lets an event happen. Returns `None`, and changes nothing, if it cannot happen now.
-    pub fn step(
-        &mut self,
-        agents: &mut Agents<'_, S>,
-        kind: StepKind,
-        now: Nanos,
-    ) -> Option<Output<S::Message>> {
+    pub fn step(&mut self, agents: &mut Agents<'_>, kind: StepKind, now: Nanos) -> Option<Output> {
         let (rules, node) = (agents.rules, self.node);
         let mut probe = None;
         let input = match kind {
@@ -221,7 +216,7 @@ impl<S: Insight> Local<S> {
 
     /// Crashes the node, and returns the signals by which its neighbours notice. Messages in flight to it are lost, because its next
     /// incarnation would ignore them. After a restart it can still notice crashes of neighbours.
-    fn crash(&mut self, agents: &mut Agents<'_, S>) -> Option<Vec<InFlight<S::Message>>> {
+    fn crash(&mut self, agents: &mut Agents<'_>) -> Option<Vec<InFlight>> {
         let (rules, node) = (agents.rules, self.node);
         let faults = rules.faults.as_ref()?;
         let (signal, restarts) = ((faults.crashed)(self.incarnation), faults.budget.restarts);
@@ -241,7 +236,7 @@ impl<S: Insight> Local<S> {
     }
 
     /// Adds a message in flight to the node, unless the node is down for good.
-    pub fn expect(&mut self, agents: &mut Agents<'_, S>, in_flight: InFlight<S::Message>) {
+    pub fn expect(&mut self, agents: &mut Agents<'_>, in_flight: InFlight) {
         if !self.is_gone(agents.rules) {
             self.inbox.push(in_flight);
             self.arrange(agents, self.inbox.len() - 1);
@@ -249,7 +244,7 @@ impl<S: Insight> Local<S> {
     }
 
     /// Drops the messages that have no effect any more, and sorts the others. The effects before `position` are up to date.
-    fn arrange(&mut self, agents: &mut Agents<'_, S>, mut position: usize) {
+    fn arrange(&mut self, agents: &mut Agents<'_>, mut position: usize) {
         while let Some(in_flight) = self.inbox.get_mut(position) {
             match agents.effect(&self.agent, in_flight) {
                 Effect::Pending(effect) => (in_flight.effect, position) = (Some(effect), position + 1),
@@ -260,7 +255,7 @@ impl<S: Insight> Local<S> {
                 }
             }
         }
-        fn rank<M>(one: &InFlight<M>) -> impl Ord {
+        fn rank(one: &InFlight) -> impl Ord {
             (
                 one.channel(),
                 one.effect.as_ref().map(|effect| (effect.plain(), effect.readings())),
@@ -283,7 +278,7 @@ impl<S: Insight> Local<S> {
     }
 
     /// Describes all that can influence what the node does; `None` if the strategy cannot.
-    pub fn describe(&self, rules: &Rules<'_, S>) -> Option<Description> {
+    pub fn describe(&self, rules: &Rules<'_>) -> Option<Description> {
         let mut state = self.describe_status();
         if !self.is_gone(rules) {
             state.part(self.agent.summary.as_ref()?);

@@ -16,7 +16,7 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use huddle_agent::Insight;
+use huddle_agent::{Insight, Strategy};
 use huddle_problem::model::ContainerId;
 use indexmap::IndexMap;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
@@ -57,11 +57,11 @@ pub struct Bursts {
     pub failure: Option<(Silent, String)>,
 }
 
-pub struct Pool<'a, S: Insight> {
-    pub agents: Agents<'a, S>,
+pub struct Pool<'a> {
+    pub agents: Agents<'a>,
     /// Whether the strategy could describe every state so far.
     pub is_described: bool,
-    pub locals: Vec<Local<S>>,
+    pub locals: Vec<Local>,
     /// By local state. They lie apart from the rest, since each transition reads one for every node.
     signatures: Vec<Signature>,
     /// By local state, once they were asked for.
@@ -69,12 +69,12 @@ pub struct Pool<'a, S: Insight> {
     bursts: Vec<Option<Rc<Bursts>>>,
     ids: FxHashMap<u128, LocalId>,
     /// By the number of the content, and the arrival.
-    messages: IndexMap<(u64, Step), InFlight<S::Message>, FxBuildHasher>,
+    messages: IndexMap<(u64, Step), InFlight, FxBuildHasher>,
     expected: FxHashMap<(LocalId, MessageId), LocalId>,
 }
 
-impl<'a, S: Insight> Pool<'a, S> {
-    pub fn new(agents: Agents<'a, S>) -> Self {
+impl<'a> Pool<'a> {
+    pub fn new(agents: Agents<'a>) -> Self {
         let (locals, signatures, moves, bursts, ids, messages, expected) = Default::default();
         Self { agents, is_described: true, locals, signatures, moves, bursts, ids, messages, expected }
     }
@@ -85,7 +85,7 @@ impl<'a, S: Insight> Pool<'a, S> {
     }
 
     /// The position of a local state, which is added if it is new.
-    pub fn enter(&mut self, local: Local<S>) -> LocalId {
+    pub fn enter(&mut self, local: Local) -> LocalId {
         *self.ids.entry(local.identity()).or_insert_with(|| {
             let description = local.describe(self.agents.rules);
             self.is_described &= description.is_some();
@@ -97,7 +97,7 @@ impl<'a, S: Insight> Pool<'a, S> {
         })
     }
 
-    fn keep(&mut self, in_flight: InFlight<S::Message>) -> MessageId {
+    fn keep(&mut self, in_flight: InFlight) -> MessageId {
         self.messages.insert_full((in_flight.message.id, in_flight.arrival), in_flight).0 as MessageId
     }
 

@@ -1,6 +1,6 @@
 //! A single run, event by event. Nothing is pruned, so message numbers are those of a real run, as schedules need them.
 
-use huddle_agent::Insight;
+use huddle_agent::{AnyValue, Insight};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Distribution, Latency, Nanos, Start};
 use indexmap::IndexMap;
@@ -13,21 +13,21 @@ use super::local::{Local, Output};
 use crate::durations::Durations;
 use crate::schedule::{Replay, Step, StepKind};
 
-pub struct Run<'a, S: Insight> {
-    pub agents: Agents<'a, S>,
-    pub locals: Vec<Local<S>>,
+pub struct Run<'a> {
+    pub agents: Agents<'a>,
+    pub locals: Vec<Local>,
     pub steps: Vec<Step>,
     pub faults: FaultCount,
 }
 
-impl<'a, S: Insight> Run<'a, S> {
+impl<'a> Run<'a> {
     /// A run in which nothing has happened yet.
-    pub fn new(rules: &'a Rules<'a, S>) -> Self {
+    pub fn new(rules: &'a Rules<'a>) -> Self {
         Self::with(Agents::of_run(rules))
     }
 
     /// The same with agents that are going to be those of a graph.
-    pub fn with(mut agents: Agents<'a, S>) -> Self {
+    pub fn with(mut agents: Agents<'a>) -> Self {
         let (plan, container) = (agents.rules.plan, agents.rules.container());
         let mut locals: Vec<_> = container.nodes().map(|node| Local::new(&mut agents, node)).collect();
         let starts =
@@ -47,12 +47,12 @@ impl<'a, S: Insight> Run<'a, S> {
         self
     }
 
-    pub fn agent(&self, node: ContainerId) -> &S::Agent {
+    pub fn agent(&self, node: ContainerId) -> &AnyValue {
         &self.locals[node.index()].agent.value
     }
 
     /// Takes a step at this time; `None` if it cannot happen now.
-    pub fn take(&mut self, step: Step, now: Nanos) -> Option<Output<S::Message>> {
+    pub fn take(&mut self, step: Step, now: Nanos) -> Option<Output> {
         let (sent, notes) = self.locals[step.node.index()].step(&mut self.agents, step.kind, now)?;
         for in_flight in &sent {
             self.locals[in_flight.arrival.node.index()].expect(&mut self.agents, in_flight.clone());
@@ -69,7 +69,7 @@ impl<'a, S: Insight> Run<'a, S> {
 
     /// Everything that can happen next, except faults. With [`LinkOrder::Any`], that is all that is pending.
     pub fn choices(&self, order: LinkOrder) -> Vec<Step> {
-        let at = |local: &Local<S>| steps_at(local.node, local.events(self.agents.rules, order));
+        let at = |local: &Local| steps_at(local.node, local.events(self.agents.rules, order));
         self.locals.iter().flat_map(at).collect()
     }
 
@@ -93,7 +93,7 @@ impl<'a, S: Insight> Run<'a, S> {
 
     /// The key of the state of the nodes; `None` if the strategy cannot describe it.
     pub fn key(&self) -> Option<Key> {
-        let signature = |local: &Local<S>| local.describe(self.agents.rules).map(Signature::from);
+        let signature = |local: &Local| local.describe(self.agents.rules).map(Signature::from);
         Some(key(self.locals.iter().map(signature).collect::<Option<Vec<_>>>()?.iter()))
     }
 

@@ -36,12 +36,7 @@ pub enum Sampled {
 
 /// Continues a run at random; `None` if it reaches the limit of steps, or is cancelled. The first schedule always takes the event that
 /// has been pending longest. Later ones take turns in preferring no event, new ones, and old ones.
-pub fn sample<S: Insight>(
-    run: &mut Run<'_, S>,
-    index: u64,
-    mut source: ChaCha8Rng,
-    control: &Control,
-) -> Option<Sampled> {
+pub fn sample(run: &mut Run<'_>, index: u64, mut source: ChaCha8Rng, control: &Control) -> Option<Sampled> {
     let rules = run.agents.rules;
     // What can happen next, and since which step; longest pending first.
     let mut choices: Vec<(usize, Step)> = Vec::new();

@@ -1,10 +1,10 @@
 //! States with equal descriptions must behave alike. Checked on all states of tiny scenarios by comparing them in full.
 
-use std::collections::{BTreeMap, VecDeque};
-use std::fmt::Debug;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::iter;
 
-use huddle_agent::strategy::{Classic, Coalition, Insight};
+use huddle_agent::strategy::{Classic, Coalition};
+use huddle_agent::{AnyStrategy, AnyValue, Strategy};
 use huddle_problem::model::{Composition, CompositionCondition, Condition, Enforce, RequestId};
 use huddle_problem::plan::Plan;
 use huddle_samples::instances::{self, Mix};
@@ -14,7 +14,7 @@ use super::agents::Rules;
 use super::convergence::{Convergence, check};
 use super::endings::agree;
 use super::faults::{FaultBudget, Faults};
-use super::faulty::{Faulty, Wire};
+use super::faulty::{Wire, with_faults};
 use super::graph::Graph;
 use super::key::Key;
 use super::local::Local;
@@ -22,48 +22,42 @@ use super::run::Run;
 use super::search::Model;
 use super::{Finding, LinkOrder, Settings};
 use crate::control::Control;
+use crate::peers::write;
 use crate::schedule::{Step, StepKind};
 
-/// Everything in a state, as text.
-fn exact<S: Insight<Agent: Debug, Message: Debug>>(locals: &[Local<S>]) -> String {
-    let parts = locals.iter().map(|local| {
-        let mut inbox: Vec<String> =
-            local.inbox.iter().map(|one| format!("{:?} {:?}", one.arrival, one.message.value)).collect();
-        inbox.sort();
-        format!("{:?} {:?} {} {inbox:?}", local.agent.value, local.timers, local.start_pending)
-    });
-    parts.collect()
+/// Everything in a state, as bytes.
+fn exact(locals: &[Local]) -> Vec<u8> {
+    let local = |local: &Local| {
+        let inbox = local.inbox.iter().map(|one| write(&(format!("{:?}", one.arrival), &one.message.value)));
+        write(&(&local.agent.value, &local.timers, local.start_pending, BTreeSet::from_iter(inbox)))
+    };
+    locals.iter().flat_map(local).collect()
 }
 
 fn is_loss(step: &Step) -> bool {
     matches!(step.kind, StepKind::Loss { .. } | StepKind::Unacknowledged { .. })
 }
 
-/// The successors of a state with the steps to them, the fingerprints of its nodes, and the state as text.
-type Behaviour = (BTreeMap<Key, Vec<Step>>, Vec<u64>, String);
+/// The successors of a state with the steps to them, the fingerprints of its nodes, and the way to it.
+type Behaviour = (BTreeMap<Key, Vec<Step>>, Vec<u64>, Vec<Step>);
 
 /// Checks that states with equal descriptions behave alike. Returns how many pairs were compared.
-fn alike<S: Insight<Agent: Debug, Message: Debug>>(
-    strategy: &S,
-    plan: &Plan,
-    faults: Option<Faults<S::Message>>,
-    most: usize,
-) -> usize {
+fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usize) -> usize {
     let rules = Rules { strategy, plan, order: LinkOrder::Any, faults };
     let mut run = Run::new(&rules).started();
     let start = run.locals.clone();
     // The nodes after some steps, their key, and everything that can happen next.
-    let mut after_steps = |locals: &[Local<S>], steps: &[Step]| {
+    let mut after_steps = |locals: &[Local], steps: &[Step]| {
         (run.locals, run.faults) = (locals.to_vec(), Default::default());
         run.take_all(steps);
         let everything = [run.choices(LinkOrder::Any), run.possible_faults()].concat();
         (run.locals.clone(), run.key().expect("it can be described"), everything)
     };
-    let mut seen: FxHashSet<String> = FxHashSet::from_iter([exact(&start)]);
+    let mut seen: FxHashSet<Vec<u8>> = FxHashSet::from_iter([exact(&start)]);
     let mut behaviour: FxHashMap<Key, Behaviour> = FxHashMap::default();
-    let mut open = VecDeque::from([start]);
+    let mut open = VecDeque::from([(start, Vec::new())]);
     let mut alike = 0;
-    while let Some(locals) = open.pop_front() {
+    while let Some((locals, way)) = open.pop_front() {
         let (_, key, everything) = after_steps(&locals, &[]);
         let mut successors = BTreeMap::new();
         let (losses, steps): (Vec<Step>, Vec<Step>) = everything.into_iter().partition(is_loss);
@@ -73,15 +67,15 @@ fn alike<S: Insight<Agent: Debug, Message: Debug>>(
             let lost = after_steps(&locals, &[step]).2.into_iter().filter(sent_now);
             for steps in iter::once(vec![step]).chain(lost.map(|loss| vec![step, loss])) {
                 let (after, key, _) = after_steps(&locals, &steps);
-                successors.insert(key, steps);
                 if seen.len() < most && seen.insert(exact(&after)) {
-                    open.push_back(after);
+                    open.push_back((after, [&way[..], &steps].concat()));
                 }
+                successors.insert(key, steps);
             }
         }
         let up = locals.iter().filter(|local| !local.is_down);
         let views = up.map(|local| strategy.fingerprint(&local.agent.value)).collect();
-        let found = (successors, views, exact(&locals));
+        let found = (successors, views, way);
         match behaviour.get(&key) {
             Some(known) => {
                 alike += 1;
@@ -92,7 +86,7 @@ fn alike<S: Insight<Agent: Debug, Message: Debug>>(
                 let differing = (only(&known.0, &found.0), only(&found.0, &known.0));
                 assert!(
                     differing == (vec![], vec![]) && known.1 == found.1,
-                    "two states have equal descriptions and behave differently in {differing:?}:\n{}\n{}",
+                    "these ways lead to equal descriptions, but the states differ in {differing:?}:\n{:?}\n{:?}",
                     known.2,
                     found.2
                 );
@@ -110,13 +104,21 @@ fn tiny(seed: u64) -> Plan {
     plan
 }
 
+fn coalition(plan: &Plan) -> AnyStrategy {
+    AnyStrategy::new(Coalition::new(&plan.instance, &plan.bidding))
+}
+
+fn classic(plan: &Plan) -> AnyStrategy {
+    AnyStrategy::new(Classic::new(&plan.instance, &plan.bidding))
+}
+
 #[test]
 fn states_with_equal_descriptions_behave_alike() {
     let mut compared = [0, 0];
     for seed in 0..16 {
         let plan = tiny(seed);
-        compared[0] += alike(&Coalition::new(&plan.instance, &plan.bidding), &plan, None, 500);
-        compared[1] += alike(&Classic::new(&plan.instance, &plan.bidding), &plan, None, 250);
+        compared[0] += alike(&coalition(&plan), &plan, None, 500);
+        compared[1] += alike(&classic(&plan), &plan, None, 250);
     }
     assert!(compared.iter().all(|compared| *compared > 20), "hardly any states were alike: {compared:?}");
 }
@@ -132,10 +134,10 @@ fn states_with_equal_descriptions_behave_alike_under_losses_and_crashes() {
         let plan = tiny(seed);
         let lasting = FaultBudget { restarts: false, ..WITHOUT_END };
         for budget in [WITHOUT_END, lasting, FaultBudget { false_alarms: 0, ..WITHOUT_END }] {
-            let coalition = Faulty::new(Coalition::new(&plan.instance, &plan.bidding), &plan.instance);
-            compared[0] += alike(&coalition, &plan, Some(Faulty::<Coalition>::faults(budget)), 300);
-            let classic = Faulty::new(Classic::new(&plan.instance, &plan.bidding), &plan.instance);
-            compared[1] += alike(&classic, &plan, Some(Faulty::<Classic>::faults(budget)), 200);
+            for (position, strategy, most) in [(0, coalition(&plan), 300), (1, classic(&plan), 200)] {
+                let (strategy, faults) = with_faults(strategy, &plan.instance, budget);
+                compared[position] += alike(&strategy, &plan, Some(faults), most);
+            }
         }
     }
     assert!(compared.iter().all(|compared| *compared > 20), "hardly any states were alike: {compared:?}");
@@ -146,11 +148,11 @@ fn gossip_that_never_resends_lost_messages_is_refuted() {
     let mut refuted = 0;
     for seed in 0..8 {
         let plan = tiny(seed);
-        let faulty = Faulty::new(Coalition::new(&plan.instance, &plan.bidding), &plan.instance);
         let budget = FaultBudget { losses: 1, ..FaultBudget::default() };
-        let sound = Faulty::<Coalition>::faults(budget);
+        let [(faulty, sound), (_, same)] =
+            [(); 2].map(|()| with_faults(coalition(&plan), &plan.instance, budget));
         // Instead of the time-out, the sender receives a signal without effect.
-        let forgetful = Faults { overdue: |_| Some(Wire::Answered), ..Faulty::<Coalition>::faults(budget) };
+        let forgetful = Faults { overdue: |_| Some(AnyValue::new(Wire::Answered)), ..same };
         let settings = Settings { schedules: 0, states: 20_000, ..Settings::default() };
         let [sound, forgetful] = [sound, forgetful]
             .map(|faults| check(&faulty, &plan, &settings, Some(faults), &Control::default()).finding);
@@ -176,10 +178,9 @@ fn path(nodes: usize, requests: usize) -> Plan {
 
 /// Explores a plan with faults, and replays the shortest run to every end event by event. Returns whether all nodes agree in all
 /// ends.
-fn replays<S: Insight>(strategy: S, plan: &Plan, budget: FaultBudget, states: u64) -> bool {
-    let faulty = Faulty::new(strategy, &plan.instance);
-    let faults = Some(Faulty::<S>::faults(budget));
-    let rules = Rules { strategy: &faulty, plan, order: LinkOrder::Any, faults };
+fn replays(strategy: AnyStrategy, plan: &Plan, budget: FaultBudget, states: u64) -> bool {
+    let (faulty, faults) = with_faults(strategy, &plan.instance, budget);
+    let rules = Rules { strategy: &faulty, plan, order: LinkOrder::Any, faults: Some(faults) };
     let mut model = Convergence::new(&rules, true);
     let mut graph = Graph::new(model.start());
     while !graph.explored().whole && graph.explored().expanded < states {
@@ -206,9 +207,7 @@ fn a_run_replayed_event_by_event_ends_as_it_was_explored() {
     let drawn = (0..10).map(|seed| (tiny(seed), budgets[seed as usize % 5]));
     let (paths, drawn) = (paths.into_iter().zip(iter::repeat(10_000)), drawn.zip(iter::repeat(1_000)));
     for ((plan, budget), states) in paths.chain(drawn) {
-        let (instance, bidding) = (&plan.instance, &plan.bidding);
-        let coalition = Coalition::new(instance, bidding);
-        assert!(replays(coalition, &plan, budget, states), "{}: {budget:?}", plan.name);
-        replays(Classic::new(instance, bidding), &plan, budget, states / 10);
+        assert!(replays(coalition(&plan), &plan, budget, states), "{}: {budget:?}", plan.name);
+        replays(classic(&plan), &plan, budget, states / 10);
     }
 }

@@ -46,3 +46,22 @@ impl Reassignments {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn old_reassignments_are_dropped_but_still_counted() {
+        let mut hands = Reassignments::default();
+        let changes = Reassignments::CHANGES_MAX as u32 + 50;
+        for change in 1..=changes {
+            hands.note(change.into(), &[Some(ContainerId(change)), None]);
+            hands.note(change.into(), &[Some(ContainerId(change)), None]);
+        }
+        assert_eq!((hands.total(), hands.last().len()), (changes.into(), Reassignments::CHANGES_MAX));
+        let last = hands.last().last().unwrap();
+        assert_eq!((last.from, last.to), (Some(ContainerId(changes - 1)), Some(ContainerId(changes))));
+        assert_eq!(hands.last().next().unwrap().at, 51);
+    }
+}

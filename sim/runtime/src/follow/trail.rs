@@ -52,3 +52,34 @@ impl Trail {
         self.0.push(Point { at, agreement: glimpse.agreement(), welfare, sent, in_flight });
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Traffic;
+
+    #[test]
+    fn a_long_trail_is_thinned_evenly() {
+        let mut trail = Trail::default();
+        let glimpse = |at| Glimpse {
+            at,
+            live: 4,
+            agreeing: 1,
+            views: 1,
+            welfare: Credits::default(),
+            stitched: 0,
+            holders: Vec::new(),
+            traffic: Traffic::default(),
+        };
+        for at in 0..100_000 {
+            trail.add(&glimpse(at));
+            assert!(trail.points().len() <= Trail::POINTS_MAX);
+        }
+        let at: Vec<Nanos> = trail.points().iter().map(|point| point.at).collect();
+        let gap = at[1] - at[0];
+        assert!(at.windows(2).all(|pair| pair[1] - pair[0] == gap), "{at:?}");
+        assert!(at[0] == 0 && at.len() >= Trail::POINTS_MAX / 2 && at.last() > Some(&99_000), "{at:?}");
+        assert_eq!(trail.points()[0].agreement, 0.25);
+        assert!(trail.thinned() > 0);
+    }
+}

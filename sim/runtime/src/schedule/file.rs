@@ -104,6 +104,8 @@ impl Replay {
     ///
     /// # Errors
     /// If the text is not a schedule, is for another scenario or strategy, or does not fit the container.
+    // This way, the reader of YAML is compiled with the caller, and not optimised with this crate: that takes long, and gains nothing.
+    #[inline]
     pub fn read(text: &str, plan: &Plan) -> Result<Self, ScheduleError> {
         let document: Document = serde_yaml::from_str(text).map_err(|error| {
             let lines: Vec<String> = error.to_string().lines().map(escaped).collect();

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use huddle_agent::Insight;
+use huddle_agent::{AnyStrategy, Insight, Strategy};
 use huddle_problem::event::{Event, EventKind, Observer, Topic};
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::outcome::Outcome;
@@ -23,11 +23,11 @@ use crate::traffic::Traffic;
 ///
 /// # Errors
 /// Errors of the observer, and `InvalidInput` if a step is not pending when its turn comes.
-pub fn replay<S: Insight>(
-    strategy: &S,
+pub fn replay(
+    strategy: &AnyStrategy,
     plan: &Plan,
     schedule: &Replay,
-    faults: Option<Faults<S::Message>>,
+    faults: Option<Faults>,
     observer: Option<&mut dyn Observer>,
     control: &Control,
 ) -> io::Result<Outcome> {
@@ -65,8 +65,8 @@ pub fn replay<S: Insight>(
 }
 
 /// A run, and everything that is recorded about it.
-struct Replayer<'a, S: Insight> {
-    run: Run<'a, S>,
+struct Replayer<'a> {
+    run: Run<'a>,
     tracker: Tracker,
     traffic: Traffic,
     /// Longest causal chain that has reached each node.
@@ -77,7 +77,7 @@ struct Replayer<'a, S: Insight> {
     observer: Option<&'a mut dyn Observer>,
 }
 
-impl<S: Insight> Replayer<'_, S> {
+impl Replayer<'_> {
     fn take(&mut self, step: Step, position: usize) -> io::Result<()> {
         let (&Rules { strategy, plan, .. }, node) = (self.run.agents.rules, step.node);
         self.now = position as Nanos * MILLISECOND;
@@ -118,7 +118,7 @@ impl<S: Insight> Replayer<'_, S> {
         Ok(())
     }
 
-    fn send(&mut self, from: ContainerId, sent: &InFlight<S::Message>) -> io::Result<()> {
+    fn send(&mut self, from: ContainerId, sent: &InFlight) -> io::Result<()> {
         let (rules, to) = (self.run.agents.rules, sent.arrival.node);
         let (bytes, topic) =
             (rules.strategy.wire_bytes(&sent.message.value), rules.strategy.topic(&sent.message.value));
@@ -157,7 +157,7 @@ impl<S: Insight> Replayer<'_, S> {
 }
 
 /// The view that follows from the first of these states.
-fn decide<S: Insight>(run: &Run<'_, S>, states: &[ChangedState]) -> huddle_agent::Decision {
+fn decide(run: &Run<'_>, states: &[ChangedState]) -> huddle_agent::Decision {
     let strategy = run.agents.rules.strategy;
     strategy.decide(&strategy.snapshot(run.agent(states[0].node)))
 }

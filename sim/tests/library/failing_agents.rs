@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use huddle_agent::{Decision, Footprint, Input, Insight, Strategy, World};
-use huddle_problem::model::{ContainerBuilder, ContainerId, Instance, Stitching};
-use huddle_problem::parameter::{StrategySpec, Takes};
-use huddle_problem::plan::{Nanos, Plan, RuntimeKind};
-use huddle_runtime::explore::{Finding, Settings};
-use huddle_runtime::schedule::Replay;
-use huddle_runtime::{AgentFailure, Control, Registry};
+use huddle_sim::agent::{Decision, Footprint, Input, Insight, Strategy, World};
+use huddle_sim::model::{ContainerBuilder, ContainerId, Instance, Stitching};
+use huddle_sim::parameter::{StrategySpec, Takes};
+use huddle_sim::plan::{Nanos, Plan, RuntimeKind};
+use huddle_sim::runtime::explore::{Finding, Settings};
+use huddle_sim::runtime::schedule::Replay;
+use huddle_sim::runtime::{AgentFailure, Control, Registry};
 use serde::{Deserialize, Serialize};
 
 /// Nodes pass on rising numbers, and cannot stand 5.
@@ -57,7 +57,7 @@ impl Strategy for Counting {
 }
 
 impl Insight for Counting {
-    fn describe(&self, _: ContainerId, node: &Node, state: &mut huddle_agent::Description) -> bool {
+    fn describe(&self, _: ContainerId, node: &Node, state: &mut huddle_sim::agent::Description) -> bool {
         state.word(node.highest);
         true
     }
@@ -67,7 +67,7 @@ impl Insight for Counting {
         _: (ContainerId, &Node),
         _: usize,
         message: &u64,
-        state: &mut huddle_agent::Description,
+        state: &mut huddle_sim::agent::Description,
     ) {
         state.word(*message);
     }
@@ -104,7 +104,7 @@ fn plan() -> Plan {
     plan
 }
 
-fn failure(run: std::io::Result<huddle_problem::outcome::Outcome>) -> AgentFailure {
+fn failure(run: std::io::Result<huddle_sim::outcome::Outcome>) -> AgentFailure {
     run.expect_err("an agent fails").downcast().expect("the error says which agent fails")
 }
 

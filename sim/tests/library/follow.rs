@@ -4,14 +4,15 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, channel};
 use std::thread;
+use std::time::Duration;
 
-use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::{Plan, RuntimeKind};
-use huddle_scenario::{Overrides, load_text};
+use huddle_sim::outcome::Outcome;
+use huddle_sim::plan::{Nanos, Plan, RuntimeKind};
+use huddle_sim::scenario::{Overrides, load_text};
 use parking_lot::Mutex;
 
-use super::*;
-use crate::{Control, Registry};
+use huddle_sim::runtime::follow::{Follower, Sight};
+use huddle_sim::runtime::{Control, Registry};
 
 /// A run that shows nothing for this long hangs.
 const HANGS_AFTER: Duration = Duration::from_secs(120);
@@ -175,43 +176,4 @@ fn a_live_run_is_shown_but_never_held() {
     assert!(!outcome.partial);
     let sights: Vec<bool> = told.try_iter().map(|(_, is_held)| is_held).collect();
     assert!(!sights.is_empty() && !sights.contains(&true), "{sights:?}");
-}
-
-#[test]
-fn a_long_trail_is_thinned_evenly() {
-    let mut trail = Trail::default();
-    let glimpse = |at| Glimpse {
-        at,
-        live: 4,
-        agreeing: 1,
-        views: 1,
-        welfare: Credits::default(),
-        stitched: 0,
-        holders: Vec::new(),
-        traffic: Traffic::default(),
-    };
-    for at in 0..100_000 {
-        trail.add(&glimpse(at));
-        assert!(trail.points().len() <= Trail::POINTS_MAX);
-    }
-    let at: Vec<Nanos> = trail.points().iter().map(|point| point.at).collect();
-    let gap = at[1] - at[0];
-    assert!(at.windows(2).all(|pair| pair[1] - pair[0] == gap), "{at:?}");
-    assert!(at[0] == 0 && at.len() >= Trail::POINTS_MAX / 2 && at.last() > Some(&99_000), "{at:?}");
-    assert_eq!(trail.points()[0].agreement, 0.25);
-    assert!(trail.thinned() > 0);
-}
-
-#[test]
-fn old_reassignments_are_dropped_but_still_counted() {
-    let mut hands = Reassignments::default();
-    let changes = Reassignments::CHANGES_MAX as u32 + 50;
-    for change in 1..=changes {
-        hands.note(change.into(), &[Some(ContainerId(change)), None]);
-        hands.note(change.into(), &[Some(ContainerId(change)), None]);
-    }
-    assert_eq!((hands.total(), hands.last().len()), (changes.into(), Reassignments::CHANGES_MAX));
-    let last = hands.last().last().unwrap();
-    assert_eq!((last.from, last.to), (Some(ContainerId(changes - 1)), Some(ContainerId(changes))));
-    assert_eq!(hands.last().next().unwrap().at, 51);
 }

@@ -2,17 +2,17 @@
 
 use std::path::Path;
 
-use huddle_problem::event::{Event, EventKind, Observer};
-use huddle_problem::model::ContainerId;
-use huddle_problem::outcome::{Outcome, Verdict};
-use huddle_problem::plan::{MILLISECOND, Plan};
-use huddle_runtime::{Control, Registry};
-use huddle_scenario::Overrides;
+use huddle_sim::event::{Event, EventKind, Observer};
+use huddle_sim::model::ContainerId;
+use huddle_sim::outcome::{Outcome, Verdict};
+use huddle_sim::plan::{MILLISECOND, Plan};
+use huddle_sim::runtime::{Control, Registry};
+use huddle_sim::scenario::Overrides;
 
 /// The plan of a scenario of nodes of type `a` and request nodes that fit them.
 fn plan(container: &str, rest: &str) -> Plan {
     let text = format!("version: 1\nname: disturbed\ncontainer: {container}\nmapping: {{t: a}}\n{rest}");
-    huddle_scenario::load_text(
+    huddle_sim::scenario::load_text(
         &text,
         Path::new("disturbed.yaml"),
         &Overrides::default(),

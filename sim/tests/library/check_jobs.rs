@@ -1,10 +1,10 @@
 //! Explores small runs of jobs that the nodes place themselves, with lost messages and crashes.
 
-use huddle_problem::model::{Container, ContainerBuilder, ContainerId, Expression, Instance};
-use huddle_problem::plan::{Bidding, Distribution, Plan, SECOND};
-use huddle_problem::workload::{Kind, Resource, Rule, Source, Until, WHOLE, Workload};
-use huddle_runtime::explore::{Checked, FaultBudget, Finding, Settings};
-use huddle_runtime::{Control, Registry};
+use huddle_sim::model::{Container, ContainerBuilder, ContainerId, Expression, Instance};
+use huddle_sim::plan::{Bidding, Distribution, Plan, SECOND};
+use huddle_sim::runtime::explore::{Checked, FaultBudget, Finding, Settings};
+use huddle_sim::runtime::{Control, Registry};
+use huddle_sim::workload::{Kind, Resource, Rule, Source, Until, WHOLE, Workload};
 
 /// Nodes with one core each.
 fn container(nodes: usize, links: &[(usize, usize)]) -> Container {

@@ -1,9 +1,9 @@
 //! A strategy for tests: nodes pass balls to their neighbours, for a while or forever.
 
-use huddle_agent::{Decision, Footprint, Input, Insight, Strategy, World};
-use huddle_problem::event::EventKind;
-use huddle_problem::model::{ContainerId, Stitching};
-use huddle_problem::plan::Nanos;
+use huddle_sim::agent::{Decision, Footprint, Input, Insight, Strategy, World};
+use huddle_sim::event::EventKind;
+use huddle_sim::model::{ContainerId, Stitching};
+use huddle_sim::plan::Nanos;
 use serde::{Deserialize, Serialize};
 
 /// Every node that starts sends a ball to its first neighbour. The two pass it back and forth.

@@ -1,3 +1,5 @@
+//! Live runs, with one actor for each node.
+
 mod rally;
 
 use std::collections::BTreeMap;
@@ -6,20 +8,20 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use huddle_agent::AnyStrategy;
-use huddle_agent::strategy::Coalition;
-use huddle_problem::event::{Event, EventKind, Observer};
-use huddle_problem::model::{ContainerBuilder, ContainerId, Instance, Stitching};
-use huddle_problem::outcome::{Outcome, Verdict};
-use huddle_problem::plan::{
+use huddle_samples::instances::{self, Mix};
+use huddle_sim::agent::AnyStrategy;
+use huddle_sim::agent::strategy::Coalition;
+use huddle_sim::event::{Event, EventKind, Observer};
+use huddle_sim::model::{ContainerBuilder, ContainerId, Instance, Stitching};
+use huddle_sim::outcome::{Outcome, Verdict};
+use huddle_sim::plan::{
     Auction, Bidding, Distribution, Expectations, Latency, MILLISECOND, Network, Plan, RunSettings, SECOND,
     Start,
 };
-use huddle_samples::instances::{self, Mix};
 
 use self::rally::Rally;
-use super::run;
-use crate::{Control, virtual_time};
+use huddle_sim::runtime::live::run;
+use huddle_sim::runtime::{Control, virtual_time};
 
 fn plan(instance: Instance) -> Plan {
     Plan {
