@@ -99,29 +99,20 @@ pub enum Message {
         /// The hops of the announcement.
         hops: u8,
         /// The bids worth knowing.
-        bids: Vec<Bid>,
+        bids: Box<[Bid]>,
         /// Whether a node that was asked will have more room, once a job there ends.
         may_change: bool,
     },
     /// What neighbours tell each other at regular times, if nodes or links can fail.
     Hello(Box<Hello>),
     /// Goes to a node that is not a neighbour.
-    Packet {
-        /// The rest of the way.
-        way: Route,
-        /// The way back from the receiver to the sender.
-        back: Route,
-        /// What it says.
-        packet: Box<Packet>,
-    },
+    Packet(Box<Packet>),
     /// Looks for a node on all ways at once, since no way to it is known.
     Search {
         /// The node.
         to: ContainerId,
         /// Tells searches apart: the sender, and a number.
         number: (ContainerId, u32),
-        /// The way back from the receiver to the sender.
-        back: Route,
         /// What it says.
         packet: Box<Packet>,
     },
@@ -134,9 +125,7 @@ impl Message {
             Self::Announce { auction, .. } => (MessageKind::Announce, Some(auction.job)),
             Self::Answer { auction, .. } => (MessageKind::Answer, Some(auction.job)),
             Self::Hello(_) => (MessageKind::Hello, None),
-            Self::Packet { packet, .. } | Self::Search { packet, .. } => {
-                (packet.content.kind(), Some(packet.job))
-            }
+            Self::Packet(packet) | Self::Search { packet, .. } => (packet.content.kind(), Some(packet.job)),
         };
         Topic { kind, about: job }
     }
@@ -357,9 +346,12 @@ impl Node {
         self.id
     }
 
-    /// See [`Speed::read_ahead`](crate::Speed::read_ahead).
-    pub fn read_ahead(&self) -> u64 {
-        self.auctions.read_ahead() ^ self.room.read_ahead() ^ self.groups.len() as u64 ^ u64::from(self.id.0)
+    /// See [`Speed::prefetch`](crate::Speed::prefetch).
+    #[inline]
+    pub fn prefetch(&self, message: &Message) {
+        if let Message::Announce { .. } = message {
+            self.auctions.prefetch();
+        }
     }
 }
 
@@ -603,12 +595,8 @@ impl ContractNet {
             }
             Message::Answer { bids, .. } => AUCTION + 1 + bids.iter().map(Bid::wire_bytes).sum::<usize>(),
             Message::Hello(hello) => hello.wire_bytes(),
-            Message::Packet { way, back, packet } => {
-                AUCTION + (way.len() + back.len()) * 2 + packet.content.wire_bytes()
-            }
-            Message::Search { back, packet, .. } => {
-                AUCTION + 12 + back.len() * 2 + packet.content.wire_bytes()
-            }
+            Message::Packet(packet) => AUCTION + packet.wire_bytes(),
+            Message::Search { packet, .. } => AUCTION + 12 + packet.wire_bytes(),
         };
         bytes as u32
     }
@@ -629,7 +617,7 @@ impl ContractNet {
                 format!("job {} of {}: bids from {from}", auction.job, name(auction.by))
             }
             Message::Hello(hello) => hello.summarise(name),
-            Message::Packet { packet, .. } => say(packet),
+            Message::Packet(packet) => say(packet),
             Message::Search { to, packet, .. } => format!("for {}: {}", name(*to), say(packet)),
         }
     }
@@ -780,20 +768,20 @@ impl Step<'_> {
                 self.collect(from, (auction, hops), bids, may_change);
             }
             Message::Hello(hello) => self.greeted(from, *hello),
-            Message::Packet { mut way, mut back, packet } => {
-                back.push(from);
-                match way.pop() {
-                    Some(next) => self.world.send(next, Message::Packet { way, back, packet }),
-                    None => self.read(back, *packet),
+            Message::Packet(mut packet) => {
+                packet.back.push(from);
+                match packet.way.pop() {
+                    Some(next) => self.world.send(next, Message::Packet(packet)),
+                    None => self.read(*packet),
                 }
             }
-            Message::Search { to, number, mut back, packet } => {
-                back.push(from);
+            Message::Search { to, number, mut packet } => {
+                packet.back.push(from);
                 if to == self.node.id {
                     // Every copy is answered, since answers can get lost.
-                    self.read(back, *packet);
+                    self.read(*packet);
                 } else if self.remember_search(number) {
-                    self.spread(Some(from), &Message::Search { to, number, back, packet });
+                    self.spread(Some(from), &Message::Search { to, number, packet });
                 }
             }
         }

@@ -335,10 +335,14 @@ pub trait Insight: Strategy {
 
 /// Makes large runs faster. Outcomes do not depend on it.
 pub trait Speed: Insight {
-    /// Reads the memory that a step will need. A runtime that knows the next steps calls this for several of them at once, so
-    /// that their cache misses overlap. The result depends on everything that was read.
-    fn read_ahead(&self, agent: &Self::Agent, coming: Coming<'_, Self::Message>) -> u64 {
+    /// Asks for the memory that a step will need, with [`prefetch`](huddle_problem::prefetch). A runtime that knows the next steps calls
+    /// this a few steps before. The agent itself is loaded by then, but not what it points to.
+    fn prefetch(&self, agent: &Self::Agent, coming: Coming<'_, Self::Message>) {
         let _ = (agent, coming);
-        0
+    }
+
+    /// The same for what the strategy itself knows about a node. This is called earlier, so that `prefetch` can read it.
+    fn prefetch_early(&self, node: ContainerId) {
+        let _ = node;
     }
 }

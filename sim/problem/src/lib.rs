@@ -30,6 +30,7 @@ pub mod model;
 pub mod outcome;
 pub mod parameter;
 pub mod plan;
+pub mod prefetch;
 pub mod random;
 pub mod thinned;
 pub mod wording;

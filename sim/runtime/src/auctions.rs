@@ -262,8 +262,13 @@ impl Insight for Auctions {
 }
 
 impl Speed for Auctions {
-    fn read_ahead(&self, (node, _): &(Node, Seat), _: Coming<'_, Message>) -> u64 {
-        if let Node::Bidding(node) = node { node.read_ahead() } else { 0 }
+    fn prefetch(&self, (node, _): &(Node, Seat), coming: Coming<'_, Message>) {
+        if let (Node::Bidding(node), Coming::Message { message: Message::Bidding(message), .. }) =
+            (node, coming)
+        {
+            node.prefetch(message);
+        }
+        self.links.prefetch(self.instance.container.links(node.id()).start);
     }
 }
 

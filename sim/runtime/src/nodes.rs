@@ -19,6 +19,7 @@ use huddle_agent::{Disturbance, Input, Insight, Speed, Timer, World};
 use huddle_problem::event::{Event, EventKind};
 use huddle_problem::model::{ContainerId, LinkId};
 use huddle_problem::plan::Nanos;
+use huddle_problem::prefetch::prefetch;
 use serde::{Deserialize, Serialize};
 
 use self::inbox::Inbox;
@@ -156,6 +157,13 @@ impl NodeState {
     }
 }
 
+impl<S: Insight> Default for Nodes<S> {
+    fn default() -> Self {
+        let (first, nodes, links, inboxes, stashed, scheduled, report) = Default::default();
+        Self { first, nodes, links, inboxes, stashed, scheduled, report }
+    }
+}
+
 impl<S: Insight> Nodes<S> {
     /// The nodes at these positions, before they start.
     pub fn new(strategy: &S, environment: &Environment, range: Range<usize>) -> Self {
@@ -170,9 +178,7 @@ impl<S: Insight> Nodes<S> {
             nodes: range.clone().map(ContainerId::at).map(node).collect(),
             links: Links::new(environment, range),
             inboxes: (0..inboxes).map(|_| Inbox::new()).collect(),
-            stashed: BTreeMap::new(),
-            scheduled: Vec::new(),
-            report: Report::default(),
+            ..Self::default()
         }
     }
 
@@ -341,25 +347,24 @@ impl<S: Insight> Nodes<S> {
 }
 
 impl<S: Speed> Nodes<S> {
-    /// Reads the memory that these events will need, so that their cache misses overlap. Prefetch instructions would need unsafe code.
-    pub fn read_ahead(&self, strategy: &S, upcoming: &[Scheduled<S::Message>]) {
-        let node =
-            |scheduled: &Scheduled<S::Message>| &self.nodes[scheduled.key.receiver.index() - self.first];
-        // This loop is short enough for the processor to wait for all nodes at once.
-        let mut read = upcoming
-            .iter()
-            .fold(0, |read, scheduled| read ^ self.links.read_ahead(node(scheduled).1.first_link));
-        for scheduled in upcoming {
-            let coming = match &scheduled.event {
+    /// Asks for the memory of upcoming events: the nodes of those that are `far`, and what these point to for those that are `near`.
+    pub fn prefetch(&self, strategy: &S, far: &[Scheduled<S::Message>], near: &[Scheduled<S::Message>]) {
+        for Scheduled { key, .. } in far {
+            prefetch(&self.nodes[key.receiver.index() - self.first]);
+            strategy.prefetch_early(key.receiver);
+        }
+        for Scheduled { key, event } in near {
+            let (agent, state) = &self.nodes[key.receiver.index() - self.first];
+            self.links.prefetch(state.first_link);
+            let coming = match event {
                 Pending::Start | Pending::Processed(_) => Coming::Start,
                 Pending::Timer(timer, _) => Coming::Timer(*timer),
                 Pending::Delivery { neighbour, message, .. } => {
                     Coming::Message { neighbour: *neighbour as usize, message }
                 }
             };
-            read ^= strategy.read_ahead(&node(scheduled).0, coming);
+            strategy.prefetch(agent, coming);
         }
-        std::hint::black_box(read);
     }
 }
 

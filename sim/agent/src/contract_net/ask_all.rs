@@ -17,6 +17,7 @@ use std::sync::Arc;
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::plan::{Bidding, Nanos, Start};
+use huddle_problem::prefetch::prefetch;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -78,7 +79,9 @@ impl AskAll {
     fn ask<W: World<Message>>(&self, agent: &mut Asked, world: &mut W) {
         agent.has_started = true;
         world.note(EventKind::Started);
-        self.rules.problem().ids_of(agent.node).iter().for_each(|bid| self.rules.note_bid(*bid, world));
+        if world.is_recorded() {
+            self.rules.problem().ids_of(agent.node).iter().for_each(|bid| self.rules.note_bid(*bid, world));
+        }
         let neighbours = self.rules.problem().instance().container.neighbours(agent.node).len();
         for neighbour in (0..neighbours).filter(|neighbour| Some(*neighbour as u32) != agent.parent) {
             world.send(neighbour, Message::Ask);
@@ -247,10 +250,23 @@ impl Insight for AskAll {
 }
 
 impl Speed for AskAll {
-    fn read_ahead(&self, agent: &Asked, _: Coming<'_, Message>) -> u64 {
-        let problem = self.rules.problem();
-        let neighbours = problem.instance().container.links(agent.node).len();
-        let bid = problem.ids_of(agent.node).first().map_or(0, |bid| bid.0);
-        (neighbours + agent.answers.len()) as u64 ^ u64::from(bid)
+    #[inline]
+    fn prefetch(&self, agent: &Asked, coming: Coming<'_, Message>) {
+        match coming {
+            Coming::Message { message: Message::Outcome(_), .. } | Coming::Start | Coming::Timer(_) => return,
+            Coming::Message { message: Message::Bids(bids), .. } => bids.prefetch(),
+            Coming::Message { .. } => {}
+        }
+        // The last messages that a node waits for make it merge its bids.
+        if agent.waiting <= 1 {
+            prefetch(self.rules.problem().ids_of(agent.node));
+            agent.answers.iter().flat_map(|(_, bids)| bids).for_each(Retained::prefetch);
+        }
+    }
+
+    #[inline]
+    fn prefetch_early(&self, node: ContainerId) {
+        self.rules.problem().prefetch_ids_of(node);
+        self.rules.problem().instance().container.prefetch_links(node);
     }
 }

@@ -89,11 +89,10 @@ impl Auctions {
         }
     }
 
-    /// See [`Speed::read_ahead`](crate::Speed::read_ahead).
-    pub fn read_ahead(&self) -> u64 {
-        self.all.ends().fold(self.is_gone.len() as u64, |read, auction| {
-            read ^ u64::from(auction.waiting) ^ auction.bids.first().map_or(0, |bid| bid.way.len() as u64)
-        })
+    /// Loads what the node needs to take part in another auction.
+    #[inline]
+    pub fn prefetch(&self) {
+        self.all.prefetch();
     }
 }
 
@@ -215,7 +214,12 @@ impl Step<'_> {
             if let Some(old) = old {
                 self.world.send(
                     old,
-                    Message::Answer { auction: id, hops: auction.level, bids: Vec::new(), may_change: false },
+                    Message::Answer {
+                        auction: id,
+                        hops: auction.level,
+                        bids: Box::default(),
+                        may_change: false,
+                    },
                 );
             }
             return self.ask(id, Some(from), hops);
@@ -225,13 +229,13 @@ impl Step<'_> {
             return;
         }
         if hops == auction.level && auction.answered == Some(from) {
-            let (bids, may_change) = (auction.bids.to_vec(), auction.may_change);
+            let (bids, may_change) = (auction.bids[..].into(), auction.may_change);
             return self.world.send(from, Message::Answer { auction: id, hops, bids, may_change });
         }
         if !link.is_asked {
             return self
                 .world
-                .send(from, Message::Answer { auction: id, hops, bids: Vec::new(), may_change: false });
+                .send(from, Message::Answer { auction: id, hops, bids: Box::default(), may_change: false });
         }
         // Both ask each other. The neighbour has the level hops + 1; it will ask again if this node's question has more hops left.
         if auction.level <= hops + 2 {
@@ -246,7 +250,7 @@ impl Step<'_> {
         &mut self,
         from: u16,
         (id, hops): (AuctionId, u8),
-        bids: Vec<Bid>,
+        bids: Box<[Bid]>,
         may_change: bool,
     ) {
         let Some(auction) = self.node.auctions.all.get_mut(&id) else { return };
@@ -276,7 +280,7 @@ impl Step<'_> {
         };
         if let Some(parent) = auction.parent.take() {
             auction.answered = Some(parent);
-            let (hops, bids, may_change) = (auction.level, auction.bids.to_vec(), auction.may_change);
+            let (hops, bids, may_change) = (auction.level, auction.bids[..].into(), auction.may_change);
             self.world.send(parent, Message::Answer { auction: id, hops, bids, may_change });
         } else if id.by == self.node.id && !std::mem::replace(&mut auction.is_over, true) {
             let (bids, may_change) = (std::mem::take(&mut auction.bids).into_vec(), auction.may_change);

@@ -25,6 +25,16 @@ pub struct Packet {
     pub version: u32,
     /// What it says.
     pub content: Content,
+    /// The rest of its way; empty in a search.
+    pub way: Route,
+    /// The way back from the receiver to the sender.
+    pub back: Route,
+}
+
+impl Packet {
+    pub(super) fn wire_bytes(&self) -> usize {
+        (self.way.len() + self.back.len()) * 2 + self.content.wire_bytes()
+    }
 }
 
 /// What a [`Packet`] says.
@@ -111,7 +121,7 @@ impl Content {
         }
     }
 
-    pub(super) fn wire_bytes(&self) -> usize {
+    fn wire_bytes(&self) -> usize {
         const CLAIM: usize = 13;
         match self {
             Self::Award(award) => 4 + award.workers.iter().map(Worker::wire_bytes).sum::<usize>(),
@@ -135,23 +145,21 @@ impl Step<'_> {
         version: u32,
         content: Content,
     ) {
-        let packet = Packet { from: self.node.id, job, version, content };
+        let packet =
+            Packet { from: self.node.id, job, version, content, way: Route::new(), back: Route::new() };
         if to == self.node.id {
-            return self.read(Route::new(), packet);
+            return self.read(packet);
         }
         match way {
             Some(mut way) => {
                 let Some(next) = way.pop() else { return };
-                self.world.send(next, Message::Packet { way, back: Route::new(), packet: Box::new(packet) });
+                self.world.send(next, Message::Packet(Box::new(Packet { way, ..packet })));
             }
             None => {
                 self.node.searched += 1;
                 let number = (self.node.id, self.node.searched);
                 self.remember_search(number);
-                self.spread(
-                    None,
-                    &Message::Search { to, number, back: Route::new(), packet: Box::new(packet) },
-                );
+                self.spread(None, &Message::Search { to, number, packet: Box::new(packet) });
             }
         }
     }
@@ -169,9 +177,9 @@ impl Step<'_> {
         self.node.searches.insert(self.now, self.net.lease, number, ())
     }
 
-    /// A packet has arrived. `back` is the way to its sender.
-    pub(super) fn read(&mut self, back: Route, packet: Packet) {
-        let Packet { from, job, version, content } = packet;
+    /// A packet has arrived.
+    pub(super) fn read(&mut self, packet: Packet) {
+        let Packet { from, job, version, content, back, .. } = packet;
         match content {
             Content::Award(award) => self.awarded((from, back), job, version, *award),
             Content::Accepted(claim, ends) => self.accepted(job, claim, ends),

@@ -5,6 +5,7 @@ use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
 use huddle_problem::plan::Nanos;
+use huddle_problem::prefetch::prefetch_bytes;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use serde::{Deserialize, Serialize};
 
@@ -40,61 +41,68 @@ impl<K: Hash, V: Hash> Hash for Table<K, V> {
     }
 }
 
-/// Entries in the order in which they came, so that the oldest are soon found and forgotten.
+/// So many of the newest entries of a [`Ring`] are searched one by one. Most rings have no more, and their hash table would only cause
+/// cache misses.
+const NEWEST: usize = 16;
+
+/// Entries in the order in which they came, so that the oldest can be forgotten.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Ring<K: Hash + Eq, V> {
-    entries: VecDeque<(Nanos, K, V)>,
-    /// The number of each entry. Numbers wrap around.
-    numbers: FxHashMap<K, u32>,
+    /// The keys, and when they came.
+    keys: VecDeque<(Nanos, K)>,
+    values: VecDeque<V>,
+    /// The numbers of all entries but the newest. Numbers wrap around.
+    older: FxHashMap<K, u32>,
     /// The number of the oldest entry.
     first: u32,
 }
 
 impl<K: Hash + Eq, V> Default for Ring<K, V> {
     fn default() -> Self {
-        Self { entries: VecDeque::new(), numbers: FxHashMap::default(), first: 0 }
+        Self { keys: VecDeque::new(), values: VecDeque::new(), older: FxHashMap::default(), first: 0 }
     }
 }
 
 impl<K: Hash + Eq, V: Hash> Hash for Ring<K, V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.entries.hash(state);
+        (&self.keys, &self.values).hash(state);
     }
 }
 
 impl<K: Hash + Eq + Copy, V> Ring<K, V> {
+    #[inline]
     fn position(&self, key: &K) -> Option<usize> {
-        match self.entries.back()? {
-            (_, newest, _) if newest == key => Some(self.entries.len() - 1),
-            _ => Some(self.numbers.get(key)?.wrapping_sub(self.first) as usize),
-        }
+        let newest = (self.older.len()..self.keys.len()).rfind(|position| self.keys[*position].1 == *key);
+        newest.or_else(|| Some(self.older.get(key)?.wrapping_sub(self.first) as usize))
     }
 
     pub fn get(&self, key: &K) -> Option<&V> {
-        Some(&self.entries[self.position(key)?].2)
+        self.position(key).map(|position| &self.values[position])
     }
 
     pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
-        self.position(key).map(|position| &mut self.entries[position].2)
-    }
-
-    /// The oldest value and the newest.
-    pub fn ends(&self) -> impl Iterator<Item = &V> {
-        self.entries.front().into_iter().chain(self.entries.back()).map(|(.., value)| value)
+        self.position(key).map(|position| &mut self.values[position])
     }
 
     /// Adds an entry with a new key.
     pub fn push(&mut self, now: Nanos, key: K, value: V) {
-        self.numbers.insert(key, self.first.wrapping_add(self.entries.len() as u32));
-        self.entries.push_back((now, key, value));
+        let position = self.older.len();
+        if self.keys.len() - position == NEWEST {
+            self.older.insert(self.keys[position].1, self.first.wrapping_add(position as u32));
+        }
+        self.keys.push_back((now, key));
+        self.values.push_back(value);
     }
 
     /// Takes out the oldest entry, if it came before this time.
+    #[inline]
     pub fn pop_before(&mut self, time: Nanos) -> Option<(K, V)> {
-        let (_, key, value) = self.entries.pop_front_if(|(since, ..)| *since < time)?;
-        self.numbers.remove(&key);
-        self.first = if self.entries.is_empty() { 0 } else { self.first.wrapping_add(1) };
-        Some((key, value))
+        let (_, key) = self.keys.pop_front_if(|(since, _)| *since < time)?;
+        if !self.older.is_empty() {
+            self.older.remove(&key);
+            self.first = self.first.wrapping_add(1);
+        }
+        Some((key, self.values.pop_front()?))
     }
 
     /// Remembers something from now on, and forgets what is older than `span`. Returns whether it is new.
@@ -106,5 +114,47 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
         };
         *known = value;
         false
+    }
+
+    /// Loads what it takes to forget the oldest entries, and to add one.
+    #[inline]
+    pub fn prefetch(&self) {
+        let (Some(oldest), Some(newest)) = (self.values.front(), self.values.back()) else { return };
+        prefetch_bytes(oldest, 2 * size_of::<V>());
+        prefetch_bytes(newest, 2 * size_of::<V>());
+        let (older, newer) = self.keys.as_slices();
+        for keys in [older, newer] {
+            prefetch_bytes(keys.as_ptr(), (keys.len().min(NEWEST) + 1) * size_of::<(Nanos, K)>());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn a_ring_remembers_what_a_plain_list_does(
+            span in 0_u64..100,
+            steps in prop::collection::vec((0_u64..4, 0_u8..80), 1..300),
+        ) {
+            let (mut ring, mut list, mut now) = (Ring::default(), Vec::<(Nanos, u8, usize)>::new(), 0);
+            for (value, (delay, key)) in steps.into_iter().enumerate() {
+                now += delay;
+                list.retain(|(since, ..)| since + span >= now);
+                let known = list.iter().position(|(_, known, _)| *known == key);
+                match known {
+                    Some(position) => list[position].2 = value,
+                    None => list.push((now, key, value)),
+                }
+                prop_assert_eq!(ring.insert(now, span, key, value), known.is_none());
+                for key in 0..80 {
+                    prop_assert_eq!(ring.get(&key), list.iter().find(|it| it.1 == key).map(|it| &it.2));
+                }
+            }
+        }
     }
 }

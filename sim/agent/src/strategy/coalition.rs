@@ -164,7 +164,7 @@ impl Coalition {
 }
 
 impl Speed for Coalition {
-    fn read_ahead(&self, agent: &CoalitionAgent, coming: Coming<'_, CoalitionMessage>) -> u64 {
-        agent.read_ahead(coming)
+    fn prefetch(&self, agent: &CoalitionAgent, coming: Coming<'_, CoalitionMessage>) {
+        agent.prefetch(coming);
     }
 }

@@ -25,6 +25,7 @@ use rustc_hash::FxBuildHasher;
 
 use super::{Column, ContainerId, NodeNames, Value};
 use crate::plan::Nanos;
+use crate::prefetch::prefetch;
 
 /// The attribute with a node's type.
 pub const TYPE_ATTRIBUTE: &str = "type";
@@ -178,17 +179,26 @@ impl Container {
     }
 
     /// A node's outgoing gossip links, one per neighbour.
+    #[inline]
     pub fn links(&self, node: ContainerId) -> std::ops::Range<LinkId> {
         self.offsets[node.index()]..self.offsets[node.index() + 1]
     }
 
+    /// See [`prefetch`]: loads what [`links`](Self::links) needs for a node.
+    #[inline]
+    pub fn prefetch_links(&self, node: ContainerId) {
+        prefetch(&self.offsets[node.index()]);
+    }
+
     /// A node's neighbours in ascending order, each once, without the node itself.
+    #[inline]
     pub fn neighbours(&self, node: ContainerId) -> &[ContainerId] {
         let links = self.links(node);
         &self.neighbours[links.start as usize..links.end as usize]
     }
 
     /// The node at the end of a directed link.
+    #[inline]
     pub fn target(&self, link: LinkId) -> ContainerId {
         self.neighbours[link as usize]
     }

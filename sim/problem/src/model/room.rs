@@ -78,12 +78,6 @@ impl Room {
         }
     }
 
-    /// Brings it into the processor's cache.
-    #[inline]
-    pub fn read_ahead(&self) -> u64 {
-        self.0.iter().filter(|free| matches!(free, Free::Units(_))).count() as u64
-    }
-
     /// Whether there is room for a demand.
     pub fn fits(&self, demand: &Demand) -> bool {
         self.0.iter().zip(demand).all(|(free, wanted)| match free {

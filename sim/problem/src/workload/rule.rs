@@ -240,7 +240,10 @@ impl Scorer {
             return Credits::from_f64(valuer.credits(kind, before(valuer) - after)? + worth());
         }
         let mut after = room.clone();
-        self.take_all(kind, tasks, node, &mut after)?;
+        match tasks {
+            [task] => drop(self.take(kind, *task, node, &mut after)),
+            _ => drop(self.take_all(kind, tasks, node, &mut after)?),
+        }
         let credits = match &self.workload.rule {
             Rule::Random => random(),
             Rule::BestFit => {

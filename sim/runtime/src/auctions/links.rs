@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use huddle_problem::model::{Container, LinkId};
+use huddle_problem::prefetch::prefetch_bytes;
 use huddle_problem::workload::outcome::LinkTraffic;
 
 /// Messages and bytes, by directed link.
@@ -19,6 +20,11 @@ impl LinkCounts {
         for (count, more) in self.0[link as usize].iter().zip([1, u64::from(bytes)]) {
             count.store(count.load(Ordering::Relaxed) + more, Ordering::Relaxed);
         }
+    }
+
+    /// Loads the counts of a link, and of the next few.
+    pub fn prefetch(&self, link: LinkId) {
+        prefetch_bytes(self.0.as_ptr().wrapping_add(link as usize), 64);
     }
 
     /// The messages on all links.

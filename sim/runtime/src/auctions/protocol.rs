@@ -28,7 +28,8 @@ pub enum Node {
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Message {
     Bidding(contract_net::Message),
-    Central(control_plane::Message),
+    /// Boxed, since these are several times as large.
+    Central(Box<control_plane::Message>),
 }
 
 impl From<contract_net::Message> for Message {
@@ -39,7 +40,7 @@ impl From<contract_net::Message> for Message {
 
 impl From<control_plane::Message> for Message {
     fn from(message: control_plane::Message) -> Self {
-        Self::Central(message)
+        Self::Central(Box::new(message))
     }
 }
 
@@ -86,7 +87,7 @@ impl Protocol {
                 input.with(own).into_iter().for_each(|input| net.step(node, input, now, world));
             }
             (Self::Central(net), Node::Central(node)) => {
-                let own = |message| if let Message::Central(own) = message { Some(own) } else { None };
+                let own = |message| if let Message::Central(own) = message { Some(*own) } else { None };
                 input.with(own).into_iter().for_each(|input| net.step(node, input, now, world));
             }
             _ => unreachable!("a node belongs to the protocol that made it"),

@@ -38,12 +38,16 @@ fn on_or_behind_cycles<T>(graph: &Graph<T>) -> Vec<StateId> {
     for state in states.clone() {
         graph.successors(state).iter().for_each(|target| incoming[*target as usize] += 1);
     }
-    let mut removable = VecDeque::from_iter((incoming[0] == 0).then_some(0));
-    while let Some(state) = removable.pop_front() {
-        for target in graph.successors(state) {
-            incoming[*target as usize] -= 1;
-            if incoming[*target as usize] == 0 {
-                removable.push_back(*target);
+    // States are taken in their order wherever possible, since memory is much faster that way.
+    let mut removable = Vec::new();
+    for next in states.clone() {
+        removable.extend((incoming[next as usize] == 0).then_some(next));
+        while let Some(state) = removable.pop() {
+            for target in graph.successors(state) {
+                incoming[*target as usize] -= 1;
+                if incoming[*target as usize] == 0 && *target <= next {
+                    removable.push(*target);
+                }
             }
         }
     }

@@ -5,9 +5,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
-use indexmap::IndexMap;
-use indexmap::map::Entry;
-use rustc_hash::FxBuildHasher;
+use huddle_problem::prefetch::prefetch;
 
 use super::Explored;
 use super::key::Key;
@@ -24,7 +22,12 @@ pub struct Reached<T> {
     pub state: T,
 }
 
+/// A slot without a state.
+const FREE: StateId = StateId::MAX;
+
 struct Vertex {
+    /// In halves, since the alignment of `u128` would make each vertex larger.
+    key: (u64, u64),
     distance: u64,
     /// The state before it on the shortest way, and its position among the successors of that one.
     origin: (StateId, u32),
@@ -33,9 +36,10 @@ struct Vertex {
 }
 
 pub struct Graph<T> {
-    /// In the order in which they were found. Most transitions lead to a recent state, which is then still in the processor's cache.
-    /// Keys are split in halves, since the alignment of `u128` would make each entry larger.
-    vertices: IndexMap<(u64, u64), Vertex, FxBuildHasher>,
+    vertices: Vec<Vertex>,
+    /// A hash table of the states with linear probing, at most half full. Unlike a `HashMap`, it can prefetch, which makes a check
+    /// a quarter faster.
+    slots: Vec<StateId>,
     edges: Vec<StateId>,
     /// The states to expand, by distance.
     open: BTreeMap<u64, VecDeque<(StateId, T)>>,
@@ -45,7 +49,7 @@ pub struct Graph<T> {
 impl<T> Graph<T> {
     pub fn new(start: Reached<T>) -> Self {
         let (vertices, edges, open) = Default::default();
-        let mut graph = Self { vertices, edges, open, expanded: 0 };
+        let mut graph = Self { vertices, slots: vec![FREE; 16], edges, open, expanded: 0 };
         graph.enter(start, (0, 0));
         graph
     }
@@ -61,7 +65,30 @@ impl<T> Graph<T> {
     }
 
     pub fn find(&self, key: Key) -> Option<StateId> {
-        self.vertices.get_index_of(&halves(key)).map(|id| id as StateId)
+        Some(self.slots[self.slot(halves(key))]).filter(|id| *id != FREE)
+    }
+
+    /// Where the search for a key begins.
+    fn first_slot(&self, (high, low): (u64, u64)) -> usize {
+        (high ^ low) as usize & (self.slots.len() - 1)
+    }
+
+    /// The slot of the state with a key, or the free one that it would get.
+    fn slot(&self, key: (u64, u64)) -> usize {
+        let mut slot = self.first_slot(key);
+        while self.vertices.get(self.slots[slot] as usize).is_some_and(|vertex| vertex.key != key) {
+            slot = (slot + 1) & (self.slots.len() - 1);
+        }
+        slot
+    }
+
+    fn grow(&mut self) {
+        self.slots = vec![FREE; self.slots.len() * 2];
+        for (vertex, id) in self.vertices.iter().zip(0..) {
+            let mut slots = (self.first_slot(vertex.key)..self.slots.len()).chain(0..);
+            let free = slots.find(|slot| self.slots[*slot] == FREE).expect("most slots are free");
+            self.slots[free] = id;
+        }
     }
 
     pub fn distance(&self, state: StateId) -> u64 {
@@ -112,6 +139,12 @@ impl<T> Graph<T> {
             if let Some(violation) = model.expand(id, &state, &mut successors) {
                 return Some((id, violation));
             }
+            let first_slot = |next: &Reached<T>| &self.slots[self.first_slot(halves(next.key))];
+            successors.iter().map(first_slot).for_each(prefetch);
+            successors
+                .iter()
+                .filter_map(|next| self.vertices.get(*first_slot(next) as usize))
+                .for_each(prefetch);
             let numbered = successors.drain(..).zip(0..);
             targets.extend(numbered.map(|(reached, position)| self.enter(reached, (id, position))));
             targets.sort_unstable();
@@ -125,12 +158,18 @@ impl<T> Graph<T> {
     }
 
     fn enter(&mut self, Reached { key, distance, state }: Reached<T>, origin: (StateId, u32)) -> StateId {
-        let entry = self.vertices.entry(halves(key));
-        let id = entry.index() as StateId;
-        if matches!(&entry, Entry::Occupied(known) if known.get().distance <= distance) {
-            return id;
+        if self.vertices.len() * 2 >= self.slots.len() {
+            self.grow();
         }
-        entry.insert_entry(Vertex { distance, origin, edges: 0..0 });
+        let vertex = Vertex { key: halves(key), distance, origin, edges: 0..0 };
+        let slot = self.slot(vertex.key);
+        let id = self.slots[slot].min(self.vertices.len() as StateId);
+        match self.vertices.get_mut(id as usize) {
+            Some(known) if known.distance <= distance => return id,
+            Some(known) => *known = vertex,
+            None => self.vertices.push(vertex),
+        }
+        self.slots[slot] = id;
         self.open.entry(distance).or_default().push_back((id, state));
         id
     }

@@ -5,6 +5,7 @@ use std::ops::Range;
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{ContainerId, LinkId};
 use huddle_problem::plan::{Nanos, SECOND};
+use huddle_problem::prefetch::prefetch_bytes;
 use huddle_problem::random::{Purpose, draw, sample_distribution, unit};
 use serde::{Deserialize, Serialize};
 
@@ -31,7 +32,7 @@ pub struct Link {
 }
 
 /// The outgoing links of a range of nodes.
-#[derive(Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 pub struct Links {
     first: LinkId,
     links: Vec<Link>,
@@ -122,10 +123,10 @@ impl Links {
         limited.for_each(|free_at| *free_at = at.min(*free_at));
     }
 
-    /// Brings a link into the processor's cache.
+    /// Loads a link, and the next few.
     #[inline]
-    pub fn read_ahead(&self, link: LinkId) -> u64 {
-        self.links.get((link - self.first) as usize).map_or(0, |link| link.sent.into())
+    pub fn prefetch(&self, link: LinkId) {
+        prefetch_bytes(self.links.as_ptr().wrapping_add((link - self.first) as usize), 64);
     }
 }
 

@@ -129,6 +129,9 @@ struct Engine<'a> {
 impl Engine<'_> {
     fn drive(&mut self) -> io::Result<Ending> {
         let (limits, mut is_cut_short) = (self.environment.plan.run.until, false);
+        let (simulation, mut starts) = (self.simulation, self.environment.starts());
+        starts.sort_unstable();
+        self.workers.share(self.division.own.clone(), move |shard| simulation.begin(shard, &starts));
         self.end_turn(Vec::new())?;
         loop {
             self.report_progress();

@@ -40,8 +40,8 @@ pub struct Queue<M> {
     opened: Option<u64>,
     /// The events of that bucket, in reverse order.
     sorted: Vec<Scheduled<M>>,
-    /// How many of them [`upcoming`](Self::upcoming) has not shown.
-    unseen: usize,
+    /// Whether none of them has left yet.
+    is_whole: bool,
     /// Events that were added after their bucket was opened, with numbers that tell equal keys apart.
     late: BinaryHeap<Reverse<(Key, u64)>>,
     late_events: FxHashMap<u64, Pending<M>>,
@@ -61,7 +61,7 @@ impl<M> Queue<M> {
             numbers: BinaryHeap::new(),
             opened: None,
             sorted: Vec::new(),
-            unseen: 0,
+            is_whole: true,
             late: BinaryHeap::new(),
             late_events: FxHashMap::default(),
             late_count: 0,
@@ -95,7 +95,7 @@ impl<M> Queue<M> {
             if emptied.capacity() <= SPARE_CAPACITY && self.spare.len() < NEAR as usize {
                 self.spare.push(emptied);
             }
-            self.unseen = self.sorted.len();
+            self.is_whole = true;
             let (order, start) = (self.order, number << self.shift);
             self.sorted.sort_by_cached_key(|scheduled| Reverse(rank(order, start, scheduled.key)));
         }
@@ -110,6 +110,7 @@ impl<M> Queue<M> {
 
     /// Takes the next event of the open bucket.
     pub fn pop(&mut self) -> Option<Scheduled<M>> {
+        self.is_whole = false;
         if !self.is_late_next() {
             return self.sorted.pop();
         }
@@ -123,12 +124,13 @@ impl<M> Queue<M> {
         self.sorted.last().is_none_or(|next| *late < next.key || is_other_node(next.key))
     }
 
-    /// About the next `count` events of the open bucket, once those of the last call have left.
-    pub fn upcoming(&mut self, count: usize) -> Option<&[Scheduled<M>]> {
-        (self.sorted.len() <= self.unseen).then(|| {
-            self.unseen = self.sorted.len().saturating_sub(count);
-            &self.sorted[self.unseen..]
-        })
+    /// The events of the open bucket that have just come among the next `count`: all of these if none has left yet, and then the last one.
+    pub fn upcoming(&self, count: usize) -> &[Scheduled<M>] {
+        match self.sorted.len().checked_sub(count) {
+            first if self.is_whole => &self.sorted[first.unwrap_or(0)..],
+            Some(first) => &self.sorted[first..=first],
+            None => &[],
+        }
     }
 
     /// The events in the bucket of a moment, which is not open yet.

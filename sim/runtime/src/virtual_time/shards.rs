@@ -20,8 +20,8 @@ use crate::faults::NodeStep;
 use crate::nodes::{Key, Nodes, Pending, Report, Scheduled};
 use crate::peers::{read, write};
 
-/// Number of events whose data is read ahead at once: as many memory accesses as can overlap.
-const AHEAD: usize = 16;
+/// So many events take about as long as a cache miss.
+const AHEAD: usize = 4;
 
 /// Buckets of the queue within the typical latency, unless buckets are windows.
 const BUCKETS: Nanos = 2;
@@ -42,6 +42,9 @@ pub struct Turn {
 pub trait Simulation: Sync {
     /// The next event in any of these shards, as far as this process knows. In windows, only the window is right.
     fn next(&self, shards: Range<usize>) -> Option<Key>;
+
+    /// Makes the nodes of a shard, and schedules their starts. These are the starts of all nodes, in node order.
+    fn begin(&self, shard: usize, starts: &[(ContainerId, Nanos)]);
 
     /// Simulates a turn in a shard.
     fn advance(&self, shard: usize, turn: Turn);
@@ -132,34 +135,29 @@ impl<M> Mailbox<M> {
 }
 
 impl<'a, S: Speed> Shards<'a, S> {
-    /// The shards of this process, with the starts of their nodes.
+    /// The shards of this process, without nodes until they [begin](Simulation::begin).
     pub fn new(strategy: &'a S, environment: &'a Environment, division: &'a Division) -> Self {
         let (order, width) = match division.windows {
             Some(windows) => (Order::Node, windows.width),
             None => (Order::Time, environment.durations().typical() / BUCKETS),
         };
-        let shard = |shard| {
-            let nodes = Nodes::new(strategy, environment, division.nodes_of(shard));
-            Mutex::new(Shard { nodes, queue: Queue::new(order, width), outboxes: Vec::new() })
+        let shard = |_| {
+            Mutex::new(Shard {
+                nodes: Nodes::default(),
+                queue: Queue::new(order, width),
+                outboxes: Vec::new(),
+            })
         };
         let mailbox = |_| Mutex::new(Mailbox { messages: Vec::new(), next: None });
         let (own, mailboxes) = (division.own.clone().map(shard), (0..division.shards()).map(mailbox));
-        let mut shards = Self {
+        Self {
             strategy,
             environment,
             division,
             own: own.collect(),
             mailboxes: mailboxes.collect(),
             spare_outboxes: Mutex::default(),
-        };
-        for (node, at) in environment.starts().into_iter().filter(|(node, _)| division.holds(*node)) {
-            let position = division.shard_of(node);
-            let shard = shards.own[position - division.own.start].get_mut();
-            shard.nodes.schedule(node, at, Pending::Start);
-            shard.route(position, division);
         }
-        division.own.clone().for_each(|shard| shards.visit(shard, |_| {}));
-        shards
     }
 
     /// Shows all agents, in node order.
@@ -208,18 +206,17 @@ impl<'a, S: Speed> Shards<'a, S> {
         shard.route(position, self.division);
     }
 
-    fn read_ahead(&self, shard: &mut Shard<S>) {
-        if let Some(upcoming) = shard.queue.upcoming(AHEAD) {
-            shard.nodes.read_ahead(self.strategy, upcoming);
-        }
+    /// Takes the next event of the open bucket, and asks for the memory of later ones. That saves a quarter of the time of large runs.
+    fn pop(&self, shard: &mut Shard<S>) -> Option<Scheduled<S::Message>> {
+        shard.nodes.prefetch(self.strategy, shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD));
+        shard.queue.pop()
     }
 
     fn advance_in_time_order(&self, position: usize, shard: &mut Shard<S>, turn: Turn) {
         for _ in 0..turn.events_max {
             shard.queue.open();
-            self.read_ahead(shard);
             let Some(key) = shard.queue.peek().filter(|key| *key <= turn.last) else { return };
-            let Some(scheduled) = shard.queue.pop() else { return };
+            let Some(scheduled) = self.pop(shard) else { return };
             self.handle(position, shard, scheduled);
             if key == turn.last || shard.nodes.report.failure.is_some() {
                 return;
@@ -231,9 +228,7 @@ impl<'a, S: Speed> Shards<'a, S> {
     fn advance_node_by_node(&self, position: usize, shard: &mut Shard<S>, last: Key) {
         shard.queue.open();
         let (mut left_over, mut finished_node) = (Vec::new(), None);
-        loop {
-            self.read_ahead(shard);
-            let Some(scheduled @ Scheduled { key, .. }) = shard.queue.pop() else { break };
+        while let Some(scheduled @ Scheduled { key, .. }) = self.pop(shard) {
             if key > last || finished_node == Some(key.receiver) {
                 left_over.push(scheduled);
                 continue;
@@ -282,6 +277,19 @@ impl<S: Speed> Shard<S> {
 impl<S: Speed> Simulation for Shards<'_, S> {
     fn next(&self, shards: Range<usize>) -> Option<Key> {
         self.mailboxes[shards].iter().filter_map(|mailbox| mailbox.lock().next).min()
+    }
+
+    fn begin(&self, position: usize, starts: &[(ContainerId, Nanos)]) {
+        let range = self.division.nodes_of(position);
+        let [first, end] =
+            [range.start, range.end].map(|bound| starts.partition_point(|(node, _)| node.index() < bound));
+        self.visit(position, |shard| {
+            shard.nodes = Nodes::new(self.strategy, self.environment, range);
+            for (node, at) in &starts[first..end] {
+                shard.nodes.schedule(*node, *at, Pending::Start);
+                shard.route(position, self.division);
+            }
+        });
     }
 
     fn advance(&self, position: usize, turn: Turn) {

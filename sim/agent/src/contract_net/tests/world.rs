@@ -245,7 +245,7 @@ impl<'a> World<'a> {
                 format!("  {from} -> {actor} {}", self.net.summarise(message))
             });
         }
-        let is_move = matches!(&input, JobInput::Message(_, Message::Packet { packet, .. } | Message::Search { packet, .. })
+        let is_move = matches!(&input, JobInput::Message(_, Message::Packet(packet) | Message::Search { packet, .. })
             if matches!(packet.content, super::super::Content::Move));
         let party = &mut self.parties[actor];
         let (before, tenants) = (running(&party.node), tenants(&party.node));

@@ -10,6 +10,7 @@
 use huddle_problem::event::EventKind;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
+use huddle_problem::prefetch::prefetch;
 use serde::{Deserialize, Serialize};
 use smallvec::{SmallVec, smallvec};
 
@@ -136,25 +137,23 @@ impl CoalitionAgent {
         &self.retained
     }
 
-    /// Reads the memory that the next step will need.
-    pub(super) fn read_ahead(&self, coming: Coming<'_, CoalitionMessage>) -> u64 {
+    /// Asks for the memory that a step will need.
+    pub(super) fn prefetch(&self, coming: Coming<'_, CoalitionMessage>) {
         match coming {
-            Coming::Message { message, .. } if self.flush_pending => {
-                let last = self.unread.last().map_or(0, |(_, message)| message.stamp.fingerprint);
-                self.fingerprint ^ message.stamp.fingerprint ^ last
+            Coming::Message { .. } if self.flush_pending => {
+                return self.unread.last().into_iter().for_each(prefetch);
             }
             Coming::Message { neighbour, message } => {
-                let sets = self.retained.read_ahead() ^ message.retained.read_ahead();
-                sets ^ self.links[neighbour].heard()
+                message.retained.prefetch();
+                prefetch(&self.links[neighbour]);
             }
             Coming::Timer(FLUSH) => {
-                let links = self.links.iter().step_by(2).fold(0, |sum, link| sum ^ link.told());
-                let unread = self.unread.iter().take(READ_AHEAD);
-                let unread = unread.fold(links, |sum, (_, message)| sum ^ message.retained.read_ahead());
-                self.retained.read_ahead() ^ unread
+                prefetch(&self.links[..]);
+                self.unread.iter().take(READ_AHEAD).for_each(|(_, message)| message.retained.prefetch());
             }
-            Coming::Start | Coming::Timer(_) => self.retained.read_ahead(),
+            Coming::Start | Coming::Timer(_) => {}
         }
+        self.retained.prefetch();
     }
 
     fn set_retained(&mut self, retained: Retained) {

@@ -22,6 +22,7 @@ mod portable;
 
 use std::collections::BTreeSet;
 
+use huddle_problem::prefetch::prefetch_bytes;
 use huddle_problem::random::mix;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -183,12 +184,10 @@ impl Retained {
         &self.0.header.header
     }
 
-    /// Reads the whole set, so that it is in the processor's cache for the next step.
-    pub fn read_ahead(&self) -> u64 {
-        /// Bid numbers per cache line.
-        const LINE: usize = 16;
-        let ids = self.ids().iter().step_by(LINE);
-        ids.fold(self.head().fingerprint, |sum, id| sum ^ u64::from(id.0))
+    /// Loads the head of the set and its first bids.
+    #[inline]
+    pub fn prefetch(&self) {
+        prefetch_bytes(self.0.heap_ptr(), size_of::<Head>() + 128);
     }
 
     /// The numbers of the bids, ascending: by item, best first.
