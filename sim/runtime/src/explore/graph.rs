@@ -22,8 +22,11 @@ pub struct Reached<T> {
     pub state: T,
 }
 
+/// A place in the table of states: some bits of a key, and its state.
+type Slot = (u32, StateId);
+
 /// A slot without a state.
-const FREE: StateId = StateId::MAX;
+const FREE: Slot = (0, StateId::MAX);
 
 struct Vertex {
     /// In halves, since the alignment of `u128` would make each vertex larger.
@@ -39,7 +42,7 @@ pub struct Graph<T> {
     vertices: Vec<Vertex>,
     /// A hash table of the states with linear probing, at most half full. Unlike a `HashMap`, it can prefetch, which makes a check
     /// a quarter faster.
-    slots: Vec<StateId>,
+    slots: Vec<Slot>,
     edges: Vec<StateId>,
     /// The states to expand, by distance.
     open: BTreeMap<u64, VecDeque<(StateId, T)>>,
@@ -65,29 +68,30 @@ impl<T> Graph<T> {
     }
 
     pub fn find(&self, key: Key) -> Option<StateId> {
-        Some(self.slots[self.slot(halves(key))]).filter(|id| *id != FREE)
+        Some(self.slots[self.slot(key)]).filter(|slot| *slot != FREE).map(|(_, id)| id)
     }
 
-    /// Where the search for a key begins.
-    fn first_slot(&self, (high, low): (u64, u64)) -> usize {
-        (high ^ low) as usize & (self.slots.len() - 1)
+    fn wrap(&self, slot: usize) -> usize {
+        slot & (self.slots.len() - 1)
     }
 
-    /// The slot of the state with a key, or the free one that it would get.
-    fn slot(&self, key: (u64, u64)) -> usize {
-        let mut slot = self.first_slot(key);
-        while self.vertices.get(self.slots[slot] as usize).is_some_and(|vertex| vertex.key != key) {
-            slot = (slot + 1) & (self.slots.len() - 1);
-        }
-        slot
+    /// The first slot with these bits whose state is the right one, or else the first free one.
+    fn slot_where(&self, bits: u32, is_right: impl Fn(StateId) -> bool) -> usize {
+        let ends = |slot: Slot| slot == FREE || (slot.0 == bits && is_right(slot.1));
+        let mut slots = (bits as usize..).map(|slot| self.wrap(slot));
+        slots.find(|slot| ends(self.slots[*slot])).expect("most slots are free")
+    }
+
+    /// The slot of the state with a key, or the one that it would get.
+    fn slot(&self, key: Key) -> usize {
+        self.slot_where(bits(key), |id| self.vertices[id as usize].key == halves(key))
     }
 
     fn grow(&mut self) {
-        self.slots = vec![FREE; self.slots.len() * 2];
-        for (vertex, id) in self.vertices.iter().zip(0..) {
-            let mut slots = (self.first_slot(vertex.key)..self.slots.len()).chain(0..);
-            let free = slots.find(|slot| self.slots[*slot] == FREE).expect("most slots are free");
-            self.slots[free] = id;
+        let larger = vec![FREE; self.slots.len() * 2];
+        for slot in std::mem::replace(&mut self.slots, larger).into_iter().filter(|slot| *slot != FREE) {
+            let free = self.slot_where(slot.0, |_| false);
+            self.slots[free] = slot;
         }
     }
 
@@ -130,22 +134,25 @@ impl<T> Graph<T> {
         if nearest.get().is_empty() {
             nearest.remove();
         }
-        let (mut successors, mut targets) = (Vec::new(), Vec::new());
-        for (id, state) in states {
-            // It was reached again on a shorter way, and is already expanded.
-            if self.distance(id) < distance {
-                continue;
+        // All successors are listed before any is entered, so that their slots are loaded meanwhile.
+        let (mut successors, mut counts, mut violation) = (Vec::new(), Vec::new(), None);
+        // A state that was reached again on a shorter way is already expanded.
+        for (id, state) in states.into_iter().filter(|(id, _)| self.distance(*id) == distance) {
+            let first = successors.len();
+            violation = model.expand(id, &state, &mut successors).map(|violation| (id, violation));
+            if violation.is_some() {
+                break;
             }
-            if let Some(violation) = model.expand(id, &state, &mut successors) {
-                return Some((id, violation));
-            }
-            let first_slot = |next: &Reached<T>| &self.slots[self.first_slot(halves(next.key))];
-            successors.iter().map(first_slot).for_each(prefetch);
-            successors
+            successors[first..]
                 .iter()
-                .filter_map(|next| self.vertices.get(*first_slot(next) as usize))
-                .for_each(prefetch);
-            let numbered = successors.drain(..).zip(0..);
+                .for_each(|next| prefetch(&self.slots[self.wrap(bits(next.key) as usize)]));
+            counts.push((id, successors.len() - first));
+        }
+        let likely = successors.iter().map(|next| self.slots[self.slot_where(bits(next.key), |_| true)].1);
+        likely.filter_map(|id| self.vertices.get(id as usize)).for_each(prefetch);
+        let (mut successors, mut targets) = (successors.into_iter(), Vec::new());
+        for (id, count) in counts {
+            let numbered = successors.by_ref().take(count).zip(0..);
             targets.extend(numbered.map(|(reached, position)| self.enter(reached, (id, position))));
             targets.sort_unstable();
             targets.dedup();
@@ -154,7 +161,7 @@ impl<T> Graph<T> {
             self.vertices[id as usize].edges = first..self.edges.len() as u32;
             self.expanded += 1;
         }
-        None
+        violation
     }
 
     fn enter(&mut self, Reached { key, distance, state }: Reached<T>, origin: (StateId, u32)) -> StateId {
@@ -162,17 +169,21 @@ impl<T> Graph<T> {
             self.grow();
         }
         let vertex = Vertex { key: halves(key), distance, origin, edges: 0..0 };
-        let slot = self.slot(vertex.key);
-        let id = self.slots[slot].min(self.vertices.len() as StateId);
+        let slot = self.slot(key);
+        let id = self.slots[slot].1.min(self.vertices.len() as StateId);
         match self.vertices.get_mut(id as usize) {
             Some(known) if known.distance <= distance => return id,
             Some(known) => *known = vertex,
             None => self.vertices.push(vertex),
         }
-        self.slots[slot] = id;
+        self.slots[slot] = (bits(key), id);
         self.open.entry(distance).or_default().push_back((id, state));
         id
     }
+}
+
+fn bits(key: Key) -> u32 {
+    (key ^ key >> 64) as u32
 }
 
 fn halves(key: Key) -> (u64, u64) {

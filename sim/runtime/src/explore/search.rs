@@ -21,7 +21,7 @@ pub trait Model {
 
     fn start(&mut self) -> Reached<Self::State>;
 
-    /// Lists the successors of a state, always in the same order, unless it finds a violation.
+    /// Adds the successors of a state to `found`, always in the same order, unless it finds a violation.
     fn expand(
         &mut self,
         id: StateId,

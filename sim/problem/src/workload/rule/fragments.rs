@@ -36,8 +36,9 @@ pub(super) struct Fragments {
 struct Class {
     /// The share of tasks that no such node can run, or that need no unit.
     useless: f64,
-    /// The other tasks by what they need, each with its share.
-    popular: Vec<(Demand, f64)>,
+    /// What the other tasks need, one demand after the other, and the share of each demand.
+    demands: Vec<u64>,
+    shares: Vec<f64>,
 }
 
 impl Fragments {
@@ -118,10 +119,10 @@ impl Fragments {
         let most = if whole > 0 { whole } else { rests.iter().copied().max().unwrap_or(0) };
         let mut free: Demand = (0..self.per_unit.len()).map(|resource| room.amount(resource)).collect();
         free[self.resource] = most;
-        let mut fragments = class.useless * idle as f64;
-        for (demand, share) in &class.popular {
+        let (mut fragments, rests, free) = (class.useless * idle as f64, &rests[..], &free[..]);
+        for (demand, share) in class.demands.chunks_exact(free.len()).zip(&class.shares) {
             let wanted = demand[self.resource];
-            let is_full = demand.iter().zip(&free).any(|(wanted, free)| wanted > free);
+            let is_full = demand.iter().zip(free).any(|(wanted, free)| wanted > free);
             let lost = if is_full { idle } else { rests.iter().filter(|rest| **rest < wanted).sum() };
             fragments += share * lost as f64;
         }
@@ -138,9 +139,14 @@ impl Class {
                 class.useless += share;
                 continue;
             }
-            match class.popular.iter_mut().find(|(known, _)| known == demand) {
-                Some((_, sum)) => *sum += share,
-                None => class.popular.push((demand.clone(), *share)),
+            let mut demand = demand.clone();
+            demand.resize(workload.resources.len(), 0);
+            match class.demands.chunks_exact(demand.len()).position(|known| known == &demand[..]) {
+                Some(known) => class.shares[known] += share,
+                None => {
+                    class.demands.extend(demand);
+                    class.shares.push(*share);
+                }
             }
         }
         class
