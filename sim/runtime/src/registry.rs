@@ -174,12 +174,12 @@ impl Registry {
             };
             return invalid(format!("{refused}; or leave out `at`"));
         }
-        if *name == central::spec().name && plan.run.runtime == RuntimeKind::Live {
+        if central::is_meant(plan) && plan.run.runtime == RuntimeKind::Live {
             return invalid(format!(
                 "`{name}` sends no messages, so there is nothing to run live; use --runtime virtual, or `at: NODE`"
             ));
         }
-        if *name == central::spec().name {
+        if central::is_meant(plan) {
             let outcome = central::run(plan, seed, control)?;
             if let Some(observer) = observer {
                 central::events(outcome.jobs()).iter().try_for_each(|event| observer.observe(event))?;

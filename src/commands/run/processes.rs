@@ -14,7 +14,6 @@ use std::time::{Duration, Instant};
 
 use clap::ArgGroup;
 use huddle_peers::{Connection, Fact, Meeting};
-use huddle_sim::agent::control_plane::ControlPlane;
 use huddle_sim::plan::{Plan, RuntimeKind};
 use huddle_sim::record::RunFolder;
 use huddle_sim::recorder::{SavedRun, run_name};
@@ -87,10 +86,7 @@ impl Division {
         if let Some((file, _)) = plans.iter().find(|(_, plan)| plan.run.runtime == RuntimeKind::Live) {
             bail!("{}: a live run cannot be divided among processes; use --runtime virtual", file.display());
         }
-        let is_silent = |plan: &Plan| {
-            plan.bidding.strategy == central::spec().name && !ControlPlane::is_meant(&plan.bidding.parameters)
-        };
-        for (file, _) in plans.iter().filter(|(_, plan)| own == 0 && is_silent(plan)) {
+        for (file, _) in plans.iter().filter(|(_, plan)| own == 0 && central::is_meant(plan)) {
             let reason = "`central` sends no messages, so every process simulates the whole run";
             console::message(&format!("notice: {}: {reason}\n", console::printable_path(file)));
         }

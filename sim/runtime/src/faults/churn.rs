@@ -90,14 +90,10 @@ fn fault(kind: &ChurnKind, node: ContainerId, container: &Container, bits: u64) 
 /// The nodes within this many hops along edges, in ascending order. Shortcuts do not count: which nodes are close together does
 /// not depend on the gossip overlay.
 fn within(container: &Container, node: ContainerId, hops: u32) -> Vec<ContainerId> {
-    let mut reached = std::collections::BTreeSet::from([node]);
-    let mut border = vec![node];
-    for _ in 0..hops {
-        let edges = |node: &ContainerId| container.links(*node).filter(|link| !container.is_shortcut(*link));
-        let next = border.iter().flat_map(edges).map(|link| container.target(link));
-        border = next.collect::<Vec<_>>().into_iter().filter(|node| reached.insert(*node)).collect();
-    }
-    reached.into_iter().collect()
+    let reached = container.by_hops(node, |link| !container.is_shortcut(link));
+    let mut near: Vec<_> = reached.take_while(|(_, away)| *away <= hops).map(|(node, _)| node).collect();
+    near.sort_unstable();
+    near
 }
 
 #[cfg(test)]
