@@ -14,6 +14,7 @@ mod relay;
 
 use huddle_problem::mobility::{Clusters, Entity, Obedience, Point, Term, WayPoint};
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use itertools::Itertools;
 use rstar::RTree;
@@ -215,7 +216,7 @@ impl Traveller<'_> {
             false => leg.seconds,
         };
         let mut others: SmallVec<[ContainerId; 16]> = near.iter().map(|(member, _)| member.leader).collect();
-        others.sort_unstable();
+        others.order();
         let ahead = others.into_iter().dedup().filter(|other| *other != leader).flat_map(|other| {
             let spans =
                 of_cluster(other).flat_map(|(_, distance)| self.all.ahead(*distance, &own, heard_until));

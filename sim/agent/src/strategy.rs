@@ -22,6 +22,7 @@ pub mod q_routing;
 
 use huddle_problem::event::{EventKind, Topic};
 use huddle_problem::model::{CompositionCondition, ContainerId, Instance, Stitching};
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -42,7 +43,7 @@ fn ignored(
     let unknown = instance.composition_conditions().filter(|(_, condition)| !knows(condition));
     let mut names: Vec<String> =
         unknown.map(|(position, _)| format!("`{}`", instance.describe_condition(position))).collect();
-    names.sort();
+    names.order();
     names.dedup();
     let names = names.join(", ");
     (!names.is_empty()).then(|| {

@@ -27,6 +27,7 @@ pub mod framework;
 pub mod metric;
 pub mod mobility;
 pub mod model;
+pub mod order;
 pub mod outcome;
 pub mod parameter;
 pub mod plan;

@@ -42,6 +42,7 @@ use std::sync::Arc;
 
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::{ContainerId, Instance};
+use huddle_problem::order::Order as _;
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::parameter::{StrategySpec, Takes};
 use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
@@ -434,7 +435,7 @@ impl Central<'_> {
         let mut leaving = Vec::new();
         while let Some(NodeStep { node, step, .. }) = self.steps.pop_front_if(|step| step.at == now) {
             let mut here: Vec<usize> = self.tenants[node.index()].iter().map(|job| *job as usize).collect();
-            here.sort_unstable();
+            here.order();
             here.dedup();
             let mut resized = None;
             match step {
@@ -464,7 +465,7 @@ impl Central<'_> {
             self.bids.changed(node, &self.rooms[node.index()]);
             leaving.extend(here);
         }
-        leaving.sort_unstable();
+        leaving.order();
         self.place_again(&leaving);
         leaving
     }
@@ -640,7 +641,7 @@ impl Central<'_> {
                     Some(Candidate { node, credits })
                 });
             let mut bids: Vec<Candidate> = bids.collect();
-            bids.sort_by_key(|bid| (Reverse(bid.credits), bid.node));
+            bids.order_by_key(|bid| (Reverse(bid.credits), bid.node));
             candidates.push(bids);
         }
         let candidates: Vec<&[Candidate]> =

@@ -19,6 +19,7 @@ use huddle_agent::election::{Beat, Election};
 use huddle_agent::obey::{Listener, relay};
 use huddle_agent::{AnyStrategy, Timing};
 use huddle_problem::mobility::{Leaders, Mobility, MobilityOutcome, Term};
+use huddle_problem::order::Order;
 use huddle_problem::plan::{Distribution, Limits, Nanos, Plan, RuntimeKind, Start, Work};
 
 use crate::Control;
@@ -43,7 +44,7 @@ pub fn run(plan: &Plan, mobility: &Mobility, seed: u64, control: &Control) -> io
             let faults =
                 schedule.steps().iter().map(|step| step.at).chain(schedule.link_changes().into_keys());
             let mut faults: Vec<Nanos> = faults.filter(|at| *at < ends).collect();
-            faults.sort_unstable();
+            faults.order();
             let (spans, settled) = match plan.network.impairment.is_unreliable() {
                 true => (vec![(0, ends)], margin),
                 false => (restless(&faults, margin), faults.first().copied().unwrap_or(Nanos::MAX)),

@@ -1,11 +1,10 @@
 //! Travel, processing and start times. Each is a hash of the seed, the link or node, and a number, so it does not
 //! depend on the order in which events are handled.
 
-use std::collections::BTreeSet;
-
 use huddle_problem::model::{Container, ContainerId, LinkId};
 use huddle_problem::plan::{Distribution, Latency, Nanos, Network, Start};
 use huddle_problem::random::{Purpose, draw, sample_distribution};
+use rustc_hash::FxHashSet;
 
 use crate::faults::FaultTimeline;
 
@@ -57,7 +56,7 @@ impl<'a> Durations<'a> {
                 .map(|node| (node, self.draw(distribution, Purpose::Start, node.0, 0)))
                 .collect(),
             Start::Nodes(listed) => {
-                let listed: BTreeSet<ContainerId> = listed.iter().copied().collect();
+                let listed: FxHashSet<ContainerId> = listed.iter().copied().collect();
                 let mut starts = Vec::new();
                 for component in container.components() {
                     let before = starts.len();
@@ -68,7 +67,7 @@ impl<'a> Durations<'a> {
                     }
                 }
                 if let Some(faults) = faults {
-                    let by_itself: BTreeSet<ContainerId> = starts.iter().map(|(node, _)| *node).collect();
+                    let by_itself: FxHashSet<ContainerId> = starts.iter().map(|(node, _)| *node).collect();
                     let left = faults.judged().components().iter();
                     // Whoever could have woken these nodes may be gone.
                     let asleep =

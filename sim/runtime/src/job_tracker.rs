@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use huddle_agent::contract_net::{JobEvent, Tasks};
 use huddle_problem::model::{Container, ContainerId, Instance};
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::thinned::Thinned;
 use huddle_problem::workload::outcome::{
@@ -251,7 +252,7 @@ impl JobTracker {
         }
         let mut held: Vec<(u32, usize)> =
             faults.open.iter().filter(|((_, on), _)| *on == node).map(|((job, _), it)| (*job, *it)).collect();
-        held.sort_unstable();
+        held.order();
         for (job, position) in &held {
             faults.open.remove(&(*job, node));
             faults.reservations[*position].to = Some(at);

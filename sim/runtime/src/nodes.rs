@@ -11,7 +11,6 @@
 mod inbox;
 mod links;
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use huddle_agent::strategy::Coming;
@@ -20,6 +19,7 @@ use huddle_problem::event::{Event, EventKind};
 use huddle_problem::model::{ContainerId, LinkId};
 use huddle_problem::plan::Nanos;
 use huddle_problem::prefetch::prefetch;
+use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use self::inbox::Inbox;
@@ -128,7 +128,7 @@ pub struct Nodes<S: Insight> {
     /// Empty unless nodes take time to process messages.
     inboxes: Vec<Inbox<Scheduled<S::Message>>>,
     /// Timers that expired while their node was down.
-    stashed: BTreeMap<ContainerId, Vec<Timer>>,
+    stashed: FxHashMap<ContainerId, Vec<Timer>>,
     /// What the nodes have scheduled. The runtime takes it after every call.
     #[serde(skip)]
     pub scheduled: Vec<Scheduled<S::Message>>,

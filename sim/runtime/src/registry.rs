@@ -1,7 +1,6 @@
 //! Strategies by name. Every strategy has its own types for agents and messages; the registry hides them, so that a
 //! plan can choose its strategy by name.
 
-use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 
@@ -12,10 +11,12 @@ use huddle_agent::{AnyStrategy, Insight, Resilient, Speed};
 use huddle_problem::event::Observer;
 use huddle_problem::mobility::MobilityOutcome;
 use huddle_problem::model::Instance;
+use huddle_problem::order::Order;
 use huddle_problem::outcome::{Outcome, Placed};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Bidding, Jobs, Plan, RuntimeKind, Work};
 use huddle_problem::workload::{WhenFull, Workload};
+use rustc_hash::FxHashMap;
 
 use crate::explore::{self, Checked, Settings, with_faults};
 use crate::faults::{self, timing};
@@ -36,7 +37,7 @@ struct Registered {
 
 /// The strategies that plans can name.
 pub struct Registry {
-    strategies: BTreeMap<String, Registered>,
+    strategies: FxHashMap<String, Registered>,
     /// This one has a runtime of its own.
     central: StrategySpec,
 }
@@ -44,7 +45,7 @@ pub struct Registry {
 impl Default for Registry {
     /// The strategies that come with Huddle.
     fn default() -> Self {
-        let mut registry = Self { strategies: BTreeMap::new(), central: central::spec() };
+        let mut registry = Self { strategies: FxHashMap::default(), central: central::spec() };
         registry.register_fast(Coalition::spec(), Coalition::new);
         registry.register(Cbba::spec(), Cbba::new);
         registry.register(Classic::spec(), Classic::new);
@@ -90,7 +91,7 @@ impl Registry {
             .map(|registered| registered.spec.clone())
             .chain([self.central.clone()])
             .collect();
-        specs.sort_by(|left, right| left.name.cmp(&right.name));
+        specs.order_by(|left, right| left.name.cmp(&right.name));
         specs
     }
 

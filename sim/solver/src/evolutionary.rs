@@ -7,6 +7,7 @@
 //! ordered by welfare. The result is the fittest stitching of all generations, which may be invalid.
 
 use huddle_problem::model::{Instance, RequestId, Stitching, Value};
+use huddle_problem::order::{Order, Ordered};
 use huddle_problem::parameter::{self, ParameterKind, ParameterSpec, Parameters};
 use itertools::Itertools;
 use rand::RngExt;
@@ -116,7 +117,7 @@ impl Evolution {
             |(score, _): &Individual| (score.broken * (bidders.bids.len() + 1) + score.left_out) as u64;
         let drawn = (0..self.population).take(MOST_ALIVE).map(|_| bidders.draw_all(source));
         let mut population =
-            drawn.map(|stitching| (bidders.score(&stitching), stitching)).sorted().collect_vec();
+            drawn.map(|stitching| (bidders.score(&stitching), stitching)).ordered().collect_vec();
         let Some(mut best) = population.first().cloned() else { return Stitching::empty(bidders.bids.len()) };
         let mut sum = None;
         for _ in 0..self.max_steps {
@@ -164,7 +165,7 @@ impl Evolution {
             next.push((bidders.score(&child), child));
         }
         next.truncate(size);
-        next.sort();
+        next.order();
         next
     }
 }

@@ -16,6 +16,7 @@ use std::sync::Arc;
 
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{ContainerId, Instance};
+use huddle_problem::order::Order;
 use huddle_problem::plan::{Bidding, Nanos, Start};
 use huddle_problem::prefetch::prefetch;
 use serde::{Deserialize, Serialize};
@@ -72,7 +73,7 @@ impl AskAll {
             own.min().unwrap_or(component[0])
         };
         let mut entries: Vec<ContainerId> = container.components().iter().enumerate().map(entry).collect();
-        entries.sort_unstable();
+        entries.order();
         Self { rules: Coalition::without_ceilings(instance, bidding), entries }
     }
 
@@ -207,7 +208,7 @@ impl Insight for AskAll {
             .iter()
             .map(|(from, bids)| (*from, bids.as_ref().map_or(0, Retained::fingerprint)))
             .collect();
-        answers.sort_unstable();
+        answers.order();
         for (from, bids) in answers {
             state.word(from.into());
             state.word(bids);

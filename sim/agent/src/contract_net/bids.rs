@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use huddle_problem::model::{Composition, Condition, Container, ContainerId, Credits, Enforce, Value};
+use huddle_problem::order::Order;
 use huddle_problem::workload::placement::Shape;
 use huddle_problem::workload::{Kind, Room};
 use serde::{Deserialize, Serialize};
@@ -49,9 +50,9 @@ impl Bid {
 /// best in each of the R best values. One more is kept, for the case that a node refuses. Where the node itself counts, all are kept.
 pub(super) fn keep_best(bids: &mut Bids, kind: &Kind, shape: &Shape, container: &Container) {
     let most = shape.items.len() + 1;
-    bids.sort_by_key(|bid| (bid.item, bid.node));
+    bids.order_by_key(|bid| (bid.item, bid.node));
     bids.dedup_by_key(|bid| (bid.item, bid.node));
-    bids.sort_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node));
+    bids.order_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node));
     if shape.items.len() == 1 && kind.conditions.is_empty() {
         return bids.truncate(most);
     }

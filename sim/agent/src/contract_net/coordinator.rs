@@ -13,6 +13,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Affinities;
 use huddle_problem::workload::placement::Place;
@@ -104,7 +105,7 @@ impl ContractNet {
 /// Keeps the two best bids in each combination of places, and of those without room one.
 pub(super) fn keep_best_of_places(bids: &mut Bids, kind: usize, affinities: &Affinities) {
     const MOST: usize = 2;
-    bids.sort_by_key(|bid| (Reverse(bid.credits), bid.node));
+    bids.order_by_key(|bid| (Reverse(bid.credits), bid.node));
     let mut counts: FxHashMap<SmallVec<[u32; 8]>, usize> = FxHashMap::default();
     let mut known: FxHashSet<ContainerId> = FxHashSet::default();
     bids.retain(|bid| {
@@ -268,7 +269,7 @@ impl Step<'_> {
     /// A running job that an older one of its group excludes, since both sides of a cut have placed one.
     fn misplaced(&self, group: u32) -> Option<u32> {
         let mut places: Vec<(u32, Claim)> = self.places(u32::MAX, group).into_iter().collect();
-        places.sort_by_key(|(job, claim)| (claim.born, *job));
+        places.order_by_key(|(job, claim)| (claim.born, *job));
         let mut older: Vec<(u32, ContainerId)> = Vec::new();
         let is_excluded = |(job, claim): &(u32, Claim)| {
             let is_excluded = self.is_excluded(*job, claim.holder, &older);

@@ -15,6 +15,7 @@
 use std::cmp::Reverse;
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
 use huddle_problem::workload::placement::{Candidate, Place, best};
@@ -215,7 +216,7 @@ impl ContractNet {
                 let mut on_it: Vec<Candidate> = on_it
                     .filter_map(|bid| Some(Candidate { node: bid.node, credits: bid.credits? }))
                     .collect();
-                on_it.sort_by_key(|bid| (Reverse(bid.credits), bid.node));
+                on_it.order_by_key(|bid| (Reverse(bid.credits), bid.node));
                 on_it
             })
             .collect();
@@ -237,7 +238,7 @@ impl ContractNet {
             });
             workers[known].tasks.push(task as u16);
         }
-        workers.sort_by_key(|worker| worker.node);
+        workers.order_by_key(|worker| worker.node);
         workers
     }
 }
@@ -607,7 +608,7 @@ impl Step<'_> {
             let tasks = worker.tasks.iter().zip(&worker.held);
             places.extend(tasks.map(|(task, held)| (*task, Place { node: worker.node, held: held.clone() })));
         }
-        places.sort_by_key(|(task, _)| *task);
+        places.order_by_key(|(task, _)| *task);
         let (claim, ends) = (holding.claim, holding.ends);
         self.node.list += 1;
         if let Some((_, _, list)) = &mut holding.giver {

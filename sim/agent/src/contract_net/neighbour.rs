@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::hash::{BuildHasher, Hash, Hasher};
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
 use rustc_hash::FxBuildHasher;
@@ -215,7 +216,7 @@ impl Node {
 
 /// Replaces numbers by smaller ones in the same order. What is zero stays so.
 fn close_gaps(mut numbers: Vec<&mut u32>) {
-    numbers.sort();
+    numbers.order();
     let (mut last, mut next) = (0, 0);
     for number in numbers {
         next += u32::from(*number != last);

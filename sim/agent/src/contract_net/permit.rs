@@ -8,6 +8,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -26,7 +27,7 @@ impl Permits {
     /// Until when most of the voters permit the job.
     pub fn valid_until(&self, voters: usize) -> Nanos {
         let mut times: SmallVec<[Nanos; 3]> = self.by_voter.values().map(|(until, _)| *until).collect();
-        times.sort_unstable_by_key(|until| Reverse(*until));
+        times.order_by_key(|until| Reverse(*until));
         times.get(voters / 2).copied().unwrap_or(0)
     }
 }

@@ -8,6 +8,7 @@
 use std::cmp::Reverse;
 
 use huddle_problem::model::{ContainerId, Credits, Demand, Enforce};
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::preemption::{Tenants, Victims};
 use huddle_problem::workload::{Held, Room};
@@ -88,7 +89,7 @@ impl ContractNet {
         };
         let lower = node.tenancies.keys().copied().filter(is_lower);
         let mut lower: Vec<(u32, usize)> = lower.map(|job| (job, self.job(job).kind as usize)).collect();
-        lower.sort_by_key(|(job, _)| (Reverse(self.kind(*job).priority), *job));
+        lower.order_by_key(|(job, _)| (Reverse(self.kind(*job).priority), *job));
         let mut room = Candidate { net: self, node, room: node.room.clone(), demand };
         Victims::among(&mut room, &lower, &self.workload, |kind| self.workload.kinds[kind].replicas)
     }
@@ -286,7 +287,7 @@ impl Step<'_> {
     /// The jobs that have room here, those that arrived first first.
     fn tenants(&self) -> Vec<u32> {
         let mut jobs: Vec<u32> = self.node.tenancies.keys().copied().collect();
-        jobs.sort_unstable();
+        jobs.order();
         jobs
     }
 

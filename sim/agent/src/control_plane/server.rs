@@ -10,6 +10,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Order;
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::{Held, Room, WhenFull};
 use serde::{Deserialize, Serialize};
@@ -477,7 +478,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let (own, last) = (usize::from(server.own), server.last.1);
         server.peers[own].version = last;
         let mut versions: Vec<u32> = server.peers.iter().map(|peer| peer.version).collect();
-        versions.sort_unstable();
+        versions.order();
         let before = std::mem::replace(&mut server.agreed, versions[(versions.len() - 1) / 2]);
         if last > before && self.net.servers.len() > 1 {
             self.append();

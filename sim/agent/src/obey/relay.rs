@@ -1,6 +1,7 @@
 //! Entities that pass on what they hear: one that hears no cluster obeys the leader of another entity that is near.
 
 use huddle_problem::mobility::{Entity, Point, Term, WayPoint};
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 
 use super::leg::{Leg, nanos};
@@ -14,7 +15,7 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
             let others = entities.iter().zip(own).enumerate().filter(|(other, _)| *other != number);
             let mut heard: Vec<Term> =
                 others.flat_map(|(_, (other, terms))| contacts(entity, other, terms, gap, metres)).collect();
-            heard.sort_by_key(|term| (term.from, term.leader));
+            heard.order_by_key(|term| (term.from, term.leader));
             let mut now = gap.0;
             // An entity keeps a link as long as it lasts; then it takes the one that will last longest.
             while let Some(next) = heard
@@ -26,7 +27,7 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
                 now = next.to;
             }
         }
-        all.sort_by_key(|term| term.from);
+        all.order_by_key(|term| term.from);
         all
     };
     entities.iter().zip(own).enumerate().map(with_relays).collect()

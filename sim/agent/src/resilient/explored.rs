@@ -8,7 +8,7 @@
 //! - A neighbour is given up at any moment after it has crashed. A living one is given up when the check says so, and probes later.
 
 use huddle_problem::model::ContainerId;
-use itertools::Itertools;
+use huddle_problem::order::Ordered;
 
 use super::node::{AgentStep, ResilientAgent, TICK};
 use super::packet::{Packet, Tag};
@@ -168,7 +168,7 @@ impl<S: Insight> ResilientAgent<S> {
             state.aside(u64::from(line.sent));
             line.received.numbers().for_each(|number| state.mark(numbers, u64::from(number)));
         }
-        state.words(self.timers.iter().map(|(_, timer)| timer.0).sorted());
+        state.words(self.timers.iter().map(|(_, timer)| timer.0).ordered());
         state.word(u64::MAX);
         resilient.strategy(self.tag.problem).describe(node, &self.inner, state)
     }

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Held, Kind, Room, Scorer};
 use crate::model::{Composition, CompositionCondition, Condition, Container, ContainerId, Credits, Enforce};
+use crate::order::Order;
 
 /// How many nodes a search tries. A longer search keeps the best placement found so far.
 const MOST_TRIES: u32 = 50_000;
@@ -266,7 +267,7 @@ impl<'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'_, F> {
                 places.push((*task, Place { node, held: held.clone() }));
             }
         }
-        places.sort_by_key(|(task, _)| *task);
+        places.order_by_key(|(task, _)| *task);
         places.into_iter().map(|(_, place)| place).collect()
     }
 }

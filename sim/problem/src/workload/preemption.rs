@@ -5,6 +5,7 @@
 use rustc_hash::FxHashMap;
 
 use super::Workload;
+use crate::order::Order;
 
 /// A node whose jobs may have to leave for another one.
 pub trait Tenants {
@@ -62,7 +63,7 @@ impl Victims {
             }
         }
         jobs.iter().for_each(|job| node.set_aside(*job, false));
-        jobs.sort_by_key(|job| lower.iter().position(|(other, _)| other == job));
+        jobs.order_by_key(|job| lower.iter().position(|(other, _)| other == job));
         helps.then_some(Self { jobs, missed: missing })
     }
 

@@ -12,6 +12,7 @@ use rustc_hash::FxBuildHasher;
 use super::affinity::Tally;
 use super::{Kind, Relation, Room, Scorer, WHOLE, Workload};
 use crate::model::{Composition, Condition, Container, ContainerId, Enforce, Test, Value};
+use crate::order::Order;
 
 /// The beginning of attributes that stand for volumes. Conditions on them are checked after those on resources.
 pub const VOLUMES: &str = "volume:";
@@ -129,7 +130,7 @@ impl Refusal {
             nearest.select_nth_unstable(Self::MOST_MISSES);
             nearest.truncate(Self::MOST_MISSES);
         }
-        nearest.sort_unstable();
+        nearest.order();
         let nearest = nearest.into_iter().map(|(.., position)| misses[position].clone()).collect();
         Self { held: None, nodes: nodes.container.len() as u64, obstacles, nearest }
     }

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Order;
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::preemption::{Tenants, Victims};
 
@@ -49,7 +50,7 @@ impl Central<'_> {
         }
         let tenants = self.tenants[node.index()].iter().map(|job| (*job, self.kind_of(*job as usize)));
         let mut lower: Vec<(u32, usize)> = tenants.filter(|(_, other)| self.is_below(*other, kind)).collect();
-        lower.sort_by_key(|(job, _)| {
+        lower.order_by_key(|(job, _)| {
             (Reverse(self.priority(*job)), self.job_tracker.jobs[*job as usize].started, *job)
         });
         // Nobody changes these numbers while a node is looked at.

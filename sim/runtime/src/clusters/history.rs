@@ -7,6 +7,7 @@ use huddle_agent::AnyStrategy;
 use huddle_agent::election::Election;
 use huddle_problem::event::{Event, EventKind, Observer};
 use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::order::Order;
 use huddle_problem::plan::{Nanos, Plan};
 
 use crate::faults::FaultTimeline;
@@ -77,7 +78,7 @@ impl History {
         let mut spans = vec![Vec::new(); container.len()];
         let mut times: Vec<Nanos> = self.changes.iter().map(|change| change.at).collect();
         times.extend(schedule.link_changes().into_keys().chain(schedule.steps().iter().map(|step| step.at)));
-        times.sort_unstable();
+        times.order();
         times.dedup();
         let mut leader_of = self.at_start.clone();
         let mut changes = self.changes.iter().peekable();

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use huddle_problem::order::Order;
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::DiGraph;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -25,9 +26,9 @@ pub fn components<T>(graph: &Graph<T>) -> Vec<Vec<StateId>> {
         .map(|component| component.into_iter().map(|node| digraph[node]).collect())
         .collect();
     for component in &mut components {
-        component.sort_by_key(|state| (graph.distance(*state), *state));
+        component.order_by_key(|state| (graph.distance(*state), *state));
     }
-    components.sort_by_key(|component| graph.distance(component[0]));
+    components.order_by_key(|component| graph.distance(component[0]));
     components
 }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use huddle_agent::{AnyStrategy, Insight, Strategy};
 use huddle_problem::model::{Container, Stitching};
+use huddle_problem::order::Order;
 use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
 
@@ -68,7 +69,7 @@ impl Endings {
         let disagreements =
             self.found.values().filter(disagrees).map(|end| (Finding::Disagreement, vec![end]));
         let pairs = self.by_nodes_gone().filter(|ends| ends.len() > 1).map(|mut ends| {
-            ends.sort_by_key(|end| end.cost);
+            ends.order_by_key(|end| end.cost);
             (Finding::SeveralOutcomes, ends[..2].to_vec())
         });
         let (finding, ends) = disagreements.chain(pairs).min_by_key(|(_, ends)| ends[ends.len() - 1].cost)?;

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use huddle_agent::{Description, Input, Insight, Timer};
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use smallvec::SmallVec;
 
@@ -199,7 +200,7 @@ impl Local {
         let (agent, outbox) = &*reaction;
         self.agent = Rc::clone(agent);
         self.timers.extend_from_slice(&outbox.timers);
-        self.timers.sort_unstable();
+        self.timers.order();
         self.arrange(agents, 0);
         let sent = outbox.sent.iter().map(|(to, message)| {
             self.sent[*to] += 1;
@@ -262,7 +263,7 @@ impl Local {
                 one.arrival,
             )
         }
-        self.inbox.sort_by(|one, other| rank(one).cmp(&rank(other)));
+        self.inbox.order_by(|one, other| rank(one).cmp(&rank(other)));
     }
 
     /// A hash of everything in this state, including the message numbers that schedules need.

@@ -1,6 +1,7 @@
 //! Random schedules, for scenarios with too many states to explore. They can find a counterexample, but prove nothing.
 
 use huddle_agent::Insight;
+use huddle_problem::order::Order;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 use rustc_hash::FxHashMap;
@@ -54,7 +55,7 @@ pub fn sample(run: &mut Run<'_>, index: u64, mut source: ChaCha8Rng, control: &C
         let since: FxHashMap<Step, usize> = choices.drain(..).map(|(since, step)| (step, since)).collect();
         let dated = |step| (since.get(&step).copied().unwrap_or(run.steps.len()), step);
         choices.extend(run.choices(rules.order).into_iter().map(dated));
-        choices.sort_unstable();
+        choices.order();
         let Some(newest) = choices.len().checked_sub(1) else { return Some(Sampled::Silent) };
         let any = source.random_range(0..=newest as u32) as usize;
         let position = match (index % 3, source.random_bool(EXCEPTION_CHANCE)) {

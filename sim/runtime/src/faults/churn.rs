@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::order::Order;
 use huddle_problem::plan::faults::{Churn, ChurnKind, Fault, FaultEvent};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::random::{Purpose, below, draw, exponential, sample_distribution};
@@ -92,7 +93,7 @@ fn fault(kind: &ChurnKind, node: ContainerId, container: &Container, bits: u64) 
 fn within(container: &Container, node: ContainerId, hops: u32) -> Vec<ContainerId> {
     let reached = container.by_hops(node, |link| !container.is_shortcut(link));
     let mut near: Vec<_> = reached.take_while(|(_, away)| *away <= hops).map(|(node, _)| node).collect();
-    near.sort_unstable();
+    near.order();
     near
 }
 

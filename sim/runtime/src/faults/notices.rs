@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::{Container, ContainerId, Value};
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 
 use super::timeline::{FaultTimeline, Step};
@@ -119,7 +120,7 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
             }
         }
     }
-    all.sort_by_key(|news| news.at);
+    all.order_by_key(|news| news.at);
     all
 }
 

@@ -1,12 +1,13 @@
 //! Follows all frameworks: what became of their jobs, and how their queues and hosts went over time.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use huddle_problem::framework::{FrameworkOutcome, Moment, Queue, QueuedJob, RatioCourse, Stint};
 use huddle_problem::plan::Nanos;
 use huddle_problem::thinned::Thinned;
 use huddle_problem::workload::outcome::JobState;
+use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use super::Frameworks;
@@ -39,7 +40,7 @@ struct FrameworkRecord {
     jobs: Vec<QueuedJob>,
     stints: Vec<Stint>,
     /// The present stint of each running job.
-    open: BTreeMap<u32, usize>,
+    open: FxHashMap<u32, usize>,
     course: Thinned<Moment>,
     last: Moment,
     ratio: Ratio,
@@ -70,7 +71,7 @@ impl FrameworkTracker {
                 })
                 .collect(),
             stints: Vec::new(),
-            open: BTreeMap::new(),
+            open: FxHashMap::default(),
             course: Thinned::new(FrameworkOutcome::MOST_MOMENTS),
             last: Moment::default(),
             ratio: Ratio {

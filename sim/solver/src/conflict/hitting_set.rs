@@ -3,6 +3,7 @@
 //! The search takes the smallest set without a chosen member, and tries its members one after the other. It gives up a branch if
 //! more disjoint sets are left than members may still be chosen.
 
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use crate::limits::Meter;
@@ -65,7 +66,7 @@ impl HittingSet {
         let undecided =
             |set: &Vec<usize>| set.iter().copied().filter(|it| states[*it] == Membership::Open).collect_vec();
         let missed = self.sets.iter().filter(|set| set.iter().all(|it| states[*it] != Membership::Chosen));
-        let open = missed.map(undecided).sorted_by_key(Vec::len).collect_vec();
+        let open = missed.map(undecided).ordered_by_key(Vec::len).collect_vec();
         let Some(narrowest) = open.first().cloned() else { return Ok(true) };
         if disjoint(&open) > more {
             return Ok(false);

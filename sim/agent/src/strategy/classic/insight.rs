@@ -8,6 +8,7 @@ use std::hash::{Hash, Hasher};
 
 use huddle_problem::event::Topic;
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Ordered;
 use huddle_problem::random::mix;
 use itertools::Itertools;
 use rustc_hash::FxHasher;
@@ -68,7 +69,7 @@ impl Insight for Classic {
     ) {
         let knowledge = &receiver.bidder.knowledge;
         let news = message.bids.iter().copied().filter(|bid| bid.node != node && knowledge.is_news(bid));
-        describe_bids(news.sorted_by_key(ClassicBid::key), state);
+        describe_bids(news.ordered_by_key(ClassicBid::key), state);
         let mut claims = message.claims.iter().flatten().copied();
         describe_bids(claims.clone().filter(|claim| is_open(knowledge, claim)), state);
         // If some claims are outdated, this node will never hold the same ones, whichever they are.
@@ -83,7 +84,7 @@ impl Insight for Classic {
         message: &ClassicMessage,
         state: &mut Description,
     ) -> bool {
-        describe_bids(message.bids.iter().copied().sorted_by_key(ClassicBid::key), state);
+        describe_bids(message.bids.iter().copied().ordered_by_key(ClassicBid::key), state);
         describe_bids(message.claims.iter().flatten().copied(), state);
         message.stamp.describe(way, state);
         true

@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use huddle_problem::model::{Composition, ContainerId, Credits, Instance, RequestId, Value};
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
@@ -147,7 +148,7 @@ impl DraftBids<'_> {
         let (instance, node) = (&self.rules.instance, self.node);
         let (room, mut held) = (instance.room(node), Vec::new());
         for (request, credits) in
-            self.bids.clone().into_iter().sorted_by_key(|(_, credits)| Reverse(*credits))
+            self.bids.clone().into_iter().ordered_by_key(|(_, credits)| Reverse(*credits))
         {
             let (demand, claim) = (instance.demand(request), self.knowledge.claims[request.index()]);
             if !room.holds(held.iter().chain([&demand])) {

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use huddle_problem::event::Topic;
 use huddle_problem::model::{ContainerId, Instance, Stitching};
+use huddle_problem::order::Ordered;
 use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec};
 use huddle_problem::plan::{Bidding, Nanos, Start};
 use itertools::Itertools;
@@ -75,7 +76,7 @@ impl ClassicSync {
             let named = named.iter().filter(|node| nodes.contains(node));
             named.chain(nodes).find(can_begin).copied().unwrap_or(nodes[0])
         });
-        Self { rules: BiddingRules::new(instance, bidding), starts: starts.sorted().collect() }
+        Self { rules: BiddingRules::new(instance, bidding), starts: starts.ordered().collect() }
     }
 }
 

@@ -23,6 +23,7 @@ mod state;
 use std::iter::Sum;
 use std::ops::{Add, AddAssign, Range, Sub};
 
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use self::clique::Clique;
@@ -176,9 +177,9 @@ impl<'a> Contest<'a> {
             .iter()
             .enumerate()
             .flat_map(|(group, bundle)| bundle.items.iter().map(move |item| (*item, group)));
-        for (slot, (item, group)) in items.sorted().enumerate() {
+        for (slot, (item, group)) in items.ordered().enumerate() {
             let (first, nodes) =
-                (candidates.len(), bids_for(item).iter().map(|bid| bid.node).sorted().collect_vec());
+                (candidates.len(), bids_for(item).iter().map(|bid| bid.node).ordered().collect_vec());
             candidates.extend(bids_for(item).iter().map(|bid| {
                 let above = nodes.len() - nodes.partition_point(|node| *node < bid.node);
                 CandidateBid { bid: *bid, slot, merit: merit(problem, bid), above, target: (0, 1) }
@@ -203,7 +204,7 @@ impl<'a> Contest<'a> {
         let members = members.flat_map(|(nth, slot)| {
             self.slots[*slot].candidates.clone().map(move |candidate| (candidate, nth))
         });
-        let values = members.clone().map(|(candidate, _)| symbol(candidate)).sorted().dedup().collect_vec();
+        let values = members.clone().map(|(candidate, _)| symbol(candidate)).ordered().dedup().collect_vec();
         let value_of = |candidate| values.partition_point(|value| *value < symbol(candidate));
         let candidates = members
             .map(|(candidate, nth)| ClassMember { candidate, nth, value: value_of(candidate) })

@@ -5,6 +5,7 @@
 
 use std::cmp::Reverse;
 
+use huddle_problem::order::Order;
 use itertools::Itertools;
 use smallvec::SmallVec;
 
@@ -18,7 +19,7 @@ const MOST_COVERS: f64 = 100_000.0;
 
 /// Sorts the attribute with the most choices of values to the end.
 pub fn sort_by_choices(ties: &mut [ValueTies], value_counts: &[usize]) {
-    ties.sort_by(|left, right| choices(left, value_counts).total_cmp(&choices(right, value_counts)));
+    ties.order_by(|left, right| choices(left, value_counts).total_cmp(&choices(right, value_counts)));
 }
 
 /// Whether all attributes but the last have few enough choices of values.
@@ -138,7 +139,7 @@ impl<'a> Rivals<'a> {
         let may_be_taken =
             |(_, other): &(usize, Symbol)| spared.map(value) != Some(*other) && !kept.contains(other);
         let mut counts: SmallVec<_> = values.into_iter().dedup_with_count().filter(may_be_taken).collect();
-        counts.sort_unstable_by_key(|count| Reverse(*count));
+        counts.order_by_key(|count| Reverse(*count));
         counts
     }
 }

@@ -16,6 +16,7 @@ mod tally;
 use std::cmp::Reverse;
 
 use huddle_problem::model::{Composition, Enforce};
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use self::tally::{Listing, Tally};
@@ -146,7 +147,7 @@ impl<'a> ItemSearch<'a> {
         }
         branches.extend(self.bound_with(None).map(|bound| (bound, None)));
         // The sort is stable: of equal branches, the one with the better bid comes first.
-        branches.into_iter().sorted_by_key(|(bound, _)| Reverse(*bound))
+        branches.into_iter().ordered_by_key(|(bound, _)| Reverse(*bound))
     }
 
     fn beats(&self, worth: i128) -> bool {

@@ -12,6 +12,7 @@
 
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use super::ceiling::CeilingRule;
@@ -37,7 +38,7 @@ impl Insight for Coalition {
         }
         // Unread messages are merged at once, so their order does not matter.
         for (neighbour, message) in
-            agent.unread.iter().sorted_by_key(|(from, message)| (*from, message.stamp.number))
+            agent.unread.iter().ordered_by_key(|(from, message)| (*from, message.stamp.number))
         {
             state.word(u64::from(*neighbour));
             self.describe_message((node, agent), *neighbour as usize, message, state);

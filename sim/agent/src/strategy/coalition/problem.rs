@@ -15,6 +15,7 @@ mod rooms;
 use std::sync::Arc;
 
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
+use huddle_problem::order::Order;
 use huddle_problem::prefetch::prefetch;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -200,7 +201,7 @@ impl Problem {
     pub(super) fn order_bids_of_nodes<T: Ord>(&mut self, key: impl Fn(Credits) -> T) {
         for range in self.node_starts.windows(2) {
             let ids = &mut self.by_node[range[0] as usize..range[1] as usize];
-            ids.sort_by_key(|id| key(self.bids[id.0 as usize].credits));
+            ids.order_by_key(|id| key(self.bids[id.0 as usize].credits));
         }
     }
 

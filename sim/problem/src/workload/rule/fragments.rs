@@ -13,6 +13,7 @@ use smallvec::SmallVec;
 
 use super::units;
 use crate::model::ContainerId;
+use crate::order::Order;
 use crate::workload::{Demand, Room, WHOLE, Workload};
 
 /// The share of the workload whose kinds count.
@@ -62,7 +63,7 @@ impl Fragments {
             let with_units = amounts.iter().filter(|amount| amount[resource] > 0);
             let mut ratios: Vec<f64> =
                 with_units.map(|amount| amount[other] as f64 / amount[resource] as f64).collect();
-            ratios.sort_by(f64::total_cmp);
+            ratios.order_by(f64::total_cmp);
             ratios.get(ratios.len() / 2).copied().unwrap_or(0.0)
         });
         Some(Self { resource, class_of, classes, per_unit: per_unit.collect() })
@@ -156,7 +157,7 @@ impl Class {
 /// The tasks of the kinds with the largest shares, with their shares: positions of a kind and of one of its tasks.
 pub(super) fn popular_tasks(workload: &Workload, shares: &[f64]) -> Vec<((usize, usize), f64)> {
     let mut kinds: Vec<(usize, f64)> = shares.iter().copied().enumerate().collect();
-    kinds.sort_by(|(left, left_share), (right, right_share)| {
+    kinds.order_by(|(left, left_share), (right, right_share)| {
         right_share.total_cmp(left_share).then(left.cmp(right))
     });
     let mut sum = 0.0;

@@ -15,6 +15,7 @@ use smallvec::SmallVec;
 
 use super::fragments::popular_tasks;
 use crate::model::ContainerId;
+use crate::order::Order;
 use crate::workload::{Demand, Free, Room, WHOLE, Workload};
 
 /// More jobs of one kind than this make a node no more valuable.
@@ -190,7 +191,7 @@ impl Valuer {
                 * (self.powers[before[position] as usize] - self.powers[after[position] as usize]),
         };
         let mut losses: Vec<Loss> = (0..before.len()).map(loss).filter(|loss| loss.jobs > 0).collect();
-        losses.sort_by(|one, other| other.worth.total_cmp(&one.worth));
+        losses.order_by(|one, other| other.worth.total_cmp(&one.worth));
         losses
     }
 

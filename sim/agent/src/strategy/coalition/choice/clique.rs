@@ -5,6 +5,7 @@
 //! candidate.
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use super::super::problem::Constraint;
@@ -36,7 +37,7 @@ impl<'a> Contest<'a> {
         let alone = self.candidates.iter().filter(|candidate| capacity(candidate.bid.node) == 1).count();
         let attributes = self.slots.iter().flat_map(|slot| &self.problem.items[slot.item].nshare);
         let ties = attributes.map(|(attribute, _)| Constraint::DifferentValue(*attribute));
-        let ties = ties.chain([Constraint::DifferentNode]).sorted().dedup().collect_vec();
+        let ties = ties.chain([Constraint::DifferentNode]).ordered().dedup().collect_vec();
         while !free.is_empty() {
             let mut clique = self.largest_clique(&ties, &free);
             if self.problem.rooms.are_limited()

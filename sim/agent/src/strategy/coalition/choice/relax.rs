@@ -6,6 +6,7 @@
 
 use std::cmp::Reverse;
 
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use super::matching::{self, Offers};
@@ -148,7 +149,7 @@ impl Relaxer<'_> {
             best
         });
         let wanted = wanted.collect_vec();
-        let targets = wanted.iter().flatten().map(target_of).sorted_unstable().dedup().collect_vec();
+        let targets = wanted.iter().flatten().map(target_of).ordered().dedup().collect_vec();
         let position_of =
             |candidate: &usize| targets.partition_point(|target| *target < target_of(candidate));
         let offers = slots.iter().zip(&wanted).map(|(slot, wanted)| {

@@ -5,6 +5,7 @@
 
 use std::cmp::Reverse;
 
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use super::super::problem::Constraint;
@@ -102,7 +103,7 @@ impl<'a> BranchAndBound<'a> {
                 .for_each(|member| branch.alive[member.candidate] &= Some(member.value) == value);
             branches.extend(self.bound(&mut branch).map(|relaxed| (relaxed.worth, branch)));
         }
-        for (worth, branch) in branches.into_iter().sorted_by_key(|(worth, _)| Reverse(*worth)) {
+        for (worth, branch) in branches.into_iter().ordered_by_key(|(worth, _)| Reverse(*worth)) {
             if self.improves(worth) {
                 self.run(branch);
             }
@@ -158,7 +159,7 @@ impl<'a> BranchAndBound<'a> {
         let (contest, problem) = (self.contest, self.contest.problem);
         let node_of = |candidate: &usize| contest.bid(*candidate).node;
         let chosen = choice.iter().flatten().filter(|_| problem.rooms.are_limited());
-        let by_node = chosen.copied().sorted_by_key(node_of).collect_vec();
+        let by_node = chosen.copied().ordered_by_key(node_of).collect_vec();
         let overfull = by_node.chunk_by(|left, right| node_of(left) == node_of(right)).find(|on_node| {
             let bids = on_node.iter().map(|candidate| *contest.bid(*candidate)).collect_vec();
             !problem.has_room(&bids[1..], &bids[0])

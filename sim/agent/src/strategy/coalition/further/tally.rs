@@ -3,6 +3,7 @@
 //! A *place* is what the condition counts request nodes by: a container node or a value.
 
 use huddle_problem::model::{Composition, CompositionCondition, Container, ContainerId, Enforce, Instance};
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
@@ -96,7 +97,12 @@ impl<'a> Tally<'a> {
                 let spots = bids.iter().map(&mut spot).collect_vec();
                 has_nowhere |= spots.iter().any(|spot| spot.place().is_none());
                 wanted.extend(
-                    spots.iter().filter_map(|spot| spot.place()).sorted().dedup().map(|place| (place, count)),
+                    spots
+                        .iter()
+                        .filter_map(|spot| spot.place())
+                        .ordered()
+                        .dedup()
+                        .map(|place| (place, count)),
                 );
                 listings.push(Listing { tally: number, count, spots });
                 let sum = if bids.is_empty() { &mut now.left_out } else { &mut now.open };

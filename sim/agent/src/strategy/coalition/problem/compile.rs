@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_problem::model::{Composition, Container, ContainerId, Credits, Enforce, Instance, RequestId};
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 use petgraph::unionfind::UnionFind;
 use rustc_hash::FxHashMap;
@@ -36,7 +37,7 @@ impl Problem {
     pub fn new(instance: &Arc<Instance>, cap: usize, ceiling_budget: u64) -> Self {
         let conditions = || instance.composition_conditions().map(|(_, condition)| condition);
         let attributes = conditions().filter_map(|condition| condition.composition.attribute());
-        let attributes = attributes.sorted().dedup().collect_vec();
+        let attributes = attributes.ordered().dedup().collect_vec();
         let symbols = attributes.iter().map(|name| number_values(&instance.container, name)).collect_vec();
         let has_further_conditions = !conditions().all(is_basic);
         let mut problem = Self {
@@ -112,11 +113,11 @@ impl Problem {
             let joined = join(self.items.len(), shares.clone()).into_iter().filter(is_listed);
             classes.extend(joined.map(|items| ShareClass { attribute, items }));
         }
-        for items in join(self.items.len(), classes.iter().map(|class| &class.items)).into_iter().sorted() {
+        for items in join(self.items.len(), classes.iter().map(|class| &class.items)).into_iter().ordered() {
             items.iter().for_each(|item| self.items[*item].bundle = self.bundles.len());
             self.bundles.push(Bundle { items, ..Bundle::default() });
         }
-        for class in classes.into_iter().sorted_by_key(|class| Reverse(class.items.len())) {
+        for class in classes.into_iter().ordered_by_key(|class| Reverse(class.items.len())) {
             self.bundles[self.items[class.items[0]].bundle].classes.push(class);
         }
     }
@@ -138,8 +139,8 @@ impl Problem {
             }
         }
         for item in &mut self.items {
-            item.needs = item.needs.drain(..).sorted().dedup().collect();
-            item.constraints = item.constraints.drain(..).sorted().dedup().collect();
+            item.needs = item.needs.drain(..).ordered().dedup().collect();
+            item.constraints = item.constraints.drain(..).ordered().dedup().collect();
             for (count, constraint) in
                 item.constraints.iter().map(|(constraint, _)| constraint).dedup_with_count()
             {
@@ -187,7 +188,7 @@ impl Problem {
             }
         }
         ties.retain(|tie| !tie.items.is_empty() || !tie.crowded.is_empty());
-        ties.into_iter().sorted().dedup_with_count().map(|(count, tie)| (tie, count)).collect()
+        ties.into_iter().ordered().dedup_with_count().map(|(count, tie)| (tie, count)).collect()
     }
 
     /// Lets each item keep the bids that can be the best of their shared values, after ties have taken others away. If a
@@ -280,7 +281,7 @@ fn join_same(instance: &Instance) -> Vec<Item> {
     });
     let item =
         |set: Vec<usize>| Item { requests: set.into_iter().map(RequestId::at).collect(), ..Item::default() };
-    join(instance.request.len(), same).into_iter().sorted().map(item).collect()
+    join(instance.request.len(), same).into_iter().ordered().map(item).collect()
 }
 
 /// Divides the numbers below `count` into the smallest sets that keep each of some lists together. Each set is ascending.

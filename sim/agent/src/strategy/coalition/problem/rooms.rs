@@ -1,6 +1,7 @@
 //! How much each container node has room for.
 
 use huddle_problem::model::{ContainerId, Demand, Instance, RequestId, Room};
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
@@ -53,7 +54,7 @@ impl Rooms {
         let least_needed = |resource: usize| {
             let demand = |request: &RequestId| self.demands[request.index()][resource];
             let needs = items.iter().map(|item| item.iter().map(demand).fold(0, u64::saturating_add));
-            let mut needs = needs.sorted().collect_vec();
+            let mut needs = needs.ordered().collect_vec();
             (1..needs.len()).for_each(|nth| needs[nth] = needs[nth].saturating_add(needs[nth - 1]));
             needs
         };

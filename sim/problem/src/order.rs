@@ -1,0 +1,107 @@
+//! Stable sorting that compiles quickly.
+//!
+//! The standard library's sorts are compiled anew for every type and every closure, and they are large: they made up a third of
+//! `huddle-agent`. These are for the optimised crates. They are as fast for short lists, and a few times slower for long ones. So lists
+//! with an entry for every node or event are still sorted by the standard library.
+//!
+//! ```
+//! use huddle_problem::order::{Order, Ordered};
+//!
+//! let mut bids = [("A", 2), ("B", 1), ("C", 2)];
+//! bids.order_by_key(|(_, credits)| *credits);
+//! assert_eq!(bids, [("B", 1), ("A", 2), ("C", 2)]);
+//! assert!("bca".chars().ordered().eq("abc".chars()));
+//! ```
+
+use std::cmp::Ordering;
+use std::vec::IntoIter;
+
+/// Lists up to this length are sorted by insertion, as in the standard library.
+const SHORT: usize = 20;
+
+/// Sorts a slice. Equal elements keep their order.
+pub trait Order<T> {
+    /// Like [`slice::sort_by`].
+    fn order_by(&mut self, compare: impl FnMut(&T, &T) -> Ordering);
+
+    /// Like [`slice::sort_by_key`].
+    fn order_by_key<K: Ord>(&mut self, mut key: impl FnMut(&T) -> K) {
+        self.order_by(|one, other| key(one).cmp(&key(other)));
+    }
+
+    /// Like [`slice::sort`].
+    fn order(&mut self)
+    where
+        T: Ord,
+    {
+        self.order_by(T::cmp);
+    }
+}
+
+impl<T> Order<T> for [T] {
+    fn order_by(&mut self, mut compare: impl FnMut(&T, &T) -> Ordering) {
+        if self.len() > SHORT {
+            let swaps = swaps(self.len(), &mut |one, other| compare(&self[one], &self[other]));
+            return swaps.into_iter().enumerate().for_each(|(position, other)| self.swap(position, other));
+        }
+        for mut position in 1..self.len() {
+            while position > 0 && compare(&self[position], &self[position - 1]).is_lt() {
+                self.swap(position, position - 1);
+                position -= 1;
+            }
+        }
+    }
+}
+
+/// For each position of a list in turn, the one to swap it with, so that the list is sorted in the end.
+fn swaps(length: usize, compare: &mut dyn FnMut(usize, usize) -> Ordering) -> Vec<usize> {
+    let mut sources: Vec<usize> = (0..length).collect();
+    sources.sort_by(|one, other| compare(*one, *other));
+    for position in 0..length {
+        // An element before this position has been swapped away.
+        while sources[position] < position {
+            sources[position] = sources[sources[position]];
+        }
+    }
+    sources
+}
+
+/// Sorts the items of an iterator. Equal items keep their order.
+pub trait Ordered: Iterator + Sized {
+    /// The items in the order of their keys.
+    fn ordered_by_key<K: Ord>(self, key: impl FnMut(&Self::Item) -> K) -> IntoIter<Self::Item> {
+        let mut items = Vec::from_iter(self);
+        items.order_by_key(key);
+        items.into_iter()
+    }
+
+    /// The items in ascending order.
+    fn ordered(self) -> IntoIter<Self::Item>
+    where
+        Self::Item: Ord,
+    {
+        let mut items = Vec::from_iter(self);
+        items.order();
+        items.into_iter()
+    }
+}
+
+impl<I: Iterator> Ordered for I {}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn the_order_is_that_of_the_standard_library(keys in prop::collection::vec(0_u8..30, 0..4 * SHORT)) {
+            let mut own: Vec<(usize, u8)> = keys.into_iter().enumerate().collect();
+            let mut standard = own.clone();
+            own.order_by_key(|(_, key)| *key);
+            standard.sort_by_key(|(_, key)| *key);
+            prop_assert_eq!(own, standard);
+        }
+    }
+}
