@@ -26,7 +26,7 @@ const NAMES: [&str; 6] = [
 ];
 
 /// Headless, without a sandbox (which containers and root do not have), and without requests of its own.
-const OPTIONS: [&str; 12] = [
+const OPTIONS: [&str; 13] = [
     "--headless",
     "--no-sandbox",
     "--disable-gpu",
@@ -37,6 +37,9 @@ const OPTIONS: [&str; 12] = [
     "--disable-component-update",
     "--disable-sync",
     "--disable-extensions",
+    // Every window would load pages for its own address bar, which took a third of the time.
+    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,PreloadTopChromeWebUI,\
+     SpareRendererForSitePerProcess",
     "--hide-scrollbars",
     "--remote-debugging-port=0",
 ];

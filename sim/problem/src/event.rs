@@ -225,6 +225,13 @@ pub trait Observer: Send {
     }
 }
 
+impl Observer for Vec<Event> {
+    fn observe(&mut self, event: &Event) -> std::io::Result<()> {
+        self.push(*event);
+        Ok(())
+    }
+}
+
 impl<O: Observer + ?Sized> Observer for &mut O {
     fn observe(&mut self, event: &Event) -> std::io::Result<()> {
         (**self).observe(event)

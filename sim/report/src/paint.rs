@@ -26,6 +26,8 @@ use crate::style;
 const SCALE: f64 = 2.0;
 /// Bytes of a pixel: red, green, blue.
 const CHANNELS: usize = 3;
+/// Bytes of a row that are shrunk together.
+const BLOCK: usize = 32 * CHANNELS;
 
 /// An error of any backend.
 pub type PaintError = Box<dyn std::error::Error + Send + Sync>;
@@ -68,11 +70,21 @@ pub fn png(scene: &Scene, path: &Path) -> Result<(), PaintError> {
 fn halved(large: &[u8], row: usize) -> Vec<u8> {
     let mut small = Vec::with_capacity(large.len() / 4);
     for rows in large.chunks_exact(2 * row) {
-        for pixel in (0..row).step_by(2 * CHANNELS) {
-            for at in pixel..pixel + CHANNELS {
-                let upper = rows[at] as u16 + rows[at + CHANNELS] as u16;
-                let lower = rows[row + at] as u16 + rows[row + at + CHANNELS] as u16;
-                small.push(((upper + lower + 2) / 4) as u8);
+        let (upper, lower) = rows.split_at(row);
+        for (upper, lower) in upper.chunks(BLOCK).zip(lower.chunks(BLOCK)) {
+            // Most of a chart is plain. Skipping this halves the time of a small run in the development build.
+            if upper == lower && upper[CHANNELS..] == upper[..upper.len() - CHANNELS] {
+                small.extend_from_slice(&upper[..upper.len() / 2]);
+                continue;
+            }
+            for pixel in (0..upper.len()).step_by(2 * CHANNELS) {
+                for at in pixel..pixel + CHANNELS {
+                    let sum = upper[at] as u16
+                        + upper[at + CHANNELS] as u16
+                        + lower[at] as u16
+                        + lower[at + CHANNELS] as u16;
+                    small.push(((sum + 2) / 4) as u8);
+                }
             }
         }
     }
@@ -206,6 +218,16 @@ impl BackendTextStyle for Face {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_pixel_is_the_mean_of_four_beside_plain_areas_too() {
+        let mut large = [10, 20, 30].repeat(2 * 70);
+        large[33 * CHANNELS] = 110;
+        large[(70 + 69) * CHANNELS + 2] = 230;
+        let mut small = [10, 20, 30].repeat(35);
+        (small[16 * CHANNELS], small[34 * CHANNELS + 2]) = (35, 80);
+        assert_eq!(halved(&large, 70 * CHANNELS), small);
+    }
 
     #[test]
     fn a_line_is_cut_only_where_it_turns_back() {

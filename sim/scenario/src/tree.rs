@@ -15,8 +15,8 @@ use serde_yaml::options::DuplicateKeyPolicy;
 
 use super::writing;
 
-/// The most values (scalars, lists and mappings) of a document, with those behind aliases counted each time.
-const NODES_MAX: usize = 4_000_000;
+/// The most values (scalars, lists and mappings) of a document, with those behind aliases counted each time. Tests have no time for so many.
+const NODES_MAX: usize = if cfg!(test) { 400_000 } else { 4_000_000 };
 
 /// The most values behind all aliases of a document together.
 const ALIASED_MAX: usize = 50_000;

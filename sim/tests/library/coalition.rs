@@ -53,10 +53,15 @@ fn run(plan: &Plan, order: u64, case: &str) -> Outcome {
 }
 
 fn check(seed: u64, instance: &Instance, orders: u64) {
-    let best = exhaustive::best(instance);
+    let (best, registry) = (exhaustive::best(instance), huddle_sim::Registry::default());
     for order in 0..orders {
         let case = format!("seed {seed}, order {order}");
-        let outcome = run(&plan(instance.clone(), order), order, &case);
+        let plan = plan(instance.clone(), order);
+        // The registry's runtime is optimised, but does not show its agents.
+        let outcome = match (seed + order) % 4 {
+            0 => run(&plan, order, &case),
+            _ => registry.run(&plan, order, None, &Control::default()).expect("the run is possible"),
+        };
         assert_eq!(outcome.verdict, Verdict::Converged, "{case}");
         assert_eq!(outcome.stitching(), best.stitching(), "{case}: stitching");
         for (part, SolvedComponent { stitching, welfare, .. }) in

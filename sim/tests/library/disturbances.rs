@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use huddle_sim::event::{Event, EventKind, Observer};
+use huddle_sim::event::{Event, EventKind};
 use huddle_sim::model::ContainerId;
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{MILLISECOND, Plan};
@@ -25,20 +25,10 @@ const TWO: &str = "{nodes: {A: {type: a, rank: 1}, B: {type: a, rank: 5}}, edges
 const THREE: &str = "{nodes: {A: {type: a}, B: {type: a}, C: {type: a}}, edges: [[A, B], [B, C]]}";
 const ONE: &str = "request: {nodes: {x: {type: t}}}\n";
 
-#[derive(Default)]
-struct Events(Vec<Event>);
-
-impl Observer for Events {
-    fn observe(&mut self, event: &Event) -> std::io::Result<()> {
-        self.0.push(*event);
-        Ok(())
-    }
-}
-
 fn run_seed(plan: &Plan, seed: u64) -> (Outcome, Vec<Event>) {
-    let mut events = Events::default();
+    let mut events = Vec::new();
     let outcome = Registry::default().run(plan, seed, Some(&mut events), &Control::default());
-    (outcome.expect("the run is possible"), events.0)
+    (outcome.expect("the run is possible"), events)
 }
 
 fn run(plan: &Plan) -> (Outcome, Vec<Event>) {

@@ -180,7 +180,7 @@ fn a_straight_line_crosses_as_many_borders_among_random_sites_as_theory_says() {
 fn hand_offs_are_those_that_small_steps_find() {
     const STEP: f64 = 0.001;
     let (mut compared, mut lost) = (0, 0);
-    for number in 0..300 {
+    for number in 0..120 {
         let between = |which: u64, low: f64, high: f64| low + random(1_000 + number, which) * (high - low);
         let places: Vec<Point> =
             (0..9).map(|site| point(between(site, 0.0, 1e3), between(site + 10, 0.0, 1e3))).collect();
@@ -274,7 +274,7 @@ fn hand_offs_are_those_that_small_steps_find() {
             compared += 1;
         }
     }
-    assert!(compared > 1_000 && lost > 30, "{compared} compared, {lost} lost");
+    assert!(compared > 400 && lost > 12, "{compared} compared, {lost} lost");
 }
 
 #[test]

@@ -10,29 +10,29 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use huddle_sim::Registry;
-use huddle_sim::event::Observer;
+use huddle_sim::event::{Event, Observer};
 use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::{Plan, RuntimeKind};
 use huddle_sim::runtime::{Checkpoints, Control, Peers, Saved, Threads};
 
 use crate::support::faulty::{Case, case};
-use crate::support::{EventHash, from_environment, has_workload, plan_with, shipped, shipped_file, stem};
+use crate::support::{from_environment, has_workload, plan_with, shipped, shipped_file, stem};
 
 /// For `ten-thousand`: still enough nodes for windows.
 const FEWER_NODES: [(&str, &str); 2] =
     [("container.generate.nodes", "3000"), ("expect", "{verdict: converged}")];
 
-/// The outcome of a run in words, and a hash of its events if it is observed.
-fn run(plan: &Plan, seed: u64, control: &Control, is_observed: bool) -> io::Result<(String, u64)> {
-    let mut events = EventHash::default();
+/// The outcome of a run in words, and its events if it is observed.
+fn run(plan: &Plan, seed: u64, control: &Control, is_observed: bool) -> io::Result<(String, Vec<Event>)> {
+    let mut events = Vec::new();
     let observer = is_observed.then_some(&mut events as &mut dyn Observer);
     let registry = Registry::default();
     // How many nodes share what they hold depends on who simulates them.
     let outcome = Outcome { bytes_per_node: 0.0, ..registry.run(plan, seed, observer, control)? };
-    Ok((format!("{outcome:?}"), events.value()))
+    Ok((format!("{outcome:?}"), events))
 }
 
-fn run_alone(plan: &Plan, seed: u64) -> (String, u64) {
+fn run_alone(plan: &Plan, seed: u64) -> (String, Vec<Event>) {
     run(plan, seed, &Control::default(), true).expect("the run is possible")
 }
 
@@ -44,7 +44,7 @@ fn compare(plan: &Plan, seed: u64, name: &str) {
             let is_first = process.own() == 0;
             run(plan, seed, &Control::default().among(Arc::new(process)), is_first).expect("nobody is lost")
         });
-        assert_eq!(all[0].1, alone.1, "{name}: {count} processes report other events");
+        assert!(all[0].1 == alone.1, "{name}: {count} processes report other events");
         for (process, (outcome, _)) in all.iter().enumerate() {
             assert!(*outcome == alone.0, "{name}: process {process} of {count} has another outcome");
         }
@@ -139,6 +139,6 @@ fn a_run_that_is_stopped_again_and_again_ends_as_if_it_never_was() {
         }
         assert!(stops > 2, "{name}: it was hardly ever stopped");
         assert!(ends.iter().all(|(outcome, _)| *outcome == alone.0), "{name}: another outcome");
-        assert_eq!(ends[0].1, alone.1, "{name}: other events");
+        assert!(ends[0].1 == alone.1, "{name}: other events");
     }
 }

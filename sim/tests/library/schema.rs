@@ -6,7 +6,7 @@ mod validator;
 mod visit;
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter::repeat;
 use std::path::{Path, PathBuf};
 
@@ -19,7 +19,7 @@ use huddle_sim::scenario::{Overrides, SCENARIO, format, load_text};
 use serde_json::Value;
 
 use crate::support::{files, from_environment, shipped, stem, workspace};
-use mutation::{Mutation, mutations};
+use mutation::{Mutation, mutations, places};
 use validator::{Validator, validates_against_the_meta_schema};
 use visit::{described, met};
 
@@ -174,17 +174,28 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
         covered.extend(keys);
         covered.len() > before
     });
-    // `just schema` replaces each value by all others, which takes minutes.
-    let step = from_environment("HUDDLE_STEP", 5) as usize;
+    // `just schema` changes every place and tries all values there, which takes minutes. Otherwise, two places of each kind are enough:
+    // they are of one kind if they differ only in names and positions.
+    let (step, described) = (from_environment("HUDDLE_STEP", 5) as usize, described(&schema));
+    let keys: BTreeSet<&str> = described.iter().filter_map(|pointer| pointer.rsplit('/').next()).collect();
+    let (mut chosen, mut counts) = (Vec::new(), BTreeMap::new());
+    for (path, document) in &documents {
+        for place in places(document, String::new()) {
+            let kind: Vec<_> = place.split('/').map(|key| keys.get(key)).collect();
+            if *counts.entry(kind).and_modify(|count| *count += 1).or_insert(1) <= 2 || step == 1 {
+                chosen.push((path, document, place));
+            }
+        }
+    }
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let (tried, refused) = std::thread::scope(|scope| {
         let part = |first| {
-            let (schema, documents) = (&schema, &documents);
+            let (schema, own) = (&schema, chosen.iter().enumerate().skip(first).step_by(threads));
             scope.spawn(move || {
-                let mutations = documents
-                    .iter()
-                    .flat_map(|(path, document)| mutations(document, step).into_iter().zip(repeat(path)));
-                judge(&Validator::new(schema.clone()), mutations.skip(first).step_by(threads))
+                let mutations = own.flat_map(|(number, (path, document, place))| {
+                    mutations(document, place, number, step).into_iter().zip(repeat(*path))
+                });
+                judge(&Validator::new(schema.clone()), mutations)
             })
         };
         let parts: Vec<_> = (0..threads).map(part).collect();
@@ -194,8 +205,7 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
         judged.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1))
     });
     println!("{tried} mutations, of which the schema refuses {refused}");
-    assert!(tried > 10_000 && refused > tried / 2, "{tried} mutations, {refused} refused");
-    let described = described(&schema);
+    assert!(tried > 4_000 && refused > tried / 2, "{tried} mutations, {refused} refused");
     let missed: Vec<_> =
         described.difference(&covered).filter(|key| !NOT_CHANGED.contains(&key.as_str())).collect();
     assert!(missed.is_empty(), "no document has these keys, so they were never changed: {missed:?}");
@@ -289,7 +299,9 @@ fn the_reader_refuses_a_study_that_the_schema_refuses() {
     let mut covered = BTreeSet::new();
     for document in [base, other] {
         covered.extend(met(&schema, &document));
-        for mutation in mutations(&document, 1) {
+        for mutation in
+            places(&document, String::new()).iter().flat_map(|place| mutations(&document, place, 0, 1))
+        {
             std::fs::write(&file, mutation.document.to_string()).expect("the file can be written");
             let by_reader = read_study(&file);
             let told = by_reader.as_ref().err().map(ToString::to_string).unwrap_or_default();

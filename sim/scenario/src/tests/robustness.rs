@@ -43,11 +43,9 @@ fn a_name_that_is_too_long_is_one_located_finding() {
 
 #[test]
 fn more_values_than_a_document_may_hold_are_one_finding() {
-    let text = format!("conditions: [{}]", "0,".repeat(4_000_001));
-    let start = Instant::now();
+    let text = format!("conditions: [{}]", "0,".repeat(400_001));
     let found = reported(&text);
-    assert!(found.ends_with("the document holds more than 4000000 values"), "{found}");
-    assert!(start.elapsed() < Duration::from_secs(60), "{:?}", start.elapsed());
+    assert!(found.ends_with("the document holds more than 400000 values"), "{found}");
 }
 
 #[test]

@@ -8,41 +8,39 @@ pub struct Mutation {
     pub document: Value,
 }
 
-/// All changes: each key is removed and renamed, keys are added, and each value is replaced by others. Of these, every `step`th is taken,
-/// beginning with the next one at each place.
-pub fn mutations(document: &Value, step: usize) -> Vec<Mutation> {
+/// The changes of the value at a place: each key is removed and renamed, keys are added, and the value is replaced by others. Of these
+/// others, every `step`th is taken, beginning with the `first`.
+pub fn mutations(document: &Value, pointer: &str, first: usize, step: usize) -> Vec<Mutation> {
     let mut mutations = Vec::new();
-    for (number, pointer) in places(document, String::new()).into_iter().enumerate() {
-        let mut add = |what: &str, change: &dyn Fn(&mut Value)| {
-            let mut document = document.clone();
-            if let Some(place) = document.pointer_mut(&pointer) {
-                change(place);
-                mutations.push(Mutation { what: format!("{pointer}: {what}"), document });
-            }
-        };
-        for value in others().into_iter().skip(number % step).step_by(step) {
-            add(&format!("replaced by {value}"), &|place| *place = value.clone());
+    let mut add = |what: &str, change: &dyn Fn(&mut Value)| {
+        let mut document = document.clone();
+        if let Some(place) = document.pointer_mut(pointer) {
+            change(place);
+            mutations.push(Mutation { what: format!("{pointer}: {what}"), document });
         }
-        let Some(place) = document.pointer(&pointer) else { continue };
-        for key in place.as_object().into_iter().flat_map(|object| object.keys()) {
-            add(&format!("without {key}"), &|place| {
-                place.as_object_mut().expect("it is an object").remove(key);
-            });
-            add(&format!("{key} renamed"), &|place| {
-                let object = place.as_object_mut().expect("it is an object");
-                let value = object.remove(key).expect("it is there");
-                object.insert(format!("{key}_"), value);
-            });
-        }
-        if place.is_object() {
-            add("with one key more", &|place| place["surplus"] = json!(1));
-        }
-        if place.is_array() {
-            add("with one entry more", &|place| place.as_array_mut().expect("a list").push(json!(1)));
-            add("without its last entry", &|place| {
-                place.as_array_mut().expect("a list").pop();
-            });
-        }
+    };
+    for value in others().into_iter().skip(first % step).step_by(step) {
+        add(&format!("replaced by {value}"), &|place| *place = value.clone());
+    }
+    let Some(place) = document.pointer(pointer) else { return mutations };
+    for key in place.as_object().into_iter().flat_map(|object| object.keys()) {
+        add(&format!("without {key}"), &|place| {
+            place.as_object_mut().expect("it is an object").remove(key);
+        });
+        add(&format!("{key} renamed"), &|place| {
+            let object = place.as_object_mut().expect("it is an object");
+            let value = object.remove(key).expect("it is there");
+            object.insert(format!("{key}_"), value);
+        });
+    }
+    if place.is_object() {
+        add("with one key more", &|place| place["surplus"] = json!(1));
+    }
+    if place.is_array() {
+        add("with one entry more", &|place| place.as_array_mut().expect("a list").push(json!(1)));
+        add("without its last entry", &|place| {
+            place.as_array_mut().expect("a list").pop();
+        });
     }
     mutations
 }
@@ -67,7 +65,7 @@ fn others() -> Vec<Value> {
 }
 
 /// The JSON pointers of all values.
-fn places(value: &Value, pointer: String) -> Vec<String> {
+pub fn places(value: &Value, pointer: String) -> Vec<String> {
     let inner: Vec<(String, &Value)> = match value {
         Value::Object(object) => {
             object.iter().map(|(key, value)| (key.replace('~', "~0").replace('/', "~1"), value)).collect()
