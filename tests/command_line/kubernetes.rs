@@ -44,25 +44,21 @@ fn outcome(folder: &Path) -> BTreeMap<String, String> {
     nodes.into_iter().map(sorted).collect()
 }
 
-/// Whether there is a Python that can read manifests.
-static HAS_PYTHON: LazyLock<bool> = LazyLock::new(|| {
-    let has = Command::new("python3")
-        .args(["-c", "import yaml"])
-        .output()
-        .is_ok_and(|ended| ended.status.success());
-    if !has {
+/// A Python that can read manifests. `python3` is often a script that looks for it, which takes longer than a check.
+static PYTHON: LazyLock<Option<String>> = LazyLock::new(|| {
+    let ended =
+        Command::new("python3").args(["-c", "import sys, yaml; print(sys.executable, end='')"]).output();
+    let found = ended.ok().filter(|ended| ended.status.success());
+    if found.is_none() {
         eprintln!("placements are not checked by themselves: there is no Python with PyYAML");
     }
-    has
+    String::from_utf8(found?.stdout).ok()
 });
 
 /// What a program of `tests/kubernetes` prints if it finds something wrong.
 pub fn judged(program: &str, arguments: &[&Path]) -> Option<String> {
-    if !*HAS_PYTHON {
-        return None;
-    }
     let script = tests().join(program);
-    let checked = Command::new("python3").arg(script).args(arguments).output().expect("Python starts");
+    let checked = Command::new(PYTHON.as_ref()?).arg(script).args(arguments).output().expect("Python starts");
     let told = String::from_utf8_lossy(&checked.stdout) + String::from_utf8_lossy(&checked.stderr);
     (!checked.status.success()).then(|| told.into_owned())
 }

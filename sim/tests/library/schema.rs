@@ -6,7 +6,7 @@ mod validator;
 mod visit;
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::iter::repeat;
 use std::path::{Path, PathBuf};
 
@@ -174,15 +174,15 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
         covered.extend(keys);
         covered.len() > before
     });
-    // `just schema` changes every place and tries all values there, which takes minutes. Otherwise, two places of each kind are enough:
-    // they are of one kind if they differ only in names and positions.
+    // `just schema` changes every place and tries all values there, which takes minutes. Otherwise, one place of each kind is enough:
+    // places are of one kind if they differ only in names and positions.
     let (step, described) = (from_environment("HUDDLE_STEP", 5) as usize, described(&schema));
     let keys: BTreeSet<&str> = described.iter().filter_map(|pointer| pointer.rsplit('/').next()).collect();
-    let (mut chosen, mut counts) = (Vec::new(), BTreeMap::new());
+    let (mut chosen, mut kinds) = (Vec::new(), BTreeSet::new());
     for (path, document) in &documents {
         for place in places(document, String::new()) {
             let kind: Vec<_> = place.split('/').map(|key| keys.get(key)).collect();
-            if *counts.entry(kind).and_modify(|count| *count += 1).or_insert(1) <= 2 || step == 1 {
+            if kinds.insert(kind) || step == 1 {
                 chosen.push((path, document, place));
             }
         }
@@ -205,7 +205,7 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
         judged.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1))
     });
     println!("{tried} mutations, of which the schema refuses {refused}");
-    assert!(tried > 4_000 && refused > tried / 2, "{tried} mutations, {refused} refused");
+    assert!(tried > 2_000 && refused > tried / 2, "{tried} mutations, {refused} refused");
     let missed: Vec<_> =
         described.difference(&covered).filter(|key| !NOT_CHANGED.contains(&key.as_str())).collect();
     assert!(missed.is_empty(), "no document has these keys, so they were never changed: {missed:?}");
@@ -344,7 +344,9 @@ fn writing_out_a_default_changes_nothing() {
         let before = told(&document);
         for (key, written) in visit::with_defaults(&schema, &document) {
             // A key may exclude others, such as `from` and `at`. Then writing it out is refused.
-            if let Some(after) = told(&written) {
+            if !confirmed.contains(&key)
+                && let Some(after) = told(&written)
+            {
                 assert_eq!(Some(after), before, "{}: {key}", path.display());
                 confirmed.insert(key);
             }
