@@ -44,6 +44,8 @@ struct Round {
     two_threads: f64,
     two_processes: f64,
     check: Timed,
+    /// Checks with a lost message and a crash: of a request, and of a job.
+    checks_with_faults: [Timed; 2],
     /// On one thread, and on two.
     stateright: Option<[Timed; 2]>,
     first_fit: f64,
@@ -91,6 +93,10 @@ impl Round {
             two_threads: run(&format!("{large} --set run.threads=2"))?.0.seconds,
             two_processes: run(&format!("{large} --set run.threads=1 --processes 2"))?.0.seconds,
             check: huddle("check --links fifo benches/check.yaml", "states")?.0,
+            checks_with_faults: [
+                huddle("check --losses 1 --crashes 1 scenarios/triangle.yaml", "states")?.0,
+                huddle("check --losses 1 --crashes 1 benches/check-jobs.yaml", "states")?.0,
+            ],
             stateright: stateright(1).zip(stateright(2)).map(Into::into),
             first_fit: run("benches/first-fit.yaml")?.1,
             dslab: arguments.dslab.as_deref().map(dslab).transpose()?,
@@ -205,16 +211,13 @@ fn goals(rounds: &[Round]) -> Section {
         |round| round.two_threads / round.two_processes,
         None,
     );
-    let states = |round: &Round| round.check.rate() / 1e3;
-    row(
-        "`huddle check --links fifo benches/check.yaml`",
-        "1,000 states/s",
-        Goal::AtLeast(500.0),
-        states,
-        None,
-    );
+    let mut check = |work: &str, states| row(work, "1,000 states/s", Goal::AtLeast(500.0), states, None);
+    check("`huddle check`, a ring of 17 nodes", |round| round.check.rate() / 1e3);
+    check("the same with a loss and a crash, a triangle", |round| round.checks_with_faults[0].rate() / 1e3);
+    check("the same for a job on three nodes", |round| round.checks_with_faults[1].rate() / 1e3);
     let reading = "Times leave out reading the scenario and writing results. The floor is a bare event loop on one thread that \
-        delivers as many messages over the same graph.";
+        delivers as many messages over the same graph. A check takes each step of a node only once, so it is fast where many nodes have \
+        few states each, as in the ring, and slow where a few nodes have many.";
     Section { title: "Goals", reading, table }
 }
 

@@ -239,6 +239,8 @@ impl Local {
     /// Adds a message in flight to the node, unless the node is down for good.
     pub fn expect(&mut self, agents: &mut Agents<'_>, in_flight: InFlight) {
         if !self.is_gone(agents.rules) {
+            // A check keeps millions of inboxes.
+            self.inbox.reserve_exact(1);
             self.inbox.push(in_flight);
             self.arrange(agents, self.inbox.len() - 1);
         }

@@ -156,6 +156,8 @@ impl<'a> Pool<'a> {
         if rules.budget().crashes > 0 {
             found.bursts.extend(self.step(from, StepKind::Crash).map(|crash| (Silent::default(), crash)));
         }
+        found.bursts.shrink_to_fit();
+        found.rests.shrink_to_fit();
         found
     }
 
