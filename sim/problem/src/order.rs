@@ -1,8 +1,8 @@
 //! Stable sorting that compiles quickly.
 //!
 //! The standard library's sorts are compiled anew for every type and every closure, and they are large: they made up a third of
-//! `huddle-agent`. These are for the optimised crates. They are as fast for short lists, and a few times slower for long ones. So lists
-//! with an entry for every node or event are still sorted by the standard library.
+//! `huddle-agent`. These are for the optimised crates. Long lists are compared through a pointer, which is slower. Where
+//! sorting takes much of a run, as in the event queue, use the standard library.
 //!
 //! ```
 //! use huddle_problem::order::{Order, Ordered};

@@ -72,7 +72,7 @@ fn halved(large: &[u8], row: usize) -> Vec<u8> {
     for rows in large.chunks_exact(2 * row) {
         let (upper, lower) = rows.split_at(row);
         for (upper, lower) in upper.chunks(BLOCK).zip(lower.chunks(BLOCK)) {
-            // Most of a chart is plain. Skipping this halves the time of a small run in the development build.
+            // Most of a chart is plain. In the development build, averaging every pixel took over a third of a small run.
             if upper == lower && upper[CHANNELS..] == upper[..upper.len() - CHANNELS] {
                 small.extend_from_slice(&upper[..upper.len() / 2]);
                 continue;

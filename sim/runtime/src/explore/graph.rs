@@ -40,8 +40,8 @@ struct Vertex {
 
 pub struct Graph<T> {
     vertices: Vec<Vertex>,
-    /// A hash table of the states with linear probing, at most half full. Unlike a `HashMap`, it can prefetch, which makes a check
-    /// a quarter faster.
+    /// A hash table of the states with linear probing, at most half full. Unlike a `HashMap`, it can prefetch. Waiting for a
+    /// `HashMap` took a third of the check in `benches/check.yaml`.
     slots: Vec<Slot>,
     edges: Vec<StateId>,
     /// The states to expand, by distance.

@@ -206,7 +206,7 @@ impl<'a, S: Speed> Shards<'a, S> {
         shard.route(position, self.division);
     }
 
-    /// Takes the next event of the open bucket, and asks for the memory of later ones. That saves a quarter of the time of large runs.
+    /// Takes the next event of the open bucket, and asks for the memory of later ones. Large runs mostly wait for memory.
     fn pop(&self, shard: &mut Shard<S>) -> Option<Scheduled<S::Message>> {
         shard.nodes.prefetch(self.strategy, shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD));
         shard.queue.pop()
