@@ -15,8 +15,8 @@ use serde_yaml::options::DuplicateKeyPolicy;
 
 use super::writing;
 
-/// The most values (scalars, lists and mappings) of a document, with those behind aliases counted each time. Tests have no time for so many.
-const NODES_MAX: usize = if cfg!(test) { 400_000 } else { 4_000_000 };
+/// The most values (scalars, lists and mappings) of a document, with those behind aliases counted each time.
+const NODES_MAX: usize = 4_000_000;
 
 /// The most values behind all aliases of a document together.
 const ALIASED_MAX: usize = 50_000;
@@ -108,8 +108,13 @@ pub struct SyntaxError {
 /// # Errors
 /// The first syntax error, or the first limit on size, depth or aliases that the text breaks.
 pub fn parse(text: &str, origin: u16) -> Result<Node, SyntaxError> {
-    let mut node: Node =
-        on_enough_stack(text, || serde_yaml::from_str_with_options(text, options(1)).map_err(syntax_error))?;
+    parse_up_to(NODES_MAX, text, origin)
+}
+
+/// Like [`parse`], with another limit on the number of values.
+pub(crate) fn parse_up_to(values: usize, text: &str, origin: u16) -> Result<Node, SyntaxError> {
+    let parse = || serde_yaml::from_str_with_options(text, options(values, 1));
+    let mut node: Node = on_enough_stack(text, || parse().map_err(|error| syntax_error(&error, values)))?;
     node.settle(text, origin)?;
     Ok(node)
 }
@@ -119,9 +124,8 @@ pub fn parse(text: &str, origin: u16) -> Result<Node, SyntaxError> {
 /// # Errors
 /// As for [`parse`]; the limits are on all documents together.
 pub fn parse_all(text: &str) -> Result<Vec<Node>, SyntaxError> {
-    on_enough_stack(text, || {
-        serde_yaml::from_multiple_with_options(text, options(NODES_MAX)).map_err(syntax_error)
-    })
+    let parse = || serde_yaml::from_multiple_with_options(text, options(NODES_MAX, NODES_MAX));
+    on_enough_stack(text, || parse().map_err(|error| syntax_error(&error, NODES_MAX)))
 }
 
 /// Parses on a thread of its own if the text may be nested deeply: each level takes one of a few characters.
@@ -135,11 +139,11 @@ fn on_enough_stack<T: Send>(text: &str, parse: impl Fn() -> T + Sync) -> T {
     })
 }
 
-fn options(documents: usize) -> serde_yaml::Options {
+fn options(values: usize, documents: usize) -> serde_yaml::Options {
     serde_yaml::options! {
         budget: serde_yaml::budget! {
-            max_nodes: NODES_MAX,
-            max_events: 2 * NODES_MAX,
+            max_nodes: values,
+            max_events: 2 * values,
             max_depth: DEPTH_MAX,
             max_documents: documents,
         },
@@ -153,10 +157,10 @@ fn options(documents: usize) -> serde_yaml::Options {
     }
 }
 
-fn syntax_error(error: serde_yaml::Error) -> SyntaxError {
+fn syntax_error(error: &serde_yaml::Error, values: usize) -> SyntaxError {
     let location = error.location().filter(|at| at.line() > 0);
     let place = location.map(|at| TextPosition { line: at.line() as usize, column: at.column() as usize });
-    SyntaxError { place, message: own_words(&error).unwrap_or_else(|| complaint(&error)) }
+    SyntaxError { place, message: own_words(error, values).unwrap_or_else(|| complaint(error)) }
 }
 
 fn complaint(error: &serde_yaml::Error) -> String {
@@ -168,11 +172,11 @@ fn complaint(error: &serde_yaml::Error) -> String {
     }
 }
 
-fn own_words(error: &serde_yaml::Error) -> Option<String> {
+fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
     use serde_yaml::Error::{AliasError, AliasReplayLimitExceeded, Budget, UnknownAnchor};
     use serde_yaml::budget::BudgetBreach::{Depth, Documents, Events, Nodes};
     Some(match error.without_snippet() {
-        AliasError { error, .. } => return own_words(error),
+        AliasError { error, .. } => return own_words(error, values),
         AliasReplayLimitExceeded { .. } => {
             format!("aliases stand for more than {ALIASED_MAX} values, as in an alias bomb")
         }
@@ -180,7 +184,7 @@ fn own_words(error: &serde_yaml::Error) -> Option<String> {
         Budget { breach, .. } => match breach {
             Depth { .. } => format!("lists and mappings are nested more than {DEPTH_MAX} deep"),
             Documents { .. } => "a second document starts here; a scenario has only one".to_owned(),
-            Nodes { .. } | Events { .. } => format!("the document holds more than {NODES_MAX} values"),
+            Nodes { .. } | Events { .. } => format!("the document holds more than {values} values"),
             _ => return None,
         },
         _ => return None,

@@ -43,9 +43,9 @@ fn a_name_that_is_too_long_is_one_located_finding() {
 
 #[test]
 fn more_values_than_a_document_may_hold_are_one_finding() {
-    let text = format!("conditions: [{}]", "0,".repeat(400_001));
-    let found = reported(&text);
-    assert!(found.ends_with("the document holds more than 400000 values"), "{found}");
+    let list = |length| tree::parse_up_to(100, &format!("[{}]", "0,".repeat(length)), 0);
+    assert!(list(99).is_ok(), "the list itself is a value, too");
+    assert_eq!(list(100).expect_err("one too many").message, "the document holds more than 100 values");
 }
 
 #[test]
