@@ -84,7 +84,7 @@ impl<'a> Convergence<'a> {
         Self { rules, pool, start, endings: Endings::default(), next_look: FIRST_LOOK, patience_ends: None }
     }
 
-    fn reached(&self, state: State) -> Reached<State> {
+    fn reached(&mut self, state: State) -> Reached<State> {
         let key = state.faults.key_of(self.pool.key(&state.locals));
         Reached { key, distance: state.events.into(), state }
     }
@@ -105,7 +105,7 @@ impl<'a> Convergence<'a> {
     /// Visits each successor of a state, with the steps to it in two pieces.
     fn successors(&mut self, state: &State, mut visit: impl FnMut(Reached<State>, [&[Step]; 2])) {
         for local in &state.locals {
-            for (silent, last) in &Rc::clone(self.pool.bursts(*local)).bursts {
+            for (silent, last) in &Rc::clone(self.pool.bursts(*local, state.faults)).bursts {
                 if let Some(next) = self.after(state, silent, last) {
                     visit(self.reached(next), [silent, &last.steps]);
                 }
@@ -142,10 +142,11 @@ impl<'a> Convergence<'a> {
 
     /// Records the ends that a state leads to without a further message.
     fn end(&mut self, id: StateId, state: &State) {
-        if state.locals.iter().any(|local| self.pool.bursts(*local).rests.is_empty()) {
+        if state.locals.iter().any(|local| self.pool.bursts(*local, state.faults).rests.is_empty()) {
             return;
         }
-        let nodes: Vec<_> = state.locals.iter().map(|local| Rc::clone(self.pool.bursts(*local))).collect();
+        let nodes: Vec<_> =
+            state.locals.iter().map(|local| Rc::clone(self.pool.bursts(*local, state.faults))).collect();
         // Nodes come to rest independently, so their ways to rest can be combined freely. Varying one node at a time is enough to
         // find out whether there is more than one end.
         let others = |node: usize| (1..nodes[node].rests.len()).map(move |way| (node, way));
@@ -260,7 +261,8 @@ impl Model for Convergence<'_> {
         state: &State,
         found: &mut Vec<Reached<State>>,
     ) -> Option<Self::Violation> {
-        let failure = state.locals.iter().find_map(|local| self.pool.bursts(*local).failure.clone());
+        let failure =
+            state.locals.iter().find_map(|local| self.pool.bursts(*local, state.faults).failure.clone());
         if failure.is_none() {
             self.end(id, state);
             self.successors(state, |next, _| found.push(next));

@@ -52,6 +52,15 @@ impl FaultCount {
         self
     }
 
+    /// Of each kind, the smaller number.
+    pub fn least(self, other: Self) -> Self {
+        Self {
+            losses: self.losses.min(other.losses),
+            crashes: self.crashes.min(other.crashes),
+            false_alarms: self.false_alarms.min(other.false_alarms),
+        }
+    }
+
     pub fn fits(self, most: FaultBudget) -> bool {
         self.losses <= most.losses && self.crashes <= most.crashes && self.false_alarms <= most.false_alarms
     }

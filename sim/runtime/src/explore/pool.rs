@@ -23,6 +23,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
 use super::agents::Agents;
+use super::faults::FaultCount;
 use super::key::{Key, Signature, key};
 use super::local::{InFlight, Local};
 use crate::schedule::{Step, StepKind};
@@ -55,6 +56,8 @@ pub struct Bursts {
     pub rests: Vec<(Silent, LocalId)>,
     /// The shortest way to a state in which the agent cannot go on, and why.
     pub failure: Option<(Silent, String)>,
+    /// Bursts that a run cannot afford after so many faults are left out. Most states come after all faults.
+    spent: FaultCount,
 }
 
 pub struct Pool<'a> {
@@ -62,10 +65,10 @@ pub struct Pool<'a> {
     /// Whether the strategy could describe every state so far.
     pub is_described: bool,
     pub locals: Vec<Local>,
-    /// By local state. They lie apart from the rest, since each transition reads one for every node.
-    signatures: Vec<Signature>,
-    /// By local state, once they were asked for.
-    moves: Vec<Option<Rc<[Move]>>>,
+    /// By local state, once they were asked for. They lie apart from the rest, since each transition reads one for every node.
+    signatures: Vec<Option<Signature>>,
+    /// Likewise, with the most messages that one of them may lose.
+    moves: Vec<Option<(u8, Rc<[Move]>)>>,
     bursts: Vec<Option<Rc<Bursts>>>,
     ids: FxHashMap<u128, LocalId>,
     /// By the number of the content, and the arrival.
@@ -80,16 +83,21 @@ impl<'a> Pool<'a> {
     }
 
     /// The key of the state in which the nodes have these local states.
-    pub fn key(&self, locals: &[LocalId]) -> Key {
-        key(locals.iter().map(|local| &self.signatures[*local as usize]))
+    pub fn key(&mut self, locals: &[LocalId]) -> Key {
+        for id in locals {
+            self.signatures[*id as usize].get_or_insert_with(|| {
+                let description = self.locals[*id as usize].describe(self.agents.rules);
+                self.is_described &= description.is_some();
+                description.map(Signature::from).unwrap_or_default()
+            });
+        }
+        key(locals.iter().flat_map(|id| &self.signatures[*id as usize]))
     }
 
     /// The position of a local state, which is added if it is new.
     pub fn enter(&mut self, local: Local) -> LocalId {
         *self.ids.entry(local.identity()).or_insert_with(|| {
-            let description = local.describe(self.agents.rules);
-            self.is_described &= description.is_some();
-            self.signatures.push(description.map(Signature::from).unwrap_or_default());
+            self.signatures.push(None);
             self.moves.push(None);
             self.bursts.push(None);
             self.locals.push(local);
@@ -121,18 +129,20 @@ impl<'a> Pool<'a> {
         Some(Move { steps: smallvec![Step { node: local.node, kind }], after: self.enter(local), sent })
     }
 
-    /// What can happen next in a local state.
-    pub fn bursts(&mut self, id: LocalId) -> &Rc<Bursts> {
-        if self.bursts[id as usize].is_none() {
-            self.bursts[id as usize] = Some(Rc::new(self.find_bursts(id)));
+    /// What can happen next in a local state, in a run that has had these faults. It may include bursts with too many.
+    pub fn bursts(&mut self, id: LocalId, faults: FaultCount) -> &Rc<Bursts> {
+        let known = self.bursts[id as usize].as_ref().map(|known| known.spent);
+        let spent = known.map_or(faults, |known| known.least(faults));
+        if known != Some(spent) {
+            self.bursts[id as usize] = Some(Rc::new(self.find_bursts(id, spent)));
         }
         self.bursts[id as usize].as_ref().expect("they were found just now")
     }
 
     /// Without pruning, every event is a burst of its own.
-    fn find_bursts(&mut self, from: LocalId) -> Bursts {
+    fn find_bursts(&mut self, from: LocalId, spent: FaultCount) -> Bursts {
         let rules = self.agents.rules;
-        let mut found = Bursts::default();
+        let mut found = Bursts { spent, ..Bursts::default() };
         let (mut seen, mut views) = (FxHashSet::default(), FxHashSet::default());
         // Breadth first, so that the shortest way to each outcome comes first.
         let mut open = VecDeque::from([(from, Silent::default())]);
@@ -144,7 +154,7 @@ impl<'a> Pool<'a> {
             if local.is_at_rest(rules) && views.insert(rules.strategy.fingerprint(&local.agent.value)) {
                 found.rests.push((Rc::clone(&silent), id));
             }
-            for next in self.moves(id).iter() {
+            for next in self.moves(id, rules.budget().losses - spent.losses).iter() {
                 if !self.agents.pruned || !next.sent.is_empty() || next.steps.len() > 1 {
                     found.bursts.push((Rc::clone(&silent), next.clone()));
                 } else if seen.insert(next.after) {
@@ -153,7 +163,7 @@ impl<'a> Pool<'a> {
             }
         }
         // A node crashes before any event that would send nothing, because the crash would erase its effect.
-        if rules.budget().crashes > 0 {
+        if rules.budget().crashes > spent.crashes {
             found.bursts.extend(self.step(from, StepKind::Crash).map(|crash| (Silent::default(), crash)));
         }
         found.bursts.shrink_to_fit();
@@ -162,9 +172,9 @@ impl<'a> Pool<'a> {
     }
 
     /// Every single event that can happen next in a local state, except a crash. A message that will be lost is lost when it is sent, because
-    /// nobody can tell the difference.
-    fn moves(&mut self, id: LocalId) -> Rc<[Move]> {
-        if let Some(moves) = &self.moves[id as usize] {
+    /// nobody can tell the difference. They include all that lose up to so many messages.
+    fn moves(&mut self, id: LocalId, losses: u8) -> Rc<[Move]> {
+        if let Some((_, moves)) = self.moves[id as usize].as_ref().filter(|(known, _)| *known >= losses) {
             return Rc::clone(moves);
         }
         let (rules, local) = (self.agents.rules, &self.locals[id as usize]);
@@ -174,13 +184,13 @@ impl<'a> Pool<'a> {
             moves.push(self.step(id, kind).expect("the event is pending"));
             for (_, message) in moves[first].sent.clone() {
                 for known in first..moves.len() {
-                    if moves[known].steps.len() <= rules.budget().losses.into() {
+                    if moves[known].steps.len() <= losses.into() {
                         moves.extend(self.lose(&moves[known], message).into_iter().flatten());
                     }
                 }
             }
         }
-        Rc::clone(self.moves[id as usize].insert(moves.into()))
+        Rc::clone(&self.moves[id as usize].insert((losses, moves.into())).1)
     }
 
     /// A move with the loss of one of its messages, and with the loss of the acknowledgement. `None` if the sender does not wait for one.
