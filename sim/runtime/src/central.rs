@@ -641,7 +641,7 @@ impl Central<'_> {
                     Some(Candidate { node, credits })
                 });
             let mut bids: Vec<Candidate> = bids.collect();
-            bids.order_by_key(|bid| (Reverse(bid.credits), bid.node));
+            bids.sort_by_key(|bid| (Reverse(bid.credits), bid.node));
             candidates.push(bids);
         }
         let candidates: Vec<&[Candidate]> =

@@ -175,12 +175,12 @@ impl Registry {
             };
             return invalid(format!("{refused}; or leave out `at`"));
         }
-        if central::is_meant(plan) && plan.run.runtime == RuntimeKind::Live {
-            return invalid(format!(
-                "`{name}` sends no messages, so there is nothing to run live; use --runtime virtual, or `at: NODE`"
-            ));
-        }
         if central::is_meant(plan) {
+            if plan.run.runtime == RuntimeKind::Live {
+                return invalid(format!(
+                    "`{name}` sends no messages, so there is nothing to run live; use --runtime virtual, or `at: NODE`"
+                ));
+            }
             let outcome = central::run(plan, seed, control)?;
             if let Some(observer) = observer {
                 central::events(outcome.jobs()).iter().try_for_each(|event| observer.observe(event))?;

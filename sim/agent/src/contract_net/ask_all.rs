@@ -80,6 +80,7 @@ impl AskAll {
     fn ask<W: World<Message>>(&self, agent: &mut Asked, world: &mut W) {
         agent.has_started = true;
         world.note(EventKind::Started);
+        // Most nodes need their bids only later, and looking them up waits for memory.
         if world.is_recorded() {
             self.rules.problem().ids_of(agent.node).iter().for_each(|bid| self.rules.note_bid(*bid, world));
         }

@@ -25,7 +25,7 @@ use crate::strategy::{Coming, Decision, Footprint, Input, Strategy, Timer, World
 const REPETITIONS_SOUGHT: usize = 16;
 
 /// How many unread messages to read ahead.
-const READ_AHEAD: usize = 8;
+const PREFETCHED: usize = 8;
 
 /// The value of `awaited` while no timer of the clock is set.
 const NO_BID: u32 = u32::MAX;
@@ -149,7 +149,7 @@ impl CoalitionAgent {
             }
             Coming::Timer(FLUSH) => {
                 prefetch(&self.links[..]);
-                self.unread.iter().take(READ_AHEAD).for_each(|(_, message)| message.retained.prefetch());
+                self.unread.iter().take(PREFETCHED).for_each(|(_, message)| message.retained.prefetch());
             }
             Coming::Start | Coming::Timer(_) => {}
         }
