@@ -239,11 +239,12 @@ impl Scorer {
             let (after, _) = valuer.after(node, room, &demands[usize::from(*task)]);
             return Credits::from_f64(valuer.credits(kind, before(valuer) - after)? + worth());
         }
-        let mut after = room.clone();
-        match tasks {
-            [task] => drop(self.take(kind, *task, node, &mut after)),
-            _ => drop(self.take_all(kind, tasks, node, &mut after)?),
+        if let (Some(fragments), [task]) = (&self.fragments, tasks) {
+            let (after, _) = fragments.after(node, room, &demands[usize::from(*task)]);
+            return Credits::from_f64(fragments.credits(node, room, after) + worth());
         }
+        let mut after = room.clone();
+        self.take_all(kind, tasks, node, &mut after)?;
         let credits = match &self.workload.rule {
             Rule::Random => random(),
             Rule::BestFit => {
@@ -261,7 +262,10 @@ impl Scorer {
                 let demands = tasks.iter().map(|task| &demands[usize::from(*task)]);
                 self.allocated.as_ref()?.points(&self.amounts[node.index()], &after, demands)
             }
-            Rule::Fragmentation => self.fragments.as_ref()?.credits(node, room, &after),
+            Rule::Fragmentation => {
+                let fragments = self.fragments.as_ref()?;
+                fragments.credits(node, room, fragments.of(node, &after))
+            }
             Rule::Learned(_) => {
                 let valuer = self.valuer.as_ref()?;
                 valuer.credits(kind, before(valuer) - valuer.worth(node, &after))?
@@ -311,7 +315,7 @@ impl Scorer {
     pub fn take(&self, kind: usize, task: u16, node: ContainerId, room: &mut Room) -> Held {
         let demand = &self.workload.kinds[kind].demands[usize::from(task)];
         let preferred = match (&self.fragments, &self.valuer) {
-            (Some(fragments), _) => fragments.best_unit(node, room, demand),
+            (Some(fragments), _) => fragments.after(node, room, demand).1,
             (_, Some(valuer)) => valuer.after(node, room, demand).1,
             _ => None,
         };
@@ -396,6 +400,34 @@ fn alike(workload: &Workload, worth: &[Vec<Option<Box<[f64]>>>]) -> Vec<usize> {
             _ => position,
         })
         .collect()
+}
+
+/// The most that a room can be worth after it has taken a task, and the unit from which the task then takes its part of the `divided`
+/// resource; of several, the fullest. There must be room.
+fn best_way(
+    room: &Room,
+    demand: &Demand,
+    divided: Option<usize>,
+    worth: impl Fn(&Room) -> f64,
+) -> (f64, Option<u16>) {
+    let worth = |unit: Option<u16>| {
+        let mut after = room.clone();
+        after.take(demand, unit);
+        worth(&after)
+    };
+    let Some(resource) = divided else { return (worth(None), None) };
+    let rests = units(room, resource);
+    let mut best: Option<(f64, u32, u16)> = None;
+    for (unit, rest) in rests.iter().enumerate() {
+        if u64::from(*rest) < demand[resource] || rests[..unit].contains(rest) {
+            continue;
+        }
+        let found = (worth(Some(unit as u16)), *rest, unit as u16);
+        if best.is_none_or(|(most, fullest, _)| found.0 > most || found.0 == most && *rest < fullest) {
+            best = Some(found);
+        }
+    }
+    best.map_or_else(|| (worth(None), None), |(worth, _, unit)| (worth, Some(unit)))
 }
 
 /// The rests of the units of a resource.

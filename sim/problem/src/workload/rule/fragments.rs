@@ -11,7 +11,7 @@
 use indexmap::IndexSet;
 use smallvec::SmallVec;
 
-use super::units;
+use super::{best_way, units};
 use crate::model::ContainerId;
 use crate::order::Order;
 use crate::workload::{Demand, Room, WHOLE, Workload};
@@ -37,9 +37,8 @@ pub(super) struct Fragments {
 struct Class {
     /// The share of tasks that no such node can run, or that need no unit.
     useless: f64,
-    /// What the other tasks need, one demand after the other, and the share of each demand.
-    demands: Vec<u64>,
-    shares: Vec<f64>,
+    /// The other tasks by what they need, each with its share.
+    popular: Vec<(Vec<u64>, f64)>,
 }
 
 impl Fragments {
@@ -69,41 +68,25 @@ impl Fragments {
         Some(Self { resource, class_of, classes, per_unit: per_unit.collect() })
     }
 
-    /// The credits of a node for what turns one room into the other.
-    pub fn credits(&self, node: ContainerId, before: &Room, after: &Room) -> f64 {
+    /// The credits of a node for what turns a room into one with so many fragments.
+    pub fn credits(&self, node: ContainerId, before: &Room, after: f64) -> f64 {
         let worth = |(resource, per_unit): (usize, &f64)| match *per_unit {
             0.0 => 0.0,
             per_unit => before.amount(resource) as f64 / per_unit,
         };
         let free: f64 = self.per_unit.iter().enumerate().map(worth).sum();
-        (self.of(node, before) - self.of(node, after) - FREE_WEIGHT * free) / WHOLE as f64
+        (self.of(node, before) - after - FREE_WEIGHT * free) / WHOLE as f64
     }
 
-    /// The unit from which to take a part of one, so that the fewest fragments are left; `None` if no such part is wanted.
-    pub fn best_unit(&self, node: ContainerId, room: &Room, demand: &Demand) -> Option<u16> {
-        let wanted = demand[self.resource];
-        if wanted == 0 || wanted >= WHOLE {
-            return None;
-        }
-        let rests = units(room, self.resource);
-        let mut best: Option<(f64, u32, u16)> = None;
-        for (unit, rest) in rests.iter().enumerate() {
-            let is_known = rests[..unit].contains(rest);
-            if is_known || u64::from(*rest) < wanted {
-                continue;
-            }
-            let mut after = room.clone();
-            after.take(demand, Some(unit as u16));
-            let found = (self.of(node, &after), *rest, unit as u16);
-            if best.is_none_or(|best| found < best) {
-                best = Some(found);
-            }
-        }
-        best.map(|(_, _, unit)| unit)
+    /// The fewest fragments that a task can leave, and the unit from which it then takes a part of one. There must be room.
+    pub fn after(&self, node: ContainerId, room: &Room, demand: &Demand) -> (f64, Option<u16>) {
+        let divided = (1..WHOLE).contains(&demand[self.resource]).then_some(self.resource);
+        let (worth, unit) = best_way(room, demand, divided, |after| -self.of(node, after));
+        (-worth, unit)
     }
 
     /// The fragments of a node, in millionths of a unit.
-    fn of(&self, node: ContainerId, room: &Room) -> f64 {
+    pub fn of(&self, node: ContainerId, room: &Room) -> f64 {
         let class = &self.classes[self.class_of[node.index()] as usize];
         let (mut idle, mut whole) = (0, 0);
         let mut rests: SmallVec<[u64; 8]> = SmallVec::new();
@@ -121,7 +104,7 @@ impl Fragments {
         let mut free: Demand = (0..self.per_unit.len()).map(|resource| room.amount(resource)).collect();
         free[self.resource] = most;
         let (mut fragments, rests, free) = (class.useless * idle as f64, &rests[..], &free[..]);
-        for (demand, share) in class.demands.chunks_exact(free.len()).zip(&class.shares) {
+        for (demand, share) in &class.popular {
             let wanted = demand[self.resource];
             let is_full = demand.iter().zip(free).any(|(wanted, free)| wanted > free);
             let lost = if is_full { idle } else { rests.iter().filter(|rest| **rest < wanted).sum() };
@@ -140,14 +123,9 @@ impl Class {
                 class.useless += share;
                 continue;
             }
-            let mut demand = demand.clone();
-            demand.resize(workload.resources.len(), 0);
-            match class.demands.chunks_exact(demand.len()).position(|known| known == &demand[..]) {
-                Some(known) => class.shares[known] += share,
-                None => {
-                    class.demands.extend(demand);
-                    class.shares.push(*share);
-                }
+            match class.popular.iter_mut().find(|(known, _)| known[..] == demand[..]) {
+                Some((_, sum)) => *sum += share,
+                None => class.popular.push((demand.to_vec(), *share)),
             }
         }
         class
@@ -220,7 +198,7 @@ mod tests {
         let (fragments, mut room) = fragments(&[(1.0, 0, WHOLE), (1.0, 0, WHOLE / 2)]);
         let quarter: Demand = [0, WHOLE / 4].into_iter().collect();
         room.take(&quarter, None);
-        assert_eq!(fragments.best_unit(ContainerId(0), &room, &quarter), Some(0));
-        assert_eq!(fragments.best_unit(ContainerId(0), &room, &[0, WHOLE].into_iter().collect()), None);
+        assert_eq!(fragments.after(ContainerId(0), &room, &quarter).1, Some(0));
+        assert_eq!(fragments.after(ContainerId(0), &room, &[0, WHOLE].into_iter().collect()).1, None);
     }
 }

@@ -13,6 +13,7 @@ use std::collections::HashMap;
 use indexmap::IndexSet;
 use smallvec::SmallVec;
 
+use super::best_way;
 use super::fragments::popular_tasks;
 use crate::model::ContainerId;
 use crate::order::Order;
@@ -200,32 +201,13 @@ impl Valuer {
         (drop <= self.limits[kind]).then_some(-drop)
     }
 
-    /// What a node is worth after it has taken a task, and the unit that a part of one is best taken from: that which leaves most; of
-    /// several, the fullest. There must be room.
+    /// What a node is worth after it has taken a task, and the unit that a part of one is best taken from. There must be room.
     pub fn after(&self, node: ContainerId, room: &Room, demand: &Demand) -> (f64, Option<u16>) {
-        let worth = |unit: Option<u16>| {
-            let mut after = room.clone();
-            after.take(demand, unit);
-            self.worth(node, &after)
-        };
         let mut parts_of_units = demand.iter().enumerate().filter(|(resource, wanted)| {
             (1..WHOLE).contains(*wanted) && matches!(room.free(*resource), Free::Units(_))
         });
-        let (Some((resource, wanted)), None) = (parts_of_units.next(), parts_of_units.next()) else {
-            return (worth(None), None);
-        };
-        let rests = super::units(room, resource);
-        let mut best: Option<(f64, u32, u16)> = None;
-        for (unit, rest) in rests.iter().enumerate() {
-            if u64::from(*rest) < *wanted || rests[..unit].contains(rest) {
-                continue;
-            }
-            let found = (worth(Some(unit as u16)), *rest, unit as u16);
-            if best.is_none_or(|(most, fullest, _)| found.0 > most || found.0 == most && *rest < fullest) {
-                best = Some(found);
-            }
-        }
-        best.map_or_else(|| (worth(None), None), |(worth, _, unit)| (worth, Some(unit)))
+        let only = parts_of_units.next().filter(|_| parts_of_units.next().is_none());
+        best_way(room, demand, only.map(|(resource, _)| resource), |after| self.worth(node, after))
     }
 }
 
