@@ -623,7 +623,7 @@ impl ContractNet {
     }
 
     fn job(&self, job: u32) -> &Job {
-        self.jobs.get(job as usize).unwrap_or_else(|| &self.jobs[job as usize % self.jobs.len()])
+        &self.jobs[job as usize % self.jobs.len()]
     }
 
     /// Whether nodes or links can fail, so that neighbours watch each other.

@@ -24,7 +24,6 @@ use huddle_agent::Decision;
 use huddle_problem::model::{ContainerId, Credits, Instance, Stitching};
 use huddle_problem::outcome::{ComponentOutcome, Outcome, Placed, RequestOutcome, Sample, Verdict};
 use huddle_problem::plan::Nanos;
-use huddle_problem::prefetch::prefetch;
 use huddle_problem::random::mix;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
@@ -52,9 +51,6 @@ const MOST_WATCHED: usize = 16_384;
 
 /// About this many nodes are watched then.
 const WATCHED: u64 = 8_192;
-
-/// The memory of a node is asked for so many nodes ahead. In a large run, other threads wait while one follows the views.
-const AHEAD: usize = 16;
 
 /// Separates the random choice of watched nodes from other hashes of their positions.
 const WATCH: u64 = 0x6a09_e667_f3bc_c908;
@@ -160,19 +156,6 @@ impl Tracker {
             last_view_change: 0,
             view_changes: 0,
         }
-    }
-
-    /// Records changes, in their order.
-    pub fn enter_all(&mut self, changes: &[(Nanos, ContainerId, ViewChange)]) {
-        for (position, (at, node, change)) in changes.iter().enumerate() {
-            changes.get(position + AHEAD).into_iter().for_each(|(_, node, _)| self.prefetch(*node));
-            self.enter(*at, *node, *change);
-        }
-    }
-
-    fn prefetch(&self, node: ContainerId) {
-        prefetch(&self.nodes[node.index()]);
-        self.all_views.iter().for_each(|views| views.prefetch(node));
     }
 
     /// Records a change.
@@ -308,7 +291,6 @@ impl Tracker {
             self.changed.drain(..).chain(self.changed_unwatched.drain(..)).map(state).collect();
         let mut spent = 0;
         for (position, &ChangedState { node, fingerprint }) in states.iter().enumerate() {
-            states.get(position + AHEAD).into_iter().for_each(|state| self.prefetch(state.node));
             if spent > steps {
                 self.list(node);
                 continue;

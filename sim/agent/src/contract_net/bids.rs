@@ -53,6 +53,7 @@ pub(super) fn keep_best(bids: &mut Bids, kind: &Kind, shape: &Shape, container: 
     bids.order_by_key(|bid| (bid.item, bid.node));
     bids.dedup_by_key(|bid| (bid.item, bid.node));
     bids.order_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node));
+    // Most jobs are a single task.
     if shape.items.len() == 1 && kind.conditions.is_empty() {
         return bids.truncate(most);
     }

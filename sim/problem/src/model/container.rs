@@ -33,9 +33,6 @@ pub const TYPE_ATTRIBUTE: &str = "type";
 /// Position of a directed gossip link. The link to the k-th neighbour of a node is `links(node).start + k`.
 pub type LinkId = u32;
 
-/// Among so few attributes, comparing names is several times faster than hashing one. Every bid of every node looks some up.
-const FEW_COLUMNS: usize = 8;
-
 /// An edge of the scenario or graph file. Parallel edges and self-loops are allowed.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Edge {
@@ -139,11 +136,7 @@ impl Container {
 
     /// The values of an attribute for all nodes; `None` if no node has it.
     pub fn column(&self, attribute: &str) -> Option<&Column> {
-        if self.columns.len() > FEW_COLUMNS {
-            return self.columns.get(attribute);
-        }
-        let is_it = |name: &String| name.len() == attribute.len() && name.bytes().eq(attribute.bytes());
-        self.columns.iter().find(|(name, _)| is_it(name)).map(|(_, column)| column)
+        self.columns.get(attribute)
     }
 
     /// The names of all attributes, in order of first appearance.

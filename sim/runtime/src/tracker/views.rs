@@ -4,7 +4,6 @@ use std::hash::BuildHasher;
 use std::sync::Arc;
 
 use huddle_problem::model::{ContainerId, Credits, Instance, Stitching};
-use huddle_problem::prefetch::prefetch;
 use huddle_problem::random::mix;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use slab::Slab;
@@ -93,10 +92,6 @@ impl Views {
 
     pub fn of(&self, node: ContainerId) -> Option<&Stitching> {
         self.of_node[node.index()].map(|id| &self.table[id as usize].stitching)
-    }
-
-    pub fn prefetch(&self, node: ContainerId) {
-        prefetch(&self.of_node[node.index()]);
     }
 
     /// The id of a view. Adds the view if it is new.

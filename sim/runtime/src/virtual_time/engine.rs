@@ -308,7 +308,7 @@ impl Engine<'_> {
         let peak = report.peak.map_or(0, |peak| self.traffic.in_flight().saturating_add_signed(peak));
         self.traffic.most_in_flight = self.traffic.most_in_flight.max(peak);
         self.traffic.add(&report.traffic);
-        self.tracker.enter_all(&report.changes);
+        report.changes.into_iter().for_each(|(at, node, change)| self.tracker.enter(at, node, change));
         let Some(observer) = &mut self.observer else { return Ok(()) };
         report.notes.iter().try_for_each(|event| observer.observe(event))
     }
