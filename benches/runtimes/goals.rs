@@ -79,7 +79,10 @@ impl Round {
         let million = setting(Topology::BarabasiAlbert, 1_000_000, Problem::Groups30, "contract_net");
         let central = setting(Topology::RandomRegular, 10_000, Problem::Jobs, "central");
         let large = "scenarios/ten-thousand.yaml --set container.generate.nodes=300000 --set expect={}";
+        let warm = |words: &str| run(words).and_then(|_| run(words)).map(|(timed, _)| timed.seconds);
         let (gpu_cluster, _) = run(GPU_CLUSTER)?;
+        // A virtual machine may have given unused memory back to its host. The first large run would pay for fetching it.
+        own(&million, Subject::Virtual2, 0)?;
         let one_thread = own(&million, Subject::Virtual1, 0)?;
         Ok(Self {
             gpu_cluster,
@@ -90,8 +93,8 @@ impl Round {
                 own(&million, Subject::Floor, one_thread.deliveries)?.seconds,
             ],
             central: own(&central, Subject::Virtual1, 0)?.seconds,
-            two_threads: run(&format!("{large} --set run.threads=2"))?.0.seconds,
-            two_processes: run(&format!("{large} --set run.threads=1 --processes 2"))?.0.seconds,
+            two_threads: warm(&format!("{large} --set run.threads=2"))?,
+            two_processes: warm(&format!("{large} --set run.threads=1 --processes 2"))?,
             check: huddle("check --links fifo benches/check.yaml", "states")?.0,
             checks_with_faults: [
                 huddle("check --losses 1 --crashes 1 scenarios/triangle.yaml", "states")?.0,
@@ -215,7 +218,7 @@ fn goals(rounds: &[Round]) -> Section {
     check("`huddle check`, a ring of 17 nodes", |round| round.check.rate() / 1e3);
     check("the same with a loss and a crash, a triangle", |round| round.checks_with_faults[0].rate() / 1e3);
     check("the same for a job on three nodes", |round| round.checks_with_faults[1].rate() / 1e3);
-    let reading = "Times leave out reading the scenario and writing results. The floor is a bare event loop on one thread that \
+    let reading = "Times leave out reading the scenario and writing results. Large requests run once before they are measured. The floor is a bare event loop on one thread that \
         delivers as many messages over the same graph. A check takes each step of a node only once, so it is fast where many nodes have \
         few states each, as in the ring, and slow where a few nodes have many.";
     Section { title: "Goals", reading, table }
