@@ -116,11 +116,10 @@ impl Kind {
     /// The base credits of a node for a task (1 and the terms of conditions), or `None` if its type or its attributes do not fit. Looks
     /// at no resource.
     pub fn base(&self, container: &Container, node: ContainerId, task: RequestId) -> Option<f64> {
-        let fits = &self.request.nodes[task.index()].fits;
-        if !fits.is_empty() && !container.kind(node).is_some_and(|kind| fits.contains(kind)) {
+        if !self.request.nodes[task.index()].fits.is_empty() && !self.request.fits(container, node, task) {
             return None;
         }
-        Condition::base_credits(1.0, &self.conditions, container, node, task).ok()
+        Condition::base_credits(&self.conditions, container, task)(node, 1.0).ok()
     }
 }
 

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use regex::Regex;
 use rustc_hash::{FxHashMap, FxHashSet};
+use smallvec::SmallVec;
 
 use super::{Container, ContainerId, Credits, RequestId, Stitching, Value};
 use crate::plan::Nanos;
@@ -435,7 +436,7 @@ impl Condition {
                 true => condition.nodes.iter().any(|request| {
                     (attribute.is_none() || value_of(*node).is_some())
                         && fits(*node, *request)
-                        && Self::base_credits(0.0, conditions, container, *node, *request).is_ok()
+                        && Self::base_credits(conditions, container, *request)(*node, 0.0).is_ok()
                 }),
             };
             let nodes: Arc<[ContainerId]> = container.nodes().filter(counts).collect();
@@ -452,29 +453,25 @@ impl Condition {
         }
     }
 
-    /// The base credits of a container node for a request node: its score and the terms of the conditions on its attributes.
-    ///
-    /// # Errors
-    /// The position of the first condition that it does not meet.
-    pub fn base_credits(
-        score: f64,
-        conditions: &[Self],
-        container: &Container,
-        node: ContainerId,
+    /// The base credits for a request node, as a function of a container node and its score: that score, and the terms of the
+    /// conditions on its attributes. The function fails with the position of the first condition that the node does not meet.
+    pub fn base_credits<'a>(
+        conditions: &'a [Self],
+        container: &'a Container,
         request: RequestId,
-    ) -> Result<f64, usize> {
-        let mut base = score;
-        for (position, condition) in conditions.iter().enumerate() {
-            if let Self::Attribute(condition) = condition
-                && condition.node == request
-            {
-                let value = container.attribute(node, &condition.attribute);
-                if !condition.admits(value) {
-                    return Err(position);
-                }
-                base += condition.term(value);
+    ) -> impl Fn(ContainerId, f64) -> Result<f64, usize> + 'a {
+        let own = conditions.iter().enumerate().filter_map(|(position, condition)| match condition {
+            Self::Attribute(it) if it.node == request => {
+                Some((position, it, container.column(&it.attribute)))
             }
+            _ => None,
+        });
+        let own: SmallVec<[_; 4]> = own.collect();
+        move |node, score| {
+            own.iter().try_fold(score, |base, (position, condition, column)| {
+                let value = column.and_then(|column| column.get(node));
+                condition.admits(value).then(|| base + condition.term(value)).ok_or(*position)
+            })
         }
-        Ok(base)
     }
 }

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use super::{
     AttributeCondition, Capacity, CompositionCondition, Condition, Container, ContainerId, Credits, Demand,
-    Expression, Request, RequestId, RequestNode, Resource, Room, Stitching, Validator, WHOLE, amount,
+    Expression, Request, RequestId, RequestNode, Resource, Room, Stitching, TYPE_ATTRIBUTE, Validator, WHOLE,
+    amount,
 };
 
 /// The name of the capacity rule in violations.
@@ -93,30 +94,42 @@ impl Instance {
     /// The first reason not to bid, in this order: type, attribute conditions, resources, capacity, promoted validators,
     /// expression, range.
     pub fn base_credits(&self, node: ContainerId, request: RequestId) -> Result<Credits, NoBid> {
-        let wanted = &self.request.nodes[request.index()];
-        if !self.request.fits(&self.container, node, request) {
-            return Err(NoBid::Type);
+        self.base_credits_for(request)(node)
+    }
+
+    /// [`base_credits`](Self::base_credits) as a function of the container node. It looks up attributes by their names only once.
+    pub fn base_credits_for(
+        &self,
+        request: RequestId,
+    ) -> impl Fn(ContainerId) -> Result<Credits, NoBid> + '_ {
+        let (wanted, kinds) = (&self.request.nodes[request.index()], self.container.column(TYPE_ATTRIBUTE));
+        let base = Condition::base_credits(&self.conditions, &self.container, request);
+        move |node| {
+            if !wanted.fits_type(kinds.and_then(|kinds| kinds.get(node))) {
+                return Err(NoBid::Type);
+            }
+            let base =
+                base(node, wanted.scores.get(&node).copied().unwrap_or(1.0)).map_err(NoBid::Condition)?;
+            let resources = self.resources.iter().zip(&wanted.demand);
+            let mut lacks = resources.map(|(resource, wanted)| {
+                // What a node has comes in whole units, so this also tells whether it has a unit of which a part is wanted.
+                *wanted > 0 && *wanted > amount(&self.container, node, &resource.name)
+            });
+            if let Some(position) = lacks.position(|lacks| lacks) {
+                return Err(NoBid::TooLittle(position));
+            }
+            if self.capacity_of(node) == Some(0) {
+                return Err(NoBid::NoCapacity);
+            }
+            if self.promoted_room(node) == Some(0) {
+                return Err(NoBid::NoRoom);
+            }
+            let credits = self
+                .credits
+                .as_ref()
+                .map_or(Some(base), |formula| formula.evaluate(&self.container, node, base));
+            Credits::from_f64(credits.ok_or(NoBid::MissingInExpression)?).ok_or(NoBid::OutOfRange)
         }
-        let score = wanted.scores.get(&node).copied().unwrap_or(1.0);
-        let base = Condition::base_credits(score, &self.conditions, &self.container, node, request)
-            .map_err(NoBid::Condition)?;
-        let resources = self.resources.iter().zip(&wanted.demand);
-        let mut lacks = resources.map(|(resource, wanted)| {
-            // What a node has comes in whole units, so this also tells whether it has a unit of which a part is wanted.
-            *wanted > 0 && *wanted > amount(&self.container, node, &resource.name)
-        });
-        if let Some(position) = lacks.position(|lacks| lacks) {
-            return Err(NoBid::TooLittle(position));
-        }
-        if self.capacity_of(node) == Some(0) {
-            return Err(NoBid::NoCapacity);
-        }
-        if self.promoted_room(node) == Some(0) {
-            return Err(NoBid::NoRoom);
-        }
-        let credits =
-            self.credits.as_ref().map_or(Some(base), |formula| formula.evaluate(&self.container, node, base));
-        Credits::from_f64(credits.ok_or(NoBid::MissingInExpression)?).ok_or(NoBid::OutOfRange)
     }
 
     /// What a container node has room for: its amount of each resource, and then as many request nodes as its capacity and the

@@ -37,6 +37,13 @@ pub struct Request {
     pub edges: Vec<(RequestId, RequestId)>,
 }
 
+impl RequestNode {
+    /// Whether it may run on a container node of this type.
+    pub(super) fn fits_type(&self, kind: Option<&Value>) -> bool {
+        kind.is_some_and(|kind| self.fits.contains(kind))
+    }
+}
+
 impl Request {
     /// Number of request nodes, requested now or not.
     pub fn len(&self) -> usize {
@@ -60,8 +67,7 @@ impl Request {
 
     /// Whether a container node has a type that fits a request node.
     pub fn fits(&self, container: &Container, node: ContainerId, request: RequestId) -> bool {
-        let fits = &self.nodes[request.index()].fits;
-        container.kind(node).is_some_and(|kind| fits.contains(kind))
+        self.nodes[request.index()].fits_type(container.kind(node))
     }
 
     /// A request node's name.
