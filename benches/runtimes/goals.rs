@@ -218,9 +218,9 @@ fn goals(rounds: &[Round]) -> Section {
     check("`huddle check`, a ring of 17 nodes", |round| round.check.rate() / 1e3);
     check("the same with a loss and a crash, a triangle", |round| round.checks_with_faults[0].rate() / 1e3);
     check("the same for a job on three nodes", |round| round.checks_with_faults[1].rate() / 1e3);
-    let reading = "Times leave out reading the scenario and writing results. Large requests run once before they are measured. The floor is a bare event loop on one thread that \
-        delivers as many messages over the same graph. A check takes each step of a node only once, so it is fast where many nodes have \
-        few states each, as in the ring, and slow where a few nodes have many.";
+    let reading = "Times leave out reading the scenario and writing results. Large requests run once before they are measured. \
+        The floor is a bare event loop on one thread that delivers as many messages over the same graph. A check takes each step of a \
+        node only once, so it is fast where many nodes have few states each, as in the ring, and slow where a few nodes have many.";
     Section { title: "Goals", reading, table }
 }
 

@@ -239,6 +239,7 @@ impl Scorer {
             let (after, _) = valuer.after(node, room, &demands[usize::from(*task)]);
             return Credits::from_f64(valuer.credits(kind, before(valuer) - after)? + worth());
         }
+        // The search for the best unit has already counted the fragments that are left.
         if let (Some(fragments), [task]) = (&self.fragments, tasks) {
             let (after, _) = fragments.after(node, room, &demands[usize::from(*task)]);
             return Credits::from_f64(fragments.credits(node, room, after) + worth());

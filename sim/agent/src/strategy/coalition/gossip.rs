@@ -24,7 +24,7 @@ use crate::strategy::{Coming, Decision, Footprint, Input, Strategy, Timer, World
 /// How many earlier messages to check for the same set before a set is merged.
 const REPETITIONS_SOUGHT: usize = 16;
 
-/// How many unread messages to read ahead.
+/// How many unread messages to prefetch.
 const PREFETCHED: usize = 8;
 
 /// The value of `awaited` while no timer of the clock is set.

@@ -237,8 +237,8 @@ impl Problem {
         join(self.bundles.len(), tied.chain(competing))
     }
 
-    /// Lists the bids of all nodes for all items that they can take. A large run on two threads waits for this a fifth of its time, so
-    /// attributes are looked up beforehand, and bids are sorted by one number. Together, these save a tenth of such a run.
+    /// Lists the bids of all nodes for all items that they can take. Attributes are looked up beforehand, and bids are sorted by one
+    /// number. Together, this saves a tenth of a large run on two threads.
     fn number_bids(&mut self) {
         let mut keys: FxHashMap<SmallVec<[Symbol; 4]>, u32> = FxHashMap::default();
         let mut by_item: Vec<Vec<(Reverse<Credits>, ContainerId, u32)>> = vec![Vec::new(); self.items.len()];
