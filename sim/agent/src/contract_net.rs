@@ -46,6 +46,7 @@ use std::sync::Arc;
 
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::{Container, ContainerId, Credits, Instance, Value};
+use huddle_problem::order::Ordered;
 use huddle_problem::parameter::{ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes, whole};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::placement::{Place, Shape};
@@ -488,7 +489,8 @@ impl ContractNet {
             _ => hops_max(&problems[0].instance.container),
         };
         Self {
-            settled: settled(workload, &jobs, &problems[0].instance.container, &problems[0].scorer).collect(),
+            settled: settled(workload, &jobs, &problems[0].instance.container, &problems[0].scorer)
+                .collect_one_by_one(),
             workload: Arc::clone(workload),
             jobs,
             arrivals,

@@ -22,6 +22,7 @@ use std::sync::Arc;
 
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::{Container, ContainerId, Instance};
+use huddle_problem::order::Ordered;
 use huddle_problem::parameter::{ParameterKind, ParameterSpec, Parameters, names, whole};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::placement::Place;
@@ -337,7 +338,7 @@ impl ControlPlane {
         let (first, scorer) = &problems[0];
         let servers = names(parameters, AT).filter_map(|name| first.container.find(name));
         Self {
-            settled: settled(&workload, &jobs, &first.container, scorer).collect(),
+            settled: settled(&workload, &jobs, &first.container, scorer).collect_one_by_one(),
             servers: servers.collect(),
             times: Times::of(parameters),
             workload,

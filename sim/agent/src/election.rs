@@ -17,6 +17,7 @@ use std::sync::Arc;
 use huddle_problem::event::EventKind;
 use huddle_problem::mobility::Preference;
 use huddle_problem::model::{Container, ContainerId, Credits, RequestId, Stitching};
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
 
@@ -95,8 +96,9 @@ impl Election {
             let value = container.attribute(node, preference.attribute.as_deref()?)?;
             value.number().and_then(Credits::from_f64)
         };
+        let weights: Vec<_> = container.nodes().map(weight).collect();
         let mut order: Vec<ContainerId> = container.nodes().collect();
-        order.sort_by_cached_key(|node| (Reverse(weight(*node)), *node));
+        order.order_by_key(|node| Reverse(weights[node.index()]));
         let mut ranks = vec![0; container.len()];
         order.iter().enumerate().for_each(|(rank, node)| ranks[node.index()] = rank as u32);
         Self { container: container.clone(), ranks, hops: preference.hops, beat }

@@ -26,6 +26,8 @@ use std::path::{Path, PathBuf};
 
 use annotate_snippets::Renderer;
 
+use crate::order::{Order, Ordered};
+
 /// The most findings to print; others are only counted.
 pub const PRINTED_MAX: usize = 50;
 
@@ -96,8 +98,10 @@ pub struct Diagnostics {
 impl Diagnostics {
     /// Orders findings by file and place, and removes duplicates: a YAML alias repeats the mistakes of its anchor.
     pub fn new(mut findings: Vec<Finding>) -> Self {
-        let key = |finding: &Finding| (finding.file.clone(), finding.place, finding.message.clone());
-        findings.sort_by_cached_key(key);
+        fn key(finding: &Finding) -> impl Ord {
+            (&finding.file, finding.place, &finding.message)
+        }
+        findings.order_by(|one, other| key(one).cmp(&key(other)));
         findings.dedup_by(|later, earlier| key(later) == key(earlier));
         Self { findings, lines: BTreeMap::new() }
     }
@@ -105,7 +109,8 @@ impl Diagnostics {
     /// Adds the text of a file, so that [`render`](Self::render) can show the lines of its findings.
     pub fn with_source(mut self, file: &Path, text: &str) -> Self {
         let printed = self.findings.iter().take(PRINTED_MAX).filter(|finding| finding.file == file);
-        let wanted: BTreeSet<usize> = printed.filter_map(|finding| Some(finding.place?.line)).collect();
+        let wanted: BTreeSet<usize> =
+            printed.filter_map(|finding| Some(finding.place?.line)).collect_one_by_one();
         let lines = (1..).zip(text.lines()).filter(|(number, _)| wanted.contains(number)).take(wanted.len());
         self.lines.extend(lines.map(|(number, line)| ((file.to_owned(), number), line.to_owned())));
         self

@@ -84,6 +84,13 @@ pub trait Ordered: Iterator + Sized {
         items.order();
         items.into_iter()
     }
+
+    /// Like [`collect`](Iterator::collect). For a `BTreeMap` or a `BTreeSet`, that would compile a sort of its own.
+    fn collect_one_by_one<C: Default + Extend<Self::Item>>(self) -> C {
+        let mut collection = C::default();
+        collection.extend(self);
+        collection
+    }
 }
 
 impl<I: Iterator> Ordered for I {}

@@ -116,7 +116,7 @@ impl Kind {
     /// The base credits of a node for a task (1 and the terms of conditions), or `None` if its type or its attributes do not fit. Looks
     /// at no resource.
     pub fn base(&self, container: &Container, node: ContainerId, task: RequestId) -> Option<f64> {
-        if !self.request.nodes[task.index()].fits.is_empty() && !self.request.fits(container, node, task) {
+        if !self.request.fits_task(container, node, task) {
             return None;
         }
         Condition::base_credits(&self.conditions, container, task)(node, 1.0).ok()

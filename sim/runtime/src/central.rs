@@ -43,6 +43,7 @@ use std::sync::Arc;
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::order::Order as _;
+use huddle_problem::order::Ordered;
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::parameter::{StrategySpec, Takes};
 use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
@@ -314,7 +315,7 @@ impl Central<'_> {
     /// Notes why jobs still wait at the end.
     fn explain_waiting(&mut self) {
         let waiting = self.waiting.iter().map(|job| self.kind_of(*job as usize));
-        let waiting: BTreeSet<usize> = waiting.chain(self.queue.kinds()).collect();
+        let waiting: BTreeSet<usize> = waiting.chain(self.queue.kinds()).collect_one_by_one();
         for kind in waiting {
             self.refusals[kind] = Some(self.refusal(kind));
         }

@@ -8,6 +8,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
 
@@ -86,7 +87,7 @@ impl ClaimLog {
     }
 
     pub fn sort(&mut self) {
-        self.order = self.entries.iter().map(|(job, entry)| (entry.number, *job)).collect();
+        self.order = self.entries.iter().map(|(job, entry)| (entry.number, *job)).collect_one_by_one();
     }
 
     /// The number of the last change.

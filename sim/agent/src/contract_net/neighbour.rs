@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::hash::{BuildHasher, Hash, Hasher};
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Order;
+use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
 use rustc_hash::FxBuildHasher;
@@ -340,7 +340,7 @@ impl Step<'_> {
                 }
             }
         }
-        let held: Option<BTreeMap<u32, Claim>> = hello.held.map(|held| held.into_iter().collect());
+        let held: Option<BTreeMap<u32, Claim>> = hello.held.map(|held| held.into_iter().collect_one_by_one());
         let is_same = held.as_ref().is_none_or(|held| *held == neighbour.held);
         let has_changed = neighbour.depth != hello.depth || !is_same;
         neighbour.depth = hello.depth;

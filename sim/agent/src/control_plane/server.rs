@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Order;
+use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::{Held, Room, WhenFull};
 use serde::{Deserialize, Serialize};
@@ -125,7 +125,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             votes: 0,
             asks_at: 0,
             heard: self.now,
-            records: settled.collect(),
+            records: settled.collect_one_by_one(),
             last: (u32::from(is_first), u32::from(is_first)),
             agreed: 0,
             peers: vec![Peer::default(); self.net.servers.len()],

@@ -70,6 +70,11 @@ impl Request {
         self.nodes[request.index()].fits_type(container.kind(node))
     }
 
+    /// Like [`fits`](Self::fits), for the task of a job: one that names no type may run on any node.
+    pub fn fits_task(&self, container: &Container, node: ContainerId, task: RequestId) -> bool {
+        self.nodes[task.index()].fits.is_empty() || self.fits(container, node, task)
+    }
+
     /// A request node's name.
     pub fn name(&self, request: RequestId) -> &str {
         &self.nodes[request.index()].name

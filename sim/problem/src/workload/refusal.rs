@@ -11,8 +11,8 @@ use rustc_hash::FxBuildHasher;
 
 use super::affinity::Tally;
 use super::{Kind, Relation, Room, Scorer, WHOLE, Workload};
-use crate::model::{Composition, Condition, Container, ContainerId, Enforce, Test, Value};
-use crate::order::Order;
+use crate::model::{Composition, Condition, Container, ContainerId, Enforce, RequestId, Test, Value};
+use crate::order::{Order, Ordered};
 
 /// The beginning of attributes that stand for volumes. Conditions on them are checked after those on resources.
 pub const VOLUMES: &str = "volume:";
@@ -114,8 +114,9 @@ impl Refusal {
         let misses = (0..kind.demands.len()).map(of_task).min_by_key(open).unwrap_or_default();
         let mut obstacles: IndexMap<&Obstacle, u64, FxBuildHasher> = IndexMap::default();
         misses.iter().for_each(|miss| *obstacles.entry(&miss.obstacle).or_default() += 1);
-        obstacles.sort_by(|one, few, other, many| many.cmp(few).then(one.check.cmp(&other.check)));
-        let obstacles = obstacles.into_iter().map(|(obstacle, count)| (obstacle.clone(), count)).collect();
+        let obstacles =
+            obstacles.into_iter().ordered_by_key(|(obstacle, count)| (Reverse(*count), obstacle.check));
+        let obstacles = obstacles.map(|(obstacle, count)| (obstacle.clone(), count)).collect();
         let lack = |miss: &Miss| -> u64 {
             let share = |(resource, amount): &(usize, u64)| {
                 let needed = kind.demands.iter().map(|demand| demand[*resource]).max().unwrap_or(0).max(1);
@@ -164,8 +165,7 @@ fn obstacle(
     if !(nodes.is_up)(node) {
         return miss(Check::Up, "down".to_owned(), Vec::new());
     }
-    let fits = &kind.request.nodes[task].fits;
-    if !fits.is_empty() && !container.kind(node).is_some_and(|kind| fits.contains(kind)) {
+    if !kind.request.fits_task(container, node, RequestId(task as u32)) {
         return miss(Check::Attributes, "of another type".to_owned(), Vec::new());
     }
     let unmet = |of_volumes: bool| {

@@ -405,7 +405,7 @@ fn alike(workload: &Workload, worth: &[Vec<Option<Box<[f64]>>>]) -> Vec<usize> {
 
 /// The most that a room can be worth after it has taken a task, and the unit from which the task then takes its part of the `divided`
 /// resource; of several, the fullest. There must be room.
-fn best_way(
+fn best_unit(
     room: &Room,
     demand: &Demand,
     divided: Option<usize>,

@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 
 use huddle_agent::contract_net::JobEvent;
 use huddle_problem::model::{ContainerId, LinkId};
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
 
@@ -87,7 +88,7 @@ impl Auctions {
                 postcard::from_bytes::<Vec<Dated>>(noted).expect("all processes run the same program"),
             );
         }
-        all.sort_by_key(|(at, node, _)| (*at, *node));
+        all.order_by_key(|(at, node, _)| (*at, *node));
         all.into_iter().for_each(|(at, node, entry)| self.enter(at, node, entry));
     }
 }

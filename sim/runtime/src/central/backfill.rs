@@ -13,6 +13,7 @@
 
 use std::cmp::Reverse;
 
+use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::JobState;
 use huddle_problem::workload::{Job, Room, WhenFull};
@@ -77,7 +78,7 @@ impl Central<'_> {
             is_running.then(|| (expected_end(&record.job, started).max(now), *job as usize))
         });
         let mut ends: Vec<(Nanos, usize)> = ends.collect();
-        ends.sort_unstable();
+        ends.order();
         let rooms_after = |ended: usize| {
             let mut rooms = self.rooms.clone();
             for (_, job) in &ends[..ended] {

@@ -38,6 +38,6 @@ pub fn events(outcome: &JobsOutcome) -> Vec<Event> {
         tell(stay.job as usize, stay.ended, node, JobChange::Interrupted);
     }
     // What happens to one job at one moment stays in its order.
-    events.sort_by_key(|event| event.at);
+    events.sort_by_cached_key(|event| event.at);
     events
 }

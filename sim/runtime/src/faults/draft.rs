@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_problem::model::{Container, ContainerId, Instance, LinkId, Value};
+use huddle_problem::order::Order;
 use huddle_problem::plan::faults::Fault;
 use huddle_problem::plan::{Nanos, Plan};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -39,7 +40,7 @@ pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
             event.lasts.filter(|_| can_last).map(|lasts| (event.at.saturating_add(lasts), number, true)),
         );
     }
-    moments.sort_by_cached_key(|(at, ..)| *at);
+    moments.order_by_key(|(at, ..)| *at);
     let mut draft = Draft::new(plan, moments.iter().map(|(_, number, _)| &events[*number].fault));
     for (at, number, is_end) in moments {
         draft.timeline.last = at;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::{Container, ContainerId, Value};
-use huddle_problem::order::Order;
+use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::Nanos;
 
 use super::timeline::{FaultTimeline, Step};
@@ -59,7 +59,7 @@ impl NodeChange {
 pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> Vec<FaultNotice> {
     let mut known = vec![0; container.len()];
     let mut down: BTreeSet<ContainerId> =
-        container.nodes().filter(|node| !schedule.is_present_at_start(*node)).collect();
+        container.nodes().filter(|node| !schedule.is_present_at_start(*node)).collect_one_by_one();
     let amounts = |problem: usize, node: ContainerId| -> Vec<f64> {
         let container = &schedule.problems()[problem].container;
         let amount = |name: &&str| container.attribute(node, name).and_then(Value::number).unwrap_or(0.0);

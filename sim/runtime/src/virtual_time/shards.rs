@@ -6,6 +6,7 @@ use std::ops::Range;
 
 use huddle_agent::{Decision, Speed};
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::mix;
 use parking_lot::{Mutex, MutexGuard};
@@ -244,8 +245,8 @@ impl<'a, S: Speed> Shards<'a, S> {
     /// See [`Simulation::state`].
     fn state_of(&self, shards: &[&Shard<S>], now: Nanos) -> Option<(u64, usize)> {
         let agents: Vec<_> = shards.iter().flat_map(|shard| shard.nodes.agents()).collect();
-        let mut pending: Vec<_> = shards.iter().flat_map(|shard| shard.queue.iter()).collect();
-        pending.sort_by_cached_key(|(key, _)| *key);
+        let pending = shards.iter().flat_map(|shard| shard.queue.iter());
+        let pending: Vec<_> = pending.ordered_by_key(|(key, _)| *key).collect();
         let received = shards.iter().flat_map(|shard| shard.nodes.received()).map(|it| (it.key, &it.event));
         let (mut messages, mut rest) = (Vec::new(), Vec::new());
         for (key, event) in pending.iter().copied().chain(received) {

@@ -39,7 +39,9 @@ pub type OwnBids = BTreeMap<RequestId, Credits>;
 /// The base credits of a node for all request nodes that it can take.
 pub fn base_bids(instance: &Instance, node: ContainerId) -> OwnBids {
     let requests = instance.request.ids();
-    requests.filter_map(|request| Some((request, instance.base_credits(node, request).ok()?))).collect()
+    requests
+        .filter_map(|request| Some((request, instance.base_credits(node, request).ok()?)))
+        .collect_one_by_one()
 }
 
 /// Computes the bids of a node.

@@ -11,7 +11,7 @@
 use indexmap::IndexSet;
 use smallvec::SmallVec;
 
-use super::{best_way, units};
+use super::{best_unit, units};
 use crate::model::ContainerId;
 use crate::order::Order;
 use crate::workload::{Demand, Room, WHOLE, Workload};
@@ -81,7 +81,7 @@ impl Fragments {
     /// The fewest fragments that a task can leave, and the unit from which it then takes a part of one. There must be room.
     pub fn after(&self, node: ContainerId, room: &Room, demand: &Demand) -> (f64, Option<u16>) {
         let divided = (1..WHOLE).contains(&demand[self.resource]).then_some(self.resource);
-        let (worth, unit) = best_way(room, demand, divided, |after| -self.of(node, after));
+        let (worth, unit) = best_unit(room, demand, divided, |after| -self.of(node, after));
         (-worth, unit)
     }
 

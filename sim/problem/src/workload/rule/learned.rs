@@ -13,7 +13,7 @@ use std::collections::HashMap;
 use indexmap::IndexSet;
 use smallvec::SmallVec;
 
-use super::best_way;
+use super::best_unit;
 use super::fragments::popular_tasks;
 use crate::model::ContainerId;
 use crate::order::Order;
@@ -207,7 +207,7 @@ impl Valuer {
             (1..WHOLE).contains(*wanted) && matches!(room.free(*resource), Free::Units(_))
         });
         let only = parts_of_units.next().filter(|_| parts_of_units.next().is_none());
-        best_way(room, demand, only.map(|(resource, _)| resource), |after| self.worth(node, after))
+        best_unit(room, demand, only.map(|(resource, _)| resource), |after| self.worth(node, after))
     }
 }
 

@@ -130,10 +130,7 @@ fn read(at: &At, names: &IndexSet<&str>) -> Option<Kind> {
         join(at, names.get_index_of(at.key())? as u32, &mut kind)?;
     }
     if let Some(container) = at.container() {
-        let request = &kind.request;
-        let fits = |node, task: RequestId| {
-            request.nodes[task.index()].fits.is_empty() || request.fits(container, node, task)
-        };
+        let fits = |node, task| kind.request.fits_task(container, node, task);
         Condition::find_places(&mut kind.conditions, container, fits);
     }
     Some(kind)

@@ -3,6 +3,7 @@
 //! Two things keep the search short. It starts from the worst case for fewer bids, which is mostly still the worst. And
 //! it leaves a branch when more good totals than ties are left and no tie can hit two of them.
 
+use huddle_problem::order::Order;
 use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
 
@@ -71,7 +72,7 @@ impl Adversary<'_> {
             self.spare[target.tie] -= 1;
             self.blocked.push(target);
             let mut set = SmallVec::from_slice(&self.blocked);
-            set.sort_unstable();
+            set.order();
             if set.len() < 2 || self.seen.insert(set) {
                 self.spend()?;
             }
@@ -108,7 +109,7 @@ impl Adversary<'_> {
                     .map(|bid| Blocked { tie: position, target: self.problem.target(bid, tie.constraint) }),
             );
         }
-        targets.sort_unstable();
+        targets.order();
         targets.dedup();
         targets
     }

@@ -10,6 +10,7 @@
 //!
 //! With more bids this bound only rises, like the ceiling itself, and all bids that it is made of reach it.
 
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 
 use super::super::cover::{self, Rivals, ValueTies};
@@ -61,10 +62,10 @@ impl Counting {
         let of_values = cells.iter().map(|bids| self.totals_left(problem, bundle, 1, &bids)).collect_vec();
         let withstands = |total: &Total| {
             let needed = of_values.iter().map(|totals| totals.iter().take_while(|own| *own >= total).count());
-            needed.sorted().rev().skip(self.blocked_values[0]).sum::<usize>() > self.nodes
+            needed.ordered().rev().skip(self.blocked_values[0]).sum::<usize>() > self.nodes
         };
         // The worse a total, the more nodes it takes to get below it.
-        let totals = of_values.iter().flatten().sorted().collect_vec();
+        let totals = of_values.iter().flatten().ordered().collect_vec();
         totals[..totals.partition_point(|total| withstands(total))].last().copied().cloned()
     }
 
@@ -85,7 +86,7 @@ impl Counting {
             cells.iter().map(|bids| self.totals_left(problem, bundle, class + 1, &bids)).collect_vec();
         let left = |nodes: usize| {
             let totals = of_values.iter().filter_map(|totals| totals.get(nodes));
-            totals.sorted().nth_back(self.blocked_values[class]).cloned()
+            totals.ordered().nth_back(self.blocked_values[class]).cloned()
         };
         (0..=self.nodes).map_while(left).collect()
     }
