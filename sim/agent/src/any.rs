@@ -103,7 +103,7 @@ impl<T: Portable> Value for T {
     }
 
     fn write(&self) -> Vec<u8> {
-        apart(|| postcard::to_stdvec(self)).expect("memory takes every value")
+        apart(|| postcard::to_extend(self, Vec::new())).expect("memory takes every value")
     }
 }
 

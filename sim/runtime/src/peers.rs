@@ -63,7 +63,7 @@ pub(crate) fn gather<T: Serialize + DeserializeOwned>(
 
 /// Writes something down for another process.
 pub(crate) fn write<T: Serialize>(value: &T) -> Vec<u8> {
-    sets_once(|| postcard::to_stdvec(value)).expect("memory takes every value")
+    sets_once(|| postcard::to_extend(value, Vec::new())).expect("memory takes every value")
 }
 
 /// Reads what another process wrote, from the front of these bytes.

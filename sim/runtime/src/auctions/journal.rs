@@ -14,6 +14,7 @@ use super::Auctions;
 use super::trace::Remark;
 use crate::follow::PausePoint;
 use crate::frameworks::Note;
+use crate::peers::{read, write};
 
 /// Something that the trackers of a run must hear of. Jobs are given by their position in the tracker of jobs.
 #[derive(Serialize, Deserialize)]
@@ -76,17 +77,14 @@ impl Auctions {
     /// What was noted down since the last call.
     pub(super) fn noted(&self) -> Vec<u8> {
         let Some(journal) = &self.journal else { return Vec::new() };
-        let noted = std::mem::take(&mut *journal.lock());
-        postcard::to_stdvec(&noted).expect("memory takes every value")
+        write(&std::mem::take(&mut *journal.lock()))
     }
 
     /// Enters what all processes have noted down.
     pub(super) fn enter_all(&self, noted: &[Vec<u8>]) {
         let mut all: Vec<Dated> = Vec::new();
         for noted in noted {
-            all.extend(
-                postcard::from_bytes::<Vec<Dated>>(noted).expect("all processes run the same program"),
-            );
+            all.extend(read::<Vec<Dated>>(&mut &noted[..]).expect("all processes run the same program"));
         }
         all.order_by_key(|(at, node, _)| (*at, *node));
         all.into_iter().for_each(|(at, node, entry)| self.enter(at, node, entry));

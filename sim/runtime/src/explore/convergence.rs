@@ -16,7 +16,7 @@ use super::cycle::{components, shortest_cycle};
 use super::endings::{Ending, Endings, Views};
 use super::faults::{FaultCount, Faults};
 use super::graph::{Graph, Reached, StateId};
-use super::pool::{LocalId, Move, Pool, Silent};
+use super::pool::{Bursts, LocalId, Move, Pool, Silent};
 use super::run::{Run, all_happen};
 use super::sampling::{Sampled, sample};
 use super::search::{Model, search};
@@ -55,10 +55,13 @@ pub fn check(
     checked
 }
 
+/// Something for each node. Hardly any check of more nodes can be finished, and an allocation for each transition would take a fifth of the time.
+type ByNode<T> = SmallVec<[T; 24]>;
+
 /// The state of all nodes.
 #[derive(Clone)]
 pub struct State {
-    locals: SmallVec<[LocalId; 16]>,
+    locals: ByNode<LocalId>,
     /// Number of events on the way to it.
     events: u32,
     faults: FaultCount,
@@ -102,10 +105,20 @@ impl<'a> Convergence<'a> {
         })
     }
 
-    /// Visits each successor of a state, with the steps to it in two pieces.
-    fn successors(&mut self, state: &State, mut visit: impl FnMut(Reached<State>, [&[Step]; 2])) {
-        for local in &state.locals {
-            for (silent, last) in &Rc::clone(self.pool.bursts(*local, state.faults)).bursts {
+    /// What can happen next at each node.
+    fn bursts(&mut self, state: &State) -> ByNode<Rc<Bursts>> {
+        state.locals.iter().map(|local| self.pool.bursts(*local, state.faults)).collect()
+    }
+
+    /// Visits each successor of a state whose nodes have these bursts, with the steps to it in two pieces.
+    fn successors(
+        &mut self,
+        state: &State,
+        nodes: &[Rc<Bursts>],
+        mut visit: impl FnMut(Reached<State>, [&[Step]; 2]),
+    ) {
+        for node in nodes {
+            for (silent, last) in &node.bursts {
                 if let Some(next) = self.after(state, silent, last) {
                     visit(self.reached(next), [silent, &last.steps]);
                 }
@@ -135,18 +148,16 @@ impl<'a> Convergence<'a> {
 
     /// The successors of a state, each with the steps to it.
     fn transitions(&mut self, state: &State) -> Vec<(Reached<State>, Vec<Step>)> {
-        let mut transitions = Vec::new();
-        self.successors(state, |next, steps| transitions.push((next, steps.concat())));
+        let (nodes, mut transitions) = (self.bursts(state), Vec::new());
+        self.successors(state, &nodes, |next, steps| transitions.push((next, steps.concat())));
         transitions
     }
 
     /// Records the ends that a state leads to without a further message.
-    fn end(&mut self, id: StateId, state: &State) {
-        if state.locals.iter().any(|local| self.pool.bursts(*local, state.faults).rests.is_empty()) {
+    fn end(&mut self, id: StateId, state: &State, nodes: &[Rc<Bursts>]) {
+        if nodes.iter().any(|node| node.rests.is_empty()) {
             return;
         }
-        let nodes: Vec<_> =
-            state.locals.iter().map(|local| Rc::clone(self.pool.bursts(*local, state.faults))).collect();
         // Nodes come to rest independently, so their ways to rest can be combined freely. Varying one node at a time is enough to
         // find out whether there is more than one end.
         let others = |node: usize| (1..nodes[node].rests.len()).map(move |way| (node, way));
@@ -261,11 +272,11 @@ impl Model for Convergence<'_> {
         state: &State,
         found: &mut Vec<Reached<State>>,
     ) -> Option<Self::Violation> {
-        let failure =
-            state.locals.iter().find_map(|local| self.pool.bursts(*local, state.faults).failure.clone());
+        let nodes = self.bursts(state);
+        let failure = nodes.iter().find_map(|node| node.failure.clone());
         if failure.is_none() {
-            self.end(id, state);
-            self.successors(state, |next, _| found.push(next));
+            self.end(id, state, &nodes);
+            self.successors(state, &nodes, |next, _| found.push(next));
         }
         failure
     }

@@ -47,12 +47,14 @@ pub struct Graph<T> {
     /// The states to expand, by distance.
     open: BTreeMap<u64, VecDeque<(StateId, T)>>,
     expanded: u64,
+    /// Room for the successors of the states that are expanded together.
+    found: Vec<Reached<T>>,
 }
 
 impl<T> Graph<T> {
     pub fn new(start: Reached<T>) -> Self {
-        let (vertices, edges, open) = Default::default();
-        let mut graph = Self { vertices, slots: vec![FREE; 16], edges, open, expanded: 0 };
+        let (vertices, edges, open, found) = Default::default();
+        let mut graph = Self { vertices, slots: vec![FREE; 16], edges, open, expanded: 0, found };
         graph.enter(start, (0, 0));
         graph
     }
@@ -135,7 +137,7 @@ impl<T> Graph<T> {
             nearest.remove();
         }
         // All successors are listed before any is entered, so that their slots are loaded meanwhile.
-        let (mut successors, mut counts, mut violation) = (Vec::new(), Vec::new(), None);
+        let (mut successors, mut counts, mut violation) = (std::mem::take(&mut self.found), Vec::new(), None);
         // A state that was reached again on a shorter way is already expanded.
         for (id, state) in states.into_iter().filter(|(id, _)| self.distance(*id) == distance) {
             let first = successors.len();
@@ -150,9 +152,9 @@ impl<T> Graph<T> {
         }
         let likely = successors.iter().map(|next| self.slots[self.slot_where(bits(next.key), |_| true)].1);
         likely.filter_map(|id| self.vertices.get(id as usize)).for_each(prefetch);
-        let (mut successors, mut targets) = (successors.into_iter(), Vec::new());
+        let (mut listed, mut targets) = (successors.drain(..), Vec::new());
         for (id, count) in counts {
-            let numbered = successors.by_ref().take(count).zip(0..);
+            let numbered = listed.by_ref().take(count).zip(0..);
             targets.extend(numbered.map(|(reached, position)| self.enter(reached, (id, position))));
             targets.sort_unstable();
             targets.dedup();
@@ -161,6 +163,8 @@ impl<T> Graph<T> {
             self.vertices[id as usize].edges = first..self.edges.len() as u32;
             self.expanded += 1;
         }
+        drop(listed);
+        self.found = successors;
         violation
     }
 

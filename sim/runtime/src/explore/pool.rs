@@ -131,13 +131,16 @@ impl<'a> Pool<'a> {
     }
 
     /// What can happen next in a local state, in a run that has had these faults. It may include bursts with too many.
-    pub fn bursts(&mut self, id: LocalId, faults: FaultCount) -> &Rc<Bursts> {
-        let known = self.bursts[id as usize].as_ref().map(|known| known.spent);
-        let spent = known.map_or(faults, |known| known.least(faults));
-        if known != Some(spent) {
-            self.bursts[id as usize] = Some(Rc::new(self.find_bursts(id, spent)));
-        }
-        self.bursts[id as usize].as_ref().expect("they were found just now")
+    pub fn bursts(&mut self, id: LocalId, faults: FaultCount) -> Rc<Bursts> {
+        let spent = match &self.bursts[id as usize] {
+            Some(known) if known.spent.losses <= faults.losses && known.spent.crashes <= faults.crashes => {
+                return Rc::clone(known);
+            }
+            Some(known) => known.spent.least(faults),
+            None => faults,
+        };
+        let found = Rc::new(self.find_bursts(id, spent));
+        Rc::clone(self.bursts[id as usize].insert(found))
     }
 
     /// Without pruning, every event is a burst of its own.

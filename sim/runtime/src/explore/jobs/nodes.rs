@@ -92,7 +92,7 @@ fn share<T: Serialize + Hash>(store: &mut ByBytes<T>, value: T, remembers: bool)
     if !remembers {
         return store.share(None, value, |_| 0);
     }
-    let bytes = postcard::to_stdvec(&value).ok();
+    let bytes = postcard::to_extend(&value, Vec::with_capacity(size_of::<T>())).ok();
     store.share(bytes, value, |value| BuildHasherDefault::<DefaultHasher>::default().hash_one(value))
 }
 

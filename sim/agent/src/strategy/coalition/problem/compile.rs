@@ -237,11 +237,12 @@ impl Problem {
         join(self.bundles.len(), tied.chain(competing))
     }
 
-    /// Lists the bids of all nodes for all items that they can take. Attributes are looked up beforehand, and bids are sorted by one
-    /// number. Together, this saves a tenth of a large run on two threads.
+    /// Lists the bids of all nodes for all items that they can take. Attributes are looked up beforehand, and bids are sorted by
+    /// radix. Together, this saves a tenth of a large run on two threads.
     fn number_bids(&mut self) {
         let mut keys: FxHashMap<SmallVec<[Symbol; 4]>, u32> = FxHashMap::default();
-        let mut by_item: Vec<Vec<(Reverse<Credits>, ContainerId, u32)>> = vec![Vec::new(); self.items.len()];
+        // Credits, bidder, key, and the position among the bids of all nodes.
+        let mut by_item: Vec<Vec<(Credits, ContainerId, u32, u32)>> = vec![Vec::new(); self.items.len()];
         let mut count = 0;
         let base =
             self.instance.request.ids().map(|request| self.instance.base_credits_for(request)).collect_vec();
@@ -255,7 +256,7 @@ impl Problem {
                 if can_take && let Ok(credits) = credits.sum::<Result<Credits, _>>() {
                     let next = keys.len() as u32;
                     let key = *keys.entry(item.key.iter().map(symbol).collect()).or_insert(next);
-                    by_item[position].push((Reverse(credits), node, key));
+                    by_item[position].push((credits, node, key, count));
                     count += 1;
                 }
             }
@@ -263,14 +264,11 @@ impl Problem {
         }
         (self.keys, self.by_node) = (keys.len(), vec![BidId(0); count as usize]);
         self.bids.reserve_exact(count as usize);
-        let mut next = self.node_starts.clone();
         for (item, mut bids) in by_item.into_iter().enumerate() {
-            bids.sort_unstable_by_key(|(credits, node, _)| {
-                -(i128::from(credits.0.micros()) << 32) | i128::from(node.0)
-            });
-            for (Reverse(credits), node, key) in bids {
-                self.by_node[next[node.index()] as usize] = BidId(self.bids.len() as u32);
-                next[node.index()] += 1;
+            // The highest come first. Equal ones stay in the order of their nodes.
+            radsort::sort_by_key(&mut bids, |(credits, ..)| !credits.micros());
+            for (credits, node, key, position) in bids {
+                self.by_node[position as usize] = BidId(self.bids.len() as u32);
                 self.bids.push(Bid { credits, item, node, key });
             }
             self.items[item].bids_end = self.bids.len() as u32;
