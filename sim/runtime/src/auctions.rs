@@ -26,6 +26,7 @@ use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::JobsOutcome;
 use parking_lot::{Mutex, MutexGuard};
 
+use crate::durations::Durations;
 use crate::follow::{JobsGlimpse, PausePoint};
 use crate::frameworks::{FrameworkTracker, Frameworks};
 use crate::job_tracker::JobTracker;
@@ -67,7 +68,8 @@ pub fn run(
             Protocol::Central(ControlPlane::new(workload, problems, jobs_too, parameters, seed, reliability))
         }
         false => {
-            Protocol::Bidding(ContractNet::new(workload, problems, jobs_too, parameters, seed, reliability))
+            let net = ContractNet::new(workload, problems, jobs_too, parameters, seed, reliability);
+            Protocol::Bidding(net.with_longest_latency(longest_latency(plan).unwrap_or(Nanos::MAX)))
         }
     };
     let is_listed = plan.frameworks().is_empty();
@@ -137,6 +139,14 @@ pub fn run(
     let busiest_link = links.busiest(&plan.instance.container);
     let found = JobsOutcome { auctions, frameworks: outcomes, refusals, busiest_link, ..found };
     Ok(Outcome { verdict, ended_at: found.ended_at, placed: Placed::Jobs(Box::new(found)), ..outcome })
+}
+
+/// The longest time that a message can take, if nothing but its latency delays it.
+fn longest_latency(plan: &Plan) -> Option<Nanos> {
+    let durations = Durations::new(0, &plan.network);
+    let is_known =
+        plan.run.runtime == RuntimeKind::Virtual && plan.runs_smoothly() && !durations.has_processing();
+    durations.latencies(u64::MAX).max().filter(|_| is_known)
 }
 
 struct Auctions {

@@ -120,6 +120,28 @@ fn every_node_in_reach_is_asked_and_no_other_however_messages_overtake_each_othe
     }
 }
 
+#[test]
+fn nodes_that_forget_auctions_early_do_the_same_as_nodes_that_remember_them() {
+    let latencies = [Distribution::Constant(MILLISECOND), Distribution::Uniform(1, 30 * MILLISECOND)];
+    for seed in 0..100 {
+        let mut dice = Dice { seed, thrown: 0 };
+        let (nodes, reach) = (2 + dice.below(30), 1 + dice.below(5) as i64);
+        let job = Kind::single("job", [WHOLE]);
+        let mut early = plan(container(&mut dice, nodes), vec![job], 40, "contract_net", reach);
+        let workload = early.workload().expect("it has jobs");
+        // Auctions overlap, so nodes have many occasions to forget.
+        let arrivals = Some(Distribution::Uniform(0, 10 * MILLISECOND));
+        early.work = Workload { arrivals, ..Workload::clone(workload) }.into();
+        early.network.latency = Latency::Drawn(latencies[dice.below(2)]);
+        // Nodes cannot know that this limit delays nothing.
+        let mut late = early.clone();
+        late.network.impairment.bandwidth = Some(u64::MAX);
+        let [early, late] = [early, late].map(|plan| run(&plan, seed));
+        assert_eq!((early.messages, early.bytes), (late.messages, late.bytes), "seed {seed}");
+        assert_eq!(format!("{:?}", early.jobs().jobs), format!("{:?}", late.jobs().jobs), "seed {seed}");
+    }
+}
+
 /// A kind of up to four parts with random conditions.
 fn kind(dice: &mut Dice) -> Kind {
     let parts = 1 + dice.below(4);

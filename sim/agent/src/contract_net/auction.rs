@@ -24,9 +24,9 @@ use super::bids::{Bids, keep_best};
 use super::coordinator::keep_best_of_places;
 use super::{Alarm, AuctionId, Bid, Message, Ring, Step, Table};
 
-/// For so long a node remembers an auction after it has answered. A message that arrives later makes it ask its neighbours again, for
-/// nothing.
-const MEMORY: Nanos = 2 * SECOND;
+/// For so long a node remembers an auction, unless it knows that less will do. A message that arrives later makes it ask its neighbours
+/// again, for nothing.
+pub const MEMORY: Nanos = 2 * SECOND;
 
 /// The auctions that a node takes part in.
 #[derive(Clone, Hash, Serialize, Deserialize)]
@@ -80,9 +80,9 @@ impl Auctions {
         self.is_gone[usize::from(neighbour)] = false;
     }
 
-    /// Forgets auctions that ended some time ago.
-    pub fn forget(&mut self, now: Nanos) {
-        while let Some((id, auction)) = self.all.pop_before(now.saturating_sub(MEMORY)) {
+    /// Forgets auctions that have ended, and are older than `memory`.
+    pub fn forget(&mut self, now: Nanos, memory: Nanos) {
+        while let Some((id, auction)) = self.all.pop_before(now.saturating_sub(memory)) {
             if auction.waiting > 0 {
                 self.all.push(now, id, auction);
             }
@@ -99,12 +99,12 @@ impl Auctions {
 impl Step<'_> {
     /// Begins an auction at the entry.
     pub(super) fn open(&mut self, id: AuctionId) {
-        self.join(id);
-        self.ask(id, None, self.net.reach);
+        let position = self.join(id);
+        self.ask(position, None, self.net.reach);
     }
 
-    /// Takes part in an auction, with bids of its own.
-    fn join(&mut self, id: AuctionId) {
+    /// Takes part in an auction, with bids of its own. Returns its position among the auctions of the node.
+    fn join(&mut self, id: AuctionId) -> usize {
         let own = if self.net.has_outages() { self.node.held.get(&id.job) } else { None };
         let runs_here = own.filter(|holding| holding.runs());
         let bids = match runs_here.map(|holding| holding.claim) {
@@ -129,7 +129,7 @@ impl Step<'_> {
             may_change,
             is_over: false,
         };
-        auctions.all.push(self.now, id, auction);
+        auctions.all.push(self.now, id, auction)
     }
 
     /// Whether there will be more room here once a job ends. Only jobs that wait for room need to know.
@@ -138,9 +138,9 @@ impl Step<'_> {
     }
 
     /// Asks all neighbours that can learn something new.
-    fn ask(&mut self, id: AuctionId, parent: Option<u16>, level: u8) {
+    fn ask(&mut self, position: usize, parent: Option<u16>, level: u8) {
         let auctions = &mut self.node.auctions;
-        let Some(auction) = auctions.all.get_mut(&id) else { return };
+        let (id, auction) = auctions.all.at(position);
         auction.level = level;
         auction.parent = parent;
         auction.answered = None;
@@ -162,7 +162,7 @@ impl Step<'_> {
             auctions.asking.insert(number, id);
             self.set_question(number, level);
         }
-        self.answer_if_complete(id);
+        self.answer_if_complete(position);
     }
 
     fn set_question(&mut self, number: u32, level: u8) {
@@ -178,10 +178,12 @@ impl Step<'_> {
         else {
             return;
         };
-        let Some(auction) = auctions.all.get_mut(&id).filter(|auction| auction.waiting > 0) else {
+        let Some(position) = auctions.all.position(&id).filter(|it| auctions.all.at(*it).1.waiting > 0)
+        else {
             auctions.asking.remove(&number);
             return;
         };
+        let (_, auction) = auctions.all.at(position);
         auction.tries += 1;
         let (level, is_over) = (auction.level, auction.tries >= reliability.attempts);
         for (neighbour, link) in auction.links.iter_mut().enumerate().filter(|(_, link)| link.is_asked) {
@@ -195,21 +197,19 @@ impl Step<'_> {
         if is_over {
             auction.waiting = 0;
             auctions.asking.remove(&number);
-            return self.answer_if_complete(id);
+            return self.answer_if_complete(position);
         }
         self.set_question(number, level);
     }
 
     /// A neighbour asks for bids.
     pub(super) fn announced(&mut self, from: u16, id: AuctionId, hops: u8) {
-        let is_first = self.node.auctions.all.get(&id).is_none();
-        if is_first {
-            self.join(id);
-        }
-        let Some(auction) = self.node.auctions.all.get_mut(&id) else { return };
+        let known = self.node.auctions.all.position(&id);
+        let position = known.unwrap_or_else(|| self.join(id));
+        let (_, auction) = self.node.auctions.all.at(position);
         let link = &mut auction.links[usize::from(from)];
         link.level = link.level.max(hops + 2);
-        if is_first || hops > auction.level {
+        if known.is_none() || hops > auction.level {
             let old = auction.parent.take().filter(|old| *old != from);
             if let Some(old) = old {
                 self.world.send(
@@ -222,7 +222,7 @@ impl Step<'_> {
                     },
                 );
             }
-            return self.ask(id, Some(from), hops);
+            return self.ask(position, Some(from), hops);
         }
         if hops == auction.level && auction.parent == Some(from) {
             // A repeated question. The answer follows when it is complete.
@@ -241,7 +241,7 @@ impl Step<'_> {
         if auction.level <= hops + 2 {
             link.is_asked = false;
             auction.waiting -= 1;
-            self.answer_if_complete(id);
+            self.answer_if_complete(position);
         }
     }
 
@@ -253,7 +253,8 @@ impl Step<'_> {
         bids: Box<[Bid]>,
         may_change: bool,
     ) {
-        let Some(auction) = self.node.auctions.all.get_mut(&id) else { return };
+        let Some(position) = self.node.auctions.all.position(&id) else { return };
+        let (_, auction) = self.node.auctions.all.at(position);
         let link = &mut auction.links[usize::from(from)];
         if !link.is_asked || hops + 1 != auction.level {
             return;
@@ -271,13 +272,14 @@ impl Step<'_> {
                 false => keep_best_of_places(&mut auction.bids, kind, affinities),
             }
         }
-        self.answer_if_complete(id);
+        self.answer_if_complete(position);
     }
 
-    fn answer_if_complete(&mut self, id: AuctionId) {
-        let Some(auction) = self.node.auctions.all.get_mut(&id).filter(|auction| auction.waiting == 0) else {
+    fn answer_if_complete(&mut self, position: usize) {
+        let (id, auction) = self.node.auctions.all.at(position);
+        if auction.waiting > 0 {
             return;
-        };
+        }
         if let Some(parent) = auction.parent.take() {
             auction.answered = Some(parent);
             let (hops, bids, may_change) = (auction.level, auction.bids[..].into(), auction.may_change);

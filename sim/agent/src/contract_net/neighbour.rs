@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::hash::{BuildHasher, Hash, Hasher};
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::{Order, Ordered};
+use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
 use rustc_hash::FxBuildHasher;
@@ -215,12 +215,12 @@ impl Node {
 }
 
 /// Replaces numbers by smaller ones in the same order. What is zero stays so.
-fn close_gaps(mut numbers: Vec<&mut u32>) {
-    numbers.order();
-    let (mut last, mut next) = (0, 0);
+fn close_gaps(numbers: Vec<&mut u32>) {
+    let mut all: Vec<u32> = numbers.iter().map(|number| **number).chain([0]).collect();
+    all.sort_unstable();
+    all.dedup();
     for number in numbers {
-        next += u32::from(*number != last);
-        last = std::mem::replace(number, next);
+        *number = all.partition_point(|other| other < number) as u32;
     }
 }
 

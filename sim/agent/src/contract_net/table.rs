@@ -70,8 +70,9 @@ impl<K: Hash + Eq, V: Hash> Hash for Ring<K, V> {
 }
 
 impl<K: Hash + Eq + Copy, V> Ring<K, V> {
+    /// The position of an entry. It changes only when entries are taken out.
     #[inline]
-    fn position(&self, key: &K) -> Option<usize> {
+    pub fn position(&self, key: &K) -> Option<usize> {
         let newest = (self.older.len()..self.keys.len()).rfind(|position| self.keys[*position].1 == *key);
         newest.or_else(|| Some(self.older.get(key)?.wrapping_sub(self.first) as usize))
     }
@@ -80,18 +81,20 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
         self.position(key).map(|position| &self.values[position])
     }
 
-    pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
-        self.position(key).map(|position| &mut self.values[position])
+    /// The entry at a position.
+    pub fn at(&mut self, position: usize) -> (K, &mut V) {
+        (self.keys[position].1, &mut self.values[position])
     }
 
-    /// Adds an entry with a new key.
-    pub fn push(&mut self, now: Nanos, key: K, value: V) {
+    /// Adds an entry with a new key, and returns its position.
+    pub fn push(&mut self, now: Nanos, key: K, value: V) -> usize {
         let position = self.older.len();
         if self.keys.len() - position == NEWEST {
             self.older.insert(self.keys[position].1, self.first.wrapping_add(position as u32));
         }
         self.keys.push_back((now, key));
         self.values.push_back(value);
+        self.keys.len() - 1
     }
 
     /// Takes out the oldest entry, if it came before this time.
@@ -108,11 +111,11 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
     /// Remembers something from now on, and forgets what is older than `span`. Returns whether it is new.
     pub fn insert(&mut self, now: Nanos, span: Nanos, key: K, value: V) -> bool {
         while self.pop_before(now.saturating_sub(span)).is_some() {}
-        let Some(known) = self.get_mut(&key) else {
+        let Some(known) = self.position(&key) else {
             self.push(now, key, value);
             return true;
         };
-        *known = value;
+        self.values[known] = value;
         false
     }
 

@@ -43,9 +43,11 @@ fn a_name_that_is_too_long_is_one_located_finding() {
 
 #[test]
 fn more_values_than_a_document_may_hold_are_one_finding() {
-    let list = |length| tree::parse_up_to(100, &format!("[{}]", "0,".repeat(length)), 0);
-    assert!(list(99).is_ok(), "the list itself is a value, too");
-    assert_eq!(list(100).expect_err("one too many").message, "the document holds more than 100 values");
+    let list = |length| format!("[{}]", "0,".repeat(length));
+    assert!(tree::parse_up_to(100, &list(99), 0).is_ok(), "the list itself is a value, too");
+    let error = tree::parse_up_to(100, &list(100), 0).expect_err("one too many");
+    let found = crate::unparsed("scenario.yaml".as_ref(), &list(100), error);
+    assert_eq!(found.to_string(), "scenario.yaml:1:200: the document holds more than 100 values");
 }
 
 #[test]

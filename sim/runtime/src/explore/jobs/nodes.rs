@@ -1,8 +1,9 @@
 //! The nodes and messages of a check of jobs. Each is stored once, and each step is taken once and then remembered.
 
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
+use std::hash::{BuildHasher, Hash};
 use std::rc::Rc;
 
+use foldhash::quality::FixedState;
 use huddle_agent::Timer;
 use huddle_agent::contract_net::{ContractNet, JobEvent, JobInput, JobWorld, Message, Node};
 use huddle_problem::model::ContainerId;
@@ -93,7 +94,7 @@ fn share<T: Serialize + Hash>(store: &mut ByBytes<T>, value: T, remembers: bool)
         return store.share(None, value, |_| 0);
     }
     let bytes = postcard::to_extend(&value, Vec::with_capacity(size_of::<T>())).ok();
-    store.share(bytes, value, |value| BuildHasherDefault::<DefaultHasher>::default().hash_one(value))
+    store.share(bytes, value, |value| FixedState::default().hash_one(value))
 }
 
 /// Collects what a node does in a step.
