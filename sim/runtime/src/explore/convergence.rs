@@ -55,7 +55,8 @@ pub fn check(
     checked
 }
 
-/// Something for each node. Hardly any check of more nodes can be finished, and an allocation for each transition would take a fifth of the time.
+/// Something for each node. Hardly any check of more than 24 nodes can be finished. An allocation for each transition would take a
+/// fifth of the time.
 type ByNode<T> = SmallVec<[T; 24]>;
 
 /// The state of all nodes.
