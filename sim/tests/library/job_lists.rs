@@ -325,6 +325,13 @@ const PIECES: [&str; 26] = [
     "1 2 3 4 5 6 7 8 9 10 1 12 13 14 15 16 17 18\n",
 ];
 
+#[test]
+fn a_table_whose_jobs_are_all_left_out_is_refused() {
+    let workload = "{file: jobs.txt, columns: {demand: {cpu: cores}, arrival: start, lifetime: end - start}}";
+    let found = plan_of(FOUR, workload, ("jobs.txt", "start|end|cores\n0|Unknown|1\n"));
+    assert!(found.expect_err("no job is left").contains("the table has no jobs"));
+}
+
 proptest! {
     #[test]
     fn any_text_is_a_list_of_jobs_or_refused(

@@ -215,20 +215,23 @@ impl Table<'_> {
         if !(1.0..=f64::from(u16::MAX)).contains(&tasks) {
             return Err(Unfit::Wrong(format!("the job has {tasks} tasks, expected 1 to {}", u16::MAX)));
         }
-        let kind = *known
-            .entry((needs, cells.collect(), worth.map(f64::to_bits), tasks as usize))
-            .or_insert_with_key(|key| {
-                kinds.push(self.kind(key));
-                kinds.len() as u32 - 1
-            });
-        kinds[kind as usize].weight += optional(&columns.weight)?.unwrap_or(0.0).max(0.0);
+        let weight = optional(&columns.weight)?.unwrap_or(0.0).max(0.0);
         let runs = optional(&columns.lifetime)?.map(|runs| time(runs, "runs")).transpose()?;
         // A job without a limit may run for ever.
         let estimate = match optional(&columns.estimate) {
             Err(Unfit::Unknown) => Some(Nanos::MAX),
             estimate => estimate?.map(|estimate| time(estimate, "should run")).transpose()?,
         };
-        Ok((Listed { kind, arrives: 0, runs, estimate }, optional(&columns.arrival)?.unwrap_or(0.0)))
+        let arrives = optional(&columns.arrival)?.unwrap_or(0.0);
+        // This comes last, so that a row that is left out adds no kind.
+        let kind = *known
+            .entry((needs, cells.collect(), worth.map(f64::to_bits), tasks as usize))
+            .or_insert_with_key(|key| {
+                kinds.push(self.kind(key));
+                kinds.len() as u32 - 1
+            });
+        kinds[kind as usize].weight += weight;
+        Ok((Listed { kind, arrives: 0, runs, estimate }, arrives))
     }
 
     fn kind(&self, (needs, cells, worth, tasks): &KindKey) -> Kind {
