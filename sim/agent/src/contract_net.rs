@@ -514,7 +514,7 @@ impl ContractNet {
     }
 
     /// The same for a network on which every message arrives within this time. Nodes do the same, but forget an auction as soon as no
-    /// announcement of it can be on its way. That makes runs with many jobs faster by a sixth.
+    /// announcement of it can be on its way. That makes runs with many jobs faster by about a tenth.
     #[must_use]
     pub fn with_longest_latency(self, latency: Nanos) -> Self {
         Self { memory: self.memory.min(latency.saturating_mul(self.reach.into())), ..self }
