@@ -61,7 +61,7 @@ pub(crate) fn gather<T: Serialize + DeserializeOwned>(
     told.iter().map(|bytes| read(&mut &bytes[..])).collect()
 }
 
-/// Writes something down for another process.
+/// Writes something down for another process. `AnyValue` uses the same function of postcard, so each serializer is compiled only once.
 pub(crate) fn write<T: Serialize>(value: &T) -> Vec<u8> {
     sets_once(|| postcard::to_extend(value, Vec::new())).expect("memory takes every value")
 }

@@ -26,32 +26,24 @@ thread_local! {
 /// Writes, or reads, many things together, so that each set is written only once. What is written within one call must be read within one
 /// call, in the same order.
 pub fn sets_once<R>(work: impl FnOnce() -> R) -> R {
-    let _outer = Outer::begin(true);
-    work()
+    READ.with_borrow_mut(|read| {
+        if read.len() > MOST_READ {
+            read.clear();
+        }
+    });
+    with_written(Some(FxHashSet::default()), work)
 }
 
 /// Writes something so that it can be read by itself, whatever is written around it.
 pub fn apart<R>(work: impl FnOnce() -> R) -> R {
-    let _outer = Outer::begin(false);
-    work()
+    with_written(None, work)
 }
 
-/// What was written around a piece of work. It counts again when this is dropped.
-struct Outer(Option<FxHashSet<u64>>);
-
-impl Outer {
-    fn begin(is_shared: bool) -> Self {
-        if is_shared && READ.with_borrow(|read| read.len() > MOST_READ) {
-            READ.take();
-        }
-        Self(WRITTEN.replace(is_shared.then(FxHashSet::default)))
-    }
-}
-
-impl Drop for Outer {
-    fn drop(&mut self) {
-        WRITTEN.set(self.0.take());
-    }
+fn with_written<R>(written: Option<FxHashSet<u64>>, work: impl FnOnce() -> R) -> R {
+    let before = WRITTEN.replace(written);
+    let result = work();
+    WRITTEN.set(before);
+    result
 }
 
 impl Serialize for Retained {
