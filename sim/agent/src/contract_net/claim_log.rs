@@ -81,9 +81,9 @@ impl ClaimLog {
     }
 
     /// The numbers of all changes. If they are replaced, the log must be sorted again.
-    pub fn numbers(&mut self) -> Vec<&mut u32> {
+    pub fn numbers(&mut self) -> impl Iterator<Item = &mut u32> {
         let entries = self.entries.values_mut().map(|entry| &mut entry.number);
-        entries.chain([&mut self.last]).collect()
+        entries.chain([&mut self.last])
     }
 
     pub fn sort(&mut self) {

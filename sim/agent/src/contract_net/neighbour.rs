@@ -15,8 +15,9 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
-use rustc_hash::FxBuildHasher;
+use rustc_hash::{FxBuildHasher, FxHasher};
 use serde::{Deserialize, Serialize};
+use smallvec::{SmallVec, smallvec};
 
 use super::claim_log::{Claim, Phase};
 use super::holding::Holding;
@@ -115,7 +116,8 @@ struct Told {
     claims: u32,
 }
 
-/// Hellos never end, and nodes say them in any order. So their numbers count only as far as something is unconfirmed.
+/// Hellos never end, and nodes say them in any order. So their numbers count only as far as something is unconfirmed. What is left out here
+/// belongs into [`Node::hello_numbers`].
 impl Hash for Neighbour {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.incarnation, self.heard, self.is_lost, self.depth, self.claims_at).hash(state);
@@ -185,7 +187,8 @@ impl Neighbour {
 impl Node {
     /// Numbers its lists of jobs and its claims anew, without gaps. Only their order matters, so nodes that differ in nothing else become equal.
     pub fn renumber(&mut self) {
-        let (mut lists, mut claims) = (vec![&mut self.list, &mut self.deeper_since], self.claims.numbers());
+        let mut lists: Numbers = smallvec![&mut self.list, &mut self.deeper_since];
+        let mut claims: Numbers = self.claims.numbers().collect();
         lists.extend(self.held.values_mut().filter_map(Holding::list_from_giver));
         for neighbour in &mut self.neighbours {
             lists.push(&mut neighbour.list_with_its_jobs);
@@ -195,9 +198,19 @@ impl Node {
                 claims.push(&mut told.claims);
             }
         }
-        close_gaps(lists);
-        close_gaps(claims);
+        close_gaps(&mut lists);
+        close_gaps(&mut claims);
+        drop((lists, claims));
         self.claims.sort();
+    }
+
+    /// A hash of the numbers of its hellos, which its [`Hash`] leaves out. Nodes that agree in both hashes are equal.
+    pub fn hello_numbers(&self) -> u64 {
+        let mut state = FxHasher::default();
+        for Neighbour { last, passed_on, said, list, confirmed_hello, unconfirmed, .. } in &self.neighbours {
+            (last, passed_on, said, list, confirmed_hello, unconfirmed).hash(&mut state);
+        }
+        state.finish()
     }
 
     /// Whether a message is so old that it has no effect any more.
@@ -214,13 +227,16 @@ impl Node {
     }
 }
 
+/// Numbers that are given anew after every step of a check.
+type Numbers<'a> = SmallVec<[&'a mut u32; 32]>;
+
 /// Replaces numbers by smaller ones in the same order. What is zero stays so.
-fn close_gaps(numbers: Vec<&mut u32>) {
-    let mut all: Vec<u32> = numbers.iter().map(|number| **number).chain([0]).collect();
-    all.sort_unstable();
-    all.dedup();
+fn close_gaps(numbers: &mut [&mut u32]) {
+    numbers.sort_unstable_by_key(|number| **number);
+    let (mut before, mut rank) = (0, 0);
     for number in numbers {
-        *number = all.partition_point(|other| other < number) as u32;
+        rank += u32::from(**number != before);
+        before = std::mem::replace(number, rank);
     }
 }
 

@@ -120,7 +120,7 @@ enum Event {
 }
 
 impl State<'_> {
-    fn reached(self) -> Reached<Self> {
+    fn reached(self: Box<Self>) -> Reached<Box<Self>> {
         let mut all = Description::default();
         all.word(self.now);
         self.nodes.iter().for_each(|node| all.word(node.summary));
@@ -275,19 +275,20 @@ impl<'a> Jobs<'a> {
 }
 
 impl<'a> Model for Jobs<'a> {
-    type State = State<'a>;
+    /// Boxed, since the graph moves a state several times.
+    type State = Box<State<'a>>;
     /// The position of the event that breaks a promise, unless the run ends wrong; and what is broken.
     type Violation = (Option<usize>, String);
 
-    fn start(&mut self) -> Reached<State<'a>> {
-        self.started().reached()
+    fn start(&mut self) -> Reached<Self::State> {
+        Box::new(self.started()).reached()
     }
 
     fn expand(
         &mut self,
         _: StateId,
-        state: &State<'a>,
-        found: &mut Vec<Reached<State<'a>>>,
+        state: &Self::State,
+        found: &mut Vec<Reached<Self::State>>,
     ) -> Option<Self::Violation> {
         if let Some(broken) = state.wrong_end() {
             return Some((None, broken));
@@ -311,7 +312,7 @@ impl<'a> Model for Jobs<'a> {
         checked.finding = Finding::Broken;
     }
 
-    fn conclude(&mut self, _: &Graph<State<'a>>, _: bool, checked: &mut Checked) -> bool {
+    fn conclude(&mut self, _: &Graph<Self::State>, _: bool, checked: &mut Checked) -> bool {
         if checked.explored.whole {
             checked.finding = Finding::Holds;
         }

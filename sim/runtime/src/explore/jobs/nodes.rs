@@ -9,15 +9,14 @@ use huddle_agent::contract_net::{ContractNet, JobEvent, JobInput, JobWorld, Mess
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use rustc_hash::FxHashMap;
-use serde::Serialize;
 
 use crate::explore::store::{Store, Stored};
 
 /// Steps depend on the time, so old ones are of no use. All are forgotten when there are so many.
 const REMEMBERED_STEPS_MAX: usize = 1 << 13;
 
-/// A node, and a hash that leaves out what does not influence its behaviour.
-pub type NodeRef = Rc<Stored<Node, u64>>;
+/// A node, and a hash that leaves out what does not influence its behaviour. It is boxed, since it is too large to be moved.
+pub type NodeRef = Rc<Stored<Box<Node>, u64>>;
 
 /// A message, and its hash.
 pub type MessageRef = Rc<Stored<Message, u64>>;
@@ -25,14 +24,11 @@ pub type MessageRef = Rc<Stored<Message, u64>>;
 /// A node, the time, and the message with its sender or else the timer; neither for a start.
 type Cause = (u64, Nanos, Option<(u16, u64)>, Option<Timer>);
 
-/// Values with their hashes, by their bytes.
-type ByBytes<T> = Store<Vec<u8>, T, u64>;
-
 pub struct Nodes {
     pub net: ContractNet,
     remembers: bool,
-    nodes: ByBytes<Node>,
-    messages: ByBytes<Message>,
+    nodes: Store<(u64, u64), Box<Node>, u64>,
+    messages: Store<u64, Message, u64>,
     steps: FxHashMap<Cause, (NodeRef, Outbox<MessageRef>)>,
 }
 
@@ -54,7 +50,7 @@ impl Nodes {
 
     /// A node before it starts.
     pub fn fresh(&mut self, id: ContainerId, incarnation: u16) -> NodeRef {
-        share(&mut self.nodes, self.net.node(id, incarnation), self.remembers)
+        share(&mut self.nodes, Box::new(self.net.node(id, incarnation)), self.remembers)
     }
 
     /// A node after a step, and what it did in that step.
@@ -81,20 +77,24 @@ impl Nodes {
             self.net.step(&mut node, input, now, &mut outbox);
             node.renumber();
             let Outbox { sent, timers, events } = outbox;
-            let stored = |(to, message)| (to, share(&mut self.messages, message, self.remembers));
+            let stored = |(to, message)| {
+                let hash = self.remembers.then(|| hash_of(&message));
+                (to, self.messages.share(hash, message, |_| hash.unwrap_or(0)))
+            };
             let sent = sent.into_iter().map(stored).collect();
             (share(&mut self.nodes, node, self.remembers), Outbox { sent, timers, events })
         })
     }
 }
 
-/// Values are shared only if they are equal in all bytes. Their hash leaves out the numbers of hellos, which neighbours must agree on.
-fn share<T: Serialize + Hash>(store: &mut ByBytes<T>, value: T, remembers: bool) -> Rc<Stored<T, u64>> {
-    if !remembers {
-        return store.share(None, value, |_| 0);
-    }
-    let bytes = postcard::to_extend(&value, Vec::with_capacity(size_of::<T>())).ok();
-    store.share(bytes, value, |value| FixedState::default().hash_one(value))
+/// The hash of a node leaves out the numbers of hellos. But neighbours must agree on them, so nodes are shared only if these are equal, too.
+fn share(nodes: &mut Store<(u64, u64), Box<Node>, u64>, node: Box<Node>, remembers: bool) -> NodeRef {
+    let key = remembers.then(|| (hash_of(&node), node.hello_numbers()));
+    nodes.share(key, node, |_| key.map_or(0, |(hash, _)| hash))
+}
+
+fn hash_of(value: &impl Hash) -> u64 {
+    FixedState::default().hash_one(value)
 }
 
 /// Collects what a node does in a step.
