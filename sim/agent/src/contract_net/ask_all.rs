@@ -84,10 +84,9 @@ impl AskAll {
         if world.is_recorded() {
             self.rules.problem().ids_of(agent.node).iter().for_each(|bid| self.rules.note_bid(*bid, world));
         }
-        let neighbours = self.rules.problem().instance().container.neighbours(agent.node).len();
-        for neighbour in (0..neighbours).filter(|neighbour| Some(*neighbour as u32) != agent.parent) {
-            world.send(neighbour, Message::Ask);
-            agent.waiting += 1;
+        // No neighbour was heard yet, so `waiting` is their number.
+        for neighbour in (0..agent.waiting).filter(|neighbour| Some(*neighbour) != agent.parent) {
+            world.send(neighbour as usize, Message::Ask);
         }
     }
 
@@ -126,7 +125,7 @@ impl Strategy for AskAll {
             node,
             has_started: false,
             parent: None,
-            waiting: 0,
+            waiting: self.rules.problem().instance().container.neighbours(node).len() as u32,
             answers: SmallVec::new(),
         }
     }
@@ -141,6 +140,7 @@ impl Strategy for AskAll {
             Input::Message { neighbour, message: Message::Ask } if !agent.has_started => {
                 agent.parent = Some(neighbour as u32);
                 self.ask(agent, world);
+                agent.waiting -= 1;
                 self.answer(agent, world);
             }
             Input::Message { message: Message::Ask, .. } => {
@@ -254,21 +254,21 @@ impl Insight for AskAll {
 impl Speed for AskAll {
     #[inline]
     fn prefetch(&self, agent: &Asked, coming: Coming<'_, Message>) {
-        match coming {
-            Coming::Message { message: Message::Outcome(_), .. } | Coming::Start | Coming::Timer(_) => return,
-            Coming::Message { message: Message::Bids(bids), .. } => bids.prefetch(),
-            Coming::Message { .. } => {}
-        }
         // The last messages that a node waits for make it merge its bids.
+        let Coming::Message { message: message @ (Message::Ask | Message::Bids(_)), .. } = coming else {
+            return;
+        };
         if agent.waiting <= 1 {
             prefetch(self.rules.problem().ids_of(agent.node));
             agent.answers.iter().flat_map(|(_, bids)| bids).for_each(Retained::prefetch);
+            if let Message::Bids(bids) = message {
+                bids.prefetch();
+            }
         }
     }
 
     #[inline]
     fn prefetch_early(&self, node: ContainerId) {
         self.rules.problem().prefetch_ids_of(node);
-        self.rules.problem().instance().container.prefetch_links(node);
     }
 }

@@ -25,7 +25,6 @@ use rustc_hash::FxBuildHasher;
 
 use super::{Column, ContainerId, NodeNames, Value};
 use crate::plan::Nanos;
-use crate::prefetch::prefetch;
 
 /// The attribute with a node's type.
 pub const TYPE_ATTRIBUTE: &str = "type";
@@ -182,12 +181,6 @@ impl Container {
     #[inline]
     pub fn links(&self, node: ContainerId) -> std::ops::Range<LinkId> {
         self.offsets[node.index()]..self.offsets[node.index() + 1]
-    }
-
-    /// See [`prefetch`]: loads what [`links`](Self::links) needs for a node.
-    #[inline]
-    pub fn prefetch_links(&self, node: ContainerId) {
-        prefetch(&self.offsets[node.index()]);
     }
 
     /// A node's neighbours in ascending order, each once, without the node itself.
