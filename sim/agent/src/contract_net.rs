@@ -351,10 +351,8 @@ impl Node {
 
     /// See [`Speed::prefetch`](crate::Speed::prefetch).
     #[inline]
-    pub fn prefetch(&self, message: &Message) {
-        if let Message::Announce { .. } = message {
-            self.auctions.prefetch();
-        }
+    pub fn prefetch(&self) {
+        self.auctions.prefetch();
     }
 }
 

@@ -272,11 +272,9 @@ impl Insight for Auctions {
 }
 
 impl Speed for Auctions {
-    fn prefetch(&self, (node, _): &(Node, Seat), coming: Coming<'_, Message>) {
-        if let (Node::Bidding(node), Coming::Message { message: Message::Bidding(message), .. }) =
-            (node, coming)
-        {
-            node.prefetch(message);
+    fn prefetch(&self, (node, _): &(Node, Seat), _: Coming<'_, Message>) {
+        if let Node::Bidding(node) = node {
+            node.prefetch();
         }
         self.links.prefetch(self.instance.container.links(node.id()).start);
     }

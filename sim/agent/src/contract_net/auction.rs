@@ -82,14 +82,10 @@ impl Auctions {
 
     /// Forgets auctions that have ended, and are older than `memory`.
     pub fn forget(&mut self, now: Nanos, memory: Nanos) {
-        while let Some((id, auction)) = self.all.pop_before(now.saturating_sub(memory)) {
-            if auction.waiting > 0 {
-                self.all.push(now, id, auction);
-            }
-        }
+        self.all.forget(now, memory, |auction| auction.waiting > 0);
     }
 
-    /// Loads what the node needs to take part in another auction.
+    /// Loads what the node needs for its next message.
     #[inline]
     pub fn prefetch(&self) {
         self.all.prefetch();
@@ -178,12 +174,11 @@ impl Step<'_> {
         else {
             return;
         };
-        let Some(position) = auctions.all.position(&id).filter(|it| auctions.all.at(*it).1.waiting > 0)
-        else {
+        let found = auctions.all.position(&id).map(|position| (position, auctions.all.at(position).1));
+        let Some((position, auction)) = found.filter(|(_, auction)| auction.waiting > 0) else {
             auctions.asking.remove(&number);
             return;
         };
-        let (_, auction) = auctions.all.at(position);
         auction.tries += 1;
         let (level, is_over) = (auction.level, auction.tries >= reliability.attempts);
         for (neighbour, link) in auction.links.iter_mut().enumerate().filter(|(_, link)| link.is_asked) {

@@ -5,7 +5,7 @@ use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
 use huddle_problem::plan::Nanos;
-use huddle_problem::prefetch::prefetch_bytes;
+use huddle_problem::prefetch::{prefetch, prefetch_bytes};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use serde::{Deserialize, Serialize};
 
@@ -97,20 +97,25 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
         self.keys.len() - 1
     }
 
-    /// Takes out the oldest entry, if it came before this time.
+    /// Forgets the entries that are older than `span`. Those that are still needed count as new.
     #[inline]
-    pub fn pop_before(&mut self, time: Nanos) -> Option<(K, V)> {
-        let (_, key) = self.keys.pop_front_if(|(since, _)| *since < time)?;
-        if !self.older.is_empty() {
-            self.older.remove(&key);
-            self.first = self.first.wrapping_add(1);
+    pub fn forget(&mut self, now: Nanos, span: Nanos, is_needed: impl Fn(&V) -> bool) {
+        while let Some((_, key)) = self.keys.pop_front_if(|(since, _)| *since < now.saturating_sub(span)) {
+            if !self.older.is_empty() {
+                self.older.remove(&key);
+                self.first = self.first.wrapping_add(1);
+            }
+            if !is_needed(&self.values[0]) {
+                self.values.pop_front();
+            } else if let Some(value) = self.values.pop_front() {
+                self.push(now, key, value);
+            }
         }
-        Some((key, self.values.pop_front()?))
     }
 
     /// Remembers something from now on, and forgets what is older than `span`. Returns whether it is new.
     pub fn insert(&mut self, now: Nanos, span: Nanos, key: K, value: V) -> bool {
-        while self.pop_before(now.saturating_sub(span)).is_some() {}
+        self.forget(now, span, |_| false);
         let Some(known) = self.position(&key) else {
             self.push(now, key, value);
             return true;
@@ -119,16 +124,13 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
         false
     }
 
-    /// Loads what it takes to forget the oldest entries, and to add one.
+    /// Loads what it takes to forget the oldest entry, to find the newest, and to add one.
     #[inline]
     pub fn prefetch(&self) {
         let (Some(oldest), Some(newest)) = (self.values.front(), self.values.back()) else { return };
-        prefetch_bytes(oldest, 2 * size_of::<V>());
+        prefetch(oldest);
         prefetch_bytes(newest, 2 * size_of::<V>());
-        let (older, newer) = self.keys.as_slices();
-        for keys in [older, newer] {
-            prefetch_bytes(keys.as_ptr(), (keys.len().min(NEWEST) + 1) * size_of::<(Nanos, K)>());
-        }
+        [self.keys.front(), self.keys.back()].into_iter().flatten().for_each(prefetch);
     }
 }
 
