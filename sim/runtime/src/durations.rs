@@ -21,6 +21,7 @@ impl<'a> Durations<'a> {
     }
 
     /// The travel time of the n-th message on a link.
+    #[inline(always)]
     pub fn travel(&self, link: LinkId, number: u32) -> Nanos {
         let own = self.network.impairment.links.get(&link).and_then(|link| link.latency);
         self.draw(
@@ -36,6 +37,7 @@ impl<'a> Durations<'a> {
         self.draw(&self.network.processing, Purpose::Processing, node.0, number)
     }
 
+    #[inline(always)]
     fn draw(&self, distribution: &Distribution, purpose: Purpose, place: u32, number: u64) -> Nanos {
         match distribution {
             Distribution::Constant(duration) => *duration,

@@ -7,6 +7,9 @@
 //!
 //! A runtime only has to bring every scheduled event back to its node at the right time. The virtual runtime puts it into a queue, and
 //! the live runtime into the mailbox of an actor.
+//!
+//! A message passes through many small functions, here and in the runtimes. They are `#[inline(always)]`, since the compiler would
+//! otherwise copy the message at each call.
 
 mod inbox;
 mod links;
@@ -202,6 +205,7 @@ impl<S: Insight> Nodes<S> {
     }
 
     /// Handles an event. A node that takes time to process messages answers once it has processed one, unless it went down before.
+    #[inline(always)]
     pub fn handle(&mut self, strategy: &S, environment: &Environment, scheduled: Scheduled<S::Message>) {
         let Key { at: now, receiver: node, .. } = scheduled.key;
         self.report.latest = self.report.latest.max(now);
@@ -236,6 +240,7 @@ impl<S: Insight> Nodes<S> {
     }
 
     /// Gives an event to the agent. A timer of an earlier incarnation is ignored; one at a node that is down waits.
+    #[inline(always)]
     fn deliver(&mut self, strategy: &S, environment: &Environment, now: Nanos, event: Scheduled<S::Message>) {
         let Scheduled { key: Key { receiver: node, sender: from, number, .. }, event } = event;
         let state = &mut self.nodes[node.index() - self.first].1;
@@ -321,6 +326,7 @@ impl<S: Insight> Nodes<S> {
     }
 
     /// Steps an agent, and reports whether its state changed or it failed.
+    #[inline(always)]
     fn step(
         &mut self,
         strategy: &S,

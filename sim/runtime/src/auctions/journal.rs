@@ -40,6 +40,7 @@ pub type Dated = (Nanos, ContainerId, Entry);
 
 impl Auctions {
     /// Enters something, now or when all processes do.
+    #[inline(always)]
     pub(super) fn report(&self, now: Nanos, node: ContainerId, entry: Entry) {
         match &self.journal {
             Some(journal) => journal.lock().push((now, node, entry)),
@@ -47,6 +48,7 @@ impl Auctions {
         }
     }
 
+    #[inline(always)]
     fn enter(&self, now: Nanos, node: ContainerId, entry: Entry) {
         match entry {
             Entry::Job(job, event) => {

@@ -64,6 +64,7 @@ impl AuctionTrace {
     }
 
     /// What there is to enter when a node sends a message to a neighbour, or hears one from it.
+    #[inline(always)]
     pub fn remark(
         &self,
         node: ContainerId,
@@ -74,17 +75,27 @@ impl AuctionTrace {
         let Message::Bidding(message) = message else { return None };
         // Nearly all messages are about other jobs, or none.
         let job = message.topic().about?;
-        self.position(job).map(|_| {
-            let other = self.instance.container.neighbours(node)[neighbour];
-            let (from, to) = if is_heard { (other, node) } else { (node, other) };
-            let step = match message {
-                contract_net::Message::Announce { .. } => AuctionStep::Announce,
-                contract_net::Message::Answer { bids, .. } if bids.is_empty() => AuctionStep::Decline,
-                contract_net::Message::Answer { .. } => AuctionStep::Bid,
-                _ => AuctionStep::Award,
-            };
-            Remark { job, from, to, step, is_heard, fingerprint: fingerprint(message) }
-        })
+        self.position(job).map(|_| self.remark_on(job, (node, neighbour), message, is_heard))
+    }
+
+    /// The same for a message about a job that is recorded.
+    #[cold]
+    fn remark_on(
+        &self,
+        job: u32,
+        (node, neighbour): (ContainerId, usize),
+        message: &contract_net::Message,
+        is_heard: bool,
+    ) -> Remark {
+        let other = self.instance.container.neighbours(node)[neighbour];
+        let (from, to) = if is_heard { (other, node) } else { (node, other) };
+        let step = match message {
+            contract_net::Message::Announce { .. } => AuctionStep::Announce,
+            contract_net::Message::Answer { bids, .. } if bids.is_empty() => AuctionStep::Decline,
+            contract_net::Message::Answer { .. } => AuctionStep::Bid,
+            _ => AuctionStep::Award,
+        };
+        Remark { job, from, to, step, is_heard, fingerprint: fingerprint(message) }
     }
 
     /// Enters a remark.

@@ -55,6 +55,7 @@ impl Links {
     }
 
     /// Sends a message and reports it. Returns the link as it was before, and when the message arrives.
+    #[inline(always)]
     pub fn send(
         &mut self,
         environment: &Environment,
@@ -69,9 +70,25 @@ impl Links {
         report.traffic.send(bytes);
         report.peak = report.peak.max(Some(report.traffic.balance()));
         report.note(environment, now, node, EventKind::Sent { to, bytes });
-        let Some(faults) = &environment.faults else {
-            return (link, [Some(now + environment.durations().travel(id, number)), None]);
-        };
+        match &environment.faults {
+            None => (link, [Some(now + environment.durations().travel(id, number)), None]),
+            Some(faults) => {
+                (link, self.arrivals(environment, faults, report, (node, now), (id, link), bytes))
+            }
+        }
+    }
+
+    /// When a message arrives on a network with faults. Reports losses and copies.
+    #[inline(never)]
+    fn arrivals(
+        &mut self,
+        environment: &Environment,
+        faults: &FaultTimeline,
+        report: &mut Report,
+        (node, now): (ContainerId, Nanos),
+        (id, Link { target: to, sent: number, .. }): (LinkId, Link),
+        bytes: u32,
+    ) -> Arrivals {
         let left = self.depart(environment, id, bytes, now);
         let drawn = draw_arrivals(environment, id, number, left);
         let arrivals = drawn.map(|at| at.filter(|at| self.gets_through(environment, faults, id, now, *at)));
@@ -84,7 +101,7 @@ impl Links {
             report.traffic.lost += 1;
             report.note(environment, now, node, EventKind::Lost { to, bytes });
         }
-        (link, arrivals)
+        arrivals
     }
 
     /// When the last byte has left, after all earlier messages on the link.

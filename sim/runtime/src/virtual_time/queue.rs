@@ -102,6 +102,7 @@ impl<M> Queue<M> {
     }
 
     /// The key of the next event in the open bucket. If there is none, a key at the start of the next bucket.
+    #[inline(always)]
     pub fn peek(&self) -> Option<Key> {
         let late = self.late.peek().map(|Reverse((key, _))| *key).filter(|_| self.is_late_next());
         let start = || self.numbers.peek().map(|Reverse(number)| Key::first_at(number << self.shift));
@@ -109,6 +110,7 @@ impl<M> Queue<M> {
     }
 
     /// Takes the next event of the open bucket.
+    #[inline(always)]
     pub fn pop(&mut self) -> Option<Scheduled<M>> {
         self.is_whole = false;
         if !self.is_late_next() {

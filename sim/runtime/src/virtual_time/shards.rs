@@ -208,6 +208,7 @@ impl<'a, S: Speed> Shards<'a, S> {
     }
 
     /// Takes the next event of the open bucket, and asks for the memory of later ones. Large runs mostly wait for memory.
+    #[inline(always)]
     fn pop(&self, shard: &mut Shard<S>) -> Option<Scheduled<S::Message>> {
         shard.nodes.prefetch(self.strategy, shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD));
         shard.queue.pop()
@@ -265,6 +266,7 @@ impl<'a, S: Speed> Shards<'a, S> {
 
 impl<S: Speed> Shard<S> {
     /// Puts what the nodes have scheduled into the queue, or into the outbox for another shard.
+    #[inline(always)]
     fn route(&mut self, own: usize, division: &Division) {
         for scheduled in self.nodes.scheduled.drain(..) {
             match division.shard_of(scheduled.key.receiver) {
