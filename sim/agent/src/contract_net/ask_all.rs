@@ -254,10 +254,10 @@ impl Insight for AskAll {
 impl Speed for AskAll {
     #[inline]
     fn prefetch(&self, agent: &Asked, coming: Coming<'_, Message>) {
-        // The last messages that a node waits for make it merge its bids.
         let Coming::Message { message: message @ (Message::Ask | Message::Bids(_)), .. } = coming else {
             return;
         };
+        // The last messages that a node waits for make it merge its bids.
         if agent.waiting <= 1 {
             prefetch(self.rules.problem().ids_of(agent.node));
             agent.answers.iter().flat_map(|(_, bids)| bids).for_each(Retained::prefetch);

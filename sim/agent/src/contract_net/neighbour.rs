@@ -117,7 +117,7 @@ struct Told {
 }
 
 /// Hellos never end, and nodes say them in any order. So their numbers count only as far as something is unconfirmed. What is left out here
-/// belongs into [`Node::hello_numbers`].
+/// belongs in [`Node::hello_numbers`].
 impl Hash for Neighbour {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.incarnation, self.heard, self.is_lost, self.depth, self.claims_at).hash(state);
@@ -204,7 +204,7 @@ impl Node {
         self.claims.sort();
     }
 
-    /// A hash of the numbers of its hellos, which its [`Hash`] leaves out. Nodes that agree in both hashes are equal.
+    /// A hash of the numbers of its hellos, which its [`Hash`] leaves out. Nodes that are equal in both hashes behave alike in every way.
     pub fn hello_numbers(&self) -> u64 {
         let mut state = FxHasher::default();
         for Neighbour { last, passed_on, said, list, confirmed_hello, unconfirmed, .. } in &self.neighbours {

@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use huddle_problem::plan::Nanos;
+use huddle_problem::prefetch::prefetch_bytes;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
@@ -18,6 +19,9 @@ const NEAR: u64 = 64;
 /// Larger buckets are not reused: some windows have far more events than others.
 const SPARE_CAPACITY: usize = 1 << 10;
 
+/// A bucket prefetches the place for an event that comes so many events later.
+const WRITTEN_AHEAD: usize = 3;
+
 /// The order in which the events of a bucket leave the queue.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Order {
@@ -27,6 +31,9 @@ pub enum Order {
     Node,
 }
 
+/// Events in the order in which they were added. Those that have left are `None`.
+type Bucket<M> = Vec<Option<Scheduled<M>>>;
+
 /// A calendar queue.
 #[derive(Serialize, Deserialize)]
 pub struct Queue<M> {
@@ -34,12 +41,14 @@ pub struct Queue<M> {
     /// Binary logarithm of the width of a bucket in nanoseconds, at most 32.
     shift: u32,
     /// The buckets that are not open yet and contain events, by number.
-    buckets: FxHashMap<u64, Vec<Scheduled<M>>>,
+    buckets: FxHashMap<u64, Bucket<M>>,
     numbers: BinaryHeap<Reverse<u64>>,
     /// The number of the bucket that was opened last.
     opened: Option<u64>,
-    /// The events of that bucket, in reverse order.
-    sorted: Vec<Scheduled<M>>,
+    /// That bucket.
+    events: Bucket<M>,
+    /// The [ranks](rank) of the events that are left in it, descending.
+    sorted: Vec<u128>,
     /// Whether none of them has left yet.
     is_whole: bool,
     /// Events that were added after their bucket was opened, with numbers that tell equal keys apart.
@@ -48,7 +57,7 @@ pub struct Queue<M> {
     late_count: u64,
     /// Empty buckets. Without them, a large run spends a tenth of its time in the allocator.
     #[serde(skip, default = "Vec::new")]
-    spare: Vec<Vec<Scheduled<M>>>,
+    spare: Vec<Bucket<M>>,
 }
 
 impl<M> Queue<M> {
@@ -60,6 +69,7 @@ impl<M> Queue<M> {
             buckets: FxHashMap::default(),
             numbers: BinaryHeap::new(),
             opened: None,
+            events: Vec::new(),
             sorted: Vec::new(),
             is_whole: true,
             late: BinaryHeap::new(),
@@ -69,36 +79,69 @@ impl<M> Queue<M> {
         }
     }
 
+    /// Adds an event. Those from one sender to one receiver must come in the order of their numbers.
+    #[inline(always)]
     pub fn push(&mut self, scheduled: Scheduled<M>) {
         let number = scheduled.key.at >> self.shift;
         if Some(number) <= self.opened {
-            self.late_count += 1;
-            self.late_events.insert(self.late_count, scheduled.event);
-            return self.late.push(Reverse((scheduled.key, self.late_count)));
+            return self.push_late(scheduled);
         }
-        let bucket = self.buckets.entry(number).or_insert_with(|| {
-            self.numbers.push(Reverse(number));
-            self.spare.pop_if(|_| number - self.opened.unwrap_or(0) <= NEAR).unwrap_or_default()
-        });
-        bucket.push(scheduled);
+        let bucket = match self.buckets.get_mut(&number) {
+            Some(bucket) => bucket,
+            None => self.new_bucket(number),
+        };
+        bucket.push(Some(scheduled));
+        prefetch_bytes(bucket.as_ptr().wrapping_add(bucket.len() + WRITTEN_AHEAD), 1);
+    }
+
+    #[cold]
+    fn push_late(&mut self, scheduled: Scheduled<M>) {
+        self.late_count += 1;
+        self.late_events.insert(self.late_count, scheduled.event);
+        self.late.push(Reverse((scheduled.key, self.late_count)));
+    }
+
+    #[cold]
+    fn new_bucket(&mut self, number: u64) -> &mut Bucket<M> {
+        self.numbers.push(Reverse(number));
+        let bucket = self.spare.pop_if(|_| number - self.opened.unwrap_or(0) <= NEAR).unwrap_or_default();
+        self.buckets.entry(number).or_insert(bucket)
     }
 
     /// Opens the next bucket, unless events are left in the open one.
+    #[inline]
     pub fn open(&mut self) {
         if self.sorted.is_empty()
             && self.late.is_empty()
             && let Some(Reverse(number)) = self.numbers.pop()
         {
-            self.opened = Some(number);
-            let emptied =
-                std::mem::replace(&mut self.sorted, self.buckets.remove(&number).unwrap_or_default());
-            if emptied.capacity() <= SPARE_CAPACITY && self.spare.len() < NEAR as usize {
-                self.spare.push(emptied);
-            }
-            self.is_whole = true;
-            let (order, start) = (self.order, number << self.shift);
-            self.sorted.sort_by_cached_key(|scheduled| Reverse(rank(order, start, scheduled.key)));
+            self.open_bucket(number);
         }
+    }
+
+    #[inline(never)]
+    fn open_bucket(&mut self, number: u64) {
+        let mut emptied =
+            std::mem::replace(&mut self.events, self.buckets.remove(&number).unwrap_or_default());
+        if emptied.capacity() <= SPARE_CAPACITY && self.spare.len() < NEAR as usize {
+            emptied.clear();
+            self.spare.push(emptied);
+        }
+        (self.opened, self.is_whole) = (Some(number), true);
+        let (order, start) = (self.order, number << self.shift);
+        let events = self.events.iter().flatten().zip(0..);
+        self.sorted.extend(events.map(|(scheduled, position)| rank(order, start, scheduled.key, position)));
+        self.sorted.sort_unstable_by(|one, other| other.cmp(one));
+    }
+
+    /// The event of a rank in the open bucket.
+    fn event(&self, rank: &u128) -> Option<&Scheduled<M>> {
+        self.events[position(*rank)].as_ref()
+    }
+
+    /// The next event of those that were sorted.
+    fn next(&self) -> Option<&Scheduled<M>> {
+        self.event(self.sorted.last()?)
     }
 
     /// The key of the next event in the open bucket. If there is none, a key at the start of the next bucket.
@@ -106,15 +149,14 @@ impl<M> Queue<M> {
     pub fn peek(&self) -> Option<Key> {
         let late = self.late.peek().map(|Reverse((key, _))| *key).filter(|_| self.is_late_next());
         let start = || self.numbers.peek().map(|Reverse(number)| Key::first_at(number << self.shift));
-        late.or(self.sorted.last().map(|scheduled| scheduled.key)).or_else(start)
+        late.or(self.next().map(|scheduled| scheduled.key)).or_else(start)
     }
 
     /// Takes the next event of the open bucket.
-    #[inline(always)]
     pub fn pop(&mut self) -> Option<Scheduled<M>> {
         self.is_whole = false;
         if !self.is_late_next() {
-            return self.sorted.pop();
+            return self.events[position(self.sorted.pop()?)].take();
         }
         let Reverse((key, number)) = self.late.pop()?;
         Some(Scheduled { key, event: self.late_events.remove(&number)? })
@@ -123,38 +165,50 @@ impl<M> Queue<M> {
     fn is_late_next(&self) -> bool {
         let Some(Reverse((late, _))) = self.late.peek() else { return false };
         let is_other_node = |key: Key| self.order == Order::Node && key.receiver != late.receiver;
-        self.sorted.last().is_none_or(|next| *late < next.key || is_other_node(next.key))
+        self.next().is_none_or(|next| *late < next.key || is_other_node(next.key))
     }
 
     /// The events of the open bucket that have just come among the next `count`: all of these if none has left yet, and then the last one.
-    pub fn upcoming(&self, count: usize) -> &[Scheduled<M>] {
-        match self.sorted.len().checked_sub(count) {
+    pub fn upcoming(&self, count: usize) -> impl Iterator<Item = &Scheduled<M>> {
+        let ranks = match self.sorted.len().checked_sub(count) {
             first if self.is_whole => &self.sorted[first.unwrap_or(0)..],
             Some(first) => &self.sorted[first..=first],
             None => &[],
-        }
+        };
+        ranks.iter().filter_map(|rank| self.event(rank))
     }
 
     /// The events in the bucket of a moment, which is not open yet.
-    pub fn bucket(&self, at: Nanos) -> &[Scheduled<M>] {
-        self.buckets.get(&(at >> self.shift)).map_or(&[], Vec::as_slice)
+    pub fn bucket(&self, at: Nanos) -> impl Iterator<Item = &Scheduled<M>> {
+        self.buckets.get(&(at >> self.shift)).into_iter().flatten().flatten()
     }
 
     /// All events, in no particular order.
     pub fn iter(&self) -> impl Iterator<Item = (Key, &Pending<M>)> {
         let late = self.late.iter().map(|Reverse((key, number))| (*key, &self.late_events[number]));
-        self.sorted.iter().chain(self.buckets.values().flatten()).map(|it| (it.key, &it.event)).chain(late)
+        self.events
+            .iter()
+            .chain(self.buckets.values().flatten())
+            .flatten()
+            .map(|it| (it.key, &it.event))
+            .chain(late)
     }
 }
 
-/// The place of an event in a bucket that begins at `start`, as one number: sorting these needs no branches.
+/// The place of an event in a bucket that begins at `start`, as one number: sorting these needs no branches, and moves no event. It ends
+/// with the position of the event in the bucket.
 #[inline]
-fn rank(order: Order, start: Nanos, Key { at, receiver, sender, number }: Key) -> u128 {
+fn rank(order: Order, start: Nanos, Key { at, receiver, sender, .. }: Key, position: u32) -> u128 {
     let digits = match order {
-        Order::Time => [(at - start) as u32, receiver.0, sender.0, number],
-        Order::Node => [receiver.0, (at - start) as u32, sender.0, number],
+        Order::Time => [(at - start) as u32, receiver.0, sender.0, position],
+        Order::Node => [receiver.0, (at - start) as u32, sender.0, position],
     };
     digits.into_iter().fold(0, |rank, digit| rank << 32 | u128::from(digit))
+}
+
+#[inline]
+fn position(rank: u128) -> usize {
+    rank as u32 as usize
 }
 
 #[cfg(test)]
@@ -215,6 +269,21 @@ mod tests {
             expected.sort_by_key(|(at, node)| (at >> 10, *node, *at));
             let left = std::iter::from_fn(|| next(&mut queue)).map(|key| (key.at, key.receiver.0));
             prop_assert_eq!(left.collect::<Vec<_>>(), expected);
+        }
+    }
+
+    #[test]
+    fn events_of_one_moment_leave_by_receiver_sender_and_number() {
+        for order in [Order::Time, Order::Node] {
+            let key = |number: u32| Key {
+                at: 7,
+                receiver: ContainerId(number % 3),
+                sender: ContainerId(number % 5),
+                number,
+            };
+            let (mut queue, keys) = (Queue::new(order, 100), (0..200).map(key));
+            keys.clone().for_each(|key| queue.push(Scheduled { key, event: Pending::Start }));
+            assert!(std::iter::from_fn(|| next(&mut queue)).eq(BTreeSet::from_iter(keys)), "{order:?}");
         }
     }
 

@@ -210,7 +210,7 @@ impl<'a, S: Speed> Shards<'a, S> {
     /// Takes the next event of the open bucket, and asks for the memory of later ones. Large runs mostly wait for memory.
     #[inline(always)]
     fn pop(&self, shard: &mut Shard<S>) -> Option<Scheduled<S::Message>> {
-        shard.nodes.prefetch(self.strategy, shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD));
+        shard.nodes.prefetch(self.strategy, [shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD)]);
         shard.queue.pop()
     }
 
@@ -318,7 +318,7 @@ impl<S: Speed> Simulation for Shards<'_, S> {
         let is_due = |it: &&Scheduled<_>| it.key <= last && matches!(it.event, Pending::Delivery { .. });
         for shard in self.division.own.clone() {
             self.visit(shard, |shard| {
-                keys.extend(shard.queue.bucket(last.at).iter().filter(is_due).map(|it| it.key))
+                keys.extend(shard.queue.bucket(last.at).filter(is_due).map(|it| it.key))
             });
         }
         keys

@@ -15,7 +15,7 @@ use crate::explore::store::{Store, Stored};
 /// Steps depend on the time, so old ones are of no use. All are forgotten when there are so many.
 const REMEMBERED_STEPS_MAX: usize = 1 << 13;
 
-/// A node, and a hash that leaves out what does not influence its behaviour. It is boxed, since it is too large to be moved.
+/// A node, and a hash that leaves out what does not influence its behaviour. The node is boxed, since moving it would copy a kilobyte.
 pub type NodeRef = Rc<Stored<Box<Node>, u64>>;
 
 /// A message, and its hash.
