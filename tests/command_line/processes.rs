@@ -5,7 +5,7 @@ use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -179,7 +179,7 @@ fn recorded(output: &Path) -> Vec<(PathBuf, Vec<u8>)> {
 
 /// `HUDDLE_KILLS` sets how often.
 #[test]
-fn a_run_that_is_killed_again_and_again_leaves_the_same_files() {
+fn a_run_that_is_killed_again_and_again_is_resumed_by_the_same_build_and_leaves_the_same_files() {
     let (place, _) = place(0);
     let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/ten-thousand.yaml");
     let run = format!(
@@ -195,9 +195,19 @@ fn a_run_that_is_killed_again_and_again_leaves_the_same_files() {
         running.0.kill().unwrap();
         running.ended();
     }
-    let resumed = place.run(&command.replace("-v ", ""));
+    let command = command.replace("-v ", "");
+    let execute = |program: &Path, arguments: &[&str]| {
+        let ended = Command::new(program).args(arguments).current_dir(place.path("")).output().unwrap();
+        assert!(ended.status.success(), "{ended:?}");
+        String::from_utf8(ended.stderr).unwrap()
+    };
+    execute("cp".as_ref(), &["-R", "output", "killed"]);
+    execute("cp".as_ref(), &[env!("CARGO_BIN_EXE_huddle"), "rebuilt"]);
+    let said = execute(&place.path("rebuilt"), &Vec::from_iter(command.split(' ')));
+    assert!(!said.contains("resumed from"), "another build may have saved its nodes differently");
+    let resumed = place.run(&format!("{command} -o killed"));
     assert!(resumed.error.contains("resumed from"), "{resumed:?}");
-    let [alone, killed] = ["alone", "output"].map(|output| recorded(&place.path(output)));
+    let [alone, killed] = ["alone", "killed"].map(|output| recorded(&place.path(output)));
     assert!(alone.len() >= 4 && alone == killed, "the files differ");
 }
 

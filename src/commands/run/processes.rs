@@ -243,7 +243,7 @@ impl Drop for Started {
     }
 }
 
-/// What must be the same for all processes. On several machines, the program may differ, too.
+/// What must be the same for all processes, and for those that resume their run.
 fn facts(
     count: usize,
     plans: &[(PathBuf, Plan)],
@@ -252,10 +252,12 @@ fn facts(
 ) -> io::Result<Vec<Fact>> {
     let fact = |name: &str, value: String| (name.to_owned(), value);
     let mut facts = vec![fact("the version of huddle", env!("CARGO_PKG_VERSION").to_owned())];
-    if has_hosts {
-        // Builds of one version can simulate differently.
-        facts.push(fact("the program (checksum)", checksum_of_program()?));
-    }
+    // Builds of one version can simulate differently, and save their nodes differently. On one machine the date is enough, and
+    // much quicker to read.
+    facts.push(match has_hosts {
+        true => fact("the program (checksum)", checksum_of_program()?),
+        false => fact("the program (date)", format!("{:?}", fs::metadata(own::program()?.1)?.modified()?)),
+    });
     facts.push(fact("the number of processes", count.to_string()));
     facts.push(fact("the number of scenarios", plans.len().to_string()));
     facts.push(fact("the options for what is recorded", format!("{options:?}")));
