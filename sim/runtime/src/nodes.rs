@@ -9,7 +9,8 @@
 //! the live runtime into the mailbox of an actor.
 //!
 //! A message passes through many small functions, here and in the runtimes. They are `#[inline(always)]`, so that it is not copied at
-//! each call, and the queue does not move events when it sorts them. Together, this saves a tenth of a run under `contract_net`.
+//! each call, and the queue does not move events when it sorts them. Together, this saves nearly a tenth of
+//! `scenarios/gpu-cluster.yaml`.
 
 mod inbox;
 mod links;
