@@ -142,7 +142,7 @@ fn a_killed_child_is_named_with_its_signal_and_no_child_outlives_a_killed_parent
     let mut running = start(&place, "run -v --no-charts --processes 3 long.yaml");
     wait_for_run(&mut running);
     let killed = children(&running);
-    let status = std::process::Command::new("kill").args(["-KILL", &killed[1]]).status();
+    let status = Command::new("kill").args(["-KILL", &killed[1]]).status();
     assert!(status.unwrap().success());
     let ended = running.ended();
     assert_eq!(ended.code, Some(3), "{ended:?}");
@@ -179,7 +179,7 @@ fn recorded(output: &Path) -> Vec<(PathBuf, Vec<u8>)> {
 
 /// `HUDDLE_KILLS` sets how often.
 #[test]
-fn a_run_that_is_killed_again_and_again_is_resumed_by_the_same_build_and_leaves_the_same_files() {
+fn a_run_that_is_killed_again_and_again_leaves_the_same_files() {
     let (place, _) = place(0);
     let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/ten-thousand.yaml");
     let run = format!(
@@ -195,7 +195,27 @@ fn a_run_that_is_killed_again_and_again_is_resumed_by_the_same_build_and_leaves_
         running.0.kill().unwrap();
         running.ended();
     }
-    let command = command.replace("-v ", "");
+    let resumed = place.run(&command.replace("-v ", ""));
+    assert!(resumed.error.contains("resumed from"), "{resumed:?}");
+    let [alone, killed] = ["alone", "output"].map(|output| recorded(&place.path(output)));
+    assert!(alone.len() >= 4 && alone == killed, "the files differ");
+}
+
+#[test]
+fn only_the_build_that_saved_a_run_resumes_it() {
+    let (place, _) = place(0);
+    let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/ten-thousand.yaml");
+    // One process leaves no children that could change its files while they are copied.
+    let command = format!("run {scenario} --record summary --no-charts --processes 1 --checkpoint 10ms");
+    let (mut running, begun) = (start(&place, &command), Instant::now());
+    let folder = place.path("output/ten-thousand/seed1-coalition-virtual.checkpoint/0-of-1");
+    let is_state = |file: fs::DirEntry| file.file_name().to_string_lossy().starts_with("state-");
+    while !fs::read_dir(&folder).is_ok_and(|files| files.flatten().any(is_state)) {
+        assert!(begun.elapsed() < 4 * SECONDS, "nothing was saved");
+        thread::sleep(Duration::from_millis(5));
+    }
+    running.0.kill().unwrap();
+    running.ended();
     let execute = |program: &Path, arguments: &[&str]| {
         let ended = Command::new(program).args(arguments).current_dir(place.path("")).output().unwrap();
         assert!(ended.status.success(), "{ended:?}");
@@ -207,8 +227,6 @@ fn a_run_that_is_killed_again_and_again_is_resumed_by_the_same_build_and_leaves_
     assert!(!said.contains("resumed from"), "another build may have saved its nodes differently");
     let resumed = place.run(&format!("{command} -o killed"));
     assert!(resumed.error.contains("resumed from"), "{resumed:?}");
-    let [alone, killed] = ["alone", "killed"].map(|output| recorded(&place.path(output)));
-    assert!(alone.len() >= 4 && alone == killed, "the files differ");
 }
 
 #[test]
