@@ -207,7 +207,14 @@ impl Node {
     /// A hash of the numbers of its hellos, which its [`Hash`] leaves out. Nodes that are equal in both hashes behave alike in every way.
     pub fn hello_numbers(&self) -> u64 {
         let mut state = FxHasher::default();
-        for Neighbour { last, passed_on, said, list, confirmed_hello, unconfirmed, .. } in &self.neighbours {
+        for neighbour in &self.neighbours {
+            // All fields are named, so that a new one cannot be left out of both hashes unnoticed.
+            #[rustfmt::skip]
+            let Neighbour {
+                last, passed_on, said, list, confirmed_hello, unconfirmed,
+                incarnation: _, heard: _, is_lost: _, depth: _, claims_at: _, held: _, orphans: _, claimed: _,
+                list_with_its_jobs: _, told: _, confirmed: _,
+            } = neighbour;
             (last, passed_on, said, list, confirmed_hello, unconfirmed).hash(&mut state);
         }
         state.finish()
