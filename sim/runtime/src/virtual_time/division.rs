@@ -106,7 +106,6 @@ impl Division {
     pub fn shard_of(&self, node: ContainerId) -> usize {
         match self.windows {
             Some(windows) => (node.0 / windows.shard as u32) as usize,
-            None if self.shards() == 1 => 0,
             None => self.first_nodes.partition_point(|first| *first <= node.index()) - 1,
         }
     }
