@@ -35,6 +35,10 @@ doc:
 deny:
     cargo deny --workspace check
 
+# Build the fastest program, target/trained/huddle, with profile-guided optimisation; it compiles everything twice
+train:
+    .ci/train
+
 # Compare the runtimes with bare loops and actors: --quick takes two minutes, --goals compares with goals and other
 # simulators, --write updates docs/performance.md, --help lists more
 bench *arguments:

@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-python@v5
         with: {python-version: "3.10"}
-      - run: rustup update stable --no-self-update
+      - run: rustup update stable --no-self-update && rustup component add llvm-tools
       - name: Build the program
         run: .github/program ${{ matrix.name }}
       - name: Build and try the Python package
