@@ -1,6 +1,6 @@
 //! The command line, and the measurements that it selects.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::{Parser, ValueEnum};
 
@@ -38,6 +38,12 @@ pub struct Arguments {
     /// Measure only the work that has a goal, and the same work by other simulators
     #[arg(long, conflicts_with = "write")]
     pub goals: bool,
+    /// The build of `huddle` for the goals, such as that of `just train` [default: that of the profile `dist`]
+    #[arg(long, value_name = "FILE")]
+    pub program: Option<PathBuf>,
+    /// An earlier build of `huddle`, to measure the goals with in the same rounds
+    #[arg(long, value_name = "FILE")]
+    pub before: Option<PathBuf>,
     /// A checkout of DSLab with the program target/release/iaas-benchmark, to compare with
     #[arg(long, value_name = "FOLDER")]
     pub dslab: Option<PathBuf>,
@@ -148,10 +154,13 @@ impl Arguments {
 
     /// The command line, for readers of the results.
     pub fn told(&self) -> String {
-        let words = std::env::args().skip(1).filter(|word| word != "--bench");
-        let is_folder = |word: &str| self.dslab.as_deref() == Some(word.as_ref());
+        // An absolute path says nothing to readers on other machines.
+        let shown = |word: String| match Path::new(&word) {
+            path if path.is_absolute() => path.file_name().unwrap_or_default().display().to_string(),
+            _ => word,
+        };
         let words: Vec<String> =
-            words.map(|word| if is_folder(&word) { "FOLDER".to_owned() } else { word }).collect();
+            std::env::args().skip(1).filter(|word| word != "--bench").map(shown).collect();
         if words.is_empty() { "just bench".to_owned() } else { format!("just bench {}", words.join(" ")) }
     }
 }

@@ -2,24 +2,144 @@
 //!
 //! A round measures everything once, and ratios are taken within a round.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
-use huddle_sim::Registry;
-use huddle_sim::scenario::{self, Overrides};
+use huddle_sim::scenario::Overrides;
 use serde_json::Value;
 
 use super::arguments::Arguments;
 use super::figures::{Spread, digits};
-use super::floor;
-use super::session::in_own_process;
-use super::setting::{Problem, Setting, Subject, Topology};
 use super::table::Table;
 use super::tables::Section;
+use super::{floor, problem};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
-const GPU_CLUSTER: &str = "scenarios/gpu-cluster.yaml";
+
+/// A command of `huddle` that has a goal.
+struct Work {
+    name: &'static str,
+    /// The scenario, and then options.
+    words: &'static str,
+    unit: Unit,
+    goal: f64,
+    has_floor: bool,
+    /// A virtual machine may have given unused memory back to its host. So large work runs once before it is measured.
+    is_large: bool,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Unit {
+    MicrosecondsPerMessage,
+    Seconds,
+    /// The speed of two processes, if that of two threads is 1.
+    OfTwoThreads,
+    ThousandStatesPerSecond,
+}
+
+const GPU_CLUSTER: Work = Work {
+    name: "the GPU cluster by bidding",
+    words: "scenarios/gpu-cluster.yaml",
+    unit: Unit::MicrosecondsPerMessage,
+    goal: 0.4,
+    has_floor: true,
+    is_large: false,
+};
+
+const MILLION: Work = Work {
+    name: "a million nodes agree on one request, one thread",
+    words: "benches/million.yaml --threads 1",
+    unit: Unit::Seconds,
+    goal: 2.5,
+    has_floor: true,
+    is_large: true,
+};
+
+const CENTRAL: Work = Work {
+    name: "`central`, 100,000 jobs on 10,000 nodes",
+    words: "benches/jobs.yaml",
+    unit: Unit::Seconds,
+    goal: 1.0,
+    has_floor: false,
+    is_large: false,
+};
+
+const PROCESSES: Work = Work {
+    name: "two processes, one request on 300,000 nodes",
+    words: "scenarios/ten-thousand.yaml --set container.generate.nodes=300000 --set expect={}",
+    unit: Unit::OfTwoThreads,
+    goal: 0.9,
+    has_floor: false,
+    is_large: true,
+};
+
+const RING: Work = Work {
+    name: "`huddle check`, a ring of 17 nodes",
+    words: "benches/check.yaml --links fifo",
+    unit: Unit::ThousandStatesPerSecond,
+    goal: 500.0,
+    has_floor: false,
+    is_large: false,
+};
+
+const WORK: [Work; 8] = [
+    GPU_CLUSTER,
+    MILLION,
+    Work { name: "the same on two threads", words: "benches/million.yaml --threads 2", goal: 1.4, ..MILLION },
+    CENTRAL,
+    PROCESSES,
+    Work {
+        name: "`huddle check` with a loss and a crash, a triangle",
+        words: "scenarios/triangle.yaml --losses 1 --crashes 1",
+        ..RING
+    },
+    Work {
+        name: "the same for a job on three nodes",
+        words: "benches/check-jobs.yaml --losses 1 --crashes 1",
+        ..RING
+    },
+    RING,
+];
+
+impl Unit {
+    fn name(self) -> &'static str {
+        match self {
+            Self::MicrosecondsPerMessage => "µs per message",
+            Self::Seconds => "s",
+            Self::OfTwoThreads => "speed of two threads",
+            Self::ThousandStatesPerSecond => "1,000 states/s",
+        }
+    }
+}
+
+impl Work {
+    /// The figure of a program in the unit of this work, and its time.
+    fn measure(&self, program: &Path) -> Result<(f64, Timed), String> {
+        let run = |options: &str| Ok::<_, String>(run(program, &format!("{}{options}", self.words))?.0);
+        let timed = match self.unit {
+            Unit::ThousandStatesPerSecond => huddle(program, &format!("check {}", self.words), "states")?.0,
+            Unit::OfTwoThreads => run(" --threads 1 --processes 2")?,
+            _ => run("")?,
+        };
+        let figure = match self.unit {
+            Unit::MicrosecondsPerMessage => 1e6 / timed.rate(),
+            Unit::Seconds => timed.seconds,
+            Unit::OfTwoThreads => run(" --threads 2")?.seconds / timed.seconds,
+            Unit::ThousandStatesPerSecond => timed.rate() / 1e3,
+        };
+        Ok((figure, timed))
+    }
+
+    /// The seconds of a bare event loop that delivers so many messages over the graph of the scenario.
+    fn floor(&self, messages: u64) -> Result<f64, String> {
+        let scenario = self.words.split(' ').next().unwrap_or_default();
+        let plan = problem::read(scenario, &Overrides::default())?;
+        let begun = Instant::now();
+        floor::run(&plan.instance.container, messages);
+        Ok(begun.elapsed().as_secs_f64())
+    }
+}
 
 /// How long something took, and how many messages or states it handled.
 #[derive(Clone, Copy)]
@@ -34,18 +154,19 @@ impl Timed {
     }
 }
 
+/// One measurement of some work.
+struct Figures {
+    own: f64,
+    /// That of the earlier build, and its time as a multiple of the present one.
+    before: Option<(f64, f64)>,
+    /// The time as a multiple of the floor's.
+    floors: Option<f64>,
+}
+
 /// One measurement of everything. Other simulators are missing if they are not installed.
 struct Round {
-    gpu_cluster: Timed,
-    gpu_floor: f64,
-    /// A million nodes on one thread, on two, and the floor.
-    million: [f64; 3],
-    central: f64,
-    two_threads: f64,
-    two_processes: f64,
-    check: Timed,
-    /// Checks with a lost message and a crash: of a request, and of a job.
-    checks_with_faults: [Timed; 2],
+    /// In the order of [`WORK`].
+    figures: Vec<Figures>,
     /// On one thread, and on two.
     stateright: Option<[Timed; 2]>,
     first_fit: f64,
@@ -62,49 +183,42 @@ pub fn measure(arguments: &Arguments) -> Result<[Section; 2], String> {
         Round::measure(arguments)
     };
     let rounds: Vec<Round> = (1..=arguments.repetitions).map(round).collect::<Result<_, _>>()?;
-    Ok([goals(&rounds), others(&rounds)])
+    Ok([goals(&rounds, arguments.before.is_some()), others(&rounds)])
 }
 
 impl Round {
     fn measure(arguments: &Arguments) -> Result<Self, String> {
-        let setting = |topology, nodes, problem, strategy: &str| Setting {
-            topology,
-            nodes,
-            problem,
-            strategy: strategy.to_owned(),
+        let program = arguments.program.as_deref().unwrap_or(Path::new(env!("CARGO_BIN_EXE_huddle")));
+        let measure = |work: &Work| {
+            if work.is_large {
+                work.measure(program)?;
+            }
+            let (own, timed) = work.measure(program)?;
+            let before = arguments.before.as_deref().map(|before| work.measure(before)).transpose()?;
+            let floor = work.has_floor.then(|| work.floor(timed.count as u64)).transpose()?;
+            Ok(Figures {
+                own,
+                before: before.map(|(figure, earlier)| (figure, earlier.seconds / timed.seconds)),
+                floors: floor.map(|floor| timed.seconds / floor),
+            })
         };
-        let own = |setting: &Setting, subject, deliveries| {
-            in_own_process(setting, subject, deliveries, std::time::Duration::MAX)
-        };
-        let million = setting(Topology::BarabasiAlbert, 1_000_000, Problem::Groups30, "contract_net");
-        let central = setting(Topology::RandomRegular, 10_000, Problem::Jobs, "central");
-        let large = "scenarios/ten-thousand.yaml --set container.generate.nodes=300000 --set expect={}";
-        let warm = |words: &str| run(words).and_then(|_| run(words)).map(|(timed, _)| timed.seconds);
-        let (gpu_cluster, _) = run(GPU_CLUSTER)?;
-        // A virtual machine may have given unused memory back to its host. The first large run would pay for fetching it.
-        own(&million, Subject::Virtual2, 0)?;
-        let one_thread = own(&million, Subject::Virtual1, 0)?;
         Ok(Self {
-            gpu_cluster,
-            gpu_floor: floor_of(GPU_CLUSTER, gpu_cluster.count as u64)?,
-            million: [
-                one_thread.seconds,
-                own(&million, Subject::Virtual2, 0)?.seconds,
-                own(&million, Subject::Floor, one_thread.deliveries)?.seconds,
-            ],
-            central: own(&central, Subject::Virtual1, 0)?.seconds,
-            two_threads: warm(&format!("{large} --set run.threads=2"))?,
-            two_processes: warm(&format!("{large} --set run.threads=1 --processes 2"))?,
-            check: huddle("check --links fifo benches/check.yaml", "states")?.0,
-            checks_with_faults: [
-                huddle("check --losses 1 --crashes 1 scenarios/triangle.yaml", "states")?.0,
-                huddle("check --losses 1 --crashes 1 benches/check-jobs.yaml", "states")?.0,
-            ],
+            figures: WORK.iter().map(measure).collect::<Result<_, String>>()?,
             stateright: stateright(1).zip(stateright(2)).map(Into::into),
-            first_fit: run("benches/first-fit.yaml")?.1,
+            first_fit: run(program, "benches/first-fit.yaml")?.1,
             dslab: arguments.dslab.as_deref().map(dslab).transpose()?,
         })
     }
+
+    /// The thousands of states per second in the check of the ring. It is the last work, so that stateright is measured right after it.
+    fn ring(&self) -> f64 {
+        self.figures[WORK.len() - 1].own
+    }
+}
+
+/// A path that also holds in another working directory.
+fn found(path: &Path) -> Result<PathBuf, String> {
+    path.canonicalize().map_err(|error| format!("{}: {error}", path.display()))
 }
 
 /// What a program prints, and the seconds from its start to its end.
@@ -118,9 +232,9 @@ fn output(command: &mut Command) -> Result<(Vec<u8>, f64), String> {
 }
 
 /// What a command of Huddle has measured itself and has `counted`, and the seconds of its whole process.
-fn huddle(words: &str, counted: &str) -> Result<(Timed, f64), String> {
+fn huddle(program: &Path, words: &str, counted: &str) -> Result<(Timed, f64), String> {
     let folder = tempfile::tempdir().map_err(|error| error.to_string())?;
-    let mut command = Command::new(env!("CARGO_BIN_EXE_huddle"));
+    let mut command = Command::new(found(program)?);
     command.args(words.split(' ')).args(["--format", "json", "--output"]).arg(folder.path());
     let (printed, whole) = output(command.current_dir(ROOT))?;
     let summary: Value = serde_json::from_slice(&printed).map_err(|error| format!("{words}: {error}"))?;
@@ -129,17 +243,8 @@ fn huddle(words: &str, counted: &str) -> Result<(Timed, f64), String> {
     Ok((Timed { seconds, count }, whole))
 }
 
-fn run(words: &str) -> Result<(Timed, f64), String> {
-    huddle(&format!("run --no-charts --record summary {words}"), "messages")
-}
-
-/// The seconds of a bare event loop that delivers so many messages over the graph of a scenario.
-fn floor_of(scenario: &str, messages: u64) -> Result<f64, String> {
-    let (file, specs) = (Path::new(ROOT).join(scenario), Registry::default().specs());
-    let plan = scenario::load(&file, &Overrides::default(), &specs).map_err(|found| found.to_string())?;
-    let begun = Instant::now();
-    floor::run(&plan.instance.container, messages);
-    Ok(begun.elapsed().as_secs_f64())
+fn run(program: &Path, words: &str) -> Result<(Timed, f64), String> {
+    huddle(program, &format!("run --no-charts --record summary {words}"), "messages")
 }
 
 /// `None` if it cannot be built, for example without a network.
@@ -153,74 +258,47 @@ fn stateright(threads: u32) -> Option<Timed> {
 }
 
 fn dslab(folder: &Path) -> Result<f64, String> {
-    let folder = folder.canonicalize().map_err(|error| format!("{}: {error}", folder.display()))?;
+    let folder = found(folder)?;
     let mut command = Command::new(folder.join("target/release/iaas-benchmark"));
     command.args(["--num-hosts", "1000", "--num-vms", "10000"]);
     Ok(output(command.current_dir(folder.join("examples/iaas-benchmark")))?.1)
 }
 
 /// A figure over all rounds that have it, as text.
-fn told(rounds: &[Round], figure: impl Fn(&Round) -> Option<f64>) -> String {
-    let spread = Spread::of(rounds.iter().filter_map(figure));
-    spread.map_or("not installed".to_owned(), |spread| spread.told(digits))
+fn told(rounds: &[Round], figure: impl Fn(&Round) -> Option<f64>) -> Option<String> {
+    Spread::of(rounds.iter().filter_map(figure)).map(|spread| spread.told(digits))
 }
 
-/// A limit that a figure should keep.
-enum Goal {
-    AtMost(f64),
-    AtLeast(f64),
-}
-
-fn goals(rounds: &[Round]) -> Section {
-    let mut table = Table::new(&["work", "unit", "measured", "goal", "reached", "× floor"], 2);
-    let mut row =
-        |work: &str, unit: &str, goal, figure: fn(&Round) -> f64, ratio: Option<fn(&Round) -> f64>| {
-            let median = Spread::of(rounds.iter().map(figure)).map_or(f64::NAN, |spread| spread.median);
-            let (goal, is_reached) = match goal {
-                Goal::AtMost(most) => (format!("≤ {most}"), median <= most),
-                Goal::AtLeast(least) => (format!("≥ {least}"), median >= least),
-            };
-            let reached = if is_reached { "yes" } else { "no" };
-            let ratio = ratio.map_or("–".to_owned(), |ratio| told(rounds, |round| Some(ratio(round))));
-            let measured = told(rounds, |round| Some(figure(round)));
-            table.row(vec![work.to_owned(), unit.to_owned(), measured, goal, reached.to_owned(), ratio]);
+fn goals(rounds: &[Round], has_before: bool) -> Section {
+    let head = ["work", "unit", "measured", "goal", "reached", "× floor", "before", "times as fast"];
+    let columns = head.len() - if has_before { 0 } else { 2 };
+    let mut table = Table::new(&head[..columns], 2);
+    for (position, work) in WORK.iter().enumerate() {
+        let told = |figure: fn(&Figures) -> Option<f64>| {
+            told(rounds, |round| figure(&round.figures[position])).unwrap_or("–".to_owned())
         };
-    row(
-        "the GPU cluster by bidding",
-        "µs per message",
-        Goal::AtMost(0.4),
-        |round| 1e6 / round.gpu_cluster.rate(),
-        Some(|round| round.gpu_cluster.seconds / round.gpu_floor),
-    );
-    row(
-        "a million nodes agree on one request, one thread",
-        "s",
-        Goal::AtMost(2.5),
-        |round| round.million[0],
-        Some(|round| round.million[0] / round.million[2]),
-    );
-    row(
-        "the same on two threads",
-        "s",
-        Goal::AtMost(1.4),
-        |round| round.million[1],
-        Some(|round| round.million[1] / round.million[2]),
-    );
-    row("`central`, 100,000 jobs on 10,000 nodes", "s", Goal::AtMost(1.0), |round| round.central, None);
-    row(
-        "two processes, one request on 300,000 nodes",
-        "speed of two threads",
-        Goal::AtLeast(0.9),
-        |round| round.two_threads / round.two_processes,
-        None,
-    );
-    let mut check = |work: &str, states| row(work, "1,000 states/s", Goal::AtLeast(500.0), states, None);
-    check("`huddle check`, a ring of 17 nodes", |round| round.check.rate() / 1e3);
-    check("the same with a loss and a crash, a triangle", |round| round.checks_with_faults[0].rate() / 1e3);
-    check("the same for a job on three nodes", |round| round.checks_with_faults[1].rate() / 1e3);
+        let own = Spread::of(rounds.iter().map(|round| round.figures[position].own));
+        let median = own.map_or(f64::NAN, |spread| spread.median);
+        let (sign, is_reached) = match work.unit {
+            Unit::MicrosecondsPerMessage | Unit::Seconds => ("≤", median <= work.goal),
+            Unit::OfTwoThreads | Unit::ThousandStatesPerSecond => ("≥", median >= work.goal),
+        };
+        let row = [
+            work.name.to_owned(),
+            work.unit.name().to_owned(),
+            told(|figures| Some(figures.own)),
+            format!("{sign} {}", work.goal),
+            if is_reached { "yes" } else { "no" }.to_owned(),
+            told(|figures| figures.floors),
+            told(|figures| Some(figures.before?.0)),
+            told(|figures| Some(figures.before?.1)),
+        ];
+        table.row(row[..columns].to_vec());
+    }
     let reading = "Times leave out reading the scenario and writing results. Large requests run once before they are measured. \
-        The floor is a bare event loop on one thread that delivers as many messages over the same graph. A check takes each step of a \
-        node only once, so it is fast where many nodes have few states each, as in the ring, and slow where a few nodes have many.";
+        The floor is a bare event loop on one thread that delivers as many messages over the same graph. `before` is an earlier build \
+        of Huddle, if one was given; it does the same work in the same rounds. A check takes each step of a node only once, so it is \
+        fast where many nodes have few states each, as in the ring, and slow where a few nodes have many.";
     Section { title: "Goals", reading, table }
 }
 
@@ -229,13 +307,14 @@ fn others(rounds: &[Round]) -> Section {
     let mut row = |words: [&str; 3], own: fn(&Round) -> f64, other: &dyn Fn(&Round) -> Option<f64>| {
         let ratio = told(rounds, |round| Some(own(round) / other(round)?));
         let figures = [told(rounds, |round| Some(own(round))), told(rounds, other), ratio];
+        let figures = figures.map(|figure| figure.unwrap_or("not installed".to_owned()));
         table.row(words.map(str::to_owned).into_iter().chain(figures).collect());
     };
     let first_fit = ["first fit, 10,000 machines on 1,000 hosts", "DSLab", "s, whole process"];
     row(first_fit, |round| round.first_fit, &|round| round.dslab);
     for (position, other) in ["stateright, one thread", "stateright, two threads"].into_iter().enumerate() {
         let words = ["all orders of messages", other, "1,000 states/s"];
-        row(words, |round| round.check.rate() / 1e3, &|round| Some(round.stateright?[position].rate() / 1e3));
+        row(words, Round::ring, &|round| Some(round.stateright?[position].rate() / 1e3));
     }
     let reading = "All ran on this machine, in the same rounds. [DSLab](https://github.com/osukhoroslov/dslab) runs its example \
         `iaas-benchmark`, and Huddle runs `benches/first-fit.yaml`, with the same hosts and the same mix of machines. DSLab also \

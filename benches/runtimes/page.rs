@@ -105,6 +105,10 @@ fn method(arguments: &Arguments) -> String {
     };
     format!(
         "
+The first two tables time the program `huddle`: the one that `--program` names, or else one of the profile `dist`. `just train` builds \
+the program with profile-guided optimisation, as in releases for Linux. It trains on the shipped scenarios, including the GPU cluster, \
+and on smaller forms of the other work. All other tables time the library in the profile `dist`, without this optimisation.
+
 Each measurement runs in its own process, which first builds the graph and the problem. Measurements take turns: one of each \
 kind for every setting, then again, up to {} times and as long as time permits. So a busy machine slows everything alike that is \
 compared. Figures are medians, with the range in brackets; ratios are taken within a round.

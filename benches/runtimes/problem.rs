@@ -10,31 +10,13 @@ use huddle_sim::model::{
 };
 use huddle_sim::plan::{Bidding, Distribution, Latency, Limits, MILLISECOND, Plan, RuntimeKind, SECOND};
 use huddle_sim::scenario::attributes::{Overlay, lay};
-use huddle_sim::scenario::{Overrides, load_text};
+use huddle_sim::scenario::{Overrides, load};
 
 use super::setting::{Problem, Setting};
 use super::topology::{self, SEED};
 
 /// Message limit for strategies that may never settle.
 const MOST_MESSAGES: u64 = 200_000;
-
-/// Ten jobs for each node, which keep most of the cluster busy once the first of them end.
-const JOBS: &str = "
-version: 1
-name: jobs
-container:
-  pools: {host: {count: NODES, cpu: 16}}
-  generate: {topology: random_regular, degree: 4}
-resources: {cpu: {}}
-workload:
-  jobs: {small: {weight: 3, demand: {cpu: 1}}, large: {demand: {cpu: 8}}}
-  arrivals: {rate: RATE}
-  lifetime: {exponential: {mean: 50s}}
-  until: {jobs: JOBS}
-credits: best_fit
-network: {latency: {uniform: [1ms, 10ms]}}
-bidding: {strategy: STRATEGY}
-";
 
 /// The plan of a setting: latencies uniform from 1 to 10 ms (virtual only), gossip interval 5 ms.
 ///
@@ -65,13 +47,23 @@ fn jobs(setting: &Setting) -> Result<Plan, String> {
         other => other,
     };
     let nodes = setting.nodes;
-    let text = JOBS
-        .replace("STRATEGY", strategy)
-        .replace("NODES", &nodes.to_string())
-        .replace("RATE", &(f64::from(nodes) / 10.0).to_string())
-        .replace("JOBS", &(10 * u64::from(nodes)).to_string());
-    let specs = Registry::default().specs();
-    load_text(&text, Path::new("jobs.yaml"), &Overrides::default(), &specs).map_err(|found| found.to_string())
+    let set = [
+        ("bidding.strategy", strategy.to_owned()),
+        ("container.pools.host.count", nodes.to_string()),
+        ("workload.arrivals.rate", (f64::from(nodes) / 10.0).to_string()),
+        ("workload.until.jobs", (10 * u64::from(nodes)).to_string()),
+    ];
+    let set = set.map(|(field, value)| (field.to_owned(), value)).into();
+    read("benches/jobs.yaml", &Overrides { set, ..Overrides::default() })
+}
+
+/// The plan of a scenario in this repository.
+///
+/// # Errors
+/// If the scenario is not valid.
+pub fn read(scenario: &str, overrides: &Overrides) -> Result<Plan, String> {
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(scenario);
+    load(&file, overrides, &Registry::default().specs()).map_err(|found| found.to_string())
 }
 
 /// The problem on the nodes and edges of a builder, which is empty afterwards.

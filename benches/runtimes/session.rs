@@ -218,7 +218,7 @@ impl Session<'_> {
 }
 
 /// Measures a subject in its own process, and stops it if it takes too long.
-pub fn in_own_process(
+fn in_own_process(
     setting: &Setting,
     subject: Subject,
     deliveries: u64,
