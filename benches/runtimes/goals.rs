@@ -4,13 +4,13 @@
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::Instant;
 
 use huddle_sim::scenario::Overrides;
 use serde_json::Value;
 
 use super::arguments::Arguments;
 use super::figures::{Spread, digits};
+use super::measure::timed;
 use super::table::Table;
 use super::tables::Section;
 use super::{floor, problem};
@@ -29,7 +29,7 @@ struct Work {
     is_large: bool,
 }
 
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy)]
 enum Unit {
     MicrosecondsPerMessage,
     Seconds,
@@ -135,9 +135,7 @@ impl Work {
     fn floor(&self, messages: u64) -> Result<f64, String> {
         let scenario = self.words.split(' ').next().unwrap_or_default();
         let plan = problem::read(scenario, &Overrides::default())?;
-        let begun = Instant::now();
-        floor::run(&plan.instance.container, messages);
-        Ok(begun.elapsed().as_secs_f64())
+        Ok(timed(|| floor::run(&plan.instance.container, messages)).0)
     }
 }
 
@@ -216,17 +214,17 @@ impl Round {
     }
 }
 
-/// A path that also holds in another working directory.
-fn found(path: &Path) -> Result<PathBuf, String> {
+/// Programs are started in other folders, where a relative path would be wrong.
+fn absolute(path: &Path) -> Result<PathBuf, String> {
     path.canonicalize().map_err(|error| format!("{}: {error}", path.display()))
 }
 
 /// What a program prints, and the seconds from its start to its end.
 fn output(command: &mut Command) -> Result<(Vec<u8>, f64), String> {
-    let begun = Instant::now();
-    let ended = command.output().map_err(|error| format!("{command:?}: {error}"))?;
+    let (seconds, ended) = timed(|| command.output());
+    let ended = ended.map_err(|error| format!("{command:?}: {error}"))?;
     match ended.status.success() {
-        true => Ok((ended.stdout, begun.elapsed().as_secs_f64())),
+        true => Ok((ended.stdout, seconds)),
         false => Err(format!("{command:?} failed: {}", String::from_utf8_lossy(&ended.stderr))),
     }
 }
@@ -234,7 +232,7 @@ fn output(command: &mut Command) -> Result<(Vec<u8>, f64), String> {
 /// What a command of Huddle has measured itself and has `counted`, and the seconds of its whole process.
 fn huddle(program: &Path, words: &str, counted: &str) -> Result<(Timed, f64), String> {
     let folder = tempfile::tempdir().map_err(|error| error.to_string())?;
-    let mut command = Command::new(found(program)?);
+    let mut command = Command::new(absolute(program)?);
     command.args(words.split(' ')).args(["--format", "json", "--output"]).arg(folder.path());
     let (printed, whole) = output(command.current_dir(ROOT))?;
     let summary: Value = serde_json::from_slice(&printed).map_err(|error| format!("{words}: {error}"))?;
@@ -258,7 +256,7 @@ fn stateright(threads: u32) -> Option<Timed> {
 }
 
 fn dslab(folder: &Path) -> Result<f64, String> {
-    let folder = found(folder)?;
+    let folder = absolute(folder)?;
     let mut command = Command::new(folder.join("target/release/iaas-benchmark"));
     command.args(["--num-hosts", "1000", "--num-vms", "10000"]);
     Ok(output(command.current_dir(folder.join("examples/iaas-benchmark")))?.1)

@@ -82,7 +82,8 @@ fn of_outcome(seconds: f64, outcome: &Outcome, plan: &Plan) -> Measurement {
     }
 }
 
-fn timed<T>(act: impl FnOnce() -> T) -> (f64, T) {
+/// The seconds that something takes, and its result.
+pub fn timed<T>(act: impl FnOnce() -> T) -> (f64, T) {
     let begun = Instant::now();
     let result = act();
     (begun.elapsed().as_secs_f64(), result)
