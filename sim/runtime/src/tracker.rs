@@ -77,8 +77,10 @@ pub struct ChangedState {
 pub type Decide<'a> = &'a mut dyn FnMut(&[ChangedState]) -> io::Result<Decision>;
 
 /// What the tracker knows about a node.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Default)]
 struct TrackedNode {
+    /// Its view when it was last sampled; `None` if it is down, or not judged.
+    view: Option<Arc<Decision>>,
     fingerprint: u64,
     /// When its state last changed.
     changed_at: Nanos,
@@ -88,13 +90,21 @@ struct TrackedNode {
     component: u32,
     is_judged: bool,
     is_watched: bool,
-    /// Never true unless it is judged.
-    is_up: bool,
     /// Whether its view comes from a search that ran out of budget.
     is_unsure: bool,
 }
 
-/// Counts the views of all nodes as they change.
+impl TrackedNode {
+    fn is_up(&self) -> bool {
+        self.view.is_some()
+    }
+
+    fn stitching(&self) -> Option<&Stitching> {
+        self.view.as_ref().map(|view| &view.stitching)
+    }
+}
+
+/// Follows the views of all nodes as they change.
 pub struct Tracker {
     instance: Arc<Instance>,
     judged: Judged,
@@ -103,8 +113,8 @@ pub struct Tracker {
     live: u32,
     /// The views of the watched nodes.
     views: Views,
-    /// The views of all nodes, if only some are watched and samples cover the others, too.
-    all_views: Option<Views>,
+    /// Whether only some nodes are watched, and samples cover the others, too.
+    covers_unwatched: bool,
     /// The nodes that the next sample looks at: those that are watched, and the others.
     changed: Vec<ContainerId>,
     changed_unwatched: Vec<ContainerId>,
@@ -124,30 +134,27 @@ impl Tracker {
         let count = judged.nodes();
         let bound = (count > MOST_WATCHED).then(|| (u64::MAX / count as u64).saturating_mul(WATCHED));
         let mut nodes = vec![TrackedNode::default(); instance.container.len()];
-        let (mut views, mut sizes) = (Views::new(instance), Vec::new());
+        let (mut views, mut sizes, empty) = (Views::new(instance), Vec::new(), empty_view(instance));
         for (component, members) in (0..).zip(judged.components()) {
+            let mut size = 0;
             for node in members {
                 let is_watched = bound.is_none_or(|bound| mix(u64::from(node.0) ^ WATCH) < bound);
-                let (is_judged, is_up) = (true, true);
+                let view = Some(Arc::clone(&empty));
                 nodes[node.index()] =
-                    TrackedNode { component, is_judged, is_watched, is_up, ..TrackedNode::default() };
+                    TrackedNode { view, component, is_judged: true, is_watched, ..TrackedNode::default() };
+                size += u32::from(is_watched);
             }
-            sizes.push(
-                views.add_empty(component, members.iter().filter(|node| nodes[node.index()].is_watched)),
-            );
+            views.count(&empty.stitching, component, size as i32);
+            sizes.push(size);
         }
         Self {
             instance: Arc::clone(instance),
             judged,
             nodes,
             live: sizes.iter().sum(),
-            samples: Samples::new(
-                instance.container.len(),
-                sizes,
-                hash_of(&Stitching::empty(instance.request.len())),
-            ),
+            samples: Samples::new(instance.container.len(), sizes, hash_of(&empty.stitching)),
             views,
-            all_views: None,
+            covers_unwatched: false,
             changed: Vec::new(),
             changed_unwatched: Vec::new(),
             lost_views: false,
@@ -160,7 +167,8 @@ impl Tracker {
 
     /// Records a change.
     pub fn enter(&mut self, at: Nanos, node: ContainerId, change: ViewChange) {
-        let TrackedNode { is_judged, is_watched, is_up, is_changed, .. } = self.nodes[node.index()];
+        let TrackedNode { is_judged, is_watched, is_changed, .. } = self.nodes[node.index()];
+        let is_up = self.nodes[node.index()].is_up();
         if !matches!(change, ViewChange::State(_)) {
             // What most nodes have settled on counts, before nodes crash or return.
             self.samples.end_phase(|| self.views.leading_hashes());
@@ -174,8 +182,7 @@ impl Tracker {
                 }
             }
             ViewChange::Gone if is_up => {
-                let tracked = &mut self.nodes[node.index()];
-                (tracked.is_up, tracked.is_changed) = (false, false);
+                self.nodes[node.index()].is_changed = false;
                 self.set_view(node, None);
                 self.live -= u32::from(is_watched);
                 self.lost_views |= is_watched;
@@ -185,8 +192,7 @@ impl Tracker {
                 }
             }
             ViewChange::Back(fingerprint) if is_judged && !is_up => {
-                self.nodes[node.index()].is_up = true;
-                self.set_view(node, Some(&Stitching::empty(self.instance.request.len())));
+                self.set_view(node, Some(empty_view(&self.instance)));
                 if is_watched {
                     self.live += 1;
                     self.last_view_change = self.last_view_change.max(at);
@@ -201,20 +207,26 @@ impl Tracker {
     fn list(&mut self, node: ContainerId) {
         if self.nodes[node.index()].is_watched {
             self.changed.push(node);
-        } else if self.all_views.is_some() {
+        } else if self.covers_unwatched {
             self.changed_unwatched.push(node);
         }
     }
 
     /// Sets the view of a node; `None` if it is down. Returns whether the view changed.
-    fn set_view(&mut self, node: ContainerId, view: Option<&Stitching>) -> bool {
-        let TrackedNode { component, is_watched, .. } = self.nodes[node.index()];
-        let is_changed = self.all_views.as_mut().is_some_and(|all| all.set(node, component, view, |_, _| {}));
-        if !is_watched {
-            return is_changed;
+    fn set_view(&mut self, node: ContainerId, view: Option<Arc<Decision>>) -> bool {
+        let tracked = &mut self.nodes[node.index()];
+        let before = std::mem::replace(&mut tracked.view, view);
+        let (before, after) = (before.as_ref().map(|view| &view.stitching), tracked.stitching());
+        let is_changed = before != after;
+        if is_changed && tracked.is_watched {
+            self.holders.replace(before, after);
+            for (view, change) in after.map(|view| (view, 1)).into_iter().chain(before.map(|view| (view, -1)))
+            {
+                let holders = self.views.count(view, tracked.component, change);
+                self.samples.count(tracked.component, hash_of(view), holders);
+            }
         }
-        self.holders.replace(self.views.of(node), view);
-        self.views.set(node, component, view, |view, holders| self.samples.count(component, view, holders))
+        is_changed
     }
 
     /// Whether to sample between the last event, at `now`, and the next one. That is so if something changed and time
@@ -306,7 +318,7 @@ impl Tracker {
             let (decision, tracked) =
                 (Arc::clone(&self.decisions[&fingerprint]), &mut self.nodes[node.index()]);
             (tracked.is_unsure, tracked.is_changed) = (decision.budget_exhausted, false);
-            if self.set_view(node, Some(&decision.stitching)) {
+            if self.set_view(node, Some(decision)) {
                 self.last_view_change = self.last_view_change.max(self.nodes[node.index()].changed_at);
                 self.view_changes += 1;
             }
@@ -319,19 +331,13 @@ impl Tracker {
 
     /// From now on, looks at all nodes of a very large container.
     fn look_at_all(&mut self, steps: u64, decide: Decide<'_>) -> io::Result<()> {
-        if self.all_views.is_some() || self.nodes.len() <= MOST_WATCHED || self.judged.nodes() <= MOST_WATCHED
-        {
+        if self.covers_unwatched || self.judged.nodes() <= MOST_WATCHED {
             return Ok(());
         }
-        let mut all = self.views.clone();
         let is_missing =
-            |node: &ContainerId| self.nodes[node.index()].is_up && !self.nodes[node.index()].is_watched;
-        for (component, members) in (0..).zip(self.judged.components()) {
-            all.add_empty(component, members.iter().filter(|node| is_missing(node)));
-        }
-        let changed = self.instance.container.nodes().filter(|node| self.nodes[node.index()].is_changed);
-        self.changed_unwatched = changed.filter(is_missing).collect();
-        self.all_views = Some(all);
+            |node: &ContainerId| self.nodes[node.index()].is_changed && !self.nodes[node.index()].is_watched;
+        self.changed_unwatched = self.instance.container.nodes().filter(is_missing).collect();
+        self.covers_unwatched = true;
         self.look(steps, decide)
     }
 
@@ -361,7 +367,7 @@ impl Tracker {
                 .collect()
         });
         let mut course = self.samples.course();
-        if let (Some(_), Some(last)) = (&self.all_views, course.samples.last_mut()) {
+        if let Some(last) = course.samples.last_mut().filter(|_| self.covers_unwatched) {
             (last.agreement, course.watched) = (agreement, Some(self.live as usize));
         }
         let verdict = match ending {
@@ -405,10 +411,16 @@ impl Tracker {
 
     /// For each component, the view that most of its nodes hold, and how many of its nodes are up.
     fn components(&self) -> Vec<(ComponentOutcome, usize)> {
-        let leading = self.all_views.as_ref().unwrap_or(&self.views).leading_by_component();
+        let mut views = Views::new(&self.instance);
+        for equal in self.nodes.chunk_by(|a, b| (a.component, &a.view) == (b.component, &b.view)) {
+            if let Some(view) = equal[0].stitching() {
+                views.count(view, equal[0].component, equal.len() as i32);
+            }
+        }
+        let leading = views.leading_by_component();
         let outcome = |(component, members): (u32, &Vec<ContainerId>)| {
             let (view, count): (Option<&View>, _) = leading.get(&component).copied().unzip();
-            let live = members.iter().filter(|node| self.nodes[node.index()].is_up).count();
+            let live = members.iter().filter(|node| self.nodes[node.index()].is_up()).count();
             let outcome = ComponentOutcome {
                 lowest: members[0],
                 nodes: members.len(),
@@ -421,4 +433,9 @@ impl Tracker {
         };
         (0..).zip(self.judged.components()).map(outcome).collect()
     }
+}
+
+/// The view of a node that has not started yet.
+fn empty_view(instance: &Instance) -> Arc<Decision> {
+    Arc::new(Decision::of(Stitching::empty(instance.request.len())))
 }

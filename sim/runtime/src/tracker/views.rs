@@ -3,7 +3,7 @@
 use std::hash::BuildHasher;
 use std::sync::Arc;
 
-use huddle_problem::model::{ContainerId, Credits, Instance, Stitching};
+use huddle_problem::model::{Credits, Instance, Stitching};
 use huddle_problem::random::mix;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use slab::Slab;
@@ -16,11 +16,9 @@ pub fn hash_of(stitching: &Stitching) -> u64 {
     mix(FxBuildHasher.hash_one(stitching))
 }
 
-#[derive(Clone)]
 pub struct View {
     pub stitching: Stitching,
     pub welfare: Credits,
-    hash: u64,
     holders: u32,
 }
 
@@ -31,67 +29,19 @@ impl View {
     }
 }
 
-#[derive(Clone)]
 pub struct Views {
     instance: Arc<Instance>,
     table: Slab<View>,
     ids: FxHashMap<Stitching, ViewId>,
     /// By component and view.
     counts: FxHashMap<(u32, ViewId), u32>,
-    of_node: Vec<Option<ViewId>>,
 }
 
 impl Views {
     /// No node holds a view yet.
     pub fn new(instance: &Arc<Instance>) -> Self {
-        let (instance, of_node) = (Arc::clone(instance), vec![None; instance.container.len()]);
-        Self {
-            instance,
-            table: Slab::new(),
-            ids: FxHashMap::default(),
-            counts: FxHashMap::default(),
-            of_node,
-        }
-    }
-
-    /// Gives the empty view to nodes of a component that hold none. Returns how many hold it there now, or 0 without nodes.
-    pub fn add_empty<'a>(&mut self, component: u32, nodes: impl Iterator<Item = &'a ContainerId>) -> u32 {
-        let mut nodes = nodes.peekable();
-        if nodes.peek().is_none() {
-            return 0;
-        }
-        let (empty, mut added) = (self.enter(&Stitching::empty(self.instance.request.len())), 0);
-        for node in nodes {
-            self.of_node[node.index()] = Some(empty);
-            added += 1;
-        }
-        self.count(empty, component, added)
-    }
-
-    /// Sets the view of a node, and tells `counted` the hash of each view that this concerns, with its holders in the component. Returns
-    /// whether the view changed.
-    pub fn set(
-        &mut self,
-        node: ContainerId,
-        component: u32,
-        view: Option<&Stitching>,
-        mut counted: impl FnMut(u64, u32),
-    ) -> bool {
-        if self.of(node) == view {
-            return false;
-        }
-        let after = view.map(|stitching| self.enter(stitching));
-        let before = std::mem::replace(&mut self.of_node[node.index()], after);
-        for (id, change) in [(after, 1), (before, -1)] {
-            if let Some(id) = id {
-                counted(self.table[id as usize].hash, self.count(id, component, change));
-            }
-        }
-        true
-    }
-
-    pub fn of(&self, node: ContainerId) -> Option<&Stitching> {
-        self.of_node[node.index()].map(|id| &self.table[id as usize].stitching)
+        let (table, ids, counts) = Default::default();
+        Self { instance: Arc::clone(instance), table, ids, counts }
     }
 
     /// The id of a view. Adds the view if it is new.
@@ -99,15 +49,15 @@ impl Views {
         if let Some(id) = self.ids.get(stitching) {
             return *id;
         }
-        let (welfare, hash) = (self.instance.welfare(stitching), hash_of(stitching));
-        let id =
-            self.table.insert(View { stitching: stitching.clone(), welfare, hash, holders: 0 }) as ViewId;
+        let welfare = self.instance.welfare(stitching);
+        let id = self.table.insert(View { stitching: stitching.clone(), welfare, holders: 0 }) as ViewId;
         self.ids.insert(stitching.clone(), id);
         id
     }
 
     /// Changes the number of holders of a view in a component, and returns it. A view without holders leaves the table.
-    fn count(&mut self, id: ViewId, component: u32, change: i32) -> u32 {
+    pub fn count(&mut self, stitching: &Stitching, component: u32, change: i32) -> u32 {
+        let id = self.enter(stitching);
         let view = &mut self.table[id as usize];
         view.holders = view.holders.strict_add_signed(change);
         if view.holders == 0 {
@@ -150,6 +100,9 @@ impl Views {
 
     /// The same components, with the hashes of these views.
     pub fn leading_hashes(&self) -> Vec<(u32, u64)> {
-        self.leading_by_component().into_iter().map(|(component, (view, _))| (component, view.hash)).collect()
+        self.leading_by_component()
+            .into_iter()
+            .map(|(component, (view, _))| (component, hash_of(&view.stitching)))
+            .collect()
     }
 }
