@@ -7,12 +7,11 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use huddle_problem::model::{Composition, Container, ContainerId, Credits, Enforce, Instance, RequestId};
+use huddle_problem::model::{Composition, Container, Credits, Enforce, Instance, RequestId};
 use huddle_problem::order::Ordered;
 use itertools::Itertools;
 use petgraph::unionfind::UnionFind;
 use rustc_hash::FxHashMap;
-use smallvec::SmallVec;
 
 use super::super::ceiling::CeilingRule;
 use super::super::cover;
@@ -54,7 +53,7 @@ impl Problem {
             bids: Vec::new(),
             keys: 0,
             by_node: Vec::new(),
-            node_starts: vec![0],
+            node_starts: Vec::new(),
             cap,
             ceiling_budget,
             has_ceilings: !has_further_conditions,
@@ -240,39 +239,43 @@ impl Problem {
     /// Lists the bids of all nodes for all items that they can take. Attributes are looked up beforehand, and bids are sorted by
     /// radix. Together, this saves a tenth of a large run on two threads.
     fn number_bids(&mut self) {
-        let mut keys: FxHashMap<SmallVec<[Symbol; 4]>, u32> = FxHashMap::default();
-        // Credits, bidder, key, and the position among the bids of all nodes.
-        let mut by_item: Vec<Vec<(Credits, ContainerId, u32, u32)>> = vec![Vec::new(); self.items.len()];
-        let mut count = 0;
-        let base =
-            self.instance.request.ids().map(|request| self.instance.base_credits_for(request)).collect_vec();
-        for node in self.instance.container.nodes() {
-            let symbol = |attribute: &AttributeId| self.symbols[*attribute][node.index()];
-            for (position, item) in self.items.iter().enumerate() {
-                let can_take = !self.bundles[item.bundle].impossible
-                    && self.rooms.hold(node, item.requests.iter())
-                    && item.needs.iter().all(|need| symbol(need) != 0);
-                let credits = item.requests.iter().map(|request| base[request.index()](node));
-                if can_take && let Ok(credits) = credits.sum::<Result<Credits, _>>() {
-                    let next = keys.len() as u32;
-                    let key = *keys.entry(item.key.iter().map(symbol).collect()).or_insert(next);
-                    by_item[position].push((credits, node, key, count));
-                    count += 1;
+        let (instance, mut keys) = (&self.instance, FxHashMap::default());
+        let (mut starts, mut bids) = (vec![0; instance.container.len() + 1], Vec::new());
+        for (position, item) in self.items.iter_mut().enumerate() {
+            let base = item.requests.iter().map(|request| instance.base_credits_for(*request)).collect_vec();
+            for node in instance.container.nodes().filter(|_| !self.bundles[item.bundle].impossible) {
+                let symbol = |attribute: &AttributeId| self.symbols[*attribute][node.index()];
+                if self.rooms.hold(node, item.requests.iter())
+                    && item.needs.iter().all(|need| symbol(need) != 0)
+                    && let Ok(credits) = base.iter().map(|base| base(node)).sum::<Result<Credits, _>>()
+                {
+                    // A key is an earlier key with one more value. The key without values is 0.
+                    let key = item.key.iter().fold(0, |key, attribute| {
+                        let next = keys.len() as u32 + 1;
+                        *keys.entry((key, symbol(attribute))).or_insert(next)
+                    });
+                    bids.push((credits, node, key));
+                    starts[node.index()] += 1;
                 }
             }
-            self.node_starts.push(count);
-        }
-        (self.keys, self.by_node) = (keys.len(), vec![BidId(0); count as usize]);
-        self.bids.reserve_exact(count as usize);
-        for (item, mut bids) in by_item.into_iter().enumerate() {
             // The highest come first. Equal ones stay in the order of their nodes.
             radsort::sort_by_key(&mut bids, |(credits, ..)| !credits.micros());
-            for (credits, node, key, position) in bids {
-                self.by_node[position as usize] = BidId(self.bids.len() as u32);
-                self.bids.push(Bid { credits, item, node, key });
-            }
-            self.items[item].bids_end = self.bids.len() as u32;
+            self.bids.extend(bids.drain(..).map(|(credits, node, key)| Bid {
+                credits,
+                item: position,
+                node,
+                key,
+            }));
+            item.bids_end = self.bids.len() as u32;
         }
+        // The list of each node is filled from its end.
+        (1..starts.len()).for_each(|node| starts[node] += starts[node - 1]);
+        self.by_node = vec![BidId(0); self.bids.len()];
+        for (id, bid) in self.bids.iter().enumerate().rev() {
+            starts[bid.node.index()] -= 1;
+            self.by_node[starts[bid.node.index()] as usize] = BidId(id as u32);
+        }
+        (self.keys, self.node_starts) = (keys.len() + 1, starts);
     }
 }
 
