@@ -315,6 +315,11 @@ impl ControlPlane {
         parameters.contains_key(AT)
     }
 
+    /// The nodes that these parameters name as servers.
+    pub fn servers(parameters: &Parameters, container: &Container) -> Vec<ContainerId> {
+        names(parameters, AT).filter_map(|name| container.find(name)).collect()
+    }
+
     /// The longest time until the jobs of a node that is lost are started elsewhere.
     pub fn patience(parameters: &Parameters) -> Nanos {
         let times = Times::of(parameters);
@@ -336,10 +341,9 @@ impl ControlPlane {
             |instance: &Arc<Instance>| (Arc::clone(instance), Scorer::new(&workload, instance, seed));
         let problems: Vec<_> = problems.iter().map(problem).collect();
         let (first, scorer) = &problems[0];
-        let servers = names(parameters, AT).filter_map(|name| first.container.find(name));
         Self {
             settled: settled(&workload, &jobs, &first.container, scorer).collect_one_by_one(),
-            servers: servers.collect(),
+            servers: Self::servers(parameters, &first.container),
             times: Times::of(parameters),
             workload,
             arrivals: Arrivals::new(&jobs),
@@ -674,7 +678,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             return;
         }
         let is_known = |news: &JobUpdate| news.number <= heard;
-        for news in self.node.news.iter().filter(|news| is_known(news) && news.what == What::Arrived) {
+        // If this node leads, it looks after these jobs as a server from now on.
+        let leads = self.node.server.as_ref().is_some_and(|server| server.leads);
+        let is_taken_over = |news: &&JobUpdate| is_known(news) && news.what == What::Arrived && !leads;
+        for news in self.node.news.iter().filter(is_taken_over) {
             self.world.tell(news.job, JobEvent::LetGo);
         }
         self.node.news.retain(|news| !is_known(news));
@@ -741,11 +748,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let leaving =
             running.filter(|(job, (held, _))| !room.keep(std::iter::once((self.net.demand(**job), held))));
         let leaving: Vec<u32> = leaving.map(|(job, _)| *job).collect();
-        for job in leaving {
-            self.stop(job);
-            self.tell_leader(job, What::Refused);
-        }
+        leaving.iter().for_each(|job| self.stop(*job));
         self.node.room = room;
+        // If the leader is on this node, its orders come at once.
+        leaving.into_iter().for_each(|job| self.tell_leader(job, What::Refused));
         self.report(false);
     }
 }

@@ -85,7 +85,7 @@ pub struct Server {
     own: u8,
     /// The term in which it leads, follows, or has voted.
     term: u32,
-    leads: bool,
+    pub(super) leads: bool,
     /// The last term in which it wanted to lead, and who voted for it.
     bid: u32,
     votes: u8,
@@ -293,17 +293,17 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let net = self.net;
         let Some(server) = &mut self.node.server else { return };
         let Some(record) = server.records.get_mut(&job) else { return };
-        let Some((node, held)) = record.place.take() else { return };
+        let Some((node, _)) = record.place.take() else { return };
         server.last.1 += 1;
         record.version = server.last.1;
         let view = &mut server.views[node.index()];
-        view.room.give_back(net.demand(job), &held);
         view.jobs.remove(&job);
         view.stops.push((job, record.version));
         (view.version, view.due) = (record.version, record.version);
         if !record.is_over {
             server.waiting.insert((Reverse(net.kind(job).priority), job));
         }
+        server.count_room(net, node);
     }
 
     /// Something for a server has arrived. `back` is the way to its sender.
@@ -333,8 +333,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             }
             Content::Appended { server: peer, term, version } if server.leads && term == server.term => {
                 let peer = &mut server.peers[usize::from(peer)];
-                *peer = Peer { version: version.max(peer.version), heard: now };
-                self.pass_on();
+                // Answers can be late, but one without any version means that the disk is lost.
+                let version = if version == 0 { 0 } else { version.max(peer.version) };
+                // Without news, leader and server would answer each other for ever.
+                if std::mem::replace(peer, Peer { version, heard: now }).version != version {
+                    self.pass_on();
+                }
             }
             Content::Vote { server: other, term, last } => {
                 let is_alone = !server.leads && now >= server.heard + self.net.times.takeover;
@@ -408,13 +412,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         server.spare = MOST_REPEATS;
         if problem > view.problem {
             view.problem = problem;
-            view.room = self.net.workload.room(self.net.container(problem), node);
-            let here = view.jobs.keys().filter_map(|job| Some((*job, server.records[job].place.as_ref()?)));
-            for (job, (_, held)) in here {
-                // If it does not fit any more, the node will say so.
-                view.room.keep(std::iter::once((self.net.demand(job), held)));
-            }
+            server.count_room(self.net, node);
         }
+        let view = &mut server.views[node.index()];
         view.waits |= !news.is_empty();
         let told = view.told;
         for news in news.into_iter().filter(|news| news.number > told) {
@@ -453,9 +453,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 let view = &mut server.views[node.index()];
                 view.due = next;
                 match record.place.take_if(|(at, _)| *at == node) {
-                    Some((_, held)) => {
-                        view.room.give_back(self.net.demand(job), &held);
+                    Some(_) => {
                         view.jobs.remove(&job);
+                        server.count_room(self.net, node);
                     }
                     // It ended beyond a partition. Another copy waits or runs.
                     None => {
@@ -567,6 +567,15 @@ impl Server {
         let is_open =
             |view: &View| view.heard.is_some() && view.lost.is_none() && view.version > view.carried_out;
         self.leads && (self.last.1 > self.agreed || self.views.iter().any(is_open))
+    }
+
+    /// Counts anew what a node has free. A job that does not fit any more takes nothing; the node will say that it has stopped.
+    fn count_room(&mut self, net: &super::ControlPlane, node: ContainerId) {
+        let view = &mut self.views[node.index()];
+        view.room = net.workload.room(net.container(view.problem), node);
+        for job in view.jobs.keys() {
+            view.room.keep(self.records[job].place.iter().map(|(_, held)| (net.demand(*job), held)));
+        }
     }
 
     /// Finds the best node for a job, and takes what it needs.
