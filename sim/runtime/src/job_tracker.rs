@@ -79,19 +79,10 @@ impl JobTracker {
 
     /// Follows these faults, too, and list all reservations.
     pub fn expect_faults(&mut self, schedule: &FaultTimeline) {
-        let steps = schedule.steps();
-        let keeps_memory = |position: usize| {
-            let later = steps[position + 1..].iter().filter(|step| step.node == steps[position].node);
-            let ups = later.filter_map(|step| match step.step {
-                Step::Up { memory } => Some(memory),
-                _ => None,
-            });
-            ups.into_iter().next().unwrap_or(false)
-        };
-        let turns = steps.iter().enumerate().filter_map(|(position, step)| {
+        let turns = schedule.steps().iter().enumerate().filter_map(|(position, step)| {
             let turn = match step.step {
-                Step::Down { .. } if keeps_memory(position) => Turn::Pauses,
-                Step::Down { .. } => Turn::Crashes,
+                Step::Down { .. } if schedule.loses_memory(position) => Turn::Crashes,
+                Step::Down { .. } => Turn::Pauses,
                 Step::Up { .. } => return None,
                 Step::ProblemChanged(problem) => Turn::Changes(problem),
             };

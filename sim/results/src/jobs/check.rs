@@ -4,11 +4,11 @@
 //! |---|---|
 //! | `not_oversubscribed` | at every moment, the tasks on a node need at most what it has, units included |
 //! | `one_state` | every job ended in one state, and its times and nodes fit that state |
-//! | `nothing_leaks` | at the end, nodes lack exactly what running jobs hold |
+//! | `nothing_leaks` | at the end, nodes lack exactly what running jobs hold; beyond a cut that never heals, a job may have another copy |
 //! | `placed_whole` | when a job starts, all of its tasks have room |
 //! | `never_twice` | no task has room on two nodes some time after the last fault, and none of a job that may run at most once ever has |
 //! | `stays_put` | a running job stops only when a node of it is gone or has less than before, takes a job of a higher priority, or when another copy runs |
-//! | `none_is_lost` | a job is only lost with most of the nodes that knew it |
+//! | `none_is_lost` | a job is only lost with most of the nodes that knew it, or with most servers of a control plane |
 //! | `fits_others` | a job that is placed starts only where its conditions on other jobs allow it, unless something has just failed |
 //! | `jobs_on_own_hosts` | jobs of a framework run on its own hosts |
 
@@ -17,9 +17,11 @@ use std::collections::{BTreeSet, HashMap, VecDeque};
 
 use fixedbitset::FixedBitSet;
 use huddle_agent::contract_net::ContractNet;
+use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::{Composition, Container, ContainerId, Enforce, LinkId, RequestId, Value};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation, Stay};
+use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Job, Kind, Relation, WHOLE, Workload};
 use huddle_record::PropertySummary;
 use huddle_runtime::faults::{FaultTimeline, reliability};
@@ -185,7 +187,7 @@ impl Checker<'_> {
             let job = &self.outcome.jobs[it.job as usize];
             let runs_there =
                 job.state == JobState::Running && job.places.iter().any(|place| place.node == it.node);
-            runs_there && it.to.is_none_or(|to| to == Nanos::MAX)
+            it.to.is_none_or(|to| to == Nanos::MAX) && (runs_there || self.is_copy_beyond_cut(it))
         });
         let held = running.flat_map(|reservation| self.taken(reservation)).into_grouping_map().sum();
         let resized = self.outcome.amounts.iter().map(|(_, node, amounts)| (*node, amounts));
@@ -203,6 +205,14 @@ impl Checker<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Whether a job started with this room, and the run ends with the node out of reach of where the job started last.
+    fn is_copy_beyond_cut(&self, &Reservation { job, node, .. }: &Reservation) -> bool {
+        let mut stays = self.outcome.interrupted.iter().filter(|stay| stay.job == job);
+        let is_apart = |last: &Place| !self.network.side_at(node, END)[last.node.index()];
+        stays.any(|stay| stay.places.iter().any(|place| place.node == node))
+            && self.outcome.jobs[job as usize].places.first().is_some_and(is_apart)
     }
 
     fn placed_whole(&self) -> Result<(), String> {
@@ -273,6 +283,7 @@ impl Checker<'_> {
             let has_reason = nodes.iter().any(|node| self.network.was_down(*node, ended))
                 || self.outcome.amounts.iter().any(is_resized)
                 || self.is_overruled(job, &nodes, ended)
+                || self.has_lost_disks(ended)
                 || !self.network.is_settled(ended) && (needs_others || has_copy);
             if !has_reason {
                 return Err(format!("at {} ms, job {job} loses its place for no reason", ms(ended)));
@@ -286,13 +297,20 @@ impl Checker<'_> {
         if self.outcome.reservations.is_empty() || !self.plan.frameworks().is_empty() {
             return Ok(());
         }
+        if self.has_lost_disks(Nanos::MAX) || self.ends_without_leader() {
+            return Ok(());
+        }
         let lost = self.outcome.jobs.iter().enumerate().filter(|(_, record)| record.state == JobState::Lost);
         for (job, _) in lost {
             let stays = self.outcome.interrupted.iter().filter(|stay| stay.job as usize == job);
             let Some(last) = stays.max_by_key(|stay| stay.ended) else { continue };
             // The lowest node looks after the job.
             let Some(node) = last.places.iter().map(|place| place.node).min() else { continue };
-            if !self.network.may_forget(node, last.ended) {
+            // It may also wait there for room, and be lost with that node later.
+            let steps = self.network.schedule.iter().flat_map(FaultTimeline::steps);
+            let later = steps.filter(|step| step.node == node && step.at > last.ended).map(|step| step.at);
+            let stops = later.filter(|at| self.network.is_down(node, *at));
+            if !stops.chain([last.ended]).any(|at| self.network.may_forget(node, at)) {
                 let (name, at) = (self.name(node), ms(last.ended));
                 return Err(format!("job {job} is lost at {at} ms with {name}, though neighbours knew it"));
             }
@@ -300,14 +318,36 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// Whether a job of a higher priority started on a node of a job when this one had to leave.
-    fn is_overruled(&self, job: u32, nodes: &[ContainerId], at: Nanos) -> bool {
-        let is_higher = |stay: Stay| {
-            (at..=at + PATIENCE).contains(&stay.started)
-                && self.kind(stay.job).priority > self.kind(job).priority
-                && stay.places.iter().any(|place| nodes.contains(&place.node))
+    /// Whether most servers of a control plane have stopped until a moment, and do not return with what they knew.
+    fn has_lost_disks(&self, at: Nanos) -> bool {
+        let servers = ControlPlane::servers(&self.plan.bidding.parameters, &self.plan.instance.container);
+        let Some(schedule) = &self.network.schedule else { return false };
+        let has_lost_disk = |server: &&ContainerId| {
+            let mut steps = schedule.steps().iter().enumerate().take_while(|(_, it)| it.at <= at);
+            steps.any(|(position, it)| it.node == **server && schedule.loses_memory(position))
         };
-        self.workload.kinds.iter().any(|kind| kind.priority != 0) && stays(self.outcome).any(is_higher)
+        servers.iter().filter(has_lost_disk).count() * 2 > servers.len()
+    }
+
+    /// Whether there is a control plane, and in the end no server can reach most of them.
+    fn ends_without_leader(&self) -> bool {
+        let servers = ControlPlane::servers(&self.plan.bidding.parameters, &self.plan.instance.container);
+        let can_lead = |server: &ContainerId| {
+            let side = self.network.side_at(*server, END);
+            let near = servers.iter().filter(|other| side[other.index()]).count();
+            !self.network.is_down(*server, END) && near * 2 > servers.len()
+        };
+        !servers.is_empty() && !servers.iter().any(can_lead)
+    }
+
+    /// Whether a job of a higher priority got room on a node of a job when this one had to leave.
+    fn is_overruled(&self, job: u32, nodes: &[ContainerId], at: Nanos) -> bool {
+        let is_higher = |other: &Reservation| {
+            (at..=at + PATIENCE).contains(&other.from)
+                && self.kind(other.job).priority > self.kind(job).priority
+                && nodes.contains(&other.node)
+        };
+        self.workload.kinds.iter().any(|kind| kind.priority != 0) && self.reservations.iter().any(is_higher)
     }
 
     /// The jobs that ran when the run started: nobody placed them.
@@ -357,6 +397,9 @@ impl Checker<'_> {
         Ok(())
     }
 }
+
+/// A moment at which only the faults are left that last for ever.
+const END: Nanos = Nanos::MAX - 1;
 
 /// Within this time after a job has left, the one that took its room starts.
 const PATIENCE: Nanos = SECOND;
@@ -465,22 +508,21 @@ impl<'a> Network<'a> {
             if settles(LEASES_TO_SETTLE) >= to {
                 continue;
             }
-            let is_up = |node: ContainerId| !schedule.is_down(node, from);
-            let up = self.container.nodes().filter(|node| is_up(*node)).collect_vec();
+            let up = self.container.nodes().filter(|node| !schedule.is_down(*node, from)).collect_vec();
             let leases =
                 if up.len() < self.container.len() { LEASES_WITHOUT_NEIGHBOURS } else { LEASES_TO_SETTLE };
-            let works = |link| {
-                is_up(self.container.target(link)) && !schedule.is_cut(self.container, link, from, from)
-            };
-            if up
-                .first()
-                .is_some_and(|first| self.reached(*first, usize::MAX, works).count_ones(..) == up.len())
-            {
+            if up.first().is_some_and(|first| self.side_at(*first, from).count_ones(..) == up.len()) {
                 settled.push((if from == 0 { 0 } else { settles(leases) }, to));
             }
         }
         settled.retain(|(from, to)| from < to);
         settled
+    }
+
+    /// The nodes that a node can reach at a moment.
+    fn side_at(&self, node: ContainerId, at: Nanos) -> FixedBitSet {
+        let is_cut = |link| self.schedule.as_ref().is_some_and(|it| it.is_cut(self.container, link, at, at));
+        self.reached(node, usize::MAX, |link| !self.is_down(self.container.target(link), at) && !is_cut(link))
     }
 
     /// The first moment of a time at which every job must have settled.

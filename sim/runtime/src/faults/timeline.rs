@@ -68,6 +68,16 @@ impl FaultTimeline {
         &self.steps
     }
 
+    /// Whether the step at this position stops a node that does not return with its memory.
+    pub fn loses_memory(&self, position: usize) -> bool {
+        let (step, later) = (self.steps()[position], &self.steps()[position + 1..]);
+        let mut returns = later.iter().filter(|it| it.node == step.node).filter_map(|it| match it.step {
+            Step::Up { memory } => Some(memory),
+            _ => None,
+        });
+        matches!(step.step, Step::Down { .. }) && returns.next() != Some(true)
+    }
+
     /// Whether a node is present from the start.
     pub fn is_present_at_start(&self, node: ContainerId) -> bool {
         !self.absent.contains(&node)
