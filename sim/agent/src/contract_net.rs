@@ -335,8 +335,8 @@ pub struct Node {
     beats_at: Nanos,
     /// Groups of jobs that it places one after the other.
     groups: BTreeMap<u32, Group>,
-    /// Nodes that may run a job that must never run twice, and until when.
-    permits: BTreeMap<u32, (ContainerId, Nanos)>,
+    /// Nodes that may run a job that must never run twice, in which attempt, and until when.
+    permits: BTreeMap<u32, ((ContainerId, u32), Nanos)>,
     /// Searches that it has passed on.
     searches: Ring<(ContainerId, u32), ()>,
     searched: u32,

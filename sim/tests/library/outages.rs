@@ -1,12 +1,14 @@
 //! Jobs without a scheduler, while nodes fail and networks are cut: none is lost, and none runs twice in the end.
 
+use std::collections::BTreeSet;
+
 use huddle_sim::Registry;
 use huddle_sim::record::{Measured, Summary};
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
 use huddle_sim::workload::outcome::{JobState, JobsOutcome};
 
-use crate::support::{plan_of_text, plan_with, shipped_file};
+use crate::support::{Dice, from_environment, plan_of_text, plan_with, shipped_file};
 
 /// Three nodes that are all neighbours.
 const TRIANGLE: &str =
@@ -165,5 +167,101 @@ fn a_job_that_may_run_at_most_once_stands_still_on_the_smaller_side_of_a_cut() {
         );
         // The properties of the run say that no two copies ran at the same time.
         assert_eq!(run(&text, seed).0.jobs().counts.running, 3, "seed {seed}");
+    }
+}
+
+#[test]
+fn beyond_a_cut_that_never_heals_a_job_runs_again_unless_it_may_run_at_most_once() {
+    for (at_most_once, copies) in [(false, 2), (true, 1)] {
+        for node in ["A", "B", "C"] {
+            let text = format!(
+                "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: {at_most_once}}}}}, until: {{jobs: 1}}}}
+events: [{{at: 20s, partition: {node}}}]\n"
+            );
+            let (_, outcome) = run(&text, 1);
+            let has_room = outcome.reservations.iter().filter(|it| it.to.is_none()).count();
+            assert_eq!((outcome.jobs[0].state, has_room), (JobState::Running, copies), "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_second_copy_that_is_left_after_a_cut_has_healed_is_noticed() {
+    let plan = |lasts: &str| {
+        let workload = "workload: {jobs: {db: {demand: {cpu: 1}}}, until: {jobs: 1}}";
+        let events = format!("events: [{{at: 20s, partition: A{lasts}}}]");
+        plan_of_text("outages", &format!("version: 1\nname: outages\n{TRIANGLE}{workload}\n{events}\n"))
+    };
+    let still_cut = Registry::default().run(&plan(""), 1, None, &Control::default());
+    let still_cut = still_cut.expect("the plan can be run");
+    let summary = summarise(&plan(", lasts: 60s"), 1, &still_cut, Measured::default());
+    let broken: Vec<_> = summary.properties.iter().filter(|it| !it.ok).map(|it| &it.name).collect();
+    assert_eq!(broken, ["nothing_leaks", "never_twice"]);
+}
+
+#[test]
+fn jobs_that_may_run_at_most_once_also_start_long_after_the_last_fault() {
+    let text = format!(
+        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: true}}}}, arrivals: {{rate: 0.002}}, until: {{jobs: 6}}}}
+events: [{{at: 20s, partition: A, lasts: 1s}}]\nrun: {{until: {{time: 10h}}}}\n"
+    );
+    assert_eq!(run(&text, 1).0.jobs().counts.running, 6);
+}
+
+/// A small cluster with two kinds of jobs, and a few faults. Half of the faults last for ever.
+fn random_scenario(seed: u64, strategy: &str) -> String {
+    let mut dice = Dice { seed, thrown: 0 };
+    let count = 4 + dice.below(5);
+    let nodes: Vec<_> = (0..count).map(|node| format!("n{node}: {{cpu: {}}}", 1 + dice.below(4))).collect();
+    let links = (1..count).chain(2..count).map(|node| format!("[n{}, n{node}]", dice.below(node)));
+    let links = Vec::from_iter(BTreeSet::from_iter(links));
+    let mut kind = || {
+        let task = format!("demand: {{cpu: {}}}", 1 + dice.below(2));
+        let tasks = match dice.below(4) {
+            0 if strategy == "contract_net" => {
+                format!("request: {{nodes: {{a: {{{task}}}, b: {{{task}}}}}}}")
+            }
+            1 => format!("{task}, where: [{{diff: {{}}}}]"),
+            _ => task,
+        };
+        let lifetime = ["", ", lifetime: 5s", ", lifetime: 100s"][dice.below(3)];
+        format!(
+            "{{{tasks}, at_most_once: {}, priority: {}{lifetime}}}",
+            dice.below(2) == 0,
+            dice.below(4) / 3
+        )
+    };
+    let kinds = format!("a: {}, b: {}", kind(), kind());
+    let (rate, jobs) = ([1.0, 0.2, 0.02][dice.below(3)], 1 + dice.below(12));
+    let events = (0..=dice.below(3)).map(|_| {
+        let fault = ["partition", "partition", "crash", "drain"][dice.below(4)];
+        let lasts = [String::new(), format!(", lasts: {}ms", 100 + dice.below(60_000))];
+        format!(
+            "{{at: {}ms, {fault}: n{}{}}}",
+            1 + dice.below(40_000),
+            dice.below(count),
+            lasts[dice.below(2)]
+        )
+    });
+    let [nodes, links, events] = [nodes, links, events.collect()].map(|list| list.join(", "));
+    format!(
+        "container: {{nodes: {{{nodes}}}, edges: [{links}]}}
+resources: {{cpu: {{}}}}
+workload: {{jobs: {{{kinds}}}, arrivals: {{rate: {rate}}}, until: {{jobs: {jobs}}}, when_full: wait}}
+events: [{events}]
+network: {{latency: {{uniform: [1ms, 10ms]}}}}
+bidding: {{strategy: {strategy}}}
+run: {{until: {{time: 10h, messages: 1000000}}}}
+"
+    )
+}
+
+#[test]
+fn random_runs_end_and_keep_all_properties_also_if_faults_last_for_ever() {
+    for seed in 0..from_environment("HUDDLE_SCHEDULES", 100) {
+        for strategy in ["contract_net", "{central: {at: n0}}", "{central: {at: [n0, n1, n2]}}"] {
+            let text = random_scenario(seed, strategy);
+            assert_eq!(run(&text, seed).0.verdict, "completed", "seed {seed}\n{text}");
+        }
     }
 }

@@ -306,11 +306,14 @@ impl Step<'_> {
             return self.publish(job, claim);
         }
         if !may_place {
-            // The coordinator will claim it.
+            // The coordinator will claim it, unless it is beyond a cut that never heals.
             let claim = holding.claim;
             holding.turn(State::Pauses, now);
             holding.bids.clear();
             self.publish(job, claim);
+            if self.net.reliability.is_some_and(|reliability| now >= reliability.until) {
+                return self.wait_for_ever(job);
+            }
             return self.wake(job, now + self.net.lease);
         }
         if !self.has_turn(job) {
@@ -376,15 +379,8 @@ impl Step<'_> {
         let is_claimed = is_known || holding.is_claimed;
         let Some(worker) = holding.workers.first() else { return };
         if net.has_outages() && now >= holding.since + net.lease / 2 {
-            // Did it start there or not? If it runs, that node objects.
-            let known = self.node.claims.get(job).map_or(0, |claim| claim.version);
-            holding.claim.version = known.max(holding.claim.version + 1) + 1;
-            // As it may run, it cannot be refused any more.
-            holding.is_new = false;
-            holding.turn(State::Listens, now);
-            let claim = holding.claim;
-            self.publish(job, claim);
-            return self.wake(job, now + net.lease / 4);
+            // Did it start there or not?
+            return self.ask_who_runs(job);
         }
         let (node, way, version) = (worker.node, worker.way.clone(), holding.reserved);
         let award =
@@ -393,6 +389,19 @@ impl Step<'_> {
             self.wake(job, now + reliability.within(way.as_ref()) + reliability.round_trip);
         }
         self.post(node, way, job, version, Content::Award(Box::new(award)));
+    }
+
+    /// Claims a job that waits here, and listens for some time. If it runs elsewhere, that node objects.
+    pub(super) fn ask_who_runs(&mut self, job: u32) {
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let known = self.node.claims.get(job).map_or(0, |claim| claim.version);
+        holding.claim.version = known.max(holding.claim.version + 1) + 1;
+        // As it may run, it cannot be refused any more.
+        holding.is_new = false;
+        holding.turn(State::Listens, self.now);
+        let claim = holding.claim;
+        self.publish(job, claim);
+        self.wake(job, self.now + self.net.lease / 4);
     }
 
     /// Another node hands over a job.
@@ -416,9 +425,8 @@ impl Step<'_> {
             if holding.giver.is_none() {
                 holding.giver = Some((from, back, self.node.list));
                 self.node.unconfirmed.push(job);
-                self.confirm_awards();
             }
-            return;
+            return self.confirm_awards();
         }
         let known = self.node.claims.get(job);
         let is_outdated = known.is_some_and(|known| known.is_news_to(&Claim { phase: Phase::Runs, ..claim }));
@@ -457,7 +465,9 @@ impl Step<'_> {
         let is_claimed = award.is_claimed;
         let holding =
             Holding { workers, reserved: version, giver, is_claimed, ..Holding::new(claim, state, now) };
-        self.node.held.insert(job, holding);
+        if let Some(earlier) = self.node.held.insert(job, holding) {
+            self.release(job, earlier.reserved, earlier.workers);
+        }
         self.node.unconfirmed.push(job);
         match state {
             State::Asks => self.ask_for_permits(job),
@@ -662,6 +672,8 @@ impl Step<'_> {
             }
             State::Reserves(_) => {
                 let workers = std::mem::take(&mut holding.workers);
+                // Some of them may keep their room until the permits end.
+                holding.permits = Permits::default();
                 // One that needs permits was taken over before it had them, and one that found its place from here is this node's own.
                 let is_award = holding.claim.born == version && !self.net.is_once(job);
                 let giver = if is_award { holding.giver.take() } else { None };
@@ -743,6 +755,15 @@ impl Step<'_> {
             || net.reliability.is_some_and(|reliability| reliability.has_outages && now < reliability.until);
         let next = if may_change { now + ((net.lease / 4) << doublings) } else { Nanos::MAX };
         self.wake(job, next);
+    }
+
+    /// Long after the last fault, a job still lacks something that other nodes must give. It stops trying, so that the run can end.
+    pub(super) fn wait_for_ever(&mut self, job: u32) {
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        holding.turn(State::Pauses, self.now);
+        holding.bids.clear();
+        self.world.tell(job, JobEvent::Waits);
+        self.wake(job, Nanos::MAX);
     }
 
     /// A running job has lost a node, and needs another place.
@@ -888,6 +909,8 @@ impl Step<'_> {
             }
             let Some(holding) = self.node.held.get_mut(&job) else { continue };
             let ends = holding.ends.map(|ends| ends.saturating_sub(self.now));
+            // If it still waits for permits, its coordinator will hear from the log that it has started.
+            holding.is_claimed |= !holding.runs() && self.net.group(job).is_some();
             let (claim, reserved) = (holding.claim, holding.reserved);
             if let Some((giver, back, _)) = holding.giver.take() {
                 self.post(giver, Some(back), job, reserved, Content::Accepted(claim, ends));

@@ -189,7 +189,7 @@ impl Step<'_> {
             Content::GiveBack => self.give_back((from, back), job, version),
             Content::Returned { lasted } => self.returned(from, job, version, lasted),
             Content::Ask(sent) => self.permit((from, back), job, version, sent),
-            Content::Permit(sent) => self.permitted((from, back), job, sent),
+            Content::Permit(sent) => self.permitted((from, back), job, version, sent),
             Content::Move => self.must_move(job, version),
             Content::TakeBack => self.take_back(job, version),
         }

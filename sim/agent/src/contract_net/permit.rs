@@ -3,6 +3,9 @@
 //! Three *voters* are fixed with the job: the node where it arrives, and two of its neighbours. A node runs the job only with permits of most
 //! of them, and stops it when they run out. A voter permits one node at a time, for a lease. So on the smaller side of a cut the job stands
 //! still.
+//!
+//! Long after the last fault, permits are not renewed any more, so that a run can end. A job still needs them to start: a cut may last for
+//! ever, and the job may run on its other side.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -13,6 +16,7 @@ use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
+use super::holding::Holding;
 use super::packet::{Content, Route};
 use super::{ContractNet, Rule, Step};
 
@@ -21,6 +25,9 @@ use super::{ContractNet, Rule, Step};
 pub struct Permits {
     /// For each voter, until when its permit counts, and the way to it.
     by_voter: BTreeMap<ContainerId, (Nanos, Route)>,
+    /// The attempt to run the job for which they count. A job of several tasks needs new permits whenever its holder starts over, since
+    /// other nodes may run its tasks until the old ones end. Other jobs have only attempt 0.
+    attempt: u32,
 }
 
 impl Permits {
@@ -56,12 +63,9 @@ impl Step<'_> {
     /// When to ask the voters again. Until there are permits, and shortly before they run out, that is often.
     pub(super) fn next_question(&self, job: u32) -> Nanos {
         let (net, now) = (self.net, self.now);
-        let Some(reliability) =
-            net.reliability.filter(|reliability| now < reliability.until && net.is_once(job))
-        else {
-            return Nanos::MAX;
-        };
-        let Some(holding) = self.node.held.get(&job) else { return Nanos::MAX };
+        let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else { return Nanos::MAX };
+        let needs_permits = |holding: &&Holding| now < reliability.until || !holding.runs();
+        let Some(holding) = self.node.held.get(&job).filter(needs_permits) else { return Nanos::MAX };
         let valid_until = holding.permits.valid_until(net.voters(job).len());
         let is_fresh = valid_until > now + net.permit() / 2;
         let next = now + if is_fresh { reliability.beat() } else { net.lease / 20 };
@@ -72,24 +76,31 @@ impl Step<'_> {
     pub(super) fn ask_for_permits(&mut self, job: u32) {
         let (net, now) = (self.net, self.now);
         let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else { return };
-        if now >= reliability.until {
-            // So long after the last fault, no other copy can run.
-            return self.start_permitted(job);
-        }
+        let is_stuck = self.asks_since(job).is_some_and(|since| now > since + 2 * reliability.lease);
         let Some(holding) = self.node.held.get_mut(&job) else { return };
+        if now >= reliability.until && holding.runs() {
+            return;
+        }
+        if now >= reliability.until && is_stuck {
+            return self.wait_for_ever(job);
+        }
         let voters = net.voters(job);
         if holding.runs() && holding.permits.valid_until(voters.len()) <= now && net.follows(Rule::Fence) {
             return self.pause(job);
         }
-        if self.asks_since(job).is_some_and(|since| now > since + 2 * reliability.lease) {
-            // Another node may reach more voters.
-            return self.look_for_place(job);
+        if is_stuck {
+            // Another copy may have the permits. If not, another node may reach more voters.
+            return self.ask_who_runs(job);
         }
+        if holding.permits.attempt == 0 && net.kind(job).demands.len() > 1 {
+            holding.permits.attempt = u32::from(self.node.incarnation) << 16 | holding.claim.version;
+        }
+        let attempt = holding.permits.attempt;
         for voter in voters {
             let known = self.node.held.get(&job).and_then(|holding| holding.permits.by_voter.get(&voter));
             // A voter that has not answered for some time must be searched for.
             let way = known.filter(|(until, _)| *until > now + net.permit() / 4).map(|it| it.1.clone());
-            self.post(voter, way, job, 0, Content::Ask(now));
+            self.post(voter, way, job, attempt, Content::Ask(now));
         }
         if self.asks_since(job).is_some() {
             self.wake(job, self.next_question(job));
@@ -97,22 +108,30 @@ impl Step<'_> {
     }
 
     /// A node asks for a permit to run a job.
-    pub(super) fn permit(&mut self, (from, back): (ContainerId, Route), job: u32, version: u32, sent: Nanos) {
+    pub(super) fn permit(&mut self, (from, back): (ContainerId, Route), job: u32, attempt: u32, sent: Nanos) {
         let (now, lease) = (self.now, self.net.lease);
-        let is_taken = self.node.permits.get(&job).is_some_and(|(to, until)| *to != from && *until > now);
+        let is_taken =
+            self.node.permits.get(&job).is_some_and(|(to, until)| *to != (from, attempt) && *until > now);
         // It may have permitted another one before it lost its memory.
         let may_have_forgotten = self.node.incarnation > 0 && now < self.node.started + lease;
         if !is_taken && !may_have_forgotten {
-            self.node.permits.insert(job, (from, now + lease));
-            self.post(from, Some(back), job, version, Content::Permit(sent));
+            self.node.permits.insert(job, ((from, attempt), now + lease));
+            self.post(from, Some(back), job, attempt, Content::Permit(sent));
         }
     }
 
     /// A voter permits this node to run a job.
-    pub(super) fn permitted(&mut self, (voter, way): (ContainerId, Route), job: u32, sent: Nanos) {
+    pub(super) fn permitted(
+        &mut self,
+        (voter, way): (ContainerId, Route),
+        job: u32,
+        attempt: u32,
+        sent: Nanos,
+    ) {
         let (net, now) = (self.net, self.now);
         let (until, voters) = (sent + net.permit(), net.voters(job).len());
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let is_its = |holding: &&mut Holding| holding.permits.attempt == attempt;
+        let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else { return };
         let before = holding.permits.valid_until(voters);
         let known = holding.permits.by_voter.entry(voter).or_default();
         if until > known.0 {

@@ -263,12 +263,15 @@ impl Step<'_> {
             }
         }
         self.node.room = room;
+        let mut stopped = Vec::new();
         for job in too_many {
             // Its room is gone already.
             let Some(tenancy) = self.node.tenancies.remove(&job) else { continue };
             self.world.tell(job, JobEvent::Returned(tenancy.tasks));
-            self.evict(job, tenancy.holder, tenancy.version);
+            stopped.push((job, tenancy.holder, tenancy.version));
         }
+        // They look for places only now, so that none counts on the room of another.
+        stopped.into_iter().for_each(|(job, holder, version)| self.evict(job, holder, version));
     }
 
     /// Stops a job, which must then be evicted: returns its holder and its version.
