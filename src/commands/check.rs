@@ -61,8 +61,9 @@ Jobs:
   more than it has, that every job is placed whole and once or not at all,
   and that nothing stays reserved. All jobs arrive at the start. Messages take
   no time but arrive in any order, since reservations last for a time. With
-  --losses, a message is lost or arrives very late. Use few nodes and
-  reach: 1.
+  --losses, a message is lost or arrives very late. If a crash splits the
+  network, each side may run a job until a lease after the sides are joined,
+  unless it is at_most_once. Use few nodes and reach: 1.
 
 Clusters:
   For entities among nodes that elect their leaders, the check explores the

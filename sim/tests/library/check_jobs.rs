@@ -87,6 +87,20 @@ fn no_crash_among_the_first_states_breaks_a_promise() {
 }
 
 #[test]
+fn after_a_restart_has_joined_two_sides_they_keep_one_copy_of_a_job() {
+    for at_most_once in [false, true] {
+        let mut plan = plan(container(3, &[(0, 1), (1, 2)]), 1, 1);
+        plan.workload_mut().kinds[0].at_most_once = at_most_once;
+        plan.workload_mut().lifetime = None;
+        let faults = FaultBudget { crashes: 1, restarts: true, ..FaultBudget::default() };
+        let settings = Settings { faults, ..Settings::default() };
+        let checked = Registry::default().check(&plan, &settings, &Control::default());
+        let checked = checked.expect("it can be checked");
+        assert_eq!(checked.finding, Finding::Holds, "{:#?}", checked.story);
+    }
+}
+
+#[test]
 fn false_alarms_are_refused_since_nodes_that_place_jobs_have_none() {
     let faults = FaultBudget { false_alarms: 1, ..FaultBudget::default() };
     let settings = Settings { faults, ..Settings::default() };

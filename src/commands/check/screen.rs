@@ -143,7 +143,7 @@ impl Screen<'_> {
         };
         let after_crash = match (restarts, crashes) {
             (false, _) => " without restart",
-            _ if has_jobs => " with or without restart",
+            _ if has_jobs => " with or without a restart within two leases",
             (true, 1) => ", followed by a restart without memory",
             (true, _) => ", each followed by a restart without memory",
         };

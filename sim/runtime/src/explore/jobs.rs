@@ -2,7 +2,8 @@
 //!
 //! Reservations are leases, so time counts here, unlike in the model for requests. Messages take no time, but arrive in any order. Time
 //! passes only when none is on its way, up to the next timer. A message that is held back does not stop time: it arrives at any later moment, or
-//! never. If nodes can crash, all this happens within a lease, so that the jobs can settle afterwards. All jobs arrive at the start.
+//! never. If nodes can crash, all this happens within a lease, and nodes restart within two, so that the jobs can settle afterwards. All jobs
+//! arrive at the start.
 //!
 //! Neighbours greet each other as long as nodes can fail. A hello without news arrives at once, since its order among other messages does not
 //! matter.
@@ -35,8 +36,11 @@ use promises::Promises;
 /// A neighbour answers within so much of a lease.
 const ROUND_TRIPS_PER_LEASE: u64 = 32;
 
-/// If nodes can crash, all faults end within a lease. So many more must be enough for all jobs to run again.
-const LEASES_AFTER: u64 = 3;
+/// Nodes restart within so many leases. By then, others have started their jobs again.
+const LEASES_DOWN: u64 = 2;
+
+/// So many more must be enough for all jobs to settle.
+const LEASES_AFTER: u64 = 2;
 
 /// Explores all runs of a plan with a workload, moment by moment.
 pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
@@ -52,15 +56,17 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
         attempts: u32::from(budget.losses) + 2,
         has_outages: budget.crashes > 0,
         lease,
-        until: lease * (1 + LEASES_AFTER),
+        until: lease * (LEASES_DOWN + LEASES_AFTER),
     });
     let problems = [Arc::clone(&plan.instance)];
     let net =
         ContractNet::new(workload, &problems, Arc::clone(&jobs), parameters, settings.seed, reliability);
     let (last_fault, last_arrival) =
         if budget.crashes > 0 { (lease / 2, lease) } else { (Nanos::MAX, Nanos::MAX) };
-    let (nodes, promises) = (Nodes::new(net), Rc::new(Promises::new(workload, container, &jobs)));
-    search(&mut Jobs { nodes, container, promises, budget, last_fault, last_arrival }, settings, control)
+    let (nodes, promises) = (Nodes::new(net), Rc::new(Promises::new(workload, container, &jobs, lease)));
+    let last_restart = lease * LEASES_DOWN;
+    let mut model = Jobs { nodes, container, promises, budget, last_fault, last_restart, last_arrival };
+    search(&mut model, settings, control)
 }
 
 struct Jobs<'a> {
@@ -71,6 +77,8 @@ struct Jobs<'a> {
     budget: FaultBudget,
     /// Until then, nodes crash, and messages are held back.
     last_fault: Nanos,
+    /// Until then, nodes restart.
+    last_restart: Nanos,
     /// What was held back arrives until then, or never.
     last_arrival: Nanos,
 }
@@ -180,8 +188,9 @@ impl<'a> Jobs<'a> {
         }
         let has_work = next.is_some() || !state.in_flight.is_empty();
         let may_crash = may_fail && has_work && state.faults.crashes < self.budget.crashes;
+        let may_restart = self.budget.restarts && state.now <= self.last_restart;
         events.extend(self.container.nodes().filter_map(|id| match state.promises.is_down(id) {
-            true => self.budget.restarts.then_some(Event::Restart(id)),
+            true => may_restart.then_some(Event::Restart(id)),
             false => may_crash.then_some(Event::Crash(id)),
         }));
         events
@@ -206,17 +215,24 @@ impl<'a> Jobs<'a> {
                 if state.now > self.last_arrival {
                     state.in_flight.retain(|in_flight| !in_flight.is_held_back);
                 }
+                if state.promises.must_have_settled(state.now)
+                    && let Some(broken) = Rc::make_mut(&mut state.promises).end_settling()
+                {
+                    return Some(broken);
+                }
                 (id, JobInput::Timer(timer))
             }
             Event::Crash(id) => {
                 state.faults.crashes += 1;
-                state.nodes[id.index()] = self.nodes.fresh(id, Rc::make_mut(&mut state.promises).crash(id));
+                let incarnation = Rc::make_mut(&mut state.promises).crash(id, state.now);
+                state.nodes[id.index()] = self.nodes.fresh(id, incarnation);
                 state.in_flight.retain(|in_flight| in_flight.to != id);
                 state.timers.retain(|(_, node, _)| *node != id);
                 return None;
             }
             Event::Restart(id) => {
-                state.nodes[id.index()] = self.nodes.fresh(id, Rc::make_mut(&mut state.promises).restart(id));
+                let incarnation = Rc::make_mut(&mut state.promises).restart(id, state.now);
+                state.nodes[id.index()] = self.nodes.fresh(id, incarnation);
                 (id, JobInput::Start)
             }
         };

@@ -1,5 +1,12 @@
 //! What must hold for jobs: no node gives more than it has, no task has room twice, and every job ends whole or not at all.
 //!
+//! After two kinds of faults, nodes need time to *settle*, and a task may have room twice until then:
+//!
+//! - A crash can split the network, and then each side may run the job. A restart that joins the sides gives them a lease.
+//! - If a job has lost one of its nodes, the others may keep their room until their leases end. That gives them two leases.
+//!
+//! Jobs that may run at most once get no such time, and must not have room on two sides either.
+//!
 //! This is judged from outside, by what nodes report.
 
 use std::collections::BTreeMap;
@@ -7,6 +14,7 @@ use std::collections::BTreeMap;
 use huddle_agent::Description;
 use huddle_agent::contract_net::{JobEvent, Tasks};
 use huddle_problem::model::{Container, ContainerId, Value};
+use huddle_problem::plan::Nanos;
 use huddle_problem::workload::{Job, Kind, WHOLE, Workload};
 
 use crate::faults::Judged;
@@ -24,24 +32,28 @@ pub struct Promises<'a> {
     workload: &'a Workload,
     container: &'a Container,
     jobs: &'a [Job],
+    lease: Nanos,
     /// The tasks of each job that a node gave room to.
     held: BTreeMap<(u32, ContainerId), Tasks>,
     /// By job.
     fates: Vec<Fate>,
     /// By node, its incarnation and whether it is down.
     nodes: Vec<(u16, bool)>,
+    /// Until then, a task may have room twice.
+    settles_until: Option<Nanos>,
 }
 
 impl<'a> Promises<'a> {
-    pub fn new(workload: &'a Workload, container: &'a Container, jobs: &'a [Job]) -> Self {
+    pub fn new(workload: &'a Workload, container: &'a Container, jobs: &'a [Job], lease: Nanos) -> Self {
         let (fates, nodes) = (vec![Fate::Waits; jobs.len()], vec![(0, false); container.len()]);
-        Self { workload, container, jobs, held: BTreeMap::new(), fates, nodes }
+        Self { workload, container, jobs, lease, held: BTreeMap::new(), fates, nodes, settles_until: None }
     }
 
     /// Writes down what does not follow from the states of the nodes.
     pub fn describe(&self, state: &mut Description) {
         self.fates.iter().for_each(|fate| state.word(*fate as u64));
         self.nodes.iter().for_each(|(_, is_down)| state.word(u64::from(*is_down)));
+        self.settles_until.into_iter().for_each(|until| state.word(until));
     }
 
     pub fn is_down(&self, id: ContainerId) -> bool {
@@ -49,7 +61,10 @@ impl<'a> Promises<'a> {
     }
 
     /// Enters a crash. Returns the incarnation that ends.
-    pub fn crash(&mut self, id: ContainerId) -> u16 {
+    pub fn crash(&mut self, id: ContainerId, now: Nanos) -> u16 {
+        if self.held.keys().any(|(job, node)| *node == id && self.kind(*job).demands.len() > 1) {
+            self.settles_until = self.settles_until.max(Some(now + 2 * self.lease));
+        }
         self.held.retain(|(_, node), _| *node != id);
         self.interrupt_jobs();
         self.nodes[id.index()].1 = true;
@@ -57,10 +72,25 @@ impl<'a> Promises<'a> {
     }
 
     /// Enters a restart. Returns the incarnation that begins.
-    pub fn restart(&mut self, id: ContainerId) -> u16 {
-        let incarnation = self.nodes[id.index()].0 + 1;
+    pub fn restart(&mut self, id: ContainerId, now: Nanos) -> u16 {
+        let (incarnation, sides) = (self.nodes[id.index()].0 + 1, self.sides().components().len());
         self.nodes[id.index()] = (incarnation, false);
+        if self.sides().components().len() < sides {
+            self.settles_until = self.settles_until.max(Some(now + self.lease));
+        }
         incarnation
+    }
+
+    /// Whether the time to settle is up.
+    pub fn must_have_settled(&self, now: Nanos) -> bool {
+        self.settles_until.is_some_and(|until| until <= now)
+    }
+
+    /// Allows no second copies from now on. Says so if one is left.
+    pub fn end_settling(&mut self) -> Option<String> {
+        self.settles_until = None;
+        let twice = self.held.keys().find_map(|(job, node)| self.twice(*node, *job))?;
+        Some(format!("{twice}, long after the last fault"))
     }
 
     /// Enters what a node reports about a job. Returns what that breaks.
@@ -171,12 +201,13 @@ impl<'a> Promises<'a> {
         })
     }
 
-    /// Says so if a task has room on this node and on another one that it can reach.
+    /// Says so if a task has room on this node and on another one, unless that is allowed now.
     fn twice(&self, id: ContainerId, job: u32) -> Option<String> {
         let (other, _) = self.hosts(job).find(|(node, tasks)| {
             // Room is hardly ever given twice, so only then it matters who can reach whom.
             let is_twice = *node != id && tasks.iter().any(|(task, _)| self.holds(id, job, *task));
-            is_twice && self.sides().component_of(*node) == self.sides().component_of(id)
+            let can_reach = || self.sides().component_of(*node) == self.sides().component_of(id);
+            is_twice && (self.kind(job).at_most_once || self.settles_until.is_none() && can_reach())
         })?;
         let [name, other] = [id, other].map(|node| self.container.name(node));
         Some(format!("job {job} has room for the same task on {name} and on {other}"))
