@@ -258,7 +258,8 @@ run: {{until: {{time: 10h, messages: 1000000}}}}
 
 #[test]
 fn random_runs_end_and_keep_all_properties_also_if_faults_last_for_ever() {
-    for seed in 0..from_environment("HUDDLE_SCHEDULES", 100) {
+    // In case 1736, a list of all jobs overtakes an earlier one on its way to a server.
+    for seed in (0..from_environment("HUDDLE_SCHEDULES", 100)).chain([1736]) {
         for strategy in ["contract_net", "{central: {at: n0}}", "{central: {at: [n0, n1, n2]}}"] {
             let text = random_scenario(seed, strategy);
             assert_eq!(run(&text, seed).0.verdict, "completed", "seed {seed}\n{text}");

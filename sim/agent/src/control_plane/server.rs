@@ -318,12 +318,14 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     return;
                 }
                 (server.term, server.heard) = (term, now);
-                if is_complete {
-                    server.records.clear();
-                }
-                if is_complete || server.last.0 == term {
+                // Messages can overtake each other.
+                let is_outdated = server.last.0 == term && version < server.last.1;
+                if !is_outdated && (is_complete || server.last.0 == term) {
+                    if is_complete {
+                        server.records.clear();
+                    }
                     server.records.extend(changes.into_iter().map(|Change(job, record)| (job, record)));
-                    server.last = (term, version.max(server.last.1 * u32::from(!is_complete)));
+                    server.last = (term, version);
                 }
                 let (own, version) = (server.own, server.last.1 * u32::from(server.last.0 == term));
                 if server.leads {
