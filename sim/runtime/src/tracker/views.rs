@@ -6,10 +6,6 @@ use std::sync::Arc;
 use huddle_problem::model::{Credits, Instance, Stitching};
 use huddle_problem::random::mix;
 use rustc_hash::{FxBuildHasher, FxHashMap};
-use slab::Slab;
-
-/// Position of a view in the table. It is reused once no node holds the view.
-type ViewId = u32;
 
 /// A hash of a stitching that is the same in every run.
 pub fn hash_of(stitching: &Stitching) -> u64 {
@@ -20,6 +16,8 @@ pub struct View {
     pub stitching: Stitching,
     pub welfare: Credits,
     holders: u32,
+    /// The holders in each component that has any.
+    by_component: FxHashMap<u32, u32>,
 }
 
 impl View {
@@ -31,55 +29,44 @@ impl View {
 
 pub struct Views {
     instance: Arc<Instance>,
-    table: Slab<View>,
-    ids: FxHashMap<Stitching, ViewId>,
-    /// By component and view.
-    counts: FxHashMap<(u32, ViewId), u32>,
+    held: FxHashMap<Stitching, View>,
 }
 
 impl Views {
     /// No node holds a view yet.
     pub fn new(instance: &Arc<Instance>) -> Self {
-        let (table, ids, counts) = Default::default();
-        Self { instance: Arc::clone(instance), table, ids, counts }
+        Self { instance: Arc::clone(instance), held: FxHashMap::default() }
     }
 
-    /// The id of a view. Adds the view if it is new.
-    fn enter(&mut self, stitching: &Stitching) -> ViewId {
-        if let Some(id) = self.ids.get(stitching) {
-            return *id;
-        }
-        let welfare = self.instance.welfare(stitching);
-        let id = self.table.insert(View { stitching: stitching.clone(), welfare, holders: 0 }) as ViewId;
-        self.ids.insert(stitching.clone(), id);
-        id
-    }
-
-    /// Changes the number of holders of a view in a component, and returns it. A view without holders leaves the table.
+    /// Changes the number of holders of a view in a component, and returns it. A view without holders is dropped.
     pub fn count(&mut self, stitching: &Stitching, component: u32, change: i32) -> u32 {
-        let id = self.enter(stitching);
-        let view = &mut self.table[id as usize];
+        let view = match self.held.get_mut(stitching) {
+            Some(view) => view,
+            None => self.held.entry(stitching.clone()).or_insert(View {
+                stitching: stitching.clone(),
+                welfare: self.instance.welfare(stitching),
+                holders: 0,
+                by_component: FxHashMap::default(),
+            }),
+        };
         view.holders = view.holders.strict_add_signed(change);
-        if view.holders == 0 {
-            self.ids.remove(&self.table.remove(id as usize).stitching);
-        }
-        let count = self.counts.entry((component, id)).or_default();
-        *count = count.strict_add_signed(change);
-        let count = *count;
-        if count == 0 {
-            self.counts.remove(&(component, id));
+        let count = view.by_component.remove(&component).unwrap_or(0).strict_add_signed(change);
+        if count > 0 {
+            view.by_component.insert(component, count);
+        } else if view.holders == 0 {
+            self.held.remove(stitching);
         }
         count
     }
 
     /// Number of different views held.
     pub fn distinct(&self) -> usize {
-        self.ids.len()
+        self.held.len()
     }
 
     /// Welfare, stitched request nodes and holders of the most common view.
     pub fn leading(&self) -> (Credits, usize, u32) {
-        let views = || self.table.iter().map(|(_, view)| view);
+        let views = || self.held.values();
         let most = views().map(|view| view.holders).max();
         let leading = views().filter(|view| Some(view.holders) == most).min_by_key(|view| view.rank());
         leading.map_or_else(Default::default, |view| (view.welfare, view.stitching.stitched(), view.holders))
@@ -88,11 +75,12 @@ impl Views {
     /// For each component in which any node is up, its most common view and how many nodes hold it.
     pub fn leading_by_component(&self) -> FxHashMap<u32, (&View, u32)> {
         let mut leading = FxHashMap::default();
-        for (&(component, id), &count) in &self.counts {
-            let view = &self.table[id as usize];
-            let best = leading.entry(component).or_insert((view, count));
-            if count > best.1 || (count == best.1 && view.rank() < best.0.rank()) {
-                *best = (view, count);
+        for view in self.held.values() {
+            for (&component, &count) in &view.by_component {
+                let best = leading.entry(component).or_insert((view, count));
+                if count > best.1 || (count == best.1 && view.rank() < best.0.rank()) {
+                    *best = (view, count);
+                }
             }
         }
         leading
