@@ -142,3 +142,23 @@ fn a_run_that_is_stopped_again_and_again_ends_as_if_it_never_was() {
         assert!(ends[0].1 == alone.1, "{name}: other events");
     }
 }
+
+#[test]
+fn a_run_that_is_cancelled_when_a_checkpoint_is_due_can_be_resumed() {
+    let plan = plan_with(&shipped_file("triangle"), &[]);
+    let folder = tempfile::tempdir().expect("there is room");
+    let attempt = |is_cancelled: bool| {
+        let mut ends = Threads::run(1, |peers| {
+            let checkpoints = Checkpoints::open(folder.path(), "triangle", Duration::ZERO, &peers)?;
+            let control = Control::default().among(Arc::new(Saved { peers: Arc::new(peers), checkpoints }));
+            if is_cancelled {
+                control.cancel();
+            }
+            run(&plan, 1, &control, true)
+        });
+        ends.remove(0).expect("the plan can be run")
+    };
+    let alone = run_alone(&plan, 1);
+    assert!(attempt(true) != alone);
+    assert!(attempt(false) == alone);
+}

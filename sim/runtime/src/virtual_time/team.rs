@@ -106,7 +106,8 @@ impl<'a> Team<'a> {
             self.is_cancelled |= report.is_cancelled;
         }
         self.simulation.enter_job_reports(job_reports);
-        if let Some(checkpoints) = self.peers.checkpoints().filter(|_| is_saved) {
+        // A run that resumes from a cancelled turn would replay it, and stop again.
+        if let Some(checkpoints) = self.peers.checkpoints().filter(|_| is_saved && !self.is_cancelled) {
             self.save_or_restore(checkpoints)?;
         }
         Ok((next, reports))
