@@ -168,6 +168,38 @@ fn ties_go_to_the_lowest_nodes_in_the_order_of_the_latest_request() {
 }
 
 #[test]
+fn together_and_latencies_hold_again_for_a_request_node_that_returns() {
+    let changes = "capacity: 1
+events: [{at: 1s, request: {nodes: {x: {type: t}}}}, {at: 2s, request: {nodes: {x: {type: t}, y: {type: t}}}}]";
+    let stitched = |container, demands| {
+        let text = format!("request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}, {demands}}}\n{changes}");
+        run(&plan(container, &text)).0.stitching().stitched()
+    };
+    assert_eq!(stitched("{nodes: {A: {type: a}}}", "together: true"), 0);
+    assert_eq!(stitched(TWO, "edges: [{from: x, to: y, latency: {at_most: 1us}}]"), 1);
+}
+
+#[test]
+fn more_copies_of_a_request_node_need_new_conditions() {
+    let text = format!(
+        "version: 1\nname: copies\ncontainer: {THREE}\nmapping: {{t: a}}
+request: {{nodes: {{web: {{type: t, replicas: 2}}}}}}
+conditions: [{{diff: {{nodes: [web]}}}}]
+events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: 3}}}}}}}}]"
+    );
+    let specs = Registry::default().specs();
+    let load =
+        |text| huddle_sim::scenario::load_text(text, Path::new("a.yaml"), &Overrides::default(), &specs);
+    let findings = load(&text).expect_err("the third copy could join the first").to_string();
+    assert!(findings.contains("`web` gets more copies"), "{findings}");
+    let anew = text.replace(
+        "request: {nodes: {web: {type: t, replicas: 3",
+        "request: {conditions: [{diff: {nodes: [web]}}], nodes: {web: {type: t, replicas: 3",
+    );
+    assert_eq!(holders(&run(&load(&anew).expect("the conditions are given")).0), ["A", "B", "C"]);
+}
+
+#[test]
 fn of_equally_good_parts_the_one_with_the_lowest_nodes_counts() {
     // B and C are one part, A and D the other, and only C and D are good enough.
     let container =

@@ -232,8 +232,14 @@ impl Events {
     fn read_request(&mut self, entry: &At, at: &At) -> Option<RequestChange> {
         let at = Some(at).filter(|_| self.changed <= CHANGES_MAX)?.declared_fields()?;
         let (listed, names) = at.optional("nodes", |at| request::read_nodes(at, request::NODE)).unzip();
+        // The first copy of each node that has more copies from now on.
+        let mut grown = Vec::new();
         if let Some((known, listed)) = self.names.as_mut().zip(names) {
-            known.copies = listed.copies;
+            let before = std::mem::replace(&mut known.copies, listed.copies);
+            let more = before.into_iter().filter(|(name, count)| known.copies.get(name) > Some(count));
+            grown.extend(
+                more.filter_map(|(name, _)| Some((known.names.get_index_of(&format!("{name}-1"))?, name))),
+            );
         }
         let conditions =
             At { requests: self.names.as_ref(), ..at }.optional("conditions", condition::read_all);
@@ -253,11 +259,21 @@ impl Events {
             }
         }
         let stays = conditions.is_none();
-        let before =
-            std::mem::take(&mut latest.conditions).into_iter().filter(|old| stays || is_of_request(old));
-        let before = before.filter_map(|old| kept(old, &latest.request));
-        latest.conditions = conditions.into_iter().flatten().chain(before).collect();
-        Some(latest.clone())
+        let (of_request, before): (Vec<_>, Vec<_>) = latest.conditions.drain(..).partition(is_of_request);
+        let before = before.into_iter().filter(|_| stays).filter_map(|old| kept(old, &latest.request));
+        let before = before.collect_vec();
+        if let Some((_, name)) = grown.iter().find(|(copy, _)| before.iter().any(|old| is_about(old, *copy)))
+        {
+            let message = format!("`{name}` gets more copies, but the conditions so far do not cover them");
+            entry.refuse(message, "give all `conditions` anew in this change");
+        }
+        // What the section `request` demands is kept whole, since nodes that are removed can return.
+        latest.conditions = conditions.into_iter().flatten().chain(before).chain(of_request).collect();
+        let applies = latest.conditions.iter().filter_map(|it| match is_of_request(it) {
+            true => kept(it.clone(), &latest.request),
+            false => Some(it.clone()),
+        });
+        Some(RequestChange { request: latest.request.clone(), conditions: applies.collect() })
     }
 }
 
@@ -302,6 +318,14 @@ fn read_churn(event: &Event, entry: &At, at: &At) -> Option<Churn> {
 fn is_of_request(condition: &Condition) -> bool {
     let Condition::Composition(condition) = condition else { return false };
     matches!(condition.composition, Composition::Near(_) | Composition::Together)
+}
+
+/// Whether a condition names the request node at a position.
+fn is_about(condition: &Condition, node: usize) -> bool {
+    match condition {
+        Condition::Attribute(condition) => condition.node.index() == node,
+        Condition::Composition(condition) => condition.nodes.iter().any(|other| other.index() == node),
+    }
 }
 
 /// What is left of a condition when only some request nodes are there.
