@@ -121,7 +121,10 @@ fn why_unstitched(
         .composition_conditions()
         .filter(|(_, condition)| condition.enforce == Enforce::Hard && condition.nodes.contains(&request));
     let binding = binding.map(|(position, _)| format!("`{}`", problem.describe_condition(position)));
-    let why = match binding.dedup().collect_vec().as_slice() {
+    let has_demand = problem.request.nodes[request.index()].demand.iter().any(|amount| *amount > 0);
+    let limits = [("`capacity`", problem.capacity.is_some()), ("`resources`", has_demand)];
+    let limits = limits.into_iter().filter(|(_, applies)| *applies).map(|(key, _)| key.to_owned());
+    let why = match binding.dedup().chain(limits).collect_vec().as_slice() {
         _ if is_cut_short => "; the search ended at a limit".to_owned(),
         [] => ", but none took it".to_owned(),
         conditions => format!(", but not together with others: {}", list(conditions)),
