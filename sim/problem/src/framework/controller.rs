@@ -147,8 +147,8 @@ impl Pid {
         let output = |sum: f64| p * error + i * sum + d * (error - *last);
         let counts = match self.windup {
             Windup::Always => *range >= 0.0,
-            // Rounded down, the output still reaches the maximum.
-            Windup::Outward if error > 0.0 => output(*sum + error) < most + 1.0,
+            // The step that crosses the maximum counts, or large steps would never reach it.
+            Windup::Outward if error > 0.0 => output(*sum) < most,
             Windup::Outward => output(*sum + error) > 0.0,
         };
         if counts {
@@ -301,6 +301,13 @@ mod tests {
         };
         assert_eq!(hosts_after(Windup::Always), Some(0));
         assert_eq!(hosts_after(Windup::Outward), Some(100));
+    }
+
+    #[test]
+    fn the_maximum_is_reached_also_in_steps_of_several_hosts() {
+        let (pid, mut memory) = (Pid { target: 3.0, maximum: 5, ..pid([1.0, 1.0, 0.0]) }, Vec::new());
+        let queue = Queue { waiting: 1, ..Queue::default() };
+        assert_eq!((0..10).map(|_| pid.hosts(&queue, &mut memory)).last(), Some(5));
     }
 
     #[test]
