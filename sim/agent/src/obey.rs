@@ -260,6 +260,11 @@ impl Traveller<'_> {
 
     fn obey(&mut self, member: Member, now: Nanos) {
         self.lose_leader(now);
+        // An entity that starts on a border has never obeyed the leader that it moves away from.
+        if matches!(self.terms[..], [first] if first.from == now) {
+            self.terms.clear();
+            self.last = None;
+        }
         if self.last.replace(member.leader).is_some_and(|last| last != member.leader) {
             self.rests_until = seconds(now.saturating_add(self.all.rule.rest));
         }

@@ -45,9 +45,10 @@ pub fn run(plan: &Plan, mobility: &Mobility, seed: u64, control: &Control) -> io
                 schedule.steps().iter().map(|step| step.at).chain(schedule.link_changes().into_keys());
             let mut faults: Vec<Nanos> = faults.filter(|at| *at < ends).collect();
             faults.order();
+            let first = faults.first().copied().unwrap_or(Nanos::MAX);
             let (spans, settled) = match plan.network.impairment.is_unreliable() {
-                true => (vec![(0, ends)], margin),
-                false => (restless(&faults, margin), faults.first().copied().unwrap_or(Nanos::MAX)),
+                true => (vec![(0, ends)], margin.min(first)),
+                false => (restless(&faults, margin), first),
             };
             let beat = (!spans.is_empty()).then_some(Beat { interval, lost_after, spans });
             let election = AnyStrategy::new(Election::new(&plan.instance.container, preference, beat));
