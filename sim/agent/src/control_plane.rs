@@ -146,6 +146,8 @@ enum What {
 /// What a node must run.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Orders {
+    /// The incarnation of the node that they are for. They build on what that one has carried out and told.
+    incarnation: u16,
     term: u32,
     version: u32,
     /// Whether the node must stop all other jobs.
@@ -437,7 +439,7 @@ impl ControlPlane {
             }
             Message::Down { way, orders } => {
                 let start = orders.start.iter().map(|(job, held)| 4 + held.len() * 3 + spec(*job));
-                HEADER + way.len() * 2 + 13 + start.sum::<usize>() + orders.stop.len() * 4
+                HEADER + way.len() * 2 + 15 + start.sum::<usize>() + orders.stop.len() * 4
             }
         };
         bytes as u32
@@ -673,8 +675,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// Runs what the leader wants.
     fn obey(&mut self, orders: Orders) {
-        let Orders { term, version, is_complete, start, stop, heard } = orders;
-        if (term, version) < self.node.orders || term < self.node.term {
+        let Orders { incarnation, term, version, is_complete, start, stop, heard } = orders;
+        let is_outdated = (term, version) < self.node.orders || term < self.node.term;
+        if is_outdated || incarnation != self.node.incarnation {
             return;
         }
         let is_known = |news: &JobUpdate| news.number <= heard;

@@ -8,7 +8,7 @@ use huddle_sim::plan::{Bidding, Distribution, Latency, MILLISECOND, Nanos, Plan,
 use huddle_sim::record::Measured;
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
-use huddle_sim::workload::outcome::{JobState, JobsOutcome};
+use huddle_sim::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_sim::workload::{Kind, Resource, Until, WHOLE, WhenFull, Workload};
 
 use crate::support::Dice;
@@ -161,6 +161,31 @@ fn another_server_takes_over_from_a_leader_that_is_lost() {
     let first = started.iter().min().expect("jobs run again") / SECOND;
     assert!((43..=52).contains(&first), "{first} s");
     assert!(started.len() > 40, "{}", started.len());
+}
+
+#[test]
+fn a_node_that_restarts_between_two_reports_gets_its_jobs_back_and_can_pass_on_new_ones() {
+    for seed in 0..10 {
+        let mut plan = plan(&["n0"], 200);
+        plan.workload_mut().kinds = vec![Kind::single("web", [WHOLE / 10])];
+        plan.workload_mut().arrivals = Some(Distribution::Constant(SECOND / 5));
+        for node in 1..6 {
+            let crash = Fault::Crash(ContainerId(node));
+            happens(&mut plan, 20 * SECOND + 50 * MILLISECOND, crash, Some(100 * MILLISECOND));
+        }
+        let outcome = run(&plan, seed);
+        assert!(outcome.jobs.iter().all(|job| job.state == JobState::Running), "seed {seed}");
+    }
+}
+
+#[test]
+fn jobs_that_arrive_at_a_leader_beyond_a_cut_wait_there_after_it_has_stepped_down() {
+    let mut plan = plan(&["n0", "n1", "n2"], 30);
+    happens(&mut plan, SECOND, Fault::Partition(vec![ContainerId(0)]), None);
+    let outcome = run(&plan, 0);
+    let is_beyond_cut = |job: &&JobRecord| job.job.entry == ContainerId(0) && job.job.arrives > SECOND;
+    let states: Vec<_> = outcome.jobs.iter().filter(is_beyond_cut).map(|job| job.state).collect();
+    assert!(!states.is_empty() && states.iter().all(|state| *state == JobState::Waiting), "{states:?}");
 }
 
 #[test]

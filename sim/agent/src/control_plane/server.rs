@@ -198,6 +198,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         };
         server.leads = true;
         server.views = container.nodes().map(view).collect();
+        server.views[self.node.id.index()].incarnation = self.node.incarnation;
         server.peers = vec![Peer { version: 0, heard: now }; net.servers.len()];
         server.heard = now;
         server.waiting.clear();
@@ -259,7 +260,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let Some(server) = &mut self.node.server else { return };
         server.heard = self.now;
         if std::mem::replace(&mut server.leads, false) {
-            let unfinished = server.records.iter().filter(|(_, record)| !record.is_over);
+            // The node keeps jobs that arrived here until a leader confirms them.
+            let is_own = |job: u32| self.node.news.iter().any(|it| it.job == job && it.what == What::Arrived);
+            let unfinished = server.records.iter().filter(|(job, record)| !record.is_over && !is_own(**job));
             unfinished.for_each(|(job, _)| self.world.tell(*job, JobEvent::LetGo));
             self.send_beacon();
         }
@@ -317,7 +320,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 if term < server.term {
                     return;
                 }
-                (server.term, server.heard) = (term, now);
+                server.term = term;
+                self.step_down();
+                let Some(server) = &mut self.node.server else { return };
                 // Messages can overtake each other.
                 let is_outdated = server.last.0 == term && version < server.last.1;
                 if !is_outdated && (is_complete || server.last.0 == term) {
@@ -328,9 +333,6 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     server.last = (term, version);
                 }
                 let (own, version) = (server.own, server.last.1 * u32::from(server.last.0 == term));
-                if server.leads {
-                    self.step_down();
-                }
                 self.post(leader, Route::new(), Content::Appended { server: own, term, version });
             }
             Content::Appended { server: peer, term, version } if server.leads && term == server.term => {
@@ -544,6 +546,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 start.filter_map(|(job, _)| Some((*job, server.records[job].place.as_ref()?.1.clone())));
             let stop = view.stops.iter().map(|(job, _)| *job).filter(|job| !view.jobs.contains_key(job));
             let orders = Orders {
+                incarnation: view.incarnation,
                 term,
                 version: view.version,
                 is_complete: since == 0,
