@@ -225,6 +225,11 @@ pub struct Reliability {
 }
 
 impl Reliability {
+    /// Whether neighbours watch each other at a moment. They stop long after the last fault.
+    fn watches(&self, at: Nanos) -> bool {
+        self.has_outages && at < self.until
+    }
+
     /// Within this time a packet reaches a node on a way, and its answer returns. Searches take long, as they are costly.
     fn within(&self, way: Option<&Route>) -> Nanos {
         way.map_or(self.lease / 16, |way| self.round_trip.saturating_mul(way.len() as u64 + 1))
@@ -718,6 +723,16 @@ struct Step<'s> {
 }
 
 impl Step<'_> {
+    /// Whether neighbours still watch each other.
+    fn is_watched(&self) -> bool {
+        self.net.reliability.is_some_and(|reliability| reliability.watches(self.now))
+    }
+
+    /// Whether the last fault was so long ago that what is out of reach now will stay so.
+    fn is_late(&self) -> bool {
+        self.net.reliability.is_some_and(|reliability| self.now >= reliability.until)
+    }
+
     fn set(&mut self, at: Nanos, alarm: Alarm) {
         self.world.wake_after(at.saturating_sub(self.now), alarm.into());
     }

@@ -93,6 +93,9 @@ impl Screen<'_> {
                 "every run ends, with one outcome for each set of surviving nodes"
             }
             Finding::Converges => "every run ends, with the same outcome",
+            Finding::Holds if faults.crashes > 0 => {
+                "every job is placed whole and once (once on each side of a split), or not at all; nodes never give more than they have"
+            }
             Finding::Holds => {
                 "every job is placed whole and once, or not at all; nodes never give more than they have"
             }

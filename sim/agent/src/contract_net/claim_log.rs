@@ -17,6 +17,8 @@ use serde::{Deserialize, Serialize};
 pub enum Phase {
     /// It waits for room.
     Waits,
+    /// It has a place, and waits for permits to run there.
+    Asks,
     /// It runs.
     Runs,
     /// It has run as long as it should.

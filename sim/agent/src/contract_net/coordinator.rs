@@ -228,7 +228,9 @@ impl Step<'_> {
             let own = self.node.held.iter().filter(|(other, _)| is_in_group(other));
             own.for_each(|(other, holding)| learn(*other, &holding.claim));
         }
-        places.retain(|other, claim| claim.phase == Phase::Runs && !self.node.over.contains_key(other));
+        // A job that waits for permits starts as soon as it has them, without asking the coordinator again.
+        let has_place = |claim: &Claim| matches!(claim.phase, Phase::Asks | Phase::Runs);
+        places.retain(|other, claim| has_place(claim) && !self.node.over.contains_key(other));
         places
     }
 
@@ -315,19 +317,12 @@ impl Step<'_> {
     /// Takes over jobs of its groups that wait elsewhere, and separates those that exclude each other.
     pub(super) fn coordinate(&mut self) {
         let id = self.node.id;
-        // A job that was placed from here may wait for permits. Long after the last fault, no other place would get them either.
-        let is_late = self.net.reliability.is_some_and(|reliability| self.now >= reliability.until);
-        let was_placed = |job: &u32, claim: &Claim| {
-            let member = self.node.groups.values().find_map(|known| known.members.get(job));
-            member.is_some_and(|it| (it.claim.holder, it.claim.born) == (claim.holder, claim.born))
-        };
         let waiting = self.node.claims.iter().filter(|(job, claim)| {
             claim.phase == Phase::Waits
                 && claim.holder != id
                 && self.net.group(*job).is_some()
                 && !self.node.held.contains_key(job)
                 && self.may_place(*job)
-                && !(is_late && was_placed(job, claim))
         });
         let waiting: Vec<(u32, Claim)> = waiting.map(|(job, claim)| (job, *claim)).collect();
         waiting.into_iter().for_each(|(job, claim)| self.claim(job, claim));

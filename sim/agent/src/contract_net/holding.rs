@@ -269,8 +269,9 @@ impl Step<'_> {
         }
     }
 
+    /// Enters a claim in the log. Hosts stay out of it, since nobody stands in for their framework.
     pub(super) fn publish(&mut self, job: u32, claim: Claim) {
-        if self.net.has_outages() {
+        if self.net.has_outages() && !self.net.is_host(job) {
             self.node.claims.enter(job, claim, None, self.now);
         }
     }
@@ -305,13 +306,17 @@ impl Step<'_> {
             self.node.list += 1;
             return self.publish(job, claim);
         }
+        if holding.claim.phase == Phase::Asks {
+            holding.claim =
+                Claim { version: holding.claim.version + 1, phase: Phase::Waits, ..holding.claim };
+        }
         if !may_place {
             // The coordinator will claim it, unless it is beyond a cut that never heals.
             let claim = holding.claim;
             holding.turn(State::Pauses, now);
             holding.bids.clear();
             self.publish(job, claim);
-            if self.net.reliability.is_some_and(|reliability| now >= reliability.until) {
+            if self.is_late() {
                 return self.wait_for_ever(job);
             }
             return self.wake(job, now + self.net.lease);
@@ -461,7 +466,10 @@ impl Step<'_> {
         }
         self.node.list += 1;
         let giver = Some((from, back, self.node.list));
-        let state = if self.net.is_once(job) { State::Asks } else { State::Reserves(0) };
+        let (state, claim) = match self.net.is_once(job) {
+            true => (State::Asks, Claim { phase: Phase::Asks, ..claim }),
+            false => (State::Reserves(0), claim),
+        };
         let is_claimed = award.is_claimed;
         let holding =
             Holding { workers, reserved: version, giver, is_claimed, ..Holding::new(claim, state, now) };
@@ -500,7 +508,7 @@ impl Step<'_> {
         let Some(holding) = self.node.held.get_mut(&job) else { return };
         let (workers, reserved) = (holding.take_room(), holding.reserved);
         let born = holding.claim.version + 1;
-        holding.claim = Claim { version: born, phase: Phase::Waits, born, ..holding.claim };
+        holding.claim = Claim { version: born, phase: Phase::Asks, born, ..holding.claim };
         holding.reserved = born;
         holding.turn(State::Asks, now);
         let claim = holding.claim;
@@ -533,8 +541,7 @@ impl Step<'_> {
             }
             // From some time after the last fault, nobody needs to renew it any more.
             Some(reliability)
-                if reliability.has_outages
-                    && now + if is_running { reliability.lease } else { 0 } < reliability.until =>
+                if reliability.watches(now + if is_running { reliability.lease } else { 0 }) =>
             {
                 reliability.lease + reliability.lease / 2
             }
@@ -738,21 +745,23 @@ impl Step<'_> {
     /// No node in reach has room. A job that has run before waits, and so does a new one if the workload says so.
     fn has_no_room(&mut self, job: u32, may_change: bool) {
         let (net, now) = (self.net, self.now);
+        // Without outages, jobs that end, or jobs that leave for others, nothing will change.
+        let may_change = may_change || now < net.last_eviction || self.is_watched();
         let Some(holding) = self.node.held.get_mut(&job) else { return };
         if net.is_host(job) || holding.is_new && net.workload.when_full == WhenFull::Refuse {
             // It does not count as over: beyond a cut, it may have found a place.
             self.node.held.remove(&job);
             self.node.list += 1;
-            return self.world.tell(job, JobEvent::Refused);
+            self.world.tell(job, JobEvent::Refused);
+            if net.has_outages() {
+                self.world.tell(job, JobEvent::LetGo);
+            }
+            return;
         }
         self.world.tell(job, JobEvent::Waits);
         holding.turn(State::Pauses, now);
         holding.bids.clear();
         let doublings = holding.announced.min(3);
-        // Without outages, jobs that end, or jobs that leave for others, nothing will change.
-        let may_change = may_change
-            || now < net.last_eviction
-            || net.reliability.is_some_and(|reliability| reliability.has_outages && now < reliability.until);
         let next = if may_change { now + ((net.lease / 4) << doublings) } else { Nanos::MAX };
         self.wake(job, next);
     }
@@ -920,11 +929,7 @@ impl Step<'_> {
 
     /// Whether enough neighbours know a list of jobs.
     fn is_safe(&self, list: u32) -> bool {
-        let watches = self
-            .net
-            .reliability
-            .is_some_and(|reliability| reliability.has_outages && self.now < reliability.until);
-        !watches || self.is_guarded(list, GUARDS, None) || !self.net.follows(Rule::Guard)
+        !self.is_watched() || self.is_guarded(list, GUARDS, None) || !self.net.follows(Rule::Guard)
     }
 
     /// This node looks after a job whose holder seems to be gone. Whoever runs it objects.

@@ -497,7 +497,7 @@ impl Step<'_> {
         if now < self.node.beats_at {
             return;
         }
-        let watches = now < reliability.until;
+        let watches = self.is_watched();
         for position in 0..self.node.neighbours.len() {
             let claims_at = now + self.jitter(self.id_of(position), &reliability);
             let neighbour = &mut self.node.neighbours[position];

@@ -64,7 +64,7 @@ impl Step<'_> {
     pub(super) fn next_question(&self, job: u32) -> Nanos {
         let (net, now) = (self.net, self.now);
         let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else { return Nanos::MAX };
-        let needs_permits = |holding: &&Holding| now < reliability.until || !holding.runs();
+        let needs_permits = |holding: &&Holding| !self.is_late() || !holding.runs();
         let Some(holding) = self.node.held.get(&job).filter(needs_permits) else { return Nanos::MAX };
         let valid_until = holding.permits.valid_until(net.voters(job).len());
         let is_fresh = valid_until > now + net.permit() / 2;
@@ -77,15 +77,19 @@ impl Step<'_> {
         let (net, now) = (self.net, self.now);
         let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else { return };
         let is_stuck = self.asks_since(job).is_some_and(|since| now > since + 2 * reliability.lease);
+        let is_late = self.is_late();
         let Some(holding) = self.node.held.get_mut(&job) else { return };
-        if now >= reliability.until && holding.runs() {
+        if is_late && holding.runs() {
             return;
         }
-        if now >= reliability.until && is_stuck {
+        if is_late && is_stuck {
             return self.wait_for_ever(job);
         }
         let voters = net.voters(job);
-        if holding.runs() && holding.permits.valid_until(voters.len()) <= now && net.follows(Rule::Fence) {
+        // A job that runs from the start has its first permit without asking: nobody can claim it before a lease is over.
+        let first = if net.settled.contains_key(&job) { net.permit() } else { 0 };
+        let valid_until = holding.permits.valid_until(voters.len()).max(first);
+        if holding.runs() && valid_until <= now && net.follows(Rule::Fence) {
             return self.pause(job);
         }
         if is_stuck {
