@@ -72,7 +72,7 @@ faults schedules="10000":
 # Look for a job that is lost or runs twice, under random faults: just jobs 1000000. HUDDLE_FIRST_SCHEDULE selects a part
 jobs schedules="100000":
     HUDDLE_SCHEDULES={{schedules}} cargo test --release --package huddle-agent no_job_is_lost -- --nocapture
-    HUDDLE_SCHEDULES={{schedules}} cargo test --release --package huddle-sim random_runs_end_and_keep
+    HUDDLE_SCHEDULES=$(({{schedules}} / 10)) cargo test --release --package huddle-sim --test library outages::random
 
 # Compare runs of several processes with those of one: just processes 10000 random runs
 processes schedules="300":

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use huddle_agent::strategy::QRouting;
 use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Violation};
-use huddle_problem::outcome::{ComponentOutcome, Cycle, Outcome, Placed, RequestOutcome};
+use huddle_problem::outcome::{ComponentOutcome, Cycle, Outcome, Placed, RequestOutcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_record::*;
 use huddle_runtime::faults::Step;
@@ -35,8 +35,11 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
         }
         Placed::Jobs(found) => {
             let section = jobs::summarise(plan, seed, found, outcome.messages, outcome.bytes);
+            // If a limit ends the run, messages about room may still be on their way.
+            let is_at_rest = outcome.verdict == Verdict::Completed || outcome.messages == 0;
+            let properties = jobs::properties(plan, seed, found, is_at_rest);
             let notices = jobs::notices(plan, outcome.verdict, found);
-            (PlacedSummary::Jobs(Box::new(section)), jobs::properties(plan, seed, found), notices)
+            (PlacedSummary::Jobs(Box::new(section)), properties, notices)
         }
     };
     let mut summary = Summary {

@@ -30,6 +30,7 @@ pub struct JobTracker {
     awards: ReservationCounts,
     amounts: Vec<(Nanos, ContainerId, Demand)>,
     interrupted: Vec<Stay>,
+    forgotten: Vec<(u32, ContainerId, Nanos)>,
     /// Which nodes look after a job that waits.
     waiting: BTreeSet<(u32, ContainerId)>,
     /// The jobs in `interrupted`, each with the position of its last stay.
@@ -71,6 +72,7 @@ impl JobTracker {
             awards: ReservationCounts::default(),
             amounts: Vec::new(),
             interrupted: Vec::new(),
+            forgotten: Vec::new(),
             waiting: BTreeSet::new(),
             has_run: FxHashMap::default(),
             faults: None,
@@ -249,7 +251,8 @@ impl JobTracker {
             faults.reservations[*position].to = Some(at);
         }
         if turn == Turn::Crashes {
-            self.waiting.retain(|(_, holder)| *holder != node);
+            let waiting = self.waiting.extract_if(.., |(_, holder)| *holder == node);
+            self.forgotten.extend(waiting.map(|(job, _)| (job, node, at)));
         }
         held.into_iter().for_each(|(job, _)| self.lost_room(job as usize, node));
     }
@@ -496,6 +499,7 @@ impl JobTracker {
         JobsOutcome {
             jobs,
             interrupted: self.interrupted,
+            forgotten: self.forgotten,
             reservations,
             amounts: self.amounts,
             course,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
-use huddle_problem::workload::refusal::{Nodes, Refusal};
+use huddle_problem::workload::refusal::{Check, Nodes, Refusal};
 use huddle_problem::workload::{Scorer, Workload};
 
 use crate::faults::FaultTimeline;
@@ -17,10 +17,12 @@ pub fn refusals(
     outcome: &JobsOutcome,
 ) -> Vec<Option<Refusal>> {
     let mut has_no_place = vec![false; workload.kinds.len()];
+    let mut waits = has_no_place.clone();
     for record in &outcome.jobs {
         let is_unplaced =
             matches!(record.state, JobState::Waiting | JobState::Lost) || record.state.is_refused();
         has_no_place[record.job.kind as usize] |= is_unplaced;
+        waits[record.job.kind as usize] |= record.state == JobState::Waiting;
     }
     if !has_no_place.contains(&true) {
         return Vec::new();
@@ -41,8 +43,19 @@ pub fn refusals(
         rooms: &outcome.rooms,
         is_up: &|node: ContainerId| schedule.is_none_or(|schedule| !schedule.is_down(node, at)),
     };
+    let has_freed_room = outcome.jobs.iter().any(|record| record.state == JobState::Finished);
     let refusal = |(kind, has_no_place): (usize, bool)| {
-        has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))
+        let mut refusal =
+            has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
+        // Nobody has looked for a place since these jobs were given up, so room at the end says nothing against the search.
+        if has_freed_room && !waits[kind] {
+            let nearest = refusal.nearest.iter_mut().map(|miss| &mut miss.obstacle);
+            let all = refusal.obstacles.iter_mut().map(|(obstacle, _)| obstacle).chain(nearest);
+            for obstacle in all.filter(|obstacle| obstacle.check == Check::Passed) {
+                "with room at the end of the run".clone_into(&mut obstacle.what);
+            }
+        }
+        Some(refusal)
     };
     has_no_place.into_iter().enumerate().map(refusal).collect()
 }

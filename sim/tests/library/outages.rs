@@ -208,6 +208,45 @@ events: [{{at: 20s, partition: A, lasts: 1s}}]\nrun: {{until: {{time: 10h}}}}\n"
     assert_eq!(run(&text, 1).0.jobs().counts.running, 6);
 }
 
+#[test]
+fn a_job_that_may_run_at_most_once_and_runs_from_the_start_is_not_stopped_for_its_first_permits() {
+    let text = format!(
+        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: true, running: [A]}}}}, until: {{jobs: 1}}}}
+events: [{{at: 200s, link_down: [B, C]}}]\n"
+    );
+    assert_eq!(run(&text, 1).1.interrupted.len(), 0);
+}
+
+#[test]
+fn related_jobs_that_may_run_at_most_once_keep_their_condition_and_all_get_their_turn() {
+    let text = "container: {generate: {topology: path, nodes: 6}, attributes: {cpu: {constant: 1}, zone: {constant: a}}}
+resources: {cpu: {}}
+workload:
+  jobs: {db: {demand: {cpu: 1}, at_most_once: true, lifetime: 100s, replicas: 3, where: [{at_most: {attribute: zone, count: 2}}]}}
+  arrivals: {rate: 0.01}
+  until: {jobs: 12}
+  when_full: wait
+events: [{at: 1s, link_down: [n0, n1], lasts: 10ms}]
+network: {latency: {uniform: [1ms, 10ms]}, loss: 0.05}
+bidding: {strategy: contract_net}
+run: {until: {time: 10h}}
+";
+    for seed in 0..20 {
+        assert_eq!(run(text, seed).0.jobs().counts.finished, 12, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_run_of_jobs_may_end_without_any_node() {
+    for strategy in ["contract_net", "central", "{central: {at: A}}"] {
+        let text = format!(
+            "{}workload: {{jobs: {{db: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 2}}}}\nevents: [{{at: 20s, crash: [A, B, C]}}]\n",
+            TRIANGLE.replace("contract_net", strategy)
+        );
+        assert_eq!(run(&text, 1).0.jobs().counts.running, 0, "{strategy}");
+    }
+}
+
 /// A small cluster with two kinds of jobs, and a few faults. Half of the faults last for ever.
 fn random_scenario(seed: u64, strategy: &str) -> String {
     let mut dice = Dice { seed, thrown: 0 };
@@ -259,7 +298,8 @@ run: {{until: {{time: 10h, messages: 1000000}}}}
 #[test]
 fn random_runs_end_and_keep_all_properties_also_if_faults_last_for_ever() {
     // In case 1736, a list of all jobs overtakes an earlier one on its way to a server.
-    for seed in (0..from_environment("HUDDLE_SCHEDULES", 100)).chain([1736]) {
+    let first = from_environment("HUDDLE_FIRST_SCHEDULE", 0);
+    for seed in (first..first + from_environment("HUDDLE_SCHEDULES", 100)).chain([1736]) {
         for strategy in ["contract_net", "{central: {at: n0}}", "{central: {at: [n0, n1, n2]}}"] {
             let text = random_scenario(seed, strategy);
             assert_eq!(run(&text, seed).0.verdict, "completed", "seed {seed}\n{text}");

@@ -194,6 +194,8 @@ pub struct JobsOutcome {
     pub jobs: Vec<JobRecord>,
     /// Where jobs ran before they lost a node, by time of the loss.
     pub interrupted: Vec<Stay>,
+    /// Jobs that waited on a node when it lost its memory, each with that node and the time.
+    pub forgotten: Vec<(u32, ContainerId, Nanos)>,
     /// All reservations, in runs with faults.
     pub reservations: Vec<Reservation>,
     /// The amounts that nodes have from a moment on, by resource in millionths, where events change them.
@@ -216,8 +218,8 @@ pub struct JobsOutcome {
     pub frameworks: Vec<FrameworkOutcome>,
     /// The auctions of up to [`JobsOutcome::AUCTIONS`] jobs, evenly over all that arrive, if nodes hold auctions.
     pub auctions: Vec<Auction>,
-    /// For each kind, why no node took its jobs; `None` if all of them ran. For jobs that wait it is what is wrong at the end, otherwise what was
-    /// when the first one was refused.
+    /// For each kind, why no node took its jobs; `None` if all of them ran. It is what is wrong at the end, except that `central` without `at`
+    /// says what was wrong when it refused the first one.
     pub refusals: Vec<Option<Refusal>>,
     /// The link with the most traffic, if there was any.
     pub busiest_link: Option<LinkTraffic>,

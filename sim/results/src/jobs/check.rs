@@ -8,7 +8,7 @@
 //! | `placed_whole` | when a job starts, all of its tasks have room |
 //! | `never_twice` | no task has room on two nodes some time after the last fault, and none of a job that may run at most once ever has |
 //! | `stays_put` | a running job stops only when a node of it is gone or has less than before, takes a job of a higher priority, or when another copy runs |
-//! | `none_is_lost` | a job is only lost with most of the nodes that knew it, or with most servers of a control plane |
+//! | `none_is_lost` | a job that runs or waits is only lost with most of the nodes that knew it, or with most servers of a control plane |
 //! | `fits_others` | a job that is placed starts only where its conditions on other jobs allow it, unless something has just failed |
 //! | `jobs_on_own_hosts` | jobs of a framework run on its own hosts |
 
@@ -32,8 +32,8 @@ use crate::frameworks::jobs_on_own_hosts;
 /// A node and a resource; for one unit its position, too.
 type Supply = (ContainerId, usize, Option<u16>);
 
-/// What must hold in every run of jobs, and whether it does.
-pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Vec<PropertySummary> {
+/// What must hold in every run of jobs, and whether it does. Leaks can only be judged if the run is at rest.
+pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome, is_at_rest: bool) -> Vec<PropertySummary> {
     let (workload, network) = (super::workload(plan), Network::new(plan, seed));
     let checker = Checker { plan, workload, outcome, reservations: reservations(outcome), network };
     let mut verdicts = vec![
@@ -53,6 +53,7 @@ pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Vec<Property
             jobs_on_own_hosts(plan.frameworks(), outcome, checker.network.patience),
         ));
     }
+    verdicts.retain(|(name, _)| is_at_rest || *name != "nothing_leaks");
     verdicts.into_iter().map(|(name, verdict)| PropertySummary::new(name, verdict)).collect()
 }
 
@@ -210,7 +211,7 @@ impl Checker<'_> {
     /// Whether a job started with this room, and the run ends with the node out of reach of where the job started last.
     fn is_copy_beyond_cut(&self, &Reservation { job, node, .. }: &Reservation) -> bool {
         let mut stays = self.outcome.interrupted.iter().filter(|stay| stay.job == job);
-        let is_apart = |last: &Place| !self.network.side_at(node, END)[last.node.index()];
+        let is_apart = |last: &Place| !self.network.side_at(node, FaultTimeline::END)[last.node.index()];
         stays.any(|stay| stay.places.iter().any(|place| place.node == node))
             && self.outcome.jobs[job as usize].places.first().is_some_and(is_apart)
     }
@@ -277,13 +278,18 @@ impl Checker<'_> {
             let mut elsewhere = by_job.get(&job).into_iter().flatten().filter(|it| !nodes.contains(&it.node));
             let has_copy = elsewhere.any(|it| it.from <= ended && it.to.is_none_or(|to| to >= since));
             // Hosts of frameworks, tasks on several nodes, permits, and jobs that exclude each other need others, who may be out of reach.
+            // So does every job under a scheduler on a node, which evicts what it does not hear of.
             let is_host = !self.plan.frameworks().is_empty();
-            let needs_others =
-                is_host || kind.demands.len() > 1 || kind.at_most_once || !kind.relations.is_empty();
+            let needs_others = is_host
+                || self.has_servers()
+                || kind.demands.len() > 1
+                || kind.at_most_once
+                || !kind.relations.is_empty();
             let has_reason = nodes.iter().any(|node| self.network.was_down(*node, ended))
                 || self.outcome.amounts.iter().any(is_resized)
                 || self.is_overruled(job, &nodes, ended)
                 || self.has_lost_disks(ended)
+                || needs_others && self.plan.network.impairment.worst_loss() > 0.0
                 || !self.network.is_settled(ended) && (needs_others || has_copy);
             if !has_reason {
                 return Err(format!("at {} ms, job {job} loses its place for no reason", ms(ended)));
@@ -300,22 +306,39 @@ impl Checker<'_> {
         if self.has_lost_disks(Nanos::MAX) || self.ends_without_leader() {
             return Ok(());
         }
-        let lost = self.outcome.jobs.iter().enumerate().filter(|(_, record)| record.state == JobState::Lost);
-        for (job, _) in lost {
-            let stays = self.outcome.interrupted.iter().filter(|stay| stay.job as usize == job);
-            let Some(last) = stays.max_by_key(|stay| stay.ended) else { continue };
-            // The lowest node looks after the job.
-            let Some(node) = last.places.iter().map(|place| place.node).min() else { continue };
-            // It may also wait there for room, and be lost with that node later.
-            let steps = self.network.schedule.iter().flat_map(FaultTimeline::steps);
-            let later = steps.filter(|step| step.node == node && step.at > last.ended).map(|step| step.at);
-            let stops = later.filter(|at| self.network.is_down(node, *at));
-            if !stops.chain([last.ended]).any(|at| self.network.may_forget(node, at)) {
-                let (name, at) = (self.name(node), ms(last.ended));
-                return Err(format!("job {job} is lost at {at} ms with {name}, though neighbours knew it"));
+        let stays = self.outcome.interrupted.iter().into_group_map_by(|stay| stay.job);
+        let waits = self.outcome.forgotten.iter().map(|&(job, node, at)| (job, (node, at))).into_group_map();
+        for (record, job) in self.outcome.jobs.iter().zip(0..) {
+            // The lowest node looks after a job that runs.
+            let holder = |stay: &&Stay| Some((stay.places.iter().map(|place| place.node).min()?, stay.ended));
+            let Job { entry, arrives, .. } = record.job;
+            let mut losses = waits.get(&job).cloned().unwrap_or_default();
+            match record.state {
+                JobState::Lost => {
+                    losses.extend(stays[&job].iter().max_by_key(|it| it.ended).and_then(holder))
+                }
+                JobState::EntryDown if !self.network.fails_soon(entry, arrives) => {
+                    losses.extend(self.network.stops(entry).filter(|at| *at > arrives).map(|at| (entry, at)));
+                }
+                _ => continue,
+            }
+            // Neighbours need a moment to hear of a job that has just arrived.
+            let is_new = |node, at: Nanos| node == entry && at < arrives.saturating_add(PATIENCE);
+            if !losses.iter().any(|(node, at)| is_new(*node, *at) || self.network.may_forget(*node, *at)) {
+                return Err(match losses.into_iter().max_by_key(|(_, at)| *at) {
+                    Some((node, at)) => {
+                        let (name, at) = (self.name(node), ms(at));
+                        format!("job {job} is lost at {at} ms with {name}, though neighbours knew it")
+                    }
+                    None => format!("job {job} is lost, though no node that held it has failed"),
+                });
             }
         }
         Ok(())
+    }
+
+    fn has_servers(&self) -> bool {
+        ControlPlane::is_meant(&self.plan.bidding.parameters)
     }
 
     /// Whether most servers of a control plane have stopped until a moment, and do not return with what they knew.
@@ -333,9 +356,9 @@ impl Checker<'_> {
     fn ends_without_leader(&self) -> bool {
         let servers = ControlPlane::servers(&self.plan.bidding.parameters, &self.plan.instance.container);
         let can_lead = |server: &ContainerId| {
-            let side = self.network.side_at(*server, END);
+            let side = self.network.side_at(*server, FaultTimeline::END);
             let near = servers.iter().filter(|other| side[other.index()]).count();
-            !self.network.is_down(*server, END) && near * 2 > servers.len()
+            !self.network.is_down(*server, FaultTimeline::END) && near * 2 > servers.len()
         };
         !servers.is_empty() && !servers.iter().any(can_lead)
     }
@@ -363,6 +386,8 @@ impl Checker<'_> {
             return Ok(());
         }
         let settled = self.settled();
+        // A scheduler on a node knows nothing of components without it.
+        let sees_all = !self.has_servers() || self.plan.instance.container.components().len() == 1;
         let all = stays(self.outcome).sorted_by_key(|stay| (stay.started, stay.job)).collect_vec();
         // For each kind, the earlier stays.
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
@@ -371,7 +396,8 @@ impl Checker<'_> {
                 (self.outcome.jobs[*job as usize].job, self.kind(*job));
             let is_placed = *started > 0 || !settled.contains(job);
             // Nodes notice late what others have lost.
-            let knows = self.network.is_settled(*started) && !self.network.is_narrow_and_fails();
+            let knows = sees_all && self.network.is_settled(*started) && !self.network.is_narrow_and_fails();
+            let delay = if self.has_servers() || kind.at_most_once { START_DELAY } else { 0 };
             let hard =
                 kind.relations.iter().filter(|relation| relation.enforce == Enforce::Hard).collect_vec();
             if is_placed && knows && !hard.is_empty() {
@@ -384,6 +410,18 @@ impl Checker<'_> {
                         let stays = kinds.iter().flat_map(|kind| &earlier[*kind as usize]);
                         let stays = stays.filter(|stay| stay.job != *job && stay.ended > *started);
                         stays.map(|stay| stay.places[0].node).collect()
+                    },
+                    uncertain: &|kinds: &[u32]| {
+                        if delay == 0 {
+                            return Vec::new();
+                        }
+                        let near = |it: &&Stay| match (it.started, it.job) < (*started, *job) {
+                            true => it.ended <= *started && *started - it.ended < delay,
+                            false => it.started - *started < delay,
+                        };
+                        let stays = all.iter().filter(|it| it.job != *job).filter(near);
+                        let kind_of = |it: &Stay| self.outcome.jobs[it.job as usize].job.kind;
+                        stays.filter(|it| kinds.contains(&kind_of(it))).map(|it| it.places[0].node).collect()
                     },
                     in_reach: self.network.in_reach(entry),
                 };
@@ -398,11 +436,11 @@ impl Checker<'_> {
     }
 }
 
-/// A moment at which only the faults are left that last for ever.
-const END: Nanos = Nanos::MAX - 1;
-
-/// Within this time after a job has left, the one that took its room starts.
+/// Within this time after a job has left, the one that took its room starts; and neighbours hear of a new job.
 const PATIENCE: Nanos = SECOND;
+
+/// Within this time a job starts for which a scheduler on a node has chosen a place, or which must wait for permits.
+const START_DELAY: Nanos = 10 * SECOND;
 
 /// What the entry of a job knew when it started.
 struct Neighbours<'a> {
@@ -412,6 +450,8 @@ struct Neighbours<'a> {
     node: ContainerId,
     /// The nodes that run other jobs of some kinds.
     others: &'a dyn Fn(&[u32]) -> Vec<ContainerId>,
+    /// The nodes of those that may have counted as running, since they have just ended or are about to start.
+    uncertain: &'a dyn Fn(&[u32]) -> Vec<ContainerId>,
     /// The nodes that the entry asks; `None` for all.
     in_reach: Option<FixedBitSet>,
 }
@@ -437,7 +477,9 @@ impl Neighbours<'_> {
             Composition::Same | Composition::Share(_) => {
                 let mut of_like = all.iter().filter(is_near).filter(|other| other.kinds == relation.kinds);
                 let is_first = own == 1 && of_like.all(|other| places(other).is_empty());
-                here.is_some() && (beside > 0 || is_first)
+                let is_here = |node: ContainerId| self.place(relation, node) == here;
+                here.is_some()
+                    && (beside > 0 || is_first || (self.uncertain)(&relation.kinds).into_iter().any(is_here))
             }
             Composition::Diff | Composition::Nshare(_) => beside == 0,
             Composition::AtMost { count, .. } => here.is_none() || beside + own <= *count as usize,
@@ -450,14 +492,19 @@ impl Neighbours<'_> {
                     }
                     false => among.nodes.contains(node),
                 };
-                let others = (self.others)(&relation.kinds).into_iter().filter(fits);
-                let others = others.map(|node| self.place(relation, node)).counts();
-                let count = |place: Option<String>| others.get(&place).copied().unwrap_or(0);
+                let [others, uncertain] = [self.others, self.uncertain].map(|nodes| {
+                    nodes(&relation.kinds)
+                        .into_iter()
+                        .filter(fits)
+                        .counts_by(|node| self.place(relation, node))
+                });
+                let count = |jobs: &HashMap<_, usize>, place: &Option<String>| *jobs.get(place).unwrap_or(&0);
                 let places =
                     self.container.nodes().filter(fits).filter_map(|node| self.place(relation, node));
-                let counts = places.unique().map(Some).map(count).collect_vec();
+                let counts = places.unique().map(Some).map(|it| count(&others, &it) + count(&uncertain, &it));
+                let counts = counts.collect_vec();
                 let least = counts.iter().min().filter(|_| counts.len() >= among.count);
-                here.is_some() && count(here) + own <= least.unwrap_or(&0) + *skew as usize
+                here.is_some() && count(&others, &here) + own <= least.unwrap_or(&0) + *skew as usize
             }
             _ => true,
         }
@@ -559,6 +606,17 @@ impl<'a> Network<'a> {
     fn was_down(&self, node: ContainerId, at: Nanos) -> bool {
         let from = at.saturating_sub(self.patience);
         self.schedule.as_ref().is_some_and(|schedule| schedule.is_down_during(node, from, at))
+    }
+
+    /// Whether a node is down at a moment, or so soon after it that its neighbours may not have heard from it.
+    fn fails_soon(&self, node: ContainerId, at: Nanos) -> bool {
+        self.was_down(node, at.saturating_add(self.patience))
+    }
+
+    /// The moments at which a node stops.
+    fn stops(&self, node: ContainerId) -> impl Iterator<Item = Nanos> {
+        let steps = self.schedule.iter().flat_map(FaultTimeline::steps).filter(move |step| step.node == node);
+        steps.map(|step| step.at).filter(move |at| self.is_down(node, *at))
     }
 
     /// Whether the jobs of a node may be lost with it: too many of those that knew them failed at about the same time, or none could hear of them.

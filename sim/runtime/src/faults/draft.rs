@@ -288,7 +288,7 @@ impl<'a> Draft<'a> {
 
     /// Finds out what is left at the end. Refuses timelines in which a node restarts more often than its incarnation number can count.
     fn finish(self) -> Result<FaultTimeline, String> {
-        let Self { container, mut timeline, .. } = self;
+        let Self { plan, container, mut timeline, .. } = self;
         let (mut restarts, most) = (FxHashMap::<ContainerId, usize>::default(), usize::from(u16::MAX));
         for step in timeline.steps.iter().filter(|step| step.step == Step::Up { memory: false }) {
             *restarts.entry(step.node).or_default() += 1;
@@ -304,7 +304,8 @@ impl<'a> Draft<'a> {
             !timeline.links.get(&link.min(container.reverse(link))).is_some_and(Outages::last_for_ever)
         };
         let judged = Judged::survivors(container, is_alive, carries);
-        if judged.components().is_empty() && !container.is_empty() {
+        // What becomes of jobs can be said even if no node is left.
+        if judged.components().is_empty() && !container.is_empty() && plan.workload().is_none() {
             return Err(
                 "no container node is alive at the end of `events`: there is nothing to judge".to_owned()
             );

@@ -53,10 +53,13 @@ pub struct FaultTimeline {
 }
 
 impl FaultTimeline {
+    /// A moment at which only the faults are left that last for ever.
+    pub const END: Nanos = Nanos::MAX - 1;
+
     /// Draws the schedule of a run with this seed.
     ///
     /// # Errors
-    /// `InvalidInput` if too many faults are drawn, if no node is alive at the end, or if the problem changes or a node restarts
+    /// `InvalidInput` if too many faults are drawn, if no node is left to judge a request, or if the problem changes or a node restarts
     /// too often.
     pub fn new(plan: &Plan, seed: u64) -> io::Result<Self> {
         super::draft::timeline(plan, seed)

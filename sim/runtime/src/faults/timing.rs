@@ -88,7 +88,7 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
         false => ContractNet::lease(parameters),
     };
     let lease = lease.max(round_trip.saturating_mul(ROUND_TRIPS_PER_LEASE));
-    let loses_nodes = plan.instance.container.nodes().any(|node| schedule.is_down(node, Nanos::MAX - 1));
+    let loses_nodes = plan.instance.container.nodes().any(|node| schedule.is_down(node, FaultTimeline::END));
     let leases = if loses_nodes && !has_servers { LEASES_AFTER_LOSS } else { LEASES_AFTER };
     Reliability {
         round_trip,
