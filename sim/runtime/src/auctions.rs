@@ -119,11 +119,21 @@ pub fn run(
         RuntimeKind::Live => live::run(Arc::clone(&auctions).into(), &plan, seed, observer, &below),
     }?;
     // A framework that waited would have given up after the end of the run. If all is done, no limit was reached.
-    let are_over =
-        || auctions.framework_tracker.lock().are_over() && auctions.job_tracker().load.running == 0;
-    let is_complete = !outcome.partial && (outcome.verdict != Verdict::Exhausted || are_over());
+    let are_over = || {
+        let mut job_tracker = auctions.job_tracker();
+        job_tracker.follow(outcome.ended_at);
+        outcome.messages < plan.run.until.messages
+            && auctions.framework_tracker.lock().are_over(outcome.ended_at)
+            && job_tracker.load.running == 0
+    };
+    // Jobs that no framework takes cause no event, but they still arrive.
+    let last_arrival = auctions.frameworks.last_arrival();
+    let is_complete = !outcome.partial
+        && last_arrival <= plan.run.until.time
+        && (outcome.verdict != Verdict::Exhausted || are_over());
     if is_complete {
         auctions.job_tracker().forget();
+        auctions.job_tracker().pass_time(last_arrival);
     }
     control.end_jobs(|| JobsGlimpse { at: outcome.ended_at, ..auctions.glimpse() });
     let Auctions { job_tracker, trace, framework_tracker, frameworks, links, .. } =

@@ -144,7 +144,7 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
         searches_cut_short: 0,
         framework_tracker: FrameworkTracker::new(&frameworks, schedule.as_ref()),
         schedulers: schedulers.collect(),
-        wakes: vec![None; frameworks.all.len()],
+        wakes: vec![Some(0); frameworks.all.len()],
         frameworks,
     };
     let verdict = central.place_all(plan.run.until.time, control);
@@ -221,7 +221,6 @@ impl Central<'_> {
     fn place_all(&mut self, until: Nanos, control: &Control) -> Verdict {
         const JOBS_PER_REPORT: usize = 256;
         let mut next = 0;
-        (0..self.schedulers.len()).for_each(|framework| self.serve(framework));
         loop {
             let arrival = self.job_tracker.jobs.get(next).map(|record| record.job.arrives);
             let arrival = arrival.filter(|_| self.schedulers.is_empty());
@@ -232,7 +231,10 @@ impl Central<'_> {
             let next_in_queue = self.next_in_queue;
             let times = arrival.into_iter().chain(end).chain(step).chain(others).chain(next_in_queue);
             let Some(now) = times.min() else {
-                return Verdict::Completed;
+                // Jobs that no framework takes cause no event, but they still arrive.
+                let last_arrival = self.frameworks.last_arrival();
+                self.job_tracker.pass_time(last_arrival.min(until));
+                return if last_arrival <= until { Verdict::Completed } else { Verdict::Exhausted };
             };
             if now > until {
                 self.job_tracker.pass_time(until);

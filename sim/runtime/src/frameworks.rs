@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 use huddle_problem::framework::Framework;
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::plan::Plan;
+use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::{Job, Room};
 
 pub use scheduler::{Order, Scheduler};
@@ -36,6 +36,11 @@ pub struct Frameworks {
 }
 
 impl Frameworks {
+    /// When the last job of any framework arrives; 0 without jobs.
+    pub fn last_arrival(&self) -> Nanos {
+        self.queues.iter().filter_map(|jobs| Some(jobs.last()?.0.arrives)).max().unwrap_or(0)
+    }
+
     /// Those of a plan. Offers come from nodes up to `reach` hops away from the entry.
     pub fn new(plan: &Plan, seed: u64, reach: Option<u8>) -> Arc<Self> {
         let container = &plan.instance.container;

@@ -132,6 +132,36 @@ fn every_job_finishes_or_is_too_large_and_every_host_is_given_back() {
 }
 
 #[test]
+fn jobs_that_no_framework_takes_are_counted_and_a_limit_before_the_last_one_is_reported() {
+    use JobState::{EntryDown, Finished, TooLarge};
+    for strategy in ["central", "contract_net"] {
+        let ends = |cpu: u32, rest: &str| {
+            let text = format!(
+                "version: 1\nname: small\ncontainer: {{nodes: {{A: {{cpu: 5}}, B: {{cpu: 5}}}}, edges: [[A, B]]}}
+resources: {{cpu: {{}}}}
+frameworks:
+  batch:
+    workload: {{jobs: {{x: {{demand: {{cpu: {cpu}}}, lifetime: 5s}}}}, arrivals: {{interval: 100s}}, until: {{jobs: 3}}}}
+    host: {{cpu: 1}}
+    idle: 1s
+    entry: A
+bidding: {{strategy: {strategy}}}
+{rest}"
+            );
+            let plan = plan_of_text("small", &text);
+            let summary = crate::support::run(&plan);
+            assert!(summary.keeps_properties(), "{strategy}, {rest}");
+            let jobs = crate::support::outcome(&plan, None).into_jobs().frameworks.remove(0).jobs;
+            (summary.verdict == "completed", Vec::from_iter(jobs.iter().map(|job| job.state)))
+        };
+        assert_eq!(ends(11, ""), (true, vec![TooLarge; 3]), "{strategy}");
+        assert_eq!(ends(1, "events: [{at: 50s, crash: A}]"), (true, vec![Finished, EntryDown, EntryDown]));
+        assert_eq!(ends(1, "events: [{at: 0s, crash: A}]"), (true, vec![EntryDown; 3]), "{strategy}");
+        assert_eq!(ends(1, "run: {until: {time: 60s}}"), (false, vec![Finished]), "{strategy}");
+    }
+}
+
+#[test]
 fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
     let (mut lost, mut interrupted) = (0, 0);
     for strategy in ["central", "contract_net"] {

@@ -71,7 +71,11 @@ fn counts<const N: usize>(numbers: [u64; N], names: [&str; N]) -> impl Iterator<
 fn states(JobsSummary { counts: jobs, .. }: &JobsSummary) -> String {
     let numbers = [jobs.running, jobs.waiting, jobs.finished, jobs.refused, jobs.lost];
     let states = counts(numbers, ["running", "waiting", "finished", "refused", "lost"]).join(", ");
-    format!("{} arrived: {states}", count(jobs.arrived))
+    if states.is_empty() {
+        "none arrived".to_owned()
+    } else {
+        format!("{} arrived: {states}", count(jobs.arrived))
+    }
 }
 
 fn allocated(summary: &JobsSummary) -> impl Iterator<Item = String> {

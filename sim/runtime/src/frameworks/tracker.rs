@@ -130,8 +130,9 @@ impl FrameworkTracker {
         }
     }
 
-    /// Whether all jobs have ended, so that nothing more can happen.
-    pub fn are_over(&self) -> bool {
+    /// Whether all jobs that have arrived by a moment have ended.
+    pub fn are_over(&mut self, at: Nanos) -> bool {
+        self.follow(at);
         let is_open = |state| matches!(state, JobState::Waiting | JobState::Running);
         let mut jobs = self.records.iter().flat_map(|record| &record.jobs);
         !self.records.is_empty() && !jobs.any(|job| is_open(job.state))
