@@ -216,6 +216,26 @@ fn an_answer_says_what_has_changed_since_an_earlier_one() {
 }
 
 #[test]
+fn tasks_of_one_job_may_need_different_nodes_and_all_nodes_may_be_lost() {
+    let scenario = "\
+version: 1
+name: two
+resources: {cpu: {}, gpu: {}}
+workload: {jobs: {train: {request: {nodes: {x: {demand: {cpu: 1}}, y: {demand: {gpu: 1}}}}}}, until: {jobs: 1}}
+container: {nodes: {A: {cpu: 8}, B: {gpu: 8}}, edges: [[A, B]]}
+";
+    let place = Place::with(&[("two.yaml", scenario), ("none.yaml", &scenario.replace(": 8", ": 0"))]);
+    for (question, answer, code) in [
+        ("fit train -f two.yaml", "Yes: 7 more copies of train fit.", 0),
+        ("lose A B -f two.yaml", "No: ", 1),
+        ("shrink -f none.yaml", "1 of 2 nodes can go", 0),
+    ] {
+        let ended = place.run(&format!("ask {question}"));
+        assert!(ended.output.starts_with(answer) && ended.code == Some(code), "{ended:?}");
+    }
+}
+
+#[test]
 fn scenarios_can_be_asked_too_and_a_page_shows_the_nodes() {
     let scenario = "\
 version: 1

@@ -4,6 +4,7 @@ use std::io;
 
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::refusal::{Check, Refusal};
+use huddle_problem::workload::{Demand, Room};
 use itertools::Itertools;
 
 use super::{Answer, Case, Cluster, Group, Variant, answer, worst};
@@ -19,11 +20,16 @@ pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
     let demands = &cluster.workload().kinds[kind].demands;
     let before = cluster.run(&Variant::default())?;
     // No more than this fit if each node is filled by itself; the next one says what is missing.
-    let most: u64 = before.rooms.iter().fold(0, |sum, room| {
-        let needs = |resource: usize| demands.iter().map(|demand| demand[resource]).max().unwrap_or(0);
-        let fit = (0..cluster.workload().resources.len()).filter(|resource| needs(*resource) > 0);
-        sum + fit.map(|resource| room.amount(resource) / needs(resource)).min().unwrap_or(MOST_COPIES)
-    });
+    let resources = 0..cluster.workload().resources.len();
+    let copies_of = |demand: &Demand| {
+        let on_node = |room: &Room| {
+            let fit =
+                resources.clone().filter_map(|resource| room.amount(resource).checked_div(demand[resource]));
+            fit.min().unwrap_or(MOST_COPIES)
+        };
+        before.rooms.iter().map(on_node).fold(0, u64::saturating_add)
+    };
+    let most = demands.iter().map(copies_of).min().unwrap_or(0);
     let variant = Variant { more: Some((kind, most.min(MOST_COPIES) + 1)), ..Variant::default() };
     let see = |outcome: &JobsOutcome| {
         let fit =
@@ -36,6 +42,7 @@ pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
     let scarce = scarce(&refusal);
     let sentence = match copies {
         0 => format!("No: not one more copy of {of} fits: {scarce}."),
+        copies if *copies as u64 > MOST_COPIES => format!("Yes: more than {MOST_COPIES} copies of {of} fit."),
         1 => format!("Yes: 1 more copy of {of} fits. Then {scarce}."),
         copies => format!("Yes: {copies} more copies of {of} fit. Then {scarce}."),
     };

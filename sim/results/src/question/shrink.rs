@@ -26,17 +26,17 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let is_alive = |place: &&Vec<ContainerId>| place.iter().any(|node| needs.stay.contains(node.index()));
     let places = keep.iter().filter(|place| !is_alive(place)).count();
     let least = (needs.stay.count_ones(..) + needs.least().max(places)).max(1);
+    let all = cluster.container().len();
     let (mut gone, mut blocks) = (Vec::new(), vec![nodes.as_slice()]);
     while let Some(block) = blocks.pop() {
         let tried = [&gone, block].concat();
-        if needs.fit_without(&tried, keep) && runs_without(cluster, &tried)? {
+        if tried.len() < all && needs.fit_without(&tried, keep) && runs_without(cluster, &tried)? {
             gone = tried;
         } else if block.len() > 1 {
             let (first, second) = block.split_at(block.len().div_ceil(2));
             blocks.extend([second, first]);
         }
     }
-    let all = cluster.container().len();
     let left = all - gone.len();
     let mut sentence = match gone.len() {
         0 => format!("No node can go: all {all} are needed."),
