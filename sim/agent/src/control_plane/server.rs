@@ -208,7 +208,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             match &record.place {
                 Some((node, units)) => {
                     let view = &mut server.views[node.index()];
-                    view.room.take_held(net.demand(*job), units);
+                    // The node may have grown since the start. Its first report will say so.
+                    view.room.keep(std::iter::once((net.demand(*job), units)));
                     view.jobs.insert(*job, record.version);
                 }
                 None => {
