@@ -13,7 +13,7 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::Verdict;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation};
-use huddle_problem::workload::{Room, Rule, WHOLE, Workload};
+use huddle_problem::workload::{Demand, Rule, WHOLE, Workload};
 use huddle_record::Summary;
 use huddle_record::file::write_file;
 use huddle_record::jobs::*;
@@ -50,8 +50,9 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
         .map(|reason| states().filter(|state| *state == reason).count() as u64);
     let last = outcome.course.last();
     let runs_on = outcome.jobs.iter().any(|job| job.state == JobState::Running && job.job.runs.is_none());
+    let most = most_amounts(plan, outcome);
     let shares = |amount: &dyn Fn(usize) -> f64| {
-        let share = |resource| match workload.total(resource, container) {
+        let share = |resource| match total(&most, resource) {
             0 => 0.0,
             total => amount(resource) / total as f64,
         };
@@ -84,6 +85,22 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
         frameworks: frameworks::summarise(plan.frameworks(), outcome),
         ..planned(workload)
     }
+}
+
+/// For each node, the most that it has of each resource at any time, in millionths.
+fn most_amounts(plan: &Plan, outcome: &JobsOutcome) -> Vec<Demand> {
+    let (workload, container) = (workload(plan), &plan.instance.container);
+    let at_start =
+        |node| (0..workload.resources.len()).map(|it| workload.amount(it, container, node)).collect();
+    let mut most: Vec<Demand> = container.nodes().map(at_start).collect();
+    for (_, node, amounts) in &outcome.amounts {
+        most[node.index()].iter_mut().zip(amounts).for_each(|(most, amount)| *most = *amount.max(most));
+    }
+    most
+}
+
+fn total(amounts: &[Demand], resource: usize) -> u64 {
+    amounts.iter().map(|amounts| amounts[resource]).fold(0, u64::saturating_add)
 }
 
 /// How many jobs are in each state.
@@ -207,10 +224,11 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
     columns.whole("arrived", |load| load.arrived);
     columns.whole("running", |load| load.running);
     columns.whole("waiting", |load| load.waiting);
+    let most = most_amounts(plan, outcome);
     let amounts: [fn(&Load) -> &[u64]; 2] = [|load| &load.requested, |load| &load.allocated];
     for (what, amounts) in ["requested", "allocated"].into_iter().zip(amounts) {
         for (position, resource) in workload.resources.iter().enumerate() {
-            let total = workload.total(position, &plan.instance.container).max(1) as f64;
+            let total = total(&most, position).max(1) as f64;
             columns.number(&format!("{what}[{}]", resource.name), move |load| {
                 amounts(load)[position] as f64 / total
             });
@@ -221,17 +239,18 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
 
 fn write_nodes(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
     let (resources, container) = (&workload(plan).resources, &plan.instance.container);
-    let mut columns = Columns::<(ContainerId, [Room; 2])>::new();
-    columns.text("node", |(node, _)| container.name(*node));
-    for (room, what) in ["amount", "free"].into_iter().enumerate() {
+    let most = &most_amounts(plan, outcome);
+    let mut columns = Columns::<ContainerId>::new();
+    columns.text("node", |node| container.name(*node));
+    let amounts: [&dyn Fn(usize, usize) -> u64; 2] =
+        [&|node, resource| most[node][resource], &|node, resource| outcome.rooms[node].amount(resource)];
+    for (what, amount) in ["amount", "free"].into_iter().zip(amounts) {
         for (position, resource) in resources.iter().enumerate() {
             let name = format!("{what}[{}]", resource.name);
-            columns.number(&name, move |(_, rooms)| in_units(rooms[room].amount(position)));
+            columns.number(&name, move |node| in_units(amount(node.index(), position)));
         }
     }
-    let rooms = container.nodes().zip(&outcome.rooms);
-    let rows = rooms.map(|(node, free)| (node, [Room::of(resources, container, node), free.clone()]));
-    columns.csv(folder.join(NODES_FILE_NAME))?.write(rows)
+    columns.csv(folder.join(NODES_FILE_NAME))?.write(container.nodes().take(outcome.rooms.len()))
 }
 
 /// Converts millionths of a resource to units.

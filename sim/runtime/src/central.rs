@@ -244,10 +244,10 @@ impl Central<'_> {
                 return Verdict::Exhausted;
             }
             self.job_tracker.pass_time(now);
-            // Who leaves makes room for who arrives at the same moment.
+            // Who leaves makes room for who arrives at the same moment. Jobs that run from the start are there before any fault.
             if end == Some(now) {
                 self.end_jobs(now);
-            } else if step == Some(now) {
+            } else if step == Some(now) && self.settled.is_empty() {
                 self.change(now);
             } else if next_in_queue == Some(now) {
                 self.next_in_queue = None;
@@ -280,8 +280,10 @@ impl Central<'_> {
             return self.job_tracker.refused(job, JobState::EntryDown);
         }
         let kind = self.kind_of(job);
-        let may_pass = self.waiting.is_empty() && self.queue.is_empty()
-            || self.workload.overtaking && !self.queue.is_stuck(kind);
+        let is_first =
+            self.waiting.front().is_none_or(|first| self.priority(*first) < self.priority(job as u32));
+        let may_pass =
+            is_first && self.queue.is_empty() || self.workload.overtaking && !self.queue.is_stuck(kind);
         if may_pass && self.start(job) {
             self.admit_waiting();
             return self.place_evicted();
@@ -311,7 +313,13 @@ impl Central<'_> {
             rooms: &self.rooms,
             is_up: &|node| self.is_up[node.index()],
         };
-        Refusal::new(self.workload, &self.scorer, kind, &nodes, &self.tallies[kind])
+        let refusal = Refusal::new(self.workload, &self.scorer, kind, &nodes, &self.tallies[kind]);
+        let is_behind = self.waiting.front().is_some_and(|first| self.kind_of(*first as usize) != kind);
+        match self.workload.kinds[kind].demands.len() {
+            _ if is_behind => refusal.with_open_nodes("with room, but an earlier job comes first"),
+            1 => refusal,
+            _ => refusal.with_open_nodes("with room for a task, but the tasks do not all fit"),
+        }
     }
 
     /// Notes why jobs still wait at the end.
@@ -323,14 +331,15 @@ impl Central<'_> {
         }
     }
 
-    /// A job waits. One that ran comes before those that never did, unless these may overtake it anyway.
+    /// A job waits behind those of a higher priority. Among its own, one that ran comes before those that never did, unless these may
+    /// overtake it anyway.
     fn wait(&mut self, job: usize, has_run: bool) {
-        let kind = self.kind_of(job);
-        match (self.workload.overtaking, has_run) {
-            (true, _) => self.queue.push(job as u32, (kind, self.workload.kinds[kind].priority)),
-            (false, true) => self.waiting.push_front(job as u32),
-            (false, false) => self.waiting.push_back(job as u32),
+        let priority = self.priority(job as u32);
+        if self.workload.overtaking {
+            return self.queue.push(job as u32, (self.kind_of(job), priority));
         }
+        let is_before = |other: &u32| (self.priority(*other), !has_run) > (priority, false);
+        self.waiting.insert(self.waiting.partition_point(is_before), job as u32);
     }
 
     /// Jobs have run long enough, unless they have lost a node since. All that end at one moment have ended before another one starts.
@@ -347,6 +356,7 @@ impl Central<'_> {
             }
         }
         self.admit_waiting();
+        self.place_evicted();
     }
 
     /// The framework that must be served next, and when.
@@ -529,6 +539,10 @@ impl Central<'_> {
         self.job_tracker.jobs[job].job.kind as usize
     }
 
+    fn priority(&self, job: u32) -> i64 {
+        self.workload.kinds[self.kind_of(job as usize)].priority
+    }
+
     /// Starts waiting jobs up to the first for which there is no room; with `overtaking`, soon and one after the other.
     fn admit_waiting(&mut self) {
         if self.workload.overtaking {
@@ -653,22 +667,31 @@ impl Central<'_> {
         best(kind, &self.scorer, container, &candidates, |node| &rooms[node.index()])
     }
 
+    /// Whether nodes that have this free could run a job, also if they would rather keep their room for better ones.
+    fn has_room(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> bool {
+        match &self.workload.kinds[kind].demands[..] {
+            [demand] => self.instance.container.nodes().any(|node| {
+                is_up[node.index()] && self.scorer.may_run(kind, 0, node) && rooms[node.index()].fits(demand)
+            }),
+            _ => self.search(job, kind, rooms, is_up).places.is_some(),
+        }
+    }
+
     fn fits_empty(&mut self, kind: usize) -> bool {
         if let Some(known) = self.fits_empty[kind] {
             return known;
         }
-        // Nodes that are down and come back have room, too.
-        let mut is_there = self.is_up.clone();
-        let returns = self.steps.iter().filter(|step| matches!(step.step, Step::Up { .. }));
-        returns.for_each(|step| is_there[step.node.index()] = true);
-        let fits = match &self.workload.kinds[kind].demands[..] {
-            // A node that keeps its room for better jobs bids nothing, and yet the job is not too large.
-            [demand] => self.instance.container.nodes().any(|node| {
-                let may_run = is_there[node.index()] && self.scorer.may_run(kind, 0, node);
-                may_run && self.empty[node.index()].fits(demand)
-            }),
-            _ => self.search(0, kind, &self.empty, &is_there).places.is_some(),
-        };
+        // Nodes that are down or drained and come back have room, too.
+        let (mut is_there, mut later) = (self.is_up.clone(), None);
+        for NodeStep { node, step, .. } in &self.steps {
+            match step {
+                Step::Up { .. } => is_there[node.index()] = true,
+                Step::ProblemChanged(problem) => later = Some(&self.problems[*problem as usize].container),
+                Step::Down { .. } => {}
+            }
+        }
+        let fits_in = |rooms: &[Room]| self.has_room(0, kind, rooms, &is_there);
+        let fits = fits_in(&self.empty) || later.is_some_and(|it| fits_in(&empty_rooms(self.workload, it)));
         self.fits_empty[kind] = Some(fits);
         fits
     }

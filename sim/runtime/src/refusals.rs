@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
-use huddle_problem::workload::refusal::{Check, Nodes, Refusal};
+use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::{Scorer, Workload};
 
 use crate::faults::FaultTimeline;
@@ -45,17 +45,10 @@ pub fn refusals(
     };
     let has_freed_room = outcome.jobs.iter().any(|record| record.state == JobState::Finished);
     let refusal = |(kind, has_no_place): (usize, bool)| {
-        let mut refusal =
-            has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
+        let refusal = has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
         // Nobody has looked for a place since these jobs were given up, so room at the end says nothing against the search.
-        if has_freed_room && !waits[kind] {
-            let nearest = refusal.nearest.iter_mut().map(|miss| &mut miss.obstacle);
-            let all = refusal.obstacles.iter_mut().map(|(obstacle, _)| obstacle).chain(nearest);
-            for obstacle in all.filter(|obstacle| obstacle.check == Check::Passed) {
-                "with room at the end of the run".clone_into(&mut obstacle.what);
-            }
-        }
-        Some(refusal)
+        let is_late = has_freed_room && !waits[kind];
+        Some(if is_late { refusal.with_open_nodes("with room at the end of the run") } else { refusal })
     };
     has_no_place.into_iter().enumerate().map(refusal).collect()
 }

@@ -2,6 +2,7 @@
 
 mod bless;
 mod cbba;
+mod central;
 mod check_jobs;
 mod classic;
 mod coalition;

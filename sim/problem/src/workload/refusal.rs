@@ -135,6 +135,15 @@ impl Refusal {
         let nearest = nearest.into_iter().map(|(.., position)| misses[position].clone()).collect();
         Self { held: None, nodes: nodes.container.len() as u64, obstacles, nearest }
     }
+
+    /// The same with other words for the nodes that pass all checks, where it is known why they took no job.
+    #[must_use]
+    pub fn with_open_nodes(mut self, what: &str) -> Self {
+        let nearest = self.nearest.iter_mut().map(|miss| &mut miss.obstacle);
+        let all = self.obstacles.iter_mut().map(|(obstacle, _)| obstacle).chain(nearest);
+        all.filter(|it| it.check == Check::Passed).for_each(|it| what.clone_into(&mut it.what));
+        self
+    }
 }
 
 impl std::fmt::Display for Refusal {

@@ -93,6 +93,22 @@ pub fn stays(outcome: &JobsOutcome) -> impl Iterator<Item = Stay> {
     last.chain(outcome.interrupted.iter().cloned())
 }
 
+/// Whether a job of a higher priority got room on a node of a stay when that ended.
+pub(super) fn is_overruled(
+    workload: &Workload,
+    outcome: &JobsOutcome,
+    all: &[Reservation],
+    stay: &Stay,
+) -> bool {
+    let priority = |job: u32| workload.kinds[outcome.jobs[job as usize].job.kind as usize].priority;
+    let is_higher = |other: &Reservation| {
+        (stay.ended..=stay.ended + PATIENCE).contains(&other.from)
+            && priority(other.job) > priority(stay.job)
+            && stay.places.iter().any(|place| place.node == other.node)
+    };
+    workload.kinds.iter().any(|kind| kind.priority != 0) && all.iter().any(is_higher)
+}
+
 struct Checker<'a> {
     plan: &'a Plan,
     workload: &'a Workload,
@@ -271,7 +287,7 @@ impl Checker<'_> {
 
     fn stays_put(&self) -> Result<(), String> {
         let by_job = self.outcome.reservations.iter().into_group_map_by(|reservation| reservation.job);
-        for &Stay { job, ended, ref places, .. } in &self.outcome.interrupted {
+        for stay @ &Stay { job, ended, ref places, .. } in &self.outcome.interrupted {
             let (kind, nodes) = (self.kind(job), places.iter().map(|place| place.node).collect_vec());
             let since = ended.saturating_sub(self.network.patience);
             let is_resized = |(at, node, _): &(_, _, _)| nodes.contains(node) && (since..=ended).contains(at);
@@ -287,7 +303,7 @@ impl Checker<'_> {
                 || !kind.relations.is_empty();
             let has_reason = nodes.iter().any(|node| self.network.was_down(*node, ended))
                 || self.outcome.amounts.iter().any(is_resized)
-                || self.is_overruled(job, &nodes, ended)
+                || is_overruled(self.workload, self.outcome, &self.reservations, stay)
                 || self.has_lost_disks(ended)
                 || needs_others && self.plan.network.impairment.worst_loss() > 0.0
                 || !self.network.is_settled(ended) && (needs_others || has_copy);
@@ -361,16 +377,6 @@ impl Checker<'_> {
             !self.network.is_down(*server, FaultTimeline::END) && near * 2 > servers.len()
         };
         !servers.is_empty() && !servers.iter().any(can_lead)
-    }
-
-    /// Whether a job of a higher priority got room on a node of a job when this one had to leave.
-    fn is_overruled(&self, job: u32, nodes: &[ContainerId], at: Nanos) -> bool {
-        let is_higher = |other: &Reservation| {
-            (at..=at + PATIENCE).contains(&other.from)
-                && self.kind(other.job).priority > self.kind(job).priority
-                && nodes.contains(&other.node)
-        };
-        self.workload.kinds.iter().any(|kind| kind.priority != 0) && self.reservations.iter().any(is_higher)
     }
 
     /// The jobs that ran when the run started: nobody placed them.

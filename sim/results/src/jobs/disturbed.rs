@@ -16,7 +16,7 @@ use huddle_runtime::faults::{FaultTimeline, news};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
-use super::check::reservations;
+use super::check::{is_overruled, reservations};
 use super::{counts, workload};
 use crate::{fault_timeline, milliseconds, percentile};
 
@@ -49,11 +49,13 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     let resources = workload(plan).resources.iter().map(|resource| &*resource.name).collect_vec();
     let mut losses = news(&schedule, &plan.instance.container, &resources);
     losses.retain(|news| news.is_loss && news.at <= outcome.ended_at);
-    // Each outage belongs to the last events before it.
+    // Each outage belongs to the last events before it, unless the job had to leave later for a more important one.
     let moments = losses.chunk_by(|one, other| one.at == other.at);
     let mut events = moments.map(|news| (news, Vec::new())).collect_vec();
     for outage in &outages {
         if let Some(last) = events.partition_point(|(news, _)| news[0].at <= outage.stay.ended).checked_sub(1)
+            && (events[last].0[0].at == outage.stay.ended
+                || !is_overruled(workload(plan), outcome, &reservations, outage.stay))
         {
             events[last].1.push(outage);
         }

@@ -50,12 +50,14 @@ impl Central<'_> {
                 without_room.insert(kind);
                 continue;
             };
-            if expected_end(&self.job_tracker.jobs[job].job, now) > reservation.at {
+            // If no end of a job helps the first one, a node that returns may. A job without end must not take its room until then.
+            let ends = expected_end(&self.job_tracker.jobs[job].job, now);
+            if ends > reservation.at || ends == Nanos::MAX && !self.steps.is_empty() {
                 let mut rest = reservation.rooms.clone();
                 for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
                     rest[place.node.index()].take_held(demand, &place.held);
                 }
-                if !self.has_room(first, &rest) {
+                if !self.has_room(first, self.kind_of(first), &rest, &self.is_up) {
                     self.return_places(kind, &places);
                     continue;
                 }
@@ -79,6 +81,8 @@ impl Central<'_> {
         });
         let mut ends: Vec<(Nanos, usize)> = ends.collect();
         ends.order();
+        // A job that started twice in one moment has two entries.
+        ends.dedup();
         let rooms_after = |ended: usize| {
             let mut rooms = self.rooms.clone();
             for (_, job) in &ends[..ended] {
@@ -94,25 +98,13 @@ impl Central<'_> {
         let (mut too_few, mut enough) = (0, ends.len() + 1);
         while enough - too_few > 1 {
             let middle = too_few.midpoint(enough);
-            match self.has_room(job, &rooms_after(middle)) {
+            match self.has_room(job, self.kind_of(job), &rooms_after(middle), &self.is_up) {
                 true => enough = middle,
                 false => too_few = middle,
             }
         }
         let at = ends.get(enough - 1).map_or(Nanos::MAX, |(at, _)| *at);
         Reservation { at, rooms: rooms_after(ends.partition_point(|(end, _)| *end <= at)) }
-    }
-
-    /// Whether nodes that have this free could run a job.
-    fn has_room(&self, job: usize, rooms: &[Room]) -> bool {
-        let kind = self.kind_of(job);
-        match &self.workload.kinds[kind].demands[..] {
-            [demand] => self.instance.container.nodes().any(|node| {
-                let may_run = self.is_up[node.index()] && self.scorer.may_run(kind, 0, node);
-                may_run && rooms[node.index()].fits(demand)
-            }),
-            _ => self.search(job, kind, rooms, &self.is_up).places.is_some(),
-        }
     }
 }
 

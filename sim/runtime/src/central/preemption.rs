@@ -39,10 +39,6 @@ impl Central<'_> {
         kinds[kind].priority < kinds[other].priority && kinds[kind].demands.len() == 1
     }
 
-    fn priority(&self, job: u32) -> i64 {
-        self.workload.kinds[self.kind_of(job as usize)].priority
-    }
-
     /// The jobs that must leave a node so that it can take another one; `None` if that is no help.
     fn victims(&mut self, kind: usize, node: ContainerId) -> Option<Victims> {
         if !self.is_up[node.index()] || !self.scorer.may_run(kind, 0, node) {

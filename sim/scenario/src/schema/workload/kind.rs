@@ -94,6 +94,14 @@ pub fn read_all(at: &At) -> Option<Vec<Kind>> {
     let names: IndexSet<&str> = at.entries()?.map(|entry| entry.key()).collect();
     let mut kinds: Vec<Kind> = at.read_entries(|entry| read(entry, &names))?;
     if kinds.len() == names.len() {
+        for (entry, kind) in at.entries()?.zip(&kinds) {
+            let mut others =
+                kind.relations.iter().flat_map(|it| &it.kinds).map(|other| &kinds[*other as usize]);
+            if let Some((other, at)) = others.find(|other| other.demands.len() > 1).zip(entry.get("where")) {
+                let message = format!("a job cannot depend on `{}`, which has several tasks", other.name);
+                at.refuse(message, "kinds with a `demand` and without `together` fit");
+            }
+        }
         hold_both_ways(&mut kinds);
     }
     Some(kinds)

@@ -1,0 +1,95 @@
+//! The scheduler that sees everything, where priorities, faults and jobs that run from the start meet. Each scenario is small enough to
+//! know its right result.
+
+use huddle_sim::record::Summary;
+use huddle_sim::scenario::{Overrides, load_text};
+use huddle_sim::workload::outcome::JobState;
+
+use crate::support::{outcome, plan_of_text, shipped_file, summed_up};
+
+/// Nodes `a` and `b` with so many cores, on which each kind of job arrives once, one per second.
+fn scenario([a, b]: [u32; 2], when_full: &str, jobs: &str, events: &str) -> String {
+    format!(
+        "version: 1
+name: small
+container: {{nodes: {{a: {{cpu: {a}}}, b: {{cpu: {b}}}}}}}
+resources: {{cpu: {{}}}}
+workload: {{order: listed, arrivals: {{interval: 1s}}, when_full: {when_full}, jobs: {{{jobs}}}}}
+events: [{events}]"
+    )
+}
+
+/// The summary, and for each job when and where it started last, or else its state.
+fn run(text: &str) -> (Summary, Vec<String>) {
+    let plan = plan_of_text("small", text);
+    let outcome = outcome(&plan, None);
+    let summary = summed_up(&plan, &outcome);
+    assert!(summary.keeps_properties(), "{:?}", summary.properties);
+    let jobs = outcome.jobs().jobs.iter().map(|job| match job.state {
+        JobState::Running | JobState::Finished => {
+            let node = plan.instance.container.name(job.places[0].node);
+            format!("{node} at {} s", job.started.unwrap_or(0) / 1_000_000_000)
+        }
+        state => state.name().to_owned(),
+    });
+    (summary, jobs.collect())
+}
+
+#[test]
+fn a_fault_at_time_0_hits_jobs_that_run_from_the_start() {
+    for fault in ["crash", "drain"] {
+        let jobs = "web: {demand: {cpu: 1}, running: [a], lifetime: 1s, where: [{diff: {}}]}";
+        assert_eq!(run(&scenario([2, 2], "wait", jobs, &format!("{{at: 0s, {fault}: a}}"))).1, ["b at 0 s"]);
+    }
+}
+
+#[test]
+fn a_job_waits_for_the_end_of_a_drain() {
+    let text = scenario([2, 0], "wait", "web: {demand: {cpu: 1}}", "{at: 0s, drain: a, lasts: 2s}");
+    assert_eq!(run(&text).1, ["a at 2 s"]);
+}
+
+#[test]
+fn a_job_that_leaves_for_one_that_has_waited_is_placed_again() {
+    let jobs = "first: {demand: {cpu: 3}, priority: 5, lifetime: 10s}, low: {demand: {cpu: 1}, running: [a]}, \
+                high: {demand: {cpu: 4}, priority: 5}";
+    assert_eq!(run(&scenario([4, 1], "wait", jobs, "")).1, ["b at 10 s", "a at 0 s", "a at 10 s"]);
+}
+
+#[test]
+fn a_higher_priority_does_not_wait_behind_a_lower_one() {
+    let jobs = "low: {demand: {cpu: 2}, replicas: 2}, high: {demand: {cpu: 2}, priority: 5}";
+    assert_eq!(run(&scenario([2, 0], "wait", jobs, "")).1, ["waiting", "waiting", "a at 1 s"]);
+}
+
+#[test]
+fn a_job_without_end_does_not_overtake_one_that_waits_for_a_node_to_return() {
+    let jobs =
+        "first: {demand: {cpu: 2}, replicas: 2, together: true, lifetime: 1s}, later: {demand: {cpu: 1}}";
+    let text = scenario([2, 2], "backfill", jobs, "{at: 0s, crash: b, lasts: 5s}");
+    assert_eq!(run(&text).1, ["a at 5 s", "a at 6 s"]);
+}
+
+#[test]
+fn a_job_that_leaves_for_a_higher_priority_is_not_blamed_on_an_earlier_event() {
+    let jobs = "low: {demand: {cpu: 2}}, high: {demand: {cpu: 2}, priority: 5}";
+    let (summary, _) = run(&scenario([2, 0], "wait", jobs, "{at: 500ms, crash: b}"));
+    let disturbed = summary.jobs().disturbed.as_ref().expect("there is an event");
+    assert_eq!((disturbed.interrupted, disturbed.events[0].interrupted), (1, 0));
+}
+
+#[test]
+fn shares_refer_to_what_a_node_has_grown_to() {
+    let grows = "{at: 0s, attributes: {node: a, values: {cpu: 8}}}";
+    let (summary, _) = run(&scenario([2, 0], "wait", "web: {demand: {cpu: 4}}", grows));
+    assert_eq!(summary.jobs().allocated["cpu"], 0.5);
+}
+
+#[test]
+fn a_condition_on_a_job_of_several_tasks_is_refused() {
+    let jobs = "db: {demand: {cpu: 1}, replicas: 2, together: true}, web: {demand: {cpu: 1}, where: [{diff: {jobs: [db]}}]}";
+    let specs = huddle_sim::Registry::default().specs();
+    let loaded =
+        load_text(&scenario([2, 2], "wait", jobs, ""), &shipped_file("small"), &Overrides::default(), &specs);
+    assert!(loaded.is_err_and(|findings| findings.to_string().contains("which has several tasks")));
+}
