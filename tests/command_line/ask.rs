@@ -195,6 +195,45 @@ fn an_upgrade_breaks_a_budget_if_too_many_copies_stop_at_once() {
 }
 
 #[test]
+fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ_or_wait() {
+    // Each pod is bound to its node, as by a local disk.
+    let mut cluster = Cluster::with(&["a", "b", "c"], 1).deploy("db", cores("1"), &["a-0", "b-0", "c-0"]);
+    let pods = cluster.items.iter_mut().filter(|item| item["kind"] == "Pod");
+    for (pod, zone) in pods.zip(["a", "b", "c"]) {
+        pod["spec"]["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": zone});
+    }
+    let (text, _) = answer(&cluster.with_budget("db", 2).place(), "upgrade --at-once 2");
+    assert!(text.ends_with("is broken: 1 of 3 copies stay up, and it asks for 2."), "{text}");
+
+    // The third copy waits, and takes the place that an upgrade frees.
+    let cluster = Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-0", "a-1", ""]);
+    let (text, _) = answer(&cluster.place(), "upgrade");
+    assert_eq!(text, "Yes: all pods run again, and every workload always has a copy up.");
+}
+
+#[test]
+fn a_pod_of_a_higher_priority_takes_its_room_before_any_node_is_lost() {
+    let mut high = cores("3");
+    high["priority"] = 5.into();
+    high["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "a"});
+    let cluster = Cluster::with(&["a"], 1).deploy("low", cores("3"), &["a-0"]).deploy("high", high, &[""]);
+    let ended = cluster.place().run("ask pending -f cluster.json");
+    assert!(
+        ended.output.contains("deployment/low") && !ended.output.contains("deployment/high"),
+        "{ended:?}"
+    );
+}
+
+#[test]
+fn pods_may_stay_on_a_cordoned_node_while_the_cluster_shrinks() {
+    let mut cluster = Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0"]);
+    cluster.items[0]["spec"] = serde_json::json!({"unschedulable": true});
+    cluster.items[1..3].iter_mut().for_each(|node| node["status"]["allocatable"]["cpu"] = "1".into());
+    let (text, _) = answer(&cluster.place(), "shrink");
+    assert!(text.starts_with("2 of 3 nodes can go"), "{text}");
+}
+
+#[test]
 fn an_answer_says_what_has_changed_since_an_earlier_one() {
     let before = Cluster::with(&["a", "b"], 1).deploy("web", cores("2"), &["a-0", "b-0"]).place();
     let earlier = before.run("ask lose --each zone -f cluster.json --format json");

@@ -167,10 +167,13 @@ impl<'a> Cluster<'a> {
         let mut plan = self.plan.clone();
         plan.faults.events.clone_from(&variant.events);
         let workload = plan.workload_mut();
+        // Those that run already come first, so that others can take their room.
+        let mut running = workload.kinds.iter().map(|kind| kind.running.iter()).collect_vec();
+        let waits = self.jobs.iter().map(|job| running[job.kind as usize].next().is_none()).collect_vec();
         let jobs = self.jobs.iter().zip(0..).sorted_by_cached_key(|(job, number)| {
             let turn =
                 if variant.order == 0 { 0 } else { draw(variant.order, Purpose::JobOrder, *number, 0) };
-            (Reverse(workload.kinds[job.kind as usize].priority), turn, *number)
+            (waits[*number as usize], Reverse(workload.kinds[job.kind as usize].priority), turn, *number)
         });
         let mut jobs = jobs.map(|(job, _)| *job).collect_vec();
         if let Some((kind, copies)) = variant.more {

@@ -6,6 +6,7 @@ use std::fmt;
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::Value;
 use huddle_problem::plan::Plan;
+use huddle_problem::workload::Kind;
 use itertools::Itertools;
 
 use crate::kubernetes::Selector;
@@ -38,6 +39,8 @@ pub struct Owner {
     pub labels: Labels,
     /// The names of its pods, as far as they have any. Those that run come first, in the order of [`Kind::running`](huddle_problem::workload::Kind).
     pub pods: Vec<String>,
+    /// How many of its pods, of whichever kind, must stay up by a disruption budget.
+    pub budget: Option<u64>,
 }
 
 impl Owner {
@@ -67,10 +70,13 @@ impl Directory {
             container.attributes().filter_map(value).collect()
         };
         let kinds = plan.workload().into_iter().flat_map(|workload| &workload.kinds);
-        let owner = |name: &str| Owner { name: name.to_owned(), ..Owner::default() };
+        let owner = |kind: &Kind| {
+            let budget = (kind.available > 0).then_some(kind.available.into());
+            Owner { name: kind.name.to_string(), budget, ..Owner::default() }
+        };
         Self {
             nodes: container.nodes().map(labels).collect(),
-            owners: kinds.map(|kind| (kind.name.to_string(), owner(&kind.name))).collect(),
+            owners: kinds.map(|kind| (kind.name.to_string(), owner(kind))).collect(),
             missing: Vec::new(),
         }
     }

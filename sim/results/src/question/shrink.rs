@@ -91,6 +91,8 @@ impl Needs {
                 set.extend(
                     container.nodes().positions(|node| kind.base(container, node, RequestId(task)).is_some()),
                 );
+                // Pods stay where they run, also if no new one may start there.
+                set.extend(kind.running.iter().map(|node| node.index()));
                 let (needed, apart) = sets.entry(set).or_insert_with(|| (vec![0; resources.len()], 0));
                 needed.iter_mut().zip(demand).for_each(|(sum, amount)| *sum += amount * copies as u64);
                 *apart = if is_apart { copies } else { 1 }.max(*apart);

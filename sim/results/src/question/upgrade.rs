@@ -6,28 +6,28 @@ use std::io;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw};
-use huddle_problem::workload::outcome::{JobState, JobsOutcome};
+use huddle_problem::workload::outcome::{JobsOutcome, Stay};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, crash, worst};
+use crate::jobs::stays;
 
 /// The copies of one owner.
 #[derive(Clone, Default)]
 struct Copies {
     all: u64,
-    /// So many can stop at once without breaking a disruption budget.
-    spare: Option<u64>,
+    /// So many must stay up by a disruption budget.
+    budget: Option<u64>,
     /// The fewest that were up at any time, and how many are at the end.
     least: u64,
     last: u64,
-    /// How many are down at the moment that is looked at.
-    down: i64,
 }
 
 impl Copies {
+    /// A budget that was not met before is only broken if more copies stop.
     fn has_broken_budget(&self) -> bool {
-        self.spare.is_some_and(|spare| self.all - self.least > spare)
+        self.budget.is_some_and(|budget| self.least < budget.min(self.all))
     }
 }
 
@@ -61,8 +61,8 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     all.sort_by_cached_key(|_, copies| (!copies.has_broken_budget(), copies.least, Reverse(copies.all)));
     let budgets = all.values().filter(|copies| copies.has_broken_budget()).count();
     let down = all.values().filter(|copies| copies.least == 0).count();
-    let gone: u64 = all.values().map(|copies| copies.all - copies.last).sum();
-    let has_budgets = all.values().any(|copies| copies.spare.is_some());
+    let gone: u64 = all.values().map(|copies| copies.all.saturating_sub(copies.last)).sum();
+    let has_budgets = all.values().any(|copies| copies.budget.is_some());
     let well = if has_budgets { "no disruption budget is broken" } else { "all pods run again" };
     let sentence = match (budgets, gone) {
         (0, 0) if down == 0 => format!("Yes: {well}, and every workload always has a copy up."),
@@ -73,7 +73,7 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
         (budgets, _) => {
             let (first, copies) = &all.first().expect("some budget is broken");
             let more = if budgets == 1 { String::new() } else { format!(", and {} more", budgets - 1) };
-            let least = copies.all - copies.spare.unwrap_or(0);
+            let least = copies.budget.unwrap_or(0);
             format!(
                 "No: the disruption budget of {first} is broken{more}: {} of {} copies stay up, and it asks for {least}.",
                 copies.least, copies.all
@@ -82,9 +82,8 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     };
     let yes = budgets == 0 && gone == 0;
     let group = |(owner, copies): (&String, &Copies)| {
-        let spare = copies.spare.filter(|_| copies.has_broken_budget());
-        let why =
-            spare.map(|spare| format!("its budget asks for {}", copies.all - spare)).unwrap_or_default();
+        let budget = copies.budget.filter(|_| copies.has_broken_budget());
+        let why = budget.map(|budget| format!("its budget asks for {budget}")).unwrap_or_default();
         Group { of: owner.clone(), count: copies.least, total: copies.all, why, ..Group::default() }
     };
     let numbers = [("workloads", all.len()), ("broken_budgets", budgets), ("down", down)];
@@ -98,38 +97,26 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
 fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> {
     let kinds = &cluster.workload().kinds;
     let owners: Vec<String> = (0..kinds.len()).map(|kind| cluster.owner(kind).to_string()).collect();
+    let kind_of = |job: u32| outcome.jobs[job as usize].job.kind as usize;
     let mut all: IndexMap<String, Copies> = IndexMap::new();
-    let owner_of = |job: usize| &owners[outcome.jobs[job].job.kind as usize];
     // What stops at a moment stops before anything starts again.
-    let mut turns: Vec<(Nanos, bool, usize)> = Vec::new();
-    let mut has_run = vec![false; outcome.jobs.len()];
-    for stay in outcome.interrupted.iter().filter(|stay| stay.ended >= CHANGE) {
-        let job = stay.job as usize;
-        has_run[job] |= stay.started < CHANGE;
-        turns.push((stay.ended, false, job));
-        turns.extend(stay.settled.map(|at| (at, true, job)));
-    }
-    for (job, record) in outcome.jobs.iter().enumerate() {
-        has_run[job] |= record.started.is_some_and(|started| started < CHANGE);
-        if has_run[job] {
-            let copies = all.entry(owner_of(job).clone()).or_default();
+    let mut turns: Vec<(Nanos, i64, u32)> = Vec::new();
+    let stays = stays(outcome).filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started);
+    for Stay { job, started, ended, .. } in stays.sorted_by_key(|stay| stay.job) {
+        if started < CHANGE {
+            let copies = all.entry(owners[kind_of(job)].clone()).or_default();
             copies.all += 1;
-            copies.least += 1;
-            copies.last += u64::from(record.state == JobState::Running);
+            (copies.least, copies.last) = (copies.all, copies.all);
+            copies.budget = copies.budget.max(cluster.owner(kind_of(job)).budget);
         }
+        turns.extend((started >= CHANGE).then_some((started, 1, job)));
+        turns.extend((ended < Nanos::MAX).then_some((ended, -1, job)));
     }
-    for (kind, owner) in kinds.iter().zip(&owners) {
-        if let Some(copies) = all.get_mut(owner)
-            && kind.available > 0
-        {
-            let spare = u64::from(kind.replicas.saturating_sub(kind.available));
-            copies.spare = Some(copies.spare.unwrap_or(spare).min(spare));
+    for (_, change, job) in turns.into_iter().sorted_unstable() {
+        if let Some(copies) = all.get_mut(&owners[kind_of(job)]) {
+            copies.last = copies.last.saturating_add_signed(change);
+            copies.least = copies.least.min(copies.last);
         }
-    }
-    for (_, starts, job) in turns.into_iter().filter(|(.., job)| has_run[*job]).sorted_unstable() {
-        let copies = &mut all[owner_of(job)];
-        copies.down += if starts { -1 } else { 1 };
-        copies.least = copies.least.min(copies.all.saturating_add_signed(-copies.down));
     }
     all
 }

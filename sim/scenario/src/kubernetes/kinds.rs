@@ -212,6 +212,7 @@ fn kinds_of<'o>(
             name: name.to_owned(),
             labels: pod.metadata.labels.clone(),
             pods: made.map(|replica| replica.pod.metadata.name.clone()).collect(),
+            budget: None,
         };
         Kind {
             name: if position == 1 { name.to_owned() } else { format!("{name}-{position}") },
@@ -270,7 +271,11 @@ fn keep_budgets(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>
                 "{place}: the budget {name} {covers}; here, each of them alone can spare {spare}"
             ));
         }
+        let of_owners = covered.iter().map(|kind| (kind.owner.to_string(), kind.replicas));
+        let of_owners = of_owners.into_grouping_map().sum();
         for kind in covered {
+            let least = of_owners[&kind.owner.to_string()].saturating_sub(spare) as u64;
+            kind.owner.budget = kind.owner.budget.max(Some(least));
             kind.available = kind.available.max(kind.replicas.saturating_sub(spare));
         }
     }
