@@ -72,14 +72,15 @@ pub fn run(
             Protocol::Bidding(net.with_longest_latency(longest_latency(plan).unwrap_or(Nanos::MAX)))
         }
     };
+    let is_live = plan.run.runtime == RuntimeKind::Live;
     let is_listed = plan.frameworks().is_empty();
     let mut job_tracker =
         JobTracker::new(workload, &plan.instance.container, if is_listed { &jobs } else { &[] });
     if let Some(schedule) = &schedule {
-        job_tracker.expect_faults(schedule);
+        job_tracker.expect_faults(schedule, is_live);
     } else if workload.has_priorities() {
         // Jobs may have to leave, as if their node were lost.
-        job_tracker.expect_faults(&faults::FaultTimeline::new(plan, seed)?);
+        job_tracker.expect_faults(&faults::FaultTimeline::new(plan, seed)?, is_live);
     }
     for (job, place) in net.settled() {
         let tasks = std::iter::once((0, place.held.clone())).collect();
@@ -102,6 +103,7 @@ pub fn run(
         frameworks,
         framework_tracker,
         has_faults,
+        is_live,
         control: control.clone(),
         place,
         instance: Arc::clone(&plan.instance),
@@ -166,6 +168,7 @@ struct Auctions {
     frameworks: Arc<Frameworks>,
     framework_tracker: Mutex<FrameworkTracker>,
     has_faults: bool,
+    is_live: bool,
     control: Control,
     /// Where followers are called between two events of jobs.
     place: PausePoint,
@@ -232,7 +235,12 @@ impl Strategy for Auctions {
             Input::Timer(timer) => JobInput::Timer(timer),
             Input::Disturbed(Disturbance::Resumed) => JobInput::Resumed,
             Input::Disturbed(Disturbance::Leaving) => JobInput::Leaving,
-            Input::Disturbed(Disturbance::ProblemChanged(problem)) => JobInput::ProblemChanged(problem),
+            Input::Disturbed(Disturbance::ProblemChanged(problem)) => {
+                if self.is_live {
+                    self.job_tracker().changed(now, id, problem);
+                }
+                JobInput::ProblemChanged(problem)
+            }
         };
         self.net.step(node, input, now, &mut outside);
         if starts {

@@ -463,7 +463,7 @@ impl Central<'_> {
                     self.empty[node.index()] = room.clone();
                     let mut own = room.clone();
                     own.truncate(self.job_tracker.load.allocated.len());
-                    self.job_tracker.resized(node, own);
+                    self.job_tracker.resized(now, node, own);
                     here.retain(|job| !self.keep(*job, node, &mut room));
                     resized = Some(room);
                 }

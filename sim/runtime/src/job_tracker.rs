@@ -79,13 +79,14 @@ impl JobTracker {
         }
     }
 
-    /// Follows these faults, too, and list all reservations.
-    pub fn expect_faults(&mut self, schedule: &FaultTimeline) {
+    /// Follows these faults, too, and lists all reservations. A live node changes a little later than planned, and [says when](Self::changed).
+    pub fn expect_faults(&mut self, schedule: &FaultTimeline, is_live: bool) {
         let turns = schedule.steps().iter().enumerate().filter_map(|(position, step)| {
             let turn = match step.step {
                 Step::Down { .. } if schedule.loses_memory(position) => Turn::Crashes,
                 Step::Down { .. } => Turn::Pauses,
                 Step::Up { .. } => return None,
+                Step::ProblemChanged(_) if is_live => return None,
                 Step::ProblemChanged(problem) => Turn::Changes(problem),
             };
             Some((step.at, step.node, turn))
@@ -239,9 +240,7 @@ impl JobTracker {
         let Some(faults) = &mut self.faults else { return };
         let Some((at, node, turn)) = faults.turns.pop_front() else { return };
         if let Turn::Changes(problem) = turn {
-            let container = &faults.problems[problem as usize].container;
-            let room = Room::of(&self.workload.resources, container, node);
-            return self.resized(node, room);
+            return self.changed(at, node, problem);
         }
         let mut held: Vec<(u32, usize)> =
             faults.open.iter().filter(|((_, on), _)| *on == node).map(|((job, _), it)| (*job, *it)).collect();
@@ -255,6 +254,13 @@ impl JobTracker {
             self.forgotten.extend(waiting.map(|(job, _)| (job, node, at)));
         }
         held.into_iter().for_each(|(job, _)| self.lost_room(job as usize, node));
+    }
+
+    /// From a moment on, a node has the amounts of the problem at this position.
+    pub fn changed(&mut self, at: Nanos, node: ContainerId, problem: u32) {
+        let Some(faults) = &self.faults else { return };
+        let room = Room::of(&self.workload.resources, &faults.problems[problem as usize].container, node);
+        self.resized(at, node, room);
     }
 
     fn reserved(&mut self, now: Nanos, node: ContainerId, job: usize, tasks: Tasks) {
@@ -465,11 +471,11 @@ impl JobTracker {
         }
     }
 
-    /// From now on, a node has this when nothing runs.
-    pub fn resized(&mut self, node: ContainerId, room: Room) {
+    /// From a moment on, a node has this when nothing runs.
+    pub fn resized(&mut self, at: Nanos, node: ContainerId, room: Room) {
         if room != self.rooms[node.index()] {
             let amounts = (0..self.workload.resources.len()).map(|resource| room.amount(resource));
-            self.amounts.push((self.load.at, node, amounts.collect()));
+            self.amounts.push((at, node, amounts.collect()));
             self.rooms[node.index()] = room;
         }
     }

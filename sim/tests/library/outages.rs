@@ -237,6 +237,15 @@ run: {until: {time: 10h}}
 }
 
 #[test]
+fn live_nodes_take_the_jobs_of_time_0_and_may_be_drained_while_they_run_them() {
+    let text = format!(
+        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 4}}, replicas: 3}}}}, until: {{jobs: 3}}, when_full: wait}}
+events: [{{at: 200ms, drain: B}}]\nrun: {{runtime: live, until: {{time: 400ms}}}}\n"
+    );
+    assert_eq!(run(&text, 1).0.jobs().counts.refused, 0);
+}
+
+#[test]
 fn a_run_of_jobs_may_end_without_any_node() {
     for strategy in ["contract_net", "central", "{central: {at: A}}"] {
         let text = format!(

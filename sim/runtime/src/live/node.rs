@@ -9,7 +9,7 @@ use huddle_problem::model::ContainerId;
 use super::Run;
 use crate::failure::AgentFailure;
 use crate::faults::{NodeStep, Step};
-use crate::nodes::{Key, Nodes, Scheduled};
+use crate::nodes::{Key, Nodes, Pending, Scheduled};
 
 /// What can arrive at a node.
 pub enum Arrival {
@@ -55,7 +55,11 @@ impl Handler<Arrival> for Node {
         if run.log.is_closed() {
             return;
         }
-        let (at, Run { strategy, environment, log, .. }) = (run.now(), &**run);
+        let Run { strategy, environment, log, .. } = &**run;
+        // A node that started a little late would take the jobs of time 0 for those that came while it was away.
+        let is_first =
+            matches!(&arrival, Arrival::Event(it) if it.key.at == 0 && matches!(it.event, Pending::Start));
+        let at = if is_first && environment.plan.workload().is_some() { 0 } else { run.now() };
         let act = || {
             match arrival {
                 Arrival::Event(Scheduled { key, event }) => {
