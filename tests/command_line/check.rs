@@ -175,13 +175,15 @@ bidding: {strategy: {contract_net: {reach: 1}}}
 }
 
 #[test]
-fn a_job_that_waits_for_ever_is_a_counterexample_in_the_graph_and_at_random() {
+fn a_job_that_waits_for_ever_beside_free_room_is_a_counterexample_in_the_graph_and_at_random() {
+    // B has room, but no rank to bid with.
     let jobs = "\
 version: 1
 name: jobs
-container: {nodes: {A: {cpu: 1}, B: {cpu: 1}}, edges: [[A, B]]}
+container: {nodes: {A: {cpu: 1, rank: 1}, B: {cpu: 1}}, edges: [[A, B]]}
 resources: {cpu: {}}
-workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 3}, when_full: wait}
+credits: rank
+workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 2}, when_full: wait}
 bidding: {strategy: {contract_net: {reach: 1}}}
 ";
     let place = Place::with(&[("jobs.yaml", jobs)]);

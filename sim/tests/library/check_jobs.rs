@@ -4,7 +4,7 @@ use huddle_sim::model::{Container, ContainerBuilder, ContainerId, Expression, In
 use huddle_sim::plan::{Bidding, Distribution, Plan, SECOND};
 use huddle_sim::runtime::explore::{Checked, FaultBudget, Finding, Settings};
 use huddle_sim::runtime::{Control, Registry};
-use huddle_sim::workload::{Kind, Resource, Rule, Source, Until, WHOLE, Workload};
+use huddle_sim::workload::{Kind, Resource, Rule, Source, Until, WHOLE, WhenFull, Workload};
 
 /// Nodes with one core each.
 fn container(nodes: usize, links: &[(usize, usize)]) -> Container {
@@ -66,6 +66,14 @@ fn two_jobs_on_three_nodes_are_placed_whole_or_not_at_all_in_every_order_of_mess
     for parts in 1..=2 {
         assert_eq!(check(parts, 2, FaultBudget::default()).finding, Finding::Holds);
     }
+}
+
+#[test]
+fn a_job_may_wait_for_ever_in_a_full_cluster_if_the_workload_says_so() {
+    let mut plan = plan(container(2, &[(0, 1)]), 1, 3);
+    (plan.workload_mut().when_full, plan.workload_mut().lifetime) = (WhenFull::Wait, None);
+    let checked = Registry::default().check(&plan, &Settings::default(), &Control::default());
+    assert_eq!(checked.expect("it can be checked").finding, Finding::Holds);
 }
 
 #[test]

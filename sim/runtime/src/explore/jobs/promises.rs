@@ -13,9 +13,9 @@ use std::collections::BTreeMap;
 
 use huddle_agent::Description;
 use huddle_agent::contract_net::{JobEvent, Tasks};
-use huddle_problem::model::{Container, ContainerId, Value};
+use huddle_problem::model::{Container, ContainerId, RequestId, Value};
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::{Job, Kind, WHOLE, Workload};
+use huddle_problem::workload::{Held, Job, Kind, Resource, WHOLE, WhenFull, Workload};
 
 use crate::faults::Judged;
 
@@ -141,10 +141,30 @@ impl<'a> Promises<'a> {
                     format!("job {job} does not run, and still has room")
                 }
                 Fate::Runs if held == 0 => format!("job {job} counts as running, but has no room"),
-                Fate::Waits if !has_crashes => format!("job {job} waits for ever"),
+                Fate::Waits if !has_crashes && !self.may_wait(job) => format!("job {job} waits for ever"),
                 _ => return None,
             })
         })
+    }
+
+    /// Whether a job may wait for ever: the workload lets jobs wait, and it is not plain that its entry or a neighbour of that has room.
+    fn may_wait(&self, job: u32) -> bool {
+        let (kind, entry) = (self.kind(job), self.jobs[job as usize].entry);
+        let needs_units =
+            |(number, resource): (usize, &Resource)| resource.in_units && kind.total(number) > 0;
+        let is_plain = kind.conditions.is_empty()
+            && kind.relations.is_empty()
+            && kind.held.is_none()
+            && !self.workload.resources.iter().enumerate().any(needs_units);
+        let tasks = || 0..kind.demands.len() as u16;
+        let has_room = |node: &ContainerId| {
+            let mut with_job = self.clone();
+            with_job.held.insert((job, *node), tasks().map(|task| (task, Held::new())).collect());
+            tasks().all(|task| kind.request.fits_task(self.container, *node, RequestId(task.into())))
+                && with_job.too_much(*node).is_none()
+        };
+        let mut near = self.container.neighbours(entry).iter().chain([&entry]);
+        self.workload.when_full != WhenFull::Refuse && !(is_plain && near.any(has_room))
     }
 
     fn kind(&self, job: u32) -> &Kind {
