@@ -46,7 +46,7 @@ pub fn factor(text: &str) -> Result<Factor, String> {
 /// Writes `study.json` and the charts, puts the folder in place, and prints the results.
 pub fn finish(
     results: &Results,
-    folder: RunFolder,
+    mut folder: RunFolder,
     options: &ResultOptions,
     verbosity: Verbosity,
     console: &mut Console,
@@ -54,6 +54,9 @@ pub fn finish(
     results.write(folder.path())?;
     if !options.no_charts {
         draw_study(results, folder.path()).map_err(Failure::system)?;
+    }
+    if results.summary.interrupted > 0 {
+        folder.mark_interrupted();
     }
     let folder = folder.commit()?;
     console.result(&match verbosity.printing(options.format) {

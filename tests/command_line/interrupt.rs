@@ -41,6 +41,19 @@ fn an_interrupted_run_leaves_a_result_marked_as_partial() {
 }
 
 #[test]
+fn an_interrupted_run_replaces_no_earlier_result() {
+    let place = Place::with(&[("long.yaml", LONG)]);
+    let earlier = place.path("output/long/seed0-coalition-virtual");
+    std::fs::create_dir_all(&earlier).unwrap();
+    std::fs::write(earlier.join("summary.json"), "earlier").unwrap();
+    let running = start(&place, "run -v --no-charts long.yaml");
+    running.interrupt();
+    assert_eq!(running.ended().code, Some(130));
+    assert_eq!(std::fs::read_to_string(earlier.join("summary.json")).unwrap(), "earlier");
+    assert!(place.path("output/long/seed0-coalition-virtual-interrupted/summary.json").exists());
+}
+
+#[test]
 fn a_second_interrupt_exits_immediately_without_an_incomplete_folder() {
     let place = Place::with(&[("long.yaml", LONG)]);
     let running = start(&place, "run -v --no-charts long.yaml");

@@ -78,6 +78,13 @@ impl RunFolder {
         &self.target
     }
 
+    /// Says that the results are incomplete. They then replace no earlier ones, but get the name `<run>-interrupted`.
+    pub fn mark_interrupted(&mut self) {
+        if self.target.exists() {
+            self.target.as_mut_os_string().push("-interrupted");
+        }
+    }
+
     /// Moves the folder to its target, where it replaces an earlier one, and returns the target.
     ///
     /// # Errors
