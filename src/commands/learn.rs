@@ -96,6 +96,12 @@ struct Round {
 pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { file, episodes, seed, output, from, assignments, parallel } = arguments;
     ensure!(!output.is_dir(), "{} is a folder; name a file in it", output.display());
+    let is_picture = output.extension().is_some_and(|end| end == "svg" || end == "png");
+    ensure!(
+        !is_picture,
+        "{} would be the picture of the table; name a file that ends in .json",
+        output.display()
+    );
     // The scenario may name the table that is about to be learned.
     let credits = ("credits".to_owned(), Rule::BestFit.name().unwrap_or_default().to_owned());
     let plan = load_one(&file, None, chain([credits], assignments).collect())?;

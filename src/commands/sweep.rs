@@ -166,11 +166,11 @@ pub fn sweep(arguments: &Arguments, verbosity: Verbosity, console: &mut Console)
     let folder = RunFolder::create(&results.output, &study.name, RESULTS)?.target().with_file_name(name);
     fs::create_dir_all(&folder).map_err(|error| Failure::cannot("create", &folder, &error))?;
     let path = folder.join(Journal::FILE_NAME);
-    if arguments.fresh && path.exists() {
-        fs::remove_file(&path).map_err(|error| Failure::cannot("remove", &path, &error))?;
+    if arguments.fresh {
+        Journal::clear(&folder)?;
     }
     let limit_ms = exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
-    let heading = Heading::new(study, runner.texts(), runner.checksum(), limit_ms, shard, runner.about());
+    let heading = Heading::new(study, runner.texts(), runner.checksum()?, limit_ms, shard, runner.about());
     let (journal, todo) = Journal::open(&folder, &heading)?;
     let done = run(&runner, journal, &todo, arguments.parallel, verbosity);
     let (done, all) =
@@ -184,7 +184,7 @@ pub fn sweep(arguments: &Arguments, verbosity: Verbosity, console: &mut Console)
         return Ok(Exit::Interrupted);
     }
     if shard == Shard::WHOLE {
-        return merge::finish(&[path], results, verbosity, console);
+        return merge::finish(&[path], Some(runner.about()), results, verbosity, console);
     }
     if verbosity.printing(results.format) == Printing::Screen {
         let runs = counted(shard.share_of(study.runs()), "run");

@@ -111,6 +111,8 @@ fn mistakes_are_refused_before_anything_is_written() {
         ("sweep two.yaml --vary network.loss=0.0..0.5", "a range without steps"),
         ("sweep two.yaml --vary run.seed=1,2 --shard 3/2", "2/8"),
         ("sweep two.yaml --vary run.seed", "expected a field and its values"),
+        ("sweep two.yaml --vary network.latency=1ms,2ms --vary network={},{loss:0}", "would replace"),
+        ("compare two.yaml --with coalition --vary bidding.strategy=cbba,classic", "would replace"),
         ("merge nowhere", "nowhere"),
     ] {
         let ended = place.run(arguments);
@@ -142,6 +144,10 @@ mapping: {t: a}
     assert_eq!(ended.code, Some(0), "{ended:?}");
     let runs = std::fs::read_to_string(place.path("output/files-by-file/sweep/runs.csv")).unwrap();
     assert!(runs.contains("../graphs/a.csv") && runs.contains("../graphs/b.csv"), "{runs}");
+    // The runs of the journal are of no use once any of these files has changed.
+    std::fs::write(place.path("graphs/b.csv"), pair).unwrap();
+    let ended = place.run(&format!("sweep scenarios/files.yaml {vary} --no-charts"));
+    assert!(ended.code == Some(2) && ended.error.contains("--fresh"), "{ended:?}");
 }
 
 #[test]

@@ -118,8 +118,8 @@ impl Plan {
             && self.network.processing.is_constant()
             && self.network.impairment.is_absent()
             && self.faults.churn.is_empty();
-        let draws_jobs = self.workload().is_some_and(|workload| workload.seed.is_none());
-        !is_fixed || draws_jobs || self.run.runtime == RuntimeKind::Live
+        // Even with the same jobs, bids and the pauses between auctions can be random.
+        !is_fixed || self.workload().is_some() || self.run.runtime == RuntimeKind::Live
     }
 
     /// Whether messages can be lost or duplicated, or neighbours disappear, so that gossip needs acknowledgements.

@@ -57,7 +57,7 @@ pub struct Heading {
     pub scenarios: Vec<String>,
     /// What all runs have in common. Another version of Huddle may give other results.
     pub about: About,
-    /// Checksum of the container of the first variant, which may come from other files.
+    /// Checksum of the containers and jobs, which may come from other files.
     pub problem: u64,
     /// Time limit of the exact solver per problem in milliseconds, if runs are compared with the optimum.
     pub exact_limit_ms: Option<u64>,
@@ -167,6 +167,14 @@ impl Journal {
     /// process (`ResourceBusy`), or cannot be read or written. The error names the file.
     pub fn open(folder: &Path, heading: &Heading) -> io::Result<(Self, Todo)> {
         Self::lock(folder.join(Self::FILE_NAME))?.resume(heading)
+    }
+
+    /// Empties the journal in a folder, so that all runs are missing.
+    ///
+    /// # Errors
+    /// When it is in use by another process (`ResourceBusy`), or cannot be written.
+    pub fn clear(folder: &Path) -> io::Result<()> {
+        Self::lock(folder.join(Self::FILE_NAME))?.cut(0)
     }
 
     fn lock(path: PathBuf) -> io::Result<Self> {

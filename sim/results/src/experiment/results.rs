@@ -25,8 +25,8 @@ const RUNS_KEPT_MAX: u64 = 200_000;
 /// The most variants that `study.json` and the screen list. `variants.csv` has all.
 const VARIANTS_LISTED_MAX: usize = 10_000;
 
-const ALL_EQUAL: &str = "nothing depends on the seed, so all runs of a variant are equal, and there are no intervals; for random latencies, use \
-                         `--set network.latency=\"{uniform: [1ms, 10ms]}\"`";
+const ALL_EQUAL: &str = "all runs of a variant came out equal, so there are no intervals. Either nothing depends on the seed, or too few seeds \
+                         were tried. For random latencies, use `--set network.latency=\"{uniform: [1ms, 10ms]}\"`";
 
 /// The results of a study.
 #[derive(Clone, Debug)]

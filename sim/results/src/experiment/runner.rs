@@ -133,9 +133,16 @@ impl<'a> Runner<'a> {
         about
     }
 
-    /// A checksum of the container of the first variant, which may come from files other than the scenario.
-    pub fn checksum(&self) -> u64 {
-        fingerprint(&self.first.instance.container)
+    /// A checksum of the containers and the work of the variants that were checked. They may come from files other than the scenario.
+    ///
+    /// # Errors
+    /// When a scenario is not valid any more.
+    pub fn checksum(&self) -> Result<u64, Diagnostics> {
+        let of_task = |(variant, problem)| {
+            let plan = self.task(variant, problem)?.plan;
+            Ok(fingerprint(&(&plan.instance.container, &plan.work)))
+        };
+        Ok(fingerprint(&self.checked_tasks().map(of_task).collect::<Result<Vec<_>, Diagnostics>>()?))
     }
 
     fn note(&self, notice: &str) {
@@ -146,11 +153,7 @@ impl<'a> Runner<'a> {
     /// Checks every scenario and the values of every field. Returns the keys of all metrics.
     fn check(&self) -> Result<Vec<String>, Diagnostics> {
         let (study, mut metrics) = (&self.study, Vec::new());
-        let each = study.problems.unwrap_or(1);
-        let scenarios = (0..study.scenarios.len() as u64).map(|scenario| (0, scenario * each));
-        for (variant, problem) in
-            scenarios.chain(self.checked_variants().into_iter().map(|variant| (variant, 0)))
-        {
+        for (variant, problem) in self.checked_tasks() {
             let plan = self.task(variant, problem)?.plan;
             metrics.extend(metrics_of(&plan, self.exact.is_some()));
             if plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience() {
@@ -167,6 +170,13 @@ impl<'a> Runner<'a> {
         self.refuse_copies()?;
         let position = |key: &String| METRICS.iter().position(|metric| metric.path(key).is_some());
         Ok(metrics.into_iter().unique().sorted_by_key(position).collect())
+    }
+
+    /// The variants and problems that are checked: the first variant in each scenario, and others in the first one.
+    fn checked_tasks(&self) -> impl Iterator<Item = (u64, u64)> {
+        let each = self.study.problems.unwrap_or(1);
+        let scenarios = (0..self.study.scenarios.len() as u64).map(move |scenario| (0, scenario * each));
+        scenarios.chain(self.checked_variants().into_iter().map(|variant| (variant, 0)))
     }
 
     /// The other variants that are checked. Of a grid, those that differ from the first in a single field.

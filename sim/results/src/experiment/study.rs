@@ -121,13 +121,26 @@ impl Study {
     /// Checks the fields together.
     ///
     /// # Errors
-    /// When a field varies twice or changes nothing, a grid has a range without steps, or there are too many runs.
+    /// When a field varies twice, is replaced or changes nothing, a grid has a range without steps, or there are too many runs.
     pub fn check(&self) -> Result<(), StudyError> {
         for (position, Factor { field, levels }) in self.factors.iter().enumerate() {
             if self.factors[..position].iter().any(|other| other.field == *field) {
                 return refuse(format!("`{field}` varies twice"));
             }
-            if UNREAD.iter().any(|unread| format!("{field}.").starts_with(&format!("{unread}."))) {
+            let is_within = |outer: &str| format!("{field}.").starts_with(&format!("{outer}."));
+            let later = self.factors[position + 1..].iter().map(|other| other.field.as_str());
+            let has_contenders = self.factors.iter().any(|other| other.field == super::CONTENDER);
+            let drawn = self.draw.iter().filter(|_| self.problems.is_some_and(|problems| problems > 1));
+            if let Some(outer) = later.filter(|other| other != field).find(|other| is_within(other)) {
+                return refuse(format!("`{outer}` would replace the values of `{field}`; let it vary first"));
+            } else if has_contenders && field == "bidding.strategy" {
+                return refuse(format!(
+                    "the contenders would replace the values of `{field}`; list these strategies among them"
+                ));
+            } else if drawn.map(String::as_str).any(is_within) {
+                return refuse(format!("`{field}` varies, but it is also drawn anew for each problem"));
+            }
+            if UNREAD.iter().any(|unread| is_within(unread)) {
                 return refuse(format!(
                     "`{field}` changes nothing in an experiment, so every value would give the same runs; `seeds` is the number of runs \
                      of each combination"
