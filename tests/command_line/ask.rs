@@ -196,11 +196,10 @@ fn an_upgrade_breaks_a_budget_if_too_many_copies_stop_at_once() {
 
 #[test]
 fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ_or_wait() {
-    // Each pod is bound to its node, as by a local disk.
-    let mut cluster = Cluster::with(&["a", "b", "c"], 1).deploy("db", cores("1"), &["a-0", "b-0", "c-0"]);
+    let mut cluster = Cluster::with(&["a"], 3).deploy("db", cores("1"), &["a-0", "a-1", "a-2"]);
     let pods = cluster.items.iter_mut().filter(|item| item["kind"] == "Pod");
-    for (pod, zone) in pods.zip(["a", "b", "c"]) {
-        pod["spec"]["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": zone});
+    for (pod, amount) in pods.zip(["2100m", "2200m", "2300m"]) {
+        pod["spec"]["containers"] = cores(amount)["containers"].take();
     }
     let (text, _) = answer(&cluster.with_budget("db", 2).place(), "upgrade --at-once 2");
     assert!(text.ends_with("is broken: 1 of 3 copies stay up, and it asks for 2."), "{text}");

@@ -73,7 +73,7 @@ fn a_job_without_end_does_not_overtake_one_that_waits_for_a_node_to_return() {
 #[test]
 fn a_job_that_leaves_for_a_higher_priority_is_not_blamed_on_an_earlier_event() {
     let jobs = "low: {demand: {cpu: 2}}, high: {demand: {cpu: 2}, priority: 5}";
-    let (summary, _) = run(&scenario([2, 0], "wait", jobs, "{at: 500ms, crash: b}"));
+    let (summary, _) = run(&scenario([2, 1], "wait", jobs, "{at: 500ms, drain: b}"));
     let disturbed = summary.jobs().disturbed.as_ref().expect("there is an event");
     assert_eq!((disturbed.interrupted, disturbed.events[0].interrupted), (1, 0));
 }

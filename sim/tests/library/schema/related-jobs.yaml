@@ -46,7 +46,7 @@ workload:
       where:
         - diff: {}
         - same: {jobs: [plain], enforce: soft, weight: 0.5}
-        - share: {jobs: [plain, joined], attribute: zone}
+        - share: {jobs: [plain], attribute: zone}
         - nshare: {attribute: rack, enforce: soft}
         - at_most: {jobs: [beside-others], attribute: rack, count: 2}
         - spread: {attribute: zone, skew: 1, values: [n, s], enforce: soft}
