@@ -13,6 +13,7 @@
 //! | `jobs_on_own_hosts` | jobs of a framework run on its own hosts |
 
 use std::borrow::Cow;
+use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, VecDeque};
 
 use fixedbitset::FixedBitSet;
@@ -296,16 +297,13 @@ impl Checker<'_> {
             // Hosts of frameworks, tasks on several nodes, permits, and jobs that exclude each other need others, who may be out of reach.
             // So does every job under a scheduler on a node, which evicts what it does not hear of.
             let is_host = !self.plan.frameworks().is_empty();
-            let needs_others = is_host
-                || self.has_servers()
-                || kind.demands.len() > 1
-                || kind.at_most_once
-                || !kind.relations.is_empty();
+            let has_leases = is_host || kind.demands.len() > 1 || kind.at_most_once;
+            let needs_others = has_leases || self.has_servers() || !kind.relations.is_empty();
             let has_reason = nodes.iter().any(|node| self.network.was_down(*node, ended))
                 || self.outcome.amounts.iter().any(is_resized)
                 || is_overruled(self.workload, self.outcome, &self.reservations, stay)
                 || self.has_lost_disks(ended)
-                || needs_others && self.plan.network.impairment.worst_loss() > 0.0
+                || has_leases && self.plan.network.impairment.worst_loss() > 0.0
                 || !self.network.is_settled(ended) && (needs_others || has_copy);
             if !has_reason {
                 return Err(format!("at {} ms, job {job} loses its place for no reason", ms(ended)));
@@ -330,9 +328,8 @@ impl Checker<'_> {
             let Job { entry, arrives, .. } = record.job;
             let mut losses = waits.get(&job).cloned().unwrap_or_default();
             match record.state {
-                JobState::Lost => {
-                    losses.extend(stays[&job].iter().max_by_key(|it| it.ended).and_then(holder))
-                }
+                JobState::Lost => losses
+                    .extend(stays.get(&job).into_iter().flatten().max_by_key(|it| it.ended).and_then(holder)),
                 JobState::EntryDown if !self.network.fails_soon(entry, arrives) => {
                     losses.extend(self.network.stops(entry).filter(|at| *at > arrives).map(|at| (entry, at)));
                 }
@@ -394,7 +391,12 @@ impl Checker<'_> {
         let settled = self.settled();
         // A scheduler on a node knows nothing of components without it.
         let sees_all = !self.has_servers() || self.plan.instance.container.components().len() == 1;
-        let all = stays(self.outcome).sorted_by_key(|stay| (stay.started, stay.job)).collect_vec();
+        // Within a moment, jobs that have waited start first, by priority.
+        let turn = |&Stay { job, started, .. }: &Stay| {
+            let has_waited = self.outcome.jobs[job as usize].job.arrives < started;
+            (started, Reverse(has_waited.then(|| self.kind(job).priority)), job)
+        };
+        let all = stays(self.outcome).sorted_by_key(turn).collect_vec();
         // For each kind, the earlier stays.
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
         for stay @ Stay { job, started, places, .. } in &all {
@@ -421,7 +423,7 @@ impl Checker<'_> {
                         if delay == 0 {
                             return Vec::new();
                         }
-                        let near = |it: &&Stay| match (it.started, it.job) < (*started, *job) {
+                        let near = |it: &&Stay| match turn(it) < turn(stay) {
                             true => it.ended <= *started && *started - it.ended < delay,
                             false => it.started - *started < delay,
                         };
