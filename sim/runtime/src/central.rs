@@ -35,8 +35,9 @@ mod queue;
 
 pub use events::events;
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
-use std::collections::{BTreeSet, BinaryHeap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 use std::io;
 use std::sync::Arc;
 
@@ -137,7 +138,7 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
         running: vec![0; workload.kinds.len()],
         refusals: vec![None; workload.kinds.len()],
         ends: BinaryHeap::new(),
-        waiting: VecDeque::new(),
+        waiting: BTreeMap::new(),
         queue: Queue::new(workload.kinds.len()),
         next_in_queue: None,
         evicted: Vec::new(),
@@ -200,8 +201,8 @@ struct Central<'p> {
     refusals: Vec<Option<Refusal>>,
     /// When running jobs end.
     ends: BinaryHeap<Reverse<(Nanos, u32)>>,
-    /// Jobs that wait, first come first; with `overtaking`, they are in the queue.
-    waiting: VecDeque<u32>,
+    /// Jobs that wait, by priority and then first come first; with `overtaking`, they are in the queue.
+    waiting: BTreeMap<Reverse<i64>, VecDeque<u32>>,
     queue: Queue,
     /// With `overtaking`: when the next job that waits is looked at.
     next_in_queue: Option<Nanos>,
@@ -280,8 +281,7 @@ impl Central<'_> {
             return self.job_tracker.refused(job, JobState::EntryDown);
         }
         let kind = self.kind_of(job);
-        let is_first =
-            self.waiting.front().is_none_or(|first| self.priority(*first) < self.priority(job as u32));
+        let is_first = self.first().is_none_or(|first| self.priority(first) < self.priority(job as u32));
         let may_pass =
             is_first && self.queue.is_empty() || self.workload.overtaking && !self.queue.is_stuck(kind);
         if may_pass && self.start(job) {
@@ -314,7 +314,7 @@ impl Central<'_> {
             is_up: &|node| self.is_up[node.index()],
         };
         let refusal = Refusal::new(self.workload, &self.scorer, kind, &nodes, &self.tallies[kind]);
-        let is_behind = self.waiting.front().is_some_and(|first| self.kind_of(*first as usize) != kind);
+        let is_behind = self.first().is_some_and(|first| self.kind_of(first as usize) != kind);
         match self.workload.kinds[kind].demands.len() {
             _ if is_behind => refusal.with_open_nodes("with room, but an earlier job comes first"),
             1 => refusal,
@@ -324,7 +324,7 @@ impl Central<'_> {
 
     /// Notes why jobs still wait at the end.
     fn explain_waiting(&mut self) {
-        let waiting = self.waiting.iter().map(|job| self.kind_of(*job as usize));
+        let waiting = self.waiting.values().flatten().map(|job| self.kind_of(*job as usize));
         let waiting: BTreeSet<usize> = waiting.chain(self.queue.kinds()).collect_one_by_one();
         for kind in waiting {
             self.refusals[kind] = Some(self.refusal(kind));
@@ -338,8 +338,13 @@ impl Central<'_> {
         if self.workload.overtaking {
             return self.queue.push(job as u32, (self.kind_of(job), priority));
         }
-        let is_before = |other: &u32| (self.priority(*other), !has_run) > (priority, false);
-        self.waiting.insert(self.waiting.partition_point(is_before), job as u32);
+        let equals = self.waiting.entry(Reverse(priority)).or_default();
+        if has_run { equals.push_front(job as u32) } else { equals.push_back(job as u32) }
+    }
+
+    /// The waiting job whose turn it is, without `overtaking`.
+    fn first(&self) -> Option<u32> {
+        self.waiting.values().find_map(|jobs| jobs.front().copied())
     }
 
     /// Jobs have run long enough, unless they have lost a node since. All that end at one moment have ended before another one starts.
@@ -550,10 +555,10 @@ impl Central<'_> {
             self.next_in_queue = self.next_in_queue.or(next);
             return;
         }
-        while let Some(job) = self.waiting.front().copied()
+        while let Some(job) = self.first()
             && self.start(job as usize)
         {
-            self.waiting.pop_front();
+            self.waiting.values_mut().find_map(VecDeque::pop_front);
         }
         self.backfill();
     }
@@ -677,21 +682,29 @@ impl Central<'_> {
         }
     }
 
+    /// For each node, whether it is up or will come back.
+    fn will_be_up(&self) -> Vec<bool> {
+        let mut is_up = self.is_up.clone();
+        let returns = self.steps.iter().filter(|step| matches!(step.step, Step::Up { .. }));
+        returns.for_each(|step| is_up[step.node.index()] = true);
+        is_up
+    }
+
     fn fits_empty(&mut self, kind: usize) -> bool {
         if let Some(known) = self.fits_empty[kind] {
             return known;
         }
-        // Nodes that are down or drained and come back have room, too.
-        let (mut is_there, mut later) = (self.is_up.clone(), None);
+        // Nodes that are drained now count with the largest room that they will have.
+        let size = |room: &Room| Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)));
+        let mut rooms = Cow::Borrowed(&self.empty[..]);
         for NodeStep { node, step, .. } in &self.steps {
-            match step {
-                Step::Up { .. } => is_there[node.index()] = true,
-                Step::ProblemChanged(problem) => later = Some(&self.problems[*problem as usize].container),
-                Step::Down { .. } => {}
+            let Step::ProblemChanged(problem) = step else { continue };
+            let room = self.workload.room(&self.problems[*problem as usize].container, *node);
+            if size(&room) > size(&rooms[node.index()]) {
+                rooms.to_mut()[node.index()] = room;
             }
         }
-        let fits_in = |rooms: &[Room]| self.has_room(0, kind, rooms, &is_there);
-        let fits = fits_in(&self.empty) || later.is_some_and(|it| fits_in(&empty_rooms(self.workload, it)));
+        let fits = self.has_room(0, kind, &rooms, &self.will_be_up());
         self.fits_empty[kind] = Some(fits);
         fits
     }

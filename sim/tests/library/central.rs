@@ -47,6 +47,7 @@ fn a_fault_at_time_0_hits_jobs_that_run_from_the_start() {
 fn a_job_waits_for_the_end_of_a_drain() {
     let text = scenario([2, 0], "wait", "web: {demand: {cpu: 1}}", "{at: 0s, drain: a, lasts: 2s}");
     assert_eq!(run(&text).1, ["a at 2 s"]);
+    assert_eq!(run(&text.replace("2s}", "2s}, {at: 9s, drain: a}")).1, ["waiting"]);
 }
 
 #[test]
@@ -68,6 +69,10 @@ fn a_job_without_end_does_not_overtake_one_that_waits_for_a_node_to_return() {
         "first: {demand: {cpu: 2}, replicas: 2, together: true, lifetime: 1s}, later: {demand: {cpu: 1}}";
     let text = scenario([2, 2], "backfill", jobs, "{at: 0s, crash: b, lasts: 5s}");
     assert_eq!(run(&text).1, ["a at 5 s", "a at 6 s"]);
+    // It does if nothing that is still to come can help the first one.
+    let jobs = "stays: {demand: {cpu: 1}}, first: {demand: {cpu: 2}}, later: {demand: {cpu: 1}}";
+    let text = scenario([2, 0], "backfill", jobs, "{at: 100s, crash: b, lasts: 5s}");
+    assert_eq!(run(&text).1, ["a at 0 s", "waiting", "a at 2 s"]);
 }
 
 #[test]

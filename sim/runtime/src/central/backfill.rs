@@ -30,43 +30,45 @@ struct Reservation {
 impl Central<'_> {
     /// Starts all waiting jobs that do not delay the first one.
     pub(super) fn backfill(&mut self) {
-        let first = match self.waiting.front() {
-            Some(first) if self.workload.when_full == WhenFull::Backfill && self.waiting.len() > 1 => {
-                *first as usize
-            }
-            _ => return,
+        let has_others = || self.waiting.values().flatten().nth(1).is_some();
+        let Some(first) =
+            self.first().filter(|_| self.workload.when_full == WhenFull::Backfill && has_others())
+        else {
+            return;
         };
-        let now = self.job_tracker.load.at;
+        let (now, first) = (self.job_tracker.load.at, first as usize);
         let mut reservation = self.reservation(first);
+        // If no end of a job helps the first one, a node that returns may. A job without end must not take its room until then.
+        let is_up = if reservation.at == Nanos::MAX { self.will_be_up() } else { self.is_up.clone() };
+        let can_start = self.has_room(first, self.kind_of(first), &reservation.rooms, &is_up);
         let mut without_room = FxHashSet::default();
-        let mut position = 1;
-        while let Some(job) = self.waiting.get(position).map(|job| *job as usize) {
-            position += 1;
-            let kind = self.kind_of(job);
-            if without_room.contains(&kind) {
-                continue;
+        let mut starts = |central: &mut Self, job: usize| {
+            let kind = central.kind_of(job);
+            if job == first || without_room.contains(&kind) {
+                return false;
             }
-            let Some(places) = self.find(job, kind) else {
+            let Some(places) = central.find(job, kind) else {
                 without_room.insert(kind);
-                continue;
+                return false;
             };
-            // If no end of a job helps the first one, a node that returns may. A job without end must not take its room until then.
-            let ends = expected_end(&self.job_tracker.jobs[job].job, now);
-            if ends > reservation.at || ends == Nanos::MAX && !self.steps.is_empty() {
+            let ends = expected_end(&central.job_tracker.jobs[job].job, now);
+            if can_start && (ends > reservation.at || ends == Nanos::MAX) {
                 let mut rest = reservation.rooms.clone();
-                for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
+                for (place, demand) in places.iter().zip(&central.workload.kinds[kind].demands) {
                     rest[place.node.index()].take_held(demand, &place.held);
                 }
-                if !self.has_room(first, self.kind_of(first), &rest, &self.is_up) {
-                    self.return_places(kind, &places);
-                    continue;
+                if !central.has_room(first, central.kind_of(first), &rest, &is_up) {
+                    central.return_places(kind, &places);
+                    return false;
                 }
                 reservation.rooms = rest;
             }
-            position -= 1;
-            self.waiting.remove(position);
-            self.run(job, places);
-        }
+            central.run(job, places);
+            true
+        };
+        let mut waiting = std::mem::take(&mut self.waiting);
+        waiting.values_mut().for_each(|jobs| jobs.retain(|job| !starts(self, *job as usize)));
+        self.waiting = waiting;
     }
 
     fn reservation(&self, job: usize) -> Reservation {

@@ -33,7 +33,7 @@ pub const WORKLOAD: Reader<Workload> = reader! {
         lifetime = Distribution::FORM.such_as(&["{exponential: {mean: 10min}}"]),
         /// when the last job has arrived; the first limit counts
         "until" = Until::FORM.such_as(&["{requested: {cpu: 130 %}}"]),
-        /// what happens to a job for which there is no room; `wait`: a scheduler serves first come, first served, and without one each job is tried again and again; `backfill`: jobs overtake others as long as the first that waits starts no later
+        /// what happens to a job for which there is no room; `wait`: a scheduler serves by priority and then first come, first served, and without one each job is tried again and again; `backfill`: jobs overtake others as long as the first that waits starts no later
         when_full = WhenFull::FORM.or("refuse"),
         /// whether jobs that fit start before earlier ones that wait; without a scheduler they always do
         overtaking = Boolean.or("false"),
