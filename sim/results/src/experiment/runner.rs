@@ -17,7 +17,7 @@ use huddle_runtime::faults::FaultTimeline;
 use huddle_runtime::{Control, Registry};
 use huddle_scenario::{Overrides, load_text, source};
 use huddle_solver::{Limits, Solved, Solver, Status, conflict, exact};
-use itertools::Itertools;
+use itertools::{Itertools, izip};
 use parking_lot::Mutex;
 use serde_json::{Value as Json, json};
 
@@ -133,7 +133,7 @@ impl<'a> Runner<'a> {
         about
     }
 
-    /// A checksum of the containers and the work of the variants that were checked. They may come from files other than the scenario.
+    /// A checksum of the containers and the work, which may come from other files: of the first variant, and of others that name files.
     ///
     /// # Errors
     /// When a scenario is not valid any more.
@@ -142,7 +142,20 @@ impl<'a> Runner<'a> {
             let plan = self.task(variant, problem)?.plan;
             Ok(fingerprint(&(&plan.instance.container, &plan.work)))
         };
-        Ok(fingerprint(&self.checked_tasks().map(of_task).collect::<Result<Vec<_>, Diagnostics>>()?))
+        let first = self.study.values(0);
+        let names_files = |(variant, _): &(u64, u64)| {
+            let values = izip!(&self.study.factors, self.study.values(*variant), &first);
+            let mut changes = values.filter(|(_, value, first)| value != *first);
+            let names_file = |text: &str| text.contains("file") || text.contains("learned");
+            *variant == 0 || changes.any(|(factor, value, _)| names_file(&factor.field) || names_file(&value))
+        };
+        Ok(fingerprint(
+            &self
+                .checked_tasks()
+                .filter(names_files)
+                .map(of_task)
+                .collect::<Result<Vec<_>, Diagnostics>>()?,
+        ))
     }
 
     fn note(&self, notice: &str) {
