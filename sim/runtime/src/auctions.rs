@@ -82,11 +82,7 @@ pub fn run(
         // Jobs may have to leave, as if their node were lost.
         job_tracker.expect_faults(&faults::FaultTimeline::new(plan, seed)?, is_live);
     }
-    for (job, place) in net.settled() {
-        let tasks = std::iter::once((0, place.held.clone())).collect();
-        job_tracker.enter(0, place.node, job as usize, JobEvent::Reserved(tasks));
-        job_tracker.enter(0, jobs[job as usize].entry, job as usize, JobEvent::Started(vec![place.clone()]));
-    }
+    job_tracker.begin_with(net.settled().into_iter());
     let traced = control.traced().map(|job| job * frameworks.numbers());
     let traceable = if is_listed { jobs.len() } else { JobsOutcome::AUCTIONS };
     let trace = AuctionTrace::new(&plan.instance, traceable, traced);

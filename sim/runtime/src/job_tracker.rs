@@ -99,6 +99,19 @@ impl JobTracker {
         });
     }
 
+    /// Enters the jobs that run when the run starts. They are there before any fault.
+    pub fn begin_with<'p>(&mut self, settled: impl Iterator<Item = (u32, &'p Place)>) {
+        let turns = self.faults.as_mut().map(|faults| std::mem::take(&mut faults.turns));
+        for (job, place) in settled {
+            let tasks = std::iter::once((0, place.held.clone())).collect();
+            self.enter(0, place.node, job as usize, JobEvent::Reserved(tasks));
+            self.enter(0, place.node, job as usize, JobEvent::Started(vec![place.clone()]));
+        }
+        if let Some((faults, turns)) = self.faults.as_mut().zip(turns) {
+            faults.turns = turns;
+        }
+    }
+
     /// Enters what a node reports about a job.
     pub fn enter(&mut self, now: Nanos, node: ContainerId, job: usize, event: JobEvent) {
         self.follow(now);

@@ -246,6 +246,22 @@ events: [{{at: 200ms, drain: B}}]\nrun: {{runtime: live, until: {{time: 400ms}}}
 }
 
 #[test]
+fn faults_in_the_moment_of_a_start_or_an_arrival_break_no_property() {
+    for strategy in ["contract_net", "{central: {at: A}}"] {
+        let triangle = TRIANGLE.replace("contract_net", strategy);
+        let running = "{jobs: {db: {demand: {cpu: 4}, running: [B]}}, until: {jobs: 3}, when_full: wait}";
+        run(&format!("{triangle}workload: {running}\nevents: [{{at: 0s, crash: B, lasts: 50ms}}]\n"), 1);
+        let arriving = "{jobs: {db: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, until: {jobs: 8}}";
+        for seed in 0..5 {
+            run(
+                &format!("{triangle}workload: {arriving}\nevents: [{{at: 2s, crash: [B, C], lasts: 3s}}]\n"),
+                seed,
+            );
+        }
+    }
+}
+
+#[test]
 fn a_run_of_jobs_may_end_without_any_node() {
     for strategy in ["contract_net", "central", "{central: {at: A}}"] {
         let text = format!(

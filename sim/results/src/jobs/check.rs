@@ -321,6 +321,7 @@ impl Checker<'_> {
             return Ok(());
         }
         let stays = self.outcome.interrupted.iter().into_group_map_by(|stay| stay.job);
+        let settled = self.settled();
         let waits = self.outcome.forgotten.iter().map(|&(job, node, at)| (job, (node, at))).into_group_map();
         for (record, job) in self.outcome.jobs.iter().zip(0..) {
             // The lowest node looks after a job that runs.
@@ -335,8 +336,10 @@ impl Checker<'_> {
                 }
                 _ => continue,
             }
-            // Neighbours need a moment to hear of a job that has just arrived.
-            let is_new = |node, at: Nanos| node == entry && at < arrives.saturating_add(PATIENCE);
+            // Neighbours need a moment to hear of a job that has just arrived, or that runs from the start.
+            let is_new = |node, at: Nanos| {
+                (node == entry || settled.contains(&job)) && at < arrives.saturating_add(PATIENCE)
+            };
             if !losses.iter().any(|(node, at)| is_new(*node, *at) || self.network.may_forget(*node, *at)) {
                 return Err(match losses.into_iter().max_by_key(|(_, at)| *at) {
                     Some((node, at)) => {
@@ -399,7 +402,7 @@ impl Checker<'_> {
         let all = stays(self.outcome).sorted_by_key(turn).collect_vec();
         // For each kind, the earlier stays.
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
-        for stay @ Stay { job, started, places, .. } in &all {
+        for (position, stay @ Stay { job, started, places, .. }) in all.iter().enumerate() {
             let (Job { kind: number, entry, .. }, kind) =
                 (self.outcome.jobs[*job as usize].job, self.kind(*job));
             let is_placed = *started > 0 || !settled.contains(job);
@@ -420,16 +423,18 @@ impl Checker<'_> {
                         stays.map(|stay| stay.places[0].node).collect()
                     },
                     uncertain: &|kinds: &[u32]| {
-                        if delay == 0 {
-                            return Vec::new();
-                        }
-                        let near = |it: &&Stay| match turn(it) < turn(stay) {
-                            true => it.ended <= *started && *started - it.ended < delay,
-                            false => it.started - *started < delay,
-                        };
-                        let stays = all.iter().filter(|it| it.job != *job).filter(near);
-                        let kind_of = |it: &Stay| self.outcome.jobs[it.job as usize].job.kind;
-                        stays.filter(|it| kinds.contains(&kind_of(it))).map(|it| it.places[0].node).collect()
+                        let before =
+                            kinds.iter().filter(|_| delay > 0).flat_map(|kind| &earlier[*kind as usize]);
+                        let ended = before.filter(|it| it.ended <= *started && *started - it.ended < delay);
+                        let next = all[position..].iter().take_while(|it| it.started - *started < delay);
+                        let next =
+                            next.filter(|it| kinds.contains(&self.outcome.jobs[it.job as usize].job.kind));
+                        ended
+                            .copied()
+                            .chain(next)
+                            .filter(|it| it.job != *job)
+                            .map(|it| it.places[0].node)
+                            .collect()
                     },
                     in_reach: self.network.in_reach(entry),
                 };
@@ -616,9 +621,10 @@ impl<'a> Network<'a> {
         self.schedule.as_ref().is_some_and(|schedule| schedule.is_down_during(node, from, at))
     }
 
-    /// Whether a node is down at a moment, or so soon after it that its neighbours may not have heard from it.
+    /// Whether a node is down until a moment, or so soon after it that its neighbours may not have heard from it.
     fn fails_soon(&self, node: ContainerId, at: Nanos) -> bool {
-        self.was_down(node, at.saturating_add(self.patience))
+        let (from, to) = (at.saturating_sub(1), at.saturating_add(self.patience));
+        self.schedule.as_ref().is_some_and(|schedule| schedule.is_down_during(node, from, to))
     }
 
     /// The moments at which a node stops.

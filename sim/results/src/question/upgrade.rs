@@ -32,7 +32,7 @@ impl Copies {
 }
 
 /// Takes `at_once` nodes down at a time, until each was down once, and counts the copies that stay up. The pods of a node stop together, and
-/// start elsewhere if there is room. Each order of nodes is another one. Pods that waited before do not count.
+/// start elsewhere if there is room. Each order of nodes is another one. Pods that waited before count once they run.
 ///
 /// # Errors
 /// When all nodes would be down at once, or the question was interrupted.
