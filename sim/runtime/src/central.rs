@@ -331,7 +331,7 @@ impl Central<'_> {
         }
     }
 
-    /// A job waits behind those of a higher priority. Among its own, one that ran comes before those that never did, unless these may
+    /// A job waits behind those of a higher priority. Among its equals, one that ran comes before those that never did, unless these may
     /// overtake it anyway.
     fn wait(&mut self, job: usize, has_run: bool) {
         let priority = self.priority(job as u32);
@@ -694,7 +694,7 @@ impl Central<'_> {
         if let Some(known) = self.fits_empty[kind] {
             return known;
         }
-        // Nodes that are drained now count with the largest room that they will have.
+        // A drain can end, so each node counts with the largest room that it will have.
         let size = |room: &Room| Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)));
         let mut rooms = Cow::Borrowed(&self.empty[..]);
         for NodeStep { node, step, .. } in &self.steps {

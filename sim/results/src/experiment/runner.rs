@@ -139,9 +139,10 @@ impl<'a> Runner<'a> {
     /// When a scenario is not valid any more.
     pub fn checksum(&self) -> Result<u64, Diagnostics> {
         let of_task = |(variant, problem)| {
-            let plan = self.task(variant, problem)?.plan;
-            Ok(fingerprint(&(&plan.instance.container, &plan.work)))
+            let task = self.task(variant, problem);
+            task.map(|Task { plan, .. }| fingerprint(&(&plan.instance.container, &plan.work)))
         };
+        // To load and hash every variant again would make a sweep over large graphs start three times as slowly.
         let first = self.study.values(0);
         let names_files = |(variant, _): &(u64, u64)| {
             let values = izip!(&self.study.factors, self.study.values(*variant), &first);
@@ -149,13 +150,8 @@ impl<'a> Runner<'a> {
             let names_file = |text: &str| text.contains("file") || text.contains("learned");
             *variant == 0 || changes.any(|(factor, value, _)| names_file(&factor.field) || names_file(&value))
         };
-        Ok(fingerprint(
-            &self
-                .checked_tasks()
-                .filter(names_files)
-                .map(of_task)
-                .collect::<Result<Vec<_>, Diagnostics>>()?,
-        ))
+        let each: Vec<u64> = self.checked_tasks().filter(names_files).map(of_task).try_collect()?;
+        Ok(fingerprint(&each))
     }
 
     fn note(&self, notice: &str) {

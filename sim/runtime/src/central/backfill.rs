@@ -39,8 +39,9 @@ impl Central<'_> {
         let (now, first) = (self.job_tracker.load.at, first as usize);
         let mut reservation = self.reservation(first);
         // If no end of a job helps the first one, a node that returns may. A job without end must not take its room until then.
-        let is_up = if reservation.at == Nanos::MAX { self.will_be_up() } else { self.is_up.clone() };
-        let can_start = self.has_room(first, self.kind_of(first), &reservation.rooms, &is_up);
+        let has_time = reservation.at < Nanos::MAX;
+        let is_up = if has_time { self.is_up.clone() } else { self.will_be_up() };
+        let can_start = has_time || self.has_room(first, self.kind_of(first), &reservation.rooms, &is_up);
         let mut without_room = FxHashSet::default();
         let mut starts = |central: &mut Self, job: usize| {
             let kind = central.kind_of(job);
