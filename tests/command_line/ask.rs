@@ -311,3 +311,36 @@ fn an_independent_program_comes_to_the_same_answers() {
     let huddle = assert_cmd::cargo::cargo_bin!("huddle");
     assert_eq!(judged("judge_answers.py", &[huddle, Path::new("1"), Path::new("3")]), None);
 }
+
+#[test]
+fn pods_of_an_owner_without_a_template_keep_their_own_rules() {
+    let mut cluster = Cluster::with(&["a", "b"], 1).deploy("db", cores("1"), &["a-0", "b-0"]);
+    cluster.items.remove(2);
+    cluster.items[3]["spec"]["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "b"});
+    let (text, _) = answer(&cluster.place(), "lose --each zone");
+    assert_eq!(text, "No: if zone b is lost, 1 of 1 pods does not run again.");
+}
+
+#[test]
+fn new_pods_get_what_the_cluster_has_added_to_all_others_unless_their_manifest_is_new() {
+    for (made, code) in [("2026-01-01T00:00:00Z".into(), 1), (Value::Null, 0)] {
+        let mut cluster = Cluster::with(&["a", "b"], 1).deploy("db", cores("1"), &["b-0"]);
+        cluster.items[2]["metadata"]["creationTimestamp"] = made;
+        cluster.items[3]["spec"]["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "b"});
+        assert_eq!(answer(&cluster.place(), "lose --each zone").1, Some(code));
+    }
+}
+
+#[test]
+fn a_label_that_no_node_has_is_not_taken_for_another_of_the_same_short_name() {
+    for key in ["zone", "example.com/cpu"] {
+        let mut spec = cores("1");
+        let terms = serde_json::json!({"nodeSelectorTerms": [{"matchExpressions": [{"key": key, "operator": "Exists"}]}]});
+        spec["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] = terms;
+        let mut cluster = Cluster::with(&["a", "b"], 1).deploy("web", spec, &[""]);
+        for node in &mut cluster.items[..2] {
+            node["metadata"]["labels"].as_object_mut().unwrap().remove("topology.ebs.csi.aws.com/zone");
+        }
+        assert_eq!(answer(&cluster.place(), "pending").1, Some(1), "{key}");
+    }
+}

@@ -3,10 +3,11 @@
 //!
 //! Pods that `kubectl` printed have all that already.
 
-use itertools::chain;
+use itertools::{Itertools, chain};
 
 use super::object::{Expression, Object, Pod, PodSpec, Selector, Terms};
 use super::objects::Objects;
+use super::owners::families;
 use super::quantity::Amounts;
 
 /// The label that tells the revisions of a Deployment apart.
@@ -33,6 +34,29 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         merge_keys(pod);
     }
     (objects.pods, objects.controllers) = (pods, controllers);
+    learn_from_pods(objects);
+}
+
+/// Plugins and webhooks of a cluster add tolerations and selectors to pods. What all pods of a controller have there, its next ones get, too.
+fn learn_from_pods(objects: &mut Objects) {
+    let shared = families(objects).into_iter().filter_map(|(id, family)| {
+        // A manifest may be newer than the pods.
+        family.controller?.metadata.creation_timestamp.as_ref()?;
+        let (first, others) = family.pods.split_first()?;
+        let (mut tolerations, mut selector) =
+            (first.spec.tolerations.clone(), first.spec.node_selector.clone());
+        for Object { spec, .. } in others {
+            tolerations.retain(|toleration| spec.tolerations.contains(toleration));
+            selector.retain(|key, value| spec.node_selector.get(key) == Some(value));
+        }
+        Some((id, tolerations, selector))
+    });
+    for (id, tolerations, mut selector) in shared.collect_vec() {
+        let spec = &mut objects.controllers[&id].spec.template.spec;
+        spec.tolerations.extend(tolerations);
+        selector.append(&mut spec.node_selector);
+        spec.node_selector = selector;
+    }
 }
 
 /// Where only a limit is set, it is the request. Otherwise the default of the namespace is.

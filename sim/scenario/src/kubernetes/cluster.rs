@@ -160,6 +160,12 @@ impl<'o> Cluster<'o> {
         self.labels.get(current(label)).map(String::as_str)
     }
 
+    /// The same or, if no node has the label, a name that stands for nothing else.
+    pub fn name_of(&self, label: &str) -> String {
+        let taken = self.labels.values().chain(self.resources.values()).map(String::as_str).collect_vec();
+        self.attribute(label).map_or_else(|| names([label].into(), &taken)[label].clone(), str::to_owned)
+    }
+
     /// The position of the node on which a pod runs, if that node is there.
     pub fn node_of(&self, pod: &PodSpec) -> Option<usize> {
         self.positions.get(pod.node_name.as_deref()?).copied()

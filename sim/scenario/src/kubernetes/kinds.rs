@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use itertools::Itertools;
 
 use super::cluster::{Cluster, Node};
-use super::object::{ControllerSpec, Metadata, Object, PORT, Pod, PodSpec, Taint};
+use super::object::{Controller, Object, PORT, Pod, PodSpec, Taint};
 use super::objects::{Identity, Objects, identity};
 use super::owners::{Family, families, without_hash};
 use super::quantity::{Amounts, Quantity};
@@ -26,8 +26,8 @@ pub(super) fn is_about_pods(notice: &str) -> bool {
 /// All pods.
 pub(super) struct Workload<'o> {
     pub kinds: Vec<Kind<'o>>,
-    /// Pods that never leave their nodes (those of a DaemonSet, and static pods): their namespace and labels, and the nodes with such pods.
-    pub fixed: Vec<(&'o Metadata, Vec<usize>)>,
+    /// Pods that never leave their nodes (those of a DaemonSet, and static pods): one of each sort, and the nodes with such pods.
+    pub fixed: Vec<(&'o Pod, Vec<usize>)>,
 }
 
 /// Pods that are alike.
@@ -77,8 +77,12 @@ pub(super) fn gather<'o>(
             fixed.extend(place_fixed(family, cluster));
             continue;
         }
-        let wanted = family.controller.map_or(0, |controller| wanted(kind, &controller.spec));
-        let wanted = scaled.get(owner).map_or(wanted, |(least, most)| wanted.clamp(*least, *most));
+        let wanted = family.controller.map_or(0, |controller| wanted(kind, controller));
+        // An autoscaler leaves alone what was scaled to 0.
+        let wanted = scaled
+            .get(owner)
+            .filter(|_| wanted > 0)
+            .map_or(wanted, |(least, most)| wanted.clamp(*least, *most));
         let replicas = replicas(family, name, wanted, objects, cluster, &mut volumes);
         let made = kinds_of(family, owner, number, replicas);
         notices.extend(differences(family, owner, wanted, &made));
@@ -95,9 +99,10 @@ pub(super) fn gather<'o>(
 }
 
 /// How many pods a controller wants to run at once.
-fn wanted(kind: &str, spec: &ControllerSpec) -> usize {
+fn wanted(kind: &str, Object { spec, status, .. }: &Controller) -> usize {
+    let left = spec.completions.unwrap_or(usize::MAX).saturating_sub(status.succeeded);
     match kind {
-        "Job" | "CronJob" => spec.parallelism.unwrap_or(1).min(spec.completions.unwrap_or(usize::MAX)),
+        "Job" | "CronJob" => spec.parallelism.unwrap_or(1).min(left),
         _ => spec.replicas.unwrap_or(1),
     }
 }
@@ -110,13 +115,18 @@ fn demand(pod: &Pod) -> Amounts {
 }
 
 /// Takes what pods need off the nodes that they never leave. Returns those nodes, for each run of pods that are alike.
-fn place_fixed<'o>(family: &Family<'o>, cluster: &mut Cluster) -> Vec<(&'o Metadata, Vec<usize>)> {
+fn place_fixed<'o>(family: &Family<'o>, cluster: &mut Cluster) -> Vec<(&'o Pod, Vec<usize>)> {
     let template = family.model();
     // Such pods tolerate what Kubernetes itself finds wrong with a node.
     let bears = |taint: &Taint| {
         taint.key.starts_with("node.kubernetes.io/") || !taint.is_hard() || template.spec.tolerates(taint)
     };
-    let gets_one = |node: &Node| node.is_selected_by(&template.spec) && node.taints.iter().all(bears);
+    let needs = demand(template);
+    let has_room = |node: &Node| {
+        needs.iter().all(|(name, amount)| node.amounts.get(name).is_none_or(|has| has.0 >= amount.0))
+    };
+    let gets_one =
+        |node: &Node| node.is_selected_by(&template.spec) && node.taints.iter().all(bears) && has_room(node);
     let placed: Vec<(&Pod, usize)> = match &family.pods[..] {
         [] => cluster.nodes.iter().positions(gets_one).map(|node| (template, node)).collect(),
         pods => pods.iter().filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?))).collect(),
@@ -130,7 +140,7 @@ fn place_fixed<'o>(family: &Family<'o>, cluster: &mut Cluster) -> Vec<(&'o Metad
     }
     let traits = |pod: &'o Pod| (pod.metadata.namespace(), &pod.metadata.labels);
     let runs = placed.chunk_by(|one, other| traits(one.0) == traits(other.0));
-    runs.map(|run| (&run[0].0.metadata, run.iter().map(|(_, node)| *node).collect())).collect()
+    runs.map(|run| (run[0].0, run.iter().map(|(_, node)| *node).collect())).collect()
 }
 
 /// All pods: those that there are, and as many more as are wanted. These request what the template says; if no pod does, since the cluster
@@ -189,7 +199,12 @@ fn kinds_of<'o>(
 ) -> Vec<Kind<'o>> {
     let mut alike: Vec<Vec<Replica>> = Vec::new();
     for replica in replicas {
-        let is_alike = |other: &Replica| other.requests == replica.requests && other.reach == replica.reach;
+        // Without a template, each pod has its own rules.
+        let is_alike = |other: &Replica| {
+            other.requests == replica.requests
+                && other.reach == replica.reach
+                && (family.controller.is_some() || other.pod.spec.has_rules_of(&replica.pod.spec))
+        };
         match alike.iter_mut().find(|replicas| is_alike(&replicas[0])) {
             Some(replicas) => replicas.push(replica),
             None => alike.push(vec![replica]),

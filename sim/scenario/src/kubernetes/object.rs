@@ -23,7 +23,7 @@ impl<T: DeserializeOwned + Default> Field for T {}
 macro_rules! objects {
     ($($(#[$about:meta])* $name:ident $(<$($generic:ident),+>)? { $($(#[$option:meta])* $field:ident: $kind:ty),* $(,)? })*) => {$(
         $(#[$about])*
-        #[derive(Clone, Default, Deserialize)]
+        #[derive(Clone, Default, PartialEq, Deserialize)]
         #[serde(default, rename_all = "camelCase", expecting = "a mapping", bound = "")]
         pub(crate) struct $name $(<$($generic: Field),+>)? {
             $($(#[$option])* #[serde(deserialize_with = "present")] pub(super) $field: $kind),*
@@ -140,7 +140,7 @@ objects! {
         template: Pod,
         volume_claim_templates: Vec<Claim>,
     }
-    ControllerStatus { conditions: Vec<StatusCondition> }
+    ControllerStatus { conditions: Vec<StatusCondition>, succeeded: usize }
     CronJob { suspend: bool, job_template: Controller }
     ReplicationController { replicas: Option<usize>, selector: Labels, template: Pod }
 
@@ -169,7 +169,7 @@ objects! {
 }
 
 /// A number of pods, or a percentage of them.
-#[derive(Clone, Deserialize)]
+#[derive(Clone, PartialEq, Deserialize)]
 #[serde(untagged, expecting = "expected a number of pods, or a percentage such as `25%`")]
 pub(super) enum Share {
     Number(usize),
@@ -281,8 +281,14 @@ impl PodSpec {
             running = combined(running, &requested(container), i128::saturating_add);
         }
         let mut most = combined(most, &running, i128::max);
-        // What is requested for the pod as a whole counts in place of its containers.
-        most.extend(self.resources.limits.clone().into_iter().chain(self.resources.requests.clone()));
+        // What is requested for the pod as a whole counts in place of its containers; its limit only if they request nothing.
+        let mut whole = self.resources.limits.clone();
+        for PodContainer { resources, .. } in self.containers.iter().chain(&self.init_containers) {
+            whole.retain(|name, _| {
+                !resources.requests.contains_key(name) && !resources.limits.contains_key(name)
+            });
+        }
+        most.extend(whole.into_iter().chain(self.resources.requests.clone()));
         combined(most, &self.overhead, i128::saturating_add)
     }
 
@@ -299,6 +305,15 @@ impl PodSpec {
                 (number, protocol) => Some(format!("{PORT}{number}-{protocol}")),
             },
         )
+    }
+
+    /// Whether another pod has the same rules about where it runs.
+    pub fn has_rules_of(&self, other: &Self) -> bool {
+        self.node_selector == other.node_selector
+            && self.affinity == other.affinity
+            && self.tolerations == other.tolerations
+            && self.topology_spread_constraints == other.topology_spread_constraints
+            && self.priority == other.priority
     }
 
     pub fn tolerates(&self, taint: &Taint) -> bool {

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::workload::refusal::{TAINT, VOLUMES};
 use itertools::Itertools;
 
-use super::cluster::{Cluster, HOSTNAME, current, names, short};
+use super::cluster::{Cluster, HOSTNAME, current, names};
 use super::kinds::{Kind, Workload};
 use super::object::{Expression, NodeTerm, PreferredNodes, Taint};
 use super::objects::Objects;
@@ -154,7 +154,9 @@ impl Writer<'_, '_> {
         }
         match affinity.required.as_ref().map(|terms| &terms.node_selector_terms[..]) {
             None => {}
-            Some([NodeTerm { match_expressions, match_fields }]) if match_fields.is_empty() => {
+            Some([NodeTerm { match_expressions, match_fields }])
+                if match_fields.is_empty() && !match_expressions.is_empty() =>
+            {
                 match_expressions.iter().for_each(|expression| self.label(expression, None));
             }
             Some(_) => {
@@ -189,7 +191,7 @@ impl Writer<'_, '_> {
             return self.marked("fits", &self.cluster.which(|node| expression.matches(&node.labels)), weight);
         }
         let is_known = self.cluster.attribute(key).is_some();
-        let name = self.cluster.attribute(key).unwrap_or(short(key)).to_owned();
+        let name = self.cluster.name_of(key);
         let values = match operator.as_str() {
             "NotIn" | "DoesNotExist" if !is_known => return,
             "NotIn" => return self.add_test("not_in", &name, Some(&texts(values)), weight),
@@ -222,12 +224,7 @@ impl Writer<'_, '_> {
             .iter_mut()
             .zip(&self.cluster.nodes)
             .for_each(|(open, node)| *open &= node.labels.contains_key(label));
-        self.rules.conditions.push(test(
-            "exists",
-            self.cluster.attribute(label).unwrap_or(short(label)),
-            None,
-            None,
-        ));
+        self.rules.conditions.push(test("exists", &self.cluster.name_of(label), None, None));
     }
 
     /// The positions of the kinds for which something holds.

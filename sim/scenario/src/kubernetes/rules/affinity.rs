@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{Writer, condition};
+use crate::directory::Owner;
 use crate::kubernetes::cluster::{HOSTNAME, current};
 use crate::kubernetes::object::{Affinity, Labels, PodTerm, PreferredPods, Selector};
 
@@ -26,9 +27,20 @@ impl Writer<'_, '_> {
         for term in &apart.required {
             let (kinds, fixed) = self.selected(&[term], term);
             if let Some(nodes) = fixed {
-                self.marked("apart", &nodes.iter().map(|is_near| !is_near).collect::<Vec<_>>(), None);
+                self.keep_from(&nodes);
             }
             self.relate(false, term, &kinds, None);
+        }
+        // Pods that never leave their nodes can keep others away, too.
+        let Owner { namespace, labels, .. } = &self.kind.owner;
+        for (pod, nodes) in &self.workload.fixed {
+            for term in &pod.spec.affinity.pod_anti_affinity.required {
+                if self.selects(term, pod.metadata.namespace(), namespace, labels)
+                    && let Some(near) = self.near(nodes, term)
+                {
+                    self.keep_from(&near);
+                }
+            }
         }
         for (is_near, terms) in [(true, near), (false, apart)] {
             for PreferredPods { weight, pod_affinity_term: term } in &terms.preferred {
@@ -41,6 +53,10 @@ impl Writer<'_, '_> {
         }
     }
 
+    fn keep_from(&mut self, nodes: &[bool]) {
+        self.marked("apart", &nodes.iter().map(|is_near| !is_near).collect::<Vec<_>>(), None);
+    }
+
     fn notice(&mut self, sentence: &str) {
         self.notices.push(format!("{}: {}: {sentence}", self.kind.place, self.kind.name));
     }
@@ -48,31 +64,36 @@ impl Writer<'_, '_> {
     /// The kinds that all of these terms select. If they also select pods that never leave their nodes: whether each node is near one of
     /// those, by the topology of `term`.
     fn selected(&self, all: &[&PodTerm], term: &PodTerm) -> (Vec<usize>, Option<Vec<bool>>) {
-        let is_selected =
-            |namespace: &str, labels: &Labels| all.iter().all(|term| self.selects(term, namespace, labels));
+        let own = &self.kind.owner.namespace;
+        let is_selected = |namespace: &str, labels: &Labels| {
+            all.iter().all(|term| self.selects(term, own, namespace, labels))
+        };
         let kinds = self.kinds_where(|kind| is_selected(&kind.owner.namespace, &kind.owner.labels));
-        let fixed =
-            self.workload.fixed.iter().filter(|(pods, _)| is_selected(pods.namespace(), &pods.labels));
+        let fixed = self.workload.fixed.iter();
+        let fixed = fixed.filter(|(pod, _)| is_selected(pod.metadata.namespace(), &pod.metadata.labels));
+        (kinds, self.near(fixed.flat_map(|(_, nodes)| nodes), term))
+    }
+
+    /// Whether each node is near one of these, by the topology of a term; `None` if none is.
+    fn near<'n>(&self, nodes: impl IntoIterator<Item = &'n usize>, term: &PodTerm) -> Option<Vec<bool>> {
         let label = current(&term.topology_key);
-        let domains: BTreeSet<_> = fixed
-            .flat_map(|(_, nodes)| nodes)
-            .filter_map(|node| self.cluster.nodes[*node].labels.get(label))
-            .collect();
+        let domains: BTreeSet<_> =
+            nodes.into_iter().filter_map(|node| self.cluster.nodes[*node].labels.get(label)).collect();
         let near = || {
             self.cluster.which(|node| node.labels.get(label).is_some_and(|domain| domains.contains(domain)))
         };
-        (kinds, (!domains.is_empty()).then(near))
+        (!domains.is_empty()).then(near)
     }
 
-    /// Whether a term selects pods of a namespace that have these labels.
-    fn selects(&self, term: &PodTerm, namespace: &str, labels: &Labels) -> bool {
+    /// Whether a term of a pod in the namespace `own` selects pods of a namespace that have these labels.
+    fn selects(&self, term: &PodTerm, own: &str, namespace: &str, labels: &Labels) -> bool {
         let by_label = |selector: &Selector| {
             let mut labels = self.objects.namespaces.get(namespace).cloned().unwrap_or_default();
             labels.insert("kubernetes.io/metadata.name".to_owned(), namespace.to_owned());
             selector.matches(&labels)
         };
         let is_in_scope = match (&term.namespaces[..], &term.namespace_selector) {
-            ([], None) => namespace == self.kind.owner.namespace,
+            ([], None) => namespace == own,
             (names, selector) => {
                 names.iter().any(|name| name == namespace) || selector.as_ref().is_some_and(by_label)
             }
