@@ -65,6 +65,13 @@ pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Finding> {
     if bytes.len() as u64 > most { Err(too_large(bytes.len() as u64)) } else { Ok(bytes) }
 }
 
+/// The line on which a row of a CSV table starts. Its position is before the line breaks that the reader has skipped.
+pub(super) fn line_of_row(text: &str, position: Option<&csv::Position>) -> usize {
+    let Some(position) = position else { return 1 };
+    let breaks = text.as_bytes()[position.byte() as usize..].iter().take_while(|byte| b"\r\n".contains(byte));
+    position.line() as usize + breaks.filter(|byte| **byte == b'\n').count()
+}
+
 /// Why a text is not XML: line, column and reason. Of a file that was cut off, the place is its end.
 pub(super) fn xml_mistake(text: &str, error: &roxmltree::Error) -> (usize, usize, String) {
     if matches!(error, roxmltree::Error::UnclosedRootNode | roxmltree::Error::UnexpectedEndOfStream) {

@@ -350,3 +350,35 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn no_row_of_a_table_is_dropped_or_cut_without_a_word() {
+    let workload = "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, parts: n}}";
+    let read = |table| plan_of(FOUR, workload, ("jobs.csv", table));
+    assert_eq!(run(&read("JobID,n\n1.batch,1\n1,1\n2.pbs,1\n3.0,1\n").unwrap()).jobs.len(), 3);
+    for (table, mistake) in [
+        ("n,name\n1,\"a\n1,b\n1,c\n", "line 2 of the table: a quote is not closed"),
+        ("name,n\na,1\nb,2,3\n", "line 3 of the table: the row has 3 cells"),
+        ("name,n\r\na,1\r\n\r\nb,2.5\r\n", "line 4 of the table: the job has 2.5 tasks"),
+    ] {
+        let found = read(table).expect_err("the table is refused");
+        assert!(found.contains(mistake), "{found}");
+    }
+}
+
+#[test]
+fn a_cell_fits_an_attribute_that_is_written_like_it() {
+    let nodes = "{nodes: {a: {cpu: 9, m: '007'}, b: {cpu: 9, m: true}, c: {cpu: 9, m: 1.5}}}";
+    let workload =
+        "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, where: {m: model}}}";
+    let jobs = run(&plan_of(nodes, workload, ("jobs.csv", "model\n007\nTrue\n1.50\n")).unwrap()).jobs;
+    assert_eq!(jobs.iter().map(|job| job.places[0].node.index()).collect::<Vec<_>>(), [0, 1, 2]);
+}
+
+#[test]
+fn times_of_a_log_count_from_its_earliest_job() {
+    let read = |log| plan_of(FOUR, "{file: jobs.swf}", ("jobs.swf", log));
+    let jobs = run(&read("1 110 0 5 1\n2 10 0 5 1\n3 60 0 5 1\n").unwrap()).jobs;
+    assert_eq!(jobs.iter().map(|job| job.job.arrives / SECOND).collect::<Vec<_>>(), [0, 50, 100]);
+    assert!(read("1 0 0 5 1\n2 1e30 0 5 1\n").expect_err("it is refused").contains("line 2 of the log"));
+}

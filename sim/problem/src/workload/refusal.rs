@@ -232,7 +232,8 @@ fn attribute_text(attribute: &str, test: &Test, found: Option<&Value>) -> String
     match test {
         Test::Eq(value) => format!("without the label {attribute}={value}"),
         Test::In(values) => {
-            let values: Vec<String> = values.iter().map(Value::to_string).collect();
+            let mut values: Vec<String> = values.iter().map(Value::to_string).collect();
+            values.dedup();
             format!("without the label {attribute}={}", values.join("|"))
         }
         Test::Exists => format!("without the label {attribute}"),

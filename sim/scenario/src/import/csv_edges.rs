@@ -114,6 +114,9 @@ fn row<'t>(scanner: &mut Scanner<'t>, separator: &str) -> Option<Vec<Cell<'t>>> 
     let mut cells = Vec::new();
     while (cells.is_empty() && !scanner.rest().is_empty()) || scanner.take(separator) {
         let (at, mut text) = (scanner.at, Cow::Borrowed(""));
+        if separator != " " {
+            scanner.take_while(|character| character == ' ');
+        }
         let is_quoted = scanner.take("\"");
         if is_quoted {
             text += scanner.take_while(|character| character != '"');

@@ -34,7 +34,7 @@ type Attributes = BTreeMap<String, Value>;
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     let mut at = 0;
-    for line in text.split_inclusive('\n') {
+    for line in text.split_inclusive(['\n', '\r']) {
         match read_line(Scanner { text: &text[..at + line.len()], at }, draft) {
             Ok(Some((ends, attributes))) => draft.edge(ends, None, attributes)?,
             Ok(None) => {}

@@ -109,6 +109,10 @@ impl<'t> Parser<'t> {
                 match self.0.take_while(|character| !character.is_whitespace() && !"[]\"".contains(character))
                 {
                     word if word.starts_with(starts_number) || is_nan(word) => RawValue::Number(word),
+                    // networkx writes the numbers of NumPy 2 like this.
+                    word if let Some(number) = word.strip_prefix("NP.FLOAT64(") => {
+                        RawValue::Number(number.trim_end_matches(')'))
+                    }
                     word => RawValue::Text(entities::decoded(word)),
                 }
             }

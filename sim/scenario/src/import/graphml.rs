@@ -196,7 +196,7 @@ impl<'a> Keys<'a> {
         draft: &mut Draft,
     ) -> BTreeMap<String, Value> {
         let applies = |key: &&Key| key.domain.contains(&xml.tag_name().name());
-        let mut attributes = BTreeMap::new();
+        let (mut attributes, mut given) = (BTreeMap::new(), Vec::new());
         for data in children(xml, "data") {
             let Some(id) = data.attribute("key") else {
                 draft.refuse(start(data), field, "the data have no `key`");
@@ -204,6 +204,7 @@ impl<'a> Keys<'a> {
             };
             let key = self.0.get(id).and_then(|keys| keys.iter().find(applies).or(keys.first()));
             let (name, kind) = key.map_or((id, ""), |key| (key.name, &key.kind));
+            given.push(name);
             if data.first_element_child().is_some() {
                 if label_in(data).is_none() {
                     draft.leave_out(format!("nested data of the key `{id}`"));
@@ -215,7 +216,8 @@ impl<'a> Keys<'a> {
             }
         }
         let label = drawn_label(xml).map(|label| ("label", draft.text(&label)));
-        let defaults = self.0.values().flatten().filter(applies);
+        // What is given as `nan` is missing, and does not get the default.
+        let defaults = self.0.values().flatten().filter(applies).filter(|key| !given.contains(&key.name));
         for (name, value) in
             label.into_iter().chain(defaults.filter_map(|key| Some((key.name, key.default.clone()?))))
         {

@@ -89,6 +89,12 @@ impl Parser<'_> {
                 (items, _) => Content::List(items),
             },
             Some(first) if untyped::starts_number(first) => self.number()?,
+            // NumPy writes `np.float64(2.5)` and `np.True_`.
+            _ if self.scanner.take("np.") => match self.scanner.take_while(is_of_name) {
+                truth @ ("True_" | "False_") => Content::Boolean(truth == "True_"),
+                _ if self.scanner.rest().starts_with('(') => self.value(depth + 1)?.content,
+                _ => return Err(self.unexpected("a value in parentheses")),
+            },
             _ if let Some(text) = self.strings()? => Content::Text(text),
             _ => self.constant()?,
         };

@@ -190,7 +190,7 @@ fn tuple(list: &Json) -> Option<String> {
     let items = list.as_array()?.elements.iter().map(|item| match item {
         Json::StringLit(text) => Some(format!("'{}'", text.value)),
         Json::NumberLit(number) => Some(number.value.to_owned()),
-        _ => None,
+        _ => tuple(item),
     });
     let items: Vec<String> = items.collect::<Option<_>>()?;
     Some(if items.len() == 1 { format!("({},)", items[0]) } else { format!("({})", items.join(", ")) })

@@ -106,7 +106,7 @@ impl Stops<'_> {
     fn read_table(&mut self, text: &str, columns: &Columns) -> Result<(), Finding> {
         let path = self.path;
         let mistake = |position: Option<&csv::Position>, column: usize, message: String, hint| {
-            let line = position.map_or(1, |position| position.line() as usize);
+            let line = source::line_of_row(text, position);
             Finding::new(path, Some(TextPosition { line, column }), message, hint)
         };
         let malformed = |error: csv::Error| mistake(error.position(), 1, error.to_string(), None);
@@ -117,7 +117,12 @@ impl Stops<'_> {
             let unknown = || mistake(None, 1, format!("the table has no column {}", quoted(name)), hint);
             heading.iter().position(|known| known == name).ok_or_else(unknown)
         };
-        let (time, entity) = (find(&columns.time)?, find(&columns.entity).ok());
+        let time = find(&columns.time)?;
+        let entity = if columns.entity == "entity" {
+            find(&columns.entity).ok()
+        } else {
+            Some(find(&columns.entity)?)
+        };
         let [one, other] = match self.plane.is_on_earth() {
             true => [find(&columns.latitude)?, find(&columns.longitude)?],
             false => [find(&columns.x)?, find(&columns.y)?],

@@ -3,7 +3,7 @@
 //! The format of logs is that of the Parallel Workloads Archive (D. Feitelson, <https://www.cs.huji.ac.il/labs/parallel/workload/swf.html>).
 //! A job on p processors has p tasks that each need 1 of `cpu`. Times count from the first job.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use chrono::NaiveDateTime;
 use csv::{ReaderBuilder, StringRecord, Trim};
@@ -91,7 +91,8 @@ fn read_log(at: &At, text: &str) -> Option<JobList> {
         return at.fail("a log of this format needs the resource `cpu`", "resources: {cpu: {}}");
     }
     let (mut list, mut sizes) = (JobList { has_times: true, ..JobList::default() }, HashMap::new());
-    let (mut first, mut unknown) = (None, Vec::new());
+    let (mut jobs, mut unknown) = (Vec::new(), Vec::new());
+    let seconds = |seconds: f64| in_nanos((seconds * SECOND as f64).max(0.0));
     let lines = (1..).zip(text.lines().map(str::trim));
     for (number, line) in lines.filter(|(_, line)| !line.is_empty() && !line.starts_with(';')) {
         let fields = line.split_whitespace().collect_vec();
@@ -115,10 +116,19 @@ fn read_log(at: &At, text: &str) -> Option<JobList> {
             list.kinds.push(kind);
             list.kinds.len() as u32 - 1
         });
-        let seconds = |seconds: f64| in_nanos((seconds * SECOND as f64).max(0.0));
-        let arrives = seconds(submitted - *first.get_or_insert(submitted))?;
         let estimate = field(8).filter(|estimate| *estimate >= 0.0).and_then(seconds);
-        list.jobs.push(Listed { kind, arrives, runs: seconds(ran), estimate });
+        jobs.push((Listed { kind, arrives: 0, runs: seconds(ran), estimate }, submitted, number));
+    }
+    // A log has -1 for what is not known.
+    let first = jobs.iter().map(|(_, at, _)| *at).filter(|at| *at >= 0.0).fold(f64::INFINITY, f64::min);
+    for (job, submitted, number) in jobs {
+        let Some(arrives) = seconds(submitted - first) else {
+            return at.fail(
+                format!("line {number} of the log: the job arrives more than 100 years after the first one"),
+                None,
+            );
+        };
+        list.jobs.push(Listed { arrives, ..job });
     }
     finish(at, list, "log", &unknown)
 }
@@ -164,16 +174,33 @@ impl Table<'_> {
         // Each job with the time of its arrival, and its line.
         let mut jobs = Vec::new();
         let id = self.names.iter().position(|name| name.starts_with("JobID"));
-        for (line, row) in rows(text).skip(1) {
+        let ids = id
+            .iter()
+            .flat_map(|&column| rows(text).filter_map(move |(_, row)| Some(row.get(column)?.to_owned())));
+        let (ids, mut rows): (HashSet<String>, _) = (ids.collect(), rows(text).skip(1).peekable());
+        while let Some((line, row)) = rows.next() {
             // Slurm lists the steps of a job below it, as `123.batch`.
             let id = id.and_then(|column| row.get(column)).unwrap_or_default();
-            match (!id.contains('.')).then(|| self.job(&row, &mut list.kinds, &mut known)) {
-                Some(Ok((job, arrives))) => jobs.push((job, arrives, line)),
-                Some(Err(Unfit::Unknown)) => {
+            if id.split_once('.').is_some_and(|(job, _)| ids.contains(job)) {
+                continue;
+            }
+            let job = if rows.peek().is_none() && has_open_quote(text, &row) {
+                Err(Unfit::Wrong("a quote is not closed".to_owned()))
+            } else if row.iter().skip(self.names.len()).any(|cell| !cell.is_empty()) {
+                Err(Unfit::Wrong(format!(
+                    "the row has {} cells, but there are {} columns",
+                    row.len(),
+                    self.names.len()
+                )))
+            } else {
+                self.job(&row, &mut list.kinds, &mut known)
+            };
+            match job {
+                Ok((job, arrives)) => jobs.push((job, arrives, line)),
+                Err(Unfit::Unknown) => {
                     unknown.push(if id.is_empty() { format!("line {line}") } else { id.into() })
                 }
-                Some(Err(Unfit::Wrong(why))) if wrong.len() < REFUSED_MAX => wrong.push((line, why)),
-                _ => {}
+                Err(Unfit::Wrong(why)) => wrong.extend((wrong.len() < REFUSED_MAX).then_some((line, why))),
             }
         }
         let first = jobs.iter().map(|(_, arrives, _)| *arrives).fold(f64::INFINITY, f64::min);
@@ -212,8 +239,11 @@ impl Table<'_> {
             )));
         }
         let tasks = optional(&columns.parts)?.unwrap_or(1.0);
-        if !(1.0..=f64::from(u16::MAX)).contains(&tasks) {
-            return Err(Unfit::Wrong(format!("the job has {tasks} tasks, expected 1 to {}", u16::MAX)));
+        if !(1.0..=f64::from(u16::MAX)).contains(&tasks) || tasks.fract() != 0.0 {
+            return Err(Unfit::Wrong(format!(
+                "the job has {tasks} tasks, expected a whole number from 1 to {}",
+                u16::MAX
+            )));
         }
         let weight = optional(&columns.weight)?.unwrap_or(0.0).max(0.0);
         let runs = optional(&columns.lifetime)?.map(|runs| time(runs, "runs")).transpose()?;
@@ -244,8 +274,9 @@ impl Table<'_> {
             .chain(worth.map(|worth| format!("worth {worth}")))
             .chain((*tasks > 1).then(|| format!("{tasks} parts")))
             .join(", ");
-        let conditions = given
-            .map(|((attribute, _), cell)| kind::fits(attribute, cell.split('|').map(cell_value).collect()));
+        let conditions = given.map(|((attribute, _), cell)| {
+            kind::fits(attribute, cell.split('|').flat_map(cell_values).collect())
+        });
         let (weight, worth) = (if self.columns.weight.is_some() { 0.0 } else { 1.0 }, worth.unwrap_or(1.0));
         let mut kind =
             Kind { weight, worth, conditions: conditions.collect(), ..Kind::single(&name, needs.clone()) };
@@ -300,8 +331,14 @@ fn time_spent(text: &str) -> Option<f64> {
     (2..=3).contains(&parts.len()).then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
 }
 
+/// Whether the last row of a table has swallowed the lines after a quote.
+fn has_open_quote(text: &str, row: &StringRecord) -> bool {
+    let rest = &text.as_bytes()[row.position().map_or(0, |position| position.byte() as usize)..];
+    row.as_slice().contains('\n') && rest.iter().filter(|byte| **byte == b'"').count() % 2 == 1
+}
+
 /// The rows of a table, each with its line. The cells of the first one say what separates cells.
-fn rows(text: &str) -> impl Iterator<Item = (u64, StringRecord)> {
+fn rows(text: &str) -> impl Iterator<Item = (usize, StringRecord)> {
     let head = text.lines().next().unwrap_or_default();
     let delimiter =
         b";|\t,".iter().copied().max_by_key(|one| head.bytes().filter(|byte| byte == one).count());
@@ -313,10 +350,7 @@ fn rows(text: &str) -> impl Iterator<Item = (u64, StringRecord)> {
         // Slurm quotes nothing, and names of jobs can hold anything.
         .quoting(delimiter != Some(b'|'))
         .from_reader(text.as_bytes());
-    reader
-        .into_records()
-        .map_while(Result::ok)
-        .map(|row| (row.position().map_or(0, csv::Position::line), row))
+    reader.into_records().map_while(Result::ok).map(|row| (source::line_of_row(text, row.position()), row))
 }
 
 /// The position of a column, or a finding.
@@ -342,8 +376,9 @@ fn read_restrictions(at: &At) -> Option<Vec<(String, usize)>> {
     })
 }
 
-/// The attribute value that a cell stands for: a number where it reads as one.
-fn cell_value(text: &str) -> Value {
+/// The attribute values that a cell can stand for: a number or a boolean where it reads as one, and its text.
+fn cell_values(text: &str) -> impl Iterator<Item = Value> {
     let text = text.trim();
-    text.parse().map(Value::Integer).or(text.parse().map(Value::Float)).unwrap_or_else(|_| Value::text(text))
+    let number = text.parse().map(Value::Integer).or(text.parse().map(Value::Float)).ok();
+    number.or(text.to_lowercase().parse().ok().map(Value::Boolean)).into_iter().chain([Value::text(text)])
 }
