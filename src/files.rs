@@ -51,14 +51,15 @@ pub fn replace(path: &Path, text: &str) -> Result<(), Failure> {
 }
 
 /// Writes a file that huddle generates, over an earlier one. If the path is not a regular file, the contents are appended to
-/// it. That also applies to paths in `/dev`, because `/dev/stdout` may lead to a file that others write to.
+/// it. That also applies to `/dev/stdout` and its like, because they may lead to a file that others write to.
 ///
 /// # Errors
 /// When the system refuses; an earlier file is then unchanged.
 pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> Result<(), Failure> {
     let contents = contents.as_ref();
+    let is_stream = ["/dev/stdout", "/dev/stderr", "/dev/fd"].iter().any(|stream| path.starts_with(stream));
     let written = match fs::metadata(path) {
-        Ok(old) if old.is_file() && !path.starts_with("/dev") => swap(path, contents, &old),
+        Ok(old) if old.is_file() && !is_stream => swap(path, contents, &old),
         Ok(_) => OpenOptions::new().append(true).open(path).and_then(|mut file| file.write_all(contents)),
         Err(_) => temporary(path, contents, None).and_then(|file| Ok(file.into_temp_path().persist(path)?)),
     };
