@@ -217,3 +217,15 @@ fn under_random_faults_every_job_runs_once_in_the_end() {
         }
     }
 }
+
+#[test]
+fn jobs_of_time_0_are_not_refused_before_all_nodes_have_reported() {
+    let mut plan = plan(&["n0"], 24);
+    let workload = plan.workload().expect("there is one");
+    let kinds = vec![Kind::single("web", [WHOLE])];
+    let (arrivals, when_full) = (Some(Distribution::Constant(0)), WhenFull::Refuse);
+    plan.work = Workload { kinds, arrivals, when_full, ..Workload::clone(workload) }.into();
+    for seed in 0..10 {
+        assert!(places(&run(&plan, seed)).iter().all(Option::is_some), "seed {seed}");
+    }
+}

@@ -160,7 +160,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let Some(server) = &mut self.node.server else { return };
         let is_pending = server.watches_at > now;
         let may_be_lost = self.net.reliability.is_some() && server.spare > 0 && server.has_open_orders();
-        if !is_pending && (is_watchful || may_be_lost) {
+        if !is_pending && (is_watchful || may_be_lost || server.holds_back(now)) {
             server.spare -= u32::from(!is_watchful);
             server.watches_at = now + WATCH;
             self.set(now + WATCH, Alarm::Watch);
@@ -494,7 +494,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     fn place_waiting(&mut self) {
         let net = self.net;
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = self.node.server.as_mut().filter(|it| !it.holds_back(self.now)) else { return };
         let mut is_stuck = vec![false; net.workload.kinds.len()];
         for (priority, job) in server.waiting.clone() {
             let kind = net.job(job).kind as usize;
@@ -568,6 +568,11 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 }
 
 impl Server {
+    /// Whether jobs wait because the run has just begun, and some nodes have not reported yet. They would all go to the nearest ones.
+    fn holds_back(&self, now: Nanos) -> bool {
+        now < WATCH && !self.waiting.is_empty() && self.views.iter().any(|view| view.heard.is_none())
+    }
+
     /// Whether a node has not carried out its orders yet, or other servers do not know them.
     fn has_open_orders(&self) -> bool {
         let is_open =
