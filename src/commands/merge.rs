@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use huddle_sim::record::RunFolder;
-use huddle_sim::results::experiment::{About, InOrder, Journal, Results, StudySummary};
+use huddle_sim::results::experiment::{InOrder, Journal, Results, StudySummary};
 
 use crate::commands::study;
 use crate::console::Console;
@@ -27,21 +27,18 @@ pub struct Arguments {
 pub fn merge(arguments: &Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
     let file = |path: &PathBuf| if path.is_dir() { path.join(Journal::FILE_NAME) } else { path.clone() };
     let journals: Vec<PathBuf> = arguments.journals.iter().map(file).collect();
-    finish(&journals, None, &arguments.results, verbosity, console)
+    finish(&journals, &arguments.results, verbosity, console)
 }
 
 /// Writes and prints the results of a complete sweep.
-/// `about` has the notices of runs that were just made; a journal has only those from before its first run.
 pub fn finish(
     journals: &[PathBuf],
-    about: Option<About>,
     options: &ResultOptions,
     verbosity: Verbosity,
     console: &mut Console,
 ) -> Result<Exit, Failure> {
     let runs = InOrder::open(journals).map_err(Failure::input)?;
-    let about = about.unwrap_or_else(|| runs.heading().about.clone());
-    let known = StudySummary { about, ..StudySummary::default() };
+    let known = StudySummary { about: runs.heading().about.clone(), ..StudySummary::default() };
     let study = runs.heading().study.clone();
     let folder = RunFolder::create(&options.output, &study.name, RESULTS)?;
     let results = Results::of(&study, runs, known, Some(folder.path()))?;

@@ -77,7 +77,7 @@ fn screen(results: &Results, folder: &Path) -> String {
     });
     let told = facts.chain(sentences).map(|text| wrapped(&printable(&text)).join("\n") + "\n").join("");
     let table = match summary.variants.as_slice() {
-        [only] => distribution(only),
+        [only] => distribution(only, summary),
         variants if variants.len() <= VARIANTS_MAX => tables(results, variants),
         _ => String::new(),
     };
@@ -127,7 +127,7 @@ fn short_name(number: usize, variant: &VariantSummary) -> Option<String> {
 }
 
 /// The main metrics of all variants, in as many tables as it takes to fit the screen.
-fn tables(Results { study, .. }: &Results, variants: &[VariantSummary]) -> String {
+fn tables(Results { study, summary, .. }: &Results, variants: &[VariantSummary]) -> String {
     let fields = study.factors.iter().filter_map(|factor| factor.field.rsplit('.').next()).join(", ");
     let name = |(number, variant)| short_name(number, variant).unwrap_or_else(|| printable(&variant.name));
     let names =
@@ -138,10 +138,7 @@ fn tables(Results { study, .. }: &Results, variants: &[VariantSummary]) -> Strin
         if !variants.iter().any(|variant| variant.metrics.contains_key(key)) {
             continue;
         }
-        let cell = |variant: &VariantSummary| match variant.metrics.get(key) {
-            Some(found) => only_if(variant.has_waiting(key), "≥ ") + &mean(found, metric),
-            None => "–".to_owned(),
-        };
+        let cell = |variant| mean(summary, variant, (key, metric));
         let column = chain([printable(&metric.label(key))], variants.iter().map(cell)).collect_vec();
         if width(&column) > room {
             tables.push(names.iter().map(|name| vec![name.clone()]).collect());
@@ -153,23 +150,28 @@ fn tables(Results { study, .. }: &Results, variants: &[VariantSummary]) -> Strin
     tables.iter().map(|table| aligned(table, 1) + "\n").collect()
 }
 
-/// The mean with its interval. No metric but credits is below 0, though its interval may be.
-fn mean(MetricSummary { estimate, .. }: &MetricSummary, metric: &Metric) -> String {
+/// The mean with its interval, and how many runs or problems have the metric unless all do.
+fn mean(summary: &StudySummary, variant: &VariantSummary, (key, metric): (&str, &Metric)) -> String {
+    let Some(MetricSummary { estimate, .. }) = variant.metrics.get(key) else { return "–".to_owned() };
+    // No metric but credits is below 0, though its interval may be.
     let least = if metric.can_be_negative() { f64::MIN } else { 0.0 };
     let ends = estimate.low.zip(estimate.high).map(|(low, high)| (low.max(least), high));
-    with_interval(estimate.mean, ends, |value| metric.unit.text(value))
+    let all = if summary.problems > 1 { summary.problems.min(variant.runs) } else { variant.runs };
+    let part = only_if(estimate.runs < all, format!(" in {} of {}", count(estimate.runs), count(all)));
+    let mean = with_interval(estimate.mean, ends, |value| metric.unit.text(value));
+    format!("{}{mean}{part}", only_if(variant.has_waiting(key), "≥ "))
 }
 
 /// The metrics of a single variant, with their distributions.
-fn distribution(variant: &VariantSummary) -> String {
+fn distribution(variant: &VariantSummary, summary: &StudySummary) -> String {
     let mut table = vec![heads(&["", "mean", "median", "90 % up to", "range"])];
-    table.extend(variant.metrics.iter().filter_map(|(key, found @ MetricSummary { spread, .. })| {
+    table.extend(variant.metrics.iter().filter_map(|(key, MetricSummary { spread, .. })| {
         let metric = metric::find(key).filter(|metric| metric.is_main || metric.key == "flips")?;
         let text = |value| metric.unit.text(value);
         let range = format!("{} to {}", text(spread.least), text(spread.most));
         let spread = [text(spread.median), text(spread.ninth_decile), range];
         let spread = spread.map(|cell| only_if(!matches!(metric.unit, Unit::Truth), cell));
-        Some(chain([printable(&metric.label(key)), mean(found, metric)], spread).collect())
+        Some(chain([printable(&metric.label(key)), mean(summary, variant, (key, metric))], spread).collect())
     }));
     aligned(&table, 1) + "\n"
 }
@@ -227,7 +229,10 @@ fn notes(summary: &StudySummary, folder: &Path) -> String {
     if variants.iter().any(|variant| variant.metrics.keys().any(|key| variant.has_waiting(key))) {
         rows.add("≥", [styled(FAINT, "some jobs still wait, and count with their wait so far")]);
     }
-    rows.add("tests", summary.tests().into_iter().flat_map(wrapped).map(|line| styled(FAINT, line)));
+    rows.add(
+        "tests",
+        summary.tests().iter().flat_map(|tests| wrapped(tests)).map(|line| styled(FAINT, line)),
+    );
     rows.add("notices", summary.about.notices.iter().flat_map(|notice| wrapped(&printable(notice))));
     rows.add("output", [console::printable_path(folder)]);
     rows.text

@@ -184,7 +184,7 @@ pub fn sweep(arguments: &Arguments, verbosity: Verbosity, console: &mut Console)
         return Ok(Exit::Interrupted);
     }
     if shard == Shard::WHOLE {
-        return merge::finish(&[path], Some(runner.about()), results, verbosity, console);
+        return merge::finish(&[path], results, verbosity, console);
     }
     if verbosity.printing(results.format) == Printing::Screen {
         let runs = counted(shard.share_of(study.runs()), "run");

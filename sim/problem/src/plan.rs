@@ -117,6 +117,13 @@ impl Plan {
             && self.network.latency.is_constant()
             && self.network.processing.is_constant()
             && self.network.impairment.is_absent()
+            && self
+                .network
+                .impairment
+                .links
+                .values()
+                .flat_map(|link| link.latency)
+                .all(|it| it.is_constant())
             && self.faults.churn.is_empty();
         // Even with the same jobs, bids and the pauses between auctions can be random.
         !is_fixed || self.workload().is_some() || self.run.runtime == RuntimeKind::Live

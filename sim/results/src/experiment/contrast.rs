@@ -100,8 +100,9 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
         valid.is_none_or(|valid| pair.0.values[valid] == Some(1.0) && pair.1.values[valid] == Some(1.0))
     };
     let valid_pairs = valid.map(|_| pairs.iter().filter(are_valid).count() as u64);
-    let is_sample = pairs.iter().all(|(first, second)| first.drawn || second.drawn)
-        && do_seeds_matter(study, pairs.iter().flat_map(|(first, second)| [*first, *second]));
+    // All runs of jobs count as drawn, also those that cannot differ. Runs of requests that are drawn can only be equal by chance.
+    let is_sample = pairs.iter().any(|(first, second)| first.drawn || second.drawn)
+        && (valid.is_some() || do_seeds_matter(study, pairs.iter().flat_map(|(one, other)| [*one, *other])));
     let metrics = study.metrics.iter().enumerate().filter_map(|(position, key)| {
         let metric = metric::find(key)?;
         let counts_always = metric.unit == Unit::Truth || is_only_spent(key, valid_pairs);
@@ -261,11 +262,16 @@ impl StudySummary {
     }
 
     /// The tests behind the contrasts, for a note; `None` without any.
-    pub fn tests(&self) -> Option<&'static str> {
+    pub fn tests(&self) -> Option<String> {
         let tested = self.contrasts.iter().flat_map(|contrast| contrast.metrics.values());
-        tested.map(|found| found.difference.test).any(|test| test != Test::None).then_some(
-            "Pairs with the same problem and seed, and with all other fields equal. Tests: Student's t for numbers, McNemar's for shares; \
-             p-values corrected after Holm.",
-        )
+        let has = |test| tested.clone().any(|found| found.difference.test == test);
+        let tests = match (has(Test::PairedT), has(Test::McNemar)) {
+            (_, true) => "Tests: Student's t for numbers, McNemar's for shares",
+            (true, false) => "All tests are Student's t",
+            (false, false) => return None,
+        };
+        Some(format!(
+            "Pairs with the same problem and seed, and with all other fields equal. {tests}; p-values corrected after Holm."
+        ))
     }
 }

@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use super::{About, Run, Study};
 
 /// The version of the format.
-const VERSION: u32 = 4;
+const VERSION: u32 = 5;
 
 /// The longest line to read, in bytes.
 const LINE_MAX: u64 = 256 << 20;

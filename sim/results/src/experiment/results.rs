@@ -180,6 +180,11 @@ impl StudySummary {
     /// Adds a variant with its runs.
     fn add(&mut self, study: &Study, variant: VariantSummary, runs: &[Run]) {
         self.runs += variant.runs;
+        for notice in runs.iter().flat_map(|run| run.notices.split_terminator('\t')) {
+            if self.about.notices.iter().all(|known| gist(known) != gist(notice)) {
+                self.about.notices.push(notice.to_owned());
+            }
+        }
         self.drawn |= runs.iter().any(|run| run.drawn) && do_seeds_matter(study, runs.iter());
         let walls = Spread::of(runs.iter().map(|run| run.wall_seconds)).filter(|_| self.measured.len() < 100);
         self.measured.extend(walls.map(|walls| (variant.name.clone(), walls)));
@@ -187,6 +192,11 @@ impl StudySummary {
             self.variants.push(variant);
         }
     }
+}
+
+/// A notice without its numbers. Of all with the same gist, only the first is shown.
+pub(super) fn gist(notice: &str) -> String {
+    notice.replace(|character: char| character.is_ascii_digit(), "")
 }
 
 impl About {
@@ -307,11 +317,9 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
     let spread = Spread::of(found().map(|(_, value)| value))?;
     let is_sample = runs.iter().all(|run| run.drawn) && do_seeds_matter(study, runs.iter());
     let numbers = by_unit(study, found().map(|(run, value)| (run.run, value)));
-    let yes = numbers.iter().filter(|value| **value == 1.0).count() as u64;
     let estimate = match metric.unit {
         Unit::Truth if found().count() < runs.len() => return None,
-        // Each run is then a unit of its own.
-        Unit::Truth if numbers.len() == runs.len() => Estimate::share(yes, runs.len() as u64, is_sample),
+        Unit::Truth => Estimate::share(numbers.iter().sum(), numbers.len() as u64, is_sample),
         _ => Estimate::mean(&numbers, is_sample),
     };
     Some(MetricSummary { estimate: estimate?, spread })

@@ -23,6 +23,8 @@ pub struct Run {
     pub limit_reached: bool,
     /// The properties that it did not keep, separated by spaces.
     pub broken: String,
+    /// The notices that no earlier run of its process gave, separated by tabs.
+    pub notices: String,
     /// Wall-clock seconds. Other runs may have used the machine at the same time.
     pub wall_seconds: f64,
     /// The metrics of its [`Study`](super::Study), in their order.
@@ -50,6 +52,7 @@ impl Run {
                 .then(|| expectations.iter().all(|expectation| expectation["ok"] == true)),
             limit_reached: limits.into_iter().any(|limit| summary[limit] == true),
             broken: broken.join(" "),
+            notices: String::new(),
             wall_seconds: summary["measured"]["wall_seconds"].as_f64().unwrap_or_default(),
             values: metrics.iter().map(|key| found.get(key).copied().flatten()).collect(),
         }

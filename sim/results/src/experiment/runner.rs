@@ -1,6 +1,6 @@
 //! Runs a study: from the number of a run to its row.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 use std::fmt::{self, Write};
 use std::io;
 use std::path::PathBuf;
@@ -21,7 +21,7 @@ use itertools::{Itertools, izip};
 use parking_lot::Mutex;
 use serde_json::{Value as Json, json};
 
-use super::results::{About, ConflictSummary, OptimumSummary, ProblemSummary};
+use super::results::{About, ConflictSummary, OptimumSummary, ProblemSummary, gist};
 use super::study::{RunIndex, Study, metrics_of};
 use super::{CandidatesSummary, Contender, Design, Run};
 use crate::summarise::{by_name, summarise};
@@ -63,8 +63,9 @@ pub struct Runner<'a> {
     first_seed: Option<u64>,
     tasks: Cache<(u64, u64), Result<Arc<Task>, Diagnostics>>,
     optima: Cache<u64, (Solved, f64)>,
-    /// The first of all notices that differ only in their numbers, by the text without numbers.
-    notices: Mutex<BTreeMap<String, String>>,
+    about: About,
+    /// The gists of the notices that runs have given.
+    notices: Mutex<BTreeSet<String>>,
 }
 
 /// A variant on a problem: the plan, and the solver if it is not a strategy that is run.
@@ -101,11 +102,13 @@ impl<'a> Runner<'a> {
             first_seed: None,
             tasks: Cache { most: PLANS_KEPT, kept: Mutex::default() },
             optima: Cache { most: OPTIMA_KEPT, kept: Mutex::default() },
+            about: About::default(),
             notices: Mutex::default(),
         };
         runner.first = runner.task(0, 0)?.plan;
         runner.first_seed = (runner.study.all_problems() > 1).then_some(runner.first.run.seed);
-        runner.study.metrics = runner.check()?;
+        runner.about = About::of(&runner.first);
+        runner.check()?;
         Ok(runner)
     }
 
@@ -124,13 +127,9 @@ impl<'a> Runner<'a> {
         &self.first
     }
 
-    /// What all runs have in common, with the notices so far.
+    /// What all runs have in common.
     pub fn about(&self) -> About {
-        let mut about = About::of(&self.first);
-        about
-            .notices
-            .extend(self.notices.lock().values().filter(|it| !self.first.notices.contains(it)).cloned());
-        about
+        self.about.clone()
     }
 
     /// A checksum of the containers and the work, which may come from other files: of the first variant, and of others that name files.
@@ -154,20 +153,13 @@ impl<'a> Runner<'a> {
         Ok(fingerprint(&each))
     }
 
-    fn note(&self, notice: &str) {
-        let key = notice.chars().filter(|character| !character.is_ascii_digit()).collect();
-        self.notices.lock().entry(key).or_insert_with(|| notice.to_owned());
-    }
-
-    /// Checks every scenario and the values of every field. Returns the keys of all metrics.
-    fn check(&self) -> Result<Vec<String>, Diagnostics> {
-        let (study, mut metrics) = (&self.study, Vec::new());
+    /// Checks every scenario and the values of every field, and enters the keys of all metrics into the study.
+    fn check(&mut self) -> Result<(), Diagnostics> {
+        let (study, mut metrics, mut is_mixed) = (&self.study, Vec::new(), false);
         for (variant, problem) in self.checked_tasks() {
             let plan = self.task(variant, problem)?.plan;
             metrics.extend(metrics_of(&plan, self.exact.is_some()));
-            if plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience() {
-                self.note(ACKNOWLEDGED);
-            }
+            is_mixed |= plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience();
             let has_seeds = study.runs_each() > 1 || study.design != Design::Grid;
             let varies_seed = study.factors.iter().any(|factor| factor.field == "run.seed");
             if has_seeds && varies_seed && plan.run.seed != self.first.run.seed {
@@ -178,7 +170,9 @@ impl<'a> Runner<'a> {
         }
         self.refuse_copies()?;
         let position = |key: &String| METRICS.iter().position(|metric| metric.path(key).is_some());
-        Ok(metrics.into_iter().unique().sorted_by_key(position).collect())
+        self.study.metrics = metrics.into_iter().unique().sorted_by_key(position).collect();
+        self.about.notices.extend(is_mixed.then(|| ACKNOWLEDGED.to_owned()));
+        Ok(())
     }
 
     /// The variants and problems that are checked: the first variant in each scenario, and others in the first one.
@@ -282,17 +276,14 @@ impl<'a> Runner<'a> {
         if summary["partial"] == true {
             return Ok(None);
         }
-        if let Some(optimum) = exact.and_then(|(exact, _)| OptimumSummary::of(&exact)) {
-            optimum.judge(&mut summary);
-            if !optimum.proven {
-                self.note(BOUND_ONLY);
-            }
-        }
-        for notice in summary["notices"].as_array().into_iter().flatten().filter_map(Json::as_str) {
-            self.note(notice);
-        }
+        let optimum = exact.and_then(|(exact, _)| OptimumSummary::of(&exact));
+        optimum.inspect(|optimum| optimum.judge(&mut summary));
+        let notices = summary["notices"].as_array().into_iter().flatten().filter_map(Json::as_str);
+        let notices = notices.chain(optimum.filter(|optimum| !optimum.proven).map(|_| BOUND_ONLY));
+        let new = notices.filter(|notice| self.notices.lock().insert(gist(notice)));
+        let notices = new.map(|notice| notice.replace(char::is_control, " ")).join("\t");
         let drawn = self.study.all_problems() > 1 || solver.map_or(plan.draws_from_seed(), Solver::is_random);
-        Ok(Some(Run { run: number, drawn, ..Run::of(&summary, &self.study.metrics) }))
+        Ok(Some(Run { run: number, drawn, notices, ..Run::of(&summary, &self.study.metrics) }))
     }
 
     /// The exact solution of the problem that a run ends with, and the seconds that it took.
@@ -325,6 +316,11 @@ impl<'a> Runner<'a> {
         }
         let (first, problem) = (plan.run.seed, final_problem(plan, plan.run.seed)?);
         let key = fingerprint(&problem);
+        let is_same = |plan: Plan| final_problem(&plan, first).is_ok_and(|other| fingerprint(&other) == key);
+        let varies_fields = self.study.factors.iter().any(|factor| factor.field != CONTENDER);
+        if varies_fields && !self.checked_variants().iter().all(|it| self.plan(*it).is_ok_and(is_same)) {
+            return Ok(None);
+        }
         // Events may change the problem in another way for each seed.
         for seed in
             (first..first.saturating_add(self.study.seeds)).skip(1).take_while(|_| !plan.faults.is_empty())

@@ -47,16 +47,17 @@ impl Estimate {
     }
 
     /// The share with the score interval of Wilson ("Probable inference, the law of succession, and statistical inference", JASA 22,
-    /// 1927), which is also right for small samples and for shares of 0 and 1. `None` without runs.
-    pub fn share(count: u64, runs: u64, is_sample: bool) -> Option<Self> {
-        let (share, size, square) = (count as f64 / runs as f64, runs as f64, QUANTILE * QUANTILE);
+    /// 1927), which is also right for small samples and for shares of 0 and 1. `None` without runs. If a unit of the sample has several
+    /// runs, its share of them goes into `count`, and the interval is rather too wide.
+    pub fn share(count: f64, runs: u64, is_sample: bool) -> Option<Self> {
+        let (share, size, square) = (count / runs as f64, runs as f64, QUANTILE * QUANTILE);
         let scale = 1.0 + square / size;
         let centre = (share + square / (2.0 * size)) / scale;
         let spread = share * (1.0 - share) / size + square / (4.0 * size * size);
         let half = QUANTILE * spread.sqrt() / scale;
         // For shares of 0 and 1 the interval ends exactly there; rounding must not change that.
-        let low = if count == 0 { 0.0 } else { (centre - half).max(0.0) };
-        let high = if count == runs { 1.0 } else { (centre + half).min(1.0) };
+        let low = if count == 0.0 { 0.0 } else { (centre - half).max(0.0) };
+        let high = if count == size { 1.0 } else { (centre + half).min(1.0) };
         let (low, high) = is_sample.then_some((low, high)).unzip();
         (runs > 0).then_some(Self { runs, mean: share, low, high })
     }
@@ -170,9 +171,9 @@ pub fn hedges<'g>(pairs: impl Iterator<Item = (&'g [f64], &'g [f64])>) -> Option
     let (mut sum, mut runs, mut squares, mut freedom) = (0.0, 0.0, 0.0, 0.0);
     for (first, second) in pairs {
         let [one, other] = [first, second].map(|group| {
-            let mean = group.iter().sum::<f64>() / group.len() as f64;
-            squares += group.iter().map(|figure| (figure - mean) * (figure - mean)).sum::<f64>();
-            freedom += group.len() as f64 - 1.0;
+            let ((mean, error), size) = (mean_and_error(group).unwrap_or_default(), group.len() as f64);
+            squares += error.map_or(0.0, |error| error * error * size * (size - 1.0));
+            freedom += size - 1.0;
             mean
         });
         sum += (other - one) * first.len() as f64;
@@ -280,7 +281,7 @@ mod tests {
             near(found.estimate.high.unwrap(), paired.high);
         }
         for share in &known.shares {
-            let found = Estimate::share(share.count, share.runs, true).unwrap();
+            let found = Estimate::share(share.count as f64, share.runs, true).unwrap();
             near(found.low.unwrap(), share.low);
             near(found.high.unwrap(), share.high);
         }
@@ -325,8 +326,8 @@ mod tests {
 
     #[test]
     fn only_a_sample_has_an_interval_and_a_test() {
-        assert_eq!(Estimate::share(20, 20, false).unwrap().low, None);
-        assert_eq!((Estimate::share(0, 0, true), Estimate::mean(&[], true)), (None, None));
+        assert_eq!(Estimate::share(20.0, 20, false).unwrap().low, None);
+        assert_eq!((Estimate::share(0.0, 0, true), Estimate::mean(&[], true)), (None, None));
         assert_eq!(Estimate::mean(&[3.5], true).unwrap().low, None);
         let exact = Difference::of_numbers(&[2.0, 2.0], false).unwrap();
         assert!(exact.is_certain() && exact.p.is_none(), "nothing was drawn, so nothing is uncertain");
