@@ -9,9 +9,6 @@ use serde_json::{Value as Json, json};
 
 use super::micros;
 
-/// Containers with more nodes are not drawn live.
-const NODES_MAX: usize = 5_000;
-
 /// A run of jobs at one moment.
 #[derive(Clone, Debug)]
 pub struct Scene {
@@ -42,7 +39,7 @@ impl Scene {
     /// What the page shows.
     pub fn picture(&self) -> Json {
         let seen = &self.seen;
-        let is_drawn = self.stage.each == 1 && self.nodes.len() <= NODES_MAX;
+        let is_drawn = self.stage.each == 1;
         let letter = |node: usize, resource: usize| {
             let has = self.nodes[node].1[resource];
             Replay::letter(if has == 0.0 { 0.0 } else { self.used(node, resource) / has })
@@ -56,6 +53,7 @@ impl Scene {
             "at": micros(seen.at),
             "arrived": seen.arrived,
             "messages": seen.messages,
+            "outages": seen.outages.len(),
             // For each resource, a letter for each node: how much of it is in use. Empty if there are too many nodes.
             "levels": levels,
             "allocated": self.allocated(),

@@ -74,6 +74,10 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
     let seed = recording.summary.has_jobs().then_some(recording.summary.seed);
     let plan = load_one(&folder.join(RunWriter::SCENARIO_FILE_NAME), seed, Vec::new())?;
     if recording.summary.has_jobs() {
+        ensure!(
+            !recording.summary.partial,
+            "this run was interrupted; only the jobs of a whole run can be explained"
+        );
         return jobs::explain(&plan, arguments, console);
     }
     let time = arguments.limit.unwrap_or(Duration::from_secs(2));

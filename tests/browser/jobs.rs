@@ -218,3 +218,27 @@ fn a_framework_has_its_hosts_and_its_queue_on_the_same_page() {
     is_accessible(&mut tab);
     tab.complains_of_nothing();
 }
+
+#[test]
+fn without_a_replay_the_page_shows_only_the_figures_of_the_whole_run() {
+    let Some(browser) = Browser::start() else { return };
+    for scenario in [LOST, QUEUE, CARS] {
+        let mut tab = browser.open(&Run::of(scenario, "--record summary").page());
+        let text = tab.value("document.body.innerText").to_string();
+        assert!(
+            text.contains("were not recorded") && !text.contains("NaN") && !text.contains("undefined"),
+            "{text}"
+        );
+        tab.complains_of_nothing();
+    }
+}
+
+#[test]
+fn a_node_that_grows_is_never_more_than_full() {
+    let Some(browser) = Browser::start() else { return };
+    let scenario = "{version: 1, name: grows, container: {nodes: {a: {cpu: 2}}}, resources: {cpu: {}},
+        workload: {order: listed, when_full: wait, jobs: {j: {replicas: 5, demand: {cpu: 1}}}},
+        events: [{at: 1s, attributes: {node: a, values: {cpu: 5}}}]}";
+    let mut tab = browser.open(&Run::of(scenario, "").page());
+    assert_eq!(numbers(&mut tab)[0].0, "100 %");
+}

@@ -73,3 +73,61 @@ fn a_controller_that_lets_jobs_wait_for_ever_is_not_the_faster_one() {
     assert!(screen.contains("queue: waiting jobs −11") && screen.contains("≥ "), "{screen}");
     assert!(screen.contains("queue: mean wait −"), "{screen}");
 }
+
+/// What `compare` says of a scenario with these options, in one line.
+fn compared(scenario: &str, options: &str) -> String {
+    let ended = Place::with(&[("it.yaml", scenario)]).run(&format!("compare --no-charts it.yaml {options}"));
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    ended.output.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn differences_are_tested_wherever_some_runs_are_random() {
+    let vary = "--seeds 5 --vary network.processing=0ms,1ms";
+    let on_one_link = APART.replace(
+        "{latency: {uniform: [1ms, 9ms]}}",
+        "{links: [{from: left, to: right, latency: {uniform: [1ms, 9ms]}}]}",
+    );
+    assert!(compared(&on_one_link, &format!("--with coalition {vary}")).contains("Student's t"));
+    let screen = compared(APART, &format!("--with coalition,greedy {vary}"));
+    // Five pairs that differ alike are too few for the sign test.
+    assert!(screen.contains("time to converge in 5 of 10 runs (p = 0.06)"), "{screen}");
+}
+
+#[test]
+fn no_optimum_is_named_if_variants_have_different_ones() {
+    let screen = |field| compared(APART, &format!("--with coalition --seeds 2 --vary {field}"));
+    assert!(screen("network.processing=0ms,1ms").contains("request nodes stitched"));
+    assert!(!screen("container.nodes.left.cores=8,80").contains("request nodes stitched"));
+}
+
+#[test]
+fn a_share_of_few_problems_has_the_interval_of_wilson_however_many_seeds_each_has() {
+    let place = Place::with(&[("apart.yaml", APART), ("two.yaml", TWO_GROUPS)]);
+    let ended = place
+        .run("compare --no-charts --format json --with coalition --problems 1 --seeds 3 apart.yaml two.yaml");
+    let valid = &ended.json_lines()[0]["study"]["variants"][0]["metrics"]["valid"];
+    // scipy.stats.binomtest(2, 2).proportion_ci(method="wilson")
+    assert!((valid["low"].as_f64().unwrap() - 0.342_38).abs() < 1e-5 && valid["high"] == 1.0, "{valid}");
+}
+
+#[test]
+fn notices_of_runs_are_not_lost_when_a_sweep_is_merged_or_repeated() {
+    let place = Place::with(&[("apart.yaml", APART)]);
+    let sweep = "sweep apart.yaml --no-charts --name z --vary bidding.strategy=coalition,cbba";
+    for part in ["", "", "--shard 1/2", "--shard 2/2"] {
+        let screen = place.run(&format!("{sweep} {part}")).output;
+        assert_eq!(screen.contains("ignores `diff`"), part.is_empty(), "{screen}");
+    }
+    let screen = place.run("merge --no-charts output/z/journal-1of2 output/z/journal-2of2").output;
+    assert_eq!(screen.matches("ignores `diff`").count(), 1, "{screen}");
+}
+
+#[test]
+fn no_node_is_said_to_bid_on_a_job_whose_room_others_took_first() {
+    let scenario = "{version: 1, name: full, container: {pools: {n: {count: 2, cpu: 1}}, generate: {topology: complete}}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {j: {replicas: 3, demand: {cpu: 1}}}}, bidding: {strategy: contract_net}}";
+    let jobs = Place::with(&[("full.yaml", scenario)]).run("explain --format json full.yaml j").json_lines();
+    let refused = jobs.iter().find(|job| job["node"].is_null()).expect("one of three is refused");
+    assert_eq!(refused["bids"], serde_json::json!([]));
+}

@@ -88,13 +88,13 @@ function takeRequest({ now, trail, reassignments }) {
 }
 
 /** The state of a run of jobs: how full nodes are, and which jobs have lost theirs. */
-function takeScene({ at, arrived, running, waiting, moving, refused, allocated, levels, moves }) {
-  const columns = [COURSE.at, COURSE.arrived, COURSE.running, COURSE.waiting, COURSE.refused, ...COURSE.allocated, ...COURSE.requested];
+function takeScene({ at, arrived, running, waiting, moving, refused, outages, allocated, levels, moves }) {
+  const columns = [COURSE.at, COURSE.arrived, COURSE.running, COURSE.waiting, COURSE.refused, (COURSE.outages ??= []), ...COURSE.allocated, ...COURSE.requested];
   if (at > (COURSE.at.at(-1) ?? -1)) {
-    [at, arrived, running, waiting + moving, refused, ...allocated, ...allocated.map(() => 0)].forEach((value, column) => columns[column].push(value));
+    [at, arrived, running, waiting + moving, refused, outages, ...allocated, ...allocated.map(() => 0)].forEach((value, column) => columns[column].push(value));
     if (levels.length > 0) LEVELS.push([at, levels]);
   } else {
-    [at, arrived, running, waiting + moving, refused, ...allocated].forEach((value, column) => (columns[column][columns[column].length - 1] = value));
+    [at, arrived, running, waiting + moving, refused, outages, ...allocated].forEach((value, column) => (columns[column][columns[column].length - 1] = value));
     if (levels.length > 0) LEVELS[Math.max(LEVELS.length - 1, 0)] = [at, levels];
   }
   thin(columns);

@@ -153,7 +153,7 @@ static GROUPS: &[Group] = &[
         main("valid", "valid", Truth, More, "whether every hard condition holds"),
         main("optimal", "optimal", Truth, More, "whether no valid stitching is better").or_none("the optimum is not known"),
         metric("welfare", "welfare", Credits, More, "the sum of the credits").if_valid(),
-        main("optimality", "of the optimum", Share, More, "welfare as a share of the proven optimum").or_none("there is no optimum").if_valid().with_gap("gap to the optimum"),
+        main("optimality", "of the optimum", Share, More, "welfare as a share of the proven optimum").or_none("there is no optimum, or it stitches more request nodes").if_valid().with_gap("gap to the optimum"),
         main("messages", "messages", Count, Less, "messages sent").of_every_run(),
         metric("flips", "flips", Count, Less, "reassignments after the first full placement").or_none("there was none"),
         main("converged_at_ms", "time to converge", Milliseconds, Less, "milliseconds until the run converged").or_none("it did not"),
@@ -204,7 +204,7 @@ static GROUPS: &[Group] = &[
         metric("too_large", "jobs too large", Count, Less, "they would not fit even if nothing else ran"),
         metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down"),
     ]),
-    Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start", &[
+    Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs do not count", &[
         main("median", "time to place", Milliseconds, Less, "of half of the jobs").or_none(NO_JOB),
         main("p99", "time to place 99 %", Milliseconds, Less, "of 99 % of the jobs").or_none(NO_JOB),
     ]),
@@ -231,7 +231,7 @@ static GROUPS: &[Group] = &[
     Group("requested", Section::Jobs, "what all jobs asked for of each resource, as a share of what all nodes have", &[
         metric("*", "requested", Share, Neither, "of this resource"),
     ]),
-    Group("allocated", Section::Jobs, "the share of each resource that jobs hold", &[
+    Group("allocated", Section::Jobs, "the share of each resource that jobs hold: in the end if no job has a run time, and otherwise the mean over time", &[
         main("*", "allocated", Share, More, "of this resource").with_gap("not allocated"),
     ]),
     Group("", Section::Jobs, "", &[

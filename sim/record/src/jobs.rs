@@ -43,7 +43,7 @@ pub struct JobsSummary {
     pub unplaced: Vec<Unplaced>,
     /// What all jobs asked for, as a share of what all nodes have, by resource.
     pub requested: IndexMap<String, f64>,
-    /// What running jobs hold, as a share of what all nodes have, by resource: at the end if some job runs for ever, otherwise the mean
+    /// What running jobs hold, as a share of what all nodes have, by resource: at the end if no job has a run time, otherwise the mean
     /// over time.
     pub allocated: IndexMap<String, f64>,
     /// The share of the worth of all jobs that those had which ran; left out if all jobs are worth the same.
@@ -140,11 +140,13 @@ impl JobsSummary {
         let noun = if self.frameworks.is_empty() { "job" } else { "host" };
         let Quantiles { median, p99 } = self.time_to_place_ms?;
         let (median, p99) = (time(median), time(p99));
+        let RefusedCounts { no_room, too_large, entry_down } = self.refused;
+        let which = if no_room + too_large + entry_down > 0 { "accepted " } else { "" };
         Some(match self.counts.waiting {
-            0 => format!("half of the {noun}s start within {median}, 99 % within {p99}"),
+            0 => format!("half of the {which}{noun}s start within {median}, 99 % within {p99}"),
             // Nobody knows how long these will have waited in the end.
             count => format!(
-                "half of the {noun}s wait at least {median}, and 1 % at least {p99}; {count} still wait"
+                "half of the {which}{noun}s wait at least {median}, and 1 % at least {p99}; {count} still wait"
             ),
         })
     }

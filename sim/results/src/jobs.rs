@@ -49,7 +49,7 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
     let [no_room, too_large, entry_down] = [JobState::NoRoom, JobState::TooLarge, JobState::EntryDown]
         .map(|reason| states().filter(|state| *state == reason).count() as u64);
     let last = outcome.course.last();
-    let runs_on = outcome.jobs.iter().any(|job| job.state == JobState::Running && job.job.runs.is_none());
+    let runs_on = outcome.jobs.iter().all(|job| job.job.runs.is_none());
     let most = most_amounts(plan, outcome);
     let shares = |amount: &dyn Fn(usize) -> f64| {
         let share = |resource| match total(&most, resource) {
@@ -200,7 +200,7 @@ fn write_jobs(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
     columns.text("entry", |&job| container.name(jobs[job].job.entry));
     columns.number("arrives_ms", |&job| milliseconds(jobs[job].job.arrives));
     columns.number("started_ms", |&job| starts[job].map(milliseconds));
-    columns.number("ended_ms", |&job| jobs[job].ended.map(milliseconds));
+    columns.number("ended_ms", |&job| jobs[job].started.and(jobs[job].ended).map(milliseconds));
     columns.text("state", |&job| jobs[job].state.name());
     columns.text("nodes", |&job| jobs[job].places.iter().map(|place| container.name(place.node)).join(" "));
     columns.text("why", |&job| outcome.refusal(job).map(ToString::to_string).unwrap_or_default());

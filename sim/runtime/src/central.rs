@@ -225,7 +225,7 @@ impl Central<'_> {
         loop {
             let arrival = self.job_tracker.jobs.get(next).map(|record| record.job.arrives);
             let arrival = arrival.filter(|_| self.schedulers.is_empty());
-            let end = self.ends.peek().map(|Reverse((at, _))| *at);
+            let end = self.next_end().map(|(at, _)| at);
             let step = self.steps.front().map(|step| step.at);
             let framework = self.next_framework();
             let others = framework.map(|(at, _)| at);
@@ -290,7 +290,8 @@ impl Central<'_> {
         }
         if waits && (self.workload.overtaking || self.fits_empty(kind)) {
             self.wait(job, false);
-            return self.backfill();
+            self.backfill();
+            return self.place_evicted();
         }
         let fits_if_empty = self.fits_empty(kind) || !self.has_candidates(kind);
         self.refuse(job, if fits_if_empty { JobState::NoRoom } else { JobState::TooLarge });
@@ -347,18 +348,27 @@ impl Central<'_> {
         self.waiting.values().find_map(|jobs| jobs.front().copied())
     }
 
-    /// Jobs have run long enough, unless they have lost a node since. All that end at one moment have ended before another one starts.
-    fn end_jobs(&mut self, now: Nanos) {
-        while let Some(Reverse((_, job))) = self.ends.peek().copied().filter(|Reverse((at, _))| *at == now) {
+    /// Whether an entry of `ends` still holds: its job has not lost its node since.
+    fn will_end(&self, (at, job): (Nanos, u32)) -> bool {
+        let JobRecord { state, started, job: Job { runs, .. }, .. } = &self.job_tracker.jobs[job as usize];
+        let ends = started.zip(*runs).map(|(started, runs)| started.saturating_add(runs));
+        *state == JobState::Running && ends == Some(at)
+    }
+
+    /// When the next job ends, and which one.
+    fn next_end(&mut self) -> Option<(Nanos, u32)> {
+        while !self.will_end(self.ends.peek()?.0) {
             self.ends.pop();
-            let job = job as usize;
-            let JobRecord { state, started, job: Job { runs, .. }, .. } = &self.job_tracker.jobs[job];
-            if *state == JobState::Running
-                && started.zip(*runs).is_some_and(|(started, runs)| started + runs == now)
-            {
-                self.job_tracker.finished(job);
-                self.give_back(job);
-            }
+        }
+        self.ends.peek().map(|Reverse(end)| *end)
+    }
+
+    /// All jobs that end at one moment have ended before another one starts.
+    fn end_jobs(&mut self, now: Nanos) {
+        while let Some((_, job)) = self.next_end().filter(|(at, _)| *at == now) {
+            self.ends.pop();
+            self.job_tracker.finished(job as usize);
+            self.give_back(job as usize);
         }
         self.admit_waiting();
         self.place_evicted();

@@ -403,6 +403,7 @@ impl JobTracker {
             stay.settled = Some(now);
         }
         self.jobs[job].state = state;
+        self.jobs[job].ended = state.is_refused().then_some(now);
         self.load.waiting -= 1;
     }
 

@@ -98,3 +98,22 @@ fn a_condition_on_a_job_of_several_tasks_is_refused() {
         load_text(&scenario([2, 2], "wait", jobs, ""), &shipped_file("small"), &Overrides::default(), &specs);
     assert!(loaded.is_err_and(|findings| findings.to_string().contains("which has several tasks")));
 }
+
+#[test]
+fn a_run_does_not_last_until_a_job_would_have_ended_that_was_lost() {
+    let text = scenario([1, 0], "refuse", "web: {demand: {cpu: 1}, lifetime: 1h}", "{at: 5s, crash: a}");
+    assert_eq!(run(&text).0.ended_at_ms, 5_000.0);
+}
+
+#[test]
+fn the_first_job_starts_as_soon_as_one_that_it_must_run_beside_is_backfilled() {
+    let jobs = "web: {demand: {cpu: 1}, where: [{same: {jobs: [db]}}]}, db: {demand: {cpu: 1}}";
+    assert_eq!(run(&scenario([4, 0], "backfill", jobs, "")).1, ["a at 1 s", "a at 1 s"]);
+}
+
+#[test]
+fn a_job_that_runs_for_ever_does_not_hide_what_others_held() {
+    let jobs = "web: {demand: {cpu: 1}}, batch: {demand: {cpu: 9}, lifetime: 99s}";
+    let allocated = run(&scenario([10, 0], "refuse", jobs, "")).0.jobs().allocated["cpu"];
+    assert!((allocated - 0.991).abs() < 1e-9, "{allocated}");
+}

@@ -58,7 +58,7 @@ pub fn explain(plan: &Plan, arguments: &Arguments, console: &mut Console) -> Res
     Ok(Exit::Done)
 }
 
-/// The container just before a job started, or, if it never did, when it arrived.
+/// The container just before a job started, or, if it never did, when it was refused or else arrived.
 struct Moment<'a> {
     plan: &'a Plan,
     workload: &'a Workload,
@@ -75,7 +75,7 @@ impl<'a> Moment<'a> {
         let (record, container, mut tasks) = (&jobs[job], &plan.instance.container, Vec::new());
         let mut rooms =
             container.nodes().map(|node| Room::of(&workload.resources, container, node)).collect_vec();
-        let moment = record.started.unwrap_or(record.job.arrives);
+        let moment = record.started.or(record.ended).unwrap_or(record.job.arrives);
         for (number, other) in jobs.iter().enumerate() {
             let has_begun = other.started.is_some_and(|started| (started, number) < (moment, job));
             if has_begun && other.ended.is_none_or(|ended| ended > moment) {

@@ -69,7 +69,7 @@ pub struct JobRecord {
     pub state: JobState,
     /// When it started to run, for the last time.
     pub started: Option<Nanos>,
-    /// When it left.
+    /// When it left, or was refused.
     pub ended: Option<Nanos>,
     /// Where each task ran; empty if it never did.
     pub places: Vec<Place>,

@@ -5,6 +5,8 @@
 //! Replay where every job ran, and when
 //! ```
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 /// The nodes of a run of jobs, and what events do to them. A tile is a node or, in a very large container, several neighbours in the order of
@@ -76,6 +78,9 @@ pub struct Replay {
     pub stage: Stage,
     /// All jobs by time of arrival; empty if there are more than [`Replay::MOST_JOBS`].
     pub jobs: Vec<JobLine>,
+    /// When those of them were refused that were not refused at once, by their position.
+    #[serde(default)]
+    pub refused_at: BTreeMap<usize, u64>,
     /// If there are no jobs above: moments from the start to the end, and for each resource a letter for each tile, which says how much of it
     /// is in use.
     pub levels: Vec<(u64, Vec<String>)>,

@@ -9,11 +9,20 @@ const STATES = RUN.states, stateOf = (job) => STATES[JOBS[job][3]];
 const IS_REFUSED = STATES.map((state) => state.startsWith("refused"));
 /** The refused jobs, by time of arrival. */
 const REFUSED = JOBS.flatMap(([, , , state], job) => (IS_REFUSED[state] ? [job] : [])), REFUSED_AT = REFUSED.map((job) => JOBS[job][2]);
+const refusedAt = (job) => RUN.replay.refused_at[job] ?? JOBS[job][2];
 const MOST_LISTED = 12;
 
 const sampleAt = (time) => Math.max(0, upTo(COURSE.at, time) - 1);
 
-/** The share of a resource that jobs hold, of what all nodes had at the start. Live, the map only knows it roughly. */
+/** How often jobs had lost a node. Large and live runs do not list every time. */
+function outagesAt(time) {
+  if (JOBS.length > 0) return MOVES.filter(({ lost }) => lost <= time).length;
+  if (RUN.isLive) return COURSE.outages?.[sampleAt(time)] ?? 0;
+  const { interrupted = 0, events = [] } = SUMMARY.disturbed ?? {};
+  return interrupted - sumOf(events.filter((event) => event.at_ms * 1e3 > time).map((event) => event.interrupted));
+}
+
+/** The share of a resource that jobs hold. Live, the map only knows it roughly. */
 const shareAt = (time, resource) => JOBS.length === 0 ? COURSE.allocated[resource]?.[sampleAt(time)] ?? 0 : Number((sumOf(sceneAt(time).used[resource]) / Math.max(TOTALS[resource], 1e-9)).toFixed(9));
 const needs = (kind) => STAGE.kinds[kind][1].map(amountsText).join(" and ");
 const hasJobs = SUMMARY.jobs.arrived > 0 || RUN.isLive === true;
@@ -46,15 +55,15 @@ function jobNumbers(time) {
   const isOver = SUMMARY.jobs.finished > 0 && time >= RUN.end, mean = SUMMARY.allocated[main];
   const inUse = [percent(shareAt(time, MAP.resource)), `of all ${main} in use${isOver ? `; ${percent(mean)} on average over the run` : ""}`];
   if (OUTAGES.length > 0) {
-    const lost = MOVES.filter((move) => move.lost <= time).length, again = MOVES.filter(({ at }) => at <= time), longest = Math.max(0, ...again.map(({ lost: since, at }) => at - since));
-    const how = again.length === 0 ? "" : `; ${again.length === lost ? "all" : trimmed(again.length)} ran again${longest > 0 ? ` within ${timeText(longest)}` : " at once"}`;
+    const lost = outagesAt(time), again = MOVES.filter(({ at }) => at <= time), longest = Math.max(0, ...again.map(({ lost: since, at }) => at - since));
+    const how = again.length === 0 || MOVES.length < lost ? "" : `; ${again.length === lost ? "all" : trimmed(again.length)} ran again${longest > 0 ? ` within ${timeText(longest)}` : " at once"}`;
     const twice = COURSE.twice[sample] ?? 0, more = [[twice, "twice"], [waiting, "wait"]].filter(([count]) => count > 0).map(([count, what]) => `, ${trimmed(count)} ${what}`);
     return [[`${trimmed(running)}`, `of ${counted(arrived, "job")} run${more.join("")}`], [trimmed(lost), `${lost === 1 ? "time" : "times"} a job lost its node${how}`], inUse];
   }
   const refused = JOBS.length > 0 ? upTo(REFUSED_AT, time) : COURSE.refused[sample] ?? 0, first = REFUSED_AT[0];
   const there = scene.has.map((amounts, tile) => (scene.states[tile] === "d" ? 0 : amounts[MAP.resource]));
   const unused = isDivided() ? wholeUnits(scene) : sumOf(there.filter((_, tile) => scene.used[MAP.resource][tile] < 1e-9));
-  const splinters = `free, ${unused < 1e-6 ? "none" : rounded(unused)} of it ${isDivided() ? "as whole units" : "on empty nodes"}`;
+  const splinters = JOBS.length + LEVELS.length === 0 ? "free" : `free, ${unused < 1e-6 ? "none" : rounded(unused)} of it ${isDivided() ? "as whole units" : "on empty nodes"}`;
   return [
     inUse,
     [trimmed(refused), `of ${counted(arrived, "job")} refused${refused > 0 && first !== undefined ? `, from ${timeText(first)} on` : ""}${waiting > 0 ? `; ${trimmed(waiting)} wait` : ""}`],
@@ -103,9 +112,9 @@ function lacking(tile, demand, { has, used, units }) {
   });
 }
 
-/** The nodes that came nearest to taking a job when it arrived; of a job with several tasks, for the one that needs most. */
+/** The nodes that came nearest to taking a job when it was refused; of a job with several tasks, for the one that needs most. */
 function nearestMisses(job) {
-  const [kind, , arrives] = JOBS[job], scene = sceneAt(arrives), size = (demand) => sumOf(demand.map((amount, resource) => amount / Math.max(TOTALS[resource], 1e-9)));
+  const [kind] = JOBS[job], scene = sceneAt(refusedAt(job)), size = (demand) => sumOf(demand.map((amount, resource) => amount / Math.max(TOTALS[resource], 1e-9)));
   const demand = STAGE.kinds[kind][1].reduce((most, other) => (size(other) > size(most) ? other : most));
   const up = STAGE.names.map((_, tile) => tile).filter((tile) => scene.states[tile] === "u"), lacks = up.map((tile) => [tile, lacking(tile, demand, scene)]);
   const misses = lacks.filter(([, missing]) => missing.length > 0).map(([tile, missing]) => [tile, missing, sumOf(missing.map(([, wanted, free]) => 1 + (wanted - free) / wanted))]);
@@ -125,10 +134,10 @@ const lackText = (missing) => missing.map(([resource, wanted, free]) => `${round
 
 /** What became of a job, for the pointer: of a refused one, the nearest misses. */
 function jobHint(job) {
-  const [kind, , arrives, state] = JOBS[job], lines = [`job ${trimmed(job)}: ${worded(STATES[state])}`, `needs ${needs(kind)}`];
+  const [kind, , , state] = JOBS[job], lines = [`job ${trimmed(job)}: ${worded(STATES[state])}`, `needs ${needs(kind)}`];
   if (!IS_REFUSED[state]) return lines.join("\n");
   const { near } = missesOf(job);
-  return [...lines, `nearest misses at ${timeText(arrives, AXIS.end, 4)}:`, ...near.slice(0, 3).map(([tile, missing]) => `${STAGE.names[tile]} lacked ${lackText(missing)}`)].join("\n");
+  return [...lines, `nearest misses at ${timeText(refusedAt(job), AXIS.end, 4)}:`, ...near.slice(0, 3).map(([tile, missing]) => `${STAGE.names[tile]} lacked ${lackText(missing)}`)].join("\n");
 }
 
 const nodeCell = (tile) => (tile === undefined ? element("td", "–") : linkedCell(STAGE.names[tile], () => lookAt({ node: tile })));
@@ -334,7 +343,7 @@ const VIEWER = {
   begin() {
     addChoice("by", "Group nodes by", GROUPINGS.map(([name]) => [name, name]), MAP.by, (name) => (MAP.by = name));
     addChoice("resource", "Show use of", RESOURCES.map((name, position) => [position, name]), MAP.resource, (position) => (MAP.resource = Number(position)));
-    const notes = [STAGE.each > 1 && `Each tile stands for ${STAGE.each} neighbouring nodes of ${trimmed(SUMMARY.nodes)}.`, RUN.replay.levels.length > 0 && !RUN.isLive && `With ${trimmed(SUMMARY.jobs.arrived)} jobs, the map shows how full nodes were at ${RUN.replay.levels.length} moments, without single jobs.`, isDivided() && `Each small square is one ${RESOURCES[MAP.resource]}; those of a node stand together.`];
+    const notes = [STAGE.each > 1 && `Each tile stands for ${STAGE.each} neighbouring nodes of ${trimmed(SUMMARY.nodes)}.`, STAGE.each > 1 && RUN.isLive && "Only the page of the finished run shows how full they are.", RUN.replay.levels.length > 0 && !RUN.isLive && `With ${trimmed(SUMMARY.jobs.arrived)} jobs, the map shows how full nodes were at ${RUN.replay.levels.length} moments, without single jobs.`, isDivided() && `Each small square is one ${RESOURCES[MAP.resource]}; those of a node stand together.`];
     byId("replay-notes").textContent = notes.filter(Boolean).join(" ");
     showDisturbed();
     showJudged(byId("conditions"));
@@ -343,3 +352,20 @@ const VIEWER = {
     beginAuctions(RUN.auctions);
   },
 };
+
+// With `--record summary`, there is nothing to replay.
+RUN.isStill = TILES === 0;
+if (RUN.isStill) Object.assign(VIEWER, {
+  numbers: () => [],
+  paint: null,
+  band() {},
+  told: null,
+  inspect: () => [],
+  begin() {
+    byId("numbers").hidden = byId("stage").hidden = true;
+    byId("replay-notes").textContent = "Jobs and nodes were not recorded (--record metrics records them), so only the figures of the whole run are shown.";
+    showDisturbed();
+    showJudged(byId("conditions"));
+    showFrameworks();
+  },
+});

@@ -73,8 +73,10 @@ function sceneAt(time) {
   return (SCENE = scene);
 }
 
-/** What all nodes have of a resource at the start. */
-const TOTALS = RESOURCES.map((_, resource) => sumOf(STAGE.amounts.map((amounts) => amounts[resource])));
+/** The most that each node ever has of each resource, and what that is together. Shares refer to this, as in the summary. */
+const MOST = STAGE.amounts.slice();
+for (const [, tile, , amounts] of STAGE.turns) MOST[tile] = MOST[tile].map((most, resource) => Math.max(most, amounts[resource]));
+const TOTALS = RESOURCES.map((_, resource) => sumOf(MOST.map((amounts) => amounts[resource])));
 
 /** How many units no job uses, on nodes that are up. */
 function wholeUnits({ units, states }) {
@@ -277,9 +279,9 @@ function paintMoves(context, time, span) {
   context.globalAlpha = 1;
 }
 
-/** What is in use on the nodes of a group: the share of what they had at the start, and how many are down. */
+/** What is in use on the nodes of a group: the share of the most that they have, and how many are down. */
 function groupUse({ tiles }, { used, states }) {
-  const has = sumOf(tiles.map((tile) => STAGE.amounts[tile][MAP.resource])), share = has > 0 ? sumOf(tiles.map((tile) => used[MAP.resource][tile])) / has : null;
+  const has = sumOf(tiles.map((tile) => MOST[tile][MAP.resource])), share = has > 0 ? sumOf(tiles.map((tile) => used[MAP.resource][tile])) / has : null;
   return { share: share === null ? null : Number(share.toFixed(9)), down: tiles.filter((tile) => states[tile] === "d").length };
 }
 

@@ -23,7 +23,7 @@ use huddle_problem::model::{Composition, Container, ContainerId, Enforce, LinkId
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation, Stay};
 use huddle_problem::workload::placement::Place;
-use huddle_problem::workload::{Job, Kind, Relation, WHOLE, Workload};
+use huddle_problem::workload::{Job, Kind, Relation, WHOLE, WhenFull, Workload};
 use huddle_record::PropertySummary;
 use huddle_runtime::faults::{FaultTimeline, reliability};
 use itertools::Itertools;
@@ -408,7 +408,12 @@ impl Checker<'_> {
             let is_placed = *started > 0 || !settled.contains(job);
             // Nodes notice late what others have lost.
             let knows = sees_all && self.network.is_settled(*started) && !self.network.is_narrow_and_fails();
-            let delay = if self.has_servers() || kind.at_most_once { START_DELAY } else { 0 };
+            let delay = match self.workload.when_full {
+                _ if self.has_servers() || kind.at_most_once => START_DELAY,
+                // A job can start before an earlier one within the same moment.
+                WhenFull::Backfill => 1,
+                _ => 0,
+            };
             let hard =
                 kind.relations.iter().filter(|relation| relation.enforce == Enforce::Hard).collect_vec();
             if is_placed && knows && !hard.is_empty() {

@@ -130,7 +130,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     let run_twice = |at| doubled.iter().filter(|(_, from, to)| (*from..*to).contains(&at)).count() as u64;
     let twice = if doubled.is_empty() { Vec::new() } else { moments.map(run_twice).collect() };
     if outcome.jobs.len() > Replay::MOST_JOBS {
-        return Replay { levels: levels(&stage, outcome), stage, refused, twice, jobs: Vec::new() };
+        return Replay { levels: levels(&stage, outcome), stage, refused, twice, ..Replay::default() };
     }
     let mut ran: Vec<Vec<StayLine>> = vec![Vec::new(); outcome.jobs.len()];
     for Stay { job, started, ended, places, .. } in stays(outcome) {
@@ -149,7 +149,18 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
         let state = JobState::ALL.iter().position(|state| *state == record.state).unwrap_or_default();
         (record.job.kind, tile(&stage, record.job.entry), micros(record.job.arrives), state as u8, ran)
     });
-    Replay { jobs: jobs.collect(), levels: Vec::new(), refused, twice, stage }
+    let refused_at = outcome.jobs.iter().enumerate().filter_map(|(number, record)| {
+        let at = record.ended.filter(|at| record.state.is_refused() && *at > record.job.arrives)?;
+        Some((number, micros(at)))
+    });
+    Replay {
+        jobs: jobs.collect(),
+        refused_at: refused_at.collect(),
+        levels: Vec::new(),
+        refused,
+        twice,
+        stage,
+    }
 }
 
 fn tile(stage: &Stage, node: ContainerId) -> u32 {

@@ -15,7 +15,6 @@ use std::cmp::Reverse;
 
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::outcome::JobState;
 use huddle_problem::workload::{Job, Room, WhenFull};
 use rustc_hash::FxHashSet;
 
@@ -42,7 +41,7 @@ impl Central<'_> {
         let has_time = reservation.at < Nanos::MAX;
         let is_up = if has_time { self.is_up.clone() } else { self.will_be_up() };
         let can_start = has_time || self.has_room(first, self.kind_of(first), &reservation.rooms, &is_up);
-        let mut without_room = FxHashSet::default();
+        let (mut without_room, mut is_watched) = (FxHashSet::default(), false);
         let mut starts = |central: &mut Self, job: usize| {
             let kind = central.kind_of(job);
             if job == first || without_room.contains(&kind) {
@@ -65,23 +64,27 @@ impl Central<'_> {
                 reservation.rooms = rest;
             }
             central.run(job, places);
+            is_watched |= central.scorer.affinities().watchers(kind).next().is_some();
             true
         };
         let mut waiting = std::mem::take(&mut self.waiting);
         waiting.values_mut().for_each(|jobs| jobs.retain(|job| !starts(self, *job as usize)));
         self.waiting = waiting;
+        // Jobs that wait for others like these may have a place now.
+        if is_watched {
+            self.admit_waiting();
+        }
     }
 
     fn reservation(&self, job: usize) -> Reservation {
         let now = self.job_tracker.load.at;
         // Jobs that never end are not among these.
-        let ends = self.ends.iter().filter_map(|Reverse((at, job))| {
-            let record = &self.job_tracker.jobs[*job as usize];
-            let (started, runs) = record.started.zip(record.job.runs)?;
-            let is_running = record.state == JobState::Running && started + runs == *at;
-            // One that runs longer than expected can end at any time.
-            is_running.then(|| (expected_end(&record.job, started).max(now), *job as usize))
-        });
+        let ends =
+            self.ends.iter().filter(|Reverse(end)| self.will_end(*end)).filter_map(|Reverse((_, job))| {
+                let record = &self.job_tracker.jobs[*job as usize];
+                // One that runs longer than expected can end at any time.
+                Some((expected_end(&record.job, record.started?).max(now), *job as usize))
+            });
         let mut ends: Vec<(Nanos, usize)> = ends.collect();
         ends.order();
         // A job that started twice in one moment has two entries.
