@@ -129,3 +129,51 @@ fn an_interrupt_leaves_files_complete_or_unchanged() {
     assert!(ended.output.contains("stopped   ./b.yaml: interrupted"), "{}", ended.output);
     assert!(read(&place, "report.xml").contains("./c.yaml"));
 }
+
+const REPLICAS: &str = "\
+version: 1
+name: copies
+container: {nodes: {A: {type: h, r: 1}, B: {type: h, r: 2}}, edges: [[A, B]]}
+request: {nodes: {web: {type: t, replicas: 2}}}
+mapping: {t: h}
+conditions: [{gte: {node: web, attribute: r, value: 0}}]
+";
+
+const CARS: &str = "\
+version: 1
+name: cars
+container: {nodes: {w: {type: mast, x: 0, y: 0}}}
+entities: {car: {type: car, way: [[0s, 0, 50], [9s, 90, 50]]}}
+clusters: {leaders: [w]}
+";
+
+#[test]
+fn blessing_never_leaves_a_scenario_that_fails_or_cannot_be_read() {
+    for text in [CARS.to_owned(), format!("{REPLICAS}expect: {{stitching: [{{web: A}}]}}\n")] {
+        let place = Place::with(&[("it.yaml", &text)]);
+        for command in ["test --bless it.yaml", "test it.yaml"] {
+            let ended = place.run(command);
+            assert_eq!(ended.code, Some(0), "{ended:?} {}", read(&place, "it.yaml"));
+        }
+    }
+    for text in
+        [format!("{CARS}expect: {{earned: 0.5}}\n"), format!("{REPLICAS}expect: {{stitching: {{web: A}}}}\n")]
+    {
+        let place = Place::with(&[("it.yaml", &text)]);
+        assert_eq!((place.run("test --bless it.yaml").code, read(&place, "it.yaml")), (Some(1), text));
+    }
+}
+
+#[test]
+fn an_expectation_that_checks_nothing_or_hides_another_is_refused() {
+    for expect in [
+        "stitching: null",
+        "stitching: {}",
+        "stitching: [{web: A}, {}]",
+        "validators: {}",
+        "stitching: {web-1: A, web: B}",
+    ] {
+        let place = Place::with(&[("it.yaml", &format!("{REPLICAS}expect: {{{expect}}}\n"))]);
+        assert_eq!(place.run("test it.yaml").code, Some(2), "{expect}");
+    }
+}

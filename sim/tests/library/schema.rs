@@ -66,7 +66,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
     for (path, document) in &mut documents {
         if stem(path) == "ten-thousand" {
             document["container"]["generate"]["nodes"] = 30.into();
-            document["expect"]["stitching"] = Value::Object(Default::default());
+            document["expect"]["stitching"] = serde_json::json!({"front": "n0"});
         }
         if let Some(time) = document.pointer_mut("/entities/taxi/walk/time") {
             *time = "40s".into();

@@ -38,9 +38,10 @@ impl Judge {
         }
         let mut metrics = metric::read(&json!(summary));
         if expect.metrics.iter().any(|(key, _)| OF_OPTIMUM.contains(&key.as_str())) {
-            let reached = self.optimality(outcome.request());
-            let is_optimal = reached.map(|share| f64::from(summary.request().valid && share == 1.0));
-            metrics.extend([("optimality".to_owned(), reached), ("optimal".to_owned(), is_optimal)]);
+            let (is_best, reached) = self.compare(outcome.request()).unzip();
+            let is_optimal = is_best.map(|is_best| f64::from(summary.request().valid && is_best));
+            metrics
+                .extend([("optimality".to_owned(), reached.flatten()), ("optimal".to_owned(), is_optimal)]);
         }
         let judged =
             |(key, expected): &(String, _)| is_met(key, *expected, *metrics.get(key).unwrap_or(&None));
@@ -60,10 +61,9 @@ impl Judge {
         all
     }
 
-    /// The welfare of the headline stitching divided by that of the optimum of the final problem.
-    ///
-    /// `None` if they stitch different numbers of request nodes, or if the optimum is not proven or not positive.
-    fn optimality(&self, outcome: &RequestOutcome) -> Option<f64> {
+    /// Whether the headline stitching is as good as the optimum of the final problem, and its share of that welfare. `None` if the optimum
+    /// is not proven. There is no share if they stitch different numbers of request nodes, or if the optimum is not positive.
+    fn compare(&self, outcome: &RequestOutcome) -> Option<(bool, Option<f64>)> {
         let headline = outcome.headline_component()?;
         let solve = || {
             let solved = exact::solve(&outcome.problem, Limits::steps(STEPS_MAX));
@@ -72,8 +72,10 @@ impl Judge {
         };
         let is_unchanged = Arc::ptr_eq(&outcome.problem, &self.problem);
         let (stitched, welfare) = if is_unchanged { *self.optimum.get_or_init(solve) } else { solve() }?;
-        (headline.stitching.stitched() == stitched && welfare > Credits::ZERO)
-            .then(|| headline.welfare.micros() as f64 / welfare.micros() as f64)
+        let is_as_large = headline.stitching.stitched() == stitched;
+        let share = (is_as_large && welfare > Credits::ZERO)
+            .then(|| headline.welfare.micros() as f64 / welfare.micros() as f64);
+        Some((is_as_large && headline.welfare == welfare, share))
     }
 }
 

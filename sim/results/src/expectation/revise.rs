@@ -98,6 +98,9 @@ fn common(name: &str, found: &Found, plan: &Plan, runs: u64) -> Vec<Revision> {
 fn bounds(name: &str, found: &Found, runs: u64) -> Revision {
     let path = metric::find(name).and_then(|metric| metric.path(name)).unwrap_or(vec![name.to_owned()]);
     match (found.bounds, found.absent) {
+        (None, _) if metric::find(name).is_some_and(|metric| metric.absent.is_none()) => {
+            Err(format!("runs of this scenario have no `{name}`; remove it"))
+        }
         (Some((least, most)), 0) => Ok(Change::Bounds { path, least, most }),
         (None, _) => Ok(Change::Set { path, value: Written::Null }),
         (Some(_), absent) => refuse(name, format!("{absent} of {runs} runs have none")),
@@ -135,15 +138,17 @@ fn of_jobs(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
         let (least, most) = bounds(&format!("jobs.{state}"))?;
         Some((state.to_owned(), Written::bounds(least, most)))
     };
-    let jobs = Written::Map(["refused", "lost"].into_iter().filter_map(count).collect());
+    let has_jobs = bounds("jobs.arrived").is_some_and(|(_, most)| most > 0.0);
+    let jobs = ["refused", "lost"].into_iter().filter(|_| has_jobs).filter_map(count).collect_vec();
     let resources = plan.workload().into_iter().flat_map(|workload| &workload.resources);
     let allocated = resources.filter_map(|resource| {
         let (least, _) = bounds(&format!("allocated.{}", resource.name))?;
         let least = ("at_least".to_owned(), Written::Number((least * 1e3).floor() / 1e3));
         Some((resource.name.to_string(), Written::Map(vec![least])))
     });
-    let allocated = Written::Map(allocated.collect());
-    verdict.into_iter().chain([("jobs".to_owned(), jobs), ("allocated".to_owned(), allocated)]).collect()
+    let maps =
+        [("jobs", jobs), ("allocated", allocated.collect())].into_iter().filter(|(_, map)| !map.is_empty());
+    verdict.into_iter().chain(maps.map(|(key, map)| (key.to_owned(), Written::Map(map)))).collect()
 }
 
 /// One value, or a list of several.

@@ -9,7 +9,15 @@ use crate::tree::{Content, Key, Node};
 pub fn make(root: &mut Node, change: &Change) -> Result<(), RewriteError> {
     match change {
         Change::Set { path, value } => set(at(root, path)?, value),
-        Change::OneOf { path, values } => choose(at(root, path)?, values),
+        Change::OneOf { path, values } => {
+            let node = at(root, path)?;
+            if let (Content::Map(_), [Written::Map(entries)]) = (&node.content, &values[..])
+                && entries.iter().any(|(key, _)| node.get(key).is_none())
+            {
+                return Err(RewriteError::SideEffect("a name stands for several replicas"));
+            }
+            choose(node, values);
+        }
         Change::Bounds { path, least, most } => bound(at(root, path)?, *least, *most),
         Change::Add { entries } => {
             if root.get("expect").is_none() {

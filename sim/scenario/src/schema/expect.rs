@@ -31,7 +31,7 @@ const WITHOUT_METRICS: Form = declare! {
         /// the container node of each request node, or `null`; request nodes that are left out are not checked; a list allows any of its entries
         "stitching" = Any(&[STITCHING, List(&STITCHING, 1)]).such_as(&["{x: A, y: null}", "[{x: A, y: B}, {x: B, y: A}]"]),
         /// `true`: all pass; `false`: some do not; or of each by name
-        "validators" = Any(&[Boolean, Map(&by("names of validators", Boolean, 0))])
+        "validators" = Any(&[Boolean, Map(&by("names of validators", Boolean, 1))])
             .such_as(&["true", "{max_incoming_edges.b: true}"]),
         /// with `run.repeat`: how many runs have to meet all of the above
         "runs" = Any(&[Word(&["all"]), SHARE]).or("all").such_as(&["{at_least: 95 %}"]),
@@ -58,7 +58,10 @@ fn keys_under(beginning: &str) -> Vec<Key> {
                 mapping_under(&path),
             );
         }
-        let absent = metric.absent.map_or(String::new(), |why| format!("; `null`: {why}"));
+        let absent = metric
+            .absent
+            .filter(|_| metric.unit != Unit::Truth)
+            .map_or(String::new(), |why| format!("; `null`: {why}"));
         Key::new(name, format!("{whose}{}{absent}", metric.about).leak(), form_of(metric))
             .such_as(examples(metric))
     });
@@ -97,7 +100,7 @@ fn examples(metric: &Metric) -> &'static [&'static str] {
 
 words!(Verdict { Converged, Disagreement, Oscillating, Exhausted, Completed });
 
-const STITCHING: Form = Form::Map(&by("request nodes", Form::Any(&[ContainerId::FORM, Form::Nothing]), 0));
+const STITCHING: Form = Form::Map(&by("request nodes", Form::Any(&[ContainerId::FORM, Form::Nothing]), 1));
 
 const NOT_NEGATIVE: Form = Form::Number(0.0, f64::MAX);
 
@@ -221,11 +224,19 @@ fn read_metric(at: &At, metric: &Metric) -> Option<Expected> {
 }
 
 fn read_stitching(at: &At) -> Option<ExpectedStitching> {
-    let stitches = at.entries()?.flat_map(|entry| {
+    let mut stitches = ExpectedStitching::new();
+    for entry in at.entries()? {
         let node = if entry.is_null() { None } else { ContainerId::read(&entry) };
-        resolve(entry.key(), &entry.on_key()).into_iter().map(move |request| (request, node))
-    });
-    Some(stitches.collect())
+        for request in resolve(entry.key(), &entry.on_key()) {
+            if stitches.insert(request, node).is_some_and(|other| other != node) {
+                entry.on_key().refuse(
+                    "an earlier entry expects the same request node elsewhere",
+                    "name each replica once",
+                );
+            }
+        }
+    }
+    Some(stitches)
 }
 
 fn read_validators(at: &At, validators: &[Validator]) -> Option<ExpectedValidators> {
