@@ -322,10 +322,10 @@ fn pods_of_an_owner_without_a_template_keep_their_own_rules() {
 }
 
 #[test]
-fn new_pods_get_what_the_cluster_has_added_to_all_others_unless_their_manifest_is_new() {
-    for (made, code) in [("2026-01-01T00:00:00Z".into(), 1), (Value::Null, 0)] {
+fn new_pods_get_what_the_cluster_has_added_to_all_others_unless_these_are_outdated() {
+    for (updated, code) in [(1, 1), (0, 0)] {
         let mut cluster = Cluster::with(&["a", "b"], 1).deploy("db", cores("1"), &["b-0"]);
-        cluster.items[2]["metadata"]["creationTimestamp"] = made;
+        cluster.items[2]["status"]["updatedReplicas"] = updated.into();
         cluster.items[3]["spec"]["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "b"});
         assert_eq!(answer(&cluster.place(), "lose --each zone").1, Some(code));
     }

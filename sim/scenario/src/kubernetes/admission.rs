@@ -40,8 +40,8 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
 /// Plugins and webhooks of a cluster add tolerations and selectors to pods. What all pods of a controller have there, its next ones get, too.
 fn learn_from_pods(objects: &mut Objects) {
     let shared = families(objects).into_iter().filter_map(|(id, family)| {
-        // A manifest may be newer than the pods.
-        family.controller?.metadata.creation_timestamp.as_ref()?;
+        // Pods of an earlier revision say nothing about the next ones. The template of a Job never changes.
+        family.controller.filter(|it| id[0] == "Job" || it.status.updated_replicas >= family.pods.len())?;
         let (first, others) = family.pods.split_first()?;
         let (mut tolerations, mut selector) =
             (first.spec.tolerations.clone(), first.spec.node_selector.clone());

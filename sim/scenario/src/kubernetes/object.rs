@@ -140,7 +140,7 @@ objects! {
         template: Pod,
         volume_claim_templates: Vec<Claim>,
     }
-    ControllerStatus { conditions: Vec<StatusCondition>, succeeded: usize }
+    ControllerStatus { conditions: Vec<StatusCondition>, succeeded: usize, updated_replicas: usize }
     CronJob { suspend: bool, job_template: Controller }
     ReplicationController { replicas: Option<usize>, selector: Labels, template: Pod }
 
