@@ -131,3 +131,10 @@ fn no_node_is_said_to_bid_on_a_job_whose_room_others_took_first() {
     let refused = jobs.iter().find(|job| job["node"].is_null()).expect("one of three is refused");
     assert_eq!(refused["bids"], serde_json::json!([]));
 }
+
+#[test]
+fn a_key_in_quotes_is_set_whatever_it_holds() {
+    let place = Place::with(&[("it.yaml", &APART.replace("right", "k8s.io"))]);
+    let ended = place.run(r#"run --no-charts --format json it.yaml --set container.nodes."k8s.io".cores=40"#);
+    assert_eq!(ended.json_lines()[0]["welfare"].as_f64(), Some(48.0), "{ended:?}");
+}

@@ -205,7 +205,10 @@ impl Reader {
 
     fn take(&mut self, line: &str) -> Result<(), Mistake> {
         // Records of processes and memory say nothing about where time goes.
-        if line.trim_end().is_empty() || line.starts_with('#') || line.contains(RECORD) {
+        if line.trim_end().is_empty()
+            || line.starts_with('#')
+            || line.contains(RECORD) && !line.starts_with('\t')
+        {
             self.close();
             return Ok(());
         }
@@ -415,7 +418,11 @@ fn java_name(function: &str) -> Option<&str> {
 fn tidied(function: &str) -> String {
     let mut depth = 0;
     let arguments = function.char_indices().find(|&(at, character)| {
-        depth += i32::from(matches!(character, '<' | '{')) - i32::from(matches!(character, '>' | '}'));
+        let before = &function[..at];
+        let is_bracket =
+            !before.ends_with('-') && !before.trim_end_matches(['<', '>', '=']).ends_with("operator");
+        depth += i32::from(is_bracket)
+            * (i32::from(matches!(character, '<' | '{')) - i32::from(matches!(character, '>' | '}')));
         character == '(' && depth <= 0 && !function[at..].starts_with("(anonymous namespace)")
     });
     // Methods of Go are like `net/http.(*Client).Do`.

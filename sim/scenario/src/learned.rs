@@ -71,7 +71,8 @@ pub fn largest(workload: &Workload, container: &Container) -> IndexMap<String, f
 
 /// The text of a table's file.
 pub fn write(table: &Learned, workload: &Workload, trained_on: TrainedOn) -> String {
-    let together = pairs(workload).zip(table.together.iter().flatten().copied().map(round));
+    let together =
+        pairs(workload).map(|pair| pair.join(" ")).zip(table.together.iter().flatten().copied().map(round));
     let row = |row: &Row| FileRow {
         kind: workload.kinds[row.kind as usize].name.to_string(),
         part: task_name(workload, row.kind as usize, row.task),
@@ -91,9 +92,9 @@ pub fn write(table: &Learned, workload: &Workload, trained_on: TrainedOn) -> Str
 }
 
 /// The names of all pairs of resources, in the order of [`Learned::together`].
-fn pairs(workload: &Workload) -> impl Iterator<Item = String> {
-    let name = |resource: usize| &workload.resources[resource].name;
-    let with_earlier = move |one| (0..=one).map(move |other| format!("{} {}", name(other), name(one)));
+fn pairs(workload: &Workload) -> impl Iterator<Item = [&str; 2]> {
+    let name = |resource: usize| &*workload.resources[resource].name;
+    let with_earlier = move |one| (0..=one).map(move |other| [name(other), name(one)]);
     (0..workload.resources.len()).flat_map(with_earlier)
 }
 
@@ -165,9 +166,10 @@ fn parse(text: &str, workload: &Workload, container: &Container) -> Result<(Lear
         return Err("`exponent` must be from 0 to 2, and `price` above 0".to_owned());
     }
     let mut together = Learned::untrained(workload).together;
-    together
-        .iter_mut()
-        .flatten()
-        .set_from(pairs(workload).map(|pair| worths.get(&pair).copied().unwrap_or(0.0)));
+    // The table may have the resources in another order.
+    let worth = |[one, other]: [&str; 2]| {
+        worths.get(&format!("{one} {other}")).or(worths.get(&format!("{other} {one}")))
+    };
+    together.iter_mut().flatten().set_from(pairs(workload).map(|pair| worth(pair).copied().unwrap_or(0.0)));
     Ok((Learned { rows, exponent, together, price }, trained_on))
 }

@@ -195,15 +195,20 @@ enum Segment<'p> {
     Index(usize),
 }
 
-/// The segments of a path; `None` if it is malformed.
+/// The segments of a path; `None` if it is malformed. A key in double quotes may hold dots and brackets.
 fn segments(path: &str) -> Option<Vec<Segment<'_>>> {
-    let mut segments = Vec::new();
-    for dotted in path.split('.') {
-        let mut pieces = dotted.split('[');
-        segments.push(Segment::Key(pieces.next().filter(|key| !key.is_empty())?));
-        for index in pieces {
-            segments.push(Segment::Index(index.strip_suffix(']')?.parse().ok()?));
+    let (mut segments, mut rest) = (Vec::new(), Some(path));
+    while let Some(text) = rest {
+        let (key, behind) = match text.strip_prefix('"') {
+            Some(text) => text.split_once('"')?,
+            None => text.split_at(text.find(['.', '[']).unwrap_or(text.len())),
+        };
+        segments.push(Segment::Key(Some(key).filter(|key| !key.is_empty())?));
+        let mut parts = behind.splitn(2, '.');
+        for index in parts.next()?.split_inclusive(']') {
+            segments.push(Segment::Index(index.strip_prefix('[')?.strip_suffix(']')?.parse().ok()?));
         }
+        rest = parts.next();
     }
     Some(segments)
 }

@@ -30,7 +30,7 @@ const KEYED_BY_VALUE: [&[&str]; 4] = [
 /// The text to record.
 pub fn write(text: &str, mut root: Node, edits: &[Edit], folder: &Path, container: &Container) -> String {
     let file = root.get("container").and_then(|section| section.get("file")).cloned();
-    let names_others = make_absolute(&mut root, folder);
+    let names_others = make_absolute(&mut root, "", folder);
     if edits.is_empty() && file.is_none() && !names_others {
         return text.to_owned();
     }
@@ -46,23 +46,23 @@ pub fn write(text: &str, mut root: Node, edits: &[Edit], folder: &Path, containe
     }
 }
 
-/// Gives the absolute paths of files that exist beside the scenario, apart from that of the graph. Returns whether there are any.
-fn make_absolute(node: &mut Node, folder: &Path) -> bool {
-    let in_entry = |(key, value): &mut (Key, Node)| match (key.text.as_str(), &mut value.content) {
-        ("container", _) => false,
-        ("file" | "learned", Content::Text(path)) => {
+/// Gives the absolute paths of files that exist beside the scenario, apart from that of the graph. Returns whether there are any. `section`
+/// is the key of the node.
+fn make_absolute(node: &mut Node, section: &str, folder: &Path) -> bool {
+    let in_entry = |(key, value): &mut (Key, Node)| match (section, key.text.as_str(), &mut value.content) {
+        ("workload" | "trace", "file", Content::Text(path)) | ("credits", "learned", Content::Text(path)) => {
             let names_file = Path::new(path).is_relative() && folder.join(&*path).is_file();
             if names_file {
                 *path = absolute(&folder.join(&*path));
             }
             names_file
         }
-        _ => make_absolute(value, folder),
+        _ => make_absolute(value, &key.text, folder),
     };
     match &mut node.content {
         Content::Map(entries) => entries.iter_mut().map(in_entry).fold(false, BitOr::bitor),
         Content::List(items) => {
-            items.iter_mut().map(|item| make_absolute(item, folder)).fold(false, BitOr::bitor)
+            items.iter_mut().map(|item| make_absolute(item, section, folder)).fold(false, BitOr::bitor)
         }
         _ => false,
     }

@@ -177,7 +177,11 @@ impl Table<'_> {
         let ids = id
             .iter()
             .flat_map(|&column| rows(text).filter_map(move |(_, row)| Some(row.get(column)?.to_owned())));
+        // The row of a job may have been filtered out.
+        let ids =
+            ids.map(|id| id.strip_suffix(".batch").or(id.strip_suffix(".extern")).unwrap_or(&id).to_owned());
         let (ids, mut rows): (HashSet<String>, _) = (ids.collect(), rows(text).skip(1).peekable());
+        let ends_with_name = self.names.last().is_some_and(|name| name == "JobName");
         while let Some((line, row)) = rows.next() {
             // Slurm lists the steps of a job below it, as `123.batch`.
             let id = id.and_then(|column| row.get(column)).unwrap_or_default();
@@ -186,7 +190,7 @@ impl Table<'_> {
             }
             let job = if rows.peek().is_none() && has_open_quote(text, &row) {
                 Err(Unfit::Wrong("a quote is not closed".to_owned()))
-            } else if row.iter().skip(self.names.len()).any(|cell| !cell.is_empty()) {
+            } else if !ends_with_name && row.iter().skip(self.names.len()).any(|cell| !cell.is_empty()) {
                 Err(Unfit::Wrong(format!(
                     "the row has {} cells, but there are {} columns",
                     row.len(),
