@@ -223,7 +223,10 @@ impl Trainer<'_> {
         let others = others.chunks(DRAWS as usize).collect_vec();
         let differences =
             |other: &&[f64]| learned.iter().zip(*other).map(|(own, other)| own - other).collect_vec();
-        let compared = others.iter().filter_map(|other| Difference::of_numbers(&differences(other), true));
+        // Jobs from a list, in its order, are the same in every draw.
+        let is_sample = !(learned.iter().all_equal() && others[0].iter().all_equal());
+        let compared =
+            others.iter().filter_map(|other| Difference::of_numbers(&differences(other), is_sample));
         let mut compared = compared.collect_vec();
         holm(compared.iter_mut().filter_map(|found| found.p.as_mut()));
         let against = |found: &Difference, what: &str| match found.is_certain() {
@@ -244,8 +247,11 @@ impl Trainer<'_> {
             let p = found.p.map(|p| if p < 0.001 { "<0.001".to_owned() } else { decimal(p, 3) });
             vec![(*name).to_owned(), percent(reward), change(Unit::Share, found), p.unwrap_or_default()]
         }));
-        let note = "draws of jobs that were not learned from; paired t-tests, corrected after Holm";
-        Ok(format!("{text}\n\n{}  means of {DRAWS} {note}\n", aligned(&rows, 1)))
+        let note = match is_sample {
+            true => format!("means of {DRAWS} draws of jobs that were not learned from; paired t-tests, corrected after Holm"),
+            false => "all draws came out equal, so these may be the jobs that were learned from; nothing is shown for others".to_owned(),
+        };
+        Ok(format!("{text}\n\n{}  {note}\n", aligned(&rows, 1)))
     }
 }
 

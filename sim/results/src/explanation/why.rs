@@ -57,7 +57,7 @@ impl Explainer<'_> {
         let gain = welfare - self.instance.welfare(&self.stitching).to_f64();
         let gain = Credits::from_f64(gain).unwrap_or(Credits::ZERO);
         match (stitched.cmp(&before), gain.cmp(&Credits::ZERO)) {
-            _ if !holds && proven => format!("letting it have {name} costs more than leaving {name} out"),
+            _ if !holds && proven => format!("letting it have {name} is no better than leaving {name} out"),
             _ if !holds => "no stitching with it was found".to_owned(),
             _ if !self.is_valid => {
                 let all = self.instance.request.requested().count();
@@ -70,7 +70,7 @@ impl Explainer<'_> {
                 format!("{with_it} stitches {} more: this one is not the best", stitched - before)
             }
             (Equal, Less) => format!("{with_it} is {}", difference(gain)),
-            (Equal, Equal) => format!("{with_it} is worth as much, on later nodes"),
+            (Equal, Equal) => format!("{with_it} is worth as much"),
             (Equal, Greater) => format!("{with_it} is {}: this one is not the best", difference(gain)),
         }
     }
