@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use huddle_sim::model::ContainerId;
 use huddle_sim::record::jobs::{Replay, Stage};
 use huddle_sim::runtime::follow::{JobsGlimpse, Move};
 use huddle_sim::workload::WHOLE;
@@ -46,8 +47,9 @@ impl Scene {
         };
         let levels = |resource| (0..self.nodes.len()).map(|node| letter(node, resource)).collect();
         let levels: Vec<String> = (0..self.stage.resources.len()).filter(|_| is_drawn).map(levels).collect();
+        let tile = |node: ContainerId| node.index() / self.stage.each;
         let moved = |it: &Move| {
-            (it.job, it.kind, micros(it.lost), it.settled.map(micros), it.from.0, it.to.map(|to| to.0))
+            (it.job, it.kind, micros(it.lost), it.settled.map(micros), tile(it.from), it.to.map(tile))
         };
         let mut picture = json!({
             "at": micros(seen.at),

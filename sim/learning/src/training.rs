@@ -4,7 +4,7 @@ use std::io;
 
 use huddle_problem::plan::Plan;
 use huddle_problem::random::{Purpose, draw};
-use huddle_problem::workload::outcome::{JobState, JobsOutcome};
+use huddle_problem::workload::outcome::JobsOutcome;
 use huddle_problem::workload::{Learned, Row, Rule, Workload};
 use huddle_runtime::{Control, central};
 
@@ -92,7 +92,7 @@ impl Training {
 }
 
 /// What a learner tries to raise: the share of all worth that ran, or else the share of the scarcest resource that jobs hold: at the end if
-/// they run on, otherwise the mean over time.
+/// none has a run time, otherwise the mean over time.
 pub fn reward(plan: &Plan, outcome: &JobsOutcome) -> f64 {
     let workload = plan.workload().expect("the plan has a workload");
     if workload.has_worth() {
@@ -101,9 +101,9 @@ pub fn reward(plan: &Plan, outcome: &JobsOutcome) -> f64 {
     let Some(last) = outcome.course.last() else { return 0.0 };
     let resource = scarcest(plan);
     let total = workload.total(resource, &plan.instance.container).max(1) as f64;
-    match outcome.jobs.iter().any(|job| job.state == JobState::Running && job.job.runs.is_none()) {
-        true => last.allocated[resource] as f64 / total,
-        false => outcome.mean_allocated[resource] / total,
+    match outcome.has_run_times() {
+        true => outcome.mean_allocated[resource] / total,
+        false => last.allocated[resource] as f64 / total,
     }
 }
 

@@ -43,7 +43,7 @@ pub struct JobsSummary {
     pub unplaced: Vec<Unplaced>,
     /// What all jobs asked for, as a share of what all nodes have, by resource.
     pub requested: IndexMap<String, f64>,
-    /// What running jobs hold, as a share of what all nodes have, by resource: at the end if no job has a run time, otherwise the mean
+    /// What running jobs hold, as a share of what all nodes have, by resource: at the end if no job that ran has a run time, otherwise the mean
     /// over time.
     pub allocated: IndexMap<String, f64>,
     /// The share of the worth of all jobs that those had which ran; left out if all jobs are worth the same.

@@ -49,7 +49,7 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
     let [no_room, too_large, entry_down] = [JobState::NoRoom, JobState::TooLarge, JobState::EntryDown]
         .map(|reason| states().filter(|state| *state == reason).count() as u64);
     let last = outcome.course.last();
-    let runs_on = outcome.jobs.iter().all(|job| job.job.runs.is_none());
+    let runs_on = !outcome.has_run_times();
     let most = most_amounts(plan, outcome);
     let shares = |amount: &dyn Fn(usize) -> f64| {
         let share = |resource| match total(&most, resource) {

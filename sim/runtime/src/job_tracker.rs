@@ -28,6 +28,8 @@ pub struct JobTracker {
     /// What each node has free, by what nodes report; with faults, what it has when nothing runs.
     rooms: Vec<Room>,
     awards: ReservationCounts,
+    /// How often a job has started.
+    starts: u32,
     amounts: Vec<(Nanos, ContainerId, Demand)>,
     interrupted: Vec<Stay>,
     forgotten: Vec<(u32, ContainerId, Nanos)>,
@@ -70,6 +72,7 @@ impl JobTracker {
             allocated_time: vec![0.0; nothing.len()],
             rooms: empty_rooms(workload, container),
             awards: ReservationCounts::default(),
+            starts: 0,
             amounts: Vec::new(),
             interrupted: Vec::new(),
             forgotten: Vec::new(),
@@ -356,7 +359,10 @@ impl JobTracker {
         }
         let record = &mut self.jobs[job];
         record.state = JobState::Running;
-        record.started = Some(self.load.at);
+        // It may have been refused on the other side of a partition.
+        (record.started, record.ended) = (Some(now), None);
+        record.turn = self.starts;
+        self.starts += 1;
         record.places = places;
         self.load.waiting -= 1;
         self.load.running += 1;
@@ -383,7 +389,15 @@ impl JobTracker {
             let places = std::mem::take(&mut record.places);
             let job = job as u32;
             self.has_run.insert(job, self.interrupted.len());
-            self.interrupted.push(Stay { job, started, ended, places, settled: None, messages: 0 });
+            self.interrupted.push(Stay {
+                job,
+                started,
+                ended,
+                turns: record.turn..self.starts,
+                places,
+                settled: None,
+                messages: 0,
+            });
         }
         self.load.waiting += 1;
         self.left(job);
@@ -534,7 +548,7 @@ impl JobTracker {
 
 /// A job that has not started yet.
 fn waiting(job: &Job) -> JobRecord {
-    JobRecord { job: *job, state: JobState::Waiting, started: None, ended: None, places: Vec::new() }
+    JobRecord { job: *job, state: JobState::Waiting, started: None, turn: 0, ended: None, places: Vec::new() }
 }
 
 /// What nodes have when nothing runs.

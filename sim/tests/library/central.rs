@@ -116,4 +116,6 @@ fn a_job_that_runs_for_ever_does_not_hide_what_others_held() {
     let jobs = "web: {demand: {cpu: 1}}, batch: {demand: {cpu: 9}, lifetime: 99s}";
     let allocated = run(&scenario([10, 0], "refuse", jobs, "")).0.jobs().allocated["cpu"];
     assert!((allocated - 0.991).abs() < 1e-9, "{allocated}");
+    let refused = scenario([1, 0], "refuse", jobs, "").replace("interval: 1s", "interval: 0s");
+    assert_eq!(run(&refused).0.jobs().allocated["cpu"], 1.0);
 }

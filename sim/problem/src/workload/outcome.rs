@@ -69,6 +69,8 @@ pub struct JobRecord {
     pub state: JobState,
     /// When it started to run, for the last time.
     pub started: Option<Nanos>,
+    /// The position of that start among all starts of the run. It tells which job came first within a moment.
+    pub turn: u32,
     /// When it left, or was refused.
     pub ended: Option<Nanos>,
     /// Where each task ran; empty if it never did.
@@ -84,6 +86,8 @@ pub struct Stay {
     pub started: Nanos,
     /// When it was interrupted.
     pub ended: Nanos,
+    /// Its own [turn](JobRecord::turn), and those of the jobs that started before it was interrupted.
+    pub turns: std::ops::Range<u32>,
     /// Where each task ran.
     pub places: Vec<Place>,
     /// When it ran again, or was given up; `None` if it still waited at the end, or nobody looked for a place any more.
@@ -237,6 +241,16 @@ pub struct LinkTraffic {
 }
 
 impl JobsOutcome {
+    /// Whether some job that ran has a run time. Then the mean over time tells how full nodes were, and otherwise the end does.
+    pub fn has_run_times(&self) -> bool {
+        let interrupted = self.interrupted.iter().map(|stay| &self.jobs[stay.job as usize]);
+        self.jobs
+            .iter()
+            .filter(|job| job.started.is_some())
+            .chain(interrupted)
+            .any(|job| job.job.runs.is_some())
+    }
+
     /// The most moments in the course of a run.
     pub const MOST_LOADS: usize = 2_048;
 

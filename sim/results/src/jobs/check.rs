@@ -13,7 +13,6 @@
 //! | `jobs_on_own_hosts` | jobs of a framework run on its own hosts |
 
 use std::borrow::Cow;
-use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, VecDeque};
 
 use fixedbitset::FixedBitSet;
@@ -23,7 +22,7 @@ use huddle_problem::model::{Composition, Container, ContainerId, Enforce, LinkId
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation, Stay};
 use huddle_problem::workload::placement::Place;
-use huddle_problem::workload::{Job, Kind, Relation, WHOLE, WhenFull, Workload};
+use huddle_problem::workload::{Job, Kind, Relation, WHOLE, Workload};
 use huddle_record::PropertySummary;
 use huddle_runtime::faults::{FaultTimeline, reliability};
 use itertools::Itertools;
@@ -86,6 +85,7 @@ pub fn stays(outcome: &JobsOutcome) -> impl Iterator<Item = Stay> {
             job: job as u32,
             started,
             ended,
+            turns: record.turn..record.turn + 1,
             places: record.places.clone(),
             settled: None,
             messages: 0,
@@ -394,26 +394,16 @@ impl Checker<'_> {
         let settled = self.settled();
         // A scheduler on a node knows nothing of components without it.
         let sees_all = !self.has_servers() || self.plan.instance.container.components().len() == 1;
-        // Within a moment, jobs that have waited start first, by priority.
-        let turn = |&Stay { job, started, .. }: &Stay| {
-            let has_waited = self.outcome.jobs[job as usize].job.arrives < started;
-            (started, Reverse(has_waited.then(|| self.kind(job).priority)), job)
-        };
-        let all = stays(self.outcome).sorted_by_key(turn).collect_vec();
+        let all = stays(self.outcome).sorted_by_key(|stay| (stay.started, stay.turns.start)).collect_vec();
         // For each kind, the earlier stays.
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
-        for (position, stay @ Stay { job, started, places, .. }) in all.iter().enumerate() {
+        for (position, stay @ Stay { job, started, places, turns, .. }) in all.iter().enumerate() {
             let (Job { kind: number, entry, .. }, kind) =
                 (self.outcome.jobs[*job as usize].job, self.kind(*job));
             let is_placed = *started > 0 || !settled.contains(job);
             // Nodes notice late what others have lost.
             let knows = sees_all && self.network.is_settled(*started) && !self.network.is_narrow_and_fails();
-            let delay = match self.workload.when_full {
-                _ if self.has_servers() || kind.at_most_once => START_DELAY,
-                // A job can start before an earlier one within the same moment.
-                WhenFull::Backfill => 1,
-                _ => 0,
-            };
+            let delay = if self.has_servers() || kind.at_most_once { START_DELAY } else { 0 };
             let hard =
                 kind.relations.iter().filter(|relation| relation.enforce == Enforce::Hard).collect_vec();
             if is_placed && knows && !hard.is_empty() {
@@ -424,7 +414,9 @@ impl Checker<'_> {
                     node: places[0].node,
                     others: &|kinds: &[u32]| {
                         let stays = kinds.iter().flat_map(|kind| &earlier[*kind as usize]);
-                        let stays = stays.filter(|stay| stay.job != *job && stay.ended > *started);
+                        let stays = stays.filter(|stay| {
+                            stay.job != *job && (stay.ended > *started || stay.turns.contains(&turns.start))
+                        });
                         stays.map(|stay| stay.places[0].node).collect()
                     },
                     uncertain: &|kinds: &[u32]| {
@@ -670,7 +662,7 @@ impl<'a> Network<'a> {
 }
 
 fn one_state((number, record): (usize, &JobRecord)) -> Result<(), String> {
-    let JobRecord { job, state, started, ended, places } = record;
+    let JobRecord { job, state, started, ended, places, .. } = record;
     let fits = match (state, started, ended) {
         (JobState::Finished, Some(from), Some(to)) => {
             !places.is_empty() && job.runs.is_some_and(|runs| from + runs == *to)
