@@ -4,7 +4,7 @@
 # messages are lost. The link from east to hub is worse than the others, in that direction only.
 #
 # Look at: `messages_lost` in summary.json, and events of kind `lost` in events.parquet.
-# Try: `--set network.loss=0`. `--seed 2`: other losses, the same outcome.
+# Try: `--set network.loss=0`: only the link from east loses messages. `--seed 2`: other losses, the same outcome.
 version: 1
 name: lossy-network
 description: three in ten messages are lost, and the outcome is the same

@@ -5,7 +5,7 @@
 # 13; the tie goes to the lower node for the earlier task, so task-1 moves back to small.
 #
 # Look at: the chart `stability`. task-2 has no holder before 2 s.
-# Try: delete the second event. big keeps its task.
+# Try: delete the second event, and `expect`. big keeps its task.
 version: 1
 name: request-changes
 description: a node is freed, then a second task is asked for

@@ -5,7 +5,8 @@
 #
 # Look at: the screen, or the head of the report: jobs find their next node within milliseconds, or seconds if the node where they had arrived
 # is gone.
-# Try: more at once, until there is too little room: `--set "events=[{at: 10s, upgrade: {nodes: {zone: [a, b, c]}, at_once: 6, takes: 10s}}]"`.
+# Try: half of all nodes at once: `--set "events=[{at: 10s, upgrade: {nodes: {zone: [a, b, c]}, at_once: 6, takes: 10s}}]"`.
+# With 8 at once, room runs out. Some jobs are then lost, since all nodes that know them go down together.
 version: 1
 name: rolling-upgrade
 description: all nodes are replaced, two at a time, and no job is lost

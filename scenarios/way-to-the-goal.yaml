@@ -7,7 +7,7 @@
 #
 # Look at: the bids in report.html, which show the rows as they settle, and the stitching, which is the way from state 2: read "3 ← 2, 1 ← 3,
 # 5 ← 1" as 2, 3, 1, 5. The way over 4 is as good; of several, the lowest state is taken.
-# Try: `--set bidding.strategy.q_routing.start="0"`, or a larger maze with `container.generate`.
+# Try: `--set bidding.strategy.q_routing.start="0"`, or write a larger maze into `container`.
 version: 1
 name: way-to-the-goal
 description: six states learn the way to a reward from their neighbours

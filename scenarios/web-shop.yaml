@@ -5,7 +5,7 @@
 # after the other, by the node where they arrive.
 #
 # Look at: nodes.csv and jobs.csv, which say what runs where.
-# Try: `--strategy central`, one scheduler that sees all nodes. Or `--set container.pools.c.count=0`: two zones are left. Or ask for more copies
+# Try: `--strategy central`, one scheduler that sees all nodes. Or `--set container.pools.c.count=1`: a zone of one node. Or ask for more copies
 # than there is room for.
 version: 1
 name: web-shop

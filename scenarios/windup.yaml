@@ -6,8 +6,8 @@
 # it would lead further out of the range.
 #
 # Look at: report.html. The hosts of `published` stay at 0 while hundreds of jobs wait.
-# Try: `--set "frameworks.published.control.pid.ratio=running/(running+pending)"`. This ratio is never above 1, which saves the
-# published rule here.
+# Try: `--set "frameworks.published.control.pid.ratio=running/(running+pending)" --set frameworks.published.control.pid.target=0.5`.
+# This ratio is never above 1, so it cannot be far above this target. That saves the published rule here.
 version: 1
 name: windup
 description: a controller that stops for ever, and the same one repaired
