@@ -10,7 +10,7 @@
 //! | `huddle_jobs` | `state` | jobs that have arrived |
 //! | `huddle_interruptions_total` | | how often a job lost its node |
 //! | `huddle_nodes` | `state` | nodes that are up, drained or down |
-//! | `huddle_allocated_ratio` | `resource` | what jobs hold of what all nodes had at the start |
+//! | `huddle_allocated_ratio` | `resource` | what jobs hold, of the most that each node has at any time |
 //! | `huddle_node_allocated`, `huddle_node_capacity` | `node`, `resource` | unless these are more than 5,000 series |
 //!
 //! A run has the labels `scenario`, `strategy` and `seed`.

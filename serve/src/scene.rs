@@ -79,11 +79,15 @@ impl Scene {
         [("up", count('u')), ("drained", count('c')), ("down", count('d'))]
     }
 
-    /// The share of each resource that jobs hold, of what all nodes had at the start.
+    /// The share of each resource that jobs hold, of the most that each node has at any time.
     pub fn allocated(&self) -> Vec<f64> {
         let share = |resource: usize| {
+            let mut most: Vec<f64> = self.stage.amounts.iter().map(|amounts| amounts[resource]).collect();
+            for (_, node, _, amounts) in &self.stage.turns {
+                most[*node as usize] = amounts[resource].max(most[*node as usize]);
+            }
             let used: f64 = (0..self.seen.used.len()).map(|node| self.used(node, resource)).sum();
-            let total: f64 = self.stage.amounts.iter().map(|amounts| amounts[resource]).sum();
+            let total: f64 = most.iter().sum();
             if total > 0.0 { used / total } else { 0.0 }
         };
         (0..self.stage.resources.len()).map(share).collect()

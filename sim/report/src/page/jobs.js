@@ -362,7 +362,7 @@ if (RUN.isStill) Object.assign(VIEWER, {
   told: null,
   inspect: () => [],
   begin() {
-    byId("numbers").hidden = byId("stage").hidden = true;
+    for (const part of byId("replay").children) part.hidden = part.id !== "replay-notes";
     byId("replay-notes").textContent = "Jobs and nodes were not recorded (--record metrics records them), so only the figures of the whole run are shown.";
     showDisturbed();
     showJudged(byId("conditions"));
