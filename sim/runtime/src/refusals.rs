@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use huddle_problem::model::{ContainerId, Instance};
-use huddle_problem::workload::outcome::{JobState, JobsOutcome};
+use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::{Scorer, Workload};
 
@@ -17,12 +17,11 @@ pub fn refusals(
     outcome: &JobsOutcome,
 ) -> Vec<Option<Refusal>> {
     let mut has_no_place = vec![false; workload.kinds.len()];
-    let mut waits = has_no_place.clone();
-    for record in &outcome.jobs {
-        let is_unplaced =
-            matches!(record.state, JobState::Waiting | JobState::Lost) || record.state.is_refused();
-        has_no_place[record.job.kind as usize] |= is_unplaced;
-        waits[record.job.kind as usize] |= record.state == JobState::Waiting;
+    let (mut waits, mut found_no_room) = (has_no_place.clone(), has_no_place.clone());
+    for JobRecord { job, state, .. } in &outcome.jobs {
+        has_no_place[job.kind as usize] |= !matches!(state, JobState::Running | JobState::Finished);
+        waits[job.kind as usize] |= *state == JobState::Waiting;
+        found_no_room[job.kind as usize] |= matches!(state, JobState::NoRoom | JobState::TooLarge);
     }
     if !has_no_place.contains(&true) {
         return Vec::new();
@@ -46,8 +45,8 @@ pub fn refusals(
     let has_freed_room = outcome.jobs.iter().any(|record| record.state == JobState::Finished);
     let refusal = |(kind, has_no_place): (usize, bool)| {
         let refusal = has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
-        // Nobody has looked for a place since these jobs were given up, so room at the end says nothing against the search.
-        let is_late = has_freed_room && !waits[kind];
+        // Nobody has looked for a place since these jobs were lost or given up, so room at the end says nothing against the search.
+        let is_late = !waits[kind] && (has_freed_room || !found_no_room[kind]);
         Some(if is_late { refusal.with_open_nodes("with room at the end of the run") } else { refusal })
     };
     has_no_place.into_iter().enumerate().map(refusal).collect()

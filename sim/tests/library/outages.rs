@@ -142,6 +142,29 @@ fn jobs_run_where_they_ran_before_once_zones_are_in_reach_again() {
 }
 
 #[test]
+fn an_upgrade_loses_no_job_even_if_a_node_goes_down_with_all_its_neighbours() {
+    for (at_once, seed) in (7..12).flat_map(|at_once| (0..4).map(move |seed| (at_once, seed))) {
+        let events =
+            format!("[{{at: 10s, upgrade: {{nodes: {{zone: [a, b, c]}}, at_once: {at_once}, takes: 10s}}}}]");
+        let plan = plan_with(&shipped_file("rolling-upgrade"), &[("events", &events)]);
+        let outcome = Registry::default().run(&plan, seed, None, &Control::default()).expect("it can be run");
+        let summary = summarise(&plan, seed, &outcome, Measured::default());
+        assert!(summary.keeps_properties(), "{at_once} at once, seed {seed}: {:?}", summary.properties);
+        assert_eq!(summary.jobs().counts.running, 24, "{at_once} at once, seed {seed}");
+    }
+}
+
+#[test]
+fn a_node_that_joins_at_time_0_is_there_from_the_start() {
+    for strategy in ["contract_net", "central", "{central: {at: A}}"] {
+        let triangle = TRIANGLE.replace("contract_net", strategy);
+        let workload = "workload: {jobs: {db: {demand: {cpu: 1}}}, until: {jobs: 6}}";
+        let (summary, _) = run(&format!("{triangle}{workload}\nevents: [{{at: 0s, join: B}}]\n"), 0);
+        assert_eq!(summary.jobs().counts.running, 6, "{strategy}");
+    }
+}
+
+#[test]
 fn jobs_wait_for_room_without_a_common_queue() {
     let text = "container: {nodes: {A: {cpu: 2}, B: {cpu: 2}}, edges: [[A, B]]}
 resources: {cpu: {}}

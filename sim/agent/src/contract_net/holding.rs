@@ -764,6 +764,20 @@ impl Step<'_> {
         let doublings = holding.announced.min(3);
         let next = if may_change { now + ((net.lease / 4) << doublings) } else { Nanos::MAX };
         self.wake(job, next);
+        self.publish_if_drained(job);
+    }
+
+    /// Tells all nodes of a job that pauses on a drained node. That node may soon go down, and its neighbours with it.
+    pub(super) fn publish_if_drained(&mut self, job: u32) {
+        let (workload, container) = (&self.net.workload, self.net.container(self.node.problem));
+        let has = |container, resource| workload.amount(resource, container, self.node.id) > 0;
+        let has_any = |container| (0..workload.resources.len()).any(|resource| has(container, resource));
+        let is_drained = !has_any(container) && has_any(self.net.container(0));
+        let Some(holding) = self.node.held.get(&job).filter(|_| is_drained) else { return };
+        let may_be_refused = holding.is_new && workload.when_full == WhenFull::Refuse;
+        if matches!(holding.state, State::Pauses | State::Queues) && !may_be_refused {
+            self.publish(job, holding.claim);
+        }
     }
 
     /// Long after the last fault, a job still lacks something that other nodes must give. It stops trying, so that the run can end.
