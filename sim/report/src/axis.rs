@@ -10,6 +10,8 @@ use crate::wording::{exponent, number, power_of_ten, time_unit};
 const MOST_EXPONENT: f64 = 18.0;
 /// Maximum width of a name on an axis.
 const NAME_WIDTH: f64 = 90.0;
+/// Names below an axis take turns in at most so many rows.
+const MOST_ROWS: f64 = 4.0;
 
 /// What the values of an axis are.
 #[derive(Clone, PartialEq, Debug)]
@@ -101,6 +103,11 @@ impl Axis {
         Self { scale: Scale::Counts, ..Self::rounded([0.0, most as f64], 2) }
     }
 
+    /// An axis over whole numbers.
+    pub fn whole(values: impl IntoIterator<Item = f64>) -> Self {
+        Self { scale: Scale::Counts, ..Self::over(values) }
+    }
+
     /// From 0 to 100 %.
     pub fn shares() -> Self {
         Self { scale: Scale::Shares, unit: 0.01, ..Self::over([0.0, 100.0]) }
@@ -140,7 +147,8 @@ impl Axis {
         };
         let fitting = ((length / pitch) as usize).max(1);
         let step = match &self.scale {
-            Scale::Names(names) => return name_ticks(names, length, is_vertical),
+            Scale::Names(names) if is_vertical => return name_ticks(names, length, NOTE.size * 1.5),
+            Scale::Names(names) => return name_ticks(names, length * self.rows(length) as f64, width(names)),
             Scale::Logarithmic => ((self.high - self.low) / fitting as f64).ceil(),
             Scale::Counts => self.step(fitting.min(most)).max(1.0),
             _ => self.step(fitting.min(most)),
@@ -158,6 +166,18 @@ impl Axis {
         ticks.map(|(value, label)| (value * self.unit, label)).collect()
     }
 
+    /// In how many rows the labels stand below an axis of this length. A reader can guess a number without a label, but not a name.
+    pub fn rows(&self, length: f64) -> usize {
+        match &self.scale {
+            Scale::Names(names)
+                if !names.iter().all(|name| name.starts_with(|it: char| it.is_ascii_digit())) =>
+            {
+                (width(names) * names.len() as f64 / length).ceil().clamp(1.0, MOST_ROWS) as usize
+            }
+            _ => 1,
+        }
+    }
+
     /// The room that the labels need left of a plot of this height.
     pub fn room_left(&self, height: f64) -> f64 {
         NOTE.widest(self.ticks(height, true).iter().map(|(_, label)| label)).max(30.0) + 10.0
@@ -169,9 +189,13 @@ pub fn is_far_apart(least: f64, most: f64) -> bool {
     least > 0.0 && most > 50.0 * least
 }
 
-/// Labels for all names if there is room, else for every second, fourth, sixth, ...
-fn name_ticks(names: &[String], length: f64, is_vertical: bool) -> Vec<(f64, String)> {
-    let need = if is_vertical { NOTE.size * 1.5 } else { NOTE.widest(names).min(NAME_WIDTH) + 10.0 };
+/// The room that each of these names needs across.
+fn width(names: &[String]) -> f64 {
+    NOTE.widest(names).min(NAME_WIDTH) + 10.0
+}
+
+/// Labels for all names if there is as much room as each needs, else for every second, fourth, sixth, ...
+fn name_ticks(names: &[String], length: f64, need: f64) -> Vec<(f64, String)> {
     let every = (need * names.len() as f64 / length).ceil().clamp(1.0, 1e6) as usize;
     let every = if every == 1 { 1 } else { every.next_multiple_of(2) };
     let tick =

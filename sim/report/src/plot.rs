@@ -53,15 +53,17 @@ impl Plot {
     pub fn draw_axis_below(&self, scene: &mut Scene) -> f64 {
         let (Self { area, across, .. }, face) = (self, NOTE.centred());
         scene.line([point(area.left, area.bottom), point(area.right, area.bottom)], 1.0, style::FRAME);
-        for (value, label) in across.ticks(area.width(), false) {
+        let below = |row: usize| area.bottom + 13.0 * (row + 1) as f64;
+        let rows = across.rows(area.width());
+        for ((value, label), row) in across.ticks(area.width(), false).into_iter().zip((0..rows).cycle()) {
             let (x, half) = (self.x(value), face.width(&label) / 2.0);
-            if matches!(across.scale, Scale::Linear | Scale::Logarithmic) {
+            if matches!(across.scale, Scale::Linear | Scale::Counts | Scale::Logarithmic) {
                 scene.line([point(x, area.top), point(x, area.bottom - 1.0)], 0.5, style::GRID);
             }
             scene.line([point(x, area.bottom), point(x, area.bottom + 4.0)], 1.0, style::FRAME);
-            scene.text(&label, point(x.min(scene.width - half - 1.0).max(half), area.bottom + 13.0), face);
+            scene.text(&label, point(x.min(scene.width - half - 1.0).max(half), below(row)), face);
         }
-        let mut at = point(area.centre().x, area.bottom + 29.0);
+        let mut at = point(area.centre().x, below(rows) + 3.0);
         if !across.title.is_empty() {
             scene.text(&face.shorten(&across.title, area.width()), at, face);
         }

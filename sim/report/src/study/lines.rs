@@ -97,6 +97,9 @@ impl Lines {
             }
             Places::Numbers(values) => match range(values.iter().copied()).unwrap_or_default() {
                 (low, high) if is_far_apart(low, high) => (Axis::logarithmic([low, high]), values.clone()),
+                (low, high) if values.iter().all(|value| value.fract() == 0.0) => {
+                    (Axis::whole([low, high]), values.clone())
+                }
                 (low, high) => (Axis::over([low, high]), values.clone()),
             },
         };

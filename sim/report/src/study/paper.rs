@@ -9,14 +9,13 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 use serde::Deserialize;
 
-use super::Places;
 use super::lines::HEIGHT;
 use super::results::{Column, Shape, lines, shape};
 use crate::charts::{self, ChartError};
 use crate::figure::{FigureError, UNITS_PER_MM};
 use crate::geometry::{Area, point};
 use crate::scene::Scene;
-use crate::style::LABEL;
+use crate::style::{LABEL, MOST_SERIES};
 use crate::wording::with_half;
 
 /// Why a study has no such figure or table.
@@ -30,7 +29,9 @@ pub enum PaperError {
     #[error("no variant has the metric `{0}`; there are {1}")]
     UnknownMetric(String, String),
     /// Lines need one or two fields.
-    #[error("a figure shows one field, or two of which one has few values; write a table instead")]
+    #[error(
+        "a figure shows one field, or two of which one has at most {MOST_SERIES} values; write a table instead"
+    )]
     Fields,
     /// It could not be drawn.
     #[error(transparent)]
@@ -85,9 +86,8 @@ impl Paper {
     fn columns(&self) -> impl Iterator<Item = Column<'_>> {
         let variants = &self.results.summary.variants;
         variants.iter().flat_map(|variant| variant.metrics.keys()).unique().filter_map(|key| {
-            let mut column = Column::of(key, metric::find(key)?, variants);
-            column.name = self.names.get(key).cloned().unwrap_or(column.name);
-            Some(column)
+            let column = Column::of(key, metric::find(key)?, variants);
+            Some(if let Some(name) = self.names.get(key) { column.named(name) } else { column })
         })
     }
 
@@ -104,16 +104,14 @@ impl Paper {
     /// When no variant has the metric, or more fields vary than lines can show.
     pub fn svg(&self, metric: &str, width_mm: f64, letters: f64) -> Result<String, PaperError> {
         let column = self.column(metric)?;
-        let Some(Shape::Lines { along, series }) = shape(&self.results) else {
-            return Err(PaperError::Fields);
+        let count = |field: usize| self.results.study.factors[field].levels.len();
+        let fields = match shape(&self.results) {
+            Some(Shape::Lines { along, series }) => (along, series),
+            Some(Shape::HeatMaps) if count(0) <= count(1).min(Some(MOST_SERIES)) => (1, Some(0)),
+            Some(Shape::HeatMaps) if count(1) <= Some(MOST_SERIES) => (0, Some(1)),
+            _ => return Err(PaperError::Fields),
         };
-        let (mut lines, field) =
-            (lines(&self.results, along, series, &[column]), &self.results.study.factors[along].field);
-        lines.parameter = lines.parameter.replacen(field, &self.name(field), 1);
-        lines.panels[0].series.iter_mut().for_each(|line| line.name = self.name(&line.name));
-        if let Places::Names(names) = &mut lines.places {
-            names.iter_mut().for_each(|name| *name = self.name(name));
-        }
+        let lines = lines(&self.results, fields, &[column], &|own| self.name(own));
         let (panel, units_per_mm) = (&lines.panels[0], UNITS_PER_MM * LABEL.size / letters);
         let width = width_mm * units_per_mm;
         let mut scene = Scene { title: panel.name.clone(), width, ..Scene::default() };
@@ -135,7 +133,8 @@ impl Paper {
         let (fields, variants) = (&self.results.study.factors, &self.results.summary.variants);
         let mut columns: Vec<Column<'_>> = metrics.iter().map(|key| self.column(key)).try_collect()?;
         if columns.is_empty() {
-            columns.extend(self.columns().filter(|column| column.metric.is_main && column.differs(variants)));
+            columns
+                .extend(self.columns().filter(|column| column.metric.is_main && column.is_telling(variants)));
         }
         let heads = columns.iter().map(|column| match (column.metric.unit, column.unit) {
             (Unit::Truth, _) => format!("{} (%)", column.name),
@@ -266,5 +265,43 @@ mod tests {
             "{markdown}"
         );
         assert!(paper(&[]).table(&["welfare".to_owned()], Markup::Latex).is_err());
+    }
+
+    /// A study of two fields in which the metric `optimality` has these means.
+    fn grid(fields: &str, means: &[f64], names: &[(&str, &str)]) -> Paper {
+        let variant = |mean: &f64| {
+            format!(
+                r#"{{"name": "", "values": [], "runs": 1, "verdicts": {{}}, "outcomes": 1, "limit_reached": 0, "broken": [], "metrics": {{"optimality":
+                    {{"mean": {mean}, "first_decile": 1, "median": 1, "ninth_decile": 1, "least": 1, "most": 1, "runs": 1}}}}}}"#
+            )
+        };
+        let text =
+            format!(r#"{{"fields": {fields}, "variants": [{}]}}"#, means.iter().map(variant).join(","));
+        let names = names.iter().map(|(key, name)| ((*key).to_owned(), (*name).to_owned())).collect();
+        Paper::read(&text, names).unwrap()
+    }
+
+    #[test]
+    fn a_metric_with_another_name_shows_its_values_and_not_their_gap() {
+        let table = |names| grid("{}", &[0.75], names).table(&[], Markup::Markdown).unwrap();
+        assert_eq!(table(&[]), "| gap to the optimum (%) |\n|---:|\n| 25 |\n");
+        assert_eq!(table(&[("optimality", "quality")]), "| quality (%) |\n|---:|\n| 75 |\n");
+    }
+
+    #[test]
+    fn a_figure_is_the_same_in_whatever_order_numbers_were_listed() {
+        let svg = |fields, means| grid(fields, means, &[]).svg("optimality", 88.0, 8.0).unwrap();
+        assert_eq!(
+            svg(r#"{"a": ["16", "4", "8"], "b": ["2s", "1s"]}"#, &[0.6, 0.5, 0.2, 0.1, 0.4, 0.3]),
+            svg(r#"{"a": ["4", "8", "16"], "b": ["1s", "2s"]}"#, &[0.1, 0.2, 0.3, 0.4, 0.5, 0.6])
+        );
+    }
+
+    #[test]
+    fn every_contender_has_a_label() {
+        let names = ["coalition", "classic", "cbba", "exact", "greedy", "random", "repair"];
+        let paper = grid(&format!(r#"{{"contender": {names:?}}}"#), &[0.5; 7], &[]);
+        let svg = paper.svg("optimality", 60.0, 8.0).unwrap();
+        assert!(names.iter().all(|name| svg.contains(name)), "{svg}");
     }
 }

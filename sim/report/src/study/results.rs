@@ -4,12 +4,13 @@ use std::path::{Path, PathBuf};
 
 use huddle_problem::metric::{Metric, Unit};
 use huddle_record::GraphRecord;
-use huddle_results::experiment::{Design, Factor, Levels, Results, Run, StudySummary, VariantSummary};
+use huddle_results::experiment::{Design, Factor, Results, Run, StudySummary, VariantSummary};
 use itertools::Itertools;
 
 use super::{Grid, HeatMap, HeatMaps, Lines, Panel, Places, Point, Series, StudyChart, Words};
 use crate::chart::{candidates, ecdf};
 use crate::charts::{self, ChartError};
+use crate::geometry::greatest;
 use crate::scene::Scene;
 use crate::style::MOST_SERIES;
 use crate::wording::{counted, time_unit};
@@ -28,11 +29,11 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
         Some(Shape::Lines { along, series }) => {
             let reading = "Each panel has its own scale; shares of runs range from 0 to 100 %.";
             let (columns, mut words) = differing(results, reading);
-            if results.summary.drawn {
+            if results.summary.drawn && results.study.runs_each() > 1 {
                 let intervals = "Bands and bars: 95 % intervals, after Wilson for shares of runs and after Student for means.";
                 words.notes.insert(0, intervals.to_owned());
             }
-            Some(Lines { words, ..lines(results, along, series, &columns) }.compose())
+            Some(Lines { words, ..lines(results, (along, series), &columns, &str::to_owned) }.compose())
         }
         Some(Shape::HeatMaps) => Some(heat_maps(results).compose()),
         None => None,
@@ -64,7 +65,8 @@ pub fn which(summary: &StudySummary) -> String {
         several(summary.variants_total, "variant").into_iter().chain(several(summary.problems, "problem")),
     );
     parts.push(format!("{} from seed {}", counted(summary.runs, "run"), about.first_seed));
-    parts.extend((summary.problems == 1).then(|| counted(about.nodes, "node")));
+    let may_differ = summary.problems > 1 || summary.fields.keys().any(|it| it.starts_with("container"));
+    parts.extend((!may_differ).then(|| counted(about.nodes, "node")));
     format!("{} · {} runtime", parts.join(" · "), about.runtime)
 }
 
@@ -75,8 +77,10 @@ fn ecdf(results: &Results) -> Option<Scene> {
     if study.factors.len() > 1 || study.runs_each() < 2 || results.runs.is_empty() {
         return None;
     }
-    let shown = variants.len().min(MOST_SERIES);
-    let chosen = (0..shown).map(|number| number * (variants.len() - 1) / (shown - 1).max(1));
+    // Solvers have no simulated time.
+    let timed = variants.iter().positions(|variant| variant.metrics.contains_key("converged")).collect_vec();
+    let shown = timed.len().min(MOST_SERIES);
+    let chosen = (0..shown).map(|number| timed[number * (timed.len() - 1) / (shown - 1).max(1)]);
     let curve = |variant: usize| {
         let own = || results.runs.iter().filter(|run| study.place(run.run).variant == variant as u64);
         let converged =
@@ -85,14 +89,9 @@ fn ecdf(results: &Results) -> Option<Scene> {
         let name = if study.factors.is_empty() { "all runs" } else { &variants[variant].name };
         ecdf::Curve { name: name.to_owned(), runs: own().count(), converged }
     };
-    // Solvers have no simulated time.
-    let curves = chosen
-        .filter(|variant| variants[*variant].metrics.contains_key("converged"))
-        .map(curve)
-        .collect_vec();
-    let mut notes = notes(results);
-    if shown < variants.len() {
-        let all = counted(variants.len(), "variant");
+    let (curves, mut notes) = (chosen.map(curve).collect_vec(), notes(results));
+    if shown < timed.len() {
+        let all = counted(timed.len(), "variant");
         notes.push(format!("{shown} of {all} drawn, evenly chosen; runs.csv has all."));
     }
     let title = results.summary.headline(&["converged", "converged_at_ms", "messages"]);
@@ -123,11 +122,13 @@ pub(super) fn shape(results: &Results) -> Option<Shape> {
     }
 }
 
-fn names(factor: &Factor) -> Vec<String> {
-    match &factor.levels {
-        Levels::List(values) => values.clone(),
-        Levels::Between { .. } => Vec::new(),
+/// The values of a field, each with its position in the study. Numbers ascend.
+fn values(factor: &Factor) -> (Vec<usize>, Vec<String>) {
+    let mut values = factor.levels.listed().into_iter().flatten().cloned().enumerate().collect_vec();
+    if let Some((numbers, _)) = factor.quantities() {
+        values.sort_by(|(one, _), (other, _)| numbers[*one].total_cmp(&numbers[*other]));
     }
+    values.into_iter().unzip()
 }
 
 /// A metric as charts and tables show it: in a unit that suits all variants, and of shares that are better if higher, what is missing, since
@@ -165,6 +166,11 @@ impl<'a> Column<'a> {
         Self { key, metric, name, unit, factor, is_gap: gap.is_some() }
     }
 
+    /// The same under another name. That names the metric itself, and not its gap.
+    pub fn named(self, name: &str) -> Self {
+        Self { name: name.to_owned(), is_gap: false, ..self }
+    }
+
     /// A value in this unit.
     pub fn value(&self, value: f64) -> f64 {
         (if self.is_gap { 1.0 - value } else { value }) * self.factor
@@ -175,9 +181,9 @@ impl<'a> Column<'a> {
         with_unit(&self.name, self.unit)
     }
 
-    /// Whether the means of variants differ.
-    pub fn differs(&self, variants: &[VariantSummary]) -> bool {
-        !variants.iter().map(|variant| mean(variant, self.key)).all_equal()
+    /// Whether the means of variants differ, or there is nothing to compare the only one with.
+    pub fn is_telling(&self, variants: &[VariantSummary]) -> bool {
+        variants.len() < 2 || !variants.iter().map(|variant| mean(variant, self.key)).all_equal()
     }
 
     fn point(&self, variant: &VariantSummary) -> Option<Point> {
@@ -204,12 +210,21 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
     let (differing, same): (Vec<_>, Vec<_>) = (results.study.main_metrics())
         .filter(|(_, key, _)| variants.iter().any(|variant| variant.metrics.contains_key(*key)))
         .map(|(_, key, metric)| Column::of(key, metric, variants))
-        .partition(|column| variants.len() < 2 || column.differs(variants));
+        .partition(|column| column.is_telling(variants));
     let same = same.into_iter().filter_map(|Column { key, metric, .. }| {
         let value = metric.unit.text(mean(variants.first()?, key)?);
         Some(format!("{}: {value} with every variant, so it has no panel.", metric.label(key)))
     });
-    let notes = same.chain(notes(results)).collect();
+    let waits = |variant: &&VariantSummary| differing.iter().any(|column| variant.has_waiting(column.key));
+    let waiting = variants.iter().filter(waits).map(|variant| &*variant.name).collect_vec();
+    let waiting = match waiting.len() {
+        0 => None,
+        1..=MOST_SERIES => Some(waiting.join("; ")),
+        many => Some(counted(many, "variant")),
+    };
+    let waiting =
+        waiting.map(|it| format!("Jobs still wait at the end with {it}, so their waits are lower bounds."));
+    let notes = waiting.into_iter().chain(same).chain(notes(results)).collect();
     (
         differing,
         Words { title: summary.headline(&[]), which: which(summary), reading: reading.to_owned(), notes },
@@ -225,50 +240,67 @@ fn notes(results: &Results) -> Vec<String> {
     results.summary.about.notices.iter().cloned().chain(limited).collect()
 }
 
-/// A panel for each metric, with lines along the field `along`, one for each value of the field `series`. It has no texts around it.
-pub(super) fn lines(results: &Results, along: usize, series: Option<usize>, columns: &[Column<'_>]) -> Lines {
+/// A panel for each metric, with lines along the field `along`, one for each value of the field `series`. It has no texts around it. `name`
+/// says what fields and values are called.
+pub(super) fn lines(
+    results: &Results,
+    (along, series): (usize, Option<usize>),
+    columns: &[Column<'_>],
+    name: &dyn Fn(&str) -> String,
+) -> Lines {
     let (factors, variants) = (&results.study.factors, &results.summary.variants);
-    let (factor, values) = (&factors[along], names(&factors[along]));
-    let lines = series.map_or(vec![String::new()], |other| names(&factors[other]));
+    let (factor, (positions, own)) = (&factors[along], values(&factors[along]));
+    let (lines, names) = series.map_or((vec![0], vec![String::new()]), |other| values(&factors[other]));
     // The last field changes fastest.
-    let (per_line, per_value) = if series == Some(0) { (values.len(), 1) } else { (1, lines.len()) };
+    let (per_line, per_value) = if series == Some(0) { (own.len(), 1) } else { (1, lines.len()) };
     let panel = |column: &Column<'_>| {
-        let line = |(line, name): (usize, &String)| {
-            let own = (0..values.len()).map(|value| &variants[line * per_line + value * per_value]);
-            Series { name: name.clone(), points: own.map(|variant| column.point(variant)).collect() }
+        let line = |(line, own): (&usize, &String)| {
+            let points = positions.iter().map(|at| column.point(&variants[line * per_line + at * per_value]));
+            Series { name: name(own), points: points.collect() }
         };
-        let series = lines.iter().enumerate().map(line).collect();
+        let series = lines.iter().zip(&names).map(line).collect();
         Panel { name: column.title(), is_share: column.metric.unit == Unit::Truth, series }
     };
-    let (parameter, places) = match factor.quantities() {
-        Some((numbers, unit)) => (with_unit(&factor.field, unit), Places::Numbers(numbers)),
+    let (unit, places) = match factor.quantities() {
+        Some((numbers, unit)) => {
+            let most = greatest(numbers.iter().copied());
+            let (unit, each) = if unit.is_empty() { (unit, 1.0) } else { time_unit(most) };
+            (unit, Places::Numbers(positions.iter().map(|at| numbers[*at] / each).collect()))
+        }
         None => {
-            (factor.field.clone(), Places::Names(values.iter().map(|name| short(name, &values)).collect()))
+            let all = own.iter().map(|value| name(value)).collect_vec();
+            ("", Places::Names(all.iter().map(|value| short(value, &all)).collect()))
         }
     };
+    let parameter = with_unit(&name(&factor.field), unit);
     Lines { words: Words::default(), parameter, places, panels: columns.iter().map(panel).collect() }
 }
 
-/// The settings of a contender that has some, or the key of a value such as `{fixed: 40}`, unless others have the same: the whole name would not
-/// fit below a panel.
+/// The key of a value such as `{fixed: 40}` if no other has it, or the settings of a contender if all have the same strategy: the whole name
+/// would not fit below a panel.
 fn short(name: &str, all: &[String]) -> String {
-    fn part(name: &str) -> &str {
-        let key = name.strip_prefix('{').and_then(|name| name.split_once(':')).map(|(key, _)| key.trim());
-        key.or_else(|| name.split_once(':').map(|(_, settings)| settings)).unwrap_or(name)
+    fn head(name: &str) -> &str {
+        name.trim_start_matches('{').split(':').next().unwrap_or_default().trim()
     }
-    let alike = all.iter().filter(|other| part(other) == part(name)).count();
-    if alike == 1 { part(name).to_owned() } else { name.trim_matches(['{', '}']).to_owned() }
+    let alike = all.iter().filter(|other| head(other) == head(name)).count();
+    let short = match (name.starts_with('{'), name.split_once(':')) {
+        (true, Some(_)) if alike == 1 => head(name),
+        (false, Some((_, settings))) if alike == all.len() => settings,
+        _ => name.trim_matches(['{', '}']),
+    };
+    short.to_owned()
 }
 
 fn heat_maps(results: &Results) -> HeatMaps {
     let (columns, words) =
         differing(results, "Each cell is a pair of values; its colour and number are the mean of its runs.");
+    let (factors, variants) = (&results.study.factors, &results.summary.variants);
+    let [(rows, upwards), (places, across)] = [&factors[0], &factors[1]].map(values);
     let map = |column: &Column<'_>| {
-        let cells =
-            results.summary.variants.iter().map(|variant| Some(column.point(variant)?.mean)).collect();
+        let cell = |(row, place)| Some(column.point(&variants[row * places.len() + place])?.mean);
+        let cells = rows.iter().cartesian_product(&places).map(cell).collect();
         HeatMap { name: column.title(), is_share: column.metric.unit == Unit::Truth, cells }
     };
-    let [upwards, across] =
-        [0, 1].map(|field| &results.study.factors[field]).map(|it| (it.field.clone(), names(it)));
+    let (upwards, across) = ((factors[0].field.clone(), upwards), (factors[1].field.clone(), across));
     HeatMaps { words, grid: Grid { across, upwards }, maps: columns.iter().map(map).collect() }
 }
