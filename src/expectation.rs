@@ -5,7 +5,7 @@ use itertools::Itertools;
 use serde_json::{Map, Value as Json};
 
 use crate::console::{FAINT, GOOD, WRONG, printable, styled};
-use crate::wording::{count, only_if};
+use crate::wording::{count, decimal, only_if};
 
 /// Stitchings with more stitches than this are shown without those that are as expected.
 const COMPLETE_MAX: usize = 12;
@@ -32,10 +32,16 @@ pub fn described(expectation: &ExpectationSummary) -> String {
                 |all: &Map<_, _>| all.clone().into_iter().filter(|(key, _)| differs(key)).collect();
             (in_words(&Json::Object(differing(wanted))) + &note, in_words(&Json::Object(differing(found))))
         }
-        ((wanted @ Json::Object(_), note), found) => (in_words(wanted) + &note, in_words(found)),
+        ((wanted @ Json::Object(bounds), note), found) => (in_words(wanted) + &note, rounded(found, bounds)),
         (_, found) => (in_words(&expectation.expected), in_words(found)),
     };
     printable(&format!("expected {expected}, found {found}"))
+}
+
+/// A figure with four decimals, unless it takes more to see that it is out of bounds.
+fn rounded(found: &Json, bounds: &Map<String, Json>) -> String {
+    let is_far = |found: &f64| bounds.values().filter_map(Json::as_f64).all(|it| (it - found).abs() > 1e-2);
+    found.as_f64().filter(is_far).map_or_else(|| in_words(found), |found| decimal(found, 4))
 }
 
 /// The choice with the fewest differences, and a note on it if there are several.

@@ -248,8 +248,13 @@ impl Trainer<'_> {
             vec![(*name).to_owned(), percent(reward), change(Unit::Share, found), p.unwrap_or_default()]
         }));
         let note = match is_sample {
-            true => format!("means of {DRAWS} draws of jobs that were not learned from; paired t-tests, corrected after Holm"),
-            false => "all draws came out equal, so these may be the jobs that were learned from; nothing is shown for others".to_owned(),
+            true => format!(
+                "means of {DRAWS} draws of jobs that were not learned from; paired t-tests, corrected after Holm"
+            ),
+            false => {
+                "every draw gave the same result, so this may hold only for the jobs that were learned from"
+                    .to_owned()
+            }
         };
         Ok(format!("{text}\n\n{}  {note}\n", aligned(&rows, 1)))
     }

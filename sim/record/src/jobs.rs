@@ -140,8 +140,7 @@ impl JobsSummary {
         let noun = if self.frameworks.is_empty() { "job" } else { "host" };
         let Quantiles { median, p99 } = self.time_to_place_ms?;
         let (median, p99) = (time(median), time(p99));
-        let RefusedCounts { no_room, too_large, entry_down } = self.refused;
-        let which = if no_room + too_large + entry_down > 0 { "accepted " } else { "" };
+        let which = if self.counts.refused > 0 { "accepted " } else { "" };
         Some(match self.counts.waiting {
             0 => format!("half of the {which}{noun}s start within {median}, 99 % within {p99}"),
             // Nobody knows how long these will have waited in the end.
