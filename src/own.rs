@@ -16,6 +16,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use huddle_sim::Registry;
+use huddle_sim::parameter::StrategySpec;
+use huddle_sim::random::combine;
 
 use crate::exit::{Failure, bail};
 
@@ -60,6 +62,12 @@ pub fn registry() -> Registry {
 /// Whether commands on this thread know strategies that are not built in.
 pub fn is_any() -> bool {
     OWN.with_borrow(|own| !own.is_empty())
+}
+
+/// A checksum of the files that the strategies of this registry come from; 0 if there are none.
+pub fn checksum(registry: &Registry) -> u64 {
+    let text = |spec: StrategySpec| std::fs::read(format!("{}.py", spec.name.split_once(FILE_END)?.0)).ok();
+    registry.specs().into_iter().filter_map(text).flatten().map(u64::from).fold(0, combine)
 }
 
 /// The program of this process and its first arguments, and the file with its code.

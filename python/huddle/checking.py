@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from huddle.command import Folder, Strategies, Strategy, call, options, settings
+from huddle.command import Folder, Strategies, Strategy, call, options
 from huddle.scenario import Scenario
 
 
@@ -66,6 +66,6 @@ def check(
         *options(format="json", output=folder.path, strategy=name, links="fifo" if in_order else None),
         *options(losses=losses, crashes=crashes or None, restarts=restarts, false_alarms=false_alarms),
         *options(states=states, random=random),
-        *settings(scenario._set),
+        *scenario._arguments(),
     ]
-    return Check(call("check", *arguments, scenario._file, strategies=known, progress=progress)[1])
+    return Check(call("check", *arguments, strategies=known, progress=progress)[1])

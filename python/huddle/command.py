@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import re
 import sys
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, TypeAlias
@@ -29,7 +30,39 @@ class Folder:
         if path is None:
             self._temporary = TemporaryDirectory(prefix="huddle-")
             path = self._temporary.name
-        self.path = Path(path)
+        self.path = Path(path).absolute()
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """A copy of a temporary folder has its own files, also in another process."""
+        if not hasattr(self, "_temporary"):
+            return Folder, (self.path,)
+        files = (file for file in self.path.rglob("*") if file.is_file())
+        return Folder, (), {file.relative_to(self.path): file.read_bytes() for file in files}
+
+    def __setstate__(self, files: Mapping[Path, bytes]) -> None:
+        """Writes the files of the original."""
+        for name, content in files.items():
+            (self.path / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.path / name).write_bytes(content)
+
+
+class File:
+    """A file in a folder, on which an object depends."""
+
+    def __init__(self, folder: Folder, path: Path):
+        self._folder, self._name, self._digest = folder, path.relative_to(folder.path), _digest(path)
+
+    @property
+    def path(self) -> Path:
+        """Where it is. Raises `ValueError` if it is not the same any more."""
+        path = self._folder.path / self._name
+        if _digest(path) != self._digest:
+            raise ValueError(f"{path} has changed since this object was made from it")
+        return path
+
+
+def _digest(file: Path) -> bytes | None:
+    return hashlib.sha256(file.read_bytes()).digest() if file.is_file() else None
 
 
 class Strategies:
@@ -47,9 +80,9 @@ class Strategies:
                 f"a strategy is a name, or an object of a class derived from huddle.Node, not {strategy!r}"
             )
         name = name or type(strategy).__name__
-        if not re.fullmatch(r"\w[\w. -]*", name):
+        if not re.fullmatch(r"[^\W\d][\w. -]*", name):
             raise ValueError(
-                f"{name!r} cannot name a strategy: use letters, digits, `_`, `.`, `-` and blanks"
+                f"{name!r} cannot name a strategy: use a letter, then letters, digits, `_.-` and blanks"
             )
         if self.own.setdefault(name, strategy) is not strategy:
             raise ValueError(f"two strategies are called {name}")
@@ -71,7 +104,7 @@ def call(
         if show is not None:
             show.close()
     # A scenario that repeats its run prints a line for each.
-    return code, json.loads(text.splitlines()[0]) if text.startswith("{") else {}
+    return code, json.loads(text.partition("\n")[0]) if text.startswith("{") else {}
 
 
 def options(**values: object) -> list[str]:
@@ -83,13 +116,18 @@ def options(**values: object) -> list[str]:
 
 def yaml(value: object) -> str:
     """A value as the option `--set` takes it. A text is taken as it is, such as `3ms`."""
-    return value if isinstance(value, str) else json.dumps(value, default=scalar, ensure_ascii=False)
+    return value if isinstance(value, str) else line(value)
 
 
-def scalar(value: Any) -> Any:
-    """The number in a scalar of numpy."""
-    if hasattr(value, "item"):
-        return value.item()
+def line(value: object) -> str:
+    """A value as a line of YAML. Raises `ValueError` if it has a number that is not finite."""
+    return json.dumps(value, default=_plain, ensure_ascii=False, allow_nan=False)
+
+
+def _plain(value: Any) -> Any:
+    """The number or the list in a value of numpy."""
+    if hasattr(value, "tolist"):
+        return value.tolist()
     raise TypeError(f"a scenario cannot contain {value!r}")
 
 
@@ -98,15 +136,16 @@ def settings(values: Mapping[str, object]) -> list[str]:
     return [f"--set={field}={yaml(value)}" for field, value in values.items()]
 
 
-def seed_options(seeds: int | range | Sequence[int]) -> list[str]:
+def seed_options(seeds: int | Iterable[int]) -> list[str]:
     """The options for a number of seeds, or for a range of them."""
-    if isinstance(seeds, int):
+    if not isinstance(seeds, Iterable):
         return [f"--seeds={seeds}"]
-    if not seeds or list(seeds) != list(range(seeds[0], seeds[0] + len(seeds))):
+    listed = [*seeds]
+    if not listed or listed != list(range(listed[0], listed[0] + len(listed))):
         raise ValueError(
             f"seeds must be a number of runs, or follow each other as in range(30), not {seeds!r}"
         )
-    return [f"--seeds={len(seeds)}", f"--seed={seeds[0]}"]
+    return [f"--seeds={len(listed)}", f"--set=run.seed={listed[0]}"]
 
 
 def _is_watched() -> bool:

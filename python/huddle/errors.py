@@ -27,6 +27,10 @@ class ScenarioError(ValueError):
         super().__init__(text)
         self.findings = [Finding(*finding) for finding in findings]
 
+    def __reduce__(self) -> tuple[type, tuple[object, ...]]:
+        """Lets it come back from another process."""
+        return type(self), (str(self), self.findings)
+
 
 class StrategyError(RuntimeError):
     """A strategy of your own raised an exception, which is the cause of this one."""
@@ -40,3 +44,7 @@ class StrategyError(RuntimeError):
         #: A schedule that leads to it, for `Scenario.run`; `None` for runs with faults and for very long
         #: ones.
         self.schedule = schedule
+
+    def __reduce__(self) -> tuple[type, tuple[object, ...]]:
+        """Lets it come back from another process."""
+        return type(self), (str(self), self.node, self.time, self.schedule)

@@ -7,7 +7,7 @@ from collections.abc import Hashable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from huddle.command import Folder, call
+from huddle.command import File, Folder, call
 
 if TYPE_CHECKING:
     import pyarrow as pa
@@ -20,11 +20,17 @@ class Run:
     """What a run came to. In a notebook, it shows itself as the page of the run."""
 
     def __init__(self, summary: Mapping[str, Any], folder: Folder, nodes: Mapping[str, Hashable]):
-        self._folder, self._nodes = folder, nodes
-        #: The folder with the files that `huddle run` writes: see docs/guide/output.md.
-        self.folder = Path(summary["output"])
+        self._summary, self._nodes = File(folder, Path(summary["output"]) / "summary.json"), nodes
         #: Everything in `summary.json`, by key: `messages`, `welfare`, `converged_at_ms` and others.
         self.metrics: dict[str, Any] = {key: value for key, value in summary.items() if key != "output"}
+
+    @property
+    def folder(self) -> Path:
+        """The folder with the files that `huddle run` writes: see docs/guide/output.md.
+
+        Raises `ValueError` if a later run has replaced them.
+        """
+        return self._summary.path.parent
 
     @property
     def verdict(self) -> str:

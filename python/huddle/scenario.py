@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from huddle import _huddle
-from huddle.command import Folder, Strategies, Strategy, call, options, scalar, settings, yaml
+from huddle.command import File, Folder, Strategies, Strategy, call, line, options, settings, yaml
 from huddle.run import Run
 
 if TYPE_CHECKING:
@@ -58,9 +58,9 @@ class Scenario:
         Raises `ScenarioError` with everything that is wrong.
         """
         self._nodes: dict[str, Hashable] = {}
-        wanted = _graph(request)[0] if _is_graph(request) else {"nodes": {**request}}
+        wanted = _graph(request, False)[0] if _is_graph(request) else {"nodes": {**request}}
         if _is_graph(container):
-            offered, self._nodes = _graph(container)
+            offered, self._nodes = _graph(container, True)
         else:
             offered = dict(container)
         types = dict.fromkeys(node.get("type") for node in wanted["nodes"].values())
@@ -73,29 +73,32 @@ class Scenario:
             **({"conditions": list(conditions)} if conditions else {}),
             **sections,
         }
-        self._folder: Folder | None = Folder()
-        self._file = self._folder.path / "scenario.yaml"
-        self._file.write_text(
-            "".join(f"{key}: {_yaml(value)}" for key, value in text.items()), encoding="utf-8"
-        )
-        self._set: dict[str, Any] = {}
+        folder = Folder()
+        file = folder.path / "scenario.yaml"
+        file.write_text("".join(f"{key}: {_yaml(value)}" for key, value in text.items()), encoding="utf-8")
+        self._file = File(folder, file)
+        self._set: dict[str, str] = {}
         self._read()
 
     @classmethod
     def load(cls, file: str | Path) -> Scenario:
-        """Reads a scenario file.
+        """Reads a scenario file, which must not change while the scenario is in use.
 
         Raises `ScenarioError` with everything that is wrong.
         """
         self = cls.__new__(cls)
-        self._nodes, self._folder, self._file, self._set = {}, None, Path(file), {}
+        file = Path(file).absolute()
+        self._nodes, self._file, self._set = {}, File(Folder(file.parent), file), {}
         self._read()
         return self
 
     def _read(self) -> None:
-        values = [(field, yaml(value)) for field, value in self._set.items()]
-        self.name, self._text, graphs = _huddle.read(self._file, values)
+        self.name, self._text, graphs = _huddle.read(self._file.path, [*self._set.items()])
         self._graphs = json.loads(graphs)
+
+    def _arguments(self) -> list[str]:
+        """What tells a command of this scenario."""
+        return [*settings(self._set), str(self._file.path)]
 
     def replace(self, values: Mapping[str, Any]) -> Scenario:
         """The same scenario with other values of some fields: `{"network.latency": "3ms"}`.
@@ -105,8 +108,10 @@ class Scenario:
         Raises `ScenarioError` if a field does not exist or a value does not fit.
         """
         other = type(self).__new__(type(self))
-        other._nodes, other._folder, other._file = self._nodes, self._folder, self._file
-        other._set = {**self._set, **values}
+        other._nodes, other._file = self._nodes, self._file
+        # Values are set in order, and one can be a part of another. So the newest come last.
+        other._set = {field: text for field, text in self._set.items() if field not in values}
+        other._set.update((field, yaml(value)) for field, value in values.items())
         other._read()
         return other
 
@@ -117,6 +122,8 @@ class Scenario:
     @property
     def container(self) -> nx.Graph:
         """The container as a networkx graph, with the attributes of its nodes.
+
+        Its edges have neither attributes nor a direction.
 
         Raises `ValueError` if it has more than 200,000 nodes.
         """
@@ -156,12 +163,12 @@ class Scenario:
         known, folder, scratch = Strategies(), Folder(output), Folder()
         name = None if strategy is None else known.add(strategy)
         arguments = options(format="json", no_charts=True, output=folder.path, seed=seed, record=record)
-        arguments += options(strategy=name) + settings(self._set)
+        arguments += options(strategy=name) + self._arguments()
         if schedule is not None:
             file = scratch.path / "schedule.yaml"
             file.write_text(schedule, encoding="utf-8")
             arguments += options(schedule=file)
-        _, summary = call("run", *arguments, self._file, strategies=known, progress=progress)
+        _, summary = call("run", *arguments, strategies=known, progress=progress)
         return Run(summary, folder, self._nodes)
 
     def __repr__(self) -> str:
@@ -208,7 +215,7 @@ def _is_graph(value: object) -> bool:
     return hasattr(value, "nodes") and hasattr(value, "edges")
 
 
-def _graph(graph: Any) -> tuple[dict[str, Any], dict[str, Hashable]]:
+def _graph(graph: Any, is_container: bool) -> tuple[dict[str, Any], dict[str, Hashable]]:
     """The nodes and edges of a networkx graph, and its nodes by the names that they get."""
     names = {str(node): node for node in graph.nodes}
     if len(names) < len(graph):
@@ -218,7 +225,7 @@ def _graph(graph: Any) -> tuple[dict[str, Any], dict[str, Hashable]]:
     edges: list[Any] = []
     for start, end, values in graph.edges(data=True):
         more = _attributes(values, dropped)
-        if graph.is_directed():
+        if graph.is_directed() and is_container:
             more["directed"] = True
         edges.append({"from": str(start), "to": str(end), **more} if more else [str(start), str(end)])
     if dropped:
@@ -234,6 +241,8 @@ def _attributes(values: Mapping[Any, Any], dropped: set[str]) -> dict[str, Any]:
         value = value.item() if getattr(value, "ndim", None) == 0 else value
         if value is None or (isinstance(value, float) and math.isnan(value)):
             continue
+        if isinstance(value, float) and math.isinf(value):
+            raise ValueError(f"the attribute `{key}` is {value}, but numbers must be finite")
         if isinstance(value, (str, int, float, bool)):
             kept[str(key)] = value
         else:
@@ -245,14 +254,10 @@ def _yaml(value: Any, indent: str = "") -> str:
     """A value after its key, with a line for each entry that has entries itself."""
     entries = value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
     if not any(isinstance(one, (dict, list)) for one in entries):
-        return _line(value)
+        return line(value) + "\n"
     indent += "  "
     if isinstance(value, list):
-        return "\n" + "".join(f"{indent}- {_line(one)}" for one in value)
+        return "\n" + "".join(f"{indent}- {line(one)}\n" for one in value)
     keys = (json.dumps(str(key), ensure_ascii=False) for key in value)
     lines = (f"{indent}{key}: {_yaml(one, indent)}" for key, one in zip(keys, entries, strict=True))
     return "\n" + "".join(lines)
-
-
-def _line(value: Any) -> str:
-    return json.dumps(value, default=scalar, ensure_ascii=False) + "\n"

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from huddle.command import Folder, Strategies, Strategy, call, options, seed_options, settings, yaml
+from huddle.command import File, Folder, Strategies, Strategy, call, options, seed_options, settings, yaml
 from huddle.run import read_table
 from huddle.scenario import Scenario
 
@@ -23,12 +23,18 @@ class Study:
     """The runs of a comparison or a sweep. In a notebook, it shows itself as a chart."""
 
     def __init__(self, printed: Mapping[str, Any], folder: Folder, labels: Mapping[str, str]):
-        self._folder, self._labels = folder, labels
-        #: The folder with the files that `huddle compare` writes: see docs/guide/output.md.
-        self.folder = Path(printed["output"])
+        self._study, self._labels = File(folder, Path(printed["output"]) / "study.json"), labels
         #: Everything in `study.json`: the variants with means and 95 % intervals, and the contrasts between
         #: them.
         self.summary: dict[str, Any] = printed["study"]
+
+    @property
+    def folder(self) -> Path:
+        """The folder with the files that `huddle compare` writes: see docs/guide/output.md.
+
+        Raises `ValueError` if a later study has replaced them.
+        """
+        return self._study.path.parent
 
     @property
     def runs(self) -> pa.Table:
@@ -101,13 +107,14 @@ def compare(
     Raises `StrategyError` if a strategy of your own raises an exception.
     """
     known, labels, folder = Strategies(), {}, Folder(output)
-    named = strategies.items() if isinstance(strategies, Mapping) else [(None, one) for one in strategies]
-    for label, strategy in named:
+    for label, strategy in _named(strategies):
         name = known.add(strategy, label)
+        if name in labels:
+            raise ValueError(f"the strategy {name} is listed twice")
         labels[name] = label or name
-    arguments = options(format="json", output=folder.path, problems=problems) + seed_options(seeds)
+    arguments = options(format="json", output=folder.path, problems=problems) + scenario._arguments()
     # A comma in the settings of a contender stands in brackets, so this list can be split again.
-    arguments += [f"--with={','.join(labels)}", *settings(scenario._set), str(scenario._file)]
+    arguments += [f"--with={','.join(labels)}", *seed_options(seeds)]
     return Study(call("compare", *arguments, strategies=known, progress=progress)[1], folder, labels)
 
 
@@ -116,28 +123,37 @@ def sweep(
     vary: Mapping[str, Values],
     *,
     strategy: Strategy | None = None,
-    seeds: int = 1,
+    seeds: int | range = 1,
     problems: int | None = None,
     output: str | Path | None = None,
+    resume: bool | None = None,
     progress: bool | None = None,
 ) -> Study:
     """Runs a scenario with many values of its fields: `{"network.loss": [0, 0.1, 0.2]}`.
 
     It does what `huddle sweep` does.
     Every combination runs with so many `seeds`, on so many `problems`. Under the field `bidding.strategy`,
-    the values are strategies. With `output`, an interrupted sweep goes on where it ended.
+    the values are strategies, or a dict that gives each a name.
+    `resume` keeps the runs that an earlier sweep has left in `output`. It is the default unless there are
+    strategies of your own, since nobody can tell whether these have changed.
 
     Raises `StrategyError` if a strategy of your own raises an exception.
     """
     known, folder = Strategies(), Folder(output)
-    arguments = options(format="json", output=folder.path, name=scenario.name, problems=problems, seeds=seeds)
-    arguments += settings(scenario._set)
+    arguments = options(format="json", output=folder.path, name=scenario.name, problems=problems)
+    arguments += scenario._arguments() + seed_options(seeds)
     if strategy is not None:
         arguments += settings({"bidding.strategy": known.add(strategy)})
     for field, values in vary.items():
-        if not isinstance(values, str):
-            listed = [known.add(value) if field == "bidding.strategy" else yaml(value) for value in values]
-            values = ",".join(listed)
+        if field == "bidding.strategy" and not isinstance(values, str):
+            values = ",".join(known.add(one, name) for name, one in _named(values))
+        elif not isinstance(values, str):
+            values = ",".join(map(yaml, values))
         arguments.append(f"--vary={field}={values}")
-    _, printed = call("sweep", *arguments, scenario._file, strategies=known, progress=progress)
+    arguments += options(fresh=bool(known.own) if resume is None else not resume)
+    _, printed = call("sweep", *arguments, strategies=known, progress=progress)
     return Study(printed, folder, {})
+
+
+def _named(strategies: Iterable[Any]) -> Iterable[tuple[str | None, Strategy]]:
+    return strategies.items() if isinstance(strategies, Mapping) else [(None, one) for one in strategies]

@@ -20,6 +20,7 @@ use huddle_sim::model::Value;
 use huddle_sim::parameter::{ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes};
 use huddle_sim::plan::SECOND;
 use huddle_sim::record::GraphRecord;
+use huddle_sim::{Registry, solver};
 use pyo3::call::PyCallArgs;
 use pyo3::exceptions::{PyOSError, PyValueError};
 use pyo3::prelude::*;
@@ -65,6 +66,11 @@ fn call(
     show: Option<Py<PyAny>>,
 ) -> PyResult<(u8, String)> {
     let (caller, raised) = (Caller::default(), Raised::default());
+    let built_in = Registry::default().specs();
+    let is_taken = |name: &str| built_in.iter().any(|it| it.name == name) || solver::by_name(name).is_some();
+    if let Some((name, _)) = strategies.iter().find(|(name, _)| is_taken(name)) {
+        return Err(PyValueError::new_err(format!("`{name}` is built in; give your strategy another name")));
+    }
     let own = strategies.into_iter().map(|named| registration_of(named, &raised)).collect();
     let (sender, mut receiver) = channel();
     let called = caller.clone();
@@ -72,7 +78,7 @@ fn call(
         let run = || huddle::call(&arguments, own, &called);
         // While it is attached once, a thread attaches again much faster.
         let result = Python::attach(|py| py.detach(|| catch_unwind(AssertUnwindSafe(run))));
-        // Only if the interpreter ends is there nobody to hear of the result.
+        // After a second interrupt, nobody waits for the result.
         let _ = sender.send(result);
     });
     let mut interrupt = None;
@@ -86,7 +92,12 @@ fn call(
             (Some(show), Some((runs, text))) => show.call1(py, (runs, text)).map(drop),
             _ => Ok(()),
         };
-        if let Err(error) = py.check_signals().and(shown) {
+        let signalled = py.check_signals();
+        if signalled.is_err() && interrupt.is_some() {
+            // A strategy in an endless loop never lets the run stop.
+            return signalled.map(|()| Default::default());
+        }
+        if let Err(error) = signalled.and(shown) {
             caller.stop();
             interrupt.get_or_insert(error);
         }

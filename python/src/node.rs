@@ -8,7 +8,7 @@ use pyo3::prelude::*;
 use pyo3::types::{PyDict, PyMappingProxy, PyString, PyTuple};
 
 use crate::strategy::Names;
-use crate::value::{copied, set_item};
+use crate::value::{copied, deep_copy, set_item};
 
 /// A container node under a strategy of your own.
 ///
@@ -73,6 +73,18 @@ impl Site {
 }
 
 impl Node {
+    /// A node in the same place, with copies of all attributes.
+    pub fn duplicate<'py>(object: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyAny>> {
+        let (site, known) = (object.cast::<Self>()?.borrow().site.clone(), PyDict::new(object.py()));
+        // Python cannot copy these, and they never change.
+        for fixed in site.iter().flat_map(|site| [&site.attributes, &site.bids]) {
+            known.set_item(fixed.as_ptr() as usize, fixed)?;
+        }
+        let copy = deep_copy(object, &known)?;
+        copy.cast::<Self>()?.borrow_mut().site = site;
+        Ok(copy)
+    }
+
     fn site(&self) -> PyResult<&Site> {
         let text =
             "this object is not in a container yet: only `start`, `receive` and `holders` can use this";
@@ -87,6 +99,11 @@ impl Node {
     #[pyo3(signature = (*_arguments, **_settings))]
     fn new(_arguments: &Bound<'_, PyTuple>, _settings: Option<&Bound<'_, PyDict>>) -> Self {
         Self::default()
+    }
+
+    /// Lets Python copy and pickle the attributes of a node. The copy is in no container.
+    fn __getnewargs__<'py>(&self, py: Python<'py>) -> Bound<'py, PyTuple> {
+        PyTuple::empty(py)
     }
 
     /// The name of this container node.

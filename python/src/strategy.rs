@@ -17,7 +17,7 @@ use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::node::{Effect, Node, Site};
-use crate::value::{copied, deep_copy, describe, pickled, size, unpickled};
+use crate::value::{copied, describe, pickled, size, unpickled};
 
 /// The longest text of a message in a story.
 const SUMMARY_MAX: usize = 80;
@@ -104,7 +104,7 @@ impl PythonStrategy {
 
     fn object(&self, py: Python<'_>) -> PyResult<Object> {
         let prototype = self.prototype.as_ref().map_err(|error| error.clone_ref(py))?;
-        Ok(Object(Some(Arc::new(duplicate(prototype.bind(py))?.unbind()))))
+        Ok(Object(Some(Arc::new(Node::duplicate(prototype.bind(py))?.unbind()))))
     }
 
     /// Lets the object act, and applies what it does.
@@ -118,9 +118,7 @@ impl PythonStrategy {
     ) -> PyResult<()> {
         let Some(shared) = &mut agent.object.0 else { return Ok(()) };
         if Arc::get_mut(shared).is_none() {
-            let copy = duplicate(shared.bind(py))?;
-            copy.cast::<Node>()?.borrow_mut().site = shared.bind(py).cast::<Node>()?.borrow().site.clone();
-            *shared = Arc::new(copy.unbind());
+            *shared = Arc::new(Node::duplicate(shared.bind(py))?.unbind());
         }
         let object = shared.bind(py).clone();
         let node = object.cast::<Node>()?;
@@ -207,19 +205,6 @@ fn unknown(graph: &str, name: &Bound<'_, PyAny>) -> PyErr {
     PyValueError::new_err(format!("`holders` names `{name}`, which is no {graph} node"))
 }
 
-/// An object of the same class with copies of all attributes.
-fn duplicate<'py>(object: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyAny>> {
-    made(&object.get_type(), &deep_copy(&object.getattr(intern!(object.py(), "__dict__"))?)?)
-}
-
-/// An object with these attributes.
-fn made<'py>(class: &Bound<'py, PyAny>, attributes: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyAny>> {
-    let py = class.py();
-    let object = class.call_method1(intern!(py, "__new__"), (class,))?;
-    object.getattr(intern!(py, "__dict__"))?.call_method1(intern!(py, "update"), (attributes,))?;
-    Ok(object)
-}
-
 impl Message {
     fn new(py: Python<'_>, content: Py<PyAny>) -> PyResult<Self> {
         let bytes = u32::try_from(size(content.bind(py))?).unwrap_or(u32::MAX);
@@ -279,7 +264,7 @@ impl Insight for PythonStrategy {
         let Some(object) = &agent.object.0 else { return true };
         state.word(u64::from(agent.has_started) << 1 | u64::from(agent.failure.is_some()));
         let described = Python::attach(|py| {
-            describe(&object.bind(py).getattr(intern!(py, "__dict__"))?, state)?;
+            describe(object.bind(py), state)?;
             agent.delayed.iter().try_for_each(|(number, message)| {
                 state.word(u64::from(*number));
                 describe(message.content.bind(py), state)
@@ -351,11 +336,7 @@ impl<'de> Deserialize<'de> for Message {
 impl Serialize for Object {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let Some(object) = &self.0 else { return serde_bytes::serialize(&b""[..], serializer) };
-        let bytes = Python::attach(|py| {
-            let object = object.bind(py);
-            let parts = (object.get_type(), object.getattr(intern!(py, "__dict__"))?);
-            pickled(parts.into_pyobject(py)?.as_any())
-        });
+        let bytes = Python::attach(|py| pickled(object.bind(py)));
         serde_bytes::serialize(&bytes.map_err(S::Error::custom)?, serializer)
     }
 }
@@ -366,10 +347,7 @@ impl<'de> Deserialize<'de> for Object {
         if bytes.is_empty() {
             return Ok(Self(None));
         }
-        let object = Python::attach(|py| {
-            let parts = unpickled(py, &bytes)?;
-            PyResult::Ok(made(&parts.get_item(0)?, &parts.get_item(1)?)?.unbind())
-        });
+        let object = Python::attach(|py| unpickled(py, &bytes).map(Bound::unbind));
         Ok(Self(Some(Arc::new(object.map_err(D::Error::custom)?))))
     }
 }

@@ -7,7 +7,10 @@ use pyo3::intern;
 use pyo3::prelude::*;
 use pyo3::types::{
     PyBool, PyBytes, PyDict, PyFloat, PyFrozenSet, PyInt, PyList, PyMappingProxy, PySet, PyString, PyTuple,
+    PyType,
 };
+
+use crate::node::Node;
 
 /// Containers that are nested more deeply are left to Python's own functions, which know objects that contain themselves.
 const DEPTH_MAX: u32 = 32;
@@ -24,48 +27,55 @@ pub fn set_item(dict: &Bound<'_, PyDict>, key: &str, value: &Value) -> PyResult<
 
 /// A copy that shares nothing that can change.
 pub fn copied<'py>(value: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyAny>> {
-    copied_at(value, 0)
+    copied_at(value, 0).or_else(|_| deep_copy(value, &PyDict::new(value.py())))
 }
 
+/// Copies the usual containers much faster than Python does.
 fn copied_at<'py>(value: &Bound<'py, PyAny>, depth: u32) -> PyResult<Bound<'py, PyAny>> {
-    if is_constant(value) {
+    if is_flat(value) {
         return Ok(value.clone());
     }
-    let py = value.py();
-    if depth > DEPTH_MAX {
-        return deep_copy(value);
-    }
-    if let Ok(dict) = value.cast_exact::<PyDict>() {
+    let (py, depth) = (value.py(), deeper(depth)?);
+    if let Ok(dict) = value.cast_exact::<PyDict>()
+        && dict.iter().all(|(key, _)| is_flat(&key))
+    {
         let copy = dict.copy()?;
         for (key, item) in dict.iter().filter(|(_, item)| !is_constant(item)) {
-            copy.set_item(key, copied_at(&item, depth + 1)?)?;
+            copy.set_item(key, copied_at(&item, depth)?)?;
         }
         return Ok(copy.into_any());
     }
     if let Ok(tuple) = value.cast_exact::<PyTuple>() {
-        if tuple.iter().all(|item| is_constant(&item)) {
-            return Ok(value.clone());
-        }
-        let items = tuple.iter().map(|item| copied_at(&item, depth + 1)).collect::<PyResult<Vec<_>>>()?;
+        let items = tuple.iter().map(|item| copied_at(&item, depth)).collect::<PyResult<Vec<_>>>()?;
         return Ok(PyTuple::new(py, items)?.into_any());
     }
     if let Ok(list) = value.cast_exact::<PyList>() {
-        let items = list.iter().map(|item| copied_at(&item, depth + 1)).collect::<PyResult<Vec<_>>>()?;
+        let items = list.iter().map(|item| copied_at(&item, depth)).collect::<PyResult<Vec<_>>>()?;
         return Ok(PyList::new(py, items)?.into_any());
     }
-    if let Ok(set) = value.cast_exact::<PySet>() {
-        return set.call_method0(intern!(py, "copy"));
+    if value.cast_exact::<PySet>().is_ok_and(|set| set.iter().all(|item| is_flat(&item))) {
+        return value.call_method0(intern!(py, "copy"));
     }
     if value.is_instance_of::<PyMappingProxy>() {
-        return copied_at(&value.call_method0(intern!(py, "copy"))?, depth + 1);
+        return copied_at(&value.call_method0(intern!(py, "copy"))?, depth);
     }
-    deep_copy(value)
+    deep_copy(value, &PyDict::new(py))
 }
 
-/// A copy by Python's own rules, which keeps what two attributes share.
-pub fn deep_copy<'py>(value: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyAny>> {
+/// A copy by Python's own rules, which keeps what two attributes share. `known` has copies by the `id` of their originals.
+pub fn deep_copy<'py>(value: &Bound<'py, PyAny>, known: &Bound<'py, PyDict>) -> PyResult<Bound<'py, PyAny>> {
     let py = value.py();
-    py.import(intern!(py, "copy"))?.call_method1(intern!(py, "deepcopy"), (value,))
+    py.import(intern!(py, "copy"))?.call_method1(intern!(py, "deepcopy"), (value, known))
+}
+
+/// The next level of nesting. Fails if there are too many.
+fn deeper(depth: u32) -> PyResult<u32> {
+    if depth > DEPTH_MAX { Err(PyRecursionError::new_err("it is nested too deeply")) } else { Ok(depth + 1) }
+}
+
+/// Whether it is a constant, or a tuple of constants.
+fn is_flat(value: &Bound<'_, PyAny>) -> bool {
+    is_constant(value) || value.cast_exact::<PyTuple>().is_ok_and(|all| all.iter().all(|it| is_constant(&it)))
 }
 
 /// Whether nobody can change the object, and it contains no other.
@@ -79,8 +89,13 @@ fn is_constant(value: &Bound<'_, PyAny>) -> bool {
 }
 
 /// The size of a message in bytes: 8 for a number, 1 for a truth value or `None`, a text in UTF-8, and for a container the sum of what it
-/// holds. Other objects have the size of their pickle.
+/// holds. Other objects have the size of their pickle, and so has a message that contains itself.
 pub fn size(value: &Bound<'_, PyAny>) -> PyResult<usize> {
+    size_at(value, 0).or_else(|_| pickled(value).map(|bytes| bytes.len()))
+}
+
+fn size_at(value: &Bound<'_, PyAny>, depth: u32) -> PyResult<usize> {
+    let size = |item: &Bound<'_, PyAny>| size_at(item, deeper(depth)?);
     if value.is_exact_instance_of::<PyFloat>() || value.is_exact_instance_of::<PyInt>() {
         Ok(8)
     } else if let Ok(text) = value.cast_exact::<PyString>() {
@@ -113,16 +128,13 @@ pub fn unpickled<'py>(py: Python<'py>, bytes: &[u8]) -> PyResult<Bound<'py, PyAn
 
 /// Writes down everything that tells an object from others. A dict also differs by its order, which a strategy can see; a set does not.
 ///
-/// Fails for objects that contain themselves.
+/// Fails for objects that contain themselves, and for functions that keep something that can change: these are never copied.
 pub fn describe(value: &Bound<'_, PyAny>, state: &mut Description) -> PyResult<()> {
     describe_at(value, state, 0)
 }
 
 fn describe_at(value: &Bound<'_, PyAny>, state: &mut Description, depth: u32) -> PyResult<()> {
-    if depth > DEPTH_MAX {
-        return Err(PyRecursionError::new_err("the state of a node is nested too deeply"));
-    }
-    let (py, depth) = (value.py(), depth + 1);
+    let (py, depth) = (value.py(), deeper(depth)?);
     if value.is_none() {
         state.word(1);
     } else if value.is_exact_instance_of::<PyBool>() {
@@ -159,8 +171,17 @@ fn describe_at(value: &Bound<'_, PyAny>, state: &mut Description, depth: u32) ->
         words([11, items.len() as u64], state);
         items.into_iter().for_each(|item| words([item as u64, (item >> 64) as u64], state));
     } else if let Ok(name) = value.getattr(intern!(py, "__qualname__")) {
-        // A class or a function.
+        // A class, a function or a method.
         bytes(12, format!("{}.{name}", value.getattr(intern!(py, "__module__"))?).as_bytes(), state);
+        if !value.is_instance_of::<PyType>() {
+            describe_at(&py.import("huddle.functions")?.call_method1("parts", (value,))?, state, depth)?;
+        }
+    } else if value.is_instance_of::<PyMappingProxy>() {
+        state.word(16);
+        describe_at(&value.call_method0(intern!(py, "copy"))?, state, depth)?;
+    } else if depth > 1 && value.is_instance_of::<Node>() {
+        // The node itself, as the owner of a method.
+        state.word(17);
     } else if let Ok(content) = value.cast::<PyBytes>() {
         bytes(13, content.as_bytes(), state);
     } else {

@@ -148,3 +148,33 @@ def test_other_threads_go_on_during_a_run():
     ended.set()
     thread.join()
     assert counted[0] > 20
+
+
+def test_the_newest_value_of_a_field_counts(triangle):
+    changed = triangle.replace({"network.loss": 0.1}).replace({"network": {"latency": "1ms"}})
+    assert "0.5" in changed.replace({"network.loss": 0.5}).to_yaml()
+
+
+def test_a_scenario_whose_file_has_changed_is_not_run(triangle, tmp_path):
+    file = tmp_path / "own.yaml"
+    file.write_text(triangle.to_yaml())
+    loaded = huddle.Scenario.load(file)
+    file.write_text(triangle.replace({"network.latency": "1s"}).to_yaml())
+    with pytest.raises(ValueError, match="has changed"):
+        loaded.run()
+
+
+def test_a_request_can_be_a_directed_graph_and_an_attribute_must_be_finite():
+    graph = nx.DiGraph([("a", "b")])
+    nx.set_node_attributes(graph, "host", "type")
+    assert len(huddle.Scenario(graph, graph).run().stitching) == 2
+    graph.nodes["a"]["battery"] = float("inf")
+    with pytest.raises(ValueError, match="`battery` is inf"):
+        huddle.Scenario(graph, graph)
+
+
+def test_comparisons_and_sweeps_take_a_range_of_seeds(triangle):
+    scenario = triangle.replace({"run.seed": 1})
+    compared = huddle.compare(["coalition"], scenario, seeds=range(5, 7))
+    swept = huddle.sweep(scenario, {"network.loss": [0]}, seeds=range(5, 7))
+    assert compared.runs["seed"].to_pylist() == swept.runs["seed"].to_pylist() == [5, 6]

@@ -1,6 +1,8 @@
+import multiprocessing
 import random
 import subprocess
 import sys
+from concurrent.futures import ProcessPoolExecutor
 
 import pytest
 from conftest import EXAMPLES, ROOT
@@ -264,3 +266,137 @@ def test_a_class_that_cannot_be_loaded_is_refused_with_the_reason(name, told):
     refused = subprocess.run([*HUDDLE, *arguments], capture_output=True, text=True, check=False)
     assert refused.returncode == 2
     assert told in refused.stderr
+
+
+class Hides(Forgetful):
+    """Keeps the latest bid in a function."""
+
+    def __init__(self, wrap):
+        self.wrap, self.holder = wrap, None
+
+    def receive(self, sender, message):
+        if self.name == "B":
+            self.broadcast(message)
+        if self.name == "B" or sender == "B":
+            self.holder = self.wrap(message)
+
+    def holders(self):
+        return {"web": self.holder and self.holder()}
+
+
+def in_closure(name):
+    return lambda: name
+
+
+def in_method(name):
+    return name.upper
+
+
+@pytest.mark.parametrize("wrap", [in_closure, in_method])
+def test_a_check_sees_what_functions_in_the_state_keep(triangle, wrap):
+    assert huddle.check(Hides(wrap), triangle).finding == huddle.check(Forgetful(), triangle).finding
+
+
+class Machine(Loudest):
+    """Has a method as its state, a slot, and its bids under another name."""
+
+    __slots__ = ("state",)
+
+    def __init__(self):
+        super().__init__()
+        self.state = self.listen
+
+    def start(self):
+        self.mine = self.bids
+        super().start()
+
+    def listen(self, sender, message):
+        super().receive(sender, message)
+
+    def receive(self, sender, message):
+        self.state(sender, message)
+
+
+def test_methods_slots_and_bids_can_be_part_of_the_state(triangle):
+    assert triangle.run(strategy=Machine()).stitching == triangle.run(strategy=Loudest()).stitching
+    assert huddle.check(Machine(), triangle).proven
+
+
+class Counter:
+    hops = 0
+
+
+class Shares(huddle.Node):
+    """Sends a tree with links to parents, and counts in an object within a set."""
+
+    def start(self):
+        if self.name == "A":
+            root = {"counters": {Counter()}}
+            root["children"] = [{"parent": root} for _ in range(3)]
+            self.broadcast(root)
+
+    def receive(self, sender, message):
+        [counter] = message["counters"]
+        counter.hops += 1
+        assert counter.hops == 1
+        assert message["children"][2]["parent"] is message
+
+    def holders(self):
+        return {}
+
+
+def test_a_message_may_contain_itself_and_receivers_share_nothing_of_it(triangle):
+    assert triangle.run(strategy=Shares()).metrics["messages"] == 2
+
+
+def test_a_sweep_takes_no_runs_from_a_strategy_with_other_settings(triangle, tmp_path):
+    def swept(patience):
+        return huddle.sweep(triangle, {"network.loss": [0]}, strategy=Settings(patience), output=tmp_path)
+
+    first = swept(1.0)
+    times = first.runs["ended_at_ms"]
+    assert swept(2.0).runs["ended_at_ms"] != times
+    with pytest.raises(ValueError, match="has changed"):
+        first.to_pandas()
+
+
+def test_the_command_does_not_resume_a_sweep_after_the_file_of_a_class_has_changed(tmp_path):
+    def sweep(text):
+        (tmp_path / "mine.py").write_text(text)
+        arguments = ["sweep", "--vary=bidding.strategy=mine.py:Loudest", ROOT / "scenarios" / "triangle.yaml"]
+        return subprocess.run([*HUDDLE, *arguments], cwd=tmp_path, capture_output=True, check=False)
+
+    text = (EXAMPLES / "loudest.py").read_text()
+    assert [sweep(one).returncode for one in (text, text, text + "# changed")] == [0, 0, 2]
+
+
+@pytest.mark.parametrize(
+    "strategies",
+    [{"cbba": Loudest()}, {"greedy": Loudest()}, {"a": "cbba", "b": "cbba"}, {"0.10": Loudest()}],
+)
+def test_contenders_that_could_be_confused_are_refused(triangle, strategies):
+    with pytest.raises(ValueError, match=r"built in|twice|cannot name"):
+        huddle.compare(strategies, triangle, seeds=1)
+
+
+def test_scenarios_strategies_results_and_errors_pass_between_processes(triangle):
+    with ProcessPoolExecutor(1, multiprocessing.get_context("spawn")) as pool:
+        run = pool.submit(triangle.run, strategy=Loudest()).result()
+        assert isinstance(pool.submit(triangle.replace, {"nonsense": 1}).exception(), huddle.ScenarioError)
+    assert run.table("timeline") == triangle.run(strategy=Loudest()).table("timeline")
+
+
+def test_a_second_interrupt_leaves_a_strategy_that_never_returns():
+    program = """
+import huddle, os, signal, time
+class Stuck(huddle.Node):
+    def start(self):
+        while True:
+            os.kill(os.getpid(), signal.SIGINT)
+            time.sleep(0.2)
+try:
+    huddle.Scenario.load("scenarios/triangle.yaml").run(strategy=Stuck())
+except KeyboardInterrupt:
+    os._exit(7)
+"""
+    assert subprocess.run([sys.executable, "-c", program], cwd=ROOT, timeout=60, check=False).returncode == 7

@@ -22,7 +22,7 @@ use crate::caller::Caller;
 use crate::console::{self, Console};
 use crate::exit::{Exit, Failure};
 use crate::options::{Printing, ResultOptions, Verbosity, assignment, duration, positive, refuse_given};
-use crate::own::registry;
+use crate::own::{self, registry};
 use crate::pipeline::{Pipeline, threads};
 use crate::progress::style;
 use crate::wording::{count, counted, only_if};
@@ -170,7 +170,8 @@ pub fn sweep(arguments: &Arguments, verbosity: Verbosity, console: &mut Console)
         Journal::clear(&folder)?;
     }
     let limit_ms = exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
-    let heading = Heading::new(study, runner.texts(), runner.checksum()?, limit_ms, shard, runner.about());
+    let checksum = runner.checksum()? ^ own::checksum(&registry);
+    let heading = Heading::new(study, runner.texts(), checksum, limit_ms, shard, runner.about());
     let (journal, todo) = Journal::open(&folder, &heading)?;
     let done = run(&runner, journal, &todo, arguments.parallel, verbosity);
     let (done, all) =
