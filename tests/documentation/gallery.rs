@@ -132,7 +132,7 @@ fn photographed(page: &str, output: &Path) -> Option<Drawn> {
     let (_, top, _, high) = tab.place("#timeline");
     let scrolled = tab.value("scrollY").as_f64().expect("a number");
     let clip = json!({"x": 0, "y": 0, "width": WIDTH, "height": (scrolled + top + high).ceil(), "scale": 1});
-    let options = json!({"captureBeyondViewport": true, "clip": clip});
+    let options = json!({"captureBeyondViewport": true, "clip": clip, "format": "webp", "quality": 90});
     Some(Drawn { told, bytes: tab.drawn(options) })
 }
 
