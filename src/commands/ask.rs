@@ -126,7 +126,8 @@ pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
     page.iter().try_for_each(|page| files::check_new(page, true, "name a file for the page"))?;
     let earlier = against.as_deref().map(read_answer).transpose()?;
     let pipeline = Pipeline::start(false)?;
-    let (plan, directory) = read_cluster(files, &pipeline.registry)?;
+    let (plan, directory) =
+        read_cluster(files, matches!(question, Question::Fit { .. }), &pipeline.registry)?;
     let notices = plan.notices.clone();
     let cluster = Cluster::new(plan, directory, &pipeline.registry, &pipeline.control)?;
     let answer = match question.answer(&cluster).map_err(Failure::Input)? {
@@ -138,7 +139,7 @@ pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
     }
     let changes = earlier.map(|earlier| answer.changes(&earlier));
     console.result(&match format {
-        Format::Json => screen::json_line(&answer, changes.as_deref()),
+        Format::Json => screen::json_line(&answer, changes.as_deref(), &notices),
         Format::Text if verbosity.quiet => format!("{}\n", screen::sentence(&answer)),
         Format::Text => screen::whole(&answer, changes.as_deref(), &notices),
     })?;
@@ -227,7 +228,11 @@ fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId
 }
 
 /// What the files describe: a cluster of Kubernetes, or a scenario.
-fn read_cluster(mut files: Vec<PathBuf>, registry: &Registry) -> Result<(Plan, Directory), Failure> {
+fn read_cluster(
+    mut files: Vec<PathBuf>,
+    with_next: bool,
+    registry: &Registry,
+) -> Result<(Plan, Directory), Failure> {
     if files.is_empty() {
         let hint = "name a file with -f, or pipe what `kubectl get nodes,pods,deployments -A -o json` prints";
         ensure!(!io::stdin().is_terminal(), "there is no cluster to ask about; {hint}");
@@ -235,7 +240,7 @@ fn read_cluster(mut files: Vec<PathBuf>, registry: &Registry) -> Result<(Plan, D
     }
     let (sources, strategies) = (sources(&files)?, registry.specs());
     if sources.iter().any(Source::has_objects) {
-        return Ok(kubernetes::read(&sources, "cluster", &strategies)?);
+        return Ok(kubernetes::read(&sources, "cluster", with_next, &strategies)?);
     }
     let [Source { file, text }] = &sources[..] else {
         bail!("there are no Kubernetes objects in these files, and only one can be a scenario");

@@ -344,3 +344,101 @@ fn a_label_that_no_node_has_is_not_taken_for_another_of_the_same_short_name() {
         assert_eq!(answer(&cluster.place(), "pending").1, Some(1), "{key}");
     }
 }
+
+/// One core, and a hard constraint to spread over zones with this policy for taints.
+fn spreading(policy: &str) -> Value {
+    let mut spec = cores("1");
+    spec["topologySpreadConstraints"] = serde_json::json!([{
+        "maxSkew": 1,
+        "topologyKey": "topology.kubernetes.io/zone",
+        "whenUnsatisfiable": "DoNotSchedule",
+        "labelSelector": {"matchLabels": {"app": "web"}},
+        "nodeTaintsPolicy": policy,
+    }]);
+    spec
+}
+
+#[test]
+fn a_zone_whose_nodes_are_down_holds_back_pods_that_must_spread_unless_they_honour_taints() {
+    for (policy, is_held) in [("Ignore", true), ("Honor", false)] {
+        let with = |nodes| Cluster::with(&["a", "b", "c"], 1).deploy("web", spreading(policy), nodes);
+        let (text, _) = answer(&with(&["a-0", "b-0", "c-0"]).place(), "lose --each zone");
+        assert_eq!(text.ends_with("hold back up to 1 pod."), is_held, "{text}");
+
+        let mut cluster = with(&["a-0", "b-0", ""]);
+        let node = &mut cluster.items[2];
+        node["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+        node["spec"]["taints"] =
+            serde_json::json!([{"key": "node.kubernetes.io/unreachable", "effect": "NoExecute"}]);
+        assert_eq!(answer(&cluster.place(), "pending").1, Some(is_held.into()), "{policy}");
+    }
+}
+
+#[test]
+fn further_copies_are_like_the_template_and_not_like_earlier_pods() {
+    for (nodes, fit) in [(&["a-0"][..], "Yes: 3 more"), (&[], "Yes: 4 more")] {
+        let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("500m"), nodes);
+        cluster.items[2]["spec"]["template"]["spec"] = cores("2");
+        let (text, _) = answer(&cluster.place(), "fit deployment/web -n shop");
+        assert!(text.starts_with(fit), "{text}");
+    }
+}
+
+#[test]
+fn a_budget_covers_the_pods_that_its_selector_matches_of_whichever_workload() {
+    let upgraded = |pods: &[usize], available| {
+        let cluster = Cluster::with(&["a"], 3).deploy("db", cores("1"), &["a-0", "a-1"]);
+        let mut cluster = cluster.deploy("web", cores("1"), &["a-0"]).with_budget("lead", available);
+        cluster.items[8]["spec"]["selector"]["matchLabels"] = serde_json::json!({"role": "lead"});
+        pods.iter().for_each(|pod| cluster.items[*pod]["metadata"]["labels"]["role"] = "lead".into());
+        answer(&cluster.place(), "upgrade").0
+    };
+    let broken = "No: the disruption budget pdb/lead -n shop is broken";
+    assert_eq!(upgraded(&[4], 1), format!("{broken}: 0 of 1 copies stay up, and it asks for 1."));
+    assert_eq!(upgraded(&[4, 7], 1), format!("{broken}: 0 of 2 copies stay up, and it asks for 1."));
+    assert!(upgraded(&[4, 7], 0).starts_with("Yes"));
+}
+
+#[test]
+fn a_pod_of_a_daemon_set_can_wait_and_one_that_is_tied_to_its_node_cannot_move() {
+    let mut cluster = Cluster::with(&["a"], 1).deploy("agent", cores("5"), &[""]);
+    cluster.items[1]["kind"] = "DaemonSet".into();
+    cluster.items[2]["metadata"]["ownerReferences"][0] =
+        serde_json::json!({"kind": "DaemonSet", "name": "agent", "controller": true});
+    assert_eq!(answer(&cluster.place(), "pending"), ("1 of 1 pods waits.".to_owned(), Some(1)));
+
+    let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
+    cluster.items[2]["spec"]["template"]["spec"]["nodeName"] = "a-0".into();
+    assert_eq!(answer(&cluster.place(), "lose node/a-0").1, Some(1));
+}
+
+#[test]
+fn volumes_keep_pods_in_their_zone_and_are_used_up() {
+    let with = |volume_name: &str, mode: &str, nodes: &[&str]| {
+        let mut spec = cores("1");
+        spec["volumes"] = serde_json::json!([{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]);
+        let mut cluster = Cluster::with(&["a", "b"], 2).deploy("db", spec, nodes);
+        cluster.items.push(serde_json::json!({
+            "apiVersion": "v1", "kind": "PersistentVolume",
+            "metadata": {"name": "disk", "labels": {"failure-domain.beta.kubernetes.io/zone": "a"}},
+            "spec": {"accessModes": [mode]},
+        }));
+        for name in ["data", "other"] {
+            cluster.items.push(serde_json::json!({
+                "apiVersion": "v1", "kind": "PersistentVolumeClaim",
+                "metadata": {"name": name, "namespace": "shop"},
+                "spec": {"volumeName": volume_name, "storageClassName": "", "accessModes": [mode]},
+            }));
+        }
+        cluster
+    };
+    assert_eq!(answer(&with("disk", "ReadWriteOnce", &["a-0"]).place(), "lose -l zone=a").1, Some(1));
+    assert_eq!(
+        answer(&with("disk", "ReadWriteOncePod", &["", "a-0"]).place(), "pending").0,
+        "1 of 2 pods waits."
+    );
+
+    let mut two_claims = with("", "ReadWriteOnce", &["", ""]);
+    two_claims.items[6]["spec"]["volumes"][0]["persistentVolumeClaim"]["claimName"] = "other".into();
+    assert!(answer(&two_claims.place(), "pending").0.starts_with("1 of 2 pods waits."));
+}

@@ -124,7 +124,8 @@ impl<'a> Cluster<'a> {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         };
         let jobs = workload.jobs(&plan.instance.container, plan.run.seed).into_iter();
-        let jobs = jobs.map(|job| Job { arrives: 0, runs: None, ..job }).collect();
+        let is_there = |job: &Job| !directory.owners[&*workload.kinds[job.kind as usize].name].is_planned;
+        let jobs = jobs.filter(is_there).map(|job| Job { arrives: 0, runs: None, ..job }).collect();
         (plan.bidding, plan.network, plan.faults) =
             (Bidding::of_jobs(), Network::default(), Faults::default());
         plan.run.runtime = RuntimeKind::Virtual;
@@ -154,7 +155,7 @@ impl<'a> Cluster<'a> {
         &self.workload().kinds[kind].name
     }
 
-    /// The first of some kinds: that of the template, if the pods of a Deployment differ.
+    /// The first of some kinds: that of the next pod, if the pods of a Deployment differ.
     pub fn first_of(&self, kinds: &BTreeSet<&str>) -> Option<usize> {
         (0..self.workload().kinds.len()).find(|kind| kinds.contains(self.kind(*kind)))
     }

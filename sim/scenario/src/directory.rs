@@ -39,8 +39,13 @@ pub struct Owner {
     pub labels: Labels,
     /// The names of its pods, as far as they have any. Those that run come first, in the order of [`Kind::running`](huddle_problem::workload::Kind).
     pub pods: Vec<String>,
-    /// How many of its pods, of whichever kind, must stay up by a disruption budget.
-    pub budget: Option<u64>,
+    /// The disruption budgets that cover these pods, each with how many of all its pods must stay up. One that covers this object and no
+    /// other has the name of the object.
+    pub budgets: BTreeMap<String, u64>,
+    /// Whether there are no such pods yet: the one job of this kind only says what the next one would be like.
+    pub is_planned: bool,
+    /// Whether these pods must spread, and count lost nodes as empty places until they are deleted.
+    pub counts_lost_nodes: bool,
 }
 
 impl Owner {
@@ -71,8 +76,8 @@ impl Directory {
         };
         let kinds = plan.workload().into_iter().flat_map(|workload| &workload.kinds);
         let owner = |kind: &Kind| {
-            let budget = (kind.available > 0).then_some(kind.available.into());
-            Owner { name: kind.name.to_string(), budget, ..Owner::default() }
+            let budget = (kind.available > 0).then(|| (kind.name.to_string(), kind.available.into()));
+            Owner { name: kind.name.to_string(), budgets: BTreeMap::from_iter(budget), ..Owner::default() }
         };
         Self {
             nodes: container.nodes().map(labels).collect(),

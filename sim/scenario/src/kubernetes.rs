@@ -68,26 +68,27 @@ impl Source {
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
 pub fn adopt(sources: &[Source], name: &str, strategies: &[StrategySpec]) -> Result<Adopted, Diagnostics> {
-    convert(sources, name)?.0.checked(strategies)
+    convert(sources, name, false)?.0.checked(strategies)
 }
 
 /// The plan of the scenario that [`adopt`] makes, and what its nodes and jobs are called in the cluster. Notices for those who edit the scenario
-/// are left out.
+/// are left out. With `with_next`, the first kind of each controller is that of its next pod, see [`Owner::is_planned`](crate::directory::Owner).
 ///
 /// # Errors
 /// As for [`adopt`].
 pub fn read(
     sources: &[Source],
     name: &str,
+    with_next: bool,
     strategies: &[StrategySpec],
 ) -> Result<(Plan, Directory), Diagnostics> {
-    let (Adopted { text, notices }, directory) = convert(sources, name)?;
+    let (Adopted { text, notices }, directory) = convert(sources, name, with_next)?;
     let mut plan = writing::read_back(&text, strategies)?;
     plan.notices.splice(..0, notices.into_iter().filter(|notice| kinds::is_about_pods(notice)));
     Ok((plan, directory))
 }
 
-fn convert(sources: &[Source], name: &str) -> Result<(Adopted, Directory), Diagnostics> {
+fn convert(sources: &[Source], name: &str, with_next: bool) -> Result<(Adopted, Directory), Diagnostics> {
     let located = |found| {
         let with_source = |found: Diagnostics, source: &Source| found.with_source(&source.file, &source.text);
         sources.iter().fold(Diagnostics::new(found), with_source)
@@ -102,7 +103,7 @@ fn convert(sources: &[Source], name: &str) -> Result<(Adopted, Directory), Diagn
         let file = sources.first().map_or(Path::new(""), |source| &source.file);
         return Err(located(Mistake::locate([mistake], file, "")));
     }
-    let workload = kinds::gather(&objects, &mut cluster, &mut notices);
+    let workload = kinds::gather(&objects, with_next, &mut cluster, &mut notices);
     let rules = rules::of_all(&workload, &mut cluster, &objects, &mut notices);
     let text = page::write(name, sources, &cluster, &workload.kinds, &rules, &mut notices);
     let directory = Directory {

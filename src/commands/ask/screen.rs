@@ -12,8 +12,9 @@ const MOST: [(usize, usize); 3] = [(3, 5), (20, 10), (1, 200)];
 const MOST_NOTICES: usize = 5;
 
 /// The answer as one line of JSON.
-pub fn json_line(answer: &Answer, changes: Option<&[String]>) -> String {
+pub fn json_line(answer: &Answer, changes: Option<&[String]>, notices: &[String]) -> String {
     let mut json = serde_json::to_value(answer).expect("an answer has text keys and plain values only");
+    json["notices"] = notices.into();
     if let Some(changes) = changes {
         json["changes"] = changes.into();
     }

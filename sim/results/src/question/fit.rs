@@ -46,7 +46,9 @@ pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
         1 => format!("Yes: 1 more copy of {of} fits. Then {scarce}."),
         copies => format!("Yes: {copies} more copies of {of} fit. Then {scarce}."),
     };
-    let total = cluster.jobs.iter().filter(|job| job.kind as usize == kind).count() + copies;
+    let total =
+        cluster.jobs.iter().filter(|job| cluster.owner(job.kind as usize).is(cluster.owner(kind))).count()
+            + copies;
     let group = Group {
         of: of.clone(),
         count: *copies as u64,

@@ -3,13 +3,15 @@
 use std::io;
 
 use huddle_problem::model::ContainerId;
+use huddle_problem::plan::faults::{Fault, FaultEvent};
+use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::JobsOutcome;
 use itertools::Itertools;
 
-use super::{Answer, Case, Cluster, ORDERS, Variant, displaced, worst};
+use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, displaced, worst};
 
 /// Takes the nodes of one place after the other away, such as those of each zone, and sees which pods do not run again. Pods that waited
-/// before do not count.
+/// before do not count. Lost nodes count as deleted; the answer also says what waits until they are.
 ///
 /// # Errors
 /// When the question was interrupted.
@@ -26,10 +28,35 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
         let (order, (gone, displaced, groups)) = worst(&seen, |(gone, ..)| *gone);
         let here = seen.iter().map(|(other, ..)| (*other > 0) == (*gone > 0)).collect();
         alike = std::cmp::min_by_key(alike, here, |alike| alike.iter().filter(|is| **is).count());
-        let numbers = [("nodes", nodes.len()), ("pods", *displaced), ("lost", *gone)];
+        let mut numbers = vec![("nodes", nodes.len()), ("pods", *displaced), ("lost", *gone)];
+        if cluster.directory().owners.values().any(|owner| owner.counts_lost_nodes) {
+            numbers.push((HELD, held_back(cluster, nodes, order, groups)?));
+        }
         cases.push(Case::new(name, *gone == 0, &numbers, groups.clone(), Variant { order, ..variant }));
     }
-    Ok(cluster.answer(["lose", "lost"], sentence(&cases), cases, &alike))
+    let mut sentence = sentence(&cases);
+    if let Some(most @ 1..) = cases.iter().filter_map(|case| case.numbers.get(HELD).copied()).max() {
+        let pods = counted(most, if cases.iter().all(|case| case.yes) { "pod" } else { "more pod" });
+        sentence += &format!(
+            " Until the lost nodes are deleted, topology spread constraints hold back up to {pods}."
+        );
+    }
+    Ok(cluster.answer(["lose", "lost"], sentence, cases, &alike))
+}
+
+/// The name of the number that [`held_back`] finds.
+const HELD: &str = "held_back";
+
+/// How many more pods wait while the lost nodes are not deleted. Until then, a topology spread constraint counts their places as empty ones,
+/// just as it does those of drained nodes.
+fn held_back(cluster: &Cluster, nodes: &[ContainerId], order: u64, lost: &[Group]) -> io::Result<usize> {
+    let drain = |node: &ContainerId| FaultEvent { at: CHANGE, fault: Fault::Drain(*node), lasts: None };
+    let outcome = cluster.run(&Variant { events: nodes.iter().map(drain).collect(), more: None, order })?;
+    let owners =
+        displaced(&outcome).1.into_iter().map(|job| cluster.owner(outcome.jobs[job].job.kind as usize));
+    let waiting = owners.filter(|owner| owner.counts_lost_nodes).map(ToString::to_string).counts();
+    let lost = |of: &String| lost.iter().filter(|it| it.of == *of).map(|it| it.count as usize).sum();
+    Ok(waiting.iter().map(|(of, count)| count.saturating_sub(lost(of))).sum())
 }
 
 /// The most places that are named in a sentence.

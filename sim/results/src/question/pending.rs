@@ -31,7 +31,7 @@ pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io
         }
         (waiting, starts) => {
             let verb = if waiting == 1 { "waits" } else { "wait" };
-            let others = format!(" There is room for {starts} others that have no node yet.");
+            let others = format!(" There is room for {starts} more without a node yet.");
             format!("{waiting} of {all} pods {verb}.{}", if starts == 0 { "" } else { &others })
         }
     };

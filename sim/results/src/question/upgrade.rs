@@ -13,9 +13,10 @@ use itertools::Itertools;
 use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, crash, worst};
 use crate::jobs::stays;
 
-/// The copies of one owner.
+/// The copies of one owner, or those that one disruption budget covers.
 #[derive(Clone, Default)]
 struct Copies {
+    is_owner: bool,
     all: u64,
     /// So many must stay up by a disruption budget.
     budget: Option<u64>,
@@ -60,22 +61,25 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     }
     all.sort_by_cached_key(|_, copies| (!copies.has_broken_budget(), copies.least, Reverse(copies.all)));
     let budgets = all.values().filter(|copies| copies.has_broken_budget()).count();
-    let down = all.values().filter(|copies| copies.least == 0).count();
-    let gone: u64 = all.values().map(|copies| copies.all.saturating_sub(copies.last)).sum();
+    let owners = || all.values().filter(|copies| copies.is_owner);
+    let workloads = owners().count();
+    let down = owners().filter(|copies| copies.least == 0).count();
+    let gone: u64 = owners().map(|copies| copies.all.saturating_sub(copies.last)).sum();
     let has_budgets = all.values().any(|copies| copies.budget.is_some());
     let well = if has_budgets { "no disruption budget is broken" } else { "all pods run again" };
     let sentence = match (budgets, gone) {
         (0, 0) if down == 0 => format!("Yes: {well}, and every workload always has a copy up."),
         (0, 0) => {
-            format!("Yes: {well}, but {down} of {} workloads have no copy up for a moment.", all.len())
+            format!("Yes: {well}, but {down} of {workloads} workloads have no copy up for a moment.")
         }
         (0, gone) => format!("No: {gone} pods do not run again."),
         (budgets, _) => {
             let (first, copies) = &all.first().expect("some budget is broken");
+            let of = if copies.is_owner { "of " } else { "" };
             let more = if budgets == 1 { String::new() } else { format!(", and {} more", budgets - 1) };
             let least = copies.budget.unwrap_or(0);
             format!(
-                "No: the disruption budget of {first} is broken{more}: {} of {} copies stay up, and it asks for {least}.",
+                "No: the disruption budget {of}{first} is broken{more}: {} of {} copies stay up, and it asks for {least}.",
                 copies.least, copies.all
             )
         }
@@ -86,34 +90,42 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
         let why = budget.map(|budget| format!("its budget asks for {budget}")).unwrap_or_default();
         Group { of: owner.clone(), count: copies.least, total: copies.all, why, ..Group::default() }
     };
-    let numbers = [("workloads", all.len()), ("broken_budgets", budgets), ("down", down)];
+    let numbers = [("workloads", workloads), ("broken_budgets", budgets), ("down", down)];
     let groups = all.iter().map(group).collect();
     let case = Case::new(&format!("{at_once} at once"), yes, &numbers, groups, variant(order));
     let alike = seen.iter().map(|copies| (broken(copies) == 0) == yes).collect_vec();
     Ok(cluster.answer(["upgrade", "always up"], sentence, vec![case], &alike))
 }
 
-/// How many copies of each owner were up.
+/// How many copies of each owner, and under each budget, were up.
 fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> {
     let kinds = &cluster.workload().kinds;
-    let owners: Vec<String> = (0..kinds.len()).map(|kind| cluster.owner(kind).to_string()).collect();
+    let groups_of = |kind: usize| {
+        let owner = cluster.owner(kind);
+        let mut groups = IndexMap::from([(owner.to_string(), None)]);
+        groups.extend(owner.budgets.iter().map(|(about, least)| (about.clone(), Some(*least))));
+        groups
+    };
+    let groups = (0..kinds.len()).map(groups_of).collect_vec();
     let kind_of = |job: u32| outcome.jobs[job as usize].job.kind as usize;
     let mut all: IndexMap<String, Copies> = IndexMap::new();
     // What stops at a moment stops before anything starts again.
     let mut turns: Vec<(Nanos, i64, u32)> = Vec::new();
     let stays = stays(outcome).filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started);
     for Stay { job, started, ended, .. } in stays.sorted_by_key(|stay| stay.job) {
-        if started < CHANGE {
-            let copies = all.entry(owners[kind_of(job)].clone()).or_default();
+        for (position, (name, budget)) in groups[kind_of(job)].iter().enumerate().filter(|_| started < CHANGE)
+        {
+            let copies = all.entry(name.clone()).or_default();
             copies.all += 1;
             (copies.least, copies.last) = (copies.all, copies.all);
-            copies.budget = copies.budget.max(cluster.owner(kind_of(job)).budget);
+            (copies.is_owner, copies.budget) = (position == 0, *budget);
         }
         turns.extend((started >= CHANGE).then_some((started, 1, job)));
         turns.extend((ended < Nanos::MAX).then_some((ended, -1, job)));
     }
     for (_, change, job) in turns.into_iter().sorted_unstable() {
-        if let Some(copies) = all.get_mut(&owners[kind_of(job)]) {
+        for name in groups[kind_of(job)].keys() {
+            let Some(copies) = all.get_mut(name) else { continue };
             copies.last = copies.last.saturating_add_signed(change);
             copies.least = copies.least.min(copies.last);
         }

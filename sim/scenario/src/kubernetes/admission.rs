@@ -5,13 +5,16 @@
 
 use itertools::{Itertools, chain};
 
-use super::object::{Expression, Object, Pod, PodSpec, Selector, Terms};
+use super::object::{Expression, NodeTerm, NodeTerms, Object, Pod, PodSpec, Selector, Terms, Toleration};
 use super::objects::Objects;
 use super::owners::families;
 use super::quantity::Amounts;
 
 /// The label that tells the revisions of a Deployment apart.
 pub(super) const HASH: &str = "pod-template-hash";
+
+/// The labels that have the name of a pod's Job.
+const JOB_NAMES: [&str; 2] = ["job-name", "batch.kubernetes.io/job-name"];
 
 /// Fills in what is missing in all templates, and in pods that nobody has made yet. Templates get the namespace and the place of their
 /// controllers.
@@ -24,9 +27,13 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         if kind == "Deployment" {
             template.metadata.labels.entry(HASH.to_owned()).or_insert_with(|| format!("template of {name}"));
         }
+        if kind == "Job" {
+            template.metadata.labels.extend(JOB_NAMES.map(|label| (label.to_owned(), name.clone())));
+        }
+        pin(&mut template.spec);
         template
     });
-    let is_new = |pod: &&mut Pod| pod.metadata.creation_timestamp.is_none() && pod.spec.node_name.is_none();
+    let is_new = |pod: &&mut Pod| pod.metadata.creation_timestamp.is_none() && !pod.spec.is_bound();
     for pod in pods.values_mut().filter(is_new).chain(templates) {
         set_requests(pod, objects);
         let unknown = chain(set_priority(&mut pod.spec, objects), set_runtime(&mut pod.spec, objects));
@@ -37,11 +44,22 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
     learn_from_pods(objects);
 }
 
+/// Turns the `nodeName` of a template into rules: its pods run there or nowhere, and no taint keeps them from being scheduled.
+fn pin(spec: &mut PodSpec) {
+    if spec.is_bound() {
+        let name = Expression::new("metadata.name", "In", [std::mem::take(&mut spec.node_name)]);
+        let node_selector_terms = vec![NodeTerm { match_fields: vec![name], ..NodeTerm::default() }];
+        spec.affinity.node_affinity.required = Some(NodeTerms { node_selector_terms });
+        let (operator, effect) = ("Exists".to_owned(), "NoSchedule".to_owned());
+        spec.tolerations.push(Toleration { operator, effect, ..Toleration::default() });
+    }
+}
+
 /// Plugins and webhooks of a cluster add tolerations and selectors to pods. What all pods of a controller have there, its next ones get, too.
 fn learn_from_pods(objects: &mut Objects) {
     let shared = families(objects).into_iter().filter_map(|(id, family)| {
-        // Pods of an earlier revision say nothing about the next ones. The template of a Job never changes.
-        family.controller.filter(|it| id[0] == "Job" || it.status.updated_replicas >= family.pods.len())?;
+        // Pods of an earlier revision say nothing about the next ones.
+        family.controller.filter(|_| !family.has_outdated_pods(&id[0]))?;
         let (first, others) = family.pods.split_first()?;
         let (mut tolerations, mut selector) =
             (first.spec.tolerations.clone(), first.spec.node_selector.clone());

@@ -18,7 +18,7 @@ pub(super) const USUAL_RESOURCES: [&str; 3] = ["cpu", "memory", "pods"];
 
 const UNSCHEDULABLE: &str = "node.kubernetes.io/unschedulable";
 
-/// A node that is ready.
+/// A node.
 pub(super) struct Node<'o> {
     pub name: &'o str,
     pub labels: Labels,
@@ -79,7 +79,9 @@ impl<'o> Node<'o> {
 /// All nodes.
 #[derive(Default)]
 pub(super) struct Cluster<'o> {
+    /// Those that are ready.
     pub nodes: Vec<Node<'o>>,
+    pub not_ready: Vec<Node<'o>>,
     /// The position of each node, by name.
     positions: BTreeMap<&'o str, usize>,
     /// The labels that become attributes, with their names as such.
@@ -101,7 +103,9 @@ impl<'o> Cluster<'o> {
             let more = if more.is_empty() { String::new() } else { format!(", and {} more", more.len()) };
             notices.push(format!("{place}: the node {} is not ready and left out{more}", metadata.name));
         }
-        let mut cluster = Self { nodes: ready.into_iter().map(Node::new).collect(), ..Self::default() };
+        let [nodes, not_ready] =
+            [ready, others].map(|machines| machines.into_iter().map(Node::new).collect());
+        let mut cluster = Self { nodes, not_ready, ..Self::default() };
         let requested: BTreeSet<String> =
             objects.pods_and_templates().flat_map(|pod| pod.spec.requests().into_keys()).collect();
         for (position, node) in cluster.nodes.iter_mut().enumerate() {
@@ -168,7 +172,7 @@ impl<'o> Cluster<'o> {
 
     /// The position of the node on which a pod runs, if that node is there.
     pub fn node_of(&self, pod: &PodSpec) -> Option<usize> {
-        self.positions.get(pod.node_name.as_deref()?).copied()
+        self.positions.get(&*pod.node_name).copied()
     }
 
     /// Whether any node has some of a resource.

@@ -1,7 +1,7 @@
 //! What runs: each controller, and each pod without one, becomes a kind of job.
 
 use std::cmp::Reverse;
-use std::collections::HashMap;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use itertools::Itertools;
 
@@ -53,15 +53,25 @@ pub(super) struct Kind<'o> {
 struct Replica<'o> {
     /// The pod, or the template if it has not been made.
     pod: &'o Pod,
-    is_made: bool,
+    state: State,
     requests: Amounts,
     node: Option<usize>,
     reach: Reach,
 }
 
-/// Makes the kinds. What pods request that belong to their node is taken off what the node has.
+#[derive(Clone, Copy, PartialEq)]
+enum State {
+    Made,
+    Wanted,
+    /// It would be made if one more were wanted.
+    Next,
+}
+
+/// Makes the kinds. What pods request that belong to their node is taken off what the node has. With `with_next`, the first kind of each
+/// controller is that of its next pod, even if no pod is like it yet.
 pub(super) fn gather<'o>(
     objects: &'o Objects,
+    with_next: bool,
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
 ) -> Workload<'o> {
@@ -71,11 +81,26 @@ pub(super) fn gather<'o>(
         (identity(&target.kind, metadata.namespace(), &target.name), (least, most))
     });
     let scaled: HashMap<_, _> = autoscalers.collect();
-    let (mut kinds, mut fixed, mut volumes) = (Vec::new(), Vec::new(), Volumes::default());
-    for (number, (owner @ [kind, _, name], family)) in families(objects).iter().enumerate() {
+    let (families, selected) = (families(objects), objects.selected_labels());
+    let running = families.values().flat_map(|family| &family.pods).copied();
+    let mut volumes = Volumes::new(running.filter(|pod| cluster.node_of(&pod.spec).is_some()));
+    let (mut kinds, mut fixed) = (Vec::new(), Vec::new());
+    let single =
+        families.iter().filter(|([kind, ..], family)| kind == "Pod" && family.model().spec.is_bound());
+    notices.extend(single.map(|([.., name], family)| (name, &family.model().place)).next().map(|(name, place)| {
+        format!("{place}: pods without a controller, such as {name}, start again here if their node is lost; in a cluster they do not")
+    }));
+    for (number, (owner @ [kind, ..], mut family)) in
+        families.iter().map(|(id, it)| (id, it.clone())).enumerate()
+    {
         if kind == "DaemonSet" || kind == "Node" {
-            fixed.extend(place_fixed(family, cluster));
-            continue;
+            fixed.extend(place_fixed(&family, cluster));
+            // Those that wait are like any other pods. Their affinity names their node.
+            family.pods.retain(|pod| !pod.spec.is_bound());
+            family.controller = None;
+            if family.pods.is_empty() {
+                continue;
+            }
         }
         let wanted = family.controller.map_or(0, |controller| wanted(kind, controller));
         // An autoscaler leaves alone what was scaled to 0.
@@ -83,9 +108,9 @@ pub(super) fn gather<'o>(
             .get(owner)
             .filter(|_| wanted > 0)
             .map_or(wanted, |(least, most)| wanted.clamp(*least, *most));
-        let replicas = replicas(family, name, wanted, objects, cluster, &mut volumes);
-        let made = kinds_of(family, owner, number, replicas);
-        notices.extend(differences(family, owner, wanted, &made));
+        let replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
+        let made = kinds_of(&family, owner, number, replicas, &selected);
+        notices.extend(differences(&family, owner, wanted, &made));
         kinds.extend(made);
     }
     volumes.finish(cluster, notices);
@@ -144,38 +169,40 @@ fn place_fixed<'o>(family: &Family<'o>, cluster: &mut Cluster) -> Vec<(&'o Pod, 
 }
 
 /// All pods: those that there are, and as many more as are wanted. These request what the template says; if no pod does, since the cluster
-/// adds defaults, what most of them do.
+/// adds defaults, what most of them do. Pods of an earlier revision cannot make that less.
 fn replicas<'o>(
-    family: &Family<'o>,
-    name: &str,
-    wanted: usize,
+    ([kind, _, name], family): (&Identity, &Family<'o>),
+    (wanted, with_next): (usize, bool),
     objects: &Objects,
     cluster: &Cluster,
     volumes: &mut Volumes,
 ) -> Vec<Replica<'o>> {
     let (pods, model) = (&family.pods, family.model());
     let claims = family.controller.map_or(&[][..], |controller| &controller.spec.volume_claim_templates);
-    let some_run = pods.iter().any(|pod| pod.spec.node_name.is_some());
-    let mut replica = |pod: &'o Pod, name: &str, is_made| {
+    let some_run = pods.iter().any(|pod| pod.spec.is_bound());
+    let mut replica = |pod: &'o Pod, name: &str, state| {
         let node = cluster.node_of(&pod.spec);
-        let claimant = Claimant { pod, name, place: &model.place, runs: node.is_some() || some_run };
+        let claimant = Claimant { pod, name, place: &model.place, runs: node.is_some(), some_run };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
-        let absent = pod.spec.node_name.as_ref().filter(|_| node.is_none() && pods.is_empty());
-        reach.held =
-            absent.map(|node| format!("its node {node} is not there")).or(held(&pod.spec)).or(reach.held);
+        reach.held = held(&pod.spec).or(reach.held);
         let mut requests = demand(pod);
-        requests.extend(reach.takes.clone().map(|disk| (disk, Quantity::ONE)));
-        Replica { pod, is_made, requests, node, reach }
+        reach.takes.iter().for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
+        Replica { pod, state, requests, node, reach }
     };
-    let mut replicas = pods.iter().map(|pod| replica(pod, &pod.metadata.name, true)).collect_vec();
+    let mut replicas = pods.iter().map(|pod| replica(pod, &pod.metadata.name, State::Made)).collect_vec();
+    let Some(controller) = family.controller else { return replicas };
     let counts = pods.iter().map(|pod| pod.spec.requests()).counts();
     let is_changed = !counts.contains_key(&model.spec.requests());
     let usual = counts.into_iter().map(|(requests, count)| (count, requests)).max().filter(|_| is_changed);
-    let names = (0..).map(|number| format!("{name}-{number}"));
+    let names = (u64::from(controller.spec.ordinals.start)..).map(|number| format!("{name}-{number}"));
     let free = names.filter(|name| pods.iter().all(|pod| pod.metadata.name != *name));
-    for name in free.take(family.controller.map_or(0, |_| wanted.saturating_sub(pods.len()))) {
-        let mut missing = replica(model, &name, false);
-        missing.requests.extend(usual.iter().flat_map(|(_, requests)| requests.clone()));
+    let states = std::iter::repeat_n(State::Wanted, wanted.saturating_sub(pods.len()));
+    for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
+        let mut missing = replica(model, &name, state);
+        for (resource, amount) in usual.iter().flat_map(|(_, requests)| requests) {
+            let own = missing.requests.entry(resource.clone()).or_default();
+            *own = if family.has_outdated_pods(kind) { *amount.max(own) } else { *amount };
+        }
         replicas.push(missing);
     }
     replicas
@@ -190,19 +217,27 @@ fn held(spec: &PodSpec) -> Option<String> {
     }
 }
 
-/// A kind for all replicas that are alike: first those as in the template, then the most.
+/// A kind for all replicas that are alike: first those like the next one, or else as in the template, then the most. Of their labels, the
+/// `selected` ones must be alike.
 fn kinds_of<'o>(
     family: &Family<'o>,
     [kind, _, name]: &Identity,
     number: usize,
     replicas: Vec<Replica<'o>>,
+    selected: &BTreeSet<&String>,
 ) -> Vec<Kind<'o>> {
+    let template = family.controller.map(|controller| &controller.spec.template);
+    let told = |pod: &'o Pod| -> BTreeMap<&String, &String> {
+        let labels = template.into_iter().chain([pod]).flat_map(|pod| &pod.metadata.labels);
+        labels.filter(|(key, _)| selected.contains(key)).collect()
+    };
     let mut alike: Vec<Vec<Replica>> = Vec::new();
     for replica in replicas {
         // Without a template, each pod has its own rules.
-        let is_alike = |other: &Replica| {
+        let is_alike = |other: &Replica<'o>| {
             other.requests == replica.requests
                 && other.reach == replica.reach
+                && told(other.pod) == told(replica.pod)
                 && (family.controller.is_some() || other.pod.spec.has_rules_of(&replica.pod.spec))
         };
         match alike.iter_mut().find(|replicas| is_alike(&replicas[0])) {
@@ -210,9 +245,11 @@ fn kinds_of<'o>(
             None => alike.push(vec![replica]),
         }
     }
-    let template = family.controller.map(|controller| &controller.spec.template);
     let written = template.map(demand);
-    alike.sort_by_key(|replicas| (Some(&replicas[0].requests) != written.as_ref(), Reverse(replicas.len())));
+    alike.sort_by_key(|replicas| {
+        let has_next = replicas.iter().any(|replica| replica.state == State::Next);
+        (!has_next, Some(&replicas[0].requests) != written.as_ref(), Reverse(replicas.len()))
+    });
     let kinds = (1..).zip(alike).map(|(position, mut replicas): (usize, Vec<Replica<'o>>)| {
         replicas.sort_by_key(|replica| replica.node.unwrap_or(usize::MAX));
         // Pods of an earlier revision count as those of the present one.
@@ -220,21 +257,26 @@ fn kinds_of<'o>(
         let deployment = without_hash(name, pod);
         let name = deployment.unwrap_or(name);
         let kind = if kind == "ReplicaSet" && deployment.is_some() { "Deployment" } else { kind };
-        let made = replicas.iter().filter(|replica| replica.is_made);
+        let made = replicas.iter().filter(|replica| replica.state == State::Made);
+        let count = replicas.iter().filter(|replica| replica.state != State::Next).count();
+        let labels = pod.metadata.labels.iter().chain(told(replicas[0].pod));
+        let mut spreads = pod.spec.topology_spread_constraints.iter();
         let owner = Owner {
             kind: kind.to_lowercase(),
             namespace: family.model().metadata.namespace().to_owned(),
             name: name.to_owned(),
-            labels: pod.metadata.labels.clone(),
+            labels: labels.map(|(key, value)| (key.clone(), value.clone())).collect(),
             pods: made.map(|replica| replica.pod.metadata.name.clone()).collect(),
-            budget: None,
+            budgets: BTreeMap::new(),
+            is_planned: count == 0,
+            counts_lost_nodes: spreads.any(|spread| spread.is_hard() && spread.counts_tainted_nodes()),
         };
         Kind {
             name: if position == 1 { name.to_owned() } else { format!("{name}-{position}") },
             owner,
             spec: &pod.spec,
             requests: replicas[0].requests.clone(),
-            replicas: replicas.len(),
+            replicas: count,
             running: replicas.iter().filter_map(|replica| replica.node).collect(),
             family: number,
             reach: replicas[0].reach.clone(),
@@ -252,7 +294,17 @@ fn differences(family: &Family, [kind, _, name]: &Identity, wanted: usize, kinds
         kinds.iter().flat_map(|kind| &kind.spec.containers).flat_map(|container| &container.ports);
     let needs_address = ports.any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str()));
     let claims_devices = kinds.iter().any(|kind| !kind.spec.resource_claims.is_empty());
+    let requests = family.model().spec.requests();
+    let asks_less = |pod: &&Pod| {
+        let own = pod.spec.requests();
+        requests.iter().any(|(resource, amount)| own.get(resource) < Some(amount))
+    };
     let notices = [
+        (family.has_outdated_pods(kind) && family.pods.iter().any(asks_less)).then(|| {
+            format!("pods of {name} request less than its template; here, they still do if they start again")
+        }),
+        (kind == "CronJob" && pods == 0)
+            .then(|| format!("{name} is a CronJob: one run of it takes its room")),
         (is_controlled && pods > wanted)
             .then(|| format!("{name} asks for {wanted} pods and has {pods}: all are imported")),
         (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
@@ -269,8 +321,15 @@ fn differences(family: &Family, [kind, _, name]: &Identity, wanted: usize, kinds
 /// What disruption budgets say about each kind.
 fn keep_budgets(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>) {
     for Object { metadata, spec, place, .. } in objects.budgets.values() {
-        let is_covered =
-            |owner: &Owner| owner.namespace == metadata.namespace() && spec.selector.matches(&owner.labels);
+        let is_covered = |owner: &Owner| {
+            owner.namespace == metadata.namespace()
+                && spec.selector.as_ref().is_some_and(|it| it.matches(&owner.labels))
+        };
+        let first = kinds.iter().find(|kind| is_covered(&kind.owner)).map(|kind| &kind.owner);
+        let whole =
+            first.filter(|first| kinds.iter().all(|kind| is_covered(&kind.owner) == kind.owner.is(first)));
+        let about = whole
+            .map_or_else(|| format!("pdb/{} -n {}", metadata.name, metadata.namespace()), Owner::to_string);
         let covered = kinds.iter_mut().filter(|kind| is_covered(&kind.owner)).collect_vec();
         let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
         let spare = match (&spec.min_available, &spec.max_unavailable) {
@@ -283,14 +342,12 @@ fn keep_budgets(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>
             let (name, covers) =
                 (&metadata.name, if is_split { SPLIT } else { "covers several kinds of pods" });
             notices.push(format!(
-                "{place}: the budget {name} {covers}; here, each of them alone can spare {spare}"
+                "{place}: the budget {name} {covers}; where pods take the room of others, each kind alone can spare {spare}"
             ));
         }
-        let of_owners = covered.iter().map(|kind| (kind.owner.to_string(), kind.replicas));
-        let of_owners = of_owners.into_grouping_map().sum();
         for kind in covered {
-            let least = of_owners[&kind.owner.to_string()].saturating_sub(spare) as u64;
-            kind.owner.budget = kind.owner.budget.max(Some(least));
+            let least = kind.owner.budgets.entry(about.clone()).or_default();
+            *least = (*least).max((pods - spare) as u64);
             kind.available = kind.available.max(kind.replicas.saturating_sub(spare));
         }
     }

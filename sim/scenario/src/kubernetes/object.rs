@@ -9,6 +9,9 @@ pub(super) use crate::directory::Labels;
 /// The beginning of the resources that stand for ports of a node.
 pub(super) const PORT: &str = "port:";
 
+/// The value of `whenUnsatisfiable` that makes a constraint a preference.
+pub(super) const SOFT: &str = "ScheduleAnyway";
+
 /// Reads a field; `null` means that it is missing.
 fn present<'de, T: Deserialize<'de> + Default, D: Deserializer<'de>>(value: D) -> Result<T, D::Error> {
     Option::deserialize(value).map(Option::unwrap_or_default)
@@ -53,6 +56,7 @@ objects! {
     }
     Metadata {
         name: String,
+        generate_name: String,
         namespace: Option<String>,
         labels: Labels,
         annotations: Labels,
@@ -69,7 +73,7 @@ objects! {
     Taint { key: String, value: String, effect: String }
 
     PodSpec {
-        node_name: Option<String>,
+        node_name: String,
         node_selector: Labels,
         affinity: Affinity,
         tolerations: Vec<Toleration>,
@@ -139,14 +143,16 @@ objects! {
         selector: Selector,
         template: Pod,
         volume_claim_templates: Vec<Claim>,
+        ordinals: Ordinals,
     }
+    Ordinals { start: u32 }
     ControllerStatus { conditions: Vec<StatusCondition>, succeeded: usize, updated_replicas: usize }
     CronJob { suspend: bool, job_template: Controller }
     ReplicationController { replicas: Option<usize>, selector: Labels, template: Pod }
 
     Autoscaler { scale_target_ref: Reference, min_replicas: Option<usize>, max_replicas: Option<usize> }
     Service { selector: Labels }
-    Budget { selector: Selector, min_available: Option<Share>, max_unavailable: Option<Share> }
+    Budget { selector: Option<Selector>, min_available: Option<Share>, max_unavailable: Option<Share> }
     PriorityClass { value: i64, global_default: bool, preemption_policy: String }
     LimitRange { limits: Vec<Limit> }
     Limit { r#type: String, default: Amounts, default_request: Amounts, min: Amounts, max: Amounts }
@@ -193,7 +199,7 @@ impl Share {
 
 impl Metadata {
     pub fn namespace(&self) -> &str {
-        self.namespace.as_deref().unwrap_or("default")
+        self.namespace.as_deref().filter(|name| !name.is_empty()).unwrap_or("default")
     }
 
     /// What made this object and looks after it.
@@ -207,7 +213,24 @@ pub(super) fn has_all(labels: &Labels, wanted: &Labels) -> bool {
     wanted.iter().all(|(key, value)| labels.get(key) == Some(value))
 }
 
+impl Spread {
+    /// Whether it keeps pods off nodes, and does not only advise against them.
+    pub fn is_hard(&self) -> bool {
+        self.when_unsatisfiable != SOFT
+    }
+
+    /// Whether nodes count although they have taints that the pod does not tolerate, as all have that are down.
+    pub fn counts_tainted_nodes(&self) -> bool {
+        self.node_taints_policy != "Honor"
+    }
+}
+
 impl Selector {
+    /// The labels that it looks at.
+    pub fn keys(&self) -> impl Iterator<Item = &String> {
+        self.match_labels.keys().chain(self.match_expressions.iter().map(|test| &test.key))
+    }
+
     pub fn matches(&self, labels: &Labels) -> bool {
         has_all(labels, &self.match_labels) && self.match_expressions.iter().all(|test| test.matches(labels))
     }
@@ -324,15 +347,26 @@ impl PodSpec {
         })
     }
 
+    /// Whether it has a node.
+    pub fn is_bound(&self) -> bool {
+        !self.node_name.is_empty()
+    }
+
+    /// All terms of its affinity to pods, and against them.
+    pub fn pod_terms(&self) -> impl Iterator<Item = &PodTerm> {
+        let Affinity { pod_affinity, pod_anti_affinity, .. } = &self.affinity;
+        [pod_affinity, pod_anti_affinity].into_iter().flat_map(|Terms { required, preferred }| {
+            required.iter().chain(preferred.iter().map(|term| &term.pod_affinity_term))
+        })
+    }
+
     /// The labels of nodes that its rules ask for.
     pub fn labels_of_nodes(&self) -> impl Iterator<Item = &String> {
-        let Affinity { node_affinity: nodes, pod_affinity, pod_anti_affinity } = &self.affinity;
+        let nodes = &self.affinity.node_affinity;
         let required = nodes.required.iter().flat_map(|terms| &terms.node_selector_terms);
         let terms = required.chain(nodes.preferred.iter().map(|term| &term.preference));
         let of_nodes = terms.flat_map(|term| &term.match_expressions).map(|expression| &expression.key);
-        let pods = [pod_affinity, pod_anti_affinity].into_iter().flat_map(|Terms { required, preferred }| {
-            required.iter().chain(preferred.iter().map(|term| &term.pod_affinity_term))
-        });
+        let pods = self.pod_terms();
         let of_spreads = self.topology_spread_constraints.iter().map(|spread| &spread.topology_key);
         self.node_selector.keys().chain(of_nodes).chain(pods.map(|term| &term.topology_key)).chain(of_spreads)
     }

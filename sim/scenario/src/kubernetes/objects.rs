@@ -1,15 +1,19 @@
 //! All objects of all files, by what they are.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::diagnostic::{Finding, escaped};
 use indexmap::IndexMap;
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 use serde::de::IgnoredAny;
 
 use super::Source;
+use super::admission::HASH;
 use super::document::{self, Document, Head, Mismatch};
 use super::object::*;
+
+/// The label that each namespace has.
+pub(super) const NAMESPACE_NAME: &str = "kubernetes.io/metadata.name";
 
 /// How objects are told apart: by kind, namespace and name.
 pub(super) type Identity = [String; 3];
@@ -52,10 +56,13 @@ impl Incoming<'_> {
     /// Puts the object among those of its kind.
     fn keep<Spec: Field, Status: Field>(
         self,
-        object: Object<Spec, Status>,
+        mut object: Object<Spec, Status>,
         kept: &mut IndexMap<Identity, Object<Spec, Status>>,
     ) -> Result<(), Mismatch> {
-        let (kind, metadata) = (self.document.head.kind, &object.metadata);
+        let (kind, metadata) = (self.document.head.kind, &mut object.metadata);
+        if metadata.name.is_empty() && !metadata.generate_name.is_empty() {
+            metadata.name = format!("{}{}", metadata.generate_name, self.number);
+        }
         if metadata.name.is_empty() {
             return Err(Mismatch::new(
                 Some(self.document.place),
@@ -149,15 +156,31 @@ impl Objects {
     }
 
     /// All pods, and then the templates of all controllers.
-    pub fn pods_and_templates(&self) -> impl Iterator<Item = &Pod> {
+    pub fn pods_and_templates(&self) -> impl Iterator<Item = &Pod> + Clone {
         self.pods.values().chain(self.controllers.values().map(|controller| &controller.spec.template))
+    }
+
+    /// The labels of pods that budgets and rules look at. Revisions are not told apart.
+    pub fn selected_labels(&self) -> BTreeSet<&String> {
+        let specs = self.pods_and_templates().map(|pod| &pod.spec);
+        let spreads = specs.clone().flat_map(|spec| &spec.topology_spread_constraints);
+        let selectors = chain!(
+            specs.flat_map(PodSpec::pod_terms).map(|term| &term.label_selector),
+            spreads.map(|spread| &spread.label_selector),
+            self.budgets.values().map(|budget| &budget.spec.selector),
+        );
+        selectors.flatten().flat_map(Selector::keys).filter(|key| *key != HASH).collect()
     }
 
     /// Kinds that would matter, but of which there are none. Whoever leaves them out of `kubectl get` may not know.
     pub fn missing(&self) -> Vec<String> {
         let mut volumes = self.pods_and_templates().flat_map(|pod| &pod.spec.volumes);
         let has_claims = volumes.any(|volume| volume.persistent_volume_claim.is_some());
+        let terms = self.pods_and_templates().flat_map(|pod| pod.spec.pod_terms());
+        let mut labels = terms.flat_map(|term| &term.namespace_selector).flat_map(Selector::keys);
+        let selects_namespaces = labels.any(|label| label != NAMESPACE_NAME);
         let missing = [
+            (selects_namespaces && self.namespaces.is_empty()).then_some("Namespace"),
             self.budgets.is_empty().then_some("PodDisruptionBudget"),
             (has_claims && self.claims.is_empty()).then_some("PersistentVolumeClaim"),
             (has_claims && self.volumes.is_empty()).then_some("PersistentVolume"),

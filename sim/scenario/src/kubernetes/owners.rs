@@ -10,7 +10,7 @@ use super::object::{Controller, Pod, StatusCondition};
 use super::objects::{Identity, Objects, identity};
 
 /// A controller with its pods. Without an object of its own it is known from its pods alone.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Family<'o> {
     pub controller: Option<&'o Controller>,
     pub pods: Vec<&'o Pod>,
@@ -20,6 +20,11 @@ impl<'o> Family<'o> {
     /// The template of its pods, or else the first of them.
     pub fn model(&self) -> &'o Pod {
         self.controller.map_or_else(|| self.pods[0], |controller| &controller.spec.template)
+    }
+
+    /// Whether some pods may be of an earlier revision than the template. The template of a Job never changes.
+    pub fn has_outdated_pods(&self, kind: &str) -> bool {
+        kind != "Job" && self.controller.is_some_and(|it| it.status.updated_replicas < self.pods.len())
     }
 }
 
@@ -55,7 +60,7 @@ pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
     let urgency =
         |pod: &Pod| Some((Reverse(pod.spec.priority.unwrap_or(0)), pod.metadata.creation_timestamp.clone()?));
     families.sort_by_cached_key(|_, Family { controller, pods }| {
-        let waiting = pods.iter().filter(|pod| pod.spec.node_name.is_none()).filter_map(|pod| urgency(pod));
+        let waiting = pods.iter().filter(|pod| !pod.spec.is_bound()).filter_map(|pod| urgency(pod));
         (waiting.min(), controller.map_or_else(|| pods[0].number, |controller| controller.number))
     });
     families

@@ -2,15 +2,15 @@
 //!
 //! | the claim | the pod runs |
 //! |---|---|
-//! | has a volume | where the `nodeAffinity` of the volume allows it |
+//! | has a volume | where the `nodeAffinity` of the volume and its labels allow it |
 //! | waits for the first pod (`WaitForFirstConsumer`) | where its class can make a volume (`allowedTopologies`), or has one that is free |
 //! | is in no file | nowhere, unless pods with it run already |
 //! | is for one pod at a time (`ReadWriteOncePod`) | nowhere, if another pod has it |
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::cluster::{Cluster, Node};
-use super::object::{Claim, Expression, Object, Pod, Volume};
+use super::cluster::{Cluster, Node, REGION, ZONE, current};
+use super::object::{Claim, Expression, Object, Plain, Pod, Volume};
 use super::objects::{Identity, Objects, identity};
 use super::quantity::Quantity;
 
@@ -27,8 +27,8 @@ pub(super) struct Reach {
     pub nodes: Vec<bool>,
     /// Why it cannot start anywhere.
     pub held: Option<String>,
-    /// The resource that stands for the free volumes of a class on their nodes, if it takes one.
-    pub takes: Option<String>,
+    /// For each free volume on a node that it takes, the resource that stands for those of its class.
+    pub takes: Vec<String>,
 }
 
 impl Reach {
@@ -48,8 +48,9 @@ pub(super) struct Claimant<'c> {
     pub name: &'c str,
     /// The place that notices name.
     pub place: &'c str,
-    /// Whether it runs, or another pod of its controller.
     pub runs: bool,
+    /// Whether it runs, or another pod of its controller.
+    pub some_run: bool,
 }
 
 /// Resolves the claims of pods.
@@ -59,11 +60,22 @@ pub(super) struct Volumes {
     assumed: BTreeMap<String, String>,
     /// Free volumes that are on one node each: the resource that stands for them, and how many there are on each node.
     local: BTreeMap<String, Vec<usize>>,
-    /// Claims for one pod at a time that a pod has.
-    exclusive: BTreeSet<Identity>,
+    /// Claims that a pod has. Those for one pod at a time are not for others.
+    used: BTreeSet<Identity>,
+    /// Free volumes that several nodes can use, each with the claim that gets it.
+    given: BTreeMap<usize, Identity>,
 }
 
 impl Volumes {
+    /// Starts with the claims of pods that run.
+    pub fn new<'p>(running: impl Iterator<Item = &'p Pod>) -> Self {
+        let claims = running.flat_map(|Object { metadata, spec, .. }| {
+            let claims = spec.volumes.iter().flat_map(|volume| &volume.persistent_volume_claim);
+            claims.map(|claim| identity("PersistentVolumeClaim", metadata.namespace(), &claim.claim_name))
+        });
+        Self { used: claims.collect(), ..Self::default() }
+    }
+
     /// Resolves the claims of a pod. `of_set` are those that its StatefulSet makes for it.
     pub fn reach(
         &mut self,
@@ -72,7 +84,7 @@ impl Volumes {
         objects: &Objects,
         cluster: &Cluster,
     ) -> Reach {
-        let Claimant { pod, name: pod_name, place, runs } = *claimant;
+        let Claimant { pod, name: pod_name, place, runs, some_run } = *claimant;
         let volumes =
             pod.spec.volumes.iter().filter(|own| of_set.iter().all(|claim| claim.metadata.name != own.name));
         let own = volumes.filter_map(|volume| {
@@ -87,7 +99,7 @@ impl Volumes {
             let claim = objects.claims.get(&key).or(template);
             let is_exclusive = claim
                 .is_some_and(|claim| claim.spec.access_modes.iter().any(|mode| mode == "ReadWriteOncePod"));
-            if is_exclusive && !self.exclusive.insert(key) && !runs {
+            if is_exclusive && !self.used.insert(key.clone()) && !runs {
                 reach.held =
                     Some(format!("another pod has the volume of {name}, which is for one at a time"));
             }
@@ -96,13 +108,13 @@ impl Volumes {
             });
             let mut assumed = None;
             match (claim, volume) {
-                (None, _) if !runs => {
+                (None, _) if !some_run => {
                     reach.held = Some(format!("the PersistentVolumeClaim {name} is in no file"))
                 }
                 (Some(claim), _) if claim.spec.volume_name.is_empty() => {
-                    assumed = self.bind(&name, claim, &mut reach, objects, cluster);
+                    assumed = self.bind(&key, claim, &mut reach, objects, cluster);
                 }
-                (_, Some(volume)) => reach.restrict(cluster, |node| reaches(node, &volume.spec)),
+                (_, Some(volume)) => reach.restrict(cluster, |node| reaches(node, volume)),
                 _ => {
                     assumed = Some(format!(
                         "the volume of the claim {name} is in no file: its pods can use it on any node"
@@ -119,7 +131,7 @@ impl Volumes {
     /// Resolves a claim that has no volume yet, and returns what had to be assumed.
     fn bind(
         &mut self,
-        name: &str,
+        key @ [_, _, name]: &Identity,
         claim: &Claim,
         reach: &mut Reach,
         objects: &Objects,
@@ -131,13 +143,12 @@ impl Volumes {
             None => metadata.annotations.get(IS_DEFAULT).is_some_and(|flag| flag == "true"),
         });
         let class_name = wanted.or(class.map(|class| &*class.metadata.name)).unwrap_or_default();
-        let volumes = objects.volumes.values().map(|volume| &volume.spec);
-        let free: Vec<&Volume> = volumes
-            .filter(|volume| volume.storage_class_name == class_name && suits(volume, claim))
-            .collect();
+        let is_free =
+            |it: &&Plain<Volume>| it.spec.storage_class_name == class_name && suits(&it.spec, claim);
+        let free: Vec<_> = objects.volumes.values().filter(is_free).collect();
         let free_on = |node: &Node| free.iter().filter(|volume| reaches(node, volume)).count();
         let is_local =
-            |volume: &&Volume| cluster.nodes.iter().filter(|node| reaches(node, volume)).count() == 1;
+            |volume: &&Plain<Volume>| cluster.nodes.iter().filter(|node| reaches(node, volume)).count() == 1;
         let waits = class.is_some_and(|class| class.spec.volume_binding_mode == "WaitForFirstConsumer");
         let can_make =
             class.is_none_or(|class| class.spec.provisioner != NO_PROVISIONER) && wanted != Some("");
@@ -145,11 +156,20 @@ impl Volumes {
         match class {
             _ if !free.is_empty() && can_make => {}
             _ if !free.is_empty() => {
-                if free.iter().all(is_local) {
-                    let resource = reach.takes.insert(format!("disk:{}", wanted.unwrap_or_default()));
-                    self.local.insert(resource.clone(), cluster.nodes.iter().map(free_on).collect());
-                }
                 reach.restrict(cluster, |node| free_on(node) > 0);
+                if free.iter().all(is_local) {
+                    let resource = format!("disk:{}", wanted.unwrap_or_default());
+                    self.local.insert(resource.clone(), cluster.nodes.iter().map(free_on).collect());
+                    reach.takes.push(resource);
+                } else if free
+                    .iter()
+                    .any(|it| self.given.entry(it.number).or_insert_with(|| key.clone()) == key)
+                {
+                    let consequence = "they are not counted by zone, nor for further copies";
+                    return Some(format!("pods take free volumes of the class {class_name}: {consequence}"));
+                } else {
+                    reach.held = Some(format!("no volume is left for the PersistentVolumeClaim {name}"));
+                }
             }
             _ if !is_made => reach.held = Some(format!("the PersistentVolumeClaim {name} has no volume")),
             None => {
@@ -196,6 +216,11 @@ fn suits(volume: &Volume, Object { metadata, spec, .. }: &Claim) -> bool {
         && spec.access_modes.iter().all(|mode| volume.access_modes.contains(mode))
 }
 
-fn reaches(node: &Node, volume: &Volume) -> bool {
-    node.meets_any(&volume.node_affinity.required)
+/// Older volumes have no `nodeAffinity`, but labels with their zones, as in `a__b`. Nodes without such a label can use them all.
+fn reaches(node: &Node, Object { metadata, spec, .. }: &Plain<Volume>) -> bool {
+    let mut places = metadata.labels.iter().filter(|(label, _)| [ZONE, REGION].contains(&current(label)));
+    let is_in = |(label, values): (&String, &String)| {
+        node.labels.get(current(label)).is_none_or(|own| values.split("__").any(|value| value == own))
+    };
+    places.all(is_in) && node.meets_any(&spec.node_affinity.required)
 }

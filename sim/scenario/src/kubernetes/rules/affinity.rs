@@ -6,6 +6,7 @@ use super::{Writer, condition};
 use crate::directory::Owner;
 use crate::kubernetes::cluster::{HOSTNAME, current};
 use crate::kubernetes::object::{Affinity, Labels, PodTerm, PreferredPods, Selector};
+use crate::kubernetes::objects::NAMESPACE_NAME;
 
 impl Writer<'_, '_> {
     /// Affinity to pods, and against them.
@@ -89,7 +90,7 @@ impl Writer<'_, '_> {
     fn selects(&self, term: &PodTerm, own: &str, namespace: &str, labels: &Labels) -> bool {
         let by_label = |selector: &Selector| {
             let mut labels = self.objects.namespaces.get(namespace).cloned().unwrap_or_default();
-            labels.insert("kubernetes.io/metadata.name".to_owned(), namespace.to_owned());
+            labels.insert(NAMESPACE_NAME.to_owned(), namespace.to_owned());
             selector.matches(&labels)
         };
         let is_in_scope = match (&term.namespaces[..], &term.namespace_selector) {

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 
 use super::{Writer, condition};
-use crate::kubernetes::cluster::{HOSTNAME, ZONE, current};
+use crate::kubernetes::cluster::{HOSTNAME, Node, ZONE, current};
 use crate::kubernetes::kinds::Kind;
-use crate::kubernetes::object::{Labels, Spread, has_all};
+use crate::kubernetes::object::{Labels, SOFT, Spread, has_all};
 use crate::writing::text;
 
 /// How the scheduler spreads the copies of a controller or service that says nothing about it: the topologies, and their skews.
@@ -15,9 +15,6 @@ const SPREAD_BY_DEFAULT: [(&str, usize); 2] = [(ZONE, 5), (HOSTNAME, 3)];
 
 /// The controllers whose pods it spreads in this way.
 const SPREAD_CONTROLLERS: [&str; 4] = ["deployment", "replicaset", "replicationcontroller", "statefulset"];
-
-/// The value of `whenUnsatisfiable` that makes a constraint a preference.
-const SOFT: &str = "ScheduleAnyway";
 
 impl Writer<'_, '_> {
     /// Topology spread constraints, the hard ones first; and what the scheduler does without.
@@ -27,7 +24,7 @@ impl Writer<'_, '_> {
             return self.spread_by_default();
         }
         let (soft, hard): (Vec<_>, Vec<_>) =
-            spec.topology_spread_constraints.iter().partition(|spread| spread.when_unsatisfiable == SOFT);
+            spec.topology_spread_constraints.iter().partition(|spread| !spread.is_hard());
         for constraints in [hard, soft] {
             let labels = constraints.iter().map(|constraint| current(&constraint.topology_key)).collect_vec();
             for constraint in constraints {
@@ -78,12 +75,21 @@ impl Writer<'_, '_> {
     /// A condition on how many copies more than elsewhere a place has. Places are those of the nodes that count: by default, those that
     /// selectors and affinity allow, whatever their taints. They also need all of these `labels`.
     fn spread(&mut self, constraint: &Spread, kinds: &[usize], labels: &[&str], anywhere: bool) {
-        let (label, is_soft) = (current(&constraint.topology_key), constraint.when_unsatisfiable == SOFT);
-        let counted = self.cluster.which(|node| {
+        let (label, is_soft) = (current(&constraint.topology_key), !constraint.is_hard());
+        let counts = |node: &Node| {
             (constraint.node_affinity_policy == "Ignore" || node.is_selected_by(self.kind.spec))
-                && (constraint.node_taints_policy != "Honor" || node.is_tolerated_by(self.kind.spec))
+                && (constraint.counts_tainted_nodes() || node.is_tolerated_by(self.kind.spec))
                 && labels.iter().all(|label| node.labels.contains_key(*label))
-        });
+        };
+        let counted = self.cluster.which(counts);
+        // A place whose nodes are not ready still counts, as an empty one.
+        let places = |nodes: &[&[Node]]| {
+            let nodes = nodes.iter().copied().flatten().filter(|node| counts(node));
+            nodes.filter_map(|node| node.labels.get(label)).unique().count()
+        };
+        let (ready, others) = (&self.cluster.nodes[..], &self.cluster.not_ready[..]);
+        let all = (!is_soft && !others.is_empty()).then(|| places(&[ready, others]));
+        let places = constraint.min_domains.max(all.filter(|all| *all > places(&[ready])));
         // Without any pod or place to count, nodes still need the label, or are better with it.
         let has_pods = !kinds.is_empty() || (is_soft && self.some_node_lacks(label));
         let has_places =
@@ -94,9 +100,7 @@ impl Writer<'_, '_> {
             if !self.is_as_usual(label, kinds, &counted, is_soft) {
                 fields.push(format!("over: {}", text(&self.cluster.mark("counts", &counted))));
             }
-            fields.extend(
-                constraint.min_domains.filter(|places| *places > 1).map(|places| format!("places: {places}")),
-            );
+            fields.extend(places.filter(|places| *places > 1).map(|places| format!("places: {places}")));
             fields.extend((anywhere && label != HOSTNAME).then(|| "anywhere: true".to_owned()));
             self.rules.conditions.push(condition("spread", fields, is_soft.then_some(1.0)));
         } else if !is_soft && label != HOSTNAME {
