@@ -48,6 +48,8 @@ struct Faults {
     reservations: Vec<Reservation>,
     /// The reservations that nodes hold, by job and node.
     open: FxHashMap<(u32, ContainerId), usize>,
+    /// When each node crashed last.
+    crashes: FxHashMap<ContainerId, Nanos>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -99,6 +101,7 @@ impl JobTracker {
             problems: schedule.problems().to_vec(),
             reservations: Vec::new(),
             open: FxHashMap::default(),
+            crashes: FxHashMap::default(),
         });
     }
 
@@ -124,6 +127,10 @@ impl JobTracker {
             JobEvent::Denied => return self.awards.refused += 1,
             // Nodes tell by themselves which room is gone.
             JobEvent::Arrived | JobEvent::Interrupted => return,
+            // A node may act in the moment in which it stops.
+            JobEvent::Waits if self.faults.as_ref().is_some_and(|it| it.crashes.get(&node) == Some(&now)) => {
+                return self.forgotten.push((job as u32, node, now));
+            }
             JobEvent::Waits => {
                 self.waiting.insert((job as u32, node));
                 return;
@@ -145,7 +152,7 @@ impl JobTracker {
                     _ => self.load.waiting += 1,
                 }
                 self.started(job, places);
-                if !self.is_whole(job, &self.jobs[job].places) {
+                if !self.is_whole(job, &self.jobs[job].places, Nanos::MAX) {
                     // Its holder does not know yet.
                     self.interrupt(job);
                 }
@@ -167,25 +174,25 @@ impl JobTracker {
         started.zip(job.runs).is_some_and(|(started, runs)| started.saturating_add(runs) <= self.load.at)
     }
 
-    /// Whether all of these places of a job still have room for it.
-    fn is_whole(&self, job: usize, places: &[Place]) -> bool {
-        places.iter().enumerate().all(|(task, place)| self.has_room(job, task, place))
+    /// Whether all of these places of a job still have the room for it that they had when it started.
+    fn is_whole(&self, job: usize, places: &[Place], started: Nanos) -> bool {
+        places.iter().enumerate().all(|(task, place)| self.has_room(job, (task, place), started))
     }
 
-    fn has_room(&self, job: usize, task: usize, place: &Place) -> bool {
+    fn has_room(&self, job: usize, (task, place): (usize, &Place), started: Nanos) -> bool {
         let Some(faults) = &self.faults else { return true };
         let held = faults.open.get(&(job as u32, place.node)).map(|position| &faults.reservations[*position]);
-        held.is_some_and(|held| held.tasks.iter().any(|(own, _)| usize::from(*own) == task))
+        held.is_some_and(|it| it.from <= started && it.tasks.iter().any(|(own, _)| usize::from(*own) == task))
     }
 
-    /// A place of a job has its room back.
-    fn lost_room(&mut self, job: usize, node: ContainerId) {
+    /// A place of a job has the room back that it had given since a moment.
+    fn lost_room(&mut self, job: usize, node: ContainerId, since: Nanos) {
         let record = &self.jobs[job];
         if record.state == JobState::Finished {
             return;
         }
         if record.state != JobState::Running || !record.places.iter().any(|place| place.node == node) {
-            return self.lost_room_of_copy(job, node);
+            return self.lost_room_of_copy(job, node, since);
         }
         if self.is_due(job) {
             return self.finished(job);
@@ -195,20 +202,23 @@ impl JobTracker {
         let others = self
             .interrupted
             .iter()
-            .rposition(|stay| stay.job as usize == job && self.is_whole(job, &stay.places));
+            .rposition(|stay| stay.job as usize == job && self.is_whole(job, &stay.places, stay.started));
         if let Some(other) = others {
             self.go_back(other);
         }
     }
 
     /// An earlier copy of a job has its room back. If it ran to its end, the job is finished, even if a later copy still runs beyond a partition.
-    fn lost_room_of_copy(&mut self, job: usize, node: ContainerId) {
+    fn lost_room_of_copy(&mut self, job: usize, node: ContainerId, since: Nanos) {
         let (runs, now) = (self.jobs[job].job.runs, self.load.at);
         let is_due = |stay: &Stay| runs.is_some_and(|runs| stay.started.saturating_add(runs) <= now);
         let was_whole = |stay: &Stay| {
             let mut tasks = stay.places.iter().enumerate();
-            stay.places.iter().any(|place| place.node == node)
-                && tasks.all(|(task, place)| place.node == node || self.has_room(job, task, place))
+            since <= stay.started
+                && stay.places.iter().any(|place| place.node == node)
+                && tasks.all(|(task, place)| {
+                    place.node == node || self.has_room(job, (task, place), stay.started)
+                })
         };
         let ended = self
             .interrupted
@@ -265,11 +275,14 @@ impl JobTracker {
             faults.open.remove(&(*job, node));
             faults.reservations[*position].to = Some(at);
         }
+        let since = held.iter().map(|(job, position)| (*job, faults.reservations[*position].from));
+        let held: Vec<(u32, Nanos)> = since.collect();
         if turn == Turn::Crashes {
+            faults.crashes.insert(node, at);
             let waiting = self.waiting.extract_if(.., |(_, holder)| *holder == node);
             self.forgotten.extend(waiting.map(|(job, _)| (job, node, at)));
         }
-        held.into_iter().for_each(|(job, _)| self.lost_room(job as usize, node));
+        held.into_iter().for_each(|(job, since)| self.lost_room(job as usize, node, since));
     }
 
     /// From a moment on, a node has the amounts of the problem at this position.
@@ -296,8 +309,9 @@ impl JobTracker {
         if let Some(faults) = &mut self.faults {
             if let Some(position) = faults.open.remove(&(job as u32, node)) {
                 faults.reservations[position].to = Some(now);
+                let since = faults.reservations[position].from;
                 self.pass_time(now);
-                self.lost_room(job, node);
+                self.lost_room(job, node, since);
             }
             return;
         }

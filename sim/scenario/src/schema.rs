@@ -261,6 +261,9 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
     }
     let bidding = at.get("bidding").map_or(Some(Bidding::of_jobs()), |at| bidding::read(&at, true));
     let faults = at.optional("events", |at| event::read(at, None)).unwrap_or_default();
+    if let Some((events, workload)) = at.get("events").zip(workload.as_ref()) {
+        event::check_running(&events, &faults, &workload.kinds);
+    }
     let expect = at.optional("expect", |at| expect::read(at, Subject::Jobs(&frameworks))).unwrap_or_default();
     if mobility.is_some() {
         Arc::make_mut(&mut plan.instance).request = Mobility::role();

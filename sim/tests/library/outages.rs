@@ -155,6 +155,36 @@ fn an_upgrade_loses_no_job_even_if_a_node_goes_down_with_all_its_neighbours() {
 }
 
 #[test]
+fn a_drained_node_tells_of_a_job_that_waits_there_for_permits() {
+    let text = "container: {generate: {topology: ring, nodes: 4}, attributes: {cpu: {constant: 1}}}
+resources: {cpu: {}}
+workload: {jobs: {db: {demand: {cpu: 1}, running: [n0], at_most_once: true}}, order: listed, when_full: wait}
+bidding: {strategy: {contract_net: {reach: all}}}
+events: [{at: 20s, drain: n0, lasts: 100s}, {at: 21s, upgrade: {nodes: [n0, n1, n2], at_once: 3, takes: 10s}}]\n";
+    (0..6).for_each(|seed| assert_eq!(run(text, seed).0.jobs().counts.running, 1, "seed {seed}"));
+}
+
+#[test]
+fn a_job_is_lost_if_its_node_goes_down_without_notice_and_without_neighbours() {
+    let text = format!(
+        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, running: [A]}}}}, order: listed, when_full: wait}}
+events: [{{at: 19s, leave: [B, C], lasts: 30s}}, {{at: 20s, upgrade: {{nodes: A, notice: 0s, takes: 10s}}}}]\n"
+    );
+    assert_eq!(run(&text, 1).0.jobs().counts.lost, 1);
+}
+
+#[test]
+fn a_job_of_two_tasks_that_returns_to_its_nodes_runs_its_whole_time_there() {
+    let text = "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 0}}, edges: [[A, B], [A, C], [B, C]]}
+resources: {cpu: {}}
+workload: {jobs: {pair: {request: {nodes: {a: {demand: {cpu: 1}}, b: {demand: {cpu: 1}}}}, lifetime: 30s}}, order: listed}
+bidding: {strategy: contract_net}
+events: [{at: 20s, drain: B, lasts: 1s}]\n";
+    let job = &run(text, 1).1.jobs[0];
+    assert!(job.state == JobState::Finished && job.ended > Some(51_000_000_000), "{job:?}");
+}
+
+#[test]
 fn a_node_that_joins_at_time_0_is_there_from_the_start() {
     for strategy in ["contract_net", "central", "{central: {at: A}}"] {
         let triangle = TRIANGLE.replace("contract_net", strategy);

@@ -478,7 +478,10 @@ impl Step<'_> {
         }
         self.node.unconfirmed.push(job);
         match state {
-            State::Asks => self.ask_for_permits(job),
+            State::Asks => {
+                self.world.tell(job, JobEvent::Waits);
+                self.ask_for_permits(job);
+            }
             _ => self.reserve_next(job, 0),
         }
     }
@@ -764,20 +767,37 @@ impl Step<'_> {
         let doublings = holding.announced.min(3);
         let next = if may_change { now + ((net.lease / 4) << doublings) } else { Nanos::MAX };
         self.wake(job, next);
-        self.publish_if_drained(job);
     }
 
-    /// Tells all nodes of a job that pauses on a drained node. That node may soon go down, and its neighbours with it.
-    pub(super) fn publish_if_drained(&mut self, job: u32) {
-        let (workload, container) = (&self.net.workload, self.net.container(self.node.problem));
-        let has = |container, resource| workload.amount(resource, container, self.node.id) > 0;
-        let has_any = |container| (0..workload.resources.len()).any(|resource| has(container, resource));
-        let is_drained = !has_any(container) && has_any(self.net.container(0));
-        let Some(holding) = self.node.held.get(&job).filter(|_| is_drained) else { return };
-        let may_be_refused = holding.is_new && workload.when_full == WhenFull::Refuse;
-        if matches!(holding.state, State::Pauses | State::Queues) && !may_be_refused {
-            self.publish(job, holding.claim);
+    /// Whether this node had resources, and has none now.
+    pub(super) fn is_drained(&self) -> bool {
+        let (workload, id) = (&self.net.workload, self.node.id);
+        let has = |problem, resource| workload.amount(resource, self.net.container(problem), id) > 0;
+        let has_any = |problem| (0..workload.resources.len()).any(|resource| has(problem, resource));
+        !has_any(self.node.problem) && (0..self.node.problem).any(has_any)
+    }
+
+    /// A drained node may soon go down, and its neighbours with it. So it tells all nodes of the jobs that have not left it within `patience`.
+    /// Returns when to look again.
+    pub(super) fn publish_if_drained(&mut self, patience: Nanos) -> Nanos {
+        if self.node.held.values().all(Holding::runs) || !self.is_drained() {
+            return Nanos::MAX;
         }
+        let (now, net, mut next) = (self.now, self.net, Nanos::MAX);
+        let stays = |job: u32, holding: &Holding| {
+            let may_be_refused = holding.is_new && net.workload.when_full == WhenFull::Refuse;
+            !(holding.runs() || may_be_refused || net.is_host(job))
+        };
+        for (job, holding) in self.node.held.iter().filter(|(job, holding)| stays(**job, holding)) {
+            if matches!(holding.state, State::Pauses | State::Queues)
+                || holding.announced_at + patience <= now
+            {
+                self.node.claims.enter(*job, holding.claim, None, now);
+            } else {
+                next = next.min(holding.announced_at + patience);
+            }
+        }
+        next
     }
 
     /// Long after the last fault, a job still lacks something that other nodes must give. It stops trying, so that the run can end.

@@ -520,11 +520,14 @@ impl Step<'_> {
             self.ask_for_silent_holders(&reliability);
         }
         self.coordinate();
+        let mut next = self.publish_if_drained(reliability.retry());
         let is_regular = watches && now >= self.node.last_beat + reliability.beat();
         if is_regular {
             self.node.last_beat = now;
         }
-        let mut next = if watches { self.node.last_beat + reliability.beat() } else { Nanos::MAX };
+        if watches {
+            next = next.min(self.node.last_beat + reliability.beat());
+        }
         for position in 0..self.node.neighbours.len() {
             let (present, neighbour) = (self.present(), &self.node.neighbours[position]);
             let is_silent = watches && neighbour.heard + reliability.lease / 2 < now;

@@ -272,8 +272,9 @@ impl Step<'_> {
         }
         // They look for places only now, so that none counts on the room of another.
         stopped.into_iter().for_each(|(job, holder, version)| self.evict(job, holder, version));
-        let held: Vec<u32> = self.node.held.keys().copied().collect();
-        held.into_iter().for_each(|job| self.publish_if_drained(job));
+        if self.is_drained() {
+            self.watch_again();
+        }
     }
 
     /// Stops a job, which must then be evicted: returns its holder and its version.

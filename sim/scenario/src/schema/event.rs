@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use huddle_problem::model::{Composition, Condition, Request, RequestId};
 use huddle_problem::plan::faults::{Churn, ChurnKind, Fault, FaultEvent, Faults, RequestChange};
+use huddle_problem::workload::Kind;
 
 use super::lookup::{NODE_LIST, NODES, SELECTOR, VALUES, read_any, read_nodes};
 use super::prelude::*;
@@ -154,6 +155,22 @@ pub fn read(at: &At, start: Option<RequestChange>) -> Option<Faults> {
 /// When an event happens; after all others if it does not say so.
 pub fn time_of(event: &Node) -> Nanos {
     event.get("at").and_then(duration::of).unwrap_or(Nanos::MAX)
+}
+
+/// Refuses jobs that run from the start on a node that joins later.
+pub(super) fn check_running(at: &At, faults: &Faults, kinds: &[Kind]) {
+    use Fault::{Crash, Join, Leave, Pause};
+    let changes = faults.events.iter().filter_map(|event| match event.fault {
+        Join(node) => Some((node, (event.at, true))),
+        Crash(node) | Leave(node) | Pause(node) => Some((node, (event.at, false))),
+        _ => None,
+    });
+    let first = changes.into_grouping_map().min();
+    let is_absent = |node| first.get(node).is_some_and(|(at, joins)| *joins && *at > 0);
+    for kind in kinds.iter().filter(|kind| kind.running.iter().any(is_absent)) {
+        let message = format!("jobs of {} are `running` on a node that joins later", quoted(&kind.name));
+        at.on_key().refuse(message, "name only nodes that are there from the start");
+    }
 }
 
 impl Events {
