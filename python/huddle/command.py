@@ -80,10 +80,12 @@ class Strategies:
                 f"a strategy is a name, or an object of a class derived from huddle.Node, not {strategy!r}"
             )
         name = name or type(strategy).__name__
-        if not re.fullmatch(r"[^\W\d][\w. -]*", name):
+        if not re.fullmatch(r"\w[\w. -]*", name):
             raise ValueError(
-                f"{name!r} cannot name a strategy: use a letter, then letters, digits, `_.-` and blanks"
+                f"{name!r} cannot name a strategy: use letters, digits, `_`, `.`, `-` and blanks"
             )
+        if re.fullmatch(r"\d[\d.e-]*([nuµm]?s|min|h|d)?", name):
+            raise ValueError(f"{name!r} cannot name a strategy: tables would take it for a number")
         if self.own.setdefault(name, strategy) is not strategy:
             raise ValueError(f"two strategies are called {name}")
         return name

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from types import FunctionType, MethodType, ModuleType
+from types import CodeType, FunctionType, MethodType, ModuleType
 from typing import Any
 
 
@@ -17,17 +17,18 @@ def parts(function: Any) -> tuple[Any, ...]:
     if isinstance(function, FunctionType):
         if "<" not in function.__qualname__:
             return ()
-        code, cells = function.__code__, [cell.cell_contents for cell in function.__closure__ or ()]
+        cells = [cell.cell_contents for cell in function.__closure__ or ()]
         kept = (*cells, *(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values())
-        return code.co_code, code.co_names, _constant(code.co_consts), _constant(kept)
+        return _constant(function.__code__), _constant(kept)
     owner = getattr(function, "__self__", None)
     return () if isinstance(owner, ModuleType) else (_constant(owner),)
 
 
 def _constant(value: Any) -> Any:
+    if isinstance(value, CodeType):
+        return value.co_code, value.co_names, _constant(value.co_consts)
     if isinstance(value, (tuple, frozenset)):
-        for item in value:
-            _constant(item)
-    elif not (value is None or isinstance(value, (int, float, str, bytes, type))):
+        return (tuple if isinstance(value, tuple) else frozenset)(map(_constant, value))
+    if not (value is None or isinstance(value, (int, float, str, bytes, type))):
         raise ValueError(f"a function keeps {value!r}, which can change")
     return value

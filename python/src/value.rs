@@ -10,8 +10,6 @@ use pyo3::types::{
     PyType,
 };
 
-use crate::node::Node;
-
 /// Containers that are nested more deeply are left to Python's own functions, which know objects that contain themselves.
 const DEPTH_MAX: u32 = 32;
 
@@ -32,13 +30,18 @@ pub fn copied<'py>(value: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyAny>> {
 
 /// Copies the usual containers much faster than Python does.
 fn copied_at<'py>(value: &Bound<'py, PyAny>, depth: u32) -> PyResult<Bound<'py, PyAny>> {
-    if is_flat(value) {
+    if is_frozen(value, depth) {
         return Ok(value.clone());
     }
     let (py, depth) = (value.py(), deeper(depth)?);
-    if let Ok(dict) = value.cast_exact::<PyDict>()
-        && dict.iter().all(|(key, _)| is_flat(&key))
-    {
+    if let Ok(dict) = value.cast_exact::<PyDict>() {
+        if !dict.iter().all(|(key, _)| is_frozen(&key, depth)) {
+            let copy = PyDict::new(py);
+            for (key, item) in dict {
+                copy.set_item(copied_at(&key, depth)?, copied_at(&item, depth)?)?;
+            }
+            return Ok(copy.into_any());
+        }
         let copy = dict.copy()?;
         for (key, item) in dict.iter().filter(|(_, item)| !is_constant(item)) {
             copy.set_item(key, copied_at(&item, depth)?)?;
@@ -53,7 +56,7 @@ fn copied_at<'py>(value: &Bound<'py, PyAny>, depth: u32) -> PyResult<Bound<'py, 
         let items = list.iter().map(|item| copied_at(&item, depth)).collect::<PyResult<Vec<_>>>()?;
         return Ok(PyList::new(py, items)?.into_any());
     }
-    if value.cast_exact::<PySet>().is_ok_and(|set| set.iter().all(|item| is_flat(&item))) {
+    if value.cast_exact::<PySet>().is_ok_and(|set| set.iter().all(|item| is_frozen(&item, depth))) {
         return value.call_method0(intern!(py, "copy"));
     }
     if value.is_instance_of::<PyMappingProxy>() {
@@ -73,9 +76,12 @@ fn deeper(depth: u32) -> PyResult<u32> {
     if depth > DEPTH_MAX { Err(PyRecursionError::new_err("it is nested too deeply")) } else { Ok(depth + 1) }
 }
 
-/// Whether it is a constant, or a tuple of constants.
-fn is_flat(value: &Bound<'_, PyAny>) -> bool {
-    is_constant(value) || value.cast_exact::<PyTuple>().is_ok_and(|all| all.iter().all(|it| is_constant(&it)))
+/// Whether it is a constant, or made of nothing but constants, tuples and frozen sets.
+fn is_frozen(value: &Bound<'_, PyAny>, depth: u32) -> bool {
+    let inner = |item: Bound<'_, PyAny>| depth < DEPTH_MAX && is_frozen(&item, depth + 1);
+    is_constant(value)
+        || value.cast_exact::<PyTuple>().is_ok_and(|all| all.iter().all(inner))
+        || value.cast_exact::<PyFrozenSet>().is_ok_and(|all| all.iter().all(inner))
 }
 
 /// Whether nobody can change the object, and it contains no other.
@@ -130,10 +136,14 @@ pub fn unpickled<'py>(py: Python<'py>, bytes: &[u8]) -> PyResult<Bound<'py, PyAn
 ///
 /// Fails for objects that contain themselves, and for functions that keep something that can change: these are never copied.
 pub fn describe(value: &Bound<'_, PyAny>, state: &mut Description) -> PyResult<()> {
-    describe_at(value, state, 0)
+    describe_at(value, state, (value, 0))
 }
 
-fn describe_at(value: &Bound<'_, PyAny>, state: &mut Description, depth: u32) -> PyResult<()> {
+fn describe_at(
+    value: &Bound<'_, PyAny>,
+    state: &mut Description,
+    (root, depth): (&Bound<'_, PyAny>, u32),
+) -> PyResult<()> {
     let (py, depth) = (value.py(), deeper(depth)?);
     if value.is_none() {
         state.word(1);
@@ -151,20 +161,20 @@ fn describe_at(value: &Bound<'_, PyAny>, state: &mut Description, depth: u32) ->
     } else if let Ok(dict) = value.cast_exact::<PyDict>() {
         words([8, dict.len() as u64], state);
         for (key, item) in dict {
-            describe_at(&key, state, depth)?;
-            describe_at(&item, state, depth)?;
+            describe_at(&key, state, (root, depth))?;
+            describe_at(&item, state, (root, depth))?;
         }
     } else if value.is_exact_instance_of::<PyTuple>() || value.is_exact_instance_of::<PyList>() {
         let kind = 9 + u64::from(value.is_exact_instance_of::<PyList>());
         words([kind, value.len()? as u64], state);
         for item in value.try_iter()? {
-            describe_at(&item?, state, depth)?;
+            describe_at(&item?, state, (root, depth))?;
         }
     } else if value.is_instance_of::<PySet>() || value.is_instance_of::<PyFrozenSet>() {
         let mut items = Vec::new();
         for item in value.try_iter()? {
             let mut described = Description::default();
-            describe_at(&item?, &mut described, depth)?;
+            describe_at(&item?, &mut described, (root, depth))?;
             items.push(described.plain());
         }
         items.sort_unstable();
@@ -174,12 +184,16 @@ fn describe_at(value: &Bound<'_, PyAny>, state: &mut Description, depth: u32) ->
         // A class, a function or a method.
         bytes(12, format!("{}.{name}", value.getattr(intern!(py, "__module__"))?).as_bytes(), state);
         if !value.is_instance_of::<PyType>() {
-            describe_at(&py.import("huddle.functions")?.call_method1("parts", (value,))?, state, depth)?;
+            describe_at(
+                &py.import("huddle.functions")?.call_method1("parts", (value,))?,
+                state,
+                (root, depth),
+            )?;
         }
     } else if value.is_instance_of::<PyMappingProxy>() {
         state.word(16);
-        describe_at(&value.call_method0(intern!(py, "copy"))?, state, depth)?;
-    } else if depth > 1 && value.is_instance_of::<Node>() {
+        describe_at(&value.call_method0(intern!(py, "copy"))?, state, (root, depth))?;
+    } else if depth > 1 && value.is(root) {
         // The node itself, as the owner of a method.
         state.word(17);
     } else if let Ok(content) = value.cast::<PyBytes>() {
@@ -197,7 +211,7 @@ fn describe_at(value: &Bound<'_, PyAny>, state: &mut Description, depth: u32) ->
             if part.hasattr(intern!(py, "__next__"))? {
                 part = py.get_type::<PyList>().call1((part,))?;
             }
-            describe_at(&part, state, depth)?;
+            describe_at(&part, state, (root, depth))?;
         }
     }
     Ok(())

@@ -292,7 +292,15 @@ def in_method(name):
     return name.upper
 
 
-@pytest.mark.parametrize("wrap", [in_closure, in_method])
+class InNode(huddle.Node):
+    def __init__(self, name):
+        self.kept = name
+
+    def __call__(self):
+        return self.kept
+
+
+@pytest.mark.parametrize("wrap", [in_closure, in_method, InNode])
 def test_a_check_sees_what_functions_in_the_state_keep(triangle, wrap):
     assert huddle.check(Hides(wrap), triangle).finding == huddle.check(Forgetful(), triangle).finding
 
