@@ -12,7 +12,7 @@ use huddle_sim::plan::Plan;
 use huddle_sim::report::page::answer::html;
 use huddle_sim::results::question::{self, Answer, Cluster};
 use huddle_sim::scenario::directory::{self, Directory};
-use huddle_sim::scenario::kubernetes::{self, Source};
+use huddle_sim::scenario::kubernetes::{self, Interest, Source};
 use huddle_sim::scenario::{self, Overrides};
 use itertools::Itertools;
 
@@ -126,8 +126,7 @@ pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
     page.iter().try_for_each(|page| files::check_new(page, true, "name a file for the page"))?;
     let earlier = against.as_deref().map(read_answer).transpose()?;
     let pipeline = Pipeline::start(false)?;
-    let (plan, directory) =
-        read_cluster(files, matches!(question, Question::Fit { .. }), &pipeline.registry)?;
+    let (plan, directory) = read_cluster(files, question.interest(), &pipeline.registry)?;
     let notices = plan.notices.clone();
     let cluster = Cluster::new(plan, directory, &pipeline.registry, &pipeline.control)?;
     let answer = match question.answer(&cluster).map_err(Failure::Input)? {
@@ -152,6 +151,16 @@ pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
 }
 
 impl Question {
+    fn interest(&self) -> Interest<'_> {
+        match self {
+            Self::Pending { .. } => Interest::Waiting,
+            Self::Fit { object, .. } => {
+                Interest::More(object.iter().flat_map(|word| word.split('/')).next_back().unwrap_or_default())
+            }
+            Self::Lose { .. } | Self::Shrink { .. } | Self::Upgrade { .. } => Interest::Moves,
+        }
+    }
+
     /// The command line, without files and formats.
     fn as_asked(&self) -> String {
         let option = |name: &str, value: &Option<String>| {
@@ -230,7 +239,7 @@ fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId
 /// What the files describe: a cluster of Kubernetes, or a scenario.
 fn read_cluster(
     mut files: Vec<PathBuf>,
-    with_next: bool,
+    interest: Interest,
     registry: &Registry,
 ) -> Result<(Plan, Directory), Failure> {
     if files.is_empty() {
@@ -240,7 +249,7 @@ fn read_cluster(
     }
     let (sources, strategies) = (sources(&files)?, registry.specs());
     if sources.iter().any(Source::has_objects) {
-        return Ok(kubernetes::read(&sources, "cluster", with_next, &strategies)?);
+        return Ok(kubernetes::read(&sources, "cluster", interest, &strategies)?);
     }
     let [Source { file, text }] = &sources[..] else {
         bail!("there are no Kubernetes objects in these files, and only one can be a scenario");

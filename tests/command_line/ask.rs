@@ -442,3 +442,15 @@ fn volumes_keep_pods_in_their_zone_and_are_used_up() {
     two_claims.items[6]["spec"]["volumes"][0]["persistentVolumeClaim"]["claimName"] = "other".into();
     assert!(answer(&two_claims.place(), "pending").0.starts_with("1 of 2 pods waits."));
 }
+
+#[test]
+fn pods_of_an_earlier_revision_keep_apart_as_those_of_the_template_do() {
+    let mut spec = cores("1");
+    spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] = serde_json::json!([
+        {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"version": "v2"}}}
+    ]);
+    let mut cluster = Cluster::with(&["a"], 2).deploy("web", spec, &["a-0", "a-1"]);
+    cluster.items[2]["spec"]["template"]["metadata"]["labels"]["version"] = "v2".into();
+    cluster.items[3..].iter_mut().for_each(|pod| pod["metadata"]["labels"]["version"] = "v1".into());
+    assert_eq!(answer(&cluster.place(), "lose node/a-0").1, Some(1));
+}

@@ -39,6 +39,17 @@ use objects::Objects;
 /// The largest file of objects: some 400,000 pods.
 const FILE_BYTES_MAX: u64 = 4 << 30;
 
+/// What a plan is needed for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Interest<'a> {
+    /// Where pods go that have no node yet. Pending pods of a DaemonSet are jobs, too.
+    Waiting,
+    /// Where pods go if their nodes are taken away.
+    Moves,
+    /// Where more pods of the controller with this name would go. Its first kind is that of its next pod, even if no pod is like that yet.
+    More(&'a str),
+}
+
 /// A file of objects.
 #[derive(Clone, Debug)]
 pub struct Source {
@@ -68,27 +79,27 @@ impl Source {
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
 pub fn adopt(sources: &[Source], name: &str, strategies: &[StrategySpec]) -> Result<Adopted, Diagnostics> {
-    convert(sources, name, false)?.0.checked(strategies)
+    convert(sources, name, Interest::Waiting)?.0.checked(strategies)
 }
 
 /// The plan of the scenario that [`adopt`] makes, and what its nodes and jobs are called in the cluster. Notices for those who edit the scenario
-/// are left out. With `with_next`, the first kind of each controller is that of its next pod, see [`Owner::is_planned`](crate::directory::Owner).
+/// are left out.
 ///
 /// # Errors
 /// As for [`adopt`].
 pub fn read(
     sources: &[Source],
     name: &str,
-    with_next: bool,
+    interest: Interest,
     strategies: &[StrategySpec],
 ) -> Result<(Plan, Directory), Diagnostics> {
-    let (Adopted { text, notices }, directory) = convert(sources, name, with_next)?;
+    let (Adopted { text, notices }, directory) = convert(sources, name, interest)?;
     let mut plan = writing::read_back(&text, strategies)?;
     plan.notices.splice(..0, notices.into_iter().filter(|notice| kinds::is_about_pods(notice)));
     Ok((plan, directory))
 }
 
-fn convert(sources: &[Source], name: &str, with_next: bool) -> Result<(Adopted, Directory), Diagnostics> {
+fn convert(sources: &[Source], name: &str, interest: Interest) -> Result<(Adopted, Directory), Diagnostics> {
     let located = |found| {
         let with_source = |found: Diagnostics, source: &Source| found.with_source(&source.file, &source.text);
         sources.iter().fold(Diagnostics::new(found), with_source)
@@ -103,7 +114,7 @@ fn convert(sources: &[Source], name: &str, with_next: bool) -> Result<(Adopted, 
         let file = sources.first().map_or(Path::new(""), |source| &source.file);
         return Err(located(Mistake::locate([mistake], file, "")));
     }
-    let workload = kinds::gather(&objects, with_next, &mut cluster, &mut notices);
+    let workload = kinds::gather(&objects, interest, &mut cluster, &mut notices);
     let rules = rules::of_all(&workload, &mut cluster, &objects, &mut notices);
     let text = page::write(name, sources, &cluster, &workload.kinds, &rules, &mut notices);
     let directory = Directory {

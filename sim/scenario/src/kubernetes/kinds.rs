@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use itertools::Itertools;
 
+use super::Interest;
 use super::cluster::{Cluster, Node};
 use super::object::{Controller, Object, PORT, Pod, PodSpec, Taint};
 use super::objects::{Identity, Objects, identity};
@@ -67,11 +68,10 @@ enum State {
     Next,
 }
 
-/// Makes the kinds. What pods request that belong to their node is taken off what the node has. With `with_next`, the first kind of each
-/// controller is that of its next pod, even if no pod is like it yet.
+/// Makes the kinds. What pods request that belong to their node is taken off what the node has.
 pub(super) fn gather<'o>(
     objects: &'o Objects,
-    with_next: bool,
+    interest: Interest,
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
 ) -> Workload<'o> {
@@ -90,7 +90,7 @@ pub(super) fn gather<'o>(
     notices.extend(single.map(|([.., name], family)| (name, &family.model().place)).next().map(|(name, place)| {
         format!("{place}: pods without a controller, such as {name}, start again here if their node is lost; in a cluster they do not")
     }));
-    for (number, (owner @ [kind, ..], mut family)) in
+    for (number, (owner @ [kind, _, name], mut family)) in
         families.iter().map(|(id, it)| (id, it.clone())).enumerate()
     {
         if kind == "DaemonSet" || kind == "Node" {
@@ -98,7 +98,7 @@ pub(super) fn gather<'o>(
             // Those that wait are like any other pods. Their affinity names their node.
             family.pods.retain(|pod| !pod.spec.is_bound());
             family.controller = None;
-            if family.pods.is_empty() {
+            if family.pods.is_empty() || interest != Interest::Waiting {
                 continue;
             }
         }
@@ -108,6 +108,7 @@ pub(super) fn gather<'o>(
             .get(owner)
             .filter(|_| wanted > 0)
             .map_or(wanted, |(least, most)| wanted.clamp(*least, *most));
+        let with_next = interest == Interest::More(name);
         let replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
         let made = kinds_of(&family, owner, number, replicas, &selected);
         notices.extend(differences(&family, owner, wanted, &made));
@@ -182,7 +183,14 @@ fn replicas<'o>(
     let some_run = pods.iter().any(|pod| pod.spec.is_bound());
     let mut replica = |pod: &'o Pod, name: &str, state| {
         let node = cluster.node_of(&pod.spec);
-        let claimant = Claimant { pod, name, place: &model.place, runs: node.is_some(), some_run };
+        let claimant = Claimant {
+            pod,
+            name,
+            place: &model.place,
+            runs: node.is_some(),
+            some_run,
+            is_planned: state == State::Next,
+        };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
         reach.held = held(&pod.spec).or(reach.held);
         let mut requests = demand(pod);
@@ -217,19 +225,30 @@ fn held(spec: &PodSpec) -> Option<String> {
     }
 }
 
-/// A kind for all replicas that are alike: first those like the next one, or else as in the template, then the most. Of their labels, the
-/// `selected` ones must be alike.
+/// A kind for all replicas that are alike: first those like the next one, or else as in the template, then the most. No selector
+/// may tell them apart: `selected` has the labels and values that selectors name.
 fn kinds_of<'o>(
     family: &Family<'o>,
     [kind, _, name]: &Identity,
     number: usize,
     replicas: Vec<Replica<'o>>,
-    selected: &BTreeSet<&String>,
+    selected: &BTreeMap<&String, BTreeSet<&String>>,
 ) -> Vec<Kind<'o>> {
     let template = family.controller.map(|controller| &controller.spec.template);
-    let told = |pod: &'o Pod| -> BTreeMap<&String, &String> {
-        let labels = template.into_iter().chain([pod]).flat_map(|pod| &pod.metadata.labels);
-        labels.filter(|(key, _)| selected.contains(key)).collect()
+    // Pods of an earlier revision count as those of the present one, so they only add labels to the template.
+    let labels = |pod: &'o Pod| -> BTreeMap<&String, &String> {
+        let own = pod.metadata.labels.iter().filter(|(key, _)| selected.contains_key(key));
+        let mut labels = BTreeMap::from_iter(&template.unwrap_or(pod).metadata.labels);
+        for (key, value) in own {
+            if !(family.has_outdated_pods(kind) && labels.contains_key(key)) {
+                labels.insert(key, value);
+            }
+        }
+        labels
+    };
+    let told = |pod: &'o Pod| {
+        let named = |(key, value)| Some((key, selected.get(key)?.get(value)));
+        labels(pod).into_iter().filter_map(named).collect_vec()
     };
     let mut alike: Vec<Vec<Replica>> = Vec::new();
     for replica in replicas {
@@ -252,14 +271,13 @@ fn kinds_of<'o>(
     });
     let kinds = (1..).zip(alike).map(|(position, mut replicas): (usize, Vec<Replica<'o>>)| {
         replicas.sort_by_key(|replica| replica.node.unwrap_or(usize::MAX));
-        // Pods of an earlier revision count as those of the present one.
         let pod = template.unwrap_or(replicas[0].pod);
         let deployment = without_hash(name, pod);
         let name = deployment.unwrap_or(name);
         let kind = if kind == "ReplicaSet" && deployment.is_some() { "Deployment" } else { kind };
         let made = replicas.iter().filter(|replica| replica.state == State::Made);
         let count = replicas.iter().filter(|replica| replica.state != State::Next).count();
-        let labels = pod.metadata.labels.iter().chain(told(replicas[0].pod));
+        let labels = labels(replicas[0].pod).into_iter();
         let mut spreads = pod.spec.topology_spread_constraints.iter();
         let owner = Owner {
             kind: kind.to_lowercase(),

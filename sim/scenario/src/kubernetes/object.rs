@@ -226,9 +226,10 @@ impl Spread {
 }
 
 impl Selector {
-    /// The labels that it looks at.
-    pub fn keys(&self) -> impl Iterator<Item = &String> {
-        self.match_labels.keys().chain(self.match_expressions.iter().map(|test| &test.key))
+    /// The labels that it looks at, with the values that it names.
+    pub fn labels(&self) -> impl Iterator<Item = (&String, &[String])> {
+        let equal = self.match_labels.iter().map(|(key, value)| (key, std::slice::from_ref(value)));
+        equal.chain(self.match_expressions.iter().map(|test| (&test.key, &test.values[..])))
     }
 
     pub fn matches(&self, labels: &Labels) -> bool {

@@ -160,8 +160,8 @@ impl Objects {
         self.pods.values().chain(self.controllers.values().map(|controller| &controller.spec.template))
     }
 
-    /// The labels of pods that budgets and rules look at. Revisions are not told apart.
-    pub fn selected_labels(&self) -> BTreeSet<&String> {
+    /// The labels of pods that budgets and rules look at, with the values that they name. Revisions are not told apart.
+    pub fn selected_labels(&self) -> BTreeMap<&String, BTreeSet<&String>> {
         let specs = self.pods_and_templates().map(|pod| &pod.spec);
         let spreads = specs.clone().flat_map(|spec| &spec.topology_spread_constraints);
         let selectors = chain!(
@@ -169,7 +169,11 @@ impl Objects {
             spreads.map(|spread| &spread.label_selector),
             self.budgets.values().map(|budget| &budget.spec.selector),
         );
-        selectors.flatten().flat_map(Selector::keys).filter(|key| *key != HASH).collect()
+        let mut all: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+        for (key, values) in selectors.flatten().flat_map(Selector::labels).filter(|(key, _)| *key != HASH) {
+            all.entry(key).or_default().extend(values);
+        }
+        all
     }
 
     /// Kinds that would matter, but of which there are none. Whoever leaves them out of `kubectl get` may not know.
@@ -177,8 +181,8 @@ impl Objects {
         let mut volumes = self.pods_and_templates().flat_map(|pod| &pod.spec.volumes);
         let has_claims = volumes.any(|volume| volume.persistent_volume_claim.is_some());
         let terms = self.pods_and_templates().flat_map(|pod| pod.spec.pod_terms());
-        let mut labels = terms.flat_map(|term| &term.namespace_selector).flat_map(Selector::keys);
-        let selects_namespaces = labels.any(|label| label != NAMESPACE_NAME);
+        let mut labels = terms.flat_map(|term| &term.namespace_selector).flat_map(Selector::labels);
+        let selects_namespaces = labels.any(|(label, _)| label != NAMESPACE_NAME);
         let missing = [
             (selects_namespaces && self.namespaces.is_empty()).then_some("Namespace"),
             self.budgets.is_empty().then_some("PodDisruptionBudget"),

@@ -51,6 +51,8 @@ pub(super) struct Claimant<'c> {
     pub runs: bool,
     /// Whether it runs, or another pod of its controller.
     pub some_run: bool,
+    /// Whether it only stands for a pod that might be made, and so takes nothing from others.
+    pub is_planned: bool,
 }
 
 /// Resolves the claims of pods.
@@ -84,7 +86,8 @@ impl Volumes {
         objects: &Objects,
         cluster: &Cluster,
     ) -> Reach {
-        let Claimant { pod, name: pod_name, place, runs, some_run } = *claimant;
+        let Claimant { pod, name: pod_name, place, runs, some_run, is_planned } = *claimant;
+        let before = is_planned.then(|| (self.used.clone(), self.given.clone()));
         let volumes =
             pod.spec.volumes.iter().filter(|own| of_set.iter().all(|claim| claim.metadata.name != own.name));
         let own = volumes.filter_map(|volume| {
@@ -112,7 +115,7 @@ impl Volumes {
                     reach.held = Some(format!("the PersistentVolumeClaim {name} is in no file"))
                 }
                 (Some(claim), _) if claim.spec.volume_name.is_empty() => {
-                    assumed = self.bind(&key, claim, &mut reach, objects, cluster);
+                    assumed = self.bind((&key, claim), runs, &mut reach, objects, cluster);
                 }
                 (_, Some(volume)) => reach.restrict(cluster, |node| reaches(node, volume)),
                 _ => {
@@ -125,14 +128,17 @@ impl Volumes {
                 self.assumed.entry(assumed).or_insert_with(|| place.to_owned());
             }
         }
+        if let Some(before) = before {
+            (self.used, self.given) = before;
+        }
         reach
     }
 
     /// Resolves a claim that has no volume yet, and returns what had to be assumed.
     fn bind(
         &mut self,
-        key @ [_, _, name]: &Identity,
-        claim: &Claim,
+        (key @ [_, _, name], claim): (&Identity, &Claim),
+        runs: bool,
         reach: &mut Reach,
         objects: &Objects,
         cluster: &Cluster,
@@ -145,7 +151,9 @@ impl Volumes {
         let class_name = wanted.or(class.map(|class| &*class.metadata.name)).unwrap_or_default();
         let is_free =
             |it: &&Plain<Volume>| it.spec.storage_class_name == class_name && suits(&it.spec, claim);
-        let free: Vec<_> = objects.volumes.values().filter(is_free).collect();
+        let mut free: Vec<_> = objects.volumes.values().filter(is_free).collect();
+        // A claim gets the volume that is reserved for it, or else the smallest.
+        free.sort_by_key(|volume| (volume.spec.claim_ref.is_none(), volume.spec.capacity.get("storage")));
         let free_on = |node: &Node| free.iter().filter(|volume| reaches(node, volume)).count();
         let is_local =
             |volume: &&Plain<Volume>| cluster.nodes.iter().filter(|node| reaches(node, volume)).count() == 1;
@@ -161,9 +169,8 @@ impl Volumes {
                     let resource = format!("disk:{}", wanted.unwrap_or_default());
                     self.local.insert(resource.clone(), cluster.nodes.iter().map(free_on).collect());
                     reach.takes.push(resource);
-                } else if free
-                    .iter()
-                    .any(|it| self.given.entry(it.number).or_insert_with(|| key.clone()) == key)
+                } else if runs
+                    || free.iter().any(|it| self.given.entry(it.number).or_insert_with(|| key.clone()) == key)
                 {
                     let consequence = "they are not counted by zone, nor for further copies";
                     return Some(format!("pods take free volumes of the class {class_name}: {consequence}"));
