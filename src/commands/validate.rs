@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use huddle_sim::Registry;
+use huddle_sim::diagnostic::{Diagnostics, Finding};
 use huddle_sim::plan::Plan;
 use serde_json::json;
 
@@ -40,7 +42,9 @@ pub fn validate(arguments: Arguments, verbosity: Verbosity, console: &mut Consol
     let (registry, overrides) = (registry(), arguments.changes.into());
     let (printing, mut exit) = (verbosity.printing(arguments.format), Exit::Done);
     for file in &arguments.files {
-        let plan = load(file, &overrides, &registry).inspect_err(|_| exit = Exit::BadInput);
+        let plan = load(file, &overrides, &registry)
+            .and_then(|plan| runnable(file, plan))
+            .inspect_err(|_| exit = Exit::BadInput);
         console.result(&match (plan, printing) {
             (Ok(_), Printing::Problems) => String::new(),
             (Ok(plan), _) => describe(file, &plan, printing),
@@ -51,6 +55,13 @@ pub fn validate(arguments: Arguments, verbosity: Verbosity, console: &mut Consol
         })?;
     }
     Ok(exit)
+}
+
+/// The plan, unless its strategy would refuse it.
+fn runnable(file: &Path, plan: Plan) -> Result<Plan, Diagnostics> {
+    let Some(message) = Registry::refusal(&plan) else { return Ok(plan) };
+    let field = "bidding.strategy".to_owned();
+    Err(Diagnostics::new(vec![Finding { file: file.to_owned(), place: None, field, message, hint: None }]))
 }
 
 /// A valid scenario in one line, and its notices.

@@ -138,3 +138,38 @@ fn a_key_in_quotes_is_set_whatever_it_holds() {
     let ended = place.run(r#"run --no-charts --format json it.yaml --set container.nodes."k8s.io".cores=40"#);
     assert_eq!(ended.json_lines()[0]["welfare"].as_f64(), Some(48.0), "{ended:?}");
 }
+
+/// Two nodes without a link, of which only the second has room.
+const UNLINKED: &str = "version: 1
+name: apart
+container: {nodes: {west: {x: 0, y: 0, cpu: 0}, east: {x: 500, y: 0, cpu: 1}}}
+resources: {cpu: {}}
+entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}
+clusters: {leaders: all, jobs: follow}
+workload: {jobs: {x: {demand: {cpu: 1}, lifetime: 80s}}, arrivals: {interval: 1s}, until: {jobs: 1}}
+bidding: {strategy: contract_net}
+";
+
+#[test]
+fn a_node_out_of_reach_makes_no_bid_and_a_job_that_follows_without_having_started_is_reported() {
+    let place = Place::with(&[("apart.yaml", UNLINKED)]);
+    let screen = place.run("run apart.yaml --no-charts").output;
+    assert!(screen.contains("1 job did not start within a second"), "{screen}");
+    let told = place.run("explain output/apart/seed0-contract_net-virtual 0").output;
+    assert!(told.ends_with("  no node bid\n  with room, but out of reach: 1 node\n"), "{told}");
+}
+
+#[test]
+fn validate_refuses_what_a_strategy_cannot_run() {
+    let refused =
+        Place::with(&[("apart.yaml", UNLINKED)]).run("validate apart.yaml --set workload.when_full=backfill");
+    assert!(refused.code == Some(2) && refused.output.contains("cannot plan ahead"), "{refused:?}");
+}
+
+#[test]
+fn a_controller_that_swings_to_the_end_has_not_settled_and_jobs_that_are_left_are_counted() {
+    let scenario = include_str!("../../scenarios/step-response.yaml");
+    let run = "run step.yaml --no-charts --set frameworks.tasks.control.pid.gains=[100,1,0]";
+    let screen = Place::with(&[("step.yaml", scenario)]).run(run).output;
+    assert!(screen.contains("never settled") && screen.contains("still waiting"), "{screen}");
+}

@@ -79,7 +79,7 @@ impl Unit {
             Self::Count if value >= 1e3 => wording::count(value.round() as u64),
             Self::Count => wording::decimal(value, 1),
             Self::Number if value.abs() >= 1e3 => wording::count(value.abs().round() as u64),
-            Self::Number => wording::decimal(value, 2),
+            Self::Number => wording::figure(value, 2),
             Self::Milliseconds => wording::milliseconds(value),
             Self::Seconds => wording::milliseconds(value * 1e3),
             Self::Bytes => wording::bytes(value.max(0.0).round() as u64),

@@ -20,6 +20,12 @@ pub fn decimal(number: f64, places: usize) -> String {
     if short == "-0" { "0".to_owned() } else { short.to_owned() }
 }
 
+/// As [`decimal`], but with two digits of a number that would become 0.
+pub fn figure(number: f64, places: usize) -> String {
+    let first = (1..=6).find(|places| number.abs() * 10_f64.powi(*places) >= 1.0).unwrap_or(0) as usize;
+    decimal(number, if first > places { first + 1 } else { places })
+}
+
 /// Milliseconds in a suitable unit.
 pub fn milliseconds(time: f64) -> String {
     match time.abs() {

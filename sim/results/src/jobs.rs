@@ -11,7 +11,8 @@ use std::path::Path;
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::Verdict;
-use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::plan::{Nanos, Plan, SECOND};
+use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation};
 use huddle_problem::workload::{Demand, Rule, WHOLE, Workload};
 use huddle_record::Summary;
@@ -125,14 +126,26 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         format!("For {jobs} jobs the search for the best nodes was too long; they run on the best that were found.")
     });
     let kept = outcome.mobility.as_ref().map(|outcome| outcome.jobs_kept).filter(|kept| *kept > 0);
-    let kept = kept.map(|kept| format!("{kept} jobs never arrived: their entities had no leader any more."));
+    let kept = kept.map(|kept| {
+        format!("{kept} jobs never arrived: no entity was on its way, or theirs had no leader until the end.")
+    });
     let stuck = plan.frameworks().iter().zip(&outcome.frameworks).filter_map(|(framework, found)| {
         let (name, waiting) = (&framework.name, counts(found.jobs.iter().map(|job| job.state)).waiting);
         (waiting > 0 && verdict == Verdict::Completed).then(|| {
             format!("{waiting} jobs of {name} would wait for ever: it takes no hosts for them any more.")
         })
     });
-    chain!(cut_short, kept, stuck).collect()
+    let is_late = |job: &&JobRecord| job.started.is_none_or(|started| started > job.job.arrives + SECOND);
+    let late =
+        plan.mobility().filter(|it| it.jobs_follow).map(|_| outcome.jobs.iter().filter(is_late).count());
+    let late = late.filter(|late| *late > 0).map(|late| {
+        format!(
+            "{} did not start within a second. Jobs are cut at hand-offs as if each started when it arrived, so the rest of \
+             one may have run without it, or beside it.",
+            counted(late as u64, "job")
+        )
+    });
+    chain!(cut_short, kept, late, stuck).collect()
 }
 
 /// The kinds of which most jobs have no place at the end.

@@ -137,6 +137,32 @@ impl Registry {
     }
 
     /// Lets entities move, if there are any, and then places jobs.
+    /// Why the strategy of a plan cannot place its jobs, if it has any.
+    pub fn refusal(plan: &Plan) -> Option<String> {
+        let (workload, name) = (plan.workload()?, &plan.bidding.strategy);
+        let plans_ahead = workload.when_full == WhenFull::Backfill;
+        if *name == central::spec().name && ControlPlane::is_meant(&plan.bidding.parameters) {
+            let refused = if !plan.frameworks().is_empty() {
+                "frameworks take hosts from a scheduler that sees everything, or from `contract_net`"
+            } else if workload.kinds.iter().any(|kind| kind.demands.len() > 1) {
+                "a scheduler on a node places jobs of one task, as Kubernetes places pods"
+            } else {
+                plans_ahead.then_some("a scheduler on a node does not plan ahead; use `when_full: wait`")?
+            };
+            Some(format!("{refused}; or leave out `at`"))
+        } else if central::is_meant(plan) {
+            (plan.run.runtime == RuntimeKind::Live).then(|| {
+                format!("`{name}` sends no messages, so there is nothing to run live; use --runtime virtual, or `at: NODE`")
+            })
+        } else if *name != ContractNet::spec().name {
+            Some(format!("the strategy `{name}` places no jobs"))
+        } else {
+            plans_ahead.then(|| {
+                format!("`{name}` cannot plan ahead: there is no common queue; use `when_full: wait`")
+            })
+        }
+    }
+
     fn run_jobs(
         &self,
         plan: &Plan,
@@ -161,39 +187,15 @@ impl Registry {
             }
             return Ok(found);
         }
-        let invalid = |message: String| Err(io::Error::new(io::ErrorKind::InvalidInput, message));
-        let name = &plan.bidding.strategy;
-        if *name == central::spec().name && ControlPlane::is_meant(&plan.bidding.parameters) {
-            let refused = if !plan.frameworks().is_empty() {
-                "frameworks take hosts from a scheduler that sees everything, or from `contract_net`"
-            } else if workload.kinds.iter().any(|kind| kind.demands.len() > 1) {
-                "a scheduler on a node places jobs of one task, as Kubernetes places pods"
-            } else if workload.when_full == WhenFull::Backfill {
-                "a scheduler on a node does not plan ahead; use `when_full: wait`"
-            } else {
-                return auctions::run(plan, seed, observer, control);
-            };
-            return invalid(format!("{refused}; or leave out `at`"));
+        if let Some(message) = Self::refusal(plan) {
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         if central::is_meant(plan) {
-            if plan.run.runtime == RuntimeKind::Live {
-                return invalid(format!(
-                    "`{name}` sends no messages, so there is nothing to run live; use --runtime virtual, or `at: NODE`"
-                ));
-            }
             let outcome = central::run(plan, seed, control)?;
             if let Some(observer) = observer {
                 central::events(outcome.jobs()).iter().try_for_each(|event| observer.observe(event))?;
             }
             return Ok(outcome);
-        }
-        if *name != ContractNet::spec().name {
-            return invalid(format!("the strategy `{name}` places no jobs"));
-        }
-        if workload.when_full == WhenFull::Backfill {
-            return invalid(format!(
-                "`{name}` cannot plan ahead: there is no common queue; use `when_full: wait`"
-            ));
         }
         auctions::run(plan, seed, observer, control)
     }

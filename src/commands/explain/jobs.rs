@@ -1,8 +1,9 @@
 //! Why a job runs where it does: what each node would have bid when it arrived, and for which other jobs it would have had no room any more.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 
+use huddle_sim::agent::contract_net::ContractNet;
 use huddle_sim::model::ContainerId;
 use huddle_sim::plan::{Plan, SECOND};
 use huddle_sim::runtime::Control;
@@ -33,6 +34,7 @@ pub fn explain(plan: &Plan, arguments: &Arguments, console: &mut Console) -> Res
     };
     let of_requests = [("--alternatives", alternatives.is_some()), ("--limit", limit.is_some())];
     refuse_given(true, &of_requests, "other stitchings are searched for requests, and this run has jobs")?;
+    ensure!(!workload.kinds.is_empty(), "this run has no jobs, so there is nothing to explain");
     ensure!(!plan.needs_resilience(), "jobs of a scenario with faults cannot be explained");
     let outcome = registry().run(plan, plan.run.seed, None, &Control::default())?;
     let (jobs, scorer) = (&outcome.jobs().jobs, Scorer::new(workload, &plan.instance, plan.run.seed));
@@ -90,6 +92,18 @@ impl<'a> Moment<'a> {
         Self { plan, workload, job, record, rooms, tasks }
     }
 
+    /// The nodes that heard of the job, if not all did. It is not known for jobs that were announced by another node than their entry.
+    fn reached(&self) -> Option<HashSet<ContainerId>> {
+        let Self { plan, workload, record, .. } = self;
+        let has_group = workload.groups()[record.job.kind as usize].is_some();
+        if plan.bidding.strategy != ContractNet::spec().name || has_group || workload.has_priorities() {
+            return None;
+        }
+        let reach = ContractNet::reach(&plan.bidding.parameters).into();
+        let all = plan.instance.container.by_hops(record.job.entry, |_| true);
+        Some(all.take_while(|(_, hops)| *hops <= reach).map(|(node, _)| node).collect())
+    }
+
     /// The best bids, and the nodes that a condition on other jobs ruled out.
     fn explain(&self, scorer: &Scorer, rivals: usize, format: Format) -> String {
         let Self { plan, workload, job, record, rooms, tasks } = self;
@@ -104,6 +118,9 @@ impl<'a> Moment<'a> {
                 None => Either::Left((credits, node)),
             }
         });
+        let (with_room, reached) = (bids.len(), self.reached());
+        bids.retain(|(_, node)| reached.as_ref().is_none_or(|reached| reached.contains(node)));
+        let out_of_reach = with_room - bids.len();
         bids.sort_by_key(|(credits, node)| (Reverse(*credits), *node));
         let best = bids.iter().take(rivals).map(|&(credits, node)| {
             let losses = scorer.losses(kind, node, &rooms[node.index()]).into_iter().take(LOSSES);
@@ -123,6 +140,7 @@ impl<'a> Moment<'a> {
             let (bids, ruled_out) = (bids.collect_vec(), BTreeMap::from_iter(ruled_out));
             return json_line(&json!({
                 "job": job, "kind": name, "state": state, "node": node, "bids": bids, "ruled_out": ruled_out,
+                "out_of_reach": out_of_reach,
             }));
         }
         let at = decimal(record.job.arrives as f64 / SECOND as f64, 3);
@@ -132,6 +150,8 @@ impl<'a> Moment<'a> {
         let named = at_most(rivals, named, |_| "...".to_owned()).join(", ");
         let ruled_out =
             only_if(!ruled_out.is_empty(), format!("  ruled out by where other jobs run: {named}\n"));
+        let far = format!("  with room, but out of reach: {}\n", counted(out_of_reach as u64, "node"));
+        let ruled_out = ruled_out + &only_if(out_of_reach > 0, far);
         if bids.is_empty() {
             return format!("{head}\n  no node bid\n{ruled_out}");
         }
@@ -145,6 +165,7 @@ impl<'a> Moment<'a> {
             table.iter_mut().for_each(|row| row.truncate(2));
         }
         let nodes = counted(bids.len() as u64, "node");
-        format!("{head}\n  {nodes} bid; the best:\n{}{ruled_out}", aligned(&table, 1))
+        let verb = if node.is_some() { "bid" } else { "had room" };
+        format!("{head}\n  {nodes} {verb}; the best:\n{}{ruled_out}", aligned(&table, 1))
     }
 }

@@ -84,7 +84,7 @@ fn reassignments(all: &[Reassignment]) -> String {
     });
     let more = all.len().saturating_sub(REASSIGNMENTS_MAX) as u64;
     let more = only_if(more > 0, format!(", and {} more", counted(more, "reassignment")));
-    format!("held, in the view of most nodes, by {}{more}", holders.format(", then "))
+    format!("held, according to most nodes that named a holder, by {}{more}", holders.format(", then "))
 }
 
 fn conflict(shortfall: &Shortfall) -> String {

@@ -7,7 +7,7 @@ use itertools::Itertools;
 
 use crate::console::{WRONG, printable, styled};
 use crate::table::{Rows, aligned_within, heads, room_for_rows};
-use crate::wording::{at_most, count, counted, decimal, milliseconds, only_if, percent};
+use crate::wording::{at_most, count, counted, decimal, figure, milliseconds, only_if, percent};
 
 /// The most kinds without a place on the screen.
 const MOST_KINDS: usize = 6;
@@ -30,6 +30,13 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary) {
         table.extend(frameworks.iter().map(|(name, framework)| framework_row(name, framework)));
         let table = aligned_within(&table, 1, room_for_rows());
         rows.add("frameworks", table.lines().map(|line| line.trim().to_owned()));
+        let not_run = frameworks.iter().filter_map(|(name, FrameworkSummary { jobs, .. })| {
+            let states =
+                counts([jobs.waiting, jobs.refused, jobs.lost], ["still waiting", "refused", "lost"])
+                    .join(", ");
+            (!states.is_empty()).then(|| format!("jobs of {}: {states}", printable(name)))
+        });
+        rows.add("not done", not_run);
         rows.add("ratio", frameworks.iter().filter_map(|(name, framework)| ratio(name, framework)));
     }
     rows.add("allocated", allocated(summary));
@@ -42,7 +49,7 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary) {
         only_if(*jobs != 1, count(*jobs) + " ") + &printable(&format!("{kind}: {why}"))
     });
     rows.add("no place", at_most(MOST_KINDS, unplaced, |_| "and other kinds: see `why` in jobs.csv".into()));
-    rows.add("disturbed", disturbed(summary));
+    rows.add("disturbed", disturbed(summary, noun));
     rows.add("placing", summary.has_jobs().then(|| placing(summary, noun)));
 }
 
@@ -89,11 +96,18 @@ fn allocated(summary: &JobsSummary) -> impl Iterator<Item = String> {
 }
 
 /// What each event did to jobs.
-fn disturbed(summary: &JobsSummary) -> Vec<String> {
-    let Some(disturbed) = &summary.disturbed else { return Vec::new() };
+fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
+    let Some(disturbed) = summary.disturbed.as_ref().filter(|_| summary.has_jobs()) else {
+        return Vec::new();
+    };
     let mut rows = Vec::new();
     for event in disturbed.events.iter().take(MOST_EVENTS) {
-        rows.push(format!("{}  {}: {}", milliseconds(event.at_ms), printable(&event.what), effect(event)));
+        rows.push(format!(
+            "{}  {}: {}",
+            milliseconds(event.at_ms),
+            printable(&event.what),
+            effect(event, noun)
+        ));
         // What is wrong with the nodes is mostly the same for all kinds.
         for alike in event.unplaced.chunk_by(|one, other| one.why == other.why).take(MOST_REASONS) {
             let kinds =
@@ -105,7 +119,7 @@ fn disturbed(summary: &JobsSummary) -> Vec<String> {
         let [lost, again] = [disturbed.interrupted, disturbed.resumed].map(count);
         let more = counted((disturbed.events_total - MOST_EVENTS) as u64, "more event");
         rows.push(format!(
-            "and {more}; in all, jobs lost their node {lost} times and ran again {again} times"
+            "and {more}; in all, {noun}s lost their node {lost} times and ran again {again} times"
         ));
     }
     if disturbed.doubled > 0 {
@@ -119,11 +133,11 @@ fn disturbed(summary: &JobsSummary) -> Vec<String> {
     rows
 }
 
-fn effect(event: &DisturbanceSummary) -> String {
+fn effect(event: &DisturbanceSummary, noun: &str) -> String {
     let lost = match event.interrupted {
-        0 => return "no job ran there".to_owned(),
-        1 => "1 job lost its node".to_owned(),
-        jobs => format!("{} jobs lost their node", count(jobs)),
+        0 => return format!("no {noun} ran there"),
+        1 => format!("1 {noun} lost its node"),
+        jobs => format!("{} {noun}s lost their node", count(jobs)),
     };
     let (resumed, within) = (count(event.resumed), |time| format!("within {}", milliseconds(time)));
     let again = match (event.median_outage_ms, event.longest_outage_ms) {
@@ -140,7 +154,7 @@ fn placing(summary: &JobsSummary, noun: &str) -> String {
     let times = summary.waits(milliseconds).unwrap_or_else(|| format!("no {noun} started"));
     let traffic = summary.kbit_per_s.as_ref().map_or(String::new(), |traffic| {
         let [from, to] = &traffic.busiest;
-        let [node, link] = [traffic.per_node, traffic.busiest_link].map(|rate| decimal(rate, 1));
+        let [node, link] = [traffic.per_node, traffic.busiest_link].map(|rate| figure(rate, 1));
         format!(", {node} kbit/s per node, {link} from {from} to {to}")
     });
     format!("{times}; {} messages per {noun}{traffic}", decimal(summary.messages_per_job, 1))
@@ -173,6 +187,8 @@ fn add_entities(rows: &mut Rows, mobility: &MobilitySummary) {
         "entities",
         [format!("{entities} {noun} among {leaders}, {} km together", decimal(mobility.km, 1))],
     );
+    let elections = mobility.election_messages;
+    rows.add("elections", (elections > 0).then(|| counted(elections, "message")));
     rows.add("hand-offs", [hand_offs(mobility)]);
     let times = [mobility.dead_leader_ms, mobility.two_leaders_ms, mobility.no_leader_ms];
     let obeyed = ["a dead leader", "one of two leaders", "nobody"].into_iter().zip(times);

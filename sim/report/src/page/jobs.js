@@ -44,7 +44,7 @@ function frameworkNumbers(time) {
     const [{ now, mean }] = numbers;
     return [[now("waiting"), `jobs wait, ${now("running")} run`], [now("held"), `hosts held, ${now("wanted")} wanted`], [mean, "mean wait over the whole run"]];
   }
-  const queues = numbers.slice(0, 2).map(({ name, now, mean }) => [now("waiting"), `jobs of ${name} wait, for ${now("held")} hosts; ${mean} on average`]);
+  const queues = numbers.slice(0, 2).map(({ name, now, mean }) => [now("waiting"), `waiting in ${name}; the mean wait is ${mean}`]);
   return [...queues, [percent(shareAt(time, MAP.resource)), `of all ${RESOURCES[MAP.resource]} in use`]];
 }
 
@@ -232,8 +232,8 @@ function showDisturbed() {
   const { interrupted, resumed, lost, waiting, longest_outage_ms: longest, events } = disturbed, outage = (milliseconds) => (milliseconds === null ? "–" : milliseconds === 0 ? "at once" : timeText(milliseconds * 1e3));
   const rest = [[lost, "found no other node"], [waiting, "still waited at the end"]].filter(([count]) => count > 0).map(([count, what]) => `${trimmed(count)} ${what}`);
   byId("happened").hidden = false;
-  byId("happened-text").textContent = interrupted === 0 ? "No job lost its node." : [
-    `Jobs lost their node ${interrupted === 1 ? "once" : `${trimmed(interrupted)} times`}`,
+  byId("happened-text").textContent = interrupted === 0 ? `No ${JOB} lost its node.` : [
+    `${FRAMEWORKS.length > 0 ? "Hosts" : "Jobs"} lost their node ${interrupted === 1 ? "once" : `${trimmed(interrupted)} times`}`,
     resumed === interrupted ? `and always ran again${longest > 0 ? `, after at most ${outage(longest)}` : " at once"}.` : `and ran again ${trimmed(resumed)} times; ${rest.join(", ")}.`,
   ].join(" ");
   const rows = events.map((event) => {
@@ -250,7 +250,7 @@ function showDisturbed() {
 
 function showFrameworks() {
   if (FRAMEWORKS.length === 0) return;
-  const metrics = RUN.figures.filter(({ key, is_main: isMain }) => key.startsWith("frameworks.") && isMain), columns = [...new Set(metrics.map(({ name }) => name.split(": ").at(-1)))];
+  const metrics = RUN.figures.filter(({ key, is_main: isMain }) => key.startsWith("frameworks.") && (isMain || /jobs\.(refused|lost)$/.test(key))), columns = [...new Set(metrics.map(({ name }) => name.split(": ").at(-1)))];
   const rows = FRAMEWORKS.map(([framework]) => [framework, ...columns.map((column) => {
     const { value, unit } = metrics.find(({ name }) => name === `${framework}: ${column}`);
     return inUnit(value, unit);

@@ -93,7 +93,8 @@ const GROUPINGS = [
   ...STAGE.attributes.map(({ name, values, of }) => [name, (tile) => (of[tile] === null ? `no ${name.split("/").pop()}` : `${name.split("/").pop()} ${values[of[tile]]}`)]),
   ["what they have", (tile) => amountsText(STAGE.amounts[tile])], ["nothing", () => "all nodes"],
 ];
-MAP.by = (GROUPINGS.find(([name]) => /(^|\/)zone$/.test(name)) ?? GROUPINGS[0])[0];
+// Unless there are zones, the first attribute that makes few groups.
+MAP.by = (STAGE.attributes.find(({ name }) => /(^|\/)zone$/.test(name)) ?? STAGE.attributes.find(({ values }) => values.length <= Math.max(4, TILES / 3)))?.name ?? "what they have";
 
 /** The busiest tiles of a group stand first. */
 const BUSY = new Float64Array(TILES);

@@ -136,7 +136,10 @@ fn named(
     is_hit: impl Fn(ContainerId) -> bool,
 ) -> (String, bool, String) {
     if let [node] = nodes {
-        return (container.name(*node).to_owned(), true, String::new());
+        // `0 crashes` would read as a count.
+        let name = container.name(*node);
+        let noun = if name.parse::<u64>().is_ok() { "node " } else { "" };
+        return (format!("{noun}{name}"), true, String::new());
     }
     let shared = container.attributes().filter(|name| !resources.contains(name)).find_map(|name| {
         let value = |node: &ContainerId| container.attribute(*node, name);

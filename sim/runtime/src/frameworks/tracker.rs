@@ -52,6 +52,8 @@ struct Ratio {
     /// Summed over time, and the time itself.
     sum: f64,
     time: f64,
+    /// How much of that time had passed when it was last outside the band around its target.
+    outside: f64,
     course: RatioCourse,
 }
 
@@ -164,7 +166,7 @@ impl FrameworkTracker {
             if course.last() != Some(&record.last) {
                 course.push(record.last);
             }
-            let Ratio { sum, time, course: ratio } = record.ratio;
+            let Ratio { sum, time, course: ratio, .. } = record.ratio;
             let mean = (time > 0.0).then(|| sum / time);
             let ratio = RatioCourse { mean, ..ratio };
             FrameworkOutcome { jobs: record.jobs, stints: record.stints, course, ratio }
@@ -207,10 +209,11 @@ impl Ratio {
         self.sum += ratio * passed as f64;
         self.time += passed as f64;
         if let Some(target) = target.filter(|_| passed > 0) {
-            self.course.has_settled = (ratio - target).abs() <= target * RatioCourse::BAND;
-            if !self.course.has_settled {
-                self.course.last_outside = Some(now);
+            if (ratio - target).abs() > target * RatioCourse::BAND {
+                (self.course.last_outside, self.outside) = (Some(now), self.time);
             }
+            // A ratio that swings can be near its target by chance when the run ends.
+            self.course.has_settled = self.outside <= self.time * 0.9;
         }
     }
 

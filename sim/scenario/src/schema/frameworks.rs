@@ -131,6 +131,12 @@ fn read_workload(at: &At) -> Option<Workload> {
     if let Some(other) = at.get("when_full") {
         other.on_key().refuse("jobs of a framework always wait for hosts", None);
     }
+    if workload.kinds.iter().any(|kind| kind.priority != 0) {
+        at.refuse(
+            "jobs of a framework start in the order of their arrival, so they have no `priority`",
+            None,
+        );
+    }
     let is_bound =
         |kind: &Kind| !kind.conditions.is_empty() || !kind.relations.is_empty() || !kind.running.is_empty();
     if workload.kinds.iter().any(is_bound) {

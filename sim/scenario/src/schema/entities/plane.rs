@@ -37,7 +37,7 @@ impl Plane {
             plane.middle = Some([0, 1].map(|axis| (low[axis] + high[axis]) / 2.0));
             plane.places = degrees.iter().map(|degrees| plane.project((*degrees)?)).collect();
         } else {
-            let hint = "give nodes `x` and `y` in metres, or `latitude` and `longitude`";
+            let hint = "give nodes `x` and `y` in metres, or `latitude` and `longitude` in small letters";
             return at.fail("no container node has a place, so that entities cannot hear any", hint);
         }
         let places = plane.places.iter().flatten().map(|place| [place.x, place.y]);
