@@ -34,14 +34,13 @@ fn copied_at<'py>(value: &Bound<'py, PyAny>, depth: u32) -> PyResult<Bound<'py, 
         return Ok(value.clone());
     }
     let (py, depth) = (value.py(), deeper(depth)?);
-    if let Ok(dict) = value.cast_exact::<PyDict>() {
-        if !dict.iter().all(|(key, _)| is_frozen(&key, depth)) {
-            let copy = PyDict::new(py);
-            for (key, item) in dict {
-                copy.set_item(copied_at(&key, depth)?, copied_at(&item, depth)?)?;
-            }
-            return Ok(copy.into_any());
-        }
+    let is_member = |key: &Bound<'_, PyAny>| {
+        py.import("enum").and_then(|module| key.is_instance(&module.getattr("Enum")?)).unwrap_or(false)
+    };
+    // Other keys may be the same objects as values, and must stay so.
+    if let Ok(dict) = value.cast_exact::<PyDict>()
+        && dict.iter().all(|(key, _)| is_frozen(&key, depth) || is_member(&key))
+    {
         let copy = dict.copy()?;
         for (key, item) in dict.iter().filter(|(_, item)| !is_constant(item)) {
             copy.set_item(key, copied_at(&item, depth)?)?;

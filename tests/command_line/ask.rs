@@ -454,3 +454,12 @@ fn pods_of_an_earlier_revision_keep_apart_as_those_of_the_template_do() {
     cluster.items[3..].iter_mut().for_each(|pod| pod["metadata"]["labels"]["version"] = "v1".into());
     assert_eq!(answer(&cluster.place(), "lose node/a-0").1, Some(1));
 }
+
+#[test]
+fn a_cluster_without_pods_can_be_asked_too() {
+    let place = Cluster::with(&["a", "b"], 1).deploy("web", cores("1"), &[]).place();
+    for question in ["pending", "lose --each zone", "shrink", "upgrade"] {
+        assert_eq!(answer(&place, question).1, Some(0), "{question}");
+    }
+    assert_eq!(place.run("ask fit deployment/wbe -f cluster.json").code, Some(2));
+}

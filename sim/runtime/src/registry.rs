@@ -136,7 +136,6 @@ impl Registry {
         }
     }
 
-    /// Lets entities move, if there are any, and then places jobs.
     /// Why the strategy of a plan cannot place its jobs, if it has any.
     pub fn refusal(plan: &Plan) -> Option<String> {
         let (workload, name) = (plan.workload()?, &plan.bidding.strategy);
@@ -163,6 +162,7 @@ impl Registry {
         }
     }
 
+    /// Lets entities move, if there are any, and then places jobs.
     fn run_jobs(
         &self,
         plan: &Plan,

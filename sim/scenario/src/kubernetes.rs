@@ -28,7 +28,7 @@ use huddle_problem::diagnostic::{Diagnostics, Finding};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
 
-use crate::directory::Directory;
+use crate::directory::{Directory, Owner};
 use crate::graph_stitcher::Adopted;
 use crate::import::scanner::Mistake;
 use crate::{source, writing};
@@ -117,10 +117,14 @@ fn convert(sources: &[Source], name: &str, interest: Interest) -> Result<(Adopte
     let workload = kinds::gather(&objects, interest, &mut cluster, &mut notices);
     let rules = rules::of_all(&workload, &mut cluster, &objects, &mut notices);
     let text = page::write(name, sources, &cluster, &workload.kinds, &rules, &mut notices);
-    let directory = Directory {
+    let mut directory = Directory {
         nodes: cluster.nodes.into_iter().map(|node| node.labels).collect(),
         owners: workload.kinds.into_iter().map(|kind| (kind.name, kind.owner)).collect(),
         missing: objects.missing(),
     };
+    if directory.owners.is_empty() {
+        let name = page::EXAMPLE.to_owned();
+        directory.owners.insert(name.clone(), Owner { name, is_planned: true, ..Owner::default() });
+    }
     Ok((Adopted { text, notices }, directory))
 }

@@ -19,9 +19,14 @@ const DIFFER: &str = "differ in what they need, and become a kind for each";
 const SPLIT: &str = "covers pods of one controller that became several kinds";
 const GOES_ON: &str = "runs on for ever, unless you give it a `lifetime`";
 
+const RETURN: &str = "start again here if their node is lost; in a cluster they do not";
+
 /// Whether a notice matters to those who never see the scenario.
 pub(super) fn is_about_pods(notice: &str) -> bool {
-    !notice.ends_with(DIFFER) && !notice.ends_with(GOES_ON) && !notice.contains(SPLIT)
+    !notice.ends_with(DIFFER)
+        && !notice.ends_with(GOES_ON)
+        && !notice.ends_with("stands in for them")
+        && !notice.contains(SPLIT)
 }
 
 /// All pods.
@@ -85,14 +90,14 @@ pub(super) fn gather<'o>(
     let running = families.values().flat_map(|family| &family.pods).copied();
     let mut volumes = Volumes::new(running.filter(|pod| cluster.node_of(&pod.spec).is_some()));
     let (mut kinds, mut fixed) = (Vec::new(), Vec::new());
-    let single =
-        families.iter().filter(|([kind, ..], family)| kind == "Pod" && family.model().spec.is_bound());
-    notices.extend(single.map(|([.., name], family)| (name, &family.model().place)).next().map(|(name, place)| {
-        format!("{place}: pods without a controller, such as {name}, start again here if their node is lost; in a cluster they do not")
-    }));
-    for (number, (owner @ [kind, _, name], mut family)) in
-        families.iter().map(|(id, it)| (id, it.clone())).enumerate()
-    {
+    let is_single =
+        |([kind, ..], family): &(&Identity, &Family)| kind == "Pod" && family.model().spec.is_bound();
+    if let Some(([.., name], family)) = families.iter().find(is_single) {
+        notices
+            .push(format!("{}: pods without a controller, such as {name}, {RETURN}", family.model().place));
+    }
+    for (number, (owner, mut family)) in families.into_iter().enumerate() {
+        let owner @ [kind, _, name] = &owner;
         if kind == "DaemonSet" || kind == "Node" {
             fixed.extend(place_fixed(&family, cluster));
             // Those that wait are like any other pods. Their affinity names their node.
@@ -108,7 +113,7 @@ pub(super) fn gather<'o>(
             .get(owner)
             .filter(|_| wanted > 0)
             .map_or(wanted, |(least, most)| wanted.clamp(*least, *most));
-        let with_next = interest == Interest::More(name);
+        let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name));
         let replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
         let made = kinds_of(&family, owner, number, replicas, &selected);
         notices.extend(differences(&family, owner, wanted, &made));

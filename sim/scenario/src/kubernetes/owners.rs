@@ -10,7 +10,7 @@ use super::object::{Controller, Pod, StatusCondition};
 use super::objects::{Identity, Objects, identity};
 
 /// A controller with its pods. Without an object of its own it is known from its pods alone.
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(super) struct Family<'o> {
     pub controller: Option<&'o Controller>,
     pub pods: Vec<&'o Pod>,

@@ -14,6 +14,9 @@ use crate::writing::{self, WIDTH_MAX, braces, brackets, lines, text};
 /// The most units of a resource that a node can have.
 const MOST_UNITS: i128 = 1_024_000;
 
+/// The kind that stands in for pods if there are none.
+pub(super) const EXAMPLE: &str = "example";
+
 pub(super) fn write(
     name: &str,
     sources: &[Source],
@@ -24,9 +27,10 @@ pub(super) fn write(
 ) -> String {
     let mut jobs: String = kinds.iter().zip(rules).map(|(kind, rules)| job(kind, rules, cluster)).collect();
     if kinds.is_empty() {
-        notices.push("there are no pods in these files: the kind `example` stands in for them".to_owned());
+        notices.push(format!("there are no pods in these files: the kind `{EXAMPLE}` stands in for them"));
         let replicas = cluster.nodes.len().min(100);
-        jobs = format!("    example: {{replicas: {replicas}, demand: {{cpu: 1, memory: 1024, pods: 1}}}}\n");
+        jobs =
+            format!("    {EXAMPLE}: {{replicas: {replicas}, demand: {{cpu: 1, memory: 1024, pods: 1}}}}\n");
     }
     let files = sources.iter().map(|source| escaped(&source.file.display().to_string())).join(", ");
     let notes = lines("# Note: ", notices.iter().map(|notice| escaped(notice)));

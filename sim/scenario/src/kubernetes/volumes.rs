@@ -9,6 +9,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use itertools::Itertools;
+
 use super::cluster::{Cluster, Node, REGION, ZONE, current};
 use super::object::{Claim, Expression, Object, Plain, Pod, Volume};
 use super::objects::{Identity, Objects, identity};
@@ -60,8 +62,8 @@ pub(super) struct Claimant<'c> {
 pub(super) struct Volumes {
     /// What was assumed, with the place of the first object for which it was.
     assumed: BTreeMap<String, String>,
-    /// Free volumes that are on one node each: the resource that stands for them, and how many there are on each node.
-    local: BTreeMap<String, Vec<usize>>,
+    /// Free volumes that are on one node each: the resource that stands for them, and the node of each by its number.
+    local: BTreeMap<String, BTreeMap<usize, usize>>,
     /// Claims that a pod has. Those for one pod at a time are not for others.
     used: BTreeSet<Identity>,
     /// Free volumes that several nodes can use, each with the claim that gets it.
@@ -150,13 +152,19 @@ impl Volumes {
         });
         let class_name = wanted.or(class.map(|class| &*class.metadata.name)).unwrap_or_default();
         let is_free =
-            |it: &&Plain<Volume>| it.spec.storage_class_name == class_name && suits(&it.spec, claim);
+            |it: &&Plain<Volume>| it.spec.storage_class_name == class_name && suits(&it.spec, key, claim);
         let mut free: Vec<_> = objects.volumes.values().filter(is_free).collect();
         // A claim gets the volume that is reserved for it, or else the smallest.
-        free.sort_by_key(|volume| (volume.spec.claim_ref.is_none(), volume.spec.capacity.get("storage")));
-        let free_on = |node: &Node| free.iter().filter(|volume| reaches(node, volume)).count();
-        let is_local =
-            |volume: &&Plain<Volume>| cluster.nodes.iter().filter(|node| reaches(node, volume)).count() == 1;
+        if free.iter().any(|volume| volume.spec.claim_ref.is_some()) {
+            free.retain(|volume| volume.spec.claim_ref.is_some());
+        }
+        free.sort_by_key(|volume| volume.spec.capacity.get("storage"));
+        let only_node = |volume: &&Plain<Volume>| {
+            Some((
+                volume.number,
+                cluster.nodes.iter().positions(|node| reaches(node, volume)).exactly_one().ok()?,
+            ))
+        };
         let waits = class.is_some_and(|class| class.spec.volume_binding_mode == "WaitForFirstConsumer");
         let can_make =
             class.is_none_or(|class| class.spec.provisioner != NO_PROVISIONER) && wanted != Some("");
@@ -164,10 +172,10 @@ impl Volumes {
         match class {
             _ if !free.is_empty() && can_make => {}
             _ if !free.is_empty() => {
-                reach.restrict(cluster, |node| free_on(node) > 0);
-                if free.iter().all(is_local) {
+                reach.restrict(cluster, |node| free.iter().any(|volume| reaches(node, volume)));
+                if let Some(local) = free.iter().map(only_node).collect::<Option<Vec<_>>>() {
                     let resource = format!("disk:{}", wanted.unwrap_or_default());
-                    self.local.insert(resource.clone(), cluster.nodes.iter().map(free_on).collect());
+                    self.local.entry(resource.clone()).or_default().extend(local);
                     reach.takes.push(resource);
                 } else if runs
                     || free.iter().any(|it| self.given.entry(it.number).or_insert_with(|| key.clone()) == key)
@@ -203,9 +211,9 @@ impl Volumes {
 
     /// Gives nodes their free volumes as resources, and tells what was assumed.
     pub fn finish(self, cluster: &mut Cluster, notices: &mut Vec<String>) {
-        for (resource, counts) in self.local {
-            for (node, count) in cluster.nodes.iter_mut().zip(counts) {
-                node.amounts.insert(resource.clone(), Quantity(count as i128 * Quantity::ONE.0));
+        for (resource, volumes) in self.local {
+            for node in volumes.into_values() {
+                cluster.nodes[node].amounts.entry(resource.clone()).or_default().0 += Quantity::ONE.0;
             }
             cluster.resources.insert(resource.clone(), resource);
         }
@@ -214,11 +222,8 @@ impl Volumes {
 }
 
 /// Whether a claim could get a volume of its class.
-fn suits(volume: &Volume, Object { metadata, spec, .. }: &Claim) -> bool {
-    volume
-        .claim_ref
-        .as_ref()
-        .is_none_or(|claim| claim.namespace() == metadata.namespace() && claim.name == metadata.name)
+fn suits(volume: &Volume, [_, namespace, name]: &Identity, Object { spec, .. }: &Claim) -> bool {
+    volume.claim_ref.as_ref().is_none_or(|claim| claim.namespace() == namespace && claim.name == *name)
         && spec.resources.requests.iter().all(|(what, amount)| volume.capacity.get(what) >= Some(amount))
         && spec.access_modes.iter().all(|mode| volume.access_modes.contains(mode))
 }
