@@ -95,6 +95,24 @@ pub trait Ordered: Iterator + Sized {
 
 impl<I: Iterator> Ordered for I {}
 
+/// Sorts values into `count` groups, by counting. Each value comes with the number of its group, and keeps its order within it. Returns where
+/// each group starts and the last one ends, and the values. For the links of a million nodes, comparing takes several times as long.
+pub fn in_groups<T: Copy>(
+    count: usize,
+    values: impl Iterator<Item = (u32, T)> + Clone,
+) -> (Vec<u32>, Vec<T>) {
+    let mut starts = vec![0; count + 1];
+    values.clone().for_each(|(group, _)| starts[group as usize + 1] += 1);
+    (1..=count).for_each(|group| starts[group] += starts[group - 1]);
+    let Some((_, first)) = values.clone().next() else { return (starts, Vec::new()) };
+    let (mut sorted, mut next) = (vec![first; starts[count] as usize], starts.clone());
+    values.for_each(|(group, value)| {
+        sorted[next[group as usize] as usize] = value;
+        next[group as usize] += 1;
+    });
+    (starts, sorted)
+}
+
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
@@ -109,6 +127,17 @@ mod tests {
             own.order_by_key(|(_, key)| *key);
             standard.sort_by_key(|(_, key)| *key);
             prop_assert_eq!(own, standard);
+        }
+
+        #[test]
+        fn each_group_has_its_values_in_their_order(groups in prop::collection::vec(0_u32..8, 0..40)) {
+            let values = groups.into_iter().zip(0_u8..);
+            let (starts, sorted) = in_groups(8, values.clone());
+            prop_assert_eq!(starts.len(), 9);
+            for (range, group) in starts.windows(2).zip(0..) {
+                let own = values.clone().filter(|value| value.0 == group).map(|(_, value)| value);
+                prop_assert_eq!(&sorted[range[0] as usize..range[1] as usize], Vec::from_iter(own));
+            }
         }
     }
 }

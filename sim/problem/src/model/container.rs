@@ -24,6 +24,7 @@ use petgraph::unionfind::UnionFind;
 use rustc_hash::FxBuildHasher;
 
 use super::{Column, ContainerId, NodeNames, Value};
+use crate::order::in_groups;
 use crate::plan::Nanos;
 
 /// The attribute with a node's type.
@@ -237,19 +238,23 @@ impl Container {
 
     /// Makes a link in each direction for the edges and these shortcuts.
     fn lay_links(&mut self, shortcuts: Vec<(ContainerId, ContainerId)>) {
-        let mut links = Vec::with_capacity(2 * (self.edges.len() + shortcuts.len()));
         let edges = self.edges.iter().map(|edge| (edge.from, edge.to, false));
-        let shortcuts = shortcuts.into_iter().map(|(from, to)| (from, to, true));
-        for (from, to, is_shortcut) in edges.chain(shortcuts).filter(|(from, to, _)| from != to) {
-            links.extend([(from, to, is_shortcut), (to, from, is_shortcut)]);
+        let pairs = edges.chain(shortcuts.iter().map(|(from, to)| (*from, *to, true)));
+        let links = pairs
+            .filter(|(from, to, _)| from != to)
+            .flat_map(|(from, to, is_shortcut)| [(from.0, (to, is_shortcut)), (to.0, (from, is_shortcut))]);
+        let (starts, mut ends) = in_groups(self.len(), links);
+        (self.offsets, self.neighbours, self.shortcut) = (vec![0], Vec::new(), Vec::new());
+        for range in starts.windows(2) {
+            let own = &mut ends[range[0] as usize..range[1] as usize];
+            // Keeps a shortcut only if there is no edge.
+            own.sort_unstable();
+            for equal in own.chunk_by(|one, other| one.0 == other.0) {
+                self.neighbours.push(equal[0].0);
+                self.shortcut.push(equal[0].1);
+            }
+            self.offsets.push(self.neighbours.len() as LinkId);
         }
-        // Keeps a shortcut only if there is no edge.
-        links.sort_unstable();
-        links.dedup_by_key(|(from, to, _)| (*from, *to));
-        let first_link = |node| links.partition_point(|(from, ..)| from.index() < node) as LinkId;
-        self.offsets = (0..=self.len()).map(first_link).collect();
-        (self.neighbours, self.shortcut) =
-            links.iter().map(|&(_, to, is_shortcut)| (to, is_shortcut)).unzip();
         // The links to a node come in the order of its neighbours.
         let mut next = self.offsets.clone();
         let back = self.neighbours.iter().map(|to| {
