@@ -106,7 +106,8 @@ impl RunHandle {
     }
 
     fn run(&self, plan: &Plan, level: RecordLevel, output: &Path) -> io::Result<()> {
-        let (registry, seed, judge) = (Registry::default(), plan.run.seed, Arc::new(Judge::new(plan)));
+        let (registry, seed) = (Registry::default(), plan.run.seed);
+        let judge = Arc::new(Judge::new(plan).until(self.control.cancel_flag()));
         let finished = Recorder::new(&registry, &self.control, output, level).run(plan, seed, &judge)?;
         if let Placed::Request(request) = &finished.outcome.placed {
             let hands = self.follower.hands(&finished.outcome);

@@ -139,10 +139,10 @@ impl FinishedRun {
     /// What the system refused; an earlier folder then stays.
     pub fn save(self, plan: &Plan, seed: u64) -> io::Result<SavedRun> {
         let Self { mut folder, writer, outcome, measured, judge, charts } = self;
-        if outcome.partial {
+        let summary = writer.finish(plan, &outcome, summarise_by(&judge, plan, seed, &outcome, measured))?;
+        if summary.partial {
             folder.mark_interrupted();
         }
-        let summary = writer.finish(plan, &outcome, summarise_by(&judge, plan, seed, &outcome, measured))?;
         if charts {
             draw(folder.path())?;
         }

@@ -166,7 +166,7 @@ impl Session<'_> {
         let last = last_seed(first, count)?;
         let label = if count > 1 { plan.name.clone() } else { format!("{} seed {first}", plan.name) };
         progress.count(&label, 0, count);
-        let judge = Arc::new(Judge::new(&plan));
+        let judge = Arc::new(Judge::new(&plan).until(self.pipeline.control.cancel_flag()));
         let (mut repetition, mut courses) = (Repetition::new(&plan, count), BTreeMap::new());
         let (mut runs, mut met, mut is_sound) = (0, 0, true);
         let work = |number| {

@@ -5,17 +5,24 @@ use std::io::{BufRead, BufReader};
 use std::process::Stdio;
 use std::time::Duration;
 
+use itertools::Itertools;
+
 use crate::place::{LONG, Place, Running};
 
 /// Starts a long run and waits until it is under way.
 fn start(place: &Place, arguments: &str) -> Running {
+    run_until(place, arguments, "run begins")
+}
+
+/// Starts a command and waits until shortly after it has logged these words.
+fn run_until(place: &Place, arguments: &str, words: &str) -> Running {
     let mut process = place.huddle_process(arguments);
     let mut running = Running(process.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap());
     let mut error = BufReader::new(running.0.stderr.take().unwrap());
     let mut line = String::new();
-    while !line.contains("run begins") {
+    while !line.contains(words) {
         line.clear();
-        assert!(error.read_line(&mut line).unwrap() > 0, "huddle ended before the run began");
+        assert!(error.read_line(&mut line).unwrap() > 0, "huddle ended before it said `{words}`");
     }
     std::thread::spawn(move || std::io::copy(&mut error, &mut std::io::sink()));
     std::thread::sleep(Duration::from_millis(300));
@@ -38,6 +45,28 @@ fn an_interrupted_run_leaves_a_result_marked_as_partial() {
     for file in ["summary.json", "timeline.csv", "scenario.yaml"] {
         assert!(folder.join(file).exists(), "{file} is missing");
     }
+}
+
+#[test]
+fn a_run_is_saved_if_the_search_for_its_optimum_is_interrupted() {
+    let scenario = "version: 1\nname: hard\ncontainer:\n  generate: {topology: random_regular, degree: 4, nodes: 300}\n  attributes: {type: \
+        {constant: a}, load: {uniform: [0.0, 100.0]}}\nmapping: {t: a}\nexpect: {optimal: true}\n";
+    let parts = Vec::from_iter((0..12).map(|part| format!("p{part}")));
+    let nodes = parts.iter().map(|part| format!("{part}: {{type: t}}")).join(", ");
+    let loads = parts.iter().map(|part| format!("lt: {{node: {part}, attribute: load, value: 90}}"));
+    let apart =
+        parts.iter().tuple_combinations().map(|(one, other)| format!("diff: {{nodes: [{one}, {other}]}}"));
+    let scenario = format!(
+        "{scenario}request: {{nodes: {{{nodes}}}}}\nconditions: [{}]\n",
+        loads.chain(apart).join(", ")
+    );
+    let place = Place::with(&[("hard.yaml", &scenario)]);
+    let running = run_until(&place, "run -v --no-charts --format json hard.yaml", "run ended");
+    running.interrupt();
+    let ended = running.ended();
+    let summary: serde_json::Value = serde_json::from_str(&ended.output).unwrap();
+    assert_eq!((ended.code, &summary["verdict"]), (Some(130), &"converged".into()));
+    assert!(summary["partial"] == true && summary["notices"].to_string().contains("optimum was interrupted"));
 }
 
 #[test]

@@ -57,6 +57,10 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
         ..planned(plan, seed, outcome.ended_at)
     };
     summary.expectations = judge.judge(plan, outcome, &summary);
+    if judge.is_cut_short(plan) {
+        summary.partial = true;
+        summary.notices.push("The search for the optimum was interrupted.".to_owned());
+    }
     summary
 }
 

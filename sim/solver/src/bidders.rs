@@ -21,7 +21,7 @@ pub fn solve_components(
     limits: Limits,
     heuristic: impl Fn(&Bidders<'_>, &mut ChaCha8Rng, &mut Meter) -> Stitching,
 ) -> Solved {
-    Solved::part_by_part(&instance.container, limits, |number, nodes, meter| {
+    Solved::part_by_part(&instance.container, Meter::new(limits), |number, nodes, meter| {
         let mut source = stream(seed, Purpose::Solving, number);
         SolvedComponent::judged(instance, heuristic(&Bidders::new(instance, nodes), &mut source, meter))
     })

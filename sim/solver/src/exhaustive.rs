@@ -12,7 +12,7 @@ use huddle_problem::model::{
 use itertools::Itertools;
 
 use super::bidders::bids_on;
-use super::limits::Limits;
+use super::limits::{Limits, Meter};
 use super::solved::{Bound, Solved, SolvedComponent, Status};
 use super::solver::Solver;
 
@@ -36,7 +36,7 @@ impl Solver for Exhaustive {
     fn solve(&self, instance: &Instance, _seed: u64, limits: Limits) -> Solved {
         Solved::part_by_part(
             &instance.container,
-            Limits::steps(limits.steps.min(MOST_STEPS)),
+            Meter::new(Limits::steps(limits.steps.min(MOST_STEPS))),
             |_, nodes, meter| {
                 let search = BruteForce::new(instance, nodes);
                 if meter.take(search.stitchings()) { search.run() } else { search.give_up() }
@@ -47,7 +47,7 @@ impl Solver for Exhaustive {
 
 /// The best valid stitching of every component, however long it takes.
 pub fn best(instance: &Instance) -> Solved {
-    Solved::part_by_part(&instance.container, Limits::NONE, |_, nodes, _| {
+    Solved::part_by_part(&instance.container, Meter::new(Limits::NONE), |_, nodes, _| {
         BruteForce::new(instance, nodes).run()
     })
 }

@@ -1,5 +1,7 @@
 //! Limits on the work of a solver.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 /// Limits on the work of a solver.
@@ -38,6 +40,7 @@ pub struct Meter {
     steps: u64,
     most: u64,
     deadline: Option<Instant>,
+    cancelled: Option<Arc<AtomicBool>>,
 }
 
 impl Meter {
@@ -45,13 +48,19 @@ impl Meter {
     pub fn new(limits: Limits) -> Self {
         // A deadline beyond the range of `Instant` is no limit.
         let deadline = limits.time.and_then(|time| Instant::now().checked_add(time));
-        Self { steps: 0, most: limits.steps, deadline }
+        Self { steps: 0, most: limits.steps, deadline, cancelled: None }
+    }
+
+    /// Allows no more steps once this flag is set.
+    pub fn until(self, cancelled: Arc<AtomicBool>) -> Self {
+        Self { cancelled: Some(cancelled), ..self }
     }
 
     /// Counts a step, unless a limit is reached. Returns whether the solver may go on.
     pub fn step(&mut self) -> bool {
-        let may_go_on =
-            self.steps < self.most && self.deadline.is_none_or(|deadline| Instant::now() < deadline);
+        let may_go_on = self.steps < self.most
+            && self.deadline.is_none_or(|deadline| Instant::now() < deadline)
+            && self.cancelled.as_ref().is_none_or(|flag| !flag.load(Ordering::Relaxed));
         self.steps += u64::from(may_go_on);
         may_go_on
     }

@@ -3,7 +3,7 @@
 use huddle_problem::model::{Container, ContainerId, Credits, Instance, Stitching, Violation};
 use itertools::Itertools;
 
-use super::limits::{Limits, Meter};
+use super::limits::Meter;
 
 /// What a solver has proven about a stitching.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -104,10 +104,9 @@ impl Solved {
     /// has one empty component.
     pub(crate) fn part_by_part(
         container: &Container,
-        limits: Limits,
+        mut meter: Meter,
         mut solve: impl FnMut(u64, &[ContainerId], &mut Meter) -> SolvedComponent,
     ) -> Self {
-        let mut meter = Meter::new(limits);
         let components =
             if container.components().is_empty() { &[Vec::new()] } else { container.components() };
         let components =

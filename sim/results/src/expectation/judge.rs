@@ -1,5 +1,6 @@
 //! Checks one run against every expectation of its plan.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use huddle_problem::metric;
@@ -20,12 +21,25 @@ pub struct Judge {
     problem: Arc<Instance>,
     /// The number of request nodes that the optimum stitches, and its welfare; `None` if it is not proven.
     optimum: OnceLock<Option<(usize, Credits)>>,
+    cancelled: Arc<AtomicBool>,
 }
 
 impl Judge {
     /// A judge for runs of this plan.
     pub fn new(plan: &Plan) -> Self {
-        Self { problem: Arc::clone(&plan.instance), optimum: OnceLock::new() }
+        Self { problem: Arc::clone(&plan.instance), optimum: OnceLock::new(), cancelled: Arc::default() }
+    }
+
+    /// The same judge, which stops searching for the optimum once this flag is set.
+    pub fn until(self, cancelled: Arc<AtomicBool>) -> Self {
+        Self { cancelled, ..self }
+    }
+
+    /// Whether some verdicts for this plan may lack the optimum only because its search was cancelled.
+    pub fn is_cut_short(&self, plan: &Plan) -> bool {
+        self.cancelled.load(Ordering::Relaxed)
+            && needs_optimum(plan)
+            && self.optimum.get().is_none_or(Option::is_none)
     }
 
     /// One verdict per expectation, in the order of the scenario reference. `summary` summarises `outcome`.
@@ -37,7 +51,7 @@ impl Judge {
             return Vec::new();
         }
         let mut metrics = metric::read(&json!(summary));
-        if expect.metrics.iter().any(|(key, _)| OF_OPTIMUM.contains(&key.as_str())) {
+        if needs_optimum(plan) {
             let (is_best, reached) = self.compare(outcome.request()).unzip();
             let is_optimal = is_best.map(|is_best| f64::from(summary.request().valid && is_best));
             metrics
@@ -66,7 +80,8 @@ impl Judge {
     fn compare(&self, outcome: &RequestOutcome) -> Option<(bool, Option<f64>)> {
         let headline = outcome.headline_component()?;
         let solve = || {
-            let solved = exact::solve(&outcome.problem, Limits::steps(STEPS_MAX));
+            let solved =
+                exact::solve_until(&outcome.problem, Limits::steps(STEPS_MAX), self.cancelled.clone());
             let is_proven = matches!(solved.status(), Status::Optimal { .. });
             is_proven.then(|| (solved.stitching().stitched(), solved.welfare()))
         };
@@ -81,6 +96,10 @@ impl Judge {
 
 /// The metrics for which the optimum must be known.
 pub(crate) const OF_OPTIMUM: [&str; 2] = ["optimal", "optimality"];
+
+fn needs_optimum(plan: &Plan) -> bool {
+    plan.expect.metrics.iter().any(|(key, _)| OF_OPTIMUM.contains(&key.as_str()))
+}
 
 /// Several choices are shown as a list.
 fn one_of(name: &str, ok: bool, choices: &[impl serde::Serialize], found: Json) -> ExpectationSummary {
