@@ -28,6 +28,9 @@ pub enum PaperError {
     /// No variant has this metric.
     #[error("no variant has the metric `{0}`; there are {1}")]
     UnknownMetric(String, String),
+    /// Something is given another name that is not in the study.
+    #[error("the study has no field, value or metric `{0}`; its fields are {1}")]
+    UnknownName(String, String),
     /// Lines need one or two fields.
     #[error(
         "a figure shows one field, or two of which one has at most {MOST_SERIES} values; write a table instead"
@@ -67,9 +70,16 @@ impl Paper {
     /// Reads `study.json`. Fields, values and metrics are called by their `names`, where they have one.
     ///
     /// # Errors
-    /// When it is no study of a grid.
+    /// When it is no study of a grid, or has nothing of one of these names.
     pub fn read(text: &str, names: HashMap<String, String>) -> Result<Self, PaperError> {
         let StudyFile { fields, variants } = serde_json::from_str(text)?;
+        let is_known = |name: &&String| {
+            fields.iter().any(|(field, values)| field == *name || values.contains(name))
+                || variants.iter().any(|variant| variant.metrics.contains_key(*name))
+        };
+        if let Some(name) = names.keys().filter(|name| !is_known(name)).min() {
+            return Err(PaperError::UnknownName(name.clone(), fields.keys().join(", ")));
+        }
         let factors =
             fields.into_iter().map(|(field, values)| Factor { field, levels: Levels::List(values) });
         let study = Study { factors: factors.collect(), seeds: 1, ..Study::default() };
@@ -279,6 +289,16 @@ mod tests {
             format!(r#"{{"fields": {fields}, "variants": [{}]}}"#, means.iter().map(variant).join(","));
         let names = names.iter().map(|(key, name)| ((*key).to_owned(), (*name).to_owned())).collect();
         Paper::read(&text, names).unwrap()
+    }
+
+    #[test]
+    fn only_what_is_in_the_study_can_get_another_name() {
+        let names = HashMap::from([("network.los".to_owned(), "loss".to_owned())]);
+        let error = Paper::read(&STUDY.replace("VARIANTS", ""), names).err().expect("it is refused");
+        assert!(
+            error.to_string().ends_with("`network.los`; its fields are network.loss, contender"),
+            "{error}"
+        );
     }
 
     #[test]

@@ -265,13 +265,14 @@ impl StudySummary {
     pub fn tests(&self) -> Option<String> {
         let tested = self.contrasts.iter().flat_map(|contrast| contrast.metrics.values());
         let has = |test| tested.clone().any(|found| found.difference.test == test);
-        let tests = match (has(Test::PairedT), has(Test::McNemar)) {
+        let tests = match (has(Test::PairedT) || has(Test::Sign), has(Test::McNemar)) {
             (_, true) => "Tests: Student's t for numbers, McNemar's for shares",
             (true, false) => "All tests are Student's t",
             (false, false) => return None,
         };
+        let but = if has(Test::Sign) { " (the sign test where all differences are equal)" } else { "" };
         Some(format!(
-            "Pairs with the same problem and seed, and with all other fields equal. {tests}; p-values corrected after Holm."
+            "Pairs with the same problem and seed, and with all other fields equal. {tests}{but}; p-values corrected after Holm."
         ))
     }
 }

@@ -104,8 +104,10 @@ pub struct Difference {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Test {
-    /// Student's t-test of the differences. If all of them are equal, the sign test, since their spread is then unknown.
+    /// Student's t-test of the differences.
     PairedT,
+    /// The sign test, if all differences are equal and not 0: their spread is then unknown.
+    Sign,
     /// McNemar's exact test of the pairs in which only one has a property.
     McNemar,
     /// None: the runs do not depend on their seeds, so that they are no sample.
@@ -120,12 +122,13 @@ impl Difference {
             return Some(Self { estimate, p: None, test: Test::None });
         }
         let (mean, error) = mean_and_error(differences)?;
-        let p = error.map(|error| match error {
-            0.0 if mean == 0.0 => 1.0,
-            0.0 => 0.5_f64.powi(differences.len() as i32 - 1),
-            error => student_p(mean / error, differences.len() as f64 - 1.0),
-        });
-        Some(Self { estimate, p, test: Test::PairedT })
+        let freedom = differences.len() as i32 - 1;
+        let (p, test) = match error {
+            Some(0.0) if mean == 0.0 => (Some(1.0), Test::PairedT),
+            Some(0.0) => (Some(0.5_f64.powi(freedom)), Test::Sign),
+            _ => (error.map(|error| student_p(mean / error, freedom.into())), Test::PairedT),
+        };
+        Some(Self { estimate, p, test })
     }
 
     /// Of a property that only the second of a pair has in `gained` pairs, and only the first in `lost` of them. The interval is after
@@ -332,7 +335,8 @@ mod tests {
         let exact = Difference::of_numbers(&[2.0, 2.0], false).unwrap();
         assert!(exact.is_certain() && exact.p.is_none(), "nothing was drawn, so nothing is uncertain");
         // Five equal differences of either sign have a chance of 1 in 16.
-        assert_eq!(Difference::of_numbers(&[2.0; 5], true).unwrap().p, Some(0.0625));
+        let equal = Difference::of_numbers(&[2.0; 5], true).unwrap();
+        assert_eq!((equal.p, equal.test), (Some(0.0625), Test::Sign));
     }
 
     #[test]
