@@ -3,9 +3,10 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use super::Interest;
+use super::admission::HASH;
 use super::cluster::{Cluster, Node};
 use super::object::{Controller, Object, PORT, Pod, PodSpec, Taint};
 use super::objects::{Identity, Objects, identity};
@@ -322,7 +323,14 @@ fn differences(family: &Family, [kind, _, name]: &Identity, wanted: usize, kinds
         let own = pod.spec.requests();
         requests.iter().any(|(resource, amount)| own.get(resource) < Some(amount))
     };
+    let spec = &family.model().spec;
+    let terms = spec.pod_terms().flat_map(|term| chain(&term.match_label_keys, &term.mismatch_label_keys));
+    let mut keys = terms.chain(spec.topology_spread_constraints.iter().flat_map(|it| &it.match_label_keys));
+    let tells_revisions = keys.any(|key| key == HASH || key == "controller-revision-hash");
     let notices = [
+        (family.has_outdated_pods(kind) && tells_revisions).then(|| {
+            format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods are of one, so some may wait that would not")
+        }),
         (family.has_outdated_pods(kind) && family.pods.iter().any(asks_less)).then(|| {
             format!("pods of {name} request less than its template; here, they still do if they start again")
         }),
