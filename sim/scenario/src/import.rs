@@ -43,7 +43,7 @@ pub const FILE_BYTES_MAX: u64 = 256 << 20;
 pub struct Imported {
     /// The nodes, attributes and edges of the file.
     pub builder: ContainerBuilder,
-    /// One sentence for each thing that was left out.
+    /// One sentence for each thing that was left out, or is probably not meant.
     pub notices: Vec<String>,
 }
 
@@ -84,10 +84,11 @@ impl Format {
         FORMATS.iter().find(|(known, _, _)| *known == name).map(|(_, format, _)| *format)
     }
 
-    /// The format that a file's extension stands for, whatever its case.
+    /// The format that a file's extension stands for, whatever its case. It may be followed by `.gz`.
     pub fn from_extension(path: &Path) -> Option<Self> {
-        let extension = path.extension()?.to_str()?.to_ascii_lowercase();
-        FORMATS.iter().find(|(_, _, known)| known.contains(&&*extension)).map(|(_, format, _)| *format)
+        let name = path.file_name()?.to_string_lossy().to_ascii_lowercase();
+        let (_, extension) = name.trim_end_matches(".gz").rsplit_once('.')?;
+        FORMATS.iter().find(|(_, _, known)| known.contains(&extension)).map(|(_, format, _)| *format)
     }
 }
 

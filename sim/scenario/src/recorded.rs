@@ -2,9 +2,9 @@
 //!
 //! - Without overrides and without a graph file it is the text that was read, including comments.
 //! - Otherwise it is the edited document, below comments that say what was changed. A graph from a file is written into it,
-//!   so that the copy does not depend on other files. Graphs of more than [`INLINED_MAX`] nodes and edges would make the copy
-//!   too large to read; for these, and where an edge attribute is called `from`, `to` or `directed`, the copy has the
-//!   absolute path of the file. Lists of jobs, traces and learned tables are always named by their absolute paths.
+//!   so that the copy does not depend on other files. Graphs of more than [`INLINED_MAX`] nodes and edges, or with very many
+//!   attributes, would make the copy too large to read; for these, and where an edge attribute is called `from`, `to` or `directed`, the
+//!   copy has the absolute path of the file. Lists of jobs, traces and learned tables are always named by their absolute paths.
 
 use std::ops::BitOr;
 use std::path::Path;
@@ -18,6 +18,9 @@ use super::writing;
 
 /// Nodes and edges that are written into the copy.
 const INLINED_MAX: usize = 100_000;
+
+/// Their attribute values. Each is two of the values that a document may have.
+const INLINED_VALUES_MAX: usize = 1_000_000;
 
 /// Mappings whose keys are values and not names; `*` is any key.
 const KEYED_BY_VALUE: [&[&str]; 4] = [
@@ -88,7 +91,9 @@ fn spell_values(node: &mut Node, path: &[&str]) {
 fn replace_file(root: &mut Node, path: &Path, container: &Container) {
     let Some(section) = root.get_mut("container") else { return };
     if fits_inline(container) {
-        section.content = inlined(container);
+        // Shortcuts and walks are drawn from this seed, too.
+        let seed = section.get("seed").map(|seed| ("seed", seed.clone()));
+        section.content = Node::map(inlined(container).into_iter().chain(seed)).content;
     } else if let Some(file) = section.get_mut("file") {
         file.content = Content::Text(absolute(path));
     }
@@ -97,11 +102,13 @@ fn replace_file(root: &mut Node, path: &Path, container: &Container) {
 /// Whether a graph can be written into a scenario: it is small enough, and no edge has an attribute whose name means something else there.
 pub(super) fn fits_inline(container: &Container) -> bool {
     let mut attributes = container.edges().iter().flat_map(|edge| edge.attributes.keys());
+    let values = || container.attributes().flat_map(|name| container.values(name)).count();
     container.len() + container.edges().len() <= INLINED_MAX
+        && values() + attributes.clone().count() <= INLINED_VALUES_MAX
         && !attributes.any(|name| ["from", "to", "directed"].contains(&name.as_str()))
 }
 
-fn inlined(container: &Container) -> Content {
+fn inlined(container: &Container) -> [(&'static str, Node); 2] {
     let scalar = |value: &Value| Node::new(value.into());
     let nodes = container.nodes().map(|id| {
         let attributes =
@@ -115,5 +122,5 @@ fn inlined(container: &Container) -> Content {
         let attributes = edge.attributes.iter().map(|(name, value)| (name.as_str(), scalar(value)));
         Node::map(ends.into_iter().chain(directed).chain(attributes))
     });
-    Node::map([("nodes", Node::map(nodes)), ("edges", Node::new(Content::List(edges.collect())))]).content
+    [("nodes", Node::map(nodes)), ("edges", Node::new(Content::List(edges.collect())))]
 }

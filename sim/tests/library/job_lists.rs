@@ -359,6 +359,7 @@ fn no_row_of_a_table_is_dropped_or_cut_without_a_word() {
     for (table, mistake) in [
         ("n,name\n1,\"a\n1,b\n1,c\n", "line 2 of the table: a quote is not closed"),
         ("name,n\na,1\nb,2,3\n", "line 3 of the table: the row has 3 cells"),
+        ("n,name\n1,a\n2", "line 3 of the table: the row has 1 cell,"),
         ("name,n\r\na,1\r\n\r\nb,2.5\r\n", "line 4 of the table: the job has 2.5 tasks"),
     ] {
         let found = read(table).expect_err("the table is refused");
@@ -381,4 +382,15 @@ fn times_of_a_log_count_from_its_earliest_job() {
     let jobs = run(&read("1 110 0 5 1\n2 10 0 5 1\n3 60 0 5 1\n").unwrap()).jobs;
     assert_eq!(jobs.iter().map(|job| job.job.arrives / SECOND).collect::<Vec<_>>(), [0, 50, 100]);
     assert!(read("1 0 0 5 1\n2 1e30 0 5 1\n").expect_err("it is refused").contains("line 2 of the log"));
+}
+
+#[test]
+fn times_as_pandas_writes_them_keep_their_fractions_and_zones() {
+    let workload = "{file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: start, lifetime: took}}";
+    let table = "start,took\n2024-05-01T12:00:00,1\n2024-05-01 12:00:00.250,0 days 00:00:01.5\n2024-05-01 14:00:03+02:00,1 days 00:00:00\n";
+    let plan = plan_of(FOUR, workload, ("jobs.csv", table)).unwrap();
+    let jobs = plan.workload().unwrap().jobs(&plan.instance.container, 0);
+    let times: Vec<_> =
+        jobs.iter().map(|job| (job.arrives / 1_000_000, job.runs.unwrap() / 1_000_000)).collect();
+    assert_eq!(times, [(0, 1_000), (250, 1_500), (3_000, 86_400_000)]);
 }

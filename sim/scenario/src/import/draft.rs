@@ -135,7 +135,7 @@ impl Draft {
 
     /// The graph; or the mistakes in the order of the file, those about the whole file last.
     pub fn finish(self) -> Result<Imported, Vec<Mistake>> {
-        let Self { builder, mut mistakes, more_mistakes, left_out, .. } = self;
+        let Self { builder, nodes, mut mistakes, more_mistakes, left_out, .. } = self;
         mistakes.sort_by_key(|mistake| (mistake.at.is_none(), mistake.at));
         let names = (0..builder.len()).map(|node| builder.name(ContainerId::at(node)));
         if let Some(name) = names.chain(builder.attributes()).find(|name| name.chars().count() > NAME_MAX) {
@@ -153,6 +153,13 @@ impl Draft {
             1 => format!("{what} was left out once"),
             _ => format!("{what} was left out {times} times"),
         });
+        // pandas writes a column of whole numbers like this once it has had a missing one.
+        let is_whole = |name: &&str| name.parse::<i64>().is_ok() && nodes.contains_key(*name);
+        let twin = builder.names().iter().find_map(|name| name.strip_suffix(".0").filter(is_whole));
+        let twins = twin.map(|name| {
+            format!("`{name}` and `{name}.0` are different nodes, since names are compared as text")
+        });
+        let notices = notices.chain(twins);
         if mistakes.is_empty() { Ok(Imported { builder, notices: notices.collect() }) } else { Err(mistakes) }
     }
 }

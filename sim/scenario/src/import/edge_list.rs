@@ -8,8 +8,8 @@
 //! Slagelse Nyborg 2.5 1217567877
 //! ```
 //!
-//! Blanks separate the two ends. They may be followed by the edge's attributes as a Python dictionary, or by one or two
-//! numbers: its `weight` and its `time`. A line that starts with `#` or `%` is a comment, and so is what follows ` #`.
+//! Blanks separate the two ends; if a tab does, names may have blanks. They may be followed by the edge's attributes as a Python
+//! dictionary, or by one or two numbers: its `weight` and its `time`. A line that starts with `#` or `%` is a comment, and so is what follows ` #`.
 //! A comment at the start that begins with `asym` or `Directed` says that all edges are directed. A node exists from its first
 //! mention; this form has no nodes without edges and no node attributes.
 
@@ -60,16 +60,21 @@ fn read_line(
         return Ok(None);
     }
     let text = line.text;
+    let has_tabs = is_split_by_tabs(line.rest());
     // A `#` inside a word belongs to it, as in addresses.
     let mut words = std::iter::from_fn(|| {
         line.skip_space();
-        Some((line.at, line.take_while(|letter| !letter.is_whitespace())))
-            .filter(|(_, word)| !word.is_empty())
+        let is_inside = |letter: char| !letter.is_whitespace() || has_tabs && letter == ' ';
+        Some((line.at, line.take_while(is_inside).trim_end())).filter(|(_, word)| !word.is_empty())
     });
     let Some((at, from)) = words.next() else { return Ok(None) };
     let Some((to_at, to)) = words.next().filter(|(_, to)| !to.starts_with('{')) else {
         return Err(Mistake::new(at, format!("{} is alone on its line", quoted(from))).with_hint(HINT));
     };
+    if from.ends_with([',', ';']) {
+        let message = format!("found {}, but only blanks or a tab separate two nodes", quoted(from));
+        return Err(Mistake::new(at, message).with_hint(HINT));
+    }
     let is_heading = |name| END_COLUMNS.as_flattened().iter().any(|column| column.eq_ignore_ascii_case(name));
     if draft.is_empty() && is_heading(from) && is_heading(to) {
         let (last_at, last) = words.last().unwrap_or((to_at, to));
@@ -94,6 +99,16 @@ fn read_line(
         }
     }
     Ok(Some(([from, to].map(|name| draft.node(name)), attributes)))
+}
+
+/// Whether only tabs separate the words of a line, so that names may have blanks. Lists of numbers often mix tabs and blanks.
+fn is_split_by_tabs(line: &str) -> bool {
+    let words = line.split('{').next().unwrap_or(line).trim();
+    let is_number = |word: &str| word.parse::<f64>().is_ok();
+    words.contains('\t')
+        && !words.contains('#')
+        && !words.split_whitespace().all(is_number)
+        && !line.contains(" {")
 }
 
 /// The attributes in the dictionary that starts here. `None` is a missing one, and nested ones are left out.

@@ -125,9 +125,16 @@ fn refuse_unusable(at: &At, unusable: &[(&str, [ContainerId; 2], impl Display)])
     at.fail(format!("the {kind} {from} - {to} {why}{others}"), None)
 }
 
+/// A number, also if a graph file has it as text.
+fn number(value: &Value) -> Option<f64> {
+    value.number().or_else(|| value.as_text()?.trim().parse().ok().filter(|number: &f64| number.is_finite()))
+}
+
 fn as_duration(value: &Value, unit: Option<f64>) -> Result<Nanos, String> {
-    match (value, value.number(), unit) {
-        (Value::Text(text), ..) => duration::parse(text).map_err(|error| error.to_string()),
+    match (value, number(value), unit) {
+        (Value::Text(text), None, _) => {
+            duration::parse(text).map_err(|error| format!("has no usable latency: {error}"))
+        }
         (_, Some(number), Some(unit)) => duration::in_nanos(number * unit)
             .ok_or_else(|| format!("has the latency {value}, which is negative, too small or too large")),
         (_, Some(_), None) => Err(format!("has the latency {value} without a unit: give `unit`")),
@@ -139,7 +146,7 @@ fn from_distance(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
     let Geographic { latitude, longitude, per_km, least, default } = Geographic::read(at)?;
     let container = at.container()?;
     let position = |link: LinkId| {
-        let degrees = |name: &str| container.attribute(container.target(link), name)?.number();
+        let degrees = |name: &str| number(container.attribute(container.target(link), name)?);
         degrees(&latitude).zip(degrees(&longitude))
     };
     per_link(at, shortcuts, "has an end without a position, and there is no `default`", |link| {

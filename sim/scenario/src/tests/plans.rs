@@ -466,6 +466,33 @@ network: {latency: {attribute: delay, unit: ms, default: 1ms}}",
 }
 
 #[test]
+fn a_recorded_scenario_has_the_shortcuts_of_the_seed_of_its_container() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("scenario.yaml");
+    let ring: Vec<String> = (0..40).map(|node| format!("{node} {}\n", (node + 1) % 40)).collect();
+    std::fs::write(folder.path().join("ring.edges"), ring.concat()).unwrap();
+    let text = "container: {file: ring.edges, seed: 7, attributes: {type: {cycle: [a, b]}}}\nnetwork: {overlay: {degree: 1}}";
+    std::fs::write(&path, with(text)).unwrap();
+    let plan = crate::load(&path, &Overrides::default(), &strategies()).unwrap();
+    let again = load(&plan.source).unwrap();
+    assert!(plan.instance.container.shortcuts().eq(again.instance.container.shortcuts()));
+}
+
+#[test]
+fn numbers_that_are_written_as_text_give_the_same_latencies() {
+    let graph = "container: {nodes: {A: {type: a, y: ~52.5~, x: ~13.4~}, B: {type: b, y: 40.7, x: -74}}, edges: [{from: A, to: B, d: ~5~}]}";
+    for latency in
+        ["{geographic: {latitude: y, longitude: x, per_km: 5us, default: 1ms}}", "{attribute: d, unit: ms}"]
+    {
+        let [numbers, texts] = ["", "'"].map(|quote| {
+            let text = format!("{}\nnetwork: {{latency: {latency}}}", graph.replace('~', quote));
+            format!("{:?}", load(&with(&text)).unwrap().network)
+        });
+        assert_eq!(numbers, texts);
+    }
+}
+
+#[test]
 fn mistakes_in_a_graph_file_are_reported_with_its_lines() {
     let folder = tempfile::tempdir().unwrap();
     std::fs::write(

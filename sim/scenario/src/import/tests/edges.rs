@@ -106,3 +106,24 @@ fn everything_wrong_with_lines_is_reported_at_once() {
         reported(heading, Format::EdgeList).starts_with("graph:2:1: found a heading, `Source Target weight`")
     );
 }
+
+#[test]
+fn names_between_tabs_may_have_blanks_and_a_comma_separates_nothing() {
+    let read = |text| names(&imported(text, Format::EdgeList)).join("|");
+    assert_eq!(read("New York\tSt Louis\t{'delay': 5}\nnode 1\t2\n"), "New York|St Louis|node 1|2");
+    assert_eq!(read("1 2\t5\na\tb {'delay': 5}\nc d\t# a comment\n"), "1|2|a|b|c|d");
+    assert!(reported("1, 2\n", Format::EdgeList).contains("found `1,`"));
+}
+
+#[test]
+fn a_number_that_names_two_nodes_gets_a_notice() {
+    let notices = |text| parsed(text, Format::Csv).unwrap().notices.concat();
+    assert!(notices("source,target\n1.0,2\n2.0,3\n").starts_with("`2` and `2.0` are different nodes"));
+    assert_eq!(notices("source,target\n1.0,2.0\n"), "");
+}
+
+#[test]
+fn a_compressed_file_has_the_format_of_what_is_in_it() {
+    let formats = ["a.b.Edges.GZ", "a.gz", "gml"].map(|name| Format::from_extension(Path::new(name)));
+    assert_eq!(formats, [Some(Format::EdgeList), None, None]);
+}

@@ -5,9 +5,10 @@
 
 use std::collections::{HashMap, HashSet};
 
-use chrono::NaiveDateTime;
+use chrono::{DateTime, FixedOffset, NaiveDateTime};
 use csv::{ReaderBuilder, StringRecord, Trim};
 use huddle_problem::model::Expression;
+use huddle_problem::wording::counted;
 use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
 
 use super::kind::{self, WORTH_MAX};
@@ -188,12 +189,13 @@ impl Table<'_> {
             if id.split_once('.').is_some_and(|(job, _)| ids.contains(job)) {
                 continue;
             }
+            let is_long = !ends_with_name && row.iter().skip(self.names.len()).any(|cell| !cell.is_empty());
             let job = if rows.peek().is_none() && has_open_quote(text, &row) {
                 Err(Unfit::Wrong("a quote is not closed".to_owned()))
-            } else if !ends_with_name && row.iter().skip(self.names.len()).any(|cell| !cell.is_empty()) {
+            } else if is_long || row.len() < self.names.len() {
                 Err(Unfit::Wrong(format!(
-                    "the row has {} cells, but there are {} columns",
-                    row.len(),
+                    "the row has {}, but there are {} columns",
+                    counted(row.len() as u64, "cell"),
                     self.names.len()
                 )))
             } else {
@@ -323,13 +325,20 @@ fn cell_number(text: &str) -> Option<f64> {
         let power = "KMGTP".find(text.chars().next_back()?)? as i32 + 1;
         Some(text[..text.len() - 1].parse::<f64>().ok()? * 1_024_f64.powi(power))
     };
-    let moment = || Some(text.parse::<NaiveDateTime>().ok()?.and_utc().timestamp() as f64);
-    text.parse().ok().or_else(size).or_else(moment).or_else(|| time_spent(text))
+    text.parse().ok().or_else(size).or_else(|| moment(text)).or_else(|| time_spent(text))
 }
 
-/// Seconds in a time such as `1-02:30:00`: days, hours, minutes, seconds. Without hours, only minutes and seconds.
+/// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5` or, as pandas writes it, `2024-05-01 12:00:00+02:00`.
+fn moment(text: &str) -> Option<f64> {
+    let text = text.replacen(' ', "T", 1);
+    let with_zone = text.parse::<DateTime<FixedOffset>>().map(|moment| moment.naive_utc());
+    let moment = with_zone.or_else(|_| text.parse::<NaiveDateTime>()).ok()?;
+    Some(moment.and_utc().timestamp_micros() as f64 / 1e6)
+}
+
+/// Seconds in a time such as `1-02:30:00` or `1 days 02:30:00`: days, hours, minutes, seconds. Without hours, only minutes and seconds.
 fn time_spent(text: &str) -> Option<f64> {
-    let (days, clock) = text.split_once('-').unwrap_or(("0", text));
+    let (days, clock) = text.split_once('-').or_else(|| text.split_once(" days ")).unwrap_or(("0", text));
     let parts: Vec<f64> = clock.split(':').map(|part| part.parse().ok()).collect::<Option<_>>()?;
     let seconds = parts.iter().fold(0.0, |sum, part| sum * 60.0 + part);
     (2..=3).contains(&parts.len()).then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
