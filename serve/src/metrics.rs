@@ -9,7 +9,7 @@
 //! | `huddle_agreement_ratio` | | of a request: the share of nodes that agree |
 //! | `huddle_jobs` | `state` | jobs that have arrived |
 //! | `huddle_interruptions_total` | | how often a job lost its node |
-//! | `huddle_nodes` | `state` | nodes that are up, drained or down |
+//! | `huddle_nodes` | `state` | nodes that are up, drained or down, for up to 20,000 nodes |
 //! | `huddle_allocated_ratio` | `resource` | what jobs hold, of the most that each node has at any time |
 //! | `huddle_node_allocated`, `huddle_node_capacity` | `node`, `resource` | unless these are more than 5,000 series |
 //!
@@ -96,7 +96,8 @@ impl Metrics {
         for (state, jobs) in scene.jobs() {
             self.jobs.get_or_create(&with(&[("state", state)])).set(jobs as i64);
         }
-        for (state, count) in scene.states() {
+        // In a large container, only groups of nodes are known.
+        for (state, count) in scene.states().into_iter().filter(|_| stage.each == 1) {
             self.nodes.get_or_create(&with(&[("state", state)])).set(count as i64);
         }
         for (resource, share) in stage.resources.iter().zip(scene.allocated()) {

@@ -22,8 +22,8 @@ const RUNNING_MAX: usize = 4;
 /// Ended runs that can still be viewed live; the list of runs shows all.
 const ENDED_MAX: usize = 20;
 
-/// The highest pace that the page offers: 1,000 s a second.
-const FASTEST_PACE: Nanos = 1_000 * SECOND;
+/// The highest pace that the page offers: 10,000 s a second.
+const FASTEST_PACE: Nanos = 10_000 * SECOND;
 
 /// All runs that were started from the page.
 pub struct Runs {
@@ -91,8 +91,8 @@ impl Runs {
     pub fn start_watched(&self, file: &Path) -> Result<String, Refusal> {
         let plan = scenario::load(file, &Overrides::default(), &Registry::default().specs())?;
         let pace = plan.workload().and_then(|workload| pace_to_watch(&plan, workload));
-        // The run of a request would be over in an instant.
-        let is_paused = plan.workload().is_none();
+        // Without a pace, a run would be over in an instant. But entities alone show nothing before the end.
+        let is_paused = pace.is_none() && plan.workload().is_none_or(|workload| !workload.kinds.is_empty());
         self.add(plan, is_paused, pace)
     }
 
@@ -140,12 +140,35 @@ impl Runs {
     }
 }
 
-/// The lowest power of ten at which a run takes at most a minute; none if it would have to be very high.
+/// The lowest power of ten at which a run takes about a minute, or else the highest pace. `None` if everything happens at the start.
 fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
-    let jobs = workload.jobs(&plan.instance.container, plan.run.seed);
+    let (container, seed) = (&plan.instance.container, plan.run.seed);
+    let frameworks = plan.frameworks().iter().enumerate();
+    let lists = frameworks.map(|(number, framework)| framework.jobs(number, container, seed));
+    let arrivals =
+        lists.chain([workload.jobs(container, seed)]).filter_map(|jobs| Some(jobs.last()?.arrives));
     let faults = plan.faults.events.iter().map(|event| event.at.saturating_add(event.lasts.unwrap_or(0)));
     let ends = faults.chain(plan.faults.churn.iter().map(|churn| churn.until));
-    let ends = ends.chain(jobs.last().map(|job| job.arrives)).max().unwrap_or(0).min(plan.run.until.time);
-    let paces = std::iter::successors(Some(MILLISECOND / 10), |pace| Some(pace * 10));
-    paces.take_while(|pace| *pace <= FASTEST_PACE).find(|pace| ends / pace <= 60)
+    let ends = ends.chain(arrivals).max().filter(|ends| *ends > 0)?.min(plan.run.until.time);
+    let mut paces = std::iter::successors(Some(MILLISECOND / 10), |pace| Some(pace * 10));
+    paces.find(|pace| ends / pace <= 60 || *pace == FASTEST_PACE)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn shipped_scenarios_of_jobs_take_about_a_minute_to_watch() {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scenarios");
+        let registry = Registry::default();
+        for name in ["zones-fail", "frameworks", "step-response", "batch-queue"] {
+            let file = folder.join(name).with_extension("yaml");
+            let plan = scenario::load(&file, &Overrides::default(), &registry.specs()).unwrap();
+            let pace = pace_to_watch(&plan, plan.workload().unwrap()).expect("it has a pace");
+            let outcome = registry.run(&plan, plan.run.seed, None, &Default::default()).unwrap();
+            let seconds = outcome.ended_at / pace;
+            assert!((5..120).contains(&seconds), "{name} takes {seconds} s");
+        }
+    }
 }

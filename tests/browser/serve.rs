@@ -303,7 +303,7 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
     let told = "document.getElementById('map').getAttribute('aria-label')";
     tab.wait_until(&format!("{told}?.includes('by zone, 0 down')"));
     tab.click("#step");
-    tab.wait_until(&format!("{told}.includes('0 down; 11.1 % of cpu in use')"));
+    tab.wait_until(&format!("{told}.includes('0 down; 5.6 % of cpu in use')"));
     tab.choose("#by", "disk");
     tab.wait_until(&format!("{told}.includes('by disk')"));
     is_for_everybody(&mut tab);
@@ -314,6 +314,10 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
     let moved = tab.value("[...document.querySelectorAll('#inspector table')].at(-1).tBodies[0].innerText");
     assert_eq!(moved.as_str().map(|moved| moved.matches("a-").count()), Some(4), "{moved}");
     is_for_everybody(&mut tab);
+    let mut late = browser.visit(&page(&serving, &format!("/live?run={run}")));
+    wait_for_the_end(&mut late);
+    crate::jobs::go(&mut late, 0.1);
+    assert_eq!(crate::jobs::numbers(&mut late)[0].0, "not seen");
 }
 
 #[test]

@@ -427,7 +427,7 @@ fn a_run_of_jobs_is_stepped_and_its_figures_are_at_the_address_for_prometheus() 
     if first["phase"] != "paused" {
         followed.until_phase("paused");
     }
-    for running in 2..5 {
+    for running in 1..5 {
         assert_eq!(serving.command(&run, "step").status, 204);
         followed.until(|message| message["scene"]["running"] == running && message["phase"] == "paused");
     }

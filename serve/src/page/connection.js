@@ -52,7 +52,7 @@ async function send(path, request) {
 }
 
 /** The choices of simulated time per second, in nanoseconds. */
-const PACES = [["", "as fast as possible"], ["1000000000000", "1,000 s a second"], ["100000000000", "100 s a second"], ["10000000000", "10 s a second"], ["1000000000", "1 s a second"], ["100000000", "100 ms a second"],
+const PACES = [["", "as fast as possible"], ["10000000000000", "10,000 s a second"], ["1000000000000", "1,000 s a second"], ["100000000000", "100 s a second"], ["10000000000", "10 s a second"], ["1000000000", "1 s a second"], ["100000000", "100 ms a second"],
   ["10000000", "10 ms a second"], ["1000000", "1 ms a second"], ["100000", "0.1 ms a second"]];
 
 function addPaces(list) {

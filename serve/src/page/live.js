@@ -154,6 +154,15 @@ if (RUN.about.only_moves) {
   for (const part of [byId("replay"), byId("charts").closest("section")]) part.hidden = true;
   Object.assign(VIEWER, { begin() {}, band() {}, paint: null, numbers: () => [], told: () => "" });
 }
+if (RUN.about.has_jobs && !RUN.about.only_moves) {
+  const { numbers } = VIEWER, note = Object.assign(element("p", ""), { id: "seen", className: "muted small" });
+  byId("replay-notes").before(note);
+  VIEWER.numbers = (time) => {
+    const seen = COURSE.at[upTo(COURSE.at, time) - 1], isOld = seen !== undefined && seen < time && time < AXIS.end;
+    note.textContent = isOld ? `Jobs are shown as they were at ${timeText(seen)}, the last moment before this one that the page has seen.` : "";
+    return seen === undefined && COURSE.at.length > 0 ? [["not seen", `this page has followed the run since ${timeText(COURSE.at[0])}; the report has all of it`]] : numbers(time);
+  };
+}
 addPaces(byId("pace"));
 byId("pause").addEventListener("click", pauseOrResume);
 byId("step").addEventListener("click", () => command({ act: "step" }));

@@ -214,7 +214,7 @@ impl Strategy for Auctions {
         world: &mut W,
     ) {
         let id = node.id();
-        self.control.pass_jobs(self.place, now, || self.glimpse_at(now));
+        self.control.pass_jobs(self.place, now, |at| self.glimpse_at(at));
         let mut outside = Outside { world, auctions: self, id, now, news: Vec::new() };
         if seat::is_own(&input) {
             return seat.act(node, &mut outside);

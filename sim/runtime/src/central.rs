@@ -241,6 +241,7 @@ impl Central<'_> {
                 self.job_tracker.pass_time(until);
                 return Verdict::Exhausted;
             }
+            control.pass_jobs(follow::PausePoint::Between, now, |_| self.job_tracker.glimpse());
             if control.is_cancelled() {
                 return Verdict::Exhausted;
             }
@@ -257,7 +258,7 @@ impl Central<'_> {
             } else if let Some((_, framework)) = framework.filter(|(at, _)| *at == now) {
                 self.serve(framework);
                 control.report(Progress { at: now, delivered: 0, in_flight: 0 });
-                control.pass_jobs(follow::PausePoint::Sample, now, || self.job_tracker.glimpse());
+                control.pass_jobs(follow::PausePoint::Sample, now, |_| self.job_tracker.glimpse());
                 continue;
             } else {
                 self.arrive(next);
@@ -267,7 +268,7 @@ impl Central<'_> {
                 }
             }
             self.job_tracker.sample();
-            control.pass_jobs(follow::PausePoint::Sample, now, || self.job_tracker.glimpse());
+            control.pass_jobs(follow::PausePoint::Sample, now, |_| self.job_tracker.glimpse());
         }
     }
 

@@ -104,7 +104,7 @@ impl Control {
     }
 
     /// Shows a run of jobs to its follower, which may hold it here.
-    pub(crate) fn pass_jobs(&self, place: PausePoint, at: Nanos, glimpse: impl Fn() -> JobsGlimpse) {
+    pub(crate) fn pass_jobs(&self, place: PausePoint, at: Nanos, glimpse: impl Fn(Nanos) -> JobsGlimpse) {
         if let Some(follower) = &self.follower {
             follower.pass_jobs(place, at, || self.is_cancelled(), glimpse);
         }

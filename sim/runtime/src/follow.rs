@@ -16,7 +16,7 @@ mod trail;
 
 use std::time::{Duration, Instant};
 
-use parking_lot::{Condvar, Mutex};
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 pub use self::jobs::{JobsGlimpse, Move};
 pub use self::reassignments::Reassignments;
@@ -205,7 +205,8 @@ impl Follower {
         if place == PausePoint::Sample {
             seen.trail.add(&glimpse());
         }
-        self.show_and_wait(place, at, is_cancelled, |is_held| {
+        self.keep_pace(place, at, &is_cancelled, |_| {});
+        self.show_and_hold(place, is_cancelled, |is_held| {
             let glimpse = &glimpse();
             if place == PausePoint::Unstoppable || seen.trail.points().is_empty() {
                 seen.trail.add(glimpse);
@@ -214,32 +215,23 @@ impl Follower {
         });
     }
 
-    /// Called by a run of jobs. Something happened to a job at a `Sample`.
+    /// Called by a run of jobs. Something happened to a job at a `Sample`; otherwise something is about to happen. `glimpse` gets the
+    /// time to show: while the run waits for its pace, that is still the time of the last call.
     pub(crate) fn pass_jobs(
         &self,
         place: PausePoint,
         at: Nanos,
         is_cancelled: impl Fn() -> bool,
-        glimpse: impl Fn() -> JobsGlimpse,
+        glimpse: impl Fn(Nanos) -> JobsGlimpse,
     ) {
-        if let Callback::Jobs(see) = &self.see {
-            self.show_and_wait(place, at, is_cancelled, |is_held| see(glimpse(), is_held));
-        }
+        let Callback::Jobs(see) = &self.see else { return };
+        let reached = self.keep_pace(place, at, &is_cancelled, |before| see(glimpse(before), false));
+        self.show_and_hold(place, is_cancelled, |is_held| see(glimpse(reached), is_held));
     }
 
     /// Shows the run if a sight is due, and waits while it is held. `show` is told whether it is.
-    fn show_and_wait(
-        &self,
-        place: PausePoint,
-        at: Nanos,
-        is_cancelled: impl Fn() -> bool,
-        mut show: impl FnMut(bool),
-    ) {
-        let can_be_held = place != PausePoint::Unstoppable;
-        if can_be_held {
-            self.keep_pace(at, &is_cancelled);
-        }
-        if can_be_held && self.is_held_at(place) && !is_cancelled() {
+    fn show_and_hold(&self, place: PausePoint, is_cancelled: impl Fn() -> bool, mut show: impl FnMut(bool)) {
+        if place != PausePoint::Unstoppable && self.is_held_at(place) && !is_cancelled() {
             show(true);
             self.wait(&is_cancelled);
         } else if self.last_sight.lock().is_some_and(|last| last.elapsed() < SIGHT_INTERVAL) {
@@ -273,10 +265,20 @@ impl Follower {
         }
     }
 
-    /// Waits until the pace allows this simulated time.
-    fn keep_pace(&self, at: Nanos, is_cancelled: &impl Fn() -> bool) {
-        let mut steering = self.steering.lock();
-        while let (Mode::Running, Some(pace)) = (steering.mode, steering.pace) {
+    /// Waits until the pace allows this simulated time. Before a long wait, `show` gets the time of the last call. Returns that time if a
+    /// pause has ended the wait, and otherwise `at`.
+    fn keep_pace(
+        &self,
+        place: PausePoint,
+        at: Nanos,
+        is_cancelled: &impl Fn() -> bool,
+        show: impl FnOnce(Nanos),
+    ) -> Nanos {
+        let (mut steering, mut show) = (self.steering.lock(), Some(show));
+        let mut reached = at;
+        while place != PausePoint::Unstoppable
+            && let (Mode::Running, Some(pace)) = (steering.mode, steering.pace)
+        {
             let passed = steering.passed;
             let (since, from) = *steering.since.get_or_insert_with(|| (Instant::now(), passed));
             let seconds = at.saturating_sub(from) as f64 / pace.max(1) as f64;
@@ -285,8 +287,15 @@ impl Follower {
             if rest.is_zero() || is_cancelled() {
                 break;
             }
-            self.steered.wait_for(&mut steering, rest.min(PATIENCE));
+            match show.take_if(|_| rest > SIGHT_INTERVAL) {
+                Some(show) => MutexGuard::unlocked(&mut steering, || show(passed)),
+                None => drop(self.steered.wait_for(&mut steering, rest.min(PATIENCE))),
+            }
+            if steering.mode == Mode::Held {
+                reached = passed;
+            }
         }
         steering.passed = at;
+        reached
     }
 }

@@ -7,11 +7,11 @@ use std::thread;
 use std::time::Duration;
 
 use huddle_sim::outcome::Outcome;
-use huddle_sim::plan::{Nanos, Plan, RuntimeKind};
+use huddle_sim::plan::{Nanos, Plan, RuntimeKind, SECOND};
 use huddle_sim::scenario::{Overrides, load_text};
 use parking_lot::Mutex;
 
-use huddle_sim::runtime::follow::{Follower, Sight};
+use huddle_sim::runtime::follow::{Follower, JobsGlimpse, Sight};
 use huddle_sim::runtime::{Control, Registry};
 
 /// A run that shows nothing for this long hangs.
@@ -176,4 +176,31 @@ fn a_live_run_is_shown_but_never_held() {
     assert!(!outcome.partial);
     let sights: Vec<bool> = told.try_iter().map(|(_, is_held)| is_held).collect();
     assert!(!sights.is_empty() && !sights.contains(&true), "{sights:?}");
+}
+
+#[test]
+fn a_run_of_jobs_that_waits_for_its_pace_shows_all_that_has_happened_and_pauses_there() {
+    for strategy in ["central", "contract_net"] {
+        let text = format!(
+            "version: 1\nname: wait\ncontainer: {{nodes: {{A: {{cpu: 9}}}}}}\nresources: {{cpu: {{}}}}\nworkload: {{jobs: {{web: {{demand: \
+             {{cpu: 1}}, lifetime: 1h}}}}, arrivals: {{interval: 1ms}}, until: {{jobs: 3}}}}\nbidding: {{strategy: {strategy}}}\n"
+        );
+        let plan =
+            load_text(&text, "wait.yaml".as_ref(), &Overrides::default(), &Registry::default().specs())
+                .unwrap();
+        let (tell, told) = channel();
+        let see = move |seen: JobsGlimpse, is_held| _ = tell.send((seen.at, seen.running, is_held));
+        let follower = Arc::new(Follower::of_jobs(false, see));
+        follower.set_pace(Some(SECOND));
+        let control = Control::followed(Arc::clone(&follower));
+        let running = thread::spawn(move || run(&plan, &control));
+        let mut sights = std::iter::from_fn(|| told.recv_timeout(HANGS_AFTER).ok());
+        assert!(sights.any(|(_, running, _)| running == 3), "{strategy}");
+        follower.pause();
+        let (at, jobs, _) = sights.find(|(.., is_held)| *is_held).unwrap();
+        assert!(at < SECOND && jobs == 3, "{strategy} is held at {at} with {jobs} jobs");
+        follower.set_pace(None);
+        follower.resume();
+        running.join().unwrap();
+    }
 }

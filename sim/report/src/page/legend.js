@@ -48,7 +48,7 @@ function showLegend() {
   ring("new bid", 7, COLORS.blue, 2);
   if (BIDS && BIDS.credits.includes(null)) ring("withdrawn bid", 7, COLORS.bad, 2);
   if (!GRAPH.grouped) ring("not started", 6, COLORS.frame, 1);
-  if (STATUSES && STATUSES.up.includes(0) && !GRAPH.grouped) item("stopped", (context) => {
+  if (UPS.some(({ up }) => up.includes(0))) item("stopped", (context) => {
     paintRing(context, KEY, 6, COLORS.ink, 1);
     paintCross(context, KEY, 5);
   });

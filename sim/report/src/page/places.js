@@ -16,6 +16,15 @@ if (STATUSES && !GRAPH.grouped) STATUSES.place.forEach((place, index) => {
   UPS[place].at.push(STATUSES.at[index]);
   UPS[place].up.push(STATUSES.up[index]);
 });
+// A run in progress has no events yet, but its faults are known.
+const FAULTS_OF_NODES = RUN.isLive && !GRAPH?.grouped ? (SUMMARY.disturbances ?? []).filter(({ node }) => node) : [];
+for (const { at_ms: at, what, node } of FAULTS_OF_NODES) {
+  const ups = UPS[PLACES.findIndex(({ name }) => name === node)], isUp = what === "starts" || what === "continues";
+  if (!ups) continue;
+  if (ups.at.length === 0 && !isUp) Object.assign(ups, { at: [0], up: [1] });
+  ups.at.push(at * 1e3);
+  ups.up.push(Number(isUp));
+}
 const LONGEST = MESSAGES ? MESSAGES.took.reduce((most, took) => Math.max(most, took === null ? 0 : took < 0 ? -1 - took : took), 0) : 0;
 const NEVER_ENDED = MESSAGES ? MESSAGES.took.flatMap((took, index) => (took === null ? [index] : [])) : [];
 
@@ -30,7 +39,7 @@ const isUnrecorded = (place) => RECORDED !== null && PLACES[place].recorded === 
 /** Whether a node is waiting for its start, up or down; "up" if that was not recorded. */
 function statusAt(place, time) {
   const ups = UPS[place];
-  if (!STATUSES || GRAPH.grouped || isUnrecorded(place)) return "up";
+  if ((!STATUSES && ups.at.length === 0) || GRAPH.grouped || isUnrecorded(place)) return "up";
   const index = upTo(ups.at, time) - 1;
   return index < 0 ? "waiting" : ups.up[index] ? "up" : "down";
 }

@@ -55,7 +55,7 @@ impl Auctions {
                 let is_news = matches!(event, JobEvent::Started(_) | JobEvent::Refused | JobEvent::Finished);
                 self.job_tracker().enter(now, node, job as usize, event);
                 if is_news && self.place == PausePoint::Between {
-                    self.control.pass_jobs(PausePoint::Sample, now, || self.glimpse_at(now));
+                    self.control.pass_jobs(PausePoint::Sample, now, |at| self.glimpse_at(at));
                 }
             }
             Entry::Sent { link, bytes, about } => {
