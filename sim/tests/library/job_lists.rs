@@ -386,11 +386,20 @@ fn times_of_a_log_count_from_its_earliest_job() {
 
 #[test]
 fn times_as_pandas_writes_them_keep_their_fractions_and_zones() {
-    let workload = "{file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: start, lifetime: took}}";
-    let table = "start,took\n2024-05-01T12:00:00,1\n2024-05-01 12:00:00.250,0 days 00:00:01.5\n2024-05-01 14:00:03+02:00,1 days 00:00:00\n";
-    let plan = plan_of(FOUR, workload, ("jobs.csv", table)).unwrap();
-    let jobs = plan.workload().unwrap().jobs(&plan.instance.container, 0);
-    let times: Vec<_> =
-        jobs.iter().map(|job| (job.arrives / 1_000_000, job.runs.unwrap() / 1_000_000)).collect();
-    assert_eq!(times, [(0, 1_000), (250, 1_500), (3_000, 86_400_000)]);
+    let table = "start,end,took,\n2024-05-01T12:00:00,2024-05-01T12:00:01,1\n\
+        2024-05-01 12:00:00.100,2024-05-01 12:00:00.300,0 days 00:00:00.200000\n\
+        2024-05-01 14:00:03+02:00,2024-05-02 12:00:03Z,1 days 00:00:00\n";
+    for lifetime in ["took", "end - start"] {
+        let workload = format!(
+            "{{file: jobs.csv, columns: {{demand: {{cpu: '1'}}, arrival: start, lifetime: {lifetime}}}}}"
+        );
+        let plan = plan_of(FOUR, &workload, ("jobs.csv", table)).unwrap();
+        let jobs = plan.workload().unwrap().jobs(&plan.instance.container, 0);
+        let times: Vec<_> = jobs.iter().map(|job| (job.arrives, job.runs.unwrap())).collect();
+        assert_eq!(
+            times,
+            [(0, 1_000), (100, 200), (3_000, 86_400_000)]
+                .map(|(at, runs)| (at * 1_000_000, runs * 1_000_000))
+        );
+    }
 }

@@ -8,7 +8,7 @@
 //! Slagelse Nyborg 2.5 1217567877
 //! ```
 //!
-//! Blanks separate the two ends; if a tab does, names may have blanks. They may be followed by the edge's attributes as a Python
+//! Blanks separate the two ends; if some names have blanks, tabs must. They may be followed by the edge's attributes as a Python
 //! dictionary, or by one or two numbers: its `weight` and its `time`. A line that starts with `#` or `%` is a comment, and so is what follows ` #`.
 //! A comment at the start that begins with `asym` or `Directed` says that all edges are directed. A node exists from its first
 //! mention; this form has no nodes without edges and no node attributes.
@@ -33,9 +33,14 @@ type Attributes = BTreeMap<String, Value>;
 
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
+    // Some lists mix tabs and blanks. So names have blanks only if a line cannot be read otherwise.
+    let is_unread = |text| read_line(Scanner { text, at: 0 }, false, &mut Draft::default()).is_err();
+    let has_names = |line: &&str| line.split_whitespace().take(2).any(|word| word.parse::<f64>().is_err());
+    let mut mixed = text.lines().filter(|line| line.contains('\t') && line.contains(' ')).filter(has_names);
+    let has_tabs = mixed.any(is_unread);
     let mut at = 0;
     for line in text.split_inclusive(['\n', '\r']) {
-        match read_line(Scanner { text: &text[..at + line.len()], at }, draft) {
+        match read_line(Scanner { text: &text[..at + line.len()], at }, has_tabs, draft) {
             Ok(Some((ends, attributes))) => draft.edge(ends, None, attributes)?,
             Ok(None) => {}
             Err(mistake) => draft.report(mistake),
@@ -45,9 +50,10 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     Ok(())
 }
 
-/// The edge of a line, if it has one.
+/// The edge of a line, if it has one. If the list `has_tabs`, only these separate words.
 fn read_line(
     mut line: Scanner,
+    has_tabs: bool,
     draft: &mut Draft,
 ) -> Result<Option<([ContainerId; 2], Attributes)>, Mistake> {
     if let Some(comment) = line.rest().trim_start().strip_prefix(['#', '%']) {
@@ -60,7 +66,6 @@ fn read_line(
         return Ok(None);
     }
     let text = line.text;
-    let has_tabs = is_split_by_tabs(line.rest());
     // A `#` inside a word belongs to it, as in addresses.
     let mut words = std::iter::from_fn(|| {
         line.skip_space();
@@ -71,8 +76,11 @@ fn read_line(
     let Some((to_at, to)) = words.next().filter(|(_, to)| !to.starts_with('{')) else {
         return Err(Mistake::new(at, format!("{} is alone on its line", quoted(from))).with_hint(HINT));
     };
-    if from.ends_with([',', ';']) {
-        let message = format!("found {}, but only blanks or a tab separate two nodes", quoted(from));
+    if from.ends_with([',', ';']) || to.starts_with([',', ';']) {
+        let message = format!(
+            "found {}, but only blanks or a tab separate two nodes",
+            quoted(&text[at..to_at + to.len()])
+        );
         return Err(Mistake::new(at, message).with_hint(HINT));
     }
     let is_heading = |name| END_COLUMNS.as_flattened().iter().any(|column| column.eq_ignore_ascii_case(name));
@@ -99,16 +107,6 @@ fn read_line(
         }
     }
     Ok(Some(([from, to].map(|name| draft.node(name)), attributes)))
-}
-
-/// Whether only tabs separate the words of a line, so that names may have blanks. Lists of numbers often mix tabs and blanks.
-fn is_split_by_tabs(line: &str) -> bool {
-    let words = line.split('{').next().unwrap_or(line).trim();
-    let is_number = |word: &str| word.parse::<f64>().is_ok();
-    words.contains('\t')
-        && !words.contains('#')
-        && !words.split_whitespace().all(is_number)
-        && !line.contains(" {")
 }
 
 /// The attributes in the dictionary that starts here. `None` is a missing one, and nested ones are left out.

@@ -110,9 +110,15 @@ fn everything_wrong_with_lines_is_reported_at_once() {
 #[test]
 fn names_between_tabs_may_have_blanks_and_a_comma_separates_nothing() {
     let read = |text| names(&imported(text, Format::EdgeList)).join("|");
-    assert_eq!(read("New York\tSt Louis\t{'delay': 5}\nnode 1\t2\n"), "New York|St Louis|node 1|2");
-    assert_eq!(read("1 2\t5\na\tb {'delay': 5}\nc d\t# a comment\n"), "1|2|a|b|c|d");
-    assert!(reported("1, 2\n", Format::EdgeList).contains("found `1,`"));
+    assert_eq!(
+        read("New York\tSt Louis\t{'delay': 5, 'p': {'x': 1}}\nnode 1\t2\t# a comment\n"),
+        "New York|St Louis|node 1|2"
+    );
+    assert_eq!(read("1 2\t5\na\tb {'delay': 5}\nc d\t# a comment\na b\t2\nc\td 2\n"), "1|2|a|b|c|d");
+    assert!(reported("1\t2 NA\n", Format::EdgeList).contains("found `NA`"));
+    for line in ["1, 2", "1 ,2", "1 , 2"] {
+        assert!(reported(line, Format::EdgeList).contains("only blanks or a tab"), "{line}");
+    }
 }
 
 #[test]

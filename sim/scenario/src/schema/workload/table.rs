@@ -182,6 +182,7 @@ impl Table<'_> {
         let ids =
             ids.map(|id| id.strip_suffix(".batch").or(id.strip_suffix(".extern")).unwrap_or(&id).to_owned());
         let (ids, mut rows): (HashSet<String>, _) = (ids.collect(), rows(text).skip(1).peekable());
+        let named = self.names.iter().rposition(|name| !name.is_empty()).map_or(0, |last| last + 1);
         let ends_with_name = self.names.last().is_some_and(|name| name == "JobName");
         while let Some((line, row)) = rows.next() {
             // Slurm lists the steps of a job below it, as `123.batch`.
@@ -192,7 +193,7 @@ impl Table<'_> {
             let is_long = !ends_with_name && row.iter().skip(self.names.len()).any(|cell| !cell.is_empty());
             let job = if rows.peek().is_none() && has_open_quote(text, &row) {
                 Err(Unfit::Wrong("a quote is not closed".to_owned()))
-            } else if is_long || row.len() < self.names.len() {
+            } else if is_long || row.len() < named {
                 Err(Unfit::Wrong(format!(
                     "the row has {}, but there are {} columns",
                     counted(row.len() as u64, "cell"),
@@ -211,7 +212,8 @@ impl Table<'_> {
         }
         let first = jobs.iter().map(|(_, arrives, _)| *arrives).fold(f64::INFINITY, f64::min);
         for (job, arrives, line) in jobs {
-            match time(arrives - first, "arrives") {
+            match time(if first > CALENDAR { in_micros(arrives - first) } else { arrives - first }, "arrives")
+            {
                 Err(Unfit::Wrong(why)) => wrong.push((line, why)),
                 arrives => list.jobs.extend(arrives.map(|arrives| Listed { arrives, ..job })),
             }
@@ -296,6 +298,8 @@ impl Table<'_> {
         let names = formula.attributes();
         let value =
             formula.evaluate_with(0.0, |name| cell_number(cell(name))).filter(|value| value.is_finite());
+        let has_moments = names.iter().any(|name| cell(name).contains(':') && moment(cell(name)).is_some());
+        let value = if has_moments { value.map(in_micros) } else { value };
         value.ok_or_else(|| match names.iter().find(|name| cell_number(cell(name)).is_none()) {
             _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
             Some(name) if cell(name).is_empty() => Unfit::Wrong(format!("{} is empty", quoted(name))),
@@ -315,6 +319,14 @@ fn time(seconds: f64, verb: &str) -> Result<Nanos, Unfit> {
 
 /// What Slurm writes for times that are not known yet, and for limits that do not exist.
 const UNKNOWN: [&str; 5] = ["Unknown", "None", "None assigned", "UNLIMITED", "Partition_Limit"];
+
+/// Larger times are taken to count from 1970. As floats, they are exact only to a microsecond.
+const CALENDAR: f64 = 1e8;
+
+/// Rounds seconds to whole microseconds.
+fn in_micros(seconds: f64) -> f64 {
+    (seconds * 1e6).round() / 1e6
+}
 
 /// The most wrong rows that are reported.
 const REFUSED_MAX: usize = 20;
