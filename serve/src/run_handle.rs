@@ -193,6 +193,11 @@ pub fn check_pace(pace: Option<Nanos>) -> Result<(), Refusal> {
     Err(Refusal::invalid(message))
 }
 
+/// Whether a run has entities and no jobs. All their ways are found at once, so there is nothing to follow before the end.
+pub fn only_moves(plan: &Plan) -> bool {
+    plan.mobility().is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty())
+}
+
 /// What pages know about a run before it begins. The `id` names it in addresses of this server.
 fn describe(id: &str, plan: &Plan) -> Json {
     let (container, request) = (&plan.instance.container, &plan.instance.request);
@@ -212,8 +217,7 @@ fn describe(id: &str, plan: &Plan) -> Json {
         "requests_total": request.len(),
         "can_be_paused": plan.run.runtime == RuntimeKind::Virtual,
         "has_jobs": plan.workload().is_some(),
-        // All ways of entities are found at once, so there is nothing to follow before the end.
-        "only_moves": plan.mobility().is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty()),
+        "only_moves": only_moves(plan),
         "notices": plan.notices,
     })
 }

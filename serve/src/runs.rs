@@ -90,9 +90,12 @@ impl Runs {
     /// As [`Runs::start`], with the seed and strategy of the scenario, and slowly enough to be followed.
     pub fn start_watched(&self, file: &Path) -> Result<String, Refusal> {
         let plan = scenario::load(file, &Overrides::default(), &Registry::default().specs())?;
+        if run_handle::only_moves(&plan) {
+            return self.add(plan, false, None);
+        }
         let pace = plan.workload().and_then(|workload| pace_to_watch(&plan, workload));
-        // Without a pace, a run would be over in an instant. But entities alone show nothing before the end.
-        let is_paused = pace.is_none() && plan.workload().is_none_or(|workload| !workload.kinds.is_empty());
+        // Without a pace, a run would be over in an instant.
+        let is_paused = pace.is_none();
         self.add(plan, is_paused, pace)
     }
 
@@ -145,11 +148,11 @@ fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
     let (container, seed) = (&plan.instance.container, plan.run.seed);
     let frameworks = plan.frameworks().iter().enumerate();
     let lists = frameworks.map(|(number, framework)| framework.jobs(number, container, seed));
-    let arrivals =
-        lists.chain([workload.jobs(container, seed)]).filter_map(|jobs| Some(jobs.last()?.arrives));
+    let jobs = lists.chain([workload.jobs(container, seed)]).flatten();
+    let of_jobs = jobs.map(|job| job.arrives.saturating_add(job.runs.unwrap_or(0)));
     let faults = plan.faults.events.iter().map(|event| event.at.saturating_add(event.lasts.unwrap_or(0)));
     let ends = faults.chain(plan.faults.churn.iter().map(|churn| churn.until));
-    let ends = ends.chain(arrivals).max().filter(|ends| *ends > 0)?.min(plan.run.until.time);
+    let ends = ends.chain(of_jobs).max().filter(|ends| *ends > 0)?.min(plan.run.until.time);
     let mut paces = std::iter::successors(Some(MILLISECOND / 10), |pace| Some(pace * 10));
     paces.find(|pace| ends / pace <= 60 || *pace == FASTEST_PACE)
 }

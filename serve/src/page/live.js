@@ -155,12 +155,11 @@ if (RUN.about.only_moves) {
   Object.assign(VIEWER, { begin() {}, band() {}, paint: null, numbers: () => [], told: () => "" });
 }
 if (RUN.about.has_jobs && !RUN.about.only_moves) {
-  const { numbers } = VIEWER, note = Object.assign(element("p", ""), { id: "seen", className: "muted small" });
-  byId("replay-notes").before(note);
+  const { numbers } = VIEWER;
   VIEWER.numbers = (time) => {
-    const seen = COURSE.at[upTo(COURSE.at, time) - 1], isOld = seen !== undefined && seen < time && time < AXIS.end;
-    note.textContent = isOld ? `Jobs are shown as they were at ${timeText(seen)}, the last moment before this one that the page has seen.` : "";
-    return seen === undefined && COURSE.at.length > 0 ? [["not seen", `this page has followed the run since ${timeText(COURSE.at[0])}; the report has all of it`]] : numbers(time);
+    const seen = COURSE.at[sampleAt(time)], when = seen < time && time < AXIS.end ? `; as last seen at ${seen === 0 ? "the start" : timeText(seen)}` : "";
+    if (time < COURSE.at[0]) return [["not seen", `This page knows how full nodes are only from ${timeText(COURSE.at[0])} on. The report has the whole run.`]];
+    return numbers(time).map(([figure, label]) => [figure, label + when]);
   };
 }
 addPaces(byId("pace"));

@@ -225,8 +225,13 @@ impl Follower {
         glimpse: impl Fn(Nanos) -> JobsGlimpse,
     ) {
         let Callback::Jobs(see) = &self.see else { return };
-        let reached = self.keep_pace(place, at, &is_cancelled, |before| see(glimpse(before), false));
-        self.show_and_hold(place, is_cancelled, |is_held| see(glimpse(reached), is_held));
+        loop {
+            let reached = self.keep_pace(place, at, &is_cancelled, |before| see(glimpse(before), false));
+            self.show_and_hold(place, &is_cancelled, |is_held| see(glimpse(reached), is_held));
+            if reached == at {
+                return;
+            }
+        }
     }
 
     /// Shows the run if a sight is due, and waits while it is held. `show` is told whether it is.
@@ -295,7 +300,7 @@ impl Follower {
                 reached = passed;
             }
         }
-        steering.passed = at;
+        steering.passed = reached;
         reached
     }
 }

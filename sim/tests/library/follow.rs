@@ -199,6 +199,14 @@ fn a_run_of_jobs_that_waits_for_its_pace_shows_all_that_has_happened_and_pauses_
         follower.pause();
         let (at, jobs, _) = sights.find(|(.., is_held)| *is_held).unwrap();
         assert!(at < SECOND && jobs == 3, "{strategy} is held at {at} with {jobs} jobs");
+        follower.resume();
+        thread::sleep(Duration::from_millis(200));
+        follower.pause();
+        assert_eq!(
+            sights.find(|(.., is_held)| *is_held),
+            Some((at, 3, true)),
+            "{strategy} has not waited again"
+        );
         follower.set_pace(None);
         follower.resume();
         running.join().unwrap();

@@ -12,7 +12,8 @@ const REFUSED = JOBS.flatMap(([, , , state], job) => (IS_REFUSED[state] ? [job] 
 const refusedAt = (job) => RUN.replay.refused_at[job] ?? JOBS[job][2];
 const MOST_LISTED = 12;
 
-const sampleAt = (time) => Math.max(0, upTo(COURSE.at, time) - 1);
+/** A live page has no sample of the time before it was opened. */
+const sampleAt = (time) => Math.max(RUN.isLive ? -1 : 0, upTo(COURSE.at, time) - 1);
 
 /** How often jobs had lost a node. Large and live runs do not list every time. */
 function outagesAt(time) {

@@ -42,14 +42,14 @@ function showLegend() {
     useFont(context, 600, 11, "center");
     writeText(context, "12", 11, 9.5, COLORS.ink);
   });
+  if (UPS.some(({ up }) => up.includes(0))) item("stopped", (context) => {
+    paintRing(context, KEY, 6, COLORS.ink, 1);
+    paintCross(context, KEY, 5);
+  });
   if (!MESSAGES) return;
   item("message", (context) => paintDisc(context, KEY, 3.5, COLORS.dot));
   if (SUMMARY.messages_lost > 0) item("lost message", (context) => paintCross(context, KEY, 4));
   ring("new bid", 7, COLORS.blue, 2);
   if (BIDS && BIDS.credits.includes(null)) ring("withdrawn bid", 7, COLORS.bad, 2);
   if (!GRAPH.grouped) ring("not started", 6, COLORS.frame, 1);
-  if (UPS.some(({ up }) => up.includes(0))) item("stopped", (context) => {
-    paintRing(context, KEY, 6, COLORS.ink, 1);
-    paintCross(context, KEY, 5);
-  });
 }

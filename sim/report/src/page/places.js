@@ -5,6 +5,8 @@ const ROW = 36;
 const MOST_CHIP_ROWS = 4;
 const MOST_DOTS = 4000;
 const LABELLED = 60;
+/** As `Summary::MOST_DISTURBANCES`. */
+const MOST_DISTURBANCES = 1000;
 
 /** The visible part of the graph, and the node under the pointer. */
 const ZOOM = { zoom: 1, x: 0, y: 0, hover: null };
@@ -16,8 +18,8 @@ if (STATUSES && !GRAPH.grouped) STATUSES.place.forEach((place, index) => {
   UPS[place].at.push(STATUSES.at[index]);
   UPS[place].up.push(STATUSES.up[index]);
 });
-// A run in progress has no events yet, but its faults are known.
-const FAULTS_OF_NODES = RUN.isLive && !GRAPH?.grouped ? (SUMMARY.disturbances ?? []).filter(({ node }) => node) : [];
+// A run in progress has no events yet, but its faults are known, unless they are so many that their list was cut short.
+const FAULTS_OF_NODES = RUN.isLive && !GRAPH?.grouped && DISTURBANCES.length < MOST_DISTURBANCES ? DISTURBANCES.filter(({ node }) => node) : [];
 for (const { at_ms: at, what, node } of FAULTS_OF_NODES) {
   const ups = UPS[PLACES.findIndex(({ name }) => name === node)], isUp = what === "starts" || what === "continues";
   if (!ups) continue;
