@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_problem::model::{Composition, Container, Credits, Enforce, Instance, RequestId};
-use huddle_problem::order::{Ordered, in_groups};
+use huddle_problem::order::Ordered;
 use itertools::Itertools;
 use petgraph::unionfind::UnionFind;
 use rustc_hash::FxHashMap;
@@ -239,7 +239,8 @@ impl Problem {
     /// Lists the bids of all nodes for all items that they can take. Attributes are looked up beforehand, and bids are sorted by
     /// radix. Together, this saves a tenth of a large run on two threads.
     fn number_bids(&mut self) {
-        let (instance, mut keys, mut bids) = (&self.instance, FxHashMap::default(), Vec::new());
+        let (instance, mut keys) = (&self.instance, FxHashMap::default());
+        let (mut starts, mut bids) = (vec![0; instance.container.len() + 1], Vec::new());
         for (position, item) in self.items.iter_mut().enumerate() {
             let base = item.requests.iter().map(|request| instance.base_credits_for(*request)).collect_vec();
             for node in instance.container.nodes().filter(|_| !self.bundles[item.bundle].impossible) {
@@ -254,6 +255,7 @@ impl Problem {
                         *keys.entry((key, symbol(attribute))).or_insert(next)
                     });
                     bids.push((credits, node, key));
+                    starts[node.index()] += 1;
                 }
             }
             // The highest come first. Equal ones stay in the order of their nodes.
@@ -266,9 +268,14 @@ impl Problem {
             }));
             item.bids_end = self.bids.len() as u32;
         }
-        let bidders = self.bids.iter().zip(0..).map(|(bid, id)| (bid.node.0, BidId(id)));
-        (self.node_starts, self.by_node) = in_groups(instance.container.len(), bidders);
-        self.keys = keys.len() + 1;
+        // The list of each node is filled from its end.
+        (1..starts.len()).for_each(|node| starts[node] += starts[node - 1]);
+        self.by_node = vec![BidId(0); self.bids.len()];
+        for (id, bid) in self.bids.iter().enumerate().rev() {
+            starts[bid.node.index()] -= 1;
+            self.by_node[starts[bid.node.index()] as usize] = BidId(id as u32);
+        }
+        (self.keys, self.node_starts) = (keys.len() + 1, starts);
     }
 }
 
