@@ -19,7 +19,7 @@ use super::writing;
 /// Nodes and edges that are written into the copy.
 const INLINED_MAX: usize = 100_000;
 
-/// Their attribute values. Each is two of the values that a document may have.
+/// The most attribute values that are written into the copy. With its key, each counts twice towards the limit of a document.
 const INLINED_VALUES_MAX: usize = 1_000_000;
 
 /// Mappings whose keys are values and not names; `*` is any key.

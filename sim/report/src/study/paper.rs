@@ -28,7 +28,7 @@ pub enum PaperError {
     /// No variant has this metric.
     #[error("no variant has the metric `{0}`; there are {1}")]
     UnknownMetric(String, String),
-    /// Something is given another name that is not in the study.
+    /// What should be renamed is not in the study.
     #[error("the study has no field, value or metric `{0}`; its fields are {1}")]
     UnknownName(String, String),
     /// Lines need one or two fields.
@@ -70,7 +70,7 @@ impl Paper {
     /// Reads `study.json`. Fields, values and metrics are called by their `names`, where they have one.
     ///
     /// # Errors
-    /// When it is no study of a grid, or has nothing of one of these names.
+    /// When it is no study of a grid, or lacks something that should be renamed.
     pub fn read(text: &str, names: HashMap<String, String>) -> Result<Self, PaperError> {
         let StudyFile { fields, variants } = serde_json::from_str(text)?;
         let is_known = |name: &&String| {

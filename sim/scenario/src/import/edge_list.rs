@@ -8,8 +8,9 @@
 //! Slagelse Nyborg 2.5 1217567877
 //! ```
 //!
-//! Blanks separate the two ends; if some names have blanks, tabs must. They may be followed by the edge's attributes as a Python
-//! dictionary, or by one or two numbers: its `weight` and its `time`. A line that starts with `#` or `%` is a comment, and so is what follows ` #`.
+//! Blanks separate the two ends. If names have blanks, tabs must separate them. The ends may be followed by the edge's attributes as a
+//! Python dictionary, or by one or two numbers: its `weight` and its `time`. A line that starts with `#` or `%` is a comment, and so
+//! is what follows ` #`.
 //! A comment at the start that begins with `asym` or `Directed` says that all edges are directed. A node exists from its first
 //! mention; this form has no nodes without edges and no node attributes.
 

@@ -329,7 +329,7 @@ fn differences(family: &Family, [kind, _, name]: &Identity, wanted: usize, kinds
     let tells_revisions = keys.any(|key| key == HASH || key == "controller-revision-hash");
     let notices = [
         (family.has_outdated_pods(kind) && tells_revisions).then(|| {
-            format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods are of one, so some may wait that would not")
+            format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods count as one revision, so too many may wait")
         }),
         (family.has_outdated_pods(kind) && family.pods.iter().any(asks_less)).then(|| {
             format!("pods of {name} request less than its template; here, they still do if they start again")
