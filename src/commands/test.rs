@@ -93,7 +93,7 @@ pub fn test(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -
     let files = find(&paths, &filter).map_err(Failure::input)?;
     let pipeline = Pipeline::start(false)?;
     let (mut cases, plans): (Vec<Case>, Vec<_>) =
-        files.into_iter().map(|file| Case::load(file, &overrides, &pipeline.registry, bless)).unzip();
+        files.into_iter().map(|file| Case::load(file, &overrides, &pipeline, bless)).unzip();
     let lines = MultiProgress::new();
     if !verbosity.shows_progress() {
         lines.set_draw_target(ProgressDrawTarget::hidden());

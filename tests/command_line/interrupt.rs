@@ -47,8 +47,8 @@ fn an_interrupted_run_leaves_a_result_marked_as_partial() {
     }
 }
 
-#[test]
-fn a_run_is_saved_if_the_search_for_its_optimum_is_interrupted() {
+/// A folder with `hard.yaml`, whose run is short and whose optimum takes long to find.
+fn hard() -> Place {
     let scenario = "version: 1\nname: hard\ncontainer:\n  generate: {topology: random_regular, degree: 4, nodes: 300}\n  attributes: {type: \
         {constant: a}, load: {uniform: [0.0, 100.0]}}\nmapping: {t: a}\nexpect: {optimal: true}\n";
     let parts = Vec::from_iter((0..12).map(|part| format!("p{part}")));
@@ -60,7 +60,41 @@ fn a_run_is_saved_if_the_search_for_its_optimum_is_interrupted() {
         "{scenario}request: {{nodes: {{{nodes}}}}}\nconditions: [{}]\n",
         loads.chain(apart).join(", ")
     );
-    let place = Place::with(&[("hard.yaml", &scenario)]);
+    Place::with(&[("hard.yaml", &scenario)])
+}
+
+#[test]
+fn an_interrupted_search_for_the_optimum_neither_fails_a_test_nor_is_blessed() {
+    let place = hard();
+    let text = || std::fs::read_to_string(place.path("hard.yaml")).unwrap();
+    let before = text();
+    let running = start(&place, "test -v --bless --junit results.xml hard.yaml");
+    running.interrupt();
+    assert_eq!(running.ended().code, Some(130));
+    let results = std::fs::read_to_string(place.path("results.xml")).unwrap();
+    assert!(!results.contains("<failure"), "{results}");
+    assert_eq!(text(), before);
+}
+
+#[test]
+fn a_comparison_that_is_interrupted_in_the_search_for_an_optimum_keeps_the_finished_runs() {
+    let place = hard();
+    let easy = std::fs::read_to_string(place.path("hard.yaml"))
+        .unwrap()
+        .replace("diff:", "same:")
+        .replace("nodes: 300", "nodes: 10");
+    std::fs::write(place.path("easy.yaml"), easy).unwrap();
+    let arguments = "compare -v -j 1 --no-charts --format json --with exact --problems 1 easy.yaml hard.yaml";
+    let running = run_until(&place, arguments, "nodes=300");
+    running.interrupt();
+    let ended = running.ended();
+    let study = &serde_json::from_str::<serde_json::Value>(&ended.output).unwrap()["study"];
+    assert_eq!((ended.code, &study["runs"], &study["interrupted"]), (Some(130), &1.into(), &1.into()));
+}
+
+#[test]
+fn a_run_is_saved_if_the_search_for_its_optimum_is_interrupted() {
+    let place = hard();
     let running = run_until(&place, "run -v --no-charts --format json hard.yaml", "run ended");
     running.interrupt();
     let ended = running.ended();

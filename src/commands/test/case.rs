@@ -3,7 +3,6 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use huddle_sim::Registry;
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::plan::{Plan, Quota};
 use huddle_sim::record::{ExpectationSummary, Summary};
@@ -14,7 +13,7 @@ use similar::TextDiff;
 
 use crate::exit::{Exit, Failure, ensure};
 use crate::load::load;
-use crate::pipeline::last_seed;
+use crate::pipeline::{Pipeline, last_seed};
 use crate::{files, shell};
 
 /// The most failed runs of a scenario that are shown in full.
@@ -100,13 +99,13 @@ impl Case {
     pub fn load(
         file: PathBuf,
         overrides: &Overrides,
-        registry: &Registry,
+        pipeline: &Pipeline,
         blesses: bool,
     ) -> (Self, Option<(Plan, Judge)>) {
         // A file to bless is read first, so that later changes are noticed. If that fails, so does loading it.
         let original = blesses.then(|| source::read_bytes(&file, source::BYTES_MAX).ok()).flatten();
         let mut case = Self { file, original, ..Self::default() };
-        case.ending = match load(&case.file, overrides, registry) {
+        case.ending = match load(&case.file, overrides, &pipeline.registry) {
             Err(findings) => Ending::Invalid(findings),
             Ok(plan) => {
                 case.scenario = Some(plan.name.clone());
@@ -115,7 +114,7 @@ impl Case {
                     Err(failure) => Ending::Refused(failure),
                     Ok(_) if case.expectations == 0 && !blesses => Ending::NoExpectations,
                     Ok(_) => {
-                        let judge = Judge::new(&plan);
+                        let judge = Judge::new(&plan).until(pipeline.control.cancel_flag());
                         return (case, Some((plan, judge)));
                     }
                 }

@@ -264,7 +264,11 @@ impl<'a> Runner<'a> {
         let seed = plan.run.seed.checked_add(self.study.seed_offset(index)).ok_or_else(too_large)?;
         let is_exact = solver.is_some_and(|solver| solver.name() == "exact");
         let has_optimum = plan.jobs().is_none() && (self.exact.is_some() || is_exact);
-        let exact = has_optimum.then(|| self.exact(&task, seed)).transpose()?;
+        let exact = has_optimum.then(|| self.exact(&task, seed, control)).transpose()?;
+        // The search for the optimum may have been cut short. The run would then be judged by a weak bound.
+        if control.is_cancelled() {
+            return Ok(None);
+        }
         let mut summary = match solver {
             Some(solver) => {
                 let problem = final_problem(plan, seed)?;
@@ -287,17 +291,21 @@ impl<'a> Runner<'a> {
     }
 
     /// The exact solution of the problem that a run ends with, and the seconds that it took.
-    fn exact(&self, task: &Task, seed: u64) -> io::Result<(Solved, f64)> {
+    fn exact(&self, task: &Task, seed: u64, control: &Control) -> io::Result<(Solved, f64)> {
         let problem = final_problem(&task.plan, seed)?;
         let key = match Arc::ptr_eq(&problem, &task.plan.instance) {
             true => *task.fingerprint.get_or_init(|| fingerprint(&problem)),
             false => fingerprint(&problem),
         };
-        Ok(self.solve_exactly(key, &problem))
+        Ok(self.solve_exactly(key, &problem, control))
     }
 
-    fn solve_exactly(&self, key: u64, problem: &Instance) -> (Solved, f64) {
-        self.optima.get(key, || timed(|| exact::solve(problem, self.exact.unwrap_or(Limits::NONE))))
+    fn solve_exactly(&self, key: u64, problem: &Instance, control: &Control) -> (Solved, f64) {
+        let limits = self.exact.unwrap_or(Limits::NONE);
+        self.optima.get(key, || {
+            tracing::info!(nodes = problem.container.len(), "search for the optimum begins");
+            timed(|| exact::solve_until(problem, limits, control.cancel_flag()))
+        })
     }
 
     /// What is known of the problem if all runs have the same: the optimum, why no stitching is complete, and, if the solver `exhaustive` takes
@@ -329,7 +337,7 @@ impl<'a> Runner<'a> {
                 return Ok(None);
             }
         }
-        let optimum = OptimumSummary::of(&self.solve_exactly(key, &problem).0);
+        let optimum = OptimumSummary::of(&self.solve_exactly(key, &problem, &Control::default()).0);
         let is_short = optimum.is_some_and(|optimum| optimum.stitched < problem.request.requested().count());
         let conflict = match is_short.then(|| conflict::find(&problem, conflict)) {
             Some(conflict::Finding::Conflict(conflict)) => Some(ConflictSummary {
