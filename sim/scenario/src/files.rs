@@ -29,7 +29,7 @@ pub enum FindError {
 }
 
 /// Finds scenario files, each once, those of a folder in alphabetical order. If there are filters, only files whose path
-/// contains one of them.
+/// contains one of them. Symbolic links are followed.
 ///
 /// # Errors
 /// When a folder cannot be searched, or nothing is found.
@@ -45,32 +45,42 @@ pub fn find(paths: &[PathBuf], filters: &[String]) -> Result<Vec<PathBuf>, FindE
             files.push(path.clone());
         }
     }
-    let mut files = files
-        .into_iter()
-        .unique_by(|file| file.canonicalize().unwrap_or_else(|_| file.clone()))
-        .collect_vec();
     if files.is_empty() {
         return Err(FindError::Empty(paths.iter().map(|path| path.display()).join(", ")));
     }
-    let searched = files.len();
-    let fits = |path: &Path| filters.iter().any(|filter| path.to_string_lossy().contains(filter));
-    files.retain(|file| filters.is_empty() || fits(file));
-    if files.is_empty() {
+    // Links can give a file several paths, and a filter may match any of them.
+    let identity = |file: &&PathBuf| file.canonicalize().unwrap_or_else(|_| file.to_path_buf());
+    let fits = |path: &&PathBuf| {
+        filters.is_empty() || filters.iter().any(|filter| path.to_string_lossy().contains(filter))
+    };
+    let found = files.iter().filter(fits).unique_by(identity).cloned().collect_vec();
+    if found.is_empty() {
+        let searched = files.iter().unique_by(identity).count();
         return Err(FindError::Filtered { filters: filters.join("` or `"), searched });
     }
-    Ok(files)
+    Ok(found)
 }
 
 fn search(folder: &Path, files: &mut Vec<PathBuf>) -> Result<(), walkdir::Error> {
-    let is_shown =
-        |entry: &DirEntry| entry.depth() == 0 || !entry.file_name().as_encoded_bytes().starts_with(b".");
-    for entry in WalkDir::new(folder).sort_by_file_name().into_iter().filter_entry(is_shown) {
-        let path = entry?.into_path();
-        if path.extension().is_some_and(|extension| extension == "yaml") && !path.is_dir() {
+    let is_hidden = |path: &Path| {
+        path != folder && path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"."))
+    };
+    let entries = WalkDir::new(folder).follow_links(true).sort_by_file_name().into_iter();
+    for entry in entries.filter_entry(|entry| !is_hidden(entry.path())) {
+        let path = entry.map(DirEntry::into_path).or_else(|error| broken_link(&error).ok_or(error))?;
+        let is_yaml = path.extension().is_some_and(|extension| extension == "yaml");
+        if is_yaml && !path.is_dir() && !is_hidden(&path) {
             files.push(path);
         }
     }
     Ok(())
+}
+
+/// The link that an error is about, if it leads nowhere or in a circle. It only matters if it is named like a scenario. Reading it then says
+/// what is wrong.
+fn broken_link(error: &walkdir::Error) -> Option<PathBuf> {
+    let link = error.path().filter(|path| path.is_symlink())?;
+    (error.loop_ancestor().is_some() || !link.exists()).then(|| link.to_owned())
 }
 
 #[cfg(test)]
@@ -101,5 +111,29 @@ mod tests {
         assert_eq!(none.to_string(), "no path contains `absent` (scenarios searched: 3)");
         let hidden = find(&[folder.join(".hidden")], &[]).unwrap();
         assert_eq!(names(hidden, folder), [".hidden/x.yaml"], "a hidden folder is searched when it is named");
+    }
+
+    #[test]
+    #[cfg(unix)]
+    fn linked_folders_are_searched_and_broken_links_matter_only_as_scenarios() {
+        let place = tempfile::tempdir().unwrap();
+        let [folder, other] = ["own", "other"].map(|name| place.path().join(name));
+        [&folder, &other].into_iter().for_each(|folder| fs::create_dir(folder).unwrap());
+        fs::write(other.join("a.yaml"), "").unwrap();
+        let links = [
+            ("linked", "../other"),
+            ("same", "../other"),
+            ("up", "."),
+            ("data", "gone"),
+            ("x.yaml", "gone"),
+            (".#x.yaml", "gone"),
+        ];
+        for (link, target) in links {
+            std::os::unix::fs::symlink(target, folder.join(link)).unwrap();
+        }
+        let found =
+            |filters: &[String]| names(find(std::slice::from_ref(&folder), filters).unwrap(), &folder);
+        assert_eq!(found(&[]), ["linked/a.yaml", "x.yaml"]);
+        assert_eq!(found(&["same/".to_owned()]), ["same/a.yaml"]);
     }
 }
