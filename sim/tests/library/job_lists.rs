@@ -385,6 +385,30 @@ fn times_of_a_log_count_from_its_earliest_job() {
 }
 
 #[test]
+fn dates_without_a_time_and_whole_days_are_read_as_pandas_writes_them() {
+    let workload = "{file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: start, lifetime: took}}";
+    let read = |table| plan_of(FOUR, workload, ("jobs.csv", table));
+    let plan = read("start,took\n2024-02-28,1 days\n2024-03-01,10 days\n").unwrap();
+    let jobs = plan.workload().unwrap().jobs(&plan.instance.container, 0);
+    let times: Vec<_> = jobs.iter().map(|job| [job.arrives, job.runs.unwrap()]).collect();
+    assert_eq!(times, [[0, 1], [2, 10]].map(|days| days.map(|days| days * 86_400 * SECOND)));
+    for table in ["start,took\n1-2-3,1\n", "start,took\n2023-02-29,1\n", "start,took\n0,some days\n"] {
+        assert!(read(table).expect_err("it is refused").contains("expected a number"), "{table}");
+    }
+}
+
+#[test]
+fn two_columns_of_one_name_are_refused_only_if_the_name_is_used() {
+    let read = |table| {
+        plan_of(FOUR, "{file: jobs.csv, columns: {demand: {cpu: cpu}, arrival: '0'}}", ("jobs.csv", table))
+    };
+    assert!(
+        read("cpu,cpu\n1,2\n").expect_err("it is refused").contains("the table has 2 columns named `cpu`")
+    );
+    read("cpu,note,note\n1,a,b\n").unwrap();
+}
+
+#[test]
 fn times_as_pandas_writes_them_keep_their_fractions_and_zones() {
     let table = "start,end,took,\n2024-05-01T12:00:00,2024-05-01T12:00:01,1\n\
         2024-05-01 12:00:00.100,2024-05-01 12:00:00.300,0 days 00:00:00.200000\n\

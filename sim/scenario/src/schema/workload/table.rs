@@ -5,7 +5,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use chrono::{DateTime, FixedOffset, NaiveDateTime};
+use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime};
 use csv::{ReaderBuilder, StringRecord, Trim};
 use huddle_problem::model::Expression;
 use huddle_problem::wording::counted;
@@ -340,17 +340,24 @@ fn cell_number(text: &str) -> Option<f64> {
     text.parse().ok().or_else(size).or_else(|| moment(text)).or_else(|| time_spent(text))
 }
 
-/// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5` or, as pandas writes it, `2024-05-01 12:00:00+02:00`.
+/// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5` or, as pandas writes it, `2024-05-01 12:00:00+02:00`. A date alone means midnight.
 fn moment(text: &str) -> Option<f64> {
     let text = text.replacen(' ', "T", 1);
     let with_zone = text.parse::<DateTime<FixedOffset>>().map(|moment| moment.naive_utc());
-    let moment = with_zone.or_else(|_| text.parse::<NaiveDateTime>()).ok()?;
+    // The parser would also take `1-2-3` for a date.
+    let date = || text.parse::<NaiveDate>().ok().filter(|_| text.len() == "2024-05-01".len());
+    let moment = with_zone.or_else(|_| text.parse::<NaiveDateTime>()).ok();
+    let moment = moment.or_else(|| Some(date()?.and_time(NaiveTime::MIN)))?;
     Some(moment.and_utc().timestamp_micros() as f64 / 1e6)
 }
 
-/// Seconds in a time such as `1-02:30:00` or `1 days 02:30:00`: days, hours, minutes, seconds. Without hours, only minutes and seconds.
+/// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 days`: days, hours, minutes, seconds. Without hours, only minutes and seconds.
 fn time_spent(text: &str) -> Option<f64> {
-    let (days, clock) = text.split_once('-').or_else(|| text.split_once(" days ")).unwrap_or(("0", text));
+    let whole_days = text.strip_suffix(" days").map(|days| (days, "00:00"));
+    let (days, clock) = whole_days
+        .or_else(|| text.split_once('-'))
+        .or_else(|| text.split_once(" days "))
+        .unwrap_or(("0", text));
     let parts: Vec<f64> = clock.split(':').map(|part| part.parse().ok()).collect::<Option<_>>()?;
     let seconds = parts.iter().fold(0.0, |sum, part| sum * 60.0 + part);
     (2..=3).contains(&parts.len()).then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
@@ -380,6 +387,12 @@ fn rows(text: &str) -> impl Iterator<Item = (usize, StringRecord)> {
 
 /// The position of a column, or a finding.
 fn find_column(at: &At, name: &str) -> Option<usize> {
+    if let count @ 2.. = at.columns.iter().filter(|column| *column == name).count() {
+        return at.fail(
+            format!("the table has {count} columns named {}", quoted(name)),
+            "rename all but the one that is meant",
+        );
+    }
     at.find("the table has no column", name, at.columns.iter().map(String::as_str))
 }
 
