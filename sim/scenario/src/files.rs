@@ -69,6 +69,7 @@ fn search(folder: &Path, files: &mut Vec<PathBuf>) -> Result<(), walkdir::Error>
     for entry in entries.filter_entry(|entry| !is_hidden(entry.path())) {
         let path = entry.map(DirEntry::into_path).or_else(|error| broken_link(&error).ok_or(error))?;
         let is_yaml = path.extension().is_some_and(|extension| extension == "yaml");
+        // Broken links come as errors, so the filter above has not seen them.
         if is_yaml && !path.is_dir() && !is_hidden(&path) {
             files.push(path);
         }
