@@ -1,6 +1,6 @@
 //! Ctrl-C: the first one stops the run and keeps its partial result, the second one exits immediately.
 //!
-//! Runs look for the signal between their steps. A step that takes longer than [`PATIENCE`], such as the search of a solver, is
+//! Runs look for the signal between their steps. A step that takes longer than [`PATIENCE`], such as that of the solver `exhaustive`, is
 //! cut short: the program then ends without it. Only results that are being saved are waited for ([`saving`]).
 //!
 //! Termination (SIGTERM) and, on Unix, a closed terminal (SIGHUP) count as Ctrl-C. The crate `ctrlc` handles both together, even if

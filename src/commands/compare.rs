@@ -258,7 +258,8 @@ impl Arguments {
             format!("compare-{what}{first}to{last}-{}-{}", for_a_folder(&names), plan.run.runtime.name());
         let folder = RunFolder::create(&self.results.output, &study.name, &name)?;
         let candidates = self.candidates.unwrap_or(12).into();
-        let (problem, graph) = runner.problem(limit(self.conflict_limit, 10), candidates)?.unzip();
+        let conflict_limit = limit(self.conflict_limit, 10).until(pipeline.control.cancel_flag());
+        let (problem, graph) = runner.problem(conflict_limit, candidates)?.unzip();
         let known = StudySummary { interrupted, problem, about: runner.about(), ..StudySummary::default() };
         let results = Results::of(study, runs.into_iter().map(Ok), known, Some(folder.path()))?;
         if let Some(graph) = graph.flatten().filter(|_| !self.results.no_charts) {

@@ -116,7 +116,7 @@ fn conflict(ConflictSummary { demands, minimal, smallest, at_least }: &ConflictS
         }
         (_, true) => only_if(size > 1, " (the smallest conflict)"),
         (true, false) => format!(" (minimal; the smallest conflict has {at_least} to {size} demands)"),
-        (false, false) => " (perhaps not minimal: --conflict-limit has expired)".to_owned(),
+        (false, false) => " (perhaps not minimal: --conflict-limit or Ctrl-C ended the search)".to_owned(),
     };
     format!("no stitching can meet{}: {}{proof}", only_if(size > 1, " all of"), demands.join("; "))
 }
@@ -258,7 +258,7 @@ mod tests {
         assert_eq!(text(&["a", "b", "c"], true, false, 2), open);
         assert!(
             text(&["a", "b"], false, false, 0)
-                .ends_with("(perhaps not minimal: --conflict-limit has expired)")
+                .ends_with("(perhaps not minimal: --conflict-limit or Ctrl-C ended the search)")
         );
     }
 }

@@ -93,6 +93,21 @@ fn a_comparison_that_is_interrupted_in_the_search_for_an_optimum_keeps_the_finis
 }
 
 #[test]
+fn an_interrupt_ends_a_heuristic_and_its_result_does_not_count() {
+    // Three parts that must be apart never fit on two nodes, so evolution goes on.
+    let scenario = "version: 1\nname: tight\ncontainer: {generate: {topology: path, nodes: 2}, attributes: {type: {constant: a}}}\n\
+        mapping: {t: a}\nrequest: {nodes: {x: {type: t}, y: {type: t}, z: {type: t}}}\n\
+        conditions: [{diff: {nodes: [x, y, z]}}]\n";
+    let place = Place::with(&[("tight.yaml", scenario)]);
+    let arguments = "compare -v -j 1 --no-charts --format json --seeds 1 --with coalition,evolutionary:max_steps=1000000 tight.yaml";
+    let running = run_until(&place, arguments, "solver begins");
+    running.interrupt();
+    let ended = running.ended();
+    let study = &serde_json::from_str::<serde_json::Value>(&ended.output).unwrap()["study"];
+    assert_eq!((ended.code, &study["runs"], &study["interrupted"]), (Some(130), &1.into(), &1.into()));
+}
+
+#[test]
 fn a_run_is_saved_if_the_search_for_its_optimum_is_interrupted() {
     let place = hard();
     let running = run_until(&place, "run -v --no-charts --format json hard.yaml", "run ended");

@@ -18,9 +18,6 @@ mod program;
 mod relaxation;
 mod search;
 
-use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
-
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestNode, Stitching};
 use itertools::Itertools;
 
@@ -53,12 +50,7 @@ impl Solver for Exact {
 
 /// The best stitching of every component. The limits are for all components together.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {
-    solve_until(instance, limits, Arc::default())
-}
-
-/// Like [`solve`], but setting the flag `cancelled` ends the search as a limit does.
-pub fn solve_until(instance: &Instance, limits: Limits, cancelled: Arc<AtomicBool>) -> Solved {
-    Solved::part_by_part(&instance.container, Meter::new(limits).until(cancelled), |_, nodes, meter| {
+    Solved::part_by_part(&instance.container, Meter::new(limits), |_, nodes, meter| {
         let start = greedy::grow(&Bidders::new(instance, nodes), None, &mut Meter::new(Limits::NONE));
         let mut stitching = Stitching::empty(instance.request.len());
         let (mut bound, mut proof) = (Bound { stitched: 0, welfare: Credits::ZERO }, Proof::Lowest);

@@ -5,26 +5,33 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 /// Limits on the work of a solver.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Debug)]
 pub struct Limits {
     /// The most steps. Each solver defines what a step is.
     pub steps: u64,
     /// The longest wall-clock time. A solver that reaches it may give another result on another machine.
     pub time: Option<Duration>,
+    /// A flag that another thread sets to end the work, as if the time were up.
+    pub cancelled: Option<Arc<AtomicBool>>,
 }
 
 impl Limits {
     /// No limits.
-    pub const NONE: Self = Self { steps: u64::MAX, time: None };
+    pub const NONE: Self = Self::steps(u64::MAX);
 
     /// Limits the number of steps.
     pub const fn steps(steps: u64) -> Self {
-        Self { steps, time: None }
+        Self { steps, time: None, cancelled: None }
     }
 
     /// Limits the time.
     pub const fn time(time: Duration) -> Self {
-        Self { steps: u64::MAX, time: Some(time) }
+        Self { steps: u64::MAX, time: Some(time), cancelled: None }
+    }
+
+    /// The same limits, which are also reached once this flag is set.
+    pub fn until(self, cancelled: Arc<AtomicBool>) -> Self {
+        Self { cancelled: Some(cancelled), ..self }
     }
 }
 
@@ -48,12 +55,7 @@ impl Meter {
     pub fn new(limits: Limits) -> Self {
         // A deadline beyond the range of `Instant` is no limit.
         let deadline = limits.time.and_then(|time| Instant::now().checked_add(time));
-        Self { steps: 0, most: limits.steps, deadline, cancelled: None }
-    }
-
-    /// Allows no more steps once this flag is set.
-    pub fn until(self, cancelled: Arc<AtomicBool>) -> Self {
-        Self { cancelled: Some(cancelled), ..self }
+        Self { steps: 0, most: limits.steps, deadline, cancelled: limits.cancelled }
     }
 
     /// Counts a step, unless a limit is reached. Returns whether the solver may go on.

@@ -81,7 +81,7 @@ impl Judge {
         let headline = outcome.headline_component()?;
         let solve = || {
             let solved =
-                exact::solve_until(&outcome.problem, Limits::steps(STEPS_MAX), self.cancelled.clone());
+                exact::solve(&outcome.problem, Limits::steps(STEPS_MAX).until(self.cancelled.clone()));
             let is_proven = matches!(solved.status(), Status::Optimal { .. });
             is_proven.then(|| (solved.stitching().stitched(), solved.welfare()))
         };

@@ -272,12 +272,15 @@ impl<'a> Runner<'a> {
         let mut summary = match solver {
             Some(solver) => {
                 let problem = final_problem(plan, seed)?;
-                let solve = || timed(|| solver.solve(&problem, seed, Limits::NONE));
+                let solve = || {
+                    tracing::info!(name = solver.name(), "solver begins");
+                    timed(|| solver.solve(&problem, seed, Limits::NONE.until(control.cancel_flag())))
+                };
                 solved(&problem, &exact.clone().filter(|_| is_exact).unwrap_or_else(solve), seed)
             }
             None => summary(self.registry, plan, seed, control)?,
         };
-        if summary["partial"] == true {
+        if summary["partial"] == true || (solver.is_some() && control.is_cancelled()) {
             return Ok(None);
         }
         let optimum = exact.and_then(|(exact, _)| OptimumSummary::of(&exact));
@@ -301,10 +304,10 @@ impl<'a> Runner<'a> {
     }
 
     fn solve_exactly(&self, key: u64, problem: &Instance, control: &Control) -> (Solved, f64) {
-        let limits = self.exact.unwrap_or(Limits::NONE);
+        let limits = self.exact.clone().unwrap_or_default().until(control.cancel_flag());
         self.optima.get(key, || {
             tracing::info!(nodes = problem.container.len(), "search for the optimum begins");
-            timed(|| exact::solve_until(problem, limits, control.cancel_flag()))
+            timed(|| exact::solve(problem, limits))
         })
     }
 
