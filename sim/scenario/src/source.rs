@@ -36,6 +36,7 @@ pub fn read_text_up_to(path: &Path, most: u64) -> Result<String, Finding> {
 /// One finding about the file as a whole: missing, not a regular file, too large, empty or damaged.
 pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Finding> {
     let unreadable = |error: io::Error| match error.kind() {
+        io::ErrorKind::NotFound if path.is_symlink() => refuse(path, "this link leads to no file", None),
         io::ErrorKind::NotFound => refuse(path, "there is no such file", None),
         io::ErrorKind::PermissionDenied => refuse(path, "there is no permission to read this file", None),
         _ => refuse(path, &format!("the file cannot be read: {error}"), None),
@@ -165,7 +166,10 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         assert_eq!(message(folder.path()), "this is a directory");
         assert_eq!(message(&folder.path().join("none.yaml")), "there is no such file");
-        if cfg!(unix) {
+        #[cfg(unix)]
+        {
+            std::os::unix::fs::symlink("none.yaml", folder.path().join("link.yaml")).unwrap();
+            assert_eq!(message(&folder.path().join("link.yaml")), "this link leads to no file");
             assert_eq!(message(Path::new("/dev/zero")), "this is a device, pipe or socket");
         }
         if cfg!(target_os = "linux") {

@@ -530,6 +530,7 @@ fn what_does_not_fit_is_reported_where_it_stands() {
         |name: &str, text: &str| std::fs::write(folder.path().join(name), text).expect("there is room");
     write("short.csv", "time,entity,x\n1,a,2\n");
     write("wrong.csv", "time,entity,x,y\n1,a,2,3\n2,a,2,north\n");
+    write("twice.csv", "time,entity,x,y,entity\n1,a,2,3,b\n");
     write("far.csv", "time,x,y\n1,2,3\n2,1e300,3\n");
     write("late.csv", "time,x,y\n1,2,3\n1e10,2,3\n");
     write("empty.xml", "<fcd-export>\n<timestep time=\"0\"/>\n</fcd-export>");
@@ -552,6 +553,12 @@ fn what_does_not_fit_is_reported_where_it_stands() {
             &trace("short.csv"),
             "short.csv:1:1",
             "no column `y`",
+        ),
+        (
+            "{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}",
+            &trace("twice.csv"),
+            "twice.csv:1:1",
+            "2 columns named `entity`",
         ),
         (
             "{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}",

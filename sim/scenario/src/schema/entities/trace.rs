@@ -113,16 +113,20 @@ impl Stops<'_> {
         let mut reader = ReaderBuilder::new().trim(Trim::All).from_reader(text.as_bytes());
         let heading = reader.headers().map_err(malformed)?.clone();
         let find = |name: &String| {
-            let hint = Some(format!("it has {}", heading.iter().map(quoted).join(", ")));
-            let unknown = || mistake(None, 1, format!("the table has no column {}", quoted(name)), hint);
-            heading.iter().position(|known| known == name).ok_or_else(unknown)
+            let found = heading.iter().positions(|known| known == name).collect_vec();
+            let (message, hint) = match found[..] {
+                [column] => return Ok(column),
+                [] => ("no column".to_owned(), format!("it has {}", heading.iter().map(quoted).join(", "))),
+                _ => (
+                    format!("{} columns named", found.len()),
+                    "rename all but the one that is meant".to_owned(),
+                ),
+            };
+            Err(mistake(None, 1, format!("the table has {message} {}", quoted(name)), Some(hint)))
         };
         let time = find(&columns.time)?;
-        let entity = if columns.entity == "entity" {
-            find(&columns.entity).ok()
-        } else {
-            Some(find(&columns.entity)?)
-        };
+        let has_entities = columns.entity != "entity" || heading.iter().contains(&"entity");
+        let entity = has_entities.then(|| find(&columns.entity)).transpose()?;
         let [one, other] = match self.plane.is_on_earth() {
             true => [find(&columns.latitude)?, find(&columns.longitude)?],
             false => [find(&columns.x)?, find(&columns.y)?],

@@ -44,6 +44,9 @@ section! {
 /// The largest list that is read, in bytes; for compressed ones after decompression.
 const BYTES_MAX: u64 = 1 << 30;
 
+/// Why jobs of logs and of tables are left out most often.
+const UNKNOWN_RUN: &str = "of unknown run time or size";
+
 /// The jobs of a file.
 #[derive(Default)]
 pub struct JobList {
@@ -92,25 +95,44 @@ fn read_log(at: &At, text: &str) -> Option<JobList> {
         return at.fail("a log of this format needs the resource `cpu`", "resources: {cpu: {}}");
     }
     let (mut list, mut sizes) = (JobList { has_times: true, ..JobList::default() }, HashMap::new());
-    let (mut jobs, mut unknown) = (Vec::new(), Vec::new());
-    let seconds = |seconds: f64| in_nanos((seconds * SECOND as f64).max(0.0));
-    let lines = (1..).zip(text.lines().map(str::trim));
+    let (mut jobs, mut left_out) = (Vec::new(), Vec::new());
+    let (mut wholes, mut pieces) = (HashSet::new(), Vec::new());
+    let seconds = |seconds: f64| in_nanos((seconds * SECOND as f64).round());
+    let lines = text.trim_start_matches('\u{feff}').lines().flat_map(|line| line.split('\r'));
+    let lines = (1..).zip(lines.map(str::trim));
     for (number, line) in lines.filter(|(_, line)| !line.is_empty() && !line.starts_with(';')) {
         let fields = line.split_whitespace().collect_vec();
-        let field = |position: usize| fields.get(position)?.parse::<f64>().ok();
+        let field = |position: usize| fields.get(position)?.parse::<f64>().ok().filter(|it| it.is_finite());
         let [Some(submitted), Some(ran), Some(allocated)] = [1, 3, 4].map(field) else {
             let message = format!("line {number} is no job of a log: {}", quoted(line));
             return at.fail(message, "lines have 18 numbers; comments start with `;`");
         };
-        // These are pieces of a job that was interrupted. It has a line for the whole, too.
+        // These are pieces of a job that was interrupted. It should have a line for the whole, too.
         if field(10).is_some_and(|status| (2.0..=4.0).contains(&status)) {
+            pieces.push(fields[0]);
             continue;
         }
+        wholes.insert(fields[0]);
+        // A log has -1 for what is not known.
         let processors = if allocated > 0.0 { allocated } else { field(7).unwrap_or(-1.0) };
-        if ran < 0.0 || !(1.0..=f64::from(u16::MAX)).contains(&processors) {
-            unknown.push(fields[0].to_owned());
+        let reasons = [
+            (field(10) == Some(5.0) && ran <= 0.0 && allocated <= 0.0, "that were cancelled before they ran"),
+            (ran < 0.0 || processors <= 0.0, UNKNOWN_RUN),
+            (submitted < 0.0, "of unknown submit time"),
+            (processors > f64::from(u16::MAX), "on more than 65,535 processors"),
+        ];
+        if let Some((_, reason)) = reasons.into_iter().find(|(holds, _)| *holds) {
+            left_out.push((reason, fields[0].to_owned()));
             continue;
         }
+        if processors.fract() != 0.0 {
+            let message = format!("line {number} of the log: the job has {processors} processors");
+            return at.fail(message, "expected a whole number");
+        }
+        let Some(runs) = seconds(ran) else {
+            let message = format!("line {number} of the log: the job runs for more than 100 years");
+            return at.fail(message, "a run time that is not known is -1");
+        };
         let kind = *sizes.entry(processors as usize).or_insert_with_key(|processors| {
             let mut kind = Kind::single(&format!("{processors} cpu"), needs.clone());
             kind::repeat(&mut kind, *processors, "");
@@ -118,10 +140,11 @@ fn read_log(at: &At, text: &str) -> Option<JobList> {
             list.kinds.len() as u32 - 1
         });
         let estimate = field(8).filter(|estimate| *estimate >= 0.0).and_then(seconds);
-        jobs.push((Listed { kind, arrives: 0, runs: seconds(ran), estimate }, submitted, number));
+        jobs.push((Listed { kind, arrives: 0, runs: Some(runs), estimate }, submitted, number));
     }
-    // A log has -1 for what is not known.
-    let first = jobs.iter().map(|(_, at, _)| *at).filter(|at| *at >= 0.0).fold(f64::INFINITY, f64::min);
+    let alone = pieces.into_iter().unique().filter(|job| !wholes.contains(job));
+    left_out.extend(alone.map(|job| ("that only have lines for their pieces", job.to_owned())));
+    let first = jobs.iter().map(|(_, at, _)| *at).fold(f64::INFINITY, f64::min);
     for (job, submitted, number) in jobs {
         let Some(arrives) = seconds(submitted - first) else {
             return at.fail(
@@ -131,18 +154,17 @@ fn read_log(at: &At, text: &str) -> Option<JobList> {
         };
         list.jobs.push(Listed { arrives, ..job });
     }
-    finish(at, list, "log", &unknown)
+    finish(at, list, "log", &left_out)
 }
 
-/// Orders the jobs of a log or table, and says which are left out because nobody knows how long they ran, or on how many processors.
-fn finish(at: &At, mut list: JobList, what: &str, unknown: &[String]) -> Option<JobList> {
+/// Orders the jobs of a log or table, and says which are left out. `left_out` has the reason and the name of each.
+fn finish(at: &At, mut list: JobList, what: &str, left_out: &[(&str, String)]) -> Option<JobList> {
     const NAMED_MAX: usize = 5;
-    if !unknown.is_empty() {
-        let more = unknown.get(NAMED_MAX).map(|_| "...".to_owned());
-        let named = unknown.iter().take(NAMED_MAX).map(|job| quoted(job)).chain(more).join(", ");
-        let (path, count) = (at.path(), unknown.len());
-        at.findings
-            .notice(format!("{path}: jobs of unknown run time or size are left out: {count} ({named})"));
+    for reason in left_out.iter().map(|(reason, _)| reason).unique() {
+        let jobs = left_out.iter().filter(|(other, _)| other == reason).collect_vec();
+        let more = jobs.get(NAMED_MAX).map(|_| "...".to_owned());
+        let named = jobs.iter().take(NAMED_MAX).map(|(_, job)| quoted(job)).chain(more).join(", ");
+        at.findings.notice(format!("{}: jobs {reason} are left out: {} ({named})", at.path(), jobs.len()));
     }
     list.jobs.sort_by_key(|job| job.arrives);
     if list.kinds.is_empty() { at.fail(format!("the {what} has no jobs"), None) } else { Some(list) }
@@ -204,9 +226,8 @@ impl Table<'_> {
             };
             match job {
                 Ok((job, arrives)) => jobs.push((job, arrives, line)),
-                Err(Unfit::Unknown) => {
-                    unknown.push(if id.is_empty() { format!("line {line}") } else { id.into() })
-                }
+                Err(Unfit::Unknown) => unknown
+                    .push((UNKNOWN_RUN, if id.is_empty() { format!("line {line}") } else { id.into() })),
                 Err(Unfit::Wrong(why)) => wrong.extend((wrong.len() < REFUSED_MAX).then_some((line, why))),
             }
         }
@@ -303,9 +324,11 @@ impl Table<'_> {
         value.ok_or_else(|| match names.iter().find(|name| cell_number(cell(name)).is_none()) {
             _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
             Some(name) if cell(name).is_empty() => Unfit::Wrong(format!("{} is empty", quoted(name))),
-            Some(name) => {
-                Unfit::Wrong(format!("{} is {}, expected a number", quoted(name), quoted(cell(name))))
-            }
+            Some(name) => Unfit::Wrong(format!(
+                "{} is {}, expected a number, a size, a duration or a valid date",
+                quoted(name),
+                quoted(cell(name))
+            )),
             None => Unfit::Wrong(format!("`{}` gives no number", formula.source())),
         })
     }
