@@ -53,12 +53,12 @@ pub fn run(
 ) -> io::Result<Outcome> {
     let workload = plan.workload().expect("the plan has a workload");
     let parameters = &plan.bidding.parameters;
-    let frameworks = Frameworks::new(plan, seed, Some(ContractNet::reach(parameters)));
+    let schedule = plan.needs_resilience().then(|| faults::FaultTimeline::new(plan, seed)).transpose()?;
+    let frameworks = Frameworks::new(plan, seed, Some(ContractNet::reach(parameters)), schedule.as_ref());
     let jobs: Arc<[Job]> = match plan.frameworks().len() {
         0 => workload.jobs(&plan.instance.container, seed).into(),
         count => (0..count).map(|number| frameworks.host(number)).collect(),
     };
-    let schedule = plan.needs_resilience().then(|| faults::FaultTimeline::new(plan, seed)).transpose()?;
     let reliability = schedule.as_ref().map(|schedule| faults::reliability(plan, schedule));
     let at_the_start = [Arc::clone(&plan.instance)];
     let problems = schedule.as_ref().map_or(&at_the_start[..], |schedule| schedule.problems());
@@ -307,7 +307,7 @@ struct Outside<'w, W> {
 /// What became of a host.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum SlotChange {
-    Granted,
+    Granted(ContainerId),
     Refused,
     Lost,
 }
@@ -353,8 +353,8 @@ impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
             self.world.note(EventKind::Job { job: position, change });
         }
         if !self.auctions.frameworks.all.is_empty() {
-            match event {
-                JobEvent::Started(_) => self.news.push((job, SlotChange::Granted)),
+            match &event {
+                JobEvent::Started(places) => self.news.push((job, SlotChange::Granted(places[0].node))),
                 JobEvent::Refused => self.news.push((job, SlotChange::Refused)),
                 JobEvent::Interrupted => self.news.push((job, SlotChange::Lost)),
                 JobEvent::Finished => self.report(Entry::Released(position)),

@@ -108,7 +108,7 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
         scorer.affinities().count(&mut tallies, kind, place.node, true);
     }
     let is_up = |node| schedule.as_ref().is_none_or(|schedule| schedule.is_present_at_start(node));
-    let frameworks = Frameworks::new(plan, seed, None);
+    let frameworks = Frameworks::new(plan, seed, None, schedule.as_ref());
     let schedulers = frameworks.all.iter().enumerate();
     let schedulers = schedulers.map(|(number, framework)| {
         is_up(framework.entry).then(|| Scheduler::new(&frameworks, number, 0, true))
@@ -413,7 +413,7 @@ impl Central<'_> {
         let (now, record) = (self.job_tracker.load.at, &self.job_tracker.jobs[host]);
         let Some(scheduler) = &mut self.schedulers[record.job.kind as usize] else { return };
         match record.state {
-            JobState::Running => scheduler.granted(host as u32, now),
+            JobState::Running => scheduler.granted(host as u32, record.places[0].node, now),
             _ => scheduler.refused(host as u32, now),
         }
     }

@@ -21,6 +21,8 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::{Job, Room};
 
+use crate::faults::FaultTimeline;
+
 pub use scheduler::{Order, Scheduler};
 pub use tracker::{FrameworkTracker, Note};
 
@@ -33,6 +35,8 @@ pub struct Frameworks {
     /// For each framework, how many hosts there would be if all nodes in reach were empty.
     pub most: Vec<u32>,
     pub seed: u64,
+    /// When nodes are down. No job finishes on such a node, even if its framework has not noticed yet.
+    faults: FaultTimeline,
 }
 
 impl Frameworks {
@@ -42,7 +46,7 @@ impl Frameworks {
     }
 
     /// Those of a plan. Offers come from nodes up to `reach` hops away from the entry.
-    pub fn new(plan: &Plan, seed: u64, reach: Option<u8>) -> Arc<Self> {
+    pub fn new(plan: &Plan, seed: u64, reach: Option<u8>, faults: Option<&FaultTimeline>) -> Arc<Self> {
         let container = &plan.instance.container;
         let queue = |(number, framework): (usize, &Framework)| {
             let jobs = framework.jobs(number, container, seed).into_iter();
@@ -60,6 +64,7 @@ impl Frameworks {
             most: plan.frameworks().iter().map(most).collect(),
             all: plan.jobs().map(|jobs| Arc::clone(&jobs.frameworks)).unwrap_or_default(),
             seed,
+            faults: faults.filter(|_| !plan.frameworks().is_empty()).cloned().unwrap_or_default(),
         })
     }
 

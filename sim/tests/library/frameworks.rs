@@ -14,7 +14,7 @@ use huddle_sim::plan::{Bidding, Distribution, Jobs, Nanos, Plan, SECOND, Work};
 use huddle_sim::record::Measured;
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::{Control, Threads};
-use huddle_sim::workload::outcome::{JobState, JobsOutcome};
+use huddle_sim::workload::outcome::{JobState, JobsOutcome, Stay};
 use huddle_sim::workload::{Kind, Resource, Until, WHOLE, Workload};
 
 use crate::support::{Dice, plan_of_text};
@@ -190,7 +190,23 @@ fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
                     assert_eq!(format!("{found:?}"), format!("{outcome:?}"), "two processes, seed {seed}");
                 }
             }
-            for FrameworkOutcome { jobs, stints, .. } in outcome.frameworks {
+            for FrameworkOutcome { jobs, stints, .. } in &outcome.frameworks {
+                for (number, job) in jobs.iter().enumerate().filter(|(_, job)| job.ended.is_some()) {
+                    let last = stints.iter().rfind(|stint| stint.job as usize == number).expect("it ran");
+                    // A host that was lost during the job, as the cluster saw it.
+                    let is_cut = |stay: &&Stay| {
+                        let crashes = |event: &FaultEvent| {
+                            let (Fault::Pause(node) | Fault::Crash(node)) = event.fault else { return false };
+                            (node, event.at) == (stay.places[0].node, stay.ended)
+                        };
+                        last.hosts.contains(&stay.job)
+                            && (last.from + 1..job.ended.unwrap_or(0)).contains(&stay.ended)
+                            && stay.started < stay.ended
+                            && plan.faults.events.iter().any(crashes)
+                    };
+                    let cut = outcome.interrupted.iter().find(is_cut);
+                    assert!(cut.is_none(), "{strategy}, seed {seed}: {job:?} finishes although {cut:?}");
+                }
                 lost += jobs.iter().filter(|job| job.state == JobState::Lost).count();
                 interrupted += stints.len() - jobs.iter().filter(|job| job.started.is_some()).count();
                 let waits =
@@ -200,6 +216,35 @@ fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
         }
     }
     assert!(lost > 20 && interrupted > lost, "{lost} jobs lost their entry, {interrupted} a host");
+}
+
+#[test]
+fn no_job_finishes_on_a_node_that_is_down() {
+    for strategy in ["central", "contract_net"] {
+        let ends = |crashed: &str| {
+            let text = format!(
+                "version: 1\nname: small\ncontainer: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 1}}, C: {{cpu: 1}}}}, edges: [[A, B], [A, C]]}}
+resources: {{cpu: {{}}}}
+frameworks:
+  batch:
+    workload: {{jobs: {{x: {{demand: {{cpu: 1}}, lifetime: 3s}}}}, until: {{jobs: 3}}}}
+    host: {{cpu: 1}}
+    control: {{fixed: 1}}
+    entry: A
+bidding: {{strategy: {strategy}}}
+events: [{{at: 1s, crash: [B, C]{crashed}}}]"
+            );
+            let jobs = crate::support::outcome(&plan_of_text("small", &text), None)
+                .into_jobs()
+                .frameworks
+                .remove(0)
+                .jobs;
+            Vec::from_iter(jobs.iter().filter_map(|job| Some(job.ended? / SECOND)))
+        };
+        assert_eq!(ends(""), [0; 0], "{strategy}");
+        let later = ends(", lasts: 29s");
+        assert!(later.len() == 3 && later[0] >= 33, "{strategy}: {later:?}");
+    }
 }
 
 /// When jobs start that are served in order on so many hosts: the shortest program that can say so.

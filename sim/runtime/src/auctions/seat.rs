@@ -63,11 +63,11 @@ impl Seat {
             for (host, news) in std::mem::take(&mut outside.news) {
                 let own = self.schedulers.iter_mut().find(|own| own.number() as u32 == host % numbers);
                 match (own.filter(|own| own.knows(host)), news) {
-                    (Some(own), SlotChange::Granted) => own.granted(host, now),
+                    (Some(own), SlotChange::Granted(at)) => own.granted(host, at, now),
                     (Some(own), SlotChange::Refused) => own.refused(host, now),
                     (Some(own), SlotChange::Lost) => own.lost(host, now, &mut note),
                     // It was asked for before a pause.
-                    (None, SlotChange::Granted) => {
+                    (None, SlotChange::Granted(_)) => {
                         auctions.net.step(node, JobInput::GiveBack(host), now, outside);
                     }
                     (None, _) => {}

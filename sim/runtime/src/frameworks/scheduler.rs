@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use huddle_problem::framework::{Controller, Queue};
+use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::random::{Purpose, below, draw, sample_distribution};
 use huddle_problem::workload::Job;
@@ -52,6 +53,8 @@ pub struct Scheduler {
     ends: BTreeSet<(Nanos, u32)>,
     /// Hosts that look for a node.
     asked: BTreeSet<u32>,
+    /// Where each host is.
+    nodes: BTreeMap<u32, ContainerId>,
     /// Hosts that start, with the time when jobs can run there.
     starting: BTreeSet<(Nanos, u32)>,
     /// Hosts on which nothing runs, with the time since when.
@@ -85,6 +88,7 @@ impl Scheduler {
             running: BTreeMap::new(),
             ends: BTreeSet::new(),
             asked: BTreeSet::new(),
+            nodes: BTreeMap::new(),
             starting: BTreeSet::new(),
             idle: BTreeSet::new(),
             busy: 0,
@@ -143,8 +147,9 @@ impl Scheduler {
     }
 
     /// A host has a node.
-    pub fn granted(&mut self, host: u32, now: Nanos) {
+    pub fn granted(&mut self, host: u32, node: ContainerId, now: Nanos) {
         self.asked.remove(&host);
+        self.nodes.insert(host, node);
         self.pause = None;
         let startup = &self.frameworks.all[self.number].startup;
         let bits = draw(self.frameworks.seed, Purpose::Startup, self.number as u64, host.into());
@@ -166,15 +171,20 @@ impl Scheduler {
     pub fn lost(&mut self, host: u32, now: Nanos, note: &mut impl FnMut(usize, Note)) {
         let on_it = self.running.iter().find(|(_, hosts)| hosts.contains(&host)).map(|(job, _)| *job);
         if let Some(job) = on_it {
-            self.leave(job, now);
-            self.ends.retain(|(_, known)| *known != job);
-            self.waiting.push_front(job);
-            self.needed += self.jobs()[job as usize].1;
-            note(self.number, Note::Interrupted(job));
+            self.interrupt(job, now, note);
         }
         self.idle.retain(|(_, known)| *known != host);
         self.starting.retain(|(_, known)| *known != host);
         self.asked.insert(host);
+    }
+
+    /// A job must begin again, before all others.
+    fn interrupt(&mut self, job: u32, now: Nanos, note: &mut impl FnMut(usize, Note)) {
+        self.leave(job, now);
+        self.ends.retain(|(_, known)| *known != job);
+        self.waiting.push_front(job);
+        self.needed += self.jobs()[job as usize].1;
+        note(self.number, Note::Interrupted(job));
     }
 
     /// A job leaves its hosts.
@@ -187,7 +197,8 @@ impl Scheduler {
 
     /// Does all that is due, notes it down, and says what the cluster must do.
     pub fn pass(&mut self, now: Nanos, note: &mut impl FnMut(usize, Note)) -> Vec<Order> {
-        self.finish_jobs(now, note);
+        let mut orders = Vec::new();
+        self.finish_jobs(now, note, &mut orders);
         while let Some((at, host)) = self.starting.first().copied().filter(|(at, _)| *at <= now) {
             self.starting.pop_first();
             self.idle.insert((at, host));
@@ -202,7 +213,7 @@ impl Scheduler {
         let most = if interval.is_some() { self.wanted } else { u32::MAX };
         self.start_jobs(most, now, note);
         // Jobs that were cancelled while they waited take no time, and make room at once.
-        while self.finish_jobs(now, note) {
+        while self.finish_jobs(now, note, &mut orders) {
             self.start_jobs(most, now, note);
         }
         if interval.is_none() {
@@ -210,18 +221,43 @@ impl Scheduler {
         }
         let queue = self.queue();
         self.is_stuck |= self.gives_up_at().is_some_and(|at| at <= now);
-        let orders = self.orders(now);
+        orders.extend(self.orders(now));
+        for order in &orders {
+            if let Order::GiveBack(host) = order {
+                self.nodes.remove(host);
+            }
+        }
         note(self.number, Note::State { queue, held: self.held(), wanted: self.wanted });
         orders
     }
 
     /// Ends the jobs that have run long enough; returns whether there were any.
-    fn finish_jobs(&mut self, now: Nanos, note: &mut impl FnMut(usize, Note)) -> bool {
+    ///
+    /// A host whose node went down meanwhile reports no end. The framework then gives that host back, and runs the job again.
+    fn finish_jobs(
+        &mut self,
+        now: Nanos,
+        note: &mut impl FnMut(usize, Note),
+        orders: &mut Vec<Order>,
+    ) -> bool {
         let before = self.running.len();
         while let Some((at, job)) = self.ends.first().copied().filter(|(at, _)| *at <= now) {
             self.ends.pop_first();
-            self.leave(job, at);
-            note(self.number, Note::Finished(job));
+            let started = at - self.jobs()[job as usize].0.runs.unwrap_or(0);
+            let was_down = |host: &u32| {
+                self.nodes
+                    .get(host)
+                    .is_some_and(|node| self.frameworks.faults.is_down_during(*node, started, at))
+            };
+            let silent: Vec<u32> = self.running[&job].iter().copied().filter(was_down).collect();
+            if silent.is_empty() {
+                self.leave(job, at);
+                note(self.number, Note::Finished(job));
+            } else {
+                self.interrupt(job, now, note);
+                self.idle.retain(|(_, host)| !silent.contains(host));
+                orders.extend(silent.into_iter().map(Order::GiveBack));
+            }
         }
         self.running.len() < before
     }
