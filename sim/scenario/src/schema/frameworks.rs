@@ -137,6 +137,9 @@ fn read_workload(at: &At) -> Option<Workload> {
             None,
         );
     }
+    if workload.kinds.iter().any(|kind| kind.held.is_some()) {
+        at.refuse("a framework starts every job in its turn, so none can be `held`", None);
+    }
     let is_bound =
         |kind: &Kind| !kind.conditions.is_empty() || !kind.relations.is_empty() || !kind.running.is_empty();
     if workload.kinds.iter().any(is_bound) {
