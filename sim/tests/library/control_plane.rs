@@ -219,6 +219,15 @@ fn under_random_faults_every_job_runs_once_in_the_end() {
 }
 
 #[test]
+fn a_spread_over_the_nodes_that_have_reported_breaks_no_property() {
+    let text = "version: 1\nname: spread\ncontainer: {nodes: {a: {cpu: 4}, b: {cpu: 4}, c: {cpu: 4}}, edges: [[a, b], [a, c]]}
+resources: {cpu: {}}\nbidding: {strategy: {central: {at: c}}}\nnetwork: {loss: 0.3}
+workload: {jobs: {j: {demand: {cpu: 1}, replicas: 3, where: [{spread: {skew: 1}}]}}, order: listed}";
+    let plan = crate::support::plan_of_text("spread", text);
+    (0..20).for_each(|seed| drop(run(&plan, seed)));
+}
+
+#[test]
 fn jobs_of_time_0_are_not_refused_before_all_nodes_have_reported() {
     let mut plan = plan(&["n0"], 24);
     let workload = plan.workload().expect("there is one");

@@ -394,6 +394,9 @@ impl Checker<'_> {
         let settled = self.settled();
         // A scheduler on a node knows nothing of components without it.
         let sees_all = !self.has_servers() || self.plan.instance.container.components().len() == 1;
+        // If messages are lost, it may not have heard of some nodes yet. It surely knows those that it has given a job.
+        let may_miss_nodes = self.has_servers() && self.plan.network.impairment.is_unreliable();
+        let mut used = FixedBitSet::with_capacity(self.plan.instance.container.len());
         let all = stays(self.outcome).sorted_by_key(|stay| (stay.started, stay.turns.start)).collect_vec();
         // For each kind, the earlier stays.
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
@@ -401,6 +404,7 @@ impl Checker<'_> {
             let (Job { kind: number, entry, .. }, kind) =
                 (self.outcome.jobs[*job as usize].job, self.kind(*job));
             let is_placed = *started > 0 || !settled.contains(job);
+            used.grow_and_insert(places[0].node.index());
             // Nodes notice late what others have lost.
             let knows = sees_all && self.network.is_settled(*started) && !self.network.is_narrow_and_fails();
             let delay = if self.has_servers() || kind.at_most_once { START_DELAY } else { 0 };
@@ -433,7 +437,7 @@ impl Checker<'_> {
                             .map(|it| it.places[0].node)
                             .collect()
                     },
-                    in_reach: self.network.in_reach(entry),
+                    in_reach: if may_miss_nodes { Some(used.clone()) } else { self.network.in_reach(entry) },
                 };
                 if let Some(broken) = hard.iter().find(|relation| !view.allows(relation, &hard)) {
                     let (name, key) = (self.name(view.node), broken.composition.key());
