@@ -6,6 +6,7 @@ use huddle_sim::model::ContainerId;
 use huddle_sim::record::jobs::{Replay, Stage};
 use huddle_sim::runtime::follow::{JobsGlimpse, Move};
 use huddle_sim::workload::WHOLE;
+use huddle_sim::workload::outcome::Load;
 use serde_json::{Value as Json, json};
 
 use super::micros;
@@ -17,7 +18,7 @@ pub struct Scene {
     pub seen: JobsGlimpse,
     /// The nodes.
     pub stage: Arc<Stage>,
-    /// The state of each node, as in [`Stage::turns`], and what it has of each resource.
+    /// The state of each tile, as in [`Stage::turns`], and what it has of each resource.
     pub nodes: Vec<(char, Vec<f64>)>,
 }
 
@@ -32,33 +33,30 @@ impl Scene {
         Self { seen, stage: Arc::clone(stage), nodes }
     }
 
-    /// What jobs hold of a resource on a node.
-    pub fn used(&self, node: usize, resource: usize) -> f64 {
-        self.seen.used[node][resource] as f64 / WHOLE as f64
+    /// What jobs hold of a resource on a tile: one node, or several in a large container.
+    pub fn used(&self, tile: usize, resource: usize) -> f64 {
+        let nodes = self.seen.used.iter().skip(tile * self.stage.each).take(self.stage.each);
+        nodes.map(|used| used[resource] as f64).sum::<f64>() / WHOLE as f64
     }
 
     /// What the page shows.
     pub fn picture(&self) -> Json {
         let seen = &self.seen;
-        let is_drawn = self.stage.each == 1;
-        let letter = |node: usize, resource: usize| {
-            let has = self.nodes[node].1[resource];
-            Replay::letter(if has == 0.0 { 0.0 } else { self.used(node, resource) / has })
+        let letter = |tile: usize, resource: usize| {
+            let has = self.nodes[tile].1[resource];
+            Replay::letter(if has == 0.0 { 0.0 } else { self.used(tile, resource) / has })
         };
-        let levels = |resource| (0..self.nodes.len()).map(|node| letter(node, resource)).collect();
-        let levels: Vec<String> = (0..self.stage.resources.len()).filter(|_| is_drawn).map(levels).collect();
+        let levels = |resource| (0..self.nodes.len()).map(|tile| letter(tile, resource)).collect();
+        let levels: Vec<String> = (0..self.stage.resources.len()).map(levels).collect();
         let tile = |node: ContainerId| node.index() / self.stage.each;
         let moved = |it: &Move| {
             (it.job, it.kind, micros(it.lost), it.settled.map(micros), tile(it.from), it.to.map(tile))
         };
         let mut picture = json!({
             "at": micros(seen.at),
-            "arrived": seen.arrived,
-            "messages": seen.messages,
-            "outages": seen.outages.len(),
-            // For each resource, a letter for each node: how much of it is in use. Empty if there are too many nodes.
+            "course": self.course(),
+            // For each resource, a letter for each tile: how much of it is in use.
             "levels": levels,
-            "allocated": self.allocated(),
             // Job, kind, when it lost its node, when it ran again or was given up, where it was, where it is.
             "moves": seen.moves.iter().map(moved).collect::<Vec<_>>(),
         });
@@ -66,9 +64,33 @@ impl Scene {
         picture
     }
 
+    /// The run so far, as the columns that a report has.
+    fn course(&self) -> Json {
+        let JobsGlimpse { course, refused, outages, .. } = &self.seen;
+        let column = |of: &dyn Fn(&Load) -> u64| Vec::from_iter(course.iter().map(of));
+        let totals = self.totals();
+        let shares = |of: fn(&Load) -> &[u64]| {
+            let used =
+                |load, resource: usize| share(of(load)[resource] as f64 / WHOLE as f64, totals[resource]);
+            let column = |resource| Vec::from_iter(course.iter().map(|load| used(load, resource)));
+            Vec::from_iter((0..totals.len()).map(column))
+        };
+        json!({
+            "at": column(&|load| micros(load.at)),
+            "arrived": column(&|load| load.arrived),
+            "running": column(&|load| load.running),
+            "waiting": column(&|load| load.waiting),
+            "refused": column(&|load| refused.partition_point(|arrived| *arrived <= load.at) as u64),
+            "outages": column(&|load| outages.partition_point(|(lost, _)| *lost <= load.at) as u64),
+            "allocated": shares(|load| &load.allocated),
+            "mean_allocated": shares(|load| &load.mean_allocated),
+        })
+    }
+
     /// How many jobs are in each state.
     pub fn jobs(&self) -> impl Iterator<Item = (&'static str, u64)> {
-        let JobsGlimpse { running, waiting, moving, finished, refused, lost, .. } = self.seen;
+        let JobsGlimpse { running, waiting, moving, finished, lost, .. } = self.seen;
+        let refused = self.seen.refused.len() as u64;
         let states = ["running", "waiting", "moving", "finished", "refused", "lost"];
         states.into_iter().zip([running, waiting, moving, finished, refused, lost])
     }
@@ -81,15 +103,23 @@ impl Scene {
 
     /// The share of each resource that jobs hold, of the most that each node has at any time.
     pub fn allocated(&self) -> Vec<f64> {
-        let share = |resource: usize| {
+        let used = |resource| (0..self.nodes.len()).map(|tile| self.used(tile, resource)).sum();
+        self.totals().into_iter().enumerate().map(|(resource, total)| share(used(resource), total)).collect()
+    }
+
+    /// For each resource, the sum of the most that each node has at any time.
+    fn totals(&self) -> Vec<f64> {
+        let total = |resource: usize| {
             let mut most: Vec<f64> = self.stage.amounts.iter().map(|amounts| amounts[resource]).collect();
             for (_, node, _, amounts) in &self.stage.turns {
                 most[*node as usize] = amounts[resource].max(most[*node as usize]);
             }
-            let used: f64 = (0..self.seen.used.len()).map(|node| self.used(node, resource)).sum();
-            let total: f64 = most.iter().sum();
-            if total > 0.0 { used / total } else { 0.0 }
+            most.iter().sum()
         };
-        (0..self.stage.resources.len()).map(share).collect()
+        (0..self.stage.resources.len()).map(total).collect()
     }
+}
+
+fn share(used: f64, total: f64) -> f64 {
+    if total > 0.0 { used / total } else { 0.0 }
 }

@@ -316,8 +316,9 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
     is_for_everybody(&mut tab);
     let mut late = browser.visit(&page(&serving, &format!("/live?run={run}")));
     wait_for_the_end(&mut late);
-    crate::jobs::go(&mut late, 0.1);
-    assert_eq!(crate::jobs::numbers(&mut late)[0].0, "not seen");
+    crate::jobs::go(&mut late, 0.5);
+    assert_eq!(crate::jobs::numbers(&mut late)[0], ("12".into(), "of 12 jobs run".into()));
+    late.wait_until(&format!("{told}.endsWith('66.7 % of cpu in use. The map of this moment is missing.')"));
 }
 
 #[test]

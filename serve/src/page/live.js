@@ -4,7 +4,7 @@
 const LIVE = { latest: null, isDue: false, hasFocus: false, isEnded: false, before: null };
 /** Milliseconds between new data and the next drawing of the charts, which collects what arrives meanwhile. */
 const PATIENCE = 200;
-/** The most moments that are kept; of more, every second one goes. */
+/** The most moments of the map that are kept; of more, every second one goes. */
 const MOMENTS_MAX = 2000;
 
 const PHASES = {
@@ -59,12 +59,6 @@ function showControl({ phase, is_stopping: isStopping, pace }) {
   }
 }
 
-/** Leaves out every second entry of columns that have become too long. */
-function thin(columns) {
-  if (columns[0].length <= MOMENTS_MAX) return;
-  for (const column of columns) column.splice(0, column.length, ...column.filter((_, entry) => entry % 2 === 0 || entry === column.length - 1));
-}
-
 /** The state of a request: samples, and who holds what. */
 function takeRequest({ now, trail, reassignments }) {
   const { course } = RUN;
@@ -87,23 +81,26 @@ function takeRequest({ now, trail, reassignments }) {
   now.holders.forEach((name, request) => change(now.at, request, name));
 }
 
-/** The state of a run of jobs: how full nodes are, and which jobs have lost theirs. */
-function takeScene({ at, arrived, running, waiting, moving, refused, outages, allocated, levels, moves }) {
-  const columns = [COURSE.at, COURSE.arrived, COURSE.running, COURSE.waiting, COURSE.refused, (COURSE.outages ??= []), ...COURSE.allocated, ...COURSE.requested];
-  if (at > (COURSE.at.at(-1) ?? -1)) {
-    [at, arrived, running, waiting + moving, refused, outages, ...allocated, ...allocated.map(() => 0)].forEach((value, column) => columns[column].push(value));
-    if (levels.length > 0) LEVELS.push([at, levels]);
-  } else {
-    [at, arrived, running, waiting + moving, refused, outages, ...allocated].forEach((value, column) => (columns[column][columns[column].length - 1] = value));
-    if (levels.length > 0) LEVELS[Math.max(LEVELS.length - 1, 0)] = [at, levels];
-  }
-  thin(columns);
-  thin([LEVELS]);
+/** The state of a run of jobs: its course so far, how full nodes are, and which jobs have lost theirs. */
+function takeScene({ at, course, levels, moves }) {
+  Object.assign(COURSE, course);
+  if (at === LEVELS.at(-1)?.[0]) LEVELS.pop();
+  if (LEVELS.length >= MOMENTS_MAX) LEVELS.splice(0, LEVELS.length, ...LEVELS.filter((_, moment) => moment % 2 === 0));
+  LEVELS.push([at, levels]);
   for (const [job, , lost, settled, from, to] of moves) {
     const known = MOVES.find((move) => move.job === job && move.lost === lost), found = { at: settled === null || to === null ? Infinity : settled, from, to: to ?? undefined };
     if (known) Object.assign(known, found);
     else MOVES.push({ job, lost, ...found });
   }
+}
+
+/** Says on the map that it is not that of this moment. */
+function veil(canvas) {
+  const context = canvas.getContext("2d"), { clientWidth: width, clientHeight: height } = canvas, middle = Math.min(height / 2, 120);
+  faded(context, 0.9, () => fillBox(context, [0, 0, width, height], COLORS.paper));
+  useFont(context, 600, 14, "center");
+  writeText(context, "The map of this moment is missing.", width / 2, middle - 11, COLORS.ink, COLORS.paper);
+  writeText(context, "The report has the whole run.", width / 2, middle + 11, COLORS.ink, COLORS.paper);
 }
 
 function receive(message, isFirst) {
@@ -155,11 +152,10 @@ if (RUN.about.only_moves) {
   Object.assign(VIEWER, { begin() {}, band() {}, paint: null, numbers: () => [], told: () => "" });
 }
 if (RUN.about.has_jobs && !RUN.about.only_moves) {
-  const { numbers } = VIEWER;
-  VIEWER.numbers = (time) => {
-    const seen = COURSE.at[sampleAt(time)], when = seen < time && time < AXIS.end ? `; as last seen at ${seen === 0 ? "the start" : timeText(seen)}` : "";
-    if (time < COURSE.at[0]) return [["not seen", `This page knows how full nodes are only from ${timeText(COURSE.at[0])} on. The report has the whole run.`]];
-    return numbers(time).map(([figure, label]) => [figure, label + when]);
+  const { paint } = VIEWER;
+  VIEWER.paint = (canvas, time, span) => {
+    paint(canvas, time, span);
+    if (!isSeen(time)) veil(canvas);
   };
 }
 addPaces(byId("pace"));

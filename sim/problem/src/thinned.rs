@@ -17,12 +17,17 @@ impl<T> Thinned<T> {
 
     /// Adds the next item, and returns whether it is kept for now.
     pub fn push(&mut self, item: T) -> bool {
+        self.push_with(|| item)
+    }
+
+    /// Like [`push`](Self::push), but the item is only made if it is kept.
+    pub fn push_with(&mut self, item: impl FnOnce() -> T) -> bool {
         if self.total.is_multiple_of(self.every) && self.items.len() == self.most {
             self.items = self.items.drain(..).step_by(2).collect();
             self.every *= 2;
         }
         let is_kept = self.total.is_multiple_of(self.every);
-        self.items.extend(is_kept.then_some(item));
+        self.items.extend(is_kept.then(item));
         self.total += 1;
         is_kept
     }

@@ -172,6 +172,8 @@ pub struct LoadRecord {
     pub requested: Vec<f64>,
     /// What running jobs held, as a share of what all nodes have, by resource.
     pub allocated: Vec<f64>,
+    /// The mean of `allocated` until the next row.
+    pub mean_allocated: Vec<f64>,
 }
 
 /// A container node: a row of `nodes.csv`.
@@ -235,7 +237,18 @@ impl JobsRecording {
             let (at_ms, arrived) = (row.number(0)?, row.number(1)?);
             let (running, waiting) = (row.number(2)?, row.number(3)?);
             let (requested, allocated) = (row.numbers(4, resources)?, row.numbers(4 + resources, resources)?);
-            recording.course.push(LoadRecord { at_ms, arrived, running, waiting, requested, allocated });
+            // Runs of earlier versions have no means.
+            let mean_allocated =
+                row.numbers(4 + 2 * resources, resources).unwrap_or_else(|_| allocated.clone());
+            recording.course.push(LoadRecord {
+                at_ms,
+                arrived,
+                running,
+                waiting,
+                requested,
+                allocated,
+                mean_allocated,
+            });
             Ok(())
         })?;
         read_csv(&folder.join(NODES_FILE_NAME), |row| {

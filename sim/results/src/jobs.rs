@@ -238,8 +238,9 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
     columns.whole("running", |load| load.running);
     columns.whole("waiting", |load| load.waiting);
     let most = most_amounts(plan, outcome);
-    let amounts: [fn(&Load) -> &[u64]; 2] = [|load| &load.requested, |load| &load.allocated];
-    for (what, amounts) in ["requested", "allocated"].into_iter().zip(amounts) {
+    let amounts: [fn(&Load) -> &[u64]; 3] =
+        [|load| &load.requested, |load| &load.allocated, |load| &load.mean_allocated];
+    for (what, amounts) in ["requested", "allocated", "mean_allocated"].into_iter().zip(amounts) {
         for (position, resource) in workload.resources.iter().enumerate() {
             let total = total(&most, position).max(1) as f64;
             columns.number(&format!("{what}[{}]", resource.name), move |load| {

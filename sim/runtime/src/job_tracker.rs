@@ -1,5 +1,7 @@
 //! Follows the jobs of a run: what became of each, and the load of all nodes over time.
 
+mod course;
+
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -7,7 +9,6 @@ use huddle_agent::contract_net::{JobEvent, Tasks};
 use huddle_problem::model::{Container, ContainerId, Instance};
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
-use huddle_problem::thinned::Thinned;
 use huddle_problem::workload::outcome::{
     JobRecord, JobState, JobsOutcome, Load, Reservation, ReservationCounts, Stay,
 };
@@ -15,6 +16,7 @@ use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Demand, Job, Room, Workload};
 use rustc_hash::FxHashMap;
 
+use self::course::Course;
 use crate::faults::{FaultTimeline, Step};
 use crate::follow::{JobsGlimpse, Move};
 
@@ -22,9 +24,7 @@ pub struct JobTracker {
     workload: Arc<Workload>,
     pub jobs: Vec<JobRecord>,
     pub load: Load,
-    course: Thinned<Load>,
-    /// The allocated amount summed over time, by resource.
-    allocated_time: Vec<f64>,
+    course: Course,
     /// What each node has free, by what nodes report; with faults, what it has when nothing runs.
     rooms: Vec<Room>,
     awards: ReservationCounts,
@@ -69,9 +69,8 @@ impl JobTracker {
         Self {
             workload: Arc::clone(workload),
             jobs: jobs.iter().map(waiting).collect(),
-            load: Load { requested: nothing.clone(), allocated: nothing.clone(), ..Load::default() },
-            course: Thinned::new(JobsOutcome::MOST_LOADS),
-            allocated_time: vec![0.0; nothing.len()],
+            course: Course::new(nothing.len()),
+            load: Load { requested: nothing.clone(), allocated: nothing, ..Load::default() },
             rooms: empty_rooms(workload, container),
             awards: ReservationCounts::default(),
             starts: 0,
@@ -336,10 +335,7 @@ impl JobTracker {
     /// Lets time pass until `now`.
     pub fn pass_time(&mut self, now: Nanos) {
         // Actors report almost in order.
-        let passed = now.saturating_sub(self.load.at) as f64;
-        for (sum, allocated) in self.allocated_time.iter_mut().zip(&self.load.allocated) {
-            *sum += passed * *allocated as f64;
-        }
+        self.course.last_for(&self.load, now.saturating_sub(self.load.at));
         self.load.at = now.max(self.load.at);
     }
 
@@ -437,13 +433,14 @@ impl JobTracker {
 
     /// Adds the present load to the course of the run.
     pub fn sample(&mut self) {
-        self.course.push(self.load.clone());
+        self.course.sample(&self.load);
     }
 
     /// The present state, for those who follow the run.
     pub fn glimpse(&self) -> JobsGlimpse {
         let nothing = Demand::from_elem(0, self.workload.resources.len());
         let mut seen = JobsGlimpse {
+            course: self.course.rows(&self.load, JobsGlimpse::MOST_LOADS),
             at: self.load.at,
             arrived: self.load.arrived,
             running: self.load.running,
@@ -463,7 +460,7 @@ impl JobTracker {
                 JobState::Waiting => seen.waiting += 1,
                 JobState::Finished => seen.finished += 1,
                 JobState::Lost => seen.lost += 1,
-                _ => seen.refused += 1,
+                _ => seen.refused.push(record.job.arrives),
             }
         }
         let first = self.interrupted.len().saturating_sub(JobsGlimpse::MOST_MOVES);
@@ -537,11 +534,8 @@ impl JobTracker {
     pub fn finish(mut self) -> JobsOutcome {
         let ended_at = self.load.at;
         let reservations = self.settle();
-        let (mut course, _) = self.course.into_parts();
-        if course.last() != Some(&self.load) {
-            course.push(self.load.clone());
-        }
-        let mean = |sum: f64| if ended_at == 0 { 0.0 } else { sum / ended_at as f64 };
+        let course = self.course.rows(&self.load, JobsOutcome::MOST_LOADS);
+        let mean = |sum: u128| if ended_at == 0 { 0.0 } else { sum as f64 / ended_at as f64 };
         let mut jobs = self.jobs;
         jobs.truncate(self.load.arrived as usize);
         JobsOutcome {
@@ -552,7 +546,7 @@ impl JobTracker {
             amounts: self.amounts,
             course,
             rooms: self.rooms,
-            mean_allocated: self.allocated_time.into_iter().map(mean).collect(),
+            mean_allocated: self.course.allocated_time.into_iter().map(mean).collect(),
             ended_at,
             awards: self.awards,
             ..JobsOutcome::default()

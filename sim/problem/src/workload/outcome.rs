@@ -126,6 +126,8 @@ pub struct Load {
     pub requested: Vec<u64>,
     /// The demands of the jobs that ran, by resource, in millionths.
     pub allocated: Vec<u64>,
+    /// The mean of `allocated` until the next load of a course; empty outside of one.
+    pub mean_allocated: Vec<u64>,
 }
 
 /// Reservations that the entries of jobs asked other nodes for.

@@ -12,8 +12,14 @@ const REFUSED = JOBS.flatMap(([, , , state], job) => (IS_REFUSED[state] ? [job] 
 const refusedAt = (job) => RUN.replay.refused_at[job] ?? JOBS[job][2];
 const MOST_LISTED = 12;
 
-/** A live page has no sample of the time before it was opened. */
+/** A live page has no sample of the time before the first job. */
 const sampleAt = (time) => Math.max(RUN.isLive ? -1 : 0, upTo(COURSE.at, time) - 1);
+
+/** Whether the map shows the nodes as they were at a time. A live page only has the moments that it received. */
+function isSeen(time) {
+  const changed = COURSE.at[sampleAt(time)], seen = LEVELS.findLast(([at]) => at <= time)?.[0];
+  return !RUN.isLive || changed === undefined || changed - seen <= AXIS.end / 100;
+}
 
 /** How often jobs had lost a node. Large and live runs do not list every time. */
 function outagesAt(time) {
@@ -64,7 +70,7 @@ function jobNumbers(time) {
   const refused = JOBS.length > 0 ? upTo(REFUSED_AT, time) : COURSE.refused[sample] ?? 0, first = REFUSED_AT[0];
   const there = scene.has.map((amounts, tile) => (scene.states[tile] === "d" ? 0 : amounts[MAP.resource]));
   const unused = isDivided() ? wholeUnits(scene) : sumOf(there.filter((_, tile) => scene.used[MAP.resource][tile] < 1e-9));
-  const splinters = JOBS.length + LEVELS.length === 0 ? "free" : `free, ${unused < 1e-6 ? "none" : rounded(unused)} of it ${isDivided() ? "as whole units" : "on empty nodes"}`;
+  const splinters = JOBS.length + LEVELS.length === 0 || !isSeen(time) ? "free" : `free, ${unused < 1e-6 ? "none" : rounded(unused)} of it ${isDivided() ? "as whole units" : "on empty nodes"}`;
   return [
     inUse,
     [trimmed(refused), `of ${counted(arrived, "job")} refused${refused > 0 && first !== undefined ? `, from ${timeText(first)} on` : ""}${waiting > 0 ? `; ${trimmed(waiting)} wait` : ""}`],
@@ -282,7 +288,7 @@ function addJobCharts() {
   addChart("Resources in use", "share of what all nodes have", 190, (plot) => {
     named(plot, shown);
     axisUpwards(plot, 0, 1, percent);
-    shown.forEach((resource, position) => addLine(plot, COURSE.at, COURSE.allocated[position], stroke(position), (share) => `${resource} ${percent(share)}`));
+    shown.forEach((resource, position) => addLine(plot, COURSE.at, COURSE.mean_allocated[position], stroke(position), (share) => `${resource} ${percent(share)}`));
   });
   const most = Math.max(...COURSE.requested.map((shares) => shares.at(-1) ?? 0));
   if (SUMMARY.jobs.finished === 0 && SUMMARY.jobs.refused > 0 && FRAMEWORKS.length === 0) addChart("In use against asked for", "on the dashed line every job has found its nodes; what is missing was refused", 280, (plot) => {
@@ -323,7 +329,7 @@ const VIEWER = {
   inspect: (time) => (VIEW.job !== null && JOBS[VIEW.job] ? inspectJob(VIEW.job) : VIEW.node !== null ? inspectTile(VIEW.node, time) : inspectAll(time)),
   told(time) {
     const scene = sceneAt(time), down = scene.states.filter((state) => state === "d").length;
-    const groups = (MAP.laid?.heads ?? []).map(({ group }) => `${group.name}: ${groupText(group, scene)}`);
+    const groups = !isSeen(time) ? ["The map of this moment is missing."] : (MAP.laid?.heads ?? []).map(({ group }) => `${group.name}: ${groupText(group, scene)}`);
     return `${counted(SUMMARY.nodes, "node")} at ${momentText(time)}${MAP.by === "nothing" ? "" : ` by ${MAP.by}`}, ${down} down; ${percent(shareAt(time, MAP.resource))} of ${RESOURCES[MAP.resource]} in use. ${groups.slice(0, 20).join("; ")}`;
   },
   choices: () => [["Nodes", "n", STAGE.names]],

@@ -79,7 +79,7 @@ fn rounded(share: f64) -> f64 {
     (share * 1e4).round() / 1e4
 }
 
-/// The load over time; the last two columns have a list for each resource.
+/// The load over time; the last three columns have a list for each resource.
 fn load(jobs: &JobsRecording, resources: usize) -> Value {
     let column = |of: fn(&LoadRecord) -> f64| jobs.course.iter().map(of).collect_vec();
     let by_resource = |of: fn(&LoadRecord) -> &[f64]| {
@@ -96,6 +96,7 @@ fn load(jobs: &JobsRecording, resources: usize) -> Value {
         "twice": jobs.replay.twice,
         "requested": by_resource(|load| &load.requested),
         "allocated": by_resource(|load| &load.allocated),
+        "mean_allocated": by_resource(|load| &load.mean_allocated),
     })
 }
 

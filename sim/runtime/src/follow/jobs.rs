@@ -3,6 +3,7 @@
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Demand;
+use huddle_problem::workload::outcome::Load;
 
 /// The state of a run of jobs at one moment.
 #[derive(Clone, Debug, Default)]
@@ -19,8 +20,8 @@ pub struct JobsGlimpse {
     pub moving: u64,
     /// Jobs that ran as long as they should.
     pub finished: u64,
-    /// Jobs that never ran.
-    pub refused: u64,
+    /// When each job arrived that was refused and never ran, in time order.
+    pub refused: Vec<Nanos>,
     /// Jobs that lost a node and found no other.
     pub lost: u64,
     /// Messages sent.
@@ -31,11 +32,15 @@ pub struct JobsGlimpse {
     pub moves: Vec<Move>,
     /// Every time that a job lost a node, and when it ran again, if it did.
     pub outages: Vec<(Nanos, Option<Nanos>)>,
+    /// The run so far: an even selection of at most [`JobsGlimpse::MOST_LOADS`] moments, and the last change.
+    pub course: Vec<Load>,
 }
 
 impl JobsGlimpse {
     /// The most moves that are shown.
     pub const MOST_MOVES: usize = 200;
+    /// The most earlier moments of the course.
+    pub const MOST_LOADS: usize = 512;
 }
 
 /// A job that has lost a node.
