@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 
 use huddle_sim::Registry;
 use huddle_sim::diagnostic::{Diagnostics, Finding};
-use huddle_sim::plan::Plan;
+use huddle_sim::plan::{Jobs, Plan};
+use itertools::Itertools;
 use serde_json::json;
 
 use crate::console::{Console, GOOD, STRONG, json_line, printable, styled};
@@ -64,6 +65,20 @@ fn runnable(file: &Path, plan: Plan) -> Result<Plan, Diagnostics> {
     Err(Diagnostics::new(vec![Finding { file: file.to_owned(), place: None, field, message, hint: None }]))
 }
 
+/// What is to be placed.
+fn work(plan: &Plan) -> String {
+    let Some(Jobs { workload, frameworks, mobility }) = plan.jobs() else {
+        return counted(plan.instance.request.len() as u64, "request node");
+    };
+    let jobs = match (frameworks.len() as u64, workload.kinds.len() as u64) {
+        (0, 0) => None,
+        (0, kinds) => Some(counted(kinds, "kind") + " of jobs"),
+        (frameworks, _) => Some(counted(frameworks, "framework")),
+    };
+    let entities = mobility.as_ref().map(|mobility| counted(mobility.entities.len() as u64, "entity"));
+    jobs.into_iter().chain(entities).join(", ")
+}
+
 /// A valid scenario in one line, and its notices.
 fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
     let (Plan { name, notices, .. }, container) = (plan, &plan.instance.container);
@@ -81,8 +96,7 @@ fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
     let mut size = format!("{}, {}", counted(nodes as u64, "node"), counted(edges as u64, "edge"));
     size += &only_if(shortcuts > 0, format!(", {}", counted(shortcuts as u64, "shortcut")));
     size += &only_if(components > 1, format!(" in {}", counted(components as u64, "component")));
-    let requests = counted(requests as u64, "request node");
-    let line = printable(&format!("{file}: {name}: {size}; {requests}; {strategy}, {runtime}"));
+    let line = printable(&format!("{file}: {name}: {size}; {}; {strategy}, {runtime}", work(plan)));
     let notices =
         notices.iter().map(|notice| format!("   {} {}\n", styled(STRONG, "notice"), printable(notice)));
     format!("{} {line}\n{}", styled(GOOD, "ok"), notices.collect::<String>())

@@ -91,6 +91,18 @@ fn an_output_folder_that_cannot_be_created_ends_with_3() {
 }
 
 #[test]
+fn validate_says_what_is_to_be_placed() {
+    let scenarios = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios");
+    for (name, work) in
+        [("web-shop", "kinds of jobs"), ("step-response", "1 framework"), ("which-cluster", "1 entity")]
+    {
+        let text = std::fs::read_to_string(format!("{scenarios}/{name}.yaml")).unwrap();
+        let told = Place::with(&[("a.yaml", &text)]).run("validate a.yaml").output;
+        assert!(told.contains(&format!(" {work}; ")) && !told.contains("request"), "{told}");
+    }
+}
+
+#[test]
 fn validate_ends_with_0_or_2() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS), ("bad.yaml", BAD)]);
     let good = place.run("validate two.yaml");

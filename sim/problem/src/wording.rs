@@ -10,7 +10,12 @@ pub fn count(number: u64) -> String {
 
 /// A count with its noun: `1 node`, `2 nodes`.
 pub fn counted(number: u64, noun: &str) -> String {
-    format!("{} {noun}{}", count(number), if number == 1 { "" } else { "s" })
+    let (stem, ending) = match noun.strip_suffix('y') {
+        _ if number == 1 => (noun, ""),
+        Some(stem) if !stem.ends_with(['a', 'e', 'o', 'u']) => (stem, "ies"),
+        _ => (noun, "s"),
+    };
+    format!("{} {stem}{ending}", count(number))
 }
 
 /// A number with at most `places` decimals, without trailing zeros.
