@@ -211,10 +211,8 @@ fn notes(summary: &StudySummary, folder: &Path) -> String {
     }
     let broken = variants.iter().filter(|variant| !variant.broken.is_empty());
     let properties = |variant: &VariantSummary| styled_name(WRONG, &variant.broken.iter().join(", "));
-    rows.add(
-        "broken",
-        broken.map(|variant| format!("{}: {}", printable(&variant.name), properties(variant))),
-    );
+    let name = |variant: &VariantSummary| only_if(only.is_none(), printable(&variant.name) + ": ");
+    rows.add("broken", broken.map(|variant| name(variant) + &properties(variant)));
     if let Some(&VariantSummary { expectations_met: Some(met), runs, .. }) = only {
         let style = if met == runs { GOOD } else { REMARKABLE };
         rows.add(

@@ -207,6 +207,7 @@ static GROUPS: &[Group] = &[
     Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs do not count", &[
         main("median", "time to place", Milliseconds, Less, "of half of the jobs").or_none(NO_JOB),
         main("p99", "time to place 99 %", Milliseconds, Less, "of 99 % of the jobs").or_none(NO_JOB),
+        metric("mean", "mean time to place", Milliseconds, Less, "the mean").or_none(NO_JOB),
     ]),
     Group("kbit_per_s", Section::Jobs, "means over the whole run, in kilobits per second", &[
         main("per_node", "kbit/s per node", Number, Less, "what a node sends").or_none(SILENT),
@@ -216,10 +217,11 @@ static GROUPS: &[Group] = &[
         metric("made", "reservations", Count, Neither, "granted"),
         metric("refused", "refused reservations", Count, Less, "refused, since the room had been given to another job"),
     ]),
-    Group("disturbed", Section::Jobs, "what `events` did to jobs; an outage lasts until a job runs again", &[
+    Group("disturbed", Section::Jobs, "what `events` and priorities did to jobs; an outage lasts until a job runs again", &[
         metric("interrupted", "interruptions", Count, Less, "how often a job lost its node"),
-        metric("resumed", "resumed jobs", Count, Neither, "how often such a job ran again"),
-        metric("lost", "jobs lost by events", Count, Less, "how many of them found no other node"),
+        metric("preempted", "preemptions", Count, Less, "how often that was to make room for a job of a higher priority"),
+        metric("resumed", "resumed jobs", Count, Neither, "how often a job ran again after it had lost its node"),
+        main("lost", "jobs lost for good", Count, Less, "how many of them found no other node"),
         metric("waiting", "interrupted jobs that wait", Count, Less, "how many of them still waited at the end"),
         metric("median_outage_ms", "median outage", Milliseconds, Less, "half of the outages were at most so long").or_none("there was none"),
         metric("longest_outage_ms", "longest outage", Milliseconds, Less, "the longest outage").or_none("there was none"),

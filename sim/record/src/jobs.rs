@@ -3,7 +3,7 @@
 //! ```text
 //! summary.json           result and figures
 //! jobs.csv, .parquet     one row per job
-//! moves.csv, .parquet    one row for each time that a job lost its node, if events disturb the run
+//! moves.csv, .parquet    one row for each time that a job lost its node, if events or priorities disturb the run
 //! load.csv               requested and allocated amounts over time
 //! nodes.csv              what each node has, and what is free at the end
 //! replay.json            where every job ran, and when, for the page
@@ -58,7 +58,7 @@ pub struct JobsSummary {
     pub kbit_per_s: Option<TrafficSummary>,
     /// Reservations that jobs asked nodes for.
     pub awards: ReservationCounts,
-    /// What events did to jobs; absent in runs without any.
+    /// What events and preemptions did to jobs; absent in runs without events, priorities or jobs that lost their node.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disturbed: Option<Disturbed>,
     /// Figures of entities, if there are any. Their keys stand beside the others.
@@ -117,13 +117,15 @@ pub struct ReservationCounts {
     pub refused: u64,
 }
 
-/// The median and the 99th percentile.
+/// The median, the 99th percentile and the mean.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Quantiles {
     /// Half of all values are at most this.
     pub median: f64,
     /// 99 % of all values are at most this.
     pub p99: f64,
+    /// The mean; `None` in summaries of earlier versions.
+    pub mean: Option<f64>,
 }
 
 impl JobsSummary {
@@ -138,7 +140,7 @@ impl JobsSummary {
     /// How long jobs wait, with times in words: `half of the jobs start within 74 ms, 99 % within 97 ms`. Refused ones do not count.
     pub fn waits(&self, time: impl Fn(f64) -> String) -> Option<String> {
         let noun = if self.frameworks.is_empty() { "job" } else { "host" };
-        let Quantiles { median, p99 } = self.time_to_place_ms?;
+        let Quantiles { median, p99, .. } = self.time_to_place_ms?;
         let (median, p99) = (time(median), time(p99));
         let which = if self.counts.refused > 0 { "accepted " } else { "" };
         Some(match self.counts.waiting {

@@ -135,9 +135,10 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
             format!("{waiting} jobs of {name} would wait for ever: it takes no hosts for them any more.")
         })
     });
-    let is_late = |job: &&JobRecord| job.started.is_none_or(|started| started > job.job.arrives + SECOND);
-    let late =
-        plan.mobility().filter(|it| it.jobs_follow).map(|_| outcome.jobs.iter().filter(is_late).count());
+    let is_late =
+        |(start, job): &(Option<Nanos>, &JobRecord)| start.is_none_or(|at| at > job.job.arrives + SECOND);
+    let late = plan.mobility().filter(|it| it.jobs_follow);
+    let late = late.map(|_| first_starts(outcome).into_iter().zip(&outcome.jobs).filter(is_late).count());
     let late = late.filter(|late| *late > 0).map(|late| {
         format!(
             "{} did not start within a second. Jobs are cut at hand-offs as if each started when it arrived, so the rest of \
@@ -177,7 +178,8 @@ fn time_to_place(outcome: &JobsOutcome) -> Option<Quantiles> {
         Some(start.or(so_far)?.saturating_sub(job.job.arrives))
     });
     let waits = waits.sorted_unstable().map(milliseconds).collect_vec();
-    Some(Quantiles { median: percentile(&waits, 50)?, p99: percentile(&waits, 99)? })
+    let mean = Some(waits.iter().sum::<f64>() / waits.len() as f64);
+    Some(Quantiles { median: percentile(&waits, 50)?, p99: percentile(&waits, 99)?, mean })
 }
 
 /// Writes the files that only runs of jobs have into a folder. An error names the file.
@@ -226,8 +228,8 @@ fn write_reservations(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::
     columns.text("tasks", |reservation| reservation.tasks.iter().map(|(task, _)| task).join(" "));
     columns.text("node", |reservation| plan.instance.container.name(reservation.node));
     columns.number("from_ms", |reservation| milliseconds(reservation.from));
-    columns.number("to_ms", |reservation| reservation.to.map(milliseconds));
-    columns.csv_and_parquet(folder, RESERVATIONS)?.write(&outcome.reservations)
+    columns.number("to_ms", |reservation| reservation.to.filter(|to| *to < Nanos::MAX).map(milliseconds));
+    columns.csv_and_parquet(folder, RESERVATIONS)?.write(check::reservations(outcome).iter())
 }
 
 fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {

@@ -43,11 +43,21 @@ pub fn refusals(
         is_up: &|node: ContainerId| schedule.is_none_or(|schedule| !schedule.is_down(node, at)),
     };
     let has_freed_room = outcome.jobs.iter().any(|record| record.state == JobState::Finished);
+    let total = |resource| workload.total(resource, before).max(workload.total(resource, nodes.container));
+    let totals: Vec<u64> = (0..workload.resources.len()).map(total).collect();
     let refusal = |(kind, has_no_place): (usize, bool)| {
         let refusal = has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
         // Nobody has looked for a place since these jobs were lost or given up, so room at the end says nothing against the search.
         let is_late = !waits[kind] && (has_freed_room || !found_no_room[kind]);
-        Some(if is_late { refusal.with_open_nodes("with room at the end of the run") } else { refusal })
+        let is_too_large =
+            (0..workload.resources.len()).any(|it| workload.kinds[kind].total(it) > totals[it]);
+        Some(if is_too_large {
+            refusal.with_open_nodes("with room for a task, but all nodes together are too small")
+        } else if is_late {
+            refusal.with_open_nodes("with room at the end of the run")
+        } else {
+            refusal
+        })
     };
     has_no_place.into_iter().enumerate().map(refusal).collect()
 }

@@ -143,7 +143,7 @@ section! {
 section! {
     /// When to give up.
     Limits("run.until") {
-        /// simulated time; in the live runtime wall-clock time
+        /// simulated time; in the live runtime wall-clock time. The default is for a request: other work goes on until it is done
         time = Duration.or("60s"),
         /// messages delivered
         messages = Whole(1, u64::MAX as i128).or("100000000"),

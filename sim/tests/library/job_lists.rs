@@ -118,6 +118,60 @@ fn jobs_of_a_log_whose_run_time_is_unknown_are_counted_and_named() {
     assert_eq!(outcome.jobs.iter().filter(|job| job.state == JobState::Finished).count(), 3);
 }
 
+#[test]
+fn no_line_of_a_log_is_dropped_or_changed_without_a_word() {
+    let read = |line| {
+        let log = format!("\u{feff}; a comment\r1 0 0 5 1\r\n{line} 0 -1 -1\n");
+        plan_of(FOUR, "{file: jobs.swf}", ("jobs.swf", &log))
+    };
+    for (line, reason) in [
+        ("2 -1 0 5 1 -1 -1 1 9 -1 1", "of unknown submit time"),
+        ("2 1 0 0 -1 -1 -1 4 9 -1 5", "that were cancelled before they ran"),
+        ("2 1 0 5 1 -1 -1 1 9 -1 3", "that only have lines for their pieces"),
+        ("2 1 0 5 70000 -1 -1 1 9 -1 1", "on more than 65,535 processors"),
+    ] {
+        let plan = read(line).unwrap();
+        assert_eq!(plan.notices, [format!("workload.file: jobs {reason} are left out: 1 (`2`)")]);
+        assert_eq!(run(&plan).jobs.len(), 1);
+    }
+    for line in ["2 1 0 nan 1", "2 1 0 inf 1", "2 1 0 4294967295 1", "2 1 0 5 2.7"] {
+        assert!(read(line).expect_err("it is refused").contains("line 3 "), "{line}");
+    }
+}
+
+#[test]
+fn a_preemption_is_counted_in_a_run_without_events() {
+    for strategy in ["central", "contract_net"] {
+        let text = format!(
+            "version: 1\nname: one\ncontainer: {{nodes: {{A: {{cpu: 1}}}}}}\nresources: {{cpu: {{}}}}\nbidding: {{strategy: {strategy}}}
+workload:
+  order: listed
+  when_full: wait
+  arrivals: {{interval: 90s}}
+  jobs: {{low: {{demand: {{cpu: 1}}, lifetime: 100s}}, high: {{demand: {{cpu: 1}}, lifetime: 50s, priority: 5}}}}"
+        );
+        let summary = crate::support::run(&crate::support::plan_of_text("one", &text));
+        let found = summary.jobs().disturbed.as_ref().map(|it| (it.interrupted, it.preempted, it.resumed));
+        assert_eq!(found, Some((1, 1, 1)), "{strategy}");
+    }
+}
+
+#[test]
+fn the_load_of_a_long_run_has_the_same_mean_as_its_jobs() {
+    // Bursts of many changes, and long pauses between them: few of the rows that are kept fall into a pause.
+    let line = |job: u64| format!("{job} {} 0 {} 1\n", job / 50 * 1_000 + job % 50, 40 + job % 7);
+    let log: String = (0..5_000).map(line).collect();
+    let outcome = run(&plan_of(FOUR, "{file: jobs.swf, when_full: wait}", ("jobs.swf", &log)).unwrap());
+    assert!(outcome.course.len() < outcome.jobs.len());
+    let work: u64 = outcome.jobs.iter().filter_map(|job| job.job.runs).sum();
+    let steps = outcome
+        .course
+        .windows(2)
+        .map(|rows| (rows[1].at - rows[0].at) as f64 * rows[0].mean_allocated[0] as f64);
+    let ratio = steps.sum::<f64>() / (work as f64 * WHOLE as f64);
+    assert!((ratio - 1.0).abs() < 1e-6, "{ratio}");
+}
+
 /// When each job starts under EASY backfilling: of jobs that arrive at a second, have a size, run for some seconds, and are expected to run for
 /// some. Written apart from the scheduler, for processors that are all alike.
 fn easy(jobs: &[(u64, u64, u64, u64)], processors: u64) -> Vec<u64> {

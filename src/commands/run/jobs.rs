@@ -44,13 +44,14 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary) {
     let noun = if frameworks.is_empty() { "job" } else { "host" };
     rows.add(&format!("{noun}s"), summary.has_jobs().then(|| states(summary)));
     let reasons = [refused.no_room, refused.too_large, refused.entry_down];
-    rows.add("refused", counts(reasons, ["no room", "too large for any node", "entry down"]));
+    rows.add("refused", counts(reasons, ["no room", "too large even for empty nodes", "entry down"]));
     let unplaced = summary.unplaced.iter().map(|Unplaced { kind, jobs, why }| {
-        only_if(*jobs != 1, count(*jobs) + " ") + &printable(&format!("{kind}: {why}"))
+        only_if(*jobs != 1, count(*jobs) + " × ") + &printable(&format!("{kind}: {why}"))
     });
     rows.add("no place", at_most(MOST_KINDS, unplaced, |_| "and other kinds: see `why` in jobs.csv".into()));
     rows.add("disturbed", disturbed(summary, noun));
     rows.add("placing", summary.has_jobs().then(|| placing(summary, noun)));
+    rows.add("traffic", traffic(summary));
 }
 
 /// The result in a line.
@@ -122,6 +123,12 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
             "and {more}; in all, {noun}s lost their node {lost} times and ran again {again} times"
         ));
     }
+    if disturbed.preempted > 0 {
+        rows.push(format!(
+            "{} to make room for a higher priority",
+            counted(disturbed.preempted, "preemption")
+        ));
+    }
     if disturbed.doubled > 0 {
         let (jobs, time) = (counted(disturbed.doubled, "job"), milliseconds(disturbed.doubled_ms));
         rows.push(format!("{jobs} ran on two nodes at once, for {time} all together"));
@@ -152,12 +159,14 @@ fn effect(event: &DisturbanceSummary, noun: &str) -> String {
 
 fn placing(summary: &JobsSummary, noun: &str) -> String {
     let times = summary.waits(milliseconds).unwrap_or_else(|| format!("no {noun} started"));
-    let traffic = summary.kbit_per_s.as_ref().map_or(String::new(), |traffic| {
-        let [from, to] = &traffic.busiest;
-        let [node, link] = [traffic.per_node, traffic.busiest_link].map(|rate| figure(rate, 1));
-        format!(", {node} kbit/s per node, {link} from {from} to {to}")
-    });
-    format!("{times}; {} messages per {noun}{traffic}", decimal(summary.messages_per_job, 1))
+    format!("{times}; {} messages per {noun}", decimal(summary.messages_per_job, 1))
+}
+
+fn traffic(summary: &JobsSummary) -> Option<String> {
+    let traffic = summary.kbit_per_s.as_ref().filter(|_| summary.has_jobs())?;
+    let [from, to] = traffic.busiest.each_ref().map(|name| printable(name));
+    let [node, link] = [traffic.per_node, traffic.busiest_link].map(|rate| figure(rate, 1));
+    Some(format!("{node} kbit/s per node; {link} kbit/s on the busiest link, from {from} to {to}"))
 }
 
 fn framework_row(name: &str, FrameworkSummary { jobs, hosts, wait_s, .. }: &FrameworkSummary) -> Vec<String> {
@@ -181,12 +190,9 @@ fn ratio(name: &str, FrameworkSummary { ratio, .. }: &FrameworkSummary) -> Optio
 }
 
 fn add_entities(rows: &mut Rows, mobility: &MobilitySummary) {
-    let noun = if mobility.entities == 1 { "entity" } else { "entities" };
-    let (entities, leaders) = (count(mobility.entities as u64), counted(mobility.leaders as u64, "leader"));
-    rows.add(
-        "entities",
-        [format!("{entities} {noun} among {leaders}, {} km together", decimal(mobility.km, 1))],
-    );
+    let (entities, leaders) =
+        (counted(mobility.entities as u64, "entity"), counted(mobility.leaders as u64, "leader"));
+    rows.add("entities", [format!("{entities} among {leaders}, {} km together", decimal(mobility.km, 1))]);
     let elections = mobility.election_messages;
     rows.add("elections", (elections > 0).then(|| counted(elections, "message")));
     rows.add("hand-offs", [hand_offs(mobility)]);

@@ -2,11 +2,14 @@
 
 use serde::{Deserialize, Serialize};
 
-/// What all events of a run did to jobs. An *outage* of a job is the time from the loss of its node until it runs again.
+/// What all events and preemptions of a run did to jobs. An *outage* of a job is the time from the loss of its node until it runs again.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Disturbed {
     /// How often a job lost its node.
     pub interrupted: u64,
+    /// How often that was to make room for a job of a higher priority.
+    #[serde(default)]
+    pub preempted: u64,
     /// How often such a job ran again.
     pub resumed: u64,
     /// How many of them found no other node.

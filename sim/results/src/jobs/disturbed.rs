@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use std::io;
 use std::path::Path;
 
+use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation, Stay};
@@ -18,7 +19,7 @@ use itertools::Itertools;
 
 use super::check::{is_overruled, reservations};
 use super::{counts, workload};
-use crate::{fault_timeline, milliseconds, percentile};
+use crate::{milliseconds, percentile};
 
 /// A job loses its node.
 struct Outage<'a> {
@@ -42,9 +43,12 @@ fn outages(outcome: &JobsOutcome) -> Vec<Outage<'_>> {
     outages.collect_vec().into_iter().rev().collect()
 }
 
-/// What events did to jobs; `None` in runs without any.
+/// What events and jobs of a higher priority did to jobs; `None` if nothing could take the node of a job, and nothing did.
 pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option<Disturbed> {
-    let schedule = fault_timeline(plan, seed)?;
+    if plan.faults.is_empty() && !workload(plan).has_priorities() && outcome.interrupted.is_empty() {
+        return None;
+    }
+    let schedule = FaultTimeline::new(plan, seed).ok()?;
     let (outages, reservations) = (outages(outcome), reservations(outcome));
     let resources = workload(plan).resources.iter().map(|resource| &*resource.name).collect_vec();
     let mut losses = news(&schedule, &plan.instance.container, &resources);
@@ -52,11 +56,13 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     // Each outage belongs to the last events before it, unless the job had to leave later for a more important one.
     let moments = losses.chunk_by(|one, other| one.at == other.at);
     let mut events = moments.map(|news| (news, Vec::new())).collect_vec();
+    let mut preempted = 0;
     for outage in &outages {
-        if let Some(last) = events.partition_point(|(news, _)| news[0].at <= outage.stay.ended).checked_sub(1)
-            && (events[last].0[0].at == outage.stay.ended
-                || !is_overruled(workload(plan), outcome, &reservations, outage.stay))
-        {
+        let last = events.partition_point(|(news, _)| news[0].at <= outage.stay.ended).checked_sub(1);
+        let is_at_once = last.is_some_and(|last| events[last].0[0].at == outage.stay.ended);
+        if !is_at_once && is_overruled(workload(plan), outcome, &reservations, outage.stay) {
+            preempted += 1;
+        } else if let Some(last) = last {
             events[last].1.push(outage);
         }
     }
@@ -79,6 +85,7 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     });
     Some(Disturbed {
         interrupted: total.interrupted,
+        preempted,
         resumed: total.resumed,
         lost: ends.lost,
         waiting: ends.waiting,
@@ -145,9 +152,15 @@ fn unplaced(plan: &Plan, outages: &[&Outage], why: impl Fn(usize, Option<Nanos>)
         let is_forgotten = record.state == JobState::Lost && stay.settled.is_none();
         kinds.entry((record.job.kind as usize, is_forgotten)).or_insert((0, stay.settled)).0 += 1;
     }
+    let forgotten = if !plan.frameworks().is_empty() {
+        "its framework gave it back, or was lost"
+    } else if ControlPlane::is_meant(&plan.bidding.parameters) {
+        "the servers that knew it have lost their disks"
+    } else {
+        "the node that looked after it was lost, too"
+    };
     let kinds = kinds.into_iter().sorted_by_key(|(_, (jobs, _))| Reverse(*jobs));
     let unplaced = kinds.take(Disturbed::MOST_UNPLACED).map(|((kind, is_forgotten), (jobs, at))| {
-        let forgotten = "the node that looked after it was lost, too";
         let why = if is_forgotten { forgotten.to_owned() } else { why(kind, at) };
         Unplaced { kind: workload(plan).kinds[kind].name.to_string(), jobs, why }
     });

@@ -27,7 +27,7 @@ expect:
   verdict: completed
   jobs: {arrived: {at_least: 1}, running: 0, waiting: 0, finished: {at_least: 1}, refused: {at_least: 0}, lost: 0}
   allocated: {cpu: {at_least: 0, at_most: 1}}
-  time_to_place_ms: {median: {at_least: 0}, p99: {at_least: 0}}
+  time_to_place_ms: {median: {at_least: 0}, p99: {at_least: 0}, mean: {at_least: 0}}
   messages_per_job: {at_least: 1}
   requested: {cpu: {at_least: 0}}
   refused: {no_room: {at_least: 0}, too_large: 0, entry_down: 0}
@@ -35,6 +35,7 @@ expect:
   bytes: {at_least: 1}
   disturbed:
     interrupted: {at_least: 1}
+    preempted: {at_least: 0}
     resumed: {at_least: 1}
     lost: {at_least: 0}
     waiting: 0
