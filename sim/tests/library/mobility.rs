@@ -523,6 +523,51 @@ fn real_taxis_are_handed_off_as_an_independent_program_says() {
     }
 }
 
+/// The summary of entities between two masts that lead.
+fn between_masts(entities: &str, rest: &str) -> huddle_sim::record::mobility::MobilitySummary {
+    let text = format!(
+        "version: 1\nname: masts\ncontainer: {{nodes: {{e: {{x: 400, y: 0}}, w: {{x: 0, y: 0}}}}}}\nentities: {entities}\n{rest}"
+    );
+    let summary = crate::support::run(&crate::support::plan_of_text("masts", &text));
+    summary.jobs().mobility.clone().expect("there are entities")
+}
+
+#[test]
+fn a_point_on_a_straight_way_changes_no_relay() {
+    let hand_offs = |point: &str| {
+        let entities = format!(
+            "{{a: {{way: [[0s, 50, 0], [100s, 50, 0]]}}, b: {{way: [[10s, 350, 0], [100s, 350, 0]]}}, \
+             c: {{way: [[0s, 200, 0], {point}[100s, 200, 10]]}}}}"
+        );
+        between_masts(&entities, "clusters: {leaders: [e, w], range: 100 m, relay: 200 m}").hand_offs.len()
+    };
+    assert_eq!(["", "[50s, 200, 5], "].map(hand_offs), [0, 0]);
+}
+
+#[test]
+fn a_limit_while_an_entity_is_away_adds_nothing_to_its_way() {
+    let way = [(0, 0.0), (60, 10.0), (700, 10_000.0)];
+    let way = way.map(|(at, x)| WayPoint { at: at * SECOND, place: Point { x, y: 0.0 } }).to_vec();
+    let mut car = Entity { name: "car".into(), kind: "car".into(), way, longest_leg: 600 * SECOND };
+    car.stop(600 * SECOND);
+    assert_eq!(car.metres(), 10.0);
+}
+
+#[test]
+fn the_few_entities_that_are_on_their_way_share_the_jobs_evenly() {
+    let gone = (0..500).map(|number| format!("gone{number}: {{way: [[0s, 0, 0], [1ms, 0, 0]]}}, "));
+    let text = format!(
+        "version: 1\nname: few\ncontainer: {{nodes: {{e: {{x: 400, y: 0, cpu: 999}}, w: {{x: 0, y: 0, cpu: 999}}}}}}
+entities: {{{}a: {{way: [[0s, 0, 0], [999s, 0, 0]]}}, b: {{way: [[0s, 400, 0], [999s, 400, 0]]}}}}
+clusters: {{leaders: all}}\nresources: {{cpu: {{}}}}
+workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, arrivals: {{interval: 1s}}, until: {{jobs: 400}}}}",
+        gone.collect::<String>()
+    );
+    let jobs = crate::support::outcome(&crate::support::plan_of_text("few", &text), None).into_jobs().jobs;
+    let east = jobs.iter().filter(|record| record.job.entry.0 == 0).count();
+    assert!((160..240).contains(&east), "{east} of 400");
+}
+
 #[test]
 fn what_does_not_fit_is_reported_where_it_stands() {
     let folder = tempfile::tempdir().expect("there is room");

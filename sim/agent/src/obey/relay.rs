@@ -46,6 +46,12 @@ fn gaps(entity: &Entity, terms: &[Term]) -> Vec<(Nanos, Nanos)> {
         gaps.push((now, to.at));
     }
     gaps.retain(|(from, to)| from < to);
+    // A point of the way is no reason to choose another link.
+    gaps.dedup_by(|next, last| {
+        let goes_on = next.0 == last.1;
+        last.1 = if goes_on { next.1 } else { last.1 };
+        goes_on
+    });
     gaps
 }
 

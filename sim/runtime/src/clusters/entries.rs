@@ -7,7 +7,7 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
 use huddle_problem::workload::{Job, Workload};
 
-/// Random entities are drawn so often until one is there.
+/// Random entities are drawn so often until one is there. After that, all that are there are listed.
 const DRAWS: u64 = 64;
 
 /// The jobs of a run, each at the leader that its entity obeys. An entity without a leader keeps its jobs until it has one; jobs that it
@@ -50,10 +50,14 @@ pub fn enter(
     (jobs, kept)
 }
 
-/// An entity that is on its way at a time, all equally likely; `None` if none was found.
+/// An entity that is on its way at a time, all equally likely; `None` if there is none.
 fn entity_at(entities: &[Entity], at: Nanos, seed: u64, job: u64) -> Option<usize> {
     let drawn = (0..DRAWS)
         .map(|number| below(entities.len() as u64, draw(seed, Purpose::Entity, job, number)) as usize);
     let mut drawn = drawn.filter(|entity| entities[*entity].is_there(at));
-    drawn.next().or_else(|| entities.iter().position(|entity| entity.is_there(at)))
+    drawn.next().or_else(|| {
+        let there: Vec<usize> = (0..entities.len()).filter(|entity| entities[*entity].is_there(at)).collect();
+        let bits = draw(seed, Purpose::Entity, job, DRAWS);
+        there.get(below(there.len().max(1) as u64, bits) as usize).copied()
+    })
 }
