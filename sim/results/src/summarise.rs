@@ -8,7 +8,6 @@ use huddle_agent::strategy::QRouting;
 use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Violation};
 use huddle_problem::outcome::{ComponentOutcome, Cycle, Outcome, Placed, RequestOutcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan};
-use huddle_problem::wording::counted;
 use huddle_record::*;
 use huddle_runtime::faults::Step;
 use huddle_scenario::out_of_range;
@@ -43,13 +42,6 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
             (PlacedSummary::Jobs(Box::new(section)), properties, notices)
         }
     };
-    let (limits, arrived) =
-        (plan.run.until, (outcome.messages + outcome.doubled).saturating_sub(outcome.lost));
-    let is_cut = outcome.verdict == Verdict::Exhausted && !outcome.partial && outcome.ended_at < limits.time;
-    let cut = (is_cut && arrived >= limits.messages).then(|| {
-        let limit = counted(limits.messages, "message");
-        format!("The run stopped at its limit of {limit}. Raise `run.until.messages` to see the rest.")
-    });
     let mut summary = Summary {
         verdict: outcome.verdict.name().to_owned(),
         partial: outcome.partial,
@@ -60,7 +52,7 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
         bytes: outcome.bytes,
         ended_at_ms: milliseconds(outcome.ended_at),
         properties,
-        notices: chain!(&plan.notices, &outcome.notices, &notices, &cut).unique().cloned().collect(),
+        notices: chain!(&plan.notices, &outcome.notices, &notices).unique().cloned().collect(),
         measured,
         ..planned(plan, seed, outcome.ended_at)
     };

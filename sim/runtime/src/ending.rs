@@ -2,7 +2,8 @@
 
 use huddle_agent::Footprint;
 use huddle_problem::outcome::Cycle;
-use huddle_problem::plan::Nanos;
+use huddle_problem::plan::{Limits, Nanos};
+use huddle_problem::wording::counted;
 use serde::{Deserialize, Serialize};
 
 use super::traffic::Traffic;
@@ -16,6 +17,16 @@ pub enum Ending {
     /// The run reached its limit of time or messages.
     Limit,
     Cancelled,
+}
+
+impl Ending {
+    /// Says so if the limit of messages has ended the run. The time limit needs no notice: the run shows when it ended.
+    pub fn notice(self, traffic: &Traffic, limits: Limits) -> Option<String> {
+        (self == Self::Limit && traffic.delivered >= limits.messages).then(|| {
+            let limit = counted(limits.messages, "message");
+            format!("The run stopped at its limit of {limit}. Raise `run.until.messages` to see the rest.")
+        })
+    }
 }
 
 /// The memory of all agents together.

@@ -82,8 +82,9 @@ impl<'a> Recorder<'a> {
     pub fn finish(mut self, ending: Ending) -> io::Result<Outcome> {
         let (entries, Status { at, traffic, footprints, .. }) = self.run.log.read(Duration::ZERO)?;
         self.record(entries)?;
-        let ended =
-            Ended { ending, at, traffic, footprints, cycle: None, notices: self.run.strategy.notices() };
+        let mut notices = self.run.strategy.notices();
+        notices.extend(ending.notice(&traffic, self.run.environment.plan.run.until));
+        let ended = Ended { ending, at, traffic, footprints, cycle: None, notices };
         self.tracker.finish(ended, &mut |states| Ok(decide(self.run, &self.snapshots, states)))
     }
 
