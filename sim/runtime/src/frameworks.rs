@@ -17,7 +17,7 @@ mod tracker;
 use std::sync::Arc;
 
 use huddle_problem::framework::Framework;
-use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::model::{Container, ContainerId, Instance};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::{Job, Room};
 
@@ -35,8 +35,8 @@ pub struct Frameworks {
     /// For each framework, how many hosts there would be if all nodes in reach were empty.
     pub most: Vec<u32>,
     pub seed: u64,
-    /// When nodes are down. No job finishes on such a node, even if its framework has not noticed yet.
-    faults: FaultTimeline,
+    /// The container and what fails in it, if frameworks only learn of that by messages.
+    faults: Option<(Arc<Instance>, FaultTimeline)>,
 }
 
 impl Frameworks {
@@ -45,7 +45,7 @@ impl Frameworks {
         self.queues.iter().filter_map(|jobs| Some(jobs.last()?.0.arrives)).max().unwrap_or(0)
     }
 
-    /// Those of a plan. Offers come from nodes up to `reach` hops away from the entry.
+    /// Those of a plan. Offers come from nodes up to `reach` hops away from the entry. `faults` are those that frameworks notice late.
     pub fn new(plan: &Plan, seed: u64, reach: Option<u8>, faults: Option<&FaultTimeline>) -> Arc<Self> {
         let container = &plan.instance.container;
         let queue = |(number, framework): (usize, &Framework)| {
@@ -64,8 +64,27 @@ impl Frameworks {
             most: plan.frameworks().iter().map(most).collect(),
             all: plan.jobs().map(|jobs| Arc::clone(&jobs.frameworks)).unwrap_or_default(),
             seed,
-            faults: faults.filter(|_| !plan.frameworks().is_empty()).cloned().unwrap_or_default(),
+            faults: faults
+                .filter(|_| !plan.frameworks().is_empty())
+                .map(|it| (Arc::clone(&plan.instance), it.clone())),
         })
+    }
+
+    /// Whether a job cannot have run on a host from `started` to `ends`, although its framework has not noticed a loss: the node has been down
+    /// since the host was `granted`, has no room for it any more, or could not be reached at either time.
+    fn is_silent(&self, framework: usize, node: ContainerId, [granted, started, ends]: [Nanos; 3]) -> bool {
+        let Some((instance, faults)) = &self.faults else { return false };
+        let (Framework { entry, host, workload, .. }, container) =
+            (&self.all[framework], &instance.container);
+        let is_cut_off = |at| {
+            let is_open =
+                |link| !faults.is_cut(container, link, at, at) && !faults.is_down(container.target(link), at);
+            !container.by_hops(*entry, is_open).any(|(reached, _)| reached == node)
+        };
+        faults.is_down_during(node, granted, ends)
+            || faults.problems().len() > 1
+                && !Room::of(&workload.resources, &faults.problem(ends).container, node).fits(host)
+            || faults.has_outages() && is_cut_off(started) && is_cut_off(ends)
     }
 
     /// Frameworks number their hosts in turn, so that a number says whose host it is. This is the step from one to the next.

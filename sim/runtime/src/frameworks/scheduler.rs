@@ -53,8 +53,8 @@ pub struct Scheduler {
     ends: BTreeSet<(Nanos, u32)>,
     /// Hosts that look for a node.
     asked: BTreeSet<u32>,
-    /// Where each host is.
-    nodes: BTreeMap<u32, ContainerId>,
+    /// Where each host is, and since when.
+    nodes: BTreeMap<u32, (ContainerId, Nanos)>,
     /// Hosts that start, with the time when jobs can run there.
     starting: BTreeSet<(Nanos, u32)>,
     /// Hosts on which nothing runs, with the time since when.
@@ -149,7 +149,7 @@ impl Scheduler {
     /// A host has a node.
     pub fn granted(&mut self, host: u32, node: ContainerId, now: Nanos) {
         self.asked.remove(&host);
-        self.nodes.insert(host, node);
+        self.nodes.insert(host, (node, now));
         self.pause = None;
         let startup = &self.frameworks.all[self.number].startup;
         let bits = draw(self.frameworks.seed, Purpose::Startup, self.number as u64, host.into());
@@ -233,7 +233,7 @@ impl Scheduler {
 
     /// Ends the jobs that have run long enough; returns whether there were any.
     ///
-    /// A host whose node went down meanwhile reports no end. The framework then gives that host back, and runs the job again.
+    /// A host that is gone or cut off reports no end. The framework then gives that host back, and runs the job again.
     fn finish_jobs(
         &mut self,
         now: Nanos,
@@ -244,12 +244,13 @@ impl Scheduler {
         while let Some((at, job)) = self.ends.first().copied().filter(|(at, _)| *at <= now) {
             self.ends.pop_first();
             let started = at - self.jobs()[job as usize].0.runs.unwrap_or(0);
-            let was_down = |host: &u32| {
-                self.nodes
-                    .get(host)
-                    .is_some_and(|node| self.frameworks.faults.is_down_during(*node, started, at))
+            let is_silent = |host: &u32| {
+                let place = self.nodes.get(host);
+                place.is_some_and(|(node, since)| {
+                    self.frameworks.is_silent(self.number, *node, [*since, started, at])
+                })
             };
-            let silent: Vec<u32> = self.running[&job].iter().copied().filter(was_down).collect();
+            let silent: Vec<u32> = self.running[&job].iter().copied().filter(is_silent).collect();
             if silent.is_empty() {
                 self.leave(job, at);
                 note(self.number, Note::Finished(job));
