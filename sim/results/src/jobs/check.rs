@@ -65,10 +65,15 @@ fn ms(time: Nanos) -> u64 {
 /// What nodes gave to jobs: as they report it, or else where jobs ran.
 pub(super) fn reservations(outcome: &JobsOutcome) -> Cow<'_, [Reservation]> {
     if !outcome.reservations.is_empty() {
-        return Cow::Borrowed(&outcome.reservations);
+        let mut all = Cow::Borrowed(&outcome.reservations[..]);
+        // Actors report almost in order.
+        if !all.is_sorted_by_key(|it| it.from) {
+            all.to_mut().sort_by_key(|it| it.from);
+        }
+        return all;
     }
     let mut all = Vec::new();
-    for Stay { job, started, ended, places, .. } in stays(outcome) {
+    for Stay { job, started, ended, places, .. } in stays(outcome).sorted_by_key(|stay| stay.started) {
         for (place, task) in places.into_iter().zip(0..) {
             let tasks = vec![(task, place.held)];
             all.push(Reservation { job, node: place.node, tasks, from: started, to: Some(ended) });
@@ -94,7 +99,7 @@ pub fn stays(outcome: &JobsOutcome) -> impl Iterator<Item = Stay> {
     last.chain(outcome.interrupted.iter().cloned())
 }
 
-/// Whether a job of a higher priority got room on a node of a stay when that ended.
+/// Whether a job of a higher priority got room on a node of a stay when that ended. `all` are the [`reservations`], in time order.
 pub(super) fn is_overruled(
     workload: &Workload,
     outcome: &JobsOutcome,
@@ -103,11 +108,10 @@ pub(super) fn is_overruled(
 ) -> bool {
     let priority = |job: u32| workload.kinds[outcome.jobs[job as usize].job.kind as usize].priority;
     let is_higher = |other: &Reservation| {
-        (stay.ended..=stay.ended + PATIENCE).contains(&other.from)
-            && priority(other.job) > priority(stay.job)
-            && stay.places.iter().any(|place| place.node == other.node)
+        priority(other.job) > priority(stay.job) && stay.places.iter().any(|place| place.node == other.node)
     };
-    workload.kinds.iter().any(|kind| kind.priority != 0) && all.iter().any(is_higher)
+    let later = &all[all.partition_point(|it| it.from < stay.ended)..];
+    workload.has_priorities() && later.iter().take_while(|it| it.from <= stay.ended + PATIENCE).any(is_higher)
 }
 
 struct Checker<'a> {

@@ -13,7 +13,7 @@ use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::{Room, Scorer};
 use huddle_record::jobs::{DisturbanceSummary, Disturbed, MoveRecord, Unplaced};
 use huddle_record::table::Columns;
-use huddle_runtime::faults::{FaultTimeline, news};
+use huddle_runtime::faults::{FaultTimeline, NodeStep, news};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
@@ -60,9 +60,14 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     for outage in &outages {
         let last = events.partition_point(|(news, _)| news[0].at <= outage.stay.ended).checked_sub(1);
         let is_at_once = last.is_some_and(|last| events[last].0[0].at == outage.stay.ended);
-        if !is_at_once && is_overruled(workload(plan), outcome, &reservations, outage.stay) {
-            preempted += 1;
-        } else if let Some(last) = last {
+        // A job of a node that has failed may displace another one at the same moment.
+        let is_hit = |step: &NodeStep| {
+            step.at == outage.stay.ended && outage.stay.places.iter().any(|place| place.node == step.node)
+        };
+        let is_preempted = is_overruled(workload(plan), outcome, &reservations, outage.stay)
+            && !(is_at_once && schedule.steps().iter().any(is_hit));
+        preempted += u64::from(is_preempted);
+        if let Some(last) = last.filter(|_| is_at_once || !is_preempted) {
             events[last].1.push(outage);
         }
     }
