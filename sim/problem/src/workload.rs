@@ -193,6 +193,8 @@ pub struct Workload {
     pub kinds: Vec<Kind>,
     /// Where jobs come from.
     pub source: Source,
+    /// What a log or a table calls the jobs of a [`Source::Listed`], in their order; empty if they have no names.
+    pub ids: Arc<[Box<str>]>,
     /// The time between two arrivals; `None` if the list says when jobs arrive.
     pub arrivals: Option<Distribution>,
     /// How long jobs run, if nothing else says so; `None` for ever.

@@ -18,7 +18,7 @@ use crate::exit::{Exit, Failure, bail, ensure};
 use crate::options::{Format, refuse_given};
 use crate::own::registry;
 use crate::table::{aligned, heads};
-use crate::wording::{at_most, count, counted, decimal, only_if};
+use crate::wording::{at_most, count, counted, decimal, milliseconds, only_if};
 
 /// The most kinds of jobs that are named for each node.
 const LOSSES: usize = 3;
@@ -145,7 +145,11 @@ impl<'a> Moment<'a> {
         }
         let at = decimal(record.job.arrives as f64 / SECOND as f64, 3);
         let on = node.map_or(String::new(), |node| format!(" on {node}"));
-        let head = printable(&format!("job {job} ({name}) arrived after {at} s: {state}{on}"));
+        let waited =
+            record.started.map(|started| started - record.job.arrives).filter(|waited| *waited >= SECOND);
+        let waited =
+            waited.map_or(String::new(), |it| format!(" and waited {}", milliseconds(it as f64 / 1e6)));
+        let head = printable(&format!("job {job} ({name}) arrived after {at} s{waited}: {state}{on}"));
         let named = ruled_out.iter().map(|(node, condition)| format!("{} (`{condition}`)", printable(node)));
         let named = at_most(rivals, named, |_| "...".to_owned()).join(", ");
         let ruled_out =

@@ -116,6 +116,9 @@ fn read_jobs(at: &At) -> Option<Workload> {
         let list = table::read(at, file)?;
         (workload.kinds, has_times) = (list.kinds, list.has_times);
         workload.source = if list.is_weighted { Source::Kinds } else { ordered(list.jobs) };
+        if matches!(workload.source, Source::Listed(_)) {
+            workload.ids = list.ids.into();
+        }
     } else if order.is_some() {
         let once = |kind| Listed { kind, arrives: 0, runs: None, estimate: None };
         workload.source = ordered((0..workload.kinds.len() as u32).map(once).collect());

@@ -54,6 +54,8 @@ pub struct JobList {
     pub kinds: Vec<Kind>,
     /// The jobs, by time of arrival.
     pub jobs: Vec<Listed>,
+    /// What the file calls each of them; empty if it has no column for that.
+    pub ids: Vec<Box<str>>,
     /// Whether the rows are kinds to be drawn by weight.
     pub is_weighted: bool,
     /// Whether the list says when jobs arrive.
@@ -73,7 +75,7 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
     let text = text.map_err(|finding| at.report(finding)).ok()?;
     if is_log {
         columns.inspect(|columns| columns.refuse("`columns` goes with a CSV table", None));
-        return read_log(&at, &text);
+        return read_log(&at, &text, workload.get("arrivals").is_none());
     }
     let Some(columns) = columns else {
         return at.fail(
@@ -86,8 +88,8 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
     Table { at, names: &names, resources: at.resources?, columns }.read(&text)
 }
 
-/// Reads a log in the Standard Workload Format.
-fn read_log(at: &At, text: &str) -> Option<JobList> {
+/// Reads a log in the Standard Workload Format. Unless it `needs_times`, the scenario says when jobs arrive.
+fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
     let resources = at.resources?;
     let needs: Demand =
         resources.iter().map(|resource| if &*resource.name == "cpu" { WHOLE } else { 0 }).collect();
@@ -98,7 +100,7 @@ fn read_log(at: &At, text: &str) -> Option<JobList> {
     let (mut jobs, mut left_out) = (Vec::new(), Vec::new());
     let (mut wholes, mut pieces) = (HashSet::new(), Vec::new());
     let seconds = |seconds: f64| in_nanos((seconds * SECOND as f64).round());
-    let lines = text.trim_start_matches('\u{feff}').lines().flat_map(|line| line.split('\r'));
+    let lines = text.trim_start_matches('\u{feff}').lines().flat_map(|line| line.trim_end().split('\r'));
     let lines = (1..).zip(lines.map(str::trim));
     for (number, line) in lines.filter(|(_, line)| !line.is_empty() && !line.starts_with(';')) {
         let fields = line.split_whitespace().collect_vec();
@@ -118,7 +120,7 @@ fn read_log(at: &At, text: &str) -> Option<JobList> {
         let reasons = [
             (field(10) == Some(5.0) && ran <= 0.0 && allocated <= 0.0, "that were cancelled before they ran"),
             (ran < 0.0 || processors <= 0.0, UNKNOWN_RUN),
-            (submitted < 0.0, "of unknown submit time"),
+            (submitted < 0.0 && needs_times, "of unknown submit time"),
             (processors > f64::from(u16::MAX), "on more than 65,535 processors"),
         ];
         if let Some((_, reason)) = reasons.into_iter().find(|(holds, _)| *holds) {
@@ -141,6 +143,7 @@ fn read_log(at: &At, text: &str) -> Option<JobList> {
         });
         let estimate = field(8).filter(|estimate| *estimate >= 0.0).and_then(seconds);
         jobs.push((Listed { kind, arrives: 0, runs: Some(runs), estimate }, submitted, number));
+        list.ids.push(fields[0].into());
     }
     let alone = pieces.into_iter().unique().filter(|job| !wholes.contains(job));
     left_out.extend(alone.map(|job| ("that only have lines for their pieces", job.to_owned())));
@@ -166,8 +169,11 @@ fn finish(at: &At, mut list: JobList, what: &str, left_out: &[(&str, String)]) -
         let named = jobs.iter().take(NAMED_MAX).map(|(_, job)| quoted(job)).chain(more).join(", ");
         at.findings.notice(format!("{}: jobs {reason} are left out: {} ({named})", at.path(), jobs.len()));
     }
+    let named = list.ids.drain(..).zip(&list.jobs).sorted_by_key(|(_, job)| job.arrives);
+    list.ids = named.map(|(id, _)| id).collect();
     list.jobs.sort_by_key(|job| job.arrives);
-    if list.kinds.is_empty() { at.fail(format!("the {what} has no jobs"), None) } else { Some(list) }
+    let hint = left_out.first().map(|(reason, _)| format!("jobs {reason} are left out"));
+    if list.kinds.is_empty() { at.fail(format!("the {what} has no jobs"), hint) } else { Some(list) }
 }
 
 /// A CSV table of jobs.
@@ -196,8 +202,8 @@ impl Table<'_> {
         let (mut known, mut unknown, mut wrong) = (HashMap::new(), Vec::new(), Vec::new());
         // Each job with the time of its arrival, and its line.
         let mut jobs = Vec::new();
-        let id = self.names.iter().position(|name| name.starts_with("JobID"));
-        let ids = id
+        let column = self.names.iter().position(|name| name.starts_with("JobID"));
+        let ids = column
             .iter()
             .flat_map(|&column| rows(text).filter_map(move |(_, row)| Some(row.get(column)?.to_owned())));
         // The row of a job may have been filtered out.
@@ -208,7 +214,7 @@ impl Table<'_> {
         let ends_with_name = self.names.last().is_some_and(|name| name == "JobName");
         while let Some((line, row)) = rows.next() {
             // Slurm lists the steps of a job below it, as `123.batch`.
-            let id = id.and_then(|column| row.get(column)).unwrap_or_default();
+            let id = column.and_then(|column| row.get(column)).unwrap_or_default();
             if id.split_once('.').is_some_and(|(job, _)| ids.contains(job)) {
                 continue;
             }
@@ -225,7 +231,10 @@ impl Table<'_> {
                 self.job(&row, &mut list.kinds, &mut known)
             };
             match job {
-                Ok((job, arrives)) => jobs.push((job, arrives, line)),
+                Ok((job, arrives)) => {
+                    jobs.push((job, arrives, line));
+                    list.ids.extend(column.map(|_| id.into()));
+                }
                 Err(Unfit::Unknown) => unknown
                     .push((UNKNOWN_RUN, if id.is_empty() { format!("line {line}") } else { id.into() })),
                 Err(Unfit::Wrong(why)) => wrong.extend((wrong.len() < REFUSED_MAX).then_some((line, why))),
