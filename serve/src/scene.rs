@@ -69,9 +69,8 @@ impl Scene {
         let JobsGlimpse { course, refused, outages, .. } = &self.seen;
         let column = |of: &dyn Fn(&Load) -> u64| Vec::from_iter(course.iter().map(of));
         let totals = self.totals();
-        let shares = |of: fn(&Load) -> &[u64]| {
-            let used =
-                |load, resource: usize| share(of(load)[resource] as f64 / WHOLE as f64, totals[resource]);
+        let shares = |of: fn(&Load, usize) -> f64| {
+            let used = |load, resource: usize| share(of(load, resource) / WHOLE as f64, totals[resource]);
             let column = |resource| Vec::from_iter(course.iter().map(|load| used(load, resource)));
             Vec::from_iter((0..totals.len()).map(column))
         };
@@ -82,8 +81,12 @@ impl Scene {
             "waiting": column(&|load| load.waiting),
             "refused": column(&|load| refused.partition_point(|arrived| *arrived <= load.at) as u64),
             "outages": column(&|load| outages.partition_point(|(lost, _)| *lost <= load.at) as u64),
-            "allocated": shares(|load| &load.allocated),
-            "mean_allocated": shares(|load| &load.mean_allocated),
+            "allocated": shares(|load, resource| load.allocated[resource] as f64),
+            "means": {
+                "allocated": shares(|load, resource| load.mean_allocated[resource]),
+                "running": Vec::from_iter(course.iter().map(|load| load.mean_running)),
+                "waiting": Vec::from_iter(course.iter().map(|load| load.mean_waiting)),
+            },
         })
     }
 

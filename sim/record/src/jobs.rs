@@ -174,8 +174,8 @@ pub struct LoadRecord {
     pub requested: Vec<f64>,
     /// What running jobs held, as a share of what all nodes have, by resource.
     pub allocated: Vec<f64>,
-    /// The mean of `allocated` until the next row.
-    pub mean_allocated: Vec<f64>,
+    /// The means until the next row: `allocated` by resource, and then `running` and `waiting`.
+    pub means: Vec<f64>,
 }
 
 /// A container node: a row of `nodes.csv`.
@@ -240,8 +240,8 @@ impl JobsRecording {
             let (running, waiting) = (row.number(2)?, row.number(3)?);
             let (requested, allocated) = (row.numbers(4, resources)?, row.numbers(4 + resources, resources)?);
             // Runs of earlier versions have no means.
-            let mean_allocated =
-                row.numbers(4 + 2 * resources, resources).unwrap_or_else(|_| allocated.clone());
+            let means = row.numbers(4 + 2 * resources, resources + 2);
+            let means = means.unwrap_or_else(|_| [&allocated[..], &[running, waiting]].concat());
             recording.course.push(LoadRecord {
                 at_ms,
                 arrived,
@@ -249,7 +249,7 @@ impl JobsRecording {
                 waiting,
                 requested,
                 allocated,
-                mean_allocated,
+                means,
             });
             Ok(())
         })?;

@@ -115,6 +115,10 @@ fn metrics(summary: &Summary) -> Vec<Value> {
     if let Some(judged) = summary.expectations.iter().find(|one| one.name == "optimality") {
         values["optimality"] = judged.found.clone();
     }
+    // Where jobs leave, the sum of all demands says nothing.
+    if values["jobs"]["finished"].as_u64() > Some(0) {
+        values["requested"] = json!({});
+    }
     let described = |(key, value): (String, Option<f64>)| {
         let metric = metric::find(&key)?;
         let (name, unit, about) = (metric.label(&key), metric.unit.sign(), metric.about);

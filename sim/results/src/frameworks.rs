@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::io;
 use std::path::Path;
 
-use huddle_problem::framework::{Framework, FrameworkOutcome, Moment, QueuedJob, RatioCourse, Stint};
+use huddle_problem::framework::{Framework, FrameworkOutcome, QueuedJob, RatioCourse, Stint};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_record::file::write_rows;
@@ -25,7 +25,7 @@ pub fn summarise(frameworks: &[Framework], outcome: &JobsOutcome) -> IndexMap<St
     let hosts = hosts(frameworks.len(), outcome);
     let summaries = izip!(frameworks, &outcome.frameworks, hosts).map(|(framework, found, hosts)| {
         let jobs = counts(found.jobs.iter().map(|job| job.state));
-        let ratio = ratio(framework.controller.target(), found, outcome.ended_at);
+        let ratio = ratio(framework.controller.target(), found);
         let summary = FrameworkSummary { jobs, wait_s: waits(found, outcome.ended_at), hosts, ratio };
         (framework.name.to_string(), summary)
     });
@@ -63,10 +63,9 @@ fn hosts(frameworks: usize, outcome: &JobsOutcome) -> Vec<HostFigures> {
     all
 }
 
-fn ratio(target: Option<f64>, found: &FrameworkOutcome, ended_at: Nanos) -> RatioFigures {
-    let RatioCourse { mean, highest, last_outside, has_settled } = found.ratio;
+fn ratio(target: Option<f64>, found: &FrameworkOutcome) -> RatioFigures {
+    let RatioCourse { mean, late, highest, last_outside, has_settled } = found.ratio;
     let above = |target: f64| (target > 0.0).then(|| highest.map(|highest| highest / target - 1.0)).flatten();
-    let late = mean_ratio(&found.course, ended_at / 4 * 3, ended_at);
     RatioFigures {
         target,
         mean,
@@ -74,20 +73,6 @@ fn ratio(target: Option<f64>, found: &FrameworkOutcome, ended_at: Nanos) -> Rati
         settling_s: last_outside.filter(|_| has_settled).map(seconds),
         steady_error: target.zip(late).map(|(target, late)| target - late),
     }
-}
-
-/// The mean ratio between two times.
-fn mean_ratio(course: &[Moment], from: Nanos, to: Nanos) -> Option<f64> {
-    let ends = course.iter().skip(1).map(|moment| moment.at).chain([to]);
-    let (mut sum, mut time) = (0.0, 0.0);
-    for (moment, end) in course.iter().zip(ends) {
-        let passed = end.min(to).saturating_sub(moment.at.max(from)) as f64;
-        if let Some(ratio) = moment.ratio {
-            sum += ratio * passed;
-            time += passed;
-        }
-    }
-    (time > 0.0).then(|| sum / time)
 }
 
 /// Writes the files of frameworks into the folder of a run.
@@ -118,6 +103,11 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
             held: moment.held,
             wanted: moment.wanted,
             ratio: moment.ratio,
+            mean_waiting: Some(moment.means[0]),
+            mean_running: Some(moment.means[1]),
+            mean_held: Some(moment.means[2]),
+            mean_wanted: Some(moment.means[3]),
+            mean_ratio: moment.mean_ratio,
         })
     });
     write_rows(&folder.join(COURSE_FILE_NAME), moments)

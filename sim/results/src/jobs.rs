@@ -245,16 +245,19 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
     columns.whole("running", |load| load.running);
     columns.whole("waiting", |load| load.waiting);
     let most = most_amounts(plan, outcome);
-    let amounts: [fn(&Load) -> &[u64]; 3] =
-        [|load| &load.requested, |load| &load.allocated, |load| &load.mean_allocated];
-    for (what, amounts) in ["requested", "allocated", "mean_allocated"].into_iter().zip(amounts) {
+    let amounts: [fn(&Load, usize) -> f64; 3] = [
+        |load, resource| load.requested[resource] as f64,
+        |load, resource| load.allocated[resource] as f64,
+        |load, resource| load.mean_allocated[resource],
+    ];
+    for (what, amount) in ["requested", "allocated", "mean_allocated"].into_iter().zip(amounts) {
         for (position, resource) in workload.resources.iter().enumerate() {
             let total = total(&most, position).max(1) as f64;
-            columns.number(&format!("{what}[{}]", resource.name), move |load| {
-                amounts(load)[position] as f64 / total
-            });
+            columns.number(&format!("{what}[{}]", resource.name), move |load| amount(load, position) / total);
         }
     }
+    columns.number("mean_running", |load| load.mean_running);
+    columns.number("mean_waiting", |load| load.mean_waiting);
     columns.csv(folder.join(LOAD_FILE_NAME))?.write(&outcome.course)
 }
 

@@ -1,7 +1,5 @@
 //! Follows the jobs of a run: what became of each, and the load of all nodes over time.
 
-mod course;
-
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -16,7 +14,7 @@ use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Demand, Job, Room, Workload};
 use rustc_hash::FxHashMap;
 
-use self::course::Course;
+use crate::course::{Course, State};
 use crate::faults::{FaultTimeline, Step};
 use crate::follow::{JobsGlimpse, Move};
 
@@ -24,7 +22,7 @@ pub struct JobTracker {
     workload: Arc<Workload>,
     pub jobs: Vec<JobRecord>,
     pub load: Load,
-    course: Course,
+    course: Course<Load>,
     /// What each node has free, by what nodes report; with faults, what it has when nothing runs.
     rooms: Vec<Room>,
     awards: ReservationCounts,
@@ -66,11 +64,12 @@ impl JobTracker {
     /// The state of a run before the first of these jobs has arrived.
     pub fn new(workload: &Arc<Workload>, container: &Container, jobs: &[Job]) -> Self {
         let nothing = vec![0; workload.resources.len()];
+        let load = Load { requested: nothing.clone(), allocated: nothing, ..Load::default() };
         Self {
             workload: Arc::clone(workload),
             jobs: jobs.iter().map(waiting).collect(),
-            course: Course::new(nothing.len()),
-            load: Load { requested: nothing.clone(), allocated: nothing, ..Load::default() },
+            course: Course::new(&load, JobsOutcome::MOST_LOADS),
+            load,
             rooms: empty_rooms(workload, container),
             awards: ReservationCounts::default(),
             starts: 0,
@@ -335,7 +334,7 @@ impl JobTracker {
     /// Lets time pass until `now`.
     pub fn pass_time(&mut self, now: Nanos) {
         // Actors report almost in order.
-        self.course.last_for(&self.load, now.saturating_sub(self.load.at));
+        self.course.pass(&self.load, now);
         self.load.at = now.max(self.load.at);
     }
 
@@ -535,7 +534,7 @@ impl JobTracker {
         let ended_at = self.load.at;
         let reservations = self.settle();
         let course = self.course.rows(&self.load, JobsOutcome::MOST_LOADS);
-        let mean = |sum: u128| if ended_at == 0 { 0.0 } else { sum as f64 / ended_at as f64 };
+        let overall = self.course.overall(&self.load).map(|load| load.mean_allocated);
         let mut jobs = self.jobs;
         jobs.truncate(self.load.arrived as usize);
         JobsOutcome {
@@ -546,10 +545,29 @@ impl JobTracker {
             amounts: self.amounts,
             course,
             rooms: self.rooms,
-            mean_allocated: self.course.allocated_time.into_iter().map(mean).collect(),
+            mean_allocated: overall.unwrap_or_else(|| vec![0.0; self.load.allocated.len()]),
             ended_at,
             awards: self.awards,
             ..JobsOutcome::default()
+        }
+    }
+}
+
+impl State for Load {
+    fn at(&self) -> Nanos {
+        self.at
+    }
+
+    fn values(&self) -> impl Iterator<Item = u64> {
+        [self.running, self.waiting].into_iter().chain(self.allocated.iter().copied())
+    }
+
+    fn with_means(&self, means: &[f64]) -> Self {
+        Self {
+            mean_running: means[0],
+            mean_waiting: means[1],
+            mean_allocated: means[2..].to_vec(),
+            ..self.clone()
         }
     }
 }

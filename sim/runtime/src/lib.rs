@@ -15,6 +15,7 @@ pub mod central;
 mod checkpoints;
 pub mod clusters;
 mod control;
+mod course;
 mod durations;
 mod ending;
 mod environment;

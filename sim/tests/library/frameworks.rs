@@ -219,32 +219,68 @@ fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
 }
 
 #[test]
-fn no_job_finishes_on_a_node_that_is_down() {
+fn no_job_finishes_on_a_host_that_is_gone_or_cut_off() {
     for strategy in ["central", "contract_net"] {
-        let ends = |crashed: &str| {
+        let ends = |startup: &str, event: &str| {
             let text = format!(
-                "version: 1\nname: small\ncontainer: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 1}}, C: {{cpu: 1}}}}, edges: [[A, B], [A, C]]}}
+                "version: 1\nname: small\ncontainer: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 1}}}}, edges: [[A, B]]}}
 resources: {{cpu: {{}}}}
 frameworks:
   batch:
     workload: {{jobs: {{x: {{demand: {{cpu: 1}}, lifetime: 3s}}}}, until: {{jobs: 3}}}}
     host: {{cpu: 1}}
     control: {{fixed: 1}}
+    startup: {startup}
     entry: A
 bidding: {{strategy: {strategy}}}
-events: [{{at: 1s, crash: [B, C]{crashed}}}]"
+events: [{{at: 1s, {event}}}]
+run: {{until: {{time: 5min}}}}"
             );
-            let jobs = crate::support::outcome(&plan_of_text("small", &text), None)
-                .into_jobs()
-                .frameworks
-                .remove(0)
-                .jobs;
-            Vec::from_iter(jobs.iter().filter_map(|job| Some(job.ended? / SECOND)))
+            let mut outcome = crate::support::outcome(&plan_of_text("small", &text), None).into_jobs();
+            Vec::from_iter(
+                outcome.frameworks.remove(0).jobs.iter().filter_map(|job| Some(job.ended? / SECOND)),
+            )
         };
-        assert_eq!(ends(""), [0; 0], "{strategy}");
-        let later = ends(", lasts: 29s");
+        assert_eq!(ends("0s", "crash: B"), [0; 0], "{strategy}");
+        let later = ends("0s", "crash: B, lasts: 29s");
         assert!(later.len() == 3 && later[0] >= 33, "{strategy}: {later:?}");
+        if strategy == "contract_net" {
+            assert_eq!(ends("0s", "link_down: [A, B]"), [3], "only the job that was there before the cut");
+            let later = ends("1200ms", "crash: B, lasts: 100ms");
+            assert!(later.len() == 3 && later[0] > 4, "the host was destroyed while it started: {later:?}");
+        }
     }
+}
+
+#[test]
+fn the_means_of_a_long_bursty_run_are_those_of_its_jobs() {
+    // Each burst has many changes and a high ratio; the long time after it has few changes and a low one.
+    let text = "version: 1\nname: bursts\ncontainer: {nodes: {A: {cpu: 8}}}\nresources: {cpu: {}}
+frameworks:
+  batch:
+    workload: {jobs: {x: {demand: {cpu: 1}, replicas: 30, lifetime: {exponential: {mean: 10s}}}}, arrivals: {interval: 1000s}, until: {jobs: 9000}}
+    host: {cpu: 1}
+    control: {pid: {target: 3}}";
+    let outcome = run(&plan_of_text("bursts", text), 0);
+    let FrameworkOutcome { jobs, course, ratio, .. } = &outcome.frameworks[0];
+    assert!(course.len() < jobs.len());
+    let drawn: f64 = course.windows(2).map(|rows| (rows[1].at - rows[0].at) as f64 * rows[0].means[1]).sum();
+    let work: Nanos = jobs.iter().filter_map(|job| job.job.runs).sum();
+    assert!((drawn / work as f64 - 1.0).abs() < 1e-9, "{drawn} and {work}");
+    let changes = jobs.iter().flat_map(|job| {
+        [(job.job.arrives, 1, 0), (job.started.unwrap(), -1, 1), (job.ended.unwrap(), 0, -1)]
+    });
+    let mut changes: Vec<(Nanos, i32, i32)> = changes.collect();
+    changes.sort_unstable();
+    let (mut waiting, mut running, mut sum, mut time) = (0, 0, 0.0, 0.0);
+    for pair in changes.windows(2) {
+        (waiting, running) = (waiting + pair[0].1, running + pair[0].2);
+        let passed = pair[1].0.saturating_sub(pair[0].0.max(outcome.ended_at / 4 * 3)) as f64;
+        if waiting > 0 {
+            (sum, time) = (sum + passed * f64::from(running) / f64::from(waiting), time + passed);
+        }
+    }
+    assert!((ratio.late.unwrap() - sum / time).abs() < 1e-9, "{ratio:?} and {}", sum / time);
 }
 
 /// When jobs start that are served in order on so many hosts: the shortest program that can say so.

@@ -157,6 +157,29 @@ workload:
 }
 
 #[test]
+fn a_job_that_is_displaced_in_the_moment_of_a_crash_is_preempted() {
+    let text = "version: 1\nname: two\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}}}\nresources: {cpu: {}}
+workload: {order: listed, when_full: wait, jobs: {high: {demand: {cpu: 1}, priority: 5}, low: {demand: {cpu: 1}}}}
+events: [{at: 10s, crash: A}]";
+    let summary = crate::support::run(&crate::support::plan_of_text("two", text));
+    assert_eq!(summary.jobs().disturbed.as_ref().map(|it| (it.interrupted, it.preempted)), Some((2, 1)));
+}
+
+#[test]
+fn a_run_names_its_limit_of_messages_only_if_that_has_ended_it() {
+    let names_it = |time: &str| {
+        let text = format!(
+            "version: 1\nname: two\ncontainer: {{nodes: {{A: {{cpu: 9}}, B: {{cpu: 9}}}}, edges: [[A, B]]}}\nresources: {{cpu: {{}}}}
+workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 9}}, arrivals: {{interval: 1ms}}}}\nbidding: {{strategy: contract_net}}
+network: {{latency: 1s}}\nrun: {{until: {{messages: 3, time: {time}}}}}"
+        );
+        let summary = crate::support::run(&crate::support::plan_of_text("two", &text));
+        summary.notices.iter().any(|notice| notice.contains("limit of 3 messages"))
+    };
+    assert_eq!(["1min", "500ms"].map(names_it), [true, false]);
+}
+
+#[test]
 fn the_load_of_a_long_run_has_the_same_mean_as_its_jobs() {
     // Bursts of many changes, and long pauses between them: few of the rows that are kept fall into a pause.
     let line = |job: u64| format!("{job} {} 0 {} 1\n", job / 50 * 1_000 + job % 50, 40 + job % 7);
@@ -164,10 +187,8 @@ fn the_load_of_a_long_run_has_the_same_mean_as_its_jobs() {
     let outcome = run(&plan_of(FOUR, "{file: jobs.swf, when_full: wait}", ("jobs.swf", &log)).unwrap());
     assert!(outcome.course.len() < outcome.jobs.len());
     let work: u64 = outcome.jobs.iter().filter_map(|job| job.job.runs).sum();
-    let steps = outcome
-        .course
-        .windows(2)
-        .map(|rows| (rows[1].at - rows[0].at) as f64 * rows[0].mean_allocated[0] as f64);
+    let steps =
+        outcome.course.windows(2).map(|rows| (rows[1].at - rows[0].at) as f64 * rows[0].mean_allocated[0]);
     let ratio = steps.sum::<f64>() / (work as f64 * WHOLE as f64);
     assert!((ratio - 1.0).abs() < 1e-6, "{ratio}");
 }
@@ -433,7 +454,9 @@ fn a_cell_fits_an_attribute_that_is_written_like_it() {
 #[test]
 fn times_of_a_log_count_from_its_earliest_job() {
     let read = |log| plan_of(FOUR, "{file: jobs.swf}", ("jobs.swf", log));
-    let jobs = run(&read("1 110 0 5 1\n2 10 0 5 1\n3 60 0 5 1\n").unwrap()).jobs;
+    let plan = read("1 110 0 5 1\n2 10 0 5 1\n4 20 0 -1 1\n3 60 0 5 1\n").unwrap();
+    assert_eq!(plan.workload().unwrap().ids.join(" "), "2 3 1");
+    let jobs = run(&plan).jobs;
     assert_eq!(jobs.iter().map(|job| job.job.arrives / SECOND).collect::<Vec<_>>(), [0, 50, 100]);
     assert!(read("1 0 0 5 1\n2 1e30 0 5 1\n").expect_err("it is refused").contains("line 2 of the log"));
 }

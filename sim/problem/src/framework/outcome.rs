@@ -47,6 +47,10 @@ pub struct Moment {
     pub wanted: u32,
     /// The ratio of running jobs; `None` if nothing was pending.
     pub ratio: Option<f64>,
+    /// In a course, the means of `waiting`, `running`, `held` and `wanted` until the next moment.
+    pub means: [f64; 4],
+    /// The same for `ratio`, over the time in which something was pending.
+    pub mean_ratio: Option<f64>,
 }
 
 /// What became of a framework.
@@ -72,7 +76,9 @@ impl FrameworkOutcome {
 pub struct RatioCourse {
     /// Its mean over time; `None` if nothing was ever pending.
     pub mean: Option<f64>,
-    /// The highest ratio after it first reached the target.
+    /// Its mean in the last quarter of the run.
+    pub late: Option<f64>,
+    /// The highest ratio that lasted for some time, if it reached the target.
     pub highest: Option<f64>,
     /// The last time at which it was not within [`RatioCourse::BAND`] of the target; `None` without a target.
     pub last_outside: Option<Nanos>,

@@ -126,8 +126,12 @@ pub struct Load {
     pub requested: Vec<u64>,
     /// The demands of the jobs that ran, by resource, in millionths.
     pub allocated: Vec<u64>,
-    /// The mean of `allocated` until the next load of a course; empty outside of one.
-    pub mean_allocated: Vec<u64>,
+    /// In a course, the mean of `running` until the next load.
+    pub mean_running: f64,
+    /// The same for `waiting`.
+    pub mean_waiting: f64,
+    /// The same for `allocated`.
+    pub mean_allocated: Vec<f64>,
 }
 
 /// Reservations that the entries of jobs asked other nodes for.

@@ -34,13 +34,28 @@ const shareAt = (time, resource) => JOBS.length === 0 ? COURSE.allocated[resourc
 const needs = (kind) => STAGE.kinds[kind][1].map(amountsText).join(" and ");
 const hasJobs = SUMMARY.jobs.arrived > 0 || RUN.isLive === true;
 
-/** The jobs of all frameworks at even moments, to draw them in the band. */
-function queues() {
-  const at = Array.from({ length: 601 }, (_, moment) => (moment / 600) * AXIS.end), courses = Object.values(RUN.frameworks);
-  const sum = (key) => at.map((time) => sumOf(courses.map((course) => course[key][Math.max(0, upTo(course.at, time) - 1)] ?? 0)));
-  return { at, running: sum("running"), waiting: sum("waiting") };
+/** The band is about this many pixels wide. */
+const BAND_STEPS = 600;
+
+/**
+ * The jobs that run and wait, as the band draws them. Courses with more rows than pixels, and those of frameworks, which are added up, become
+ * means over equal steps. Single moments would miss bursts, or show waves that are not there.
+ */
+function bandSeries() {
+  if (FRAMEWORKS.length === 0 && COURSE.at.length <= BAND_STEPS) return { at: COURSE.at, ...COURSE.means };
+  const step = AXIS.end / BAND_STEPS, courses = FRAMEWORKS.length > 0 ? Object.values(RUN.frameworks) : [COURSE];
+  const meansOf = (key) => {
+    const all = new Array(BAND_STEPS).fill(0);
+    for (const { at, means } of courses) at.forEach((from, row) => {
+      const to = at[row + 1] ?? AXIS.end;
+      for (let place = Math.floor(from / step); place < BAND_STEPS && place * step < to; place++) {
+        all[place] += (means[key][row] * (Math.min(to, (place + 1) * step) - Math.max(from, place * step))) / step;
+      }
+    });
+    return all;
+  };
+  return { at: Array.from({ length: BAND_STEPS }, (_, place) => place * step), running: meansOf("running"), waiting: meansOf("waiting") };
 }
-const SERIES = FRAMEWORKS.length > 0 ? queues() : COURSE;
 
 function frameworkNumbers(time) {
   const numbers = FRAMEWORKS.map(([name, { wait_s: waits }]) => {
@@ -80,12 +95,13 @@ function jobNumbers(time) {
 
 /** What ran and waited, and below it the share of arriving jobs that were refused. */
 function jobBand(frame) {
-  const { context, x, bottom, width } = frame, { at, running, waiting, refused, arrived, twice } = SERIES, hasRefused = refused?.at(-1) > 0;
+  const { context, x, bottom, width } = frame, { at: steps, running, waiting } = bandSeries();
+  const { at, refused, arrived, twice } = FRAMEWORKS.length > 0 ? {} : COURSE, hasRefused = refused?.at(-1) > 0;
   const above = { ...frame, bottom: hasRefused ? bottom - 22 : bottom }, most = Math.max(1, ...running.map((count, sample) => count + waiting[sample]));
   const [runs, waits, runsTwice] = [RUN.palette[4], RUN.palette[1], RUN.palette[5]], isTwice = twice?.length > 0;
-  if (at.length > 0) {
-    paintArea(above, at, (sample) => running[sample], () => 0, most, runs);
-    paintArea(above, at, (sample) => running[sample] + waiting[sample], (sample) => running[sample], most, waits);
+  if (steps.length > 0) {
+    paintArea(above, steps, (sample) => running[sample], () => 0, most, runs);
+    paintArea(above, steps, (sample) => running[sample] + waiting[sample], (sample) => running[sample], most, waits);
   }
   if (isTwice) {
     context.fillStyle = runsTwice;
@@ -270,7 +286,7 @@ function addJobCharts() {
   const stroke = (position) => ({ color: COLORS[LINES[position]] }), shown = RESOURCES.slice(0, LINES.length);
   const named = (plot, names) => names.length > 1 && addNames(plot, names.map((name, position) => [name, COLORS[LINES[position]]]));
   for (const [name, { ratio: { target } }] of FRAMEWORKS) {
-    const course = RUN.frameworks[name], line = (plot, key, position, what) => addLine(plot, course.at, course[key], stroke(position), (value) => `${rounded(value)} ${what}`);
+    const { at, means: course } = RUN.frameworks[name], line = (plot, key, position, what) => addLine(plot, at, course[key], stroke(position), (value) => `${rounded(value)} ${what}`);
     const over = (caption, keys, height) => addChart(`${name}: ${caption}`, "", height, (plot) => {
       named(plot, keys.map(([, what]) => what));
       axisUpwards(plot, 0, Math.max(1, ...keys.flatMap(([key]) => (key === "wanted" ? [] : course[key]))));
@@ -288,7 +304,7 @@ function addJobCharts() {
   addChart("Resources in use", "share of what all nodes have", 190, (plot) => {
     named(plot, shown);
     axisUpwards(plot, 0, 1, percent);
-    shown.forEach((resource, position) => addLine(plot, COURSE.at, COURSE.mean_allocated[position], stroke(position), (share) => `${resource} ${percent(share)}`));
+    shown.forEach((resource, position) => addLine(plot, COURSE.at, COURSE.means.allocated[position], stroke(position), (share) => `${resource} ${percent(share)}`));
   });
   const most = Math.max(...COURSE.requested.map((shares) => shares.at(-1) ?? 0));
   if (SUMMARY.jobs.finished === 0 && SUMMARY.jobs.refused > 0 && FRAMEWORKS.length === 0) addChart("In use against asked for", "on the dashed line every job has found its nodes; what is missing was refused", 280, (plot) => {

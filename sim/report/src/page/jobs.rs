@@ -13,12 +13,9 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::{leaders, micros};
-use crate::adjacency::thinned;
 
 /// The most points of the curve of times to place.
 const MOST_WAITS: usize = 500;
-/// The most moments of a framework.
-const MOST_MOMENTS: usize = 4_000;
 
 /// The data for the scripts. What can be large is not copied.
 #[derive(Serialize)]
@@ -79,7 +76,7 @@ fn rounded(share: f64) -> f64 {
     (share * 1e4).round() / 1e4
 }
 
-/// The load over time; the last three columns have a list for each resource.
+/// The load over time; `requested` and `allocated` have a list for each resource.
 fn load(jobs: &JobsRecording, resources: usize) -> Value {
     let column = |of: fn(&LoadRecord) -> f64| jobs.course.iter().map(of).collect_vec();
     let by_resource = |of: fn(&LoadRecord) -> &[f64]| {
@@ -87,6 +84,7 @@ fn load(jobs: &JobsRecording, resources: usize) -> Value {
             |resource: usize| jobs.course.iter().map(|load| rounded(of(load)[resource])).collect_vec();
         (0..resources).map(shares).collect_vec()
     };
+    let mean = |position: usize| jobs.course.iter().map(|load| rounded(load.means[position])).collect_vec();
     json!({
         "at": jobs.course.iter().map(|load| micros(load.at_ms)).collect_vec(),
         "arrived": column(|load| load.arrived),
@@ -96,13 +94,13 @@ fn load(jobs: &JobsRecording, resources: usize) -> Value {
         "twice": jobs.replay.twice,
         "requested": by_resource(|load| &load.requested),
         "allocated": by_resource(|load| &load.allocated),
-        "mean_allocated": by_resource(|load| &load.mean_allocated),
+        "means": {"allocated": by_resource(|load| &load.means), "running": mean(resources), "waiting": mean(resources + 1)},
     })
 }
 
 /// The jobs and hosts of a framework over time.
 fn queue(course: &[MomentRecord]) -> Value {
-    let column = |of: fn(&MomentRecord) -> Value| thinned(course, MOST_MOMENTS).map(of).collect_vec();
+    let column = |of: fn(&MomentRecord) -> Value| course.iter().map(of).collect_vec();
     json!({
         "at": column(|moment| micros(moment.time_ms).into()),
         "waiting": column(|moment| moment.waiting.into()),
@@ -110,6 +108,14 @@ fn queue(course: &[MomentRecord]) -> Value {
         "held": column(|moment| moment.held.into()),
         "wanted": column(|moment| moment.wanted.into()),
         "ratio": column(|moment| moment.ratio.map(rounded).into()),
+        // Runs of earlier versions have no means.
+        "means": {
+            "waiting": column(|it| rounded(it.mean_waiting.unwrap_or(it.waiting.into())).into()),
+            "running": column(|it| rounded(it.mean_running.unwrap_or(it.running.into())).into()),
+            "held": column(|it| rounded(it.mean_held.unwrap_or(it.held.into())).into()),
+            "wanted": column(|it| rounded(it.mean_wanted.unwrap_or(it.wanted.into())).into()),
+            "ratio": column(|it| it.mean_ratio.or(it.ratio.filter(|_| it.mean_held.is_none())).map(rounded).into()),
+        },
     })
 }
 

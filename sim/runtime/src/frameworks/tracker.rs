@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use huddle_problem::framework::{FrameworkOutcome, Moment, Queue, QueuedJob, RatioCourse, Stint};
 use huddle_problem::plan::Nanos;
-use huddle_problem::thinned::Thinned;
 use huddle_problem::workload::outcome::JobState;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use super::Frameworks;
+use crate::course::{Course, State};
 use crate::faults::{FaultTimeline, Step};
 
 /// What the scheduler of a framework reports.
@@ -41,7 +41,7 @@ struct FrameworkRecord {
     stints: Vec<Stint>,
     /// The present stint of each running job.
     open: FxHashMap<u32, usize>,
-    course: Thinned<Moment>,
+    course: Course<Moment>,
     last: Moment,
     ratio: Ratio,
 }
@@ -49,8 +49,9 @@ struct FrameworkRecord {
 /// The ratio so far.
 #[derive(Default)]
 struct Ratio {
-    /// Summed over time, and the time itself.
-    sum: f64,
+    /// What it was from when until when. It only changes with a job, so this grows no faster than their list.
+    spans: Vec<(Nanos, Nanos, f64)>,
+    /// The time of all spans.
     time: f64,
     /// How much of that time had passed when it was last outside the band around its target.
     outside: f64,
@@ -74,7 +75,7 @@ impl FrameworkTracker {
                 .collect(),
             stints: Vec::new(),
             open: FxHashMap::default(),
-            course: Thinned::new(FrameworkOutcome::MOST_MOMENTS),
+            course: Course::new(&Moment::default(), FrameworkOutcome::MOST_MOMENTS),
             last: Moment::default(),
             ratio: Ratio {
                 course: RatioCourse {
@@ -146,13 +147,13 @@ impl FrameworkTracker {
         let record = &mut self.records[framework];
         let (waiting, running) = (queue.waiting, queue.running);
         let ratio = controller.ratio().of(queue);
-        let moment = Moment { at: now, waiting, running, held, wanted, ratio };
-        if moment == (Moment { at: now, ..record.last }) && !record.course.items().is_empty() {
+        let moment = Moment { at: now, waiting, running, held, wanted, ratio, ..Moment::default() };
+        if moment == (Moment { at: now, ..record.last }) && !record.course.is_empty() {
             return;
         }
         record.ratio.pass(&record.last, now, controller.target());
-        record.ratio.reach(ratio, controller.target());
-        record.course.push(moment);
+        record.course.pass(&record.last, now);
+        record.course.sample(&moment);
         record.last = moment;
     }
 
@@ -162,13 +163,14 @@ impl FrameworkTracker {
         let close = |(mut record, framework): (FrameworkRecord, &huddle_problem::framework::Framework)| {
             record.ratio.pass(&record.last, ended_at, framework.controller.target());
             record.jobs.truncate(record.jobs.partition_point(|job| job.job.arrives <= ended_at));
-            let (mut course, _) = record.course.into_parts();
-            if course.last() != Some(&record.last) {
-                course.push(record.last);
+            let mut course = record.course.rows(&record.last, FrameworkOutcome::MOST_MOMENTS);
+            let mut until = ended_at;
+            for moment in course.iter_mut().rev() {
+                moment.mean_ratio = record.ratio.mean(moment.at, until).or(moment.ratio);
+                until = moment.at;
             }
-            let Ratio { sum, time, course: ratio, .. } = record.ratio;
-            let mean = (time > 0.0).then(|| sum / time);
-            let ratio = RatioCourse { mean, ..ratio };
+            let [mean, late] = [0, ended_at / 4 * 3].map(|from| record.ratio.mean(from, ended_at));
+            let ratio = RatioCourse { mean, late, ..record.ratio.course };
             FrameworkOutcome { jobs: record.jobs, stints: record.stints, course, ratio }
         };
         self.records.into_iter().zip(self.frameworks.all.iter()).map(close).collect()
@@ -206,22 +208,45 @@ impl Ratio {
     fn pass(&mut self, last: &Moment, now: Nanos, target: Option<f64>) {
         let Some(ratio) = last.ratio else { return };
         let passed = now.saturating_sub(last.at);
-        self.sum += ratio * passed as f64;
+        match self.spans.last_mut() {
+            Some((_, until, same)) if (*until, *same) == (last.at, ratio) => *until = now.max(last.at),
+            _ => self.spans.push((last.at, now.max(last.at), ratio)),
+        }
         self.time += passed as f64;
         if let Some(target) = target.filter(|_| passed > 0) {
             if (ratio - target).abs() > target * RatioCourse::BAND {
                 (self.course.last_outside, self.outside) = (Some(now), self.time);
+            }
+            if ratio >= target {
+                self.course.highest = Some(self.course.highest.map_or(ratio, |highest| highest.max(ratio)));
             }
             // A ratio that swings can be near its target by chance when the run ends.
             self.course.has_settled = self.outside <= self.time * 0.9;
         }
     }
 
-    /// The ratio changes.
-    fn reach(&mut self, ratio: Option<f64>, target: Option<f64>) {
-        let (Some(ratio), Some(target)) = (ratio, target) else { return };
-        if ratio >= target {
-            self.course.highest = Some(self.course.highest.map_or(ratio, |highest| highest.max(ratio)));
+    /// Its mean between two times; `None` if nothing was pending.
+    fn mean(&self, from: Nanos, to: Nanos) -> Option<f64> {
+        let first = self.spans.partition_point(|(_, end, _)| *end <= from);
+        let (mut sum, mut time) = (0.0, 0.0);
+        for (start, end, ratio) in self.spans[first..].iter().take_while(|(start, ..)| *start < to) {
+            let passed = to.min(*end).saturating_sub(from.max(*start)) as f64;
+            (sum, time) = (sum + ratio * passed, time + passed);
         }
+        (time > 0.0).then(|| sum / time)
+    }
+}
+
+impl State for Moment {
+    fn at(&self) -> Nanos {
+        self.at
+    }
+
+    fn values(&self) -> impl Iterator<Item = u64> {
+        [self.waiting, self.running, self.held, self.wanted].into_iter().map(u64::from)
+    }
+
+    fn with_means(&self, means: &[f64]) -> Self {
+        Self { means: std::array::from_fn(|position| means[position]), ..*self }
     }
 }

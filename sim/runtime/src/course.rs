@@ -1,0 +1,76 @@
+//! The state of a cluster or a framework over time, in a bounded number of rows.
+//!
+//! A long run keeps only some of its changes. Changes come in bursts, so the state at those moments says little about the time between
+//! them. Each row therefore also has the means until the next one.
+
+use huddle_problem::plan::Nanos;
+use huddle_problem::thinned::Thinned;
+
+/// The state of something at one moment.
+pub trait State: Clone + PartialEq {
+    /// The moment.
+    fn at(&self) -> Nanos;
+
+    /// The numbers that get means.
+    fn values(&self) -> impl Iterator<Item = u64>;
+
+    /// The same state with these means of its values.
+    fn with_means(&self, means: &[f64]) -> Self;
+}
+
+/// States over time.
+pub struct Course<T> {
+    /// Some states, each with the sums until then.
+    samples: Thinned<(T, Vec<u128>)>,
+    /// Each value summed over time.
+    sums: Vec<u128>,
+}
+
+impl<T: State> Course<T> {
+    /// An empty course of at most `most` states like this one.
+    pub fn new(like: &T, most: usize) -> Self {
+        Self { samples: Thinned::new(most), sums: like.values().map(|_| 0).collect() }
+    }
+
+    /// Whether no state was sampled yet.
+    pub fn is_empty(&self) -> bool {
+        self.samples.total() == 0
+    }
+
+    /// A state has lasted until `now`.
+    pub fn pass(&mut self, state: &T, now: Nanos) {
+        let time = u128::from(now.saturating_sub(state.at()));
+        self.sums.iter_mut().zip(state.values()).for_each(|(sum, value)| *sum += time * u128::from(value));
+    }
+
+    /// The state has changed.
+    pub fn sample(&mut self, state: &T) {
+        self.samples.push_with(|| (state.clone(), self.sums.clone()));
+    }
+
+    /// The present state with its means since time 0; `None` at that time.
+    pub fn overall(&self, now: &T) -> Option<T> {
+        let means = self.sums.iter().map(|sum| *sum as f64 / now.at() as f64);
+        (now.at() > 0).then(|| now.with_means(&Vec::from_iter(means)))
+    }
+
+    /// At most `most` earlier states and the present one, each with its means.
+    pub fn rows(&self, now: &T, most: usize) -> Vec<T> {
+        // With a power of two, the rows stay the same while the run goes on, so that a live chart does not flicker.
+        let every = self.samples.items().len().div_ceil(most).next_power_of_two();
+        let mut samples: Vec<_> = self.samples.items().iter().step_by(every).collect();
+        let last = (now.clone(), self.sums.clone());
+        if samples.last() != Some(&&last) {
+            samples.push(&last);
+        }
+        let next = samples.iter().copied().skip(1).chain([&last]);
+        let with_means = |((state, before), (next, after)): (&(T, Vec<u128>), &(T, Vec<u128>))| {
+            let means: Vec<f64> = match next.at().saturating_sub(state.at()) {
+                0 => state.values().map(|value| value as f64).collect(),
+                time => before.iter().zip(after).map(|(from, to)| (to - from) as f64 / time as f64).collect(),
+            };
+            state.with_means(&means)
+        };
+        samples.iter().copied().zip(next).map(with_means).collect()
+    }
+}
