@@ -18,10 +18,12 @@ pub trait State: Clone + PartialEq {
     fn with_means(&self, means: &[f64]) -> Self;
 }
 
+/// A state, and the sums until then.
+type Sample<T> = (T, Vec<u128>);
+
 /// States over time.
 pub struct Course<T> {
-    /// Some states, each with the sums until then.
-    samples: Thinned<(T, Vec<u128>)>,
+    samples: Thinned<Sample<T>>,
     /// Each value summed over time.
     sums: Vec<u128>,
 }
@@ -64,7 +66,7 @@ impl<T: State> Course<T> {
             samples.push(&last);
         }
         let next = samples.iter().copied().skip(1).chain([&last]);
-        let with_means = |((state, before), (next, after)): (&(T, Vec<u128>), &(T, Vec<u128>))| {
+        let with_means = |((state, before), (next, after)): (&Sample<T>, &Sample<T>)| {
             let means: Vec<f64> = match next.at().saturating_sub(state.at()) {
                 0 => state.values().map(|value| value as f64).collect(),
                 time => before.iter().zip(after).map(|(from, to)| (to - from) as f64 / time as f64).collect(),

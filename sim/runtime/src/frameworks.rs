@@ -11,16 +11,18 @@
 //! both ways to place jobs drive the same one. If the entry goes down, its hosts fall back to the cluster, and a new scheduler starts
 //! with the node.
 
+mod reach;
 mod scheduler;
 mod tracker;
 
 use std::sync::Arc;
 
 use huddle_problem::framework::Framework;
-use huddle_problem::model::{Container, ContainerId, Instance};
+use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::{Job, Room};
 
+use self::reach::Reach;
 use crate::faults::FaultTimeline;
 
 pub use scheduler::{Order, Scheduler};
@@ -35,8 +37,8 @@ pub struct Frameworks {
     /// For each framework, how many hosts there would be if all nodes in reach were empty.
     pub most: Vec<u32>,
     pub seed: u64,
-    /// The container and what fails in it, if frameworks only learn of that by messages.
-    faults: Option<(Arc<Instance>, FaultTimeline)>,
+    /// For each framework, which hosts work; empty if nothing fails, or if frameworks know of it at once.
+    reach: Vec<Reach>,
 }
 
 impl Frameworks {
@@ -59,32 +61,19 @@ impl Frameworks {
                 container.by_hops(framework.entry, |_| true).take_while(|(_, hops)| *hops <= reach.into());
             near.map(|(node, _)| hosts(node)).fold(0, u32::saturating_add)
         };
+        let faults = faults.filter(|_| !plan.frameworks().is_empty()).cloned().map(Arc::new);
         Arc::new(Self {
             queues: plan.frameworks().iter().enumerate().map(queue).collect(),
             most: plan.frameworks().iter().map(most).collect(),
             all: plan.jobs().map(|jobs| Arc::clone(&jobs.frameworks)).unwrap_or_default(),
             seed,
-            faults: faults
-                .filter(|_| !plan.frameworks().is_empty())
-                .map(|it| (Arc::clone(&plan.instance), it.clone())),
+            reach: faults
+                .iter()
+                .flat_map(|faults| {
+                    plan.frameworks().iter().map(move |it| Reach::new(it, &plan.instance, faults))
+                })
+                .collect(),
         })
-    }
-
-    /// Whether a job cannot have run on a host from `started` to `ends`, although its framework has not noticed a loss: the node has been down
-    /// since the host was `granted`, has no room for it any more, or could not be reached at either time.
-    fn is_silent(&self, framework: usize, node: ContainerId, [granted, started, ends]: [Nanos; 3]) -> bool {
-        let Some((instance, faults)) = &self.faults else { return false };
-        let (Framework { entry, host, workload, .. }, container) =
-            (&self.all[framework], &instance.container);
-        let is_cut_off = |at| {
-            let is_open =
-                |link| !faults.is_cut(container, link, at, at) && !faults.is_down(container.target(link), at);
-            !container.by_hops(*entry, is_open).any(|(reached, _)| reached == node)
-        };
-        faults.is_down_during(node, granted, ends)
-            || faults.problems().len() > 1
-                && !Room::of(&workload.resources, &faults.problem(ends).container, node).fits(host)
-            || faults.has_outages() && is_cut_off(started) && is_cut_off(ends)
     }
 
     /// Frameworks number their hosts in turn, so that a number says whose host it is. This is the step from one to the next.

@@ -246,6 +246,8 @@ run: {{until: {{time: 5min}}}}"
         assert!(later.len() == 3 && later[0] >= 33, "{strategy}: {later:?}");
         if strategy == "contract_net" {
             assert_eq!(ends("0s", "link_down: [A, B]"), [3], "only the job that was there before the cut");
+            let blips = "link_down: [A, B], lasts: 2100ms}, {at: 5950ms, link_down: [A, B], lasts: 100ms";
+            assert_eq!(ends("0s", blips), [3, 6, 9], "the link works for most of the second job");
             let later = ends("1200ms", "crash: B, lasts: 100ms");
             assert!(later.len() == 3 && later[0] > 4, "the host was destroyed while it started: {later:?}");
         }
