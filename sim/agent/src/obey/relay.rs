@@ -16,13 +16,13 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
             let mut heard: Vec<Term> =
                 others.flat_map(|(_, (other, terms))| contacts(entity, other, terms, gap, metres)).collect();
             heard.order_by_key(|term| (term.from, term.leader));
-            let mut now = gap.0;
+            let (mut now, mut rest) = (gap.0, &heard[..]);
             // An entity keeps a link as long as it lasts; then it takes the one that will last longest.
-            while let Some(next) = heard
-                .iter()
-                .filter(|term| term.to > now)
-                .min_by_key(|term| (term.from.max(now), std::cmp::Reverse(term.to), term.leader))
-            {
+            while let Some(first) = rest.iter().find(|term| term.to > now) {
+                let begun;
+                (begun, rest) = rest.split_at(rest.partition_point(|term| term.from <= first.from.max(now)));
+                let longest = begun.iter().min_by_key(|term| (std::cmp::Reverse(term.to), term.leader));
+                let next = longest.unwrap_or(first);
                 all.push(Term { from: next.from.max(now), ..*next });
                 now = next.to;
             }
