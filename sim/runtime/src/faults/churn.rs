@@ -50,8 +50,11 @@ pub fn faults(
 ) -> Result<Vec<FaultEvent>, String> {
     let mut events = Vec::new();
     let mut at = churn.from as f64;
-    let candidates: Vec<ContainerId> =
+    let mut candidates: Vec<ContainerId> =
         if churn.nodes.is_empty() { container.nodes().collect() } else { churn.nodes.clone() };
+    if matches!(churn.kind, ChurnKind::Link) {
+        candidates.retain(|node| !container.neighbours(*node).is_empty());
+    }
     for number in 0.. {
         let bits = |what: u64| draw(seed, Purpose::Churn, entry as u64, number << 3 | what);
         at += exponential(bits(0)) * SECOND as f64 / churn.per_second;
@@ -59,7 +62,7 @@ pub fn faults(
             break;
         }
         let node = candidates[below(candidates.len() as u64, bits(1)) as usize];
-        let Some(fault) = fault(&churn.kind, node, container, bits(2)) else { continue };
+        let fault = fault(&churn.kind, node, container, bits(2));
         allowance.take(&fault)?;
         let lasts = churn.lasts.as_ref().map(|lasts| sample_distribution(lasts, bits(3)));
         events.push(FaultEvent { at: at as Nanos, fault, lasts });
@@ -67,17 +70,14 @@ pub fn faults(
     Ok(events)
 }
 
-/// The fault at a drawn node; `None` if it has no link that could fail.
-fn fault(kind: &ChurnKind, node: ContainerId, container: &Container, bits: u64) -> Option<Fault> {
-    Some(match kind {
+/// The fault at a drawn node.
+fn fault(kind: &ChurnKind, node: ContainerId, container: &Container, bits: u64) -> Fault {
+    match kind {
         ChurnKind::Crash { memory: false } => Fault::Crash(node),
         ChurnKind::Crash { memory: true } => Fault::Pause(node),
         ChurnKind::Leave => Fault::Leave(node),
         ChurnKind::Link => {
             let neighbours = container.neighbours(node);
-            if neighbours.is_empty() {
-                return None;
-            }
             Fault::LinkDown(node, neighbours[below(neighbours.len() as u64, bits) as usize])
         }
         ChurnKind::Partition { hops } => Fault::Partition(within(container, node, *hops)),
@@ -85,7 +85,7 @@ fn fault(kind: &ChurnKind, node: ContainerId, container: &Container, bits: u64) 
             let value = values[below(values.len() as u64, bits) as usize].clone();
             Fault::Attributes { node, values: BTreeMap::from([(name.clone(), Some(value))]) }
         }
-    })
+    }
 }
 
 /// The nodes within this many hops along edges, in ascending order. Shortcuts do not count: which nodes are close together does
