@@ -224,7 +224,7 @@ static GROUPS: &[Group] = &[
         main("lost", "jobs lost for good", Count, Less, "how many of them found no other node"),
         metric("waiting", "interrupted jobs that wait", Count, Less, "how many of them still waited at the end"),
         metric("median_outage_ms", "median outage", Milliseconds, Less, "half of the outages were at most so long").or_none("there was none"),
-        metric("longest_outage_ms", "longest outage", Milliseconds, Less, "the longest outage").or_none("there was none"),
+        metric("longest_outage_ms", "longest outage", Milliseconds, Less, "the longest outage, or so far").or_none("there was none"),
         metric("doubled", "jobs that ran twice", Count, Less, "how many jobs ran on two nodes at once"),
         main("doubled_ms", "time of running twice", Milliseconds, Less, "for how long they did, all together"),
         metric("repeated", "jobs done again", Count, Less, "how many jobs ran again although they had finished, since nobody else had heard of it"),

@@ -58,7 +58,7 @@ pub struct JobsSummary {
     pub kbit_per_s: Option<TrafficSummary>,
     /// Reservations that jobs asked nodes for.
     pub awards: ReservationCounts,
-    /// What events and preemptions did to jobs; absent in runs without events, priorities or jobs that lost their node.
+    /// What events and preemptions did to jobs; absent in runs without events, unreliable links or priorities.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disturbed: Option<Disturbed>,
     /// Figures of entities, if there are any. Their keys stand beside the others.

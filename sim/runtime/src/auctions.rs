@@ -59,7 +59,15 @@ pub fn run(
         0 => workload.jobs(&plan.instance.container, seed).into(),
         count => (0..count).map(|number| frameworks.host(number)).collect(),
     };
-    let reliability = schedule.as_ref().map(|schedule| faults::reliability(plan, schedule));
+    let reliability = schedule.as_ref().map(|schedule| {
+        let mut reliability = faults::reliability(plan, schedule);
+        // A control plane needs its heartbeats to make up for lost messages, so they go on as long as jobs arrive.
+        if ControlPlane::is_meant(parameters) && plan.network.impairment.worst_loss() > 0.0 {
+            let later = jobs.last().map_or(0, |job| job.arrives.saturating_sub(schedule.last()));
+            reliability.until = reliability.until.saturating_add(later);
+        }
+        reliability
+    });
     let at_the_start = [Arc::clone(&plan.instance)];
     let problems = schedule.as_ref().map_or(&at_the_start[..], |schedule| schedule.problems());
     let jobs_too = Arc::clone(&jobs);
@@ -130,13 +138,18 @@ pub fn run(
         && last_arrival <= plan.run.until.time
         && (outcome.verdict != Verdict::Exhausted || are_over());
     if is_complete {
-        auctions.job_tracker().forget();
+        auctions.job_tracker().forget(plan.run.until.time, |_| true);
         auctions.job_tracker().pass_time(last_arrival);
+    } else {
+        // Other jobs may be on their way from one node to another.
+        let is_down = |job: &Job| schedule.as_ref().is_some_and(|it| it.is_down(job.entry, job.arrives));
+        auctions.job_tracker().forget(outcome.ended_at, is_down);
+        auctions.job_tracker().pass_time(outcome.ended_at);
     }
     control.end_jobs(|| JobsGlimpse { at: outcome.ended_at, ..auctions.glimpse() });
     let Auctions { job_tracker, trace, framework_tracker, frameworks, links, .. } =
         Arc::into_inner(auctions).expect("the run is over");
-    let found = job_tracker.into_inner().close(is_complete, outcome.ended_at);
+    let found = job_tracker.into_inner().finish();
     let mut auctions = trace.close();
     auctions.iter_mut().for_each(|auction| auction.job /= frameworks.numbers());
     let mut outcomes = framework_tracker.into_inner().close(found.ended_at);

@@ -484,24 +484,13 @@ impl JobTracker {
         seen
     }
 
-    /// The outcome of a run that nodes reported.
-    pub fn close(mut self, is_complete: bool, ended_at: Nanos) -> JobsOutcome {
-        if is_complete {
-            self.forget();
-        } else {
-            self.follow(ended_at);
-            self.pass_time(ended_at);
-        }
-        self.finish()
-    }
-
-    /// Nothing more happens. Jobs still wait if a node looks after them.
-    pub fn forget(&mut self) {
-        self.follow(Nanos::MAX);
+    /// Nothing happens after `until`. Jobs still wait if a node looks after them, or if it is not certain that they are `gone`.
+    pub fn forget(&mut self, until: Nanos, gone: impl Fn(&Job) -> bool) {
+        self.follow(until);
         for job in 0..self.jobs.len() {
             let is_held = self.waiting.range((job as u32, ContainerId(0))..).next();
             let is_held = is_held.is_some_and(|(held, _)| *held as usize == job);
-            if self.jobs[job].state == JobState::Waiting && !is_held {
+            if self.jobs[job].state == JobState::Waiting && !is_held && gone(&self.jobs[job].job) {
                 let has_run = self.has_run.contains_key(&(job as u32));
                 self.jobs[job].state = if has_run { JobState::Lost } else { JobState::EntryDown };
                 self.load.waiting -= 1;

@@ -4,7 +4,7 @@ use huddle_sim::Registry;
 use huddle_sim::model::{ContainerBuilder, ContainerId, Instance, Value};
 use huddle_sim::parameter::NEXT_NAME;
 use huddle_sim::plan::faults::{Churn, ChurnKind, Fault, FaultEvent};
-use huddle_sim::plan::{Bidding, Distribution, Latency, MILLISECOND, Nanos, Plan, SECOND};
+use huddle_sim::plan::{Bidding, Distribution, Latency, MILLISECOND, Nanos, Plan, RunSettings, SECOND};
 use huddle_sim::record::Measured;
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
@@ -225,6 +225,22 @@ resources: {cpu: {}}\nbidding: {strategy: {central: {at: c}}}\nnetwork: {loss: 0
 workload: {jobs: {j: {demand: {cpu: 1}, replicas: 3, where: [{spread: {skew: 1}}]}}, order: listed}";
     let plan = crate::support::plan_of_text("spread", text);
     (0..20).for_each(|seed| drop(run(&plan, seed)));
+}
+
+#[test]
+fn jobs_that_arrive_late_start_although_messages_get_lost() {
+    let text =
+        "version: 1\nname: late\ncontainer: {pools: {n: {count: 12, cpu: 4}}, generate: {topology: ring}}
+resources: {cpu: {}}\nbidding: {strategy: {central: {at: n-0}}}\nnetwork: {loss: 0.3}
+workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 60s}, until: {jobs: 20}, when_full: wait}";
+    let plan = crate::support::plan_of_text("late", text);
+    for seed in 0..5 {
+        let outcome =
+            crate::support::outcome(&Plan { run: RunSettings { seed, ..plan.run }, ..plan.clone() }, None)
+                .into_jobs();
+        let started = |job: &usize| outcome.reservations.iter().any(|it| it.job as usize == *job);
+        assert_eq!((0..20).filter(started).count(), 20, "seed {seed}");
+    }
 }
 
 #[test]

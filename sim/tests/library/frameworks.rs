@@ -255,6 +255,14 @@ run: {{until: {{time: 5min}}}}"
 }
 
 #[test]
+fn an_event_after_the_time_limit_does_not_happen() {
+    let text = "version: 1\nname: late\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}}, edges: [[A, B]]}\nresources: {cpu: {}}
+frameworks: {batch: {workload: {jobs: {x: {demand: {cpu: 1}, lifetime: 3s}}, until: {jobs: 3}}, host: {cpu: 1}}}
+bidding: {strategy: contract_net}\nevents: [{at: 10h, crash: B}]\nrun: {until: {time: 1min}}";
+    assert!(run(&plan_of_text("late", text), 0).ended_at <= 60 * SECOND);
+}
+
+#[test]
 fn the_means_of_a_long_bursty_run_are_those_of_its_jobs() {
     // Each burst has many changes and a high ratio; the long time after it has few changes and a low one.
     let text = "version: 1\nname: bursts\ncontainer: {nodes: {A: {cpu: 8}}}\nresources: {cpu: {}}

@@ -180,6 +180,21 @@ network: {{latency: 1s}}\nrun: {{until: {{messages: 3, time: {time}}}}}"
 }
 
 #[test]
+fn a_time_limit_hides_no_refusal_and_no_outage() {
+    let until = |time: &str| {
+        let text = format!(
+            "version: 1\nname: two\ncontainer: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 99}}}}, edges: [[A, B]]}}\nresources: {{cpu: {{}}}}
+workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 20}}, arrivals: {{interval: 1s}}, when_full: wait}}
+bidding: {{strategy: contract_net}}\nevents: [{{at: 9500ms, crash: B, lasts: 200s}}]\nrun: {{until: {{time: {time}}}}}"
+        );
+        crate::support::run(&crate::support::plan_of_text("two", &text)).jobs().clone()
+    };
+    let [cut, whole] = ["100s", "1h"].map(until);
+    assert!(whole.refused.entry_down > 0 && cut.refused == whole.refused, "{cut:?}");
+    assert!(cut.disturbed.unwrap().longest_outage_ms > Some(85_000.0));
+}
+
+#[test]
 fn the_load_of_a_long_run_has_the_same_mean_as_its_jobs() {
     // Bursts of many changes, and long pauses between them: few of the rows that are kept fall into a pause.
     let line = |job: u64| format!("{job} {} 0 {} 1\n", job / 50 * 1_000 + job % 50, 40 + job % 7);

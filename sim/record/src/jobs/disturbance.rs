@@ -18,7 +18,7 @@ pub struct Disturbed {
     pub waiting: u64,
     /// Half of the outages were at most so long, in milliseconds; `null` if no job ran again.
     pub median_outage_ms: Option<f64>,
-    /// The longest outage in milliseconds.
+    /// The longest outage in milliseconds. One that lasts until the end of the run counts with its length so far.
     pub longest_outage_ms: Option<f64>,
     /// How many jobs ran on two nodes at once, as can happen beyond a partition.
     #[serde(default)]

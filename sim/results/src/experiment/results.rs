@@ -281,6 +281,7 @@ impl VariantSummary {
         let jobs = match key.split_once(".wait_s.") {
             Some((framework, _)) => format!("{framework}.jobs.waiting"),
             None if key.starts_with("time_to_place_ms.") => "jobs.waiting".to_owned(),
+            None if key == "disturbed.longest_outage_ms" => "disturbed.waiting".to_owned(),
             None => return false,
         };
         self.metrics.get(&jobs).is_some_and(|waiting| waiting.spread.most > 0.0)

@@ -43,9 +43,9 @@ fn outages(outcome: &JobsOutcome) -> Vec<Outage<'_>> {
     outages.collect_vec().into_iter().rev().collect()
 }
 
-/// What events and jobs of a higher priority did to jobs; `None` if nothing could take the node of a job, and nothing did.
+/// What events and jobs of a higher priority did to jobs; `None` if nothing could take the node of a job.
 pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option<Disturbed> {
-    if plan.faults.is_empty() && !workload(plan).has_priorities() && outcome.interrupted.is_empty() {
+    if !plan.needs_resilience() && !workload(plan).has_priorities() {
         return None;
     }
     let schedule = FaultTimeline::new(plan, seed).ok()?;
@@ -83,6 +83,8 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     });
     let total = statistics(&outages.iter().collect_vec());
     let ends = counts(outages.iter().filter(|outage| outage.next.is_none()).map(|last| last.record.state));
+    let waiting = outages.iter().filter(|it| it.next.is_none() && it.record.state == JobState::Waiting);
+    let lasting = waiting.map(|outage| outcome.ended_at.saturating_sub(outage.stay.ended)).max();
     let doubled = doubled(&reservations, outcome.ended_at);
     let repeated = reservations.iter().filter(|reservation| {
         let job = &outcome.jobs[reservation.job as usize];
@@ -95,7 +97,11 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
         lost: ends.lost,
         waiting: ends.waiting,
         median_outage_ms: total.median_outage_ms,
-        longest_outage_ms: total.longest_outage_ms,
+        longest_outage_ms: lasting
+            .map(milliseconds)
+            .into_iter()
+            .chain(total.longest_outage_ms)
+            .reduce(f64::max),
         doubled: doubled.iter().map(|(job, ..)| job).dedup().count() as u64,
         doubled_ms: milliseconds(doubled.iter().map(|(_, from, to)| to - from).sum()),
         repeated: repeated.unique_by(|reservation| reservation.job).count() as u64,
