@@ -366,7 +366,7 @@ const VIEWER = {
   begin() {
     addChoice("by", "Group nodes by", GROUPINGS.map(([name]) => [name, name]), MAP.by, (name) => (MAP.by = name));
     addChoice("resource", "Show use of", RESOURCES.map((name, position) => [position, name]), MAP.resource, (position) => (MAP.resource = Number(position)));
-    const notes = [STAGE.each > 1 && `Each tile stands for ${STAGE.each} neighbouring nodes of ${trimmed(SUMMARY.nodes)}.`, STAGE.each > 1 && RUN.isLive && "Only the page of the finished run shows how full they are.", RUN.replay.levels.length > 0 && !RUN.isLive && `With ${trimmed(SUMMARY.jobs.arrived)} jobs, the map shows how full nodes were at ${RUN.replay.levels.length} moments, without single jobs.`, isDivided() && `Each small square is one ${RESOURCES[MAP.resource]}; those of a node stand together.`];
+    const notes = [STAGE.each > 1 && `Each tile stands for ${STAGE.each} neighbouring nodes of ${trimmed(SUMMARY.nodes)}.`, RUN.replay.levels.length > 0 && !RUN.isLive && `With ${trimmed(SUMMARY.jobs.arrived)} jobs, the map shows how full nodes were at ${RUN.replay.levels.length} moments, without single jobs.`, isDivided() && `Each small square is one ${RESOURCES[MAP.resource]}; those of a node stand together.`];
     byId("replay-notes").textContent = notes.filter(Boolean).join(" ");
     showDisturbed();
     showJudged(byId("conditions"));
