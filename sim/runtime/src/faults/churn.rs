@@ -111,6 +111,18 @@ mod tests {
     }
 
     #[test]
+    fn links_fail_at_their_rate_although_most_nodes_have_none() {
+        let mut builder = ContainerBuilder::default();
+        let nodes: Vec<ContainerId> = (0..10).map(|node| builder.node(format!("n{node}"))).collect();
+        builder.undirected(nodes[0], nodes[1]);
+        let kind = ChurnKind::Link;
+        let churn =
+            Churn { per_second: 1_000.0, from: 0, until: SECOND, kind, lasts: None, nodes: Vec::new() };
+        let count = faults(&churn, 0, &builder.build(), 7, &mut Allowance::default()).unwrap().len();
+        assert!((900..1_100).contains(&count), "{count}");
+    }
+
+    #[test]
     fn too_many_faults_are_refused_instead_of_truncated() {
         let crash = || ChurnKind::Crash { memory: false };
         let count = drawn(crash(), Allowance::default()).unwrap();
