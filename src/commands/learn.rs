@@ -105,8 +105,13 @@ pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
     // The scenario may name the table that is about to be learned.
     let credits = ("credits".to_owned(), Rule::BestFit.name().unwrap_or_default().to_owned());
     let plan = load_one(&file, None, chain([credits], assignments).collect())?;
-    let Some(workload) = plan.workload().filter(|it| !it.kinds.is_empty() && plan.frameworks().is_empty())
-    else {
+    if !plan.frameworks().is_empty() {
+        bail!(
+            "{} has frameworks; bids can only be learned for the jobs of a top-level `workload`",
+            file.display()
+        );
+    }
+    let Some(workload) = plan.workload().filter(|workload| !workload.kinds.is_empty()) else {
         bail!("{} has no `workload`, so there is nothing to learn from", file.display());
     };
     let (name, container) = (&plan.name, &plan.instance.container);
