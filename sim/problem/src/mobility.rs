@@ -65,7 +65,7 @@ impl Entity {
         let passed = self.way.partition_point(|point| point.at < at);
         if passed < self.way.len() && passed > 0 {
             // What is left of a time in which it is away must not become a leg.
-            let is_there = self.way[passed].at - self.way[passed - 1].at <= self.longest_leg;
+            let is_there = self.is_there(at - 1);
             self.way.truncate(passed);
             self.way.extend(is_there.then_some(WayPoint { at, place }));
         }

@@ -50,10 +50,9 @@ impl<T: State> Course<T> {
         self.samples.push_with(|| (state.clone(), self.sums.clone()));
     }
 
-    /// The present state with its means since time 0; `None` at that time.
-    pub fn overall(&self, now: &T) -> Option<T> {
-        let means = self.sums.iter().map(|sum| *sum as f64 / now.at() as f64);
-        (now.at() > 0).then(|| now.with_means(&Vec::from_iter(means)))
+    /// The present state with its means since time 0. At that time, they are 0.
+    pub fn overall(&self, now: &T) -> T {
+        now.with_means(&Vec::from_iter(self.sums.iter().map(|sum| *sum as f64 / now.at().max(1) as f64)))
     }
 
     /// At most `most` earlier states and the present one, each with its means.

@@ -11,7 +11,7 @@
 //! both ways to place jobs drive the same one. If the entry goes down, its hosts fall back to the cluster, and a new scheduler starts
 //! with the node.
 
-mod reach;
+mod hosts;
 mod scheduler;
 mod tracker;
 
@@ -22,7 +22,7 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::{Job, Room};
 
-use self::reach::Reach;
+use self::hosts::WorkingHosts;
 use crate::faults::FaultTimeline;
 
 pub use scheduler::{Order, Scheduler};
@@ -38,7 +38,7 @@ pub struct Frameworks {
     pub most: Vec<u32>,
     pub seed: u64,
     /// For each framework, which hosts work; empty if nothing fails, or if frameworks know of it at once.
-    reach: Vec<Reach>,
+    working: Vec<WorkingHosts>,
 }
 
 impl Frameworks {
@@ -62,17 +62,13 @@ impl Frameworks {
             near.map(|(node, _)| hosts(node)).fold(0, u32::saturating_add)
         };
         let faults = faults.filter(|_| !plan.frameworks().is_empty()).cloned().map(Arc::new);
+        let working = |framework| Some(WorkingHosts::new(framework, &plan.instance, faults.as_ref()?));
         Arc::new(Self {
             queues: plan.frameworks().iter().enumerate().map(queue).collect(),
             most: plan.frameworks().iter().map(most).collect(),
             all: plan.jobs().map(|jobs| Arc::clone(&jobs.frameworks)).unwrap_or_default(),
             seed,
-            reach: faults
-                .iter()
-                .flat_map(|faults| {
-                    plan.frameworks().iter().map(move |it| Reach::new(it, &plan.instance, faults))
-                })
-                .collect(),
+            working: plan.frameworks().iter().filter_map(working).collect(),
         })
     }
 

@@ -523,7 +523,6 @@ impl JobTracker {
         let ended_at = self.load.at;
         let reservations = self.settle();
         let course = self.course.rows(&self.load, JobsOutcome::MOST_LOADS);
-        let overall = self.course.overall(&self.load).map(|load| load.mean_allocated);
         let mut jobs = self.jobs;
         jobs.truncate(self.load.arrived as usize);
         JobsOutcome {
@@ -534,7 +533,7 @@ impl JobTracker {
             amounts: self.amounts,
             course,
             rooms: self.rooms,
-            mean_allocated: overall.unwrap_or_else(|| vec![0.0; self.load.allocated.len()]),
+            mean_allocated: self.course.overall(&self.load).mean_allocated,
             ended_at,
             awards: self.awards,
             ..JobsOutcome::default()

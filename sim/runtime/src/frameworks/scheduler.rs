@@ -245,8 +245,8 @@ impl Scheduler {
             self.ends.pop_first();
             let started = at - self.jobs()[job as usize].0.runs.unwrap_or(0);
             let is_silent = |host: &u32| {
-                let known = self.frameworks.reach.get(self.number).zip(self.nodes.get(host));
-                known.is_some_and(|(reach, (node, since))| reach.is_silent(*node, [*since, started, at]))
+                let known = self.frameworks.working.get(self.number).zip(self.nodes.get(host));
+                known.is_some_and(|(hosts, (node, since))| hosts.is_silent(*node, [*since, started, at]))
             };
             let silent: Vec<u32> = self.running[&job].iter().copied().filter(is_silent).collect();
             if silent.is_empty() {

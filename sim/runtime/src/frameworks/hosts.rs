@@ -12,8 +12,8 @@ use parking_lot::Mutex;
 
 use crate::faults::FaultTimeline;
 
-/// What one framework can reach over time.
-pub struct Reach {
+/// Which hosts of one framework work, and when.
+pub struct WorkingHosts {
     framework: Framework,
     faults: Arc<FaultTimeline>,
     instance: Arc<Instance>,
@@ -29,7 +29,7 @@ struct Phase {
     problem: Arc<Instance>,
 }
 
-impl Reach {
+impl WorkingHosts {
     pub fn new(framework: &Framework, instance: &Arc<Instance>, faults: &Arc<FaultTimeline>) -> Self {
         let changes = faults.steps().iter().map(|step| step.at).chain(faults.link_changes().into_keys());
         let mut phases: Vec<Nanos> = changes.chain([0]).ordered().collect();
