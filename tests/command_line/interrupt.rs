@@ -76,6 +76,14 @@ fn an_interrupted_search_for_the_optimum_neither_fails_a_test_nor_is_blessed() {
     assert_eq!(text(), before);
 }
 
+/// Interrupts a comparison in its second run, and checks that only the first one counts.
+fn keeps_one_of_two_runs(running: Running) {
+    running.interrupt();
+    let ended = running.ended();
+    let study = &serde_json::from_str::<serde_json::Value>(&ended.output).unwrap()["study"];
+    assert_eq!((ended.code, &study["runs"], &study["interrupted"]), (Some(130), &1.into(), &1.into()));
+}
+
 #[test]
 fn a_comparison_that_is_interrupted_in_the_search_for_an_optimum_keeps_the_finished_runs() {
     let place = hard();
@@ -85,11 +93,7 @@ fn a_comparison_that_is_interrupted_in_the_search_for_an_optimum_keeps_the_finis
         .replace("nodes: 300", "nodes: 10");
     std::fs::write(place.path("easy.yaml"), easy).unwrap();
     let arguments = "compare -v -j 1 --no-charts --format json --with exact --problems 1 easy.yaml hard.yaml";
-    let running = run_until(&place, arguments, "nodes=300");
-    running.interrupt();
-    let ended = running.ended();
-    let study = &serde_json::from_str::<serde_json::Value>(&ended.output).unwrap()["study"];
-    assert_eq!((ended.code, &study["runs"], &study["interrupted"]), (Some(130), &1.into(), &1.into()));
+    keeps_one_of_two_runs(run_until(&place, arguments, "nodes=300"));
 }
 
 #[test]
@@ -100,11 +104,7 @@ fn an_interrupt_ends_a_heuristic_and_its_result_does_not_count() {
         conditions: [{diff: {nodes: [x, y, z]}}]\n";
     let place = Place::with(&[("tight.yaml", scenario)]);
     let arguments = "compare -v -j 1 --no-charts --format json --seeds 1 --with coalition,evolutionary:max_steps=1000000 tight.yaml";
-    let running = run_until(&place, arguments, "solver begins");
-    running.interrupt();
-    let ended = running.ended();
-    let study = &serde_json::from_str::<serde_json::Value>(&ended.output).unwrap()["study"];
-    assert_eq!((ended.code, &study["runs"], &study["interrupted"]), (Some(130), &1.into(), &1.into()));
+    keeps_one_of_two_runs(run_until(&place, arguments, "solver begins"));
 }
 
 #[test]
