@@ -94,12 +94,12 @@ function takeScene({ at, course, levels, moves }) {
   }
 }
 
-/** Says on the map that it is not that of this moment. */
+/** Covers a map that shows another moment, and says so. */
 function veil(canvas) {
   const context = canvas.getContext("2d"), { clientWidth: width, clientHeight: height } = canvas, middle = Math.min(height / 2, 120);
   faded(context, 0.9, () => fillBox(context, [0, 0, width, height], COLORS.paper));
   useFont(context, 600, 14, "center");
-  writeText(context, "The map of this moment is missing.", width / 2, middle - 11, COLORS.ink, COLORS.paper);
+  writeText(context, MAP_IS_MISSING, width / 2, middle - 11, COLORS.ink, COLORS.paper);
   writeText(context, "The report has the whole run.", width / 2, middle + 11, COLORS.ink, COLORS.paper);
 }
 

@@ -8,7 +8,7 @@ pub fn count(number: u64) -> String {
     }
 }
 
-/// A count with its noun: `1 node`, `2 nodes`.
+/// A count with its noun: `1 node`, `2 nodes`, `3 entities`.
 pub fn counted(number: u64, noun: &str) -> String {
     let (stem, ending) = match noun.strip_suffix('y') {
         _ if number == 1 => (noun, ""),

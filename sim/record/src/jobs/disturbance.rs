@@ -10,7 +10,7 @@ pub struct Disturbed {
     /// How often that was to make room for a job of a higher priority.
     #[serde(default)]
     pub preempted: u64,
-    /// How often such a job ran again.
+    /// How often a job ran again after it had lost its node.
     pub resumed: u64,
     /// How many of them found no other node.
     pub lost: u64,

@@ -15,10 +15,13 @@ const MOST_LISTED = 12;
 /** A live page has no sample of the time before the first job. */
 const sampleAt = (time) => Math.max(RUN.isLive ? -1 : 0, upTo(COURSE.at, time) - 1);
 
+const MAP_IS_MISSING = "The map of this moment is missing.";
+
 /** Whether the map shows the nodes as they were at a time. A live page only has the moments that it received. */
 function isSeen(time) {
+  if (!RUN.isLive) return true;
   const changed = COURSE.at[sampleAt(time)], seen = LEVELS.findLast(([at]) => at <= time)?.[0];
-  return !RUN.isLive || changed === undefined || changed - seen <= AXIS.end / 100;
+  return changed === undefined || changed - seen <= AXIS.end / 100;
 }
 
 /** How often jobs had lost a node. Large and live runs do not list every time. */
@@ -34,11 +37,11 @@ const shareAt = (time, resource) => JOBS.length === 0 ? COURSE.allocated[resourc
 const needs = (kind) => STAGE.kinds[kind][1].map(amountsText).join(" and ");
 const hasJobs = SUMMARY.jobs.arrived > 0 || RUN.isLive === true;
 
-/** The band is about this many pixels wide. */
+/** The most steps of the band. Each is one or two pixels wide. */
 const BAND_STEPS = 600;
 
 /**
- * The jobs that run and wait, as the band draws them. Courses with more rows than pixels, and those of frameworks, which are added up, become
+ * The jobs that run and wait, as the band draws them. Courses with more rows than steps, and those of frameworks, which are added up, become
  * means over equal steps. Single moments would miss bursts, or show waves that are not there.
  */
 function bandSeries() {
@@ -345,7 +348,7 @@ const VIEWER = {
   inspect: (time) => (VIEW.job !== null && JOBS[VIEW.job] ? inspectJob(VIEW.job) : VIEW.node !== null ? inspectTile(VIEW.node, time) : inspectAll(time)),
   told(time) {
     const scene = sceneAt(time), down = scene.states.filter((state) => state === "d").length;
-    const groups = !isSeen(time) ? ["The map of this moment is missing."] : (MAP.laid?.heads ?? []).map(({ group }) => `${group.name}: ${groupText(group, scene)}`);
+    const groups = !isSeen(time) ? [MAP_IS_MISSING] : (MAP.laid?.heads ?? []).map(({ group }) => `${group.name}: ${groupText(group, scene)}`);
     return `${counted(SUMMARY.nodes, "node")} at ${momentText(time)}${MAP.by === "nothing" ? "" : ` by ${MAP.by}`}, ${down} down; ${percent(shareAt(time, MAP.resource))} of ${RESOURCES[MAP.resource]} in use. ${groups.slice(0, 20).join("; ")}`;
   },
   choices: () => [["Nodes", "n", STAGE.names]],
