@@ -107,6 +107,13 @@ pub enum Content {
         server: u8,
         /// The term.
         term: u32,
+        /// Whether it has a list of jobs. One that has just lost its disk has none.
+        is_informed: bool,
+    },
+    /// The leader is about to stop.
+    Resigned {
+        /// Its term.
+        term: u32,
     },
 }
 
@@ -399,7 +406,10 @@ impl ControlPlane {
         match input {
             JobInput::Start => step.start(),
             JobInput::Resumed => step.resume(),
-            JobInput::Leaving => step.report(true),
+            JobInput::Leaving => {
+                step.report(true);
+                step.resign();
+            }
             JobInput::ProblemChanged(problem) => step.adapt(problem),
             JobInput::Timer(timer) => match timer.into() {
                 Alarm::Arrival => step.arrive(),
@@ -434,6 +444,7 @@ impl ControlPlane {
                     Content::Append { changes, .. } => 10 + changes.len() * 14,
                     Content::Appended { .. } | Content::Granted { .. } => 9,
                     Content::Vote { .. } => 13,
+                    Content::Resigned { .. } => 5,
                 };
                 HEADER + back.len() * 2 + content
             }
@@ -459,6 +470,7 @@ impl ControlPlane {
                 Content::Appended { server, .. } => format!("{} knows that", name(*server)),
                 Content::Vote { server, .. } => format!("may {} lead?", name(*server)),
                 Content::Granted { .. } => "yes, lead".to_owned(),
+                Content::Resigned { .. } => "the leader stops".to_owned(),
             },
             Message::Down { orders, .. } => {
                 format!("start {} jobs, stop {}", orders.start.len(), orders.stop.len())
@@ -582,6 +594,13 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.expect_arrival();
     }
 
+    /// A job is not lost as long as some node looks after it: its entry until a leader confirms it, and every server that knows it.
+    fn tell_if_held(&mut self, job: u32) {
+        let is_listed = self.node.server.as_ref().is_some_and(|server| server.holds(job));
+        let is_held = is_listed || self.node.news.iter().any(|it| it.job == job && it.what == What::Arrived);
+        self.world.tell(job, if is_held { JobEvent::Waits } else { JobEvent::LetGo });
+    }
+
     fn beat(&mut self) {
         if self.is_watchful() && self.now >= self.node.beats_at {
             self.node.beats_at = self.now + self.net.times.heartbeat;
@@ -681,13 +700,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             return;
         }
         let is_known = |news: &JobUpdate| news.number <= heard;
-        // If this node leads, it looks after these jobs as a server from now on.
-        let leads = self.node.server.as_ref().is_some_and(|server| server.leads);
-        let is_taken_over = |news: &&JobUpdate| is_known(news) && news.what == What::Arrived && !leads;
-        for news in self.node.news.iter().filter(is_taken_over) {
-            self.world.tell(news.job, JobEvent::LetGo);
-        }
-        self.node.news.retain(|news| !is_known(news));
+        let known: Vec<_> = self.node.news.extract_if(.., |news| is_known(news)).collect();
+        known.iter().filter(|news| news.what == What::Arrived).for_each(|news| self.tell_if_held(news.job));
         let is_new = (term, version) > self.node.orders;
         self.node.orders = (term, version);
         let is_meant = |job: &u32| start.binary_search_by_key(job, |(job, _)| *job).is_ok();

@@ -163,11 +163,56 @@ fn another_server_takes_over_from_a_leader_that_is_lost() {
     assert!(started.len() > 40, "{}", started.len());
 }
 
+/// Jobs that need little, and run for ever.
+fn small_jobs(servers: &[&str], jobs: u64) -> Plan {
+    let mut plan = plan(servers, jobs);
+    plan.workload_mut().kinds = vec![Kind::single("web", [WHOLE / 10])];
+    plan
+}
+
+#[test]
+fn servers_of_an_idle_cluster_do_not_split_their_votes() {
+    let mut plan = plan(&["n0", "n1", "n2"], 3);
+    plan.workload_mut().arrivals = Some(Distribution::Constant(31 * SECOND));
+    happens(&mut plan, 61 * SECOND, Fault::Crash(ContainerId(0)), None);
+    let starts = (0..5).filter_map(|seed| run(&plan, seed).jobs[2].started).collect::<Vec<_>>();
+    assert!(!starts.is_empty() && starts.iter().all(|at| *at < 78 * SECOND), "{starts:?}");
+}
+
+#[test]
+fn servers_can_be_replaced_one_after_another() {
+    let mut plan = small_jobs(&["n0", "n1", "n2"], 20);
+    for server in 0..3 {
+        let at = (60 + 15 * u64::from(server)) * SECOND;
+        happens(&mut plan, at, Fault::Leave(ContainerId(server)), Some(10 * SECOND));
+    }
+    assert!(run(&plan, 1).jobs.iter().all(|job| job.state == JobState::Running));
+}
+
+#[test]
+fn a_server_without_its_disk_does_not_help_one_to_lead_that_has_missed_jobs() {
+    let mut plan = small_jobs(&["n0", "n1", "n2"], 20);
+    // Only n0 and n1 hear of the jobs. Then n0 is out of reach for a while, and n1 forgets them.
+    happens(&mut plan, 0, Fault::Partition(vec![ContainerId(2)]), Some(30 * SECOND));
+    happens(&mut plan, 30 * SECOND, Fault::Partition(vec![ContainerId(0)]), Some(100 * SECOND));
+    happens(&mut plan, 30 * SECOND, Fault::Crash(ContainerId(1)), Some(SECOND));
+    assert!(run(&plan, 1).jobs.iter().all(|job| job.state == JobState::Running));
+}
+
+#[test]
+fn a_job_that_a_server_knows_waits_while_none_can_lead() {
+    let mut plan = plan(&["n0", "n1", "n2"], 10);
+    happens(&mut plan, 30 * SECOND, Fault::Partition(vec![ContainerId(1)]), None);
+    happens(&mut plan, 30 * SECOND, Fault::Crash(ContainerId(0)), None);
+    let jobs = run(&plan, 1).jobs;
+    let count = |state| jobs.iter().filter(|job| job.state == state).count();
+    assert_eq!((count(JobState::Running), count(JobState::Waiting)), (5, 5));
+}
+
 #[test]
 fn a_node_that_restarts_between_two_reports_gets_its_jobs_back_and_can_pass_on_new_ones() {
     for seed in 0..10 {
-        let mut plan = plan(&["n0"], 200);
-        plan.workload_mut().kinds = vec![Kind::single("web", [WHOLE / 10])];
+        let mut plan = small_jobs(&["n0"], 200);
         plan.workload_mut().arrivals = Some(Distribution::Constant(SECOND / 5));
         for node in 1..6 {
             let crash = Fault::Crash(ContainerId(node));

@@ -4,7 +4,8 @@
 //! others steps down. Who has not heard from a leader for some time asks for votes, and gets them only from servers that know no more than it does
 //! (after Raft: Ongaro and Ousterhout, "In search of an understandable consensus algorithm", 2014).
 //!
-//! A server that restarts without memory has lost its disk. If it was the only one, all jobs are forgotten.
+//! A server that restarts without memory has lost its disk. If it was the only one, all jobs are forgotten. Otherwise it may have been one of the few
+//! that knew a change. So until a leader has told it all jobs again, its vote counts only if all servers agree.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -85,12 +86,13 @@ pub struct Server {
     own: u8,
     /// The term in which it leads, follows, or has voted.
     term: u32,
-    pub(super) leads: bool,
-    /// The last term in which it wanted to lead, and who voted for it.
+    leads: bool,
+    /// The last term in which it wanted to lead, who voted for it, and which of those have their list of jobs.
     bid: u32,
     votes: u8,
-    /// When it may ask for votes again.
-    asks_at: Nanos,
+    informed: u8,
+    /// When it last asked for votes, or gave its own.
+    asked: Nanos,
     /// When it last heard from the leader; as leader, from most of the others.
     heard: Nanos,
     records: BTreeMap<u32, Record>,
@@ -123,7 +125,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             leads: false,
             bid: 0,
             votes: 0,
-            asks_at: 0,
+            informed: 0,
+            asked: 0,
             heard: self.now,
             records: settled.collect_one_by_one(),
             last: (u32::from(is_first), u32::from(is_first)),
@@ -137,6 +140,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             spare: MOST_REPEATS,
             monitors_at: 0,
         }));
+        self.net.settled.keys().filter(|_| is_first).for_each(|job| self.tell_if_held(*job));
         if own == 0 && is_first || is_alone {
             self.lead();
         }
@@ -162,8 +166,13 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let may_be_lost = self.net.reliability.is_some() && server.spare > 0 && server.has_open_orders();
         if !is_pending && (is_watchful || may_be_lost || server.holds_back(now)) {
             server.spare -= u32::from(!is_watchful);
-            server.watches_at = now + WATCH;
-            self.set(now + WATCH, Alarm::Watch);
+            // If servers only asked for votes at the same regular times, they would split the votes.
+            let next = match server.leads {
+                true => now + WATCH,
+                false => server.asks_next(self.net).clamp(now, now + WATCH),
+            };
+            server.watches_at = next;
+            self.set(next, Alarm::Watch);
         }
     }
 
@@ -202,9 +211,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         server.peers = vec![Peer { version: 0, heard: now }; net.servers.len()];
         server.heard = now;
         server.waiting.clear();
-        let mut held = Vec::new();
         for (job, record) in server.records.iter().filter(|(_, record)| !record.is_over) {
-            held.push(*job);
             match &record.place {
                 Some((node, units)) => {
                     let view = &mut server.views[node.index()];
@@ -217,7 +224,6 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 }
             }
         }
-        held.into_iter().for_each(|job| self.world.tell(job, JobEvent::Waits));
         self.place_waiting();
         self.pass_on();
     }
@@ -231,12 +237,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
         let (own, most) = (server.own, self.net.servers.len() / 2 + 1);
         if !server.leads {
-            // They do not all ask at once.
-            let patience = self.net.times.takeover + SECOND * u64::from(own);
-            if is_watchful && now >= server.asks_at.max(server.heard + patience) {
+            if is_watchful && now >= server.asks_next(self.net) {
                 server.bid = server.bid.max(server.term) + 1;
-                server.votes = 1 << own;
-                server.asks_at = now + patience;
+                (server.votes, server.informed) = (1 << own, u8::from(server.is_informed()) << own);
+                server.asked = now;
                 let (term, last) = (server.bid, server.last);
                 self.tell_servers(&Content::Vote { server: own, term, last });
             }
@@ -257,14 +261,17 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.expect_watch();
     }
 
+    /// A leader that is about to stop says so, and the others need not wait for it (`ReleaseOnCancel` of kube-scheduler).
+    pub(super) fn resign(&mut self) {
+        if let Some(server) = self.node.server.as_ref().filter(|server| server.leads) {
+            self.tell_servers(&Content::Resigned { term: server.term });
+        }
+    }
+
     fn step_down(&mut self) {
         let Some(server) = &mut self.node.server else { return };
         server.heard = self.now;
         if std::mem::replace(&mut server.leads, false) {
-            // The node keeps jobs that arrived here until a leader confirms them.
-            let is_own = |job: u32| self.node.news.iter().any(|it| it.job == job && it.what == What::Arrived);
-            let unfinished = server.records.iter().filter(|(job, record)| !record.is_over && !is_own(**job));
-            unfinished.for_each(|(job, _)| self.world.tell(*job, JobEvent::LetGo));
             self.send_beacon();
         }
     }
@@ -326,14 +333,17 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 let Some(server) = &mut self.node.server else { return };
                 // Messages can overtake each other.
                 let is_outdated = server.last.0 == term && version < server.last.1;
+                let mut changed = Vec::new();
                 if !is_outdated && (is_complete || server.last.0 == term) {
                     if is_complete {
-                        server.records.clear();
+                        changed.extend(std::mem::take(&mut server.records).into_keys());
                     }
+                    changed.extend(changes.iter().map(|Change(job, _)| *job));
                     server.records.extend(changes.into_iter().map(|Change(job, record)| (job, record)));
                     server.last = (term, version);
                 }
                 let (own, version) = (server.own, server.last.1 * u32::from(server.last.0 == term));
+                changed.into_iter().for_each(|job| self.tell_if_held(job));
                 self.post(leader, Route::new(), Content::Appended { server: own, term, version });
             }
             Content::Appended { server: peer, term, version } if server.leads && term == server.term => {
@@ -350,23 +360,33 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 // The next own question must be above this one, or servers that know less could keep the others from leading for ever.
                 let before = server.bid;
                 server.bid = before.max(term);
-                if term > server.term.max(before) && last >= server.last && is_alone {
-                    (server.term, server.heard) = (term, now);
-                    let own = server.own;
-                    self.post(other, Route::new(), Content::Granted { server: own, term });
+                // A server that votes for another one in the term that it has asked for itself can no longer win it.
+                if term > server.term && term >= before && last >= server.last && is_alone {
+                    (server.term, server.asked) = (term, now);
+                    let (own, is_informed) = (server.own, server.is_informed());
+                    self.post(other, Route::new(), Content::Granted { server: own, term, is_informed });
                 }
             }
-            Content::Granted { server: other, term }
+            Content::Granted { server: other, term, is_informed }
                 if !server.leads && term == server.bid && term > server.term =>
             {
                 server.votes |= 1 << other;
-                if server.votes.count_ones() as usize > self.net.servers.len() / 2 {
+                server.informed |= u8::from(is_informed) << other;
+                let all = self.net.servers.len() as u32;
+                if server.informed.count_ones() > all / 2 || server.votes.count_ones() == all {
                     (server.term, server.last.0) = (term, term);
                     self.lead();
                     self.send_beacon();
                 }
             }
-            Content::Appended { .. } | Content::Granted { .. } => {}
+            // The next term begins, so that no late message of that leader makes it seem to be there still.
+            Content::Resigned { term } if term == server.term => {
+                server.term += 1;
+                server.heard = now.saturating_sub(self.net.times.takeover);
+                (server.asked, server.watches_at) = (0, now);
+                self.expect_watch();
+            }
+            Content::Appended { .. } | Content::Granted { .. } | Content::Resigned { .. } => {}
         }
     }
 
@@ -450,7 +470,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 server.records.insert(job, record);
                 server.views[node.index()].due = next;
                 server.waiting.insert((Reverse(self.net.kind(job).priority), job));
-                self.world.tell(job, JobEvent::Waits);
+                self.tell_if_held(job);
             }
             (Some(record), What::Ended) if !record.is_over => {
                 (record.is_over, record.version) = (true, next);
@@ -468,7 +488,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                         self.take_back(job);
                     }
                 }
-                self.world.tell(job, JobEvent::LetGo);
+                self.tell_if_held(job);
             }
             (Some(record), What::Refused) if record.place.as_ref().is_some_and(|(at, _)| *at == node) => {
                 self.take_back(job);
@@ -568,6 +588,21 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 }
 
 impl Server {
+    /// When it will ask for votes, unless it hears from a leader. Servers do not all ask at once.
+    fn asks_next(&self, net: &super::ControlPlane) -> Nanos {
+        self.heard.max(self.asked) + net.times.takeover + SECOND * u64::from(self.own)
+    }
+
+    /// Whether it knows of a job that is not over.
+    pub(super) fn holds(&self, job: u32) -> bool {
+        self.records.get(&job).is_some_and(|record| !record.is_over)
+    }
+
+    /// Whether it has a list of jobs: since the start of the run, or from a leader.
+    fn is_informed(&self) -> bool {
+        self.last.0 > 0
+    }
+
     /// Whether jobs wait because the run has just begun, and some nodes have not reported yet. They would all go to the nearest ones.
     fn holds_back(&self, now: Nanos) -> bool {
         now < WATCH && !self.waiting.is_empty() && self.views.iter().any(|view| view.heard.is_none())

@@ -321,7 +321,7 @@ impl Checker<'_> {
         if self.outcome.reservations.is_empty() || !self.plan.frameworks().is_empty() {
             return Ok(());
         }
-        if self.has_lost_disks(Nanos::MAX) || self.ends_without_leader() {
+        if self.has_lost_disks(Nanos::MAX) {
             return Ok(());
         }
         let stays = self.outcome.interrupted.iter().into_group_map_by(|stay| stay.job);
@@ -370,17 +370,6 @@ impl Checker<'_> {
             steps.any(|(position, it)| it.node == **server && schedule.loses_memory(position))
         };
         servers.iter().filter(has_lost_disk).count() * 2 > servers.len()
-    }
-
-    /// Whether there is a control plane, and in the end no server can reach most of them.
-    fn ends_without_leader(&self) -> bool {
-        let servers = ControlPlane::servers(&self.plan.bidding.parameters, &self.plan.instance.container);
-        let can_lead = |server: &ContainerId| {
-            let side = self.network.side_at(*server, FaultTimeline::END);
-            let near = servers.iter().filter(|other| side[other.index()]).count();
-            !self.network.is_down(*server, FaultTimeline::END) && near * 2 > servers.len()
-        };
-        !servers.is_empty() && !servers.iter().any(can_lead)
     }
 
     /// The jobs that ran when the run started: nobody placed them.
