@@ -33,7 +33,7 @@ use serde::{Deserialize, Serialize};
 use crate::arrivals::Arrivals;
 use crate::contract_net::{JobEvent, JobInput, JobWorld, Reliability, Route, Tasks};
 use crate::strategy::Timer;
-use server::{Change, Server};
+use server::{Change, LostNodes, Server};
 
 /// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -82,6 +82,8 @@ pub enum Content {
         is_complete: bool,
         /// The jobs.
         changes: Vec<Change>,
+        /// The nodes that count as lost.
+        lost: LostNodes,
     },
     /// A server has everything up to a version.
     Appended {
@@ -114,6 +116,8 @@ pub enum Content {
     Resigned {
         /// Its term.
         term: u32,
+        /// The nodes that count as lost, with itself.
+        lost: LostNodes,
     },
 }
 
@@ -441,10 +445,10 @@ impl ControlPlane {
                         };
                         20 + report.news.iter().map(news).sum::<usize>()
                     }
-                    Content::Append { changes, .. } => 10 + changes.len() * 14,
+                    Content::Append { changes, lost, .. } => 10 + changes.len() * 14 + lost.len() * 8,
                     Content::Appended { .. } | Content::Granted { .. } => 9,
                     Content::Vote { .. } => 13,
-                    Content::Resigned { .. } => 5,
+                    Content::Resigned { lost, .. } => 5 + lost.len() * 8,
                 };
                 HEADER + back.len() * 2 + content
             }
@@ -561,6 +565,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             self.node.room.give_back(self.net.demand(job), &held);
             self.begin(job, held);
         }
+        // Another server may lead by now.
+        if self.net.servers.len() > 1 {
+            self.step_down();
+        }
         self.reopen_server();
         if self.is_watchful() {
             self.set(self.now, Alarm::Beat);
@@ -595,7 +603,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     /// A job is not lost as long as some node looks after it: its entry until a leader confirms it, and every server that knows it.
-    fn tell_if_held(&mut self, job: u32) {
+    fn tell_whether_held(&mut self, job: u32) {
         let is_listed = self.node.server.as_ref().is_some_and(|server| server.holds(job));
         let is_held = is_listed || self.node.news.iter().any(|it| it.job == job && it.what == What::Arrived);
         self.world.tell(job, if is_held { JobEvent::Waits } else { JobEvent::LetGo });
@@ -701,7 +709,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
         let is_known = |news: &JobUpdate| news.number <= heard;
         let known: Vec<_> = self.node.news.extract_if(.., |news| is_known(news)).collect();
-        known.iter().filter(|news| news.what == What::Arrived).for_each(|news| self.tell_if_held(news.job));
+        known
+            .iter()
+            .filter(|news| news.what == What::Arrived)
+            .for_each(|news| self.tell_whether_held(news.job));
         let is_new = (term, version) > self.node.orders;
         self.node.orders = (term, version);
         let is_meant = |job: &u32| start.binary_search_by_key(job, |(job, _)| *job).is_ok();

@@ -200,6 +200,51 @@ fn a_server_without_its_disk_does_not_help_one_to_lead_that_has_missed_jobs() {
 }
 
 #[test]
+fn a_leader_that_was_paused_does_not_give_its_old_list_to_a_server_without_a_disk() {
+    let mut plan = small_jobs(&["n0", "n1", "n2"], 100);
+    happens(&mut plan, 10 * SECOND, Fault::Pause(ContainerId(0)), Some(50 * SECOND));
+    happens(&mut plan, 55 * SECOND, Fault::Crash(ContainerId(2)), Some(4 * SECOND));
+    happens(&mut plan, 55 * SECOND, Fault::Partition(vec![ContainerId(1)]), Some(30 * SECOND));
+    let is_kept = |job: &JobRecord| matches!(job.state, JobState::Running | JobState::EntryDown);
+    assert!(run(&plan, 1).jobs.iter().all(is_kept));
+}
+
+#[test]
+fn nodes_obey_servers_that_have_all_lost_their_disks() {
+    let mut plan = small_jobs(&["n0", "n1", "n2"], 100);
+    happens(&mut plan, 10 * SECOND, Fault::Leave(ContainerId(0)), Some(SECOND));
+    (0..3).for_each(|it| happens(&mut plan, 50 * SECOND, Fault::Crash(ContainerId(it)), Some(SECOND)));
+    assert!(run(&plan, 1).jobs[60..].iter().all(|job| job.state == JobState::Running));
+}
+
+#[test]
+fn the_next_leader_sends_no_job_to_one_that_has_left() {
+    let mut plan = plan(&["n0", "n1", "n2"], 30);
+    plan.workload_mut().lifetime = Some(Distribution::Constant(SECOND / 2));
+    happens(&mut plan, 3 * SECOND + SECOND / 4 * 3, Fault::Leave(ContainerId(0)), None);
+    let waits = run(&plan, 1).jobs.into_iter().filter_map(|it| Some(it.started? - it.job.arrives));
+    assert!(waits.max().is_some_and(|longest| longest < 3 * SECOND));
+}
+
+#[test]
+fn servers_elect_a_leader_although_they_are_far_apart() {
+    let mut plan = small_jobs(&["n0", "n1", "n2"], 40);
+    plan.network.latency = Latency::Drawn(Distribution::Constant(1_100 * MILLISECOND));
+    happens(&mut plan, 20 * SECOND, Fault::Crash(ContainerId(0)), None);
+    assert!(run(&plan, 1).jobs.iter().all(|job| job.state != JobState::Waiting));
+}
+
+#[test]
+fn jobs_start_although_others_arrive_faster_than_servers_agree() {
+    let mut plan = small_jobs(&["n0", "n1", "n2"], 200);
+    plan.workload_mut().kinds = vec![Kind::single("web", [WHOLE / 100])];
+    plan.workload_mut().arrivals = Some(Distribution::Constant(20 * MILLISECOND));
+    plan.network.latency = Latency::Drawn(Distribution::Constant(100 * MILLISECOND));
+    let starts_soon = |it: &JobRecord| it.started.is_some_and(|at| at < it.job.arrives + SECOND);
+    assert!(run(&plan, 1).jobs.iter().all(starts_soon));
+}
+
+#[test]
 fn a_job_that_a_server_knows_waits_while_none_can_lead() {
     let mut plan = plan(&["n0", "n1", "n2"], 10);
     happens(&mut plan, 30 * SECOND, Fault::Partition(vec![ContainerId(1)]), None);

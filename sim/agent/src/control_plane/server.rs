@@ -28,6 +28,12 @@ const WATCH: Nanos = 2 * SECOND;
 /// A leader that most servers have not answered for this long steps down (`leader-elect-renew-deadline`).
 const RENEW: Nanos = 10 * SECOND;
 
+/// Each server has terms of its own, so that no two ask for the same one: a multiple of this, plus its position.
+const TERMS_PER_ROUND: u32 = 8;
+
+/// The nodes that count as lost, and since when.
+pub type LostNodes = Vec<(ContainerId, Nanos)>;
+
 /// What a server knows of a job.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Record {
@@ -61,16 +67,28 @@ struct View {
     jobs: BTreeMap<u32, u32>,
     /// Jobs that it should stop, likewise.
     stops: Vec<(u32, u32)>,
-    /// The last version that concerns it, and the last one that it has carried out.
-    version: u32,
+    /// What there is to tell it, and what it may be told because most servers know it.
+    latest: Mark,
+    agreed: Option<Mark>,
+    /// An earlier `latest` that will be agreed next. If changes never pause, `latest` itself never is.
+    next: Option<Mark>,
+    /// What was sent last, and when.
+    sent: (Mark, Nanos),
+    /// The last version that it has carried out.
     carried_out: u32,
-    /// The version that most servers must know before the node may hear more.
-    due: u32,
-    /// The last version that was sent, and when.
-    sent: (u32, Nanos),
-    /// The number of the last news from it, and whether it waits for a confirmation.
-    told: u32,
+    /// Whether it waits for a confirmation of its news.
     waits: bool,
+}
+
+/// How far the leader has come with a node.
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+struct Mark {
+    /// The last version that concerns the node.
+    version: u32,
+    /// The number of the last news from it.
+    told: u32,
+    /// The version that most servers must know before the node may hear of these two.
+    due: u32,
 }
 
 /// What the leader knows of another server.
@@ -88,13 +106,14 @@ pub struct Server {
     term: u32,
     leads: bool,
     /// The last term in which it wanted to lead, who voted for it, and which of those have their list of jobs.
-    bid: u32,
+    wanted: u32,
     votes: u8,
-    informed: u8,
-    /// When it last asked for votes, or gave its own.
-    asked: Nanos,
-    /// When it last heard from the leader; as leader, from most of the others.
-    heard: Nanos,
+    informed_votes: u8,
+    /// Until when it counts on the last leader, and until when on the last election in which it took part.
+    trusts_until: Nanos,
+    waits_until: Nanos,
+    /// The nodes that the last leader has found to be lost.
+    lost: LostNodes,
     records: BTreeMap<u32, Record>,
     /// The term and the version of the last change that it knows.
     last: (u32, u32),
@@ -123,11 +142,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             own: own as u8,
             term: if is_first || is_alone { u32::from(self.node.incarnation) + 1 } else { 0 },
             leads: false,
-            bid: 0,
+            wanted: 0,
             votes: 0,
-            informed: 0,
-            asked: 0,
-            heard: self.now,
+            informed_votes: 0,
+            trusts_until: 0,
+            waits_until: 0,
+            lost: Vec::new(),
             records: settled.collect_one_by_one(),
             last: (u32::from(is_first), u32::from(is_first)),
             agreed: 0,
@@ -140,7 +160,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             spare: MOST_REPEATS,
             monitors_at: 0,
         }));
-        self.net.settled.keys().filter(|_| is_first).for_each(|job| self.tell_if_held(*job));
+        self.net.settled.keys().filter(|_| is_first).for_each(|job| self.tell_whether_held(*job));
         if own == 0 && is_first || is_alone {
             self.lead();
         }
@@ -150,8 +170,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     pub(super) fn reopen_server(&mut self) {
         let Some(server) = &mut self.node.server else { return };
         // Whoever was silent meanwhile gets another chance.
-        server.heard = self.now;
-        server.peers.iter_mut().for_each(|peer| peer.heard = self.now);
+        server.trusts_until = self.now + self.net.times.takeover;
         server.views.iter_mut().for_each(|view| view.heard = view.heard.map(|_| self.now));
         server.watches_at = self.now;
         self.send_beacon();
@@ -169,7 +188,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             // If servers only asked for votes at the same regular times, they would split the votes.
             let next = match server.leads {
                 true => now + WATCH,
-                false => server.asks_next(self.net).clamp(now, now + WATCH),
+                false => server.asks_next().clamp(now, now + WATCH),
             };
             server.watches_at = next;
             self.set(next, Alarm::Watch);
@@ -198,18 +217,20 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             room: net.workload.room(container, node),
             jobs: BTreeMap::new(),
             stops: Vec::new(),
-            version: server.last.1.max(1),
+            latest: Mark { version: server.last.1.max(1), told: 0, due: server.last.1 },
+            agreed: None,
+            next: None,
+            sent: (Mark::default(), 0),
             carried_out: 0,
-            due: server.last.1,
-            sent: (0, 0),
-            told: 0,
             waits: false,
         };
         server.leads = true;
         server.views = container.nodes().map(view).collect();
         server.views[self.node.id.index()].incarnation = self.node.incarnation;
         server.peers = vec![Peer { version: 0, heard: now }; net.servers.len()];
-        server.heard = now;
+        for (node, since) in std::mem::take(&mut server.lost) {
+            server.views[node.index()].lost = Some(since);
+        }
         server.waiting.clear();
         for (job, record) in server.records.iter().filter(|(_, record)| !record.is_over) {
             match &record.place {
@@ -237,11 +258,14 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
         let (own, most) = (server.own, self.net.servers.len() / 2 + 1);
         if !server.leads {
-            if is_watchful && now >= server.asks_next(self.net) {
-                server.bid = server.bid.max(server.term) + 1;
-                (server.votes, server.informed) = (1 << own, u8::from(server.is_informed()) << own);
-                server.asked = now;
-                let (term, last) = (server.bid, server.last);
+            if is_watchful && now >= server.asks_next() {
+                // Rounds follow the clock, so that terms still rise if all servers have lost their disks.
+                let seconds = (now / SECOND).min(u64::from(u32::MAX / 2 / TERMS_PER_ROUND)) as u32;
+                let round = seconds.max(server.wanted.max(server.term) / TERMS_PER_ROUND + 1);
+                server.wanted = round * TERMS_PER_ROUND + u32::from(own);
+                (server.votes, server.informed_votes) = (1 << own, u8::from(server.is_informed()) << own);
+                server.waits_until = now + self.net.times.takeover;
+                let (term, last) = (server.wanted, server.last);
                 self.tell_servers(&Content::Vote { server: own, term, last });
             }
         } else {
@@ -264,14 +288,15 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// A leader that is about to stop says so, and the others need not wait for it (`ReleaseOnCancel` of kube-scheduler).
     pub(super) fn resign(&mut self) {
         if let Some(server) = self.node.server.as_ref().filter(|server| server.leads) {
-            self.tell_servers(&Content::Resigned { term: server.term });
+            self.tell_servers(&Content::Resigned { term: server.term, lost: server.lost_nodes() });
         }
     }
 
-    fn step_down(&mut self) {
+    pub(super) fn step_down(&mut self) {
         let Some(server) = &mut self.node.server else { return };
-        server.heard = self.now;
+        server.trusts_until = self.now + self.net.times.takeover;
         if std::mem::replace(&mut server.leads, false) {
+            server.lost = server.lost_nodes();
             self.send_beacon();
         }
     }
@@ -310,7 +335,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let view = &mut server.views[node.index()];
         view.jobs.remove(&job);
         view.stops.push((job, record.version));
-        (view.version, view.due) = (record.version, record.version);
+        (view.latest.version, view.latest.due) = (record.version, record.version);
         if !record.is_over {
             server.waiting.insert((Reverse(net.kind(job).priority), job));
         }
@@ -324,26 +349,23 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         match content {
             Content::Report(report) if server.leads => self.hear(back, report),
             Content::Report(_) => {}
-            Content::Append { leader, term, version, is_complete, changes } => {
-                if term < server.term {
+            Content::Append { leader, term, version, is_complete, changes, lost } => {
+                // A server that has lost its disk may know a later term only from beacons.
+                if term < server.term.max(self.node.term) {
                     return;
                 }
-                server.term = term;
                 self.step_down();
                 let Some(server) = &mut self.node.server else { return };
+                (server.term, server.lost) = (term, lost);
                 // Messages can overtake each other.
                 let is_outdated = server.last.0 == term && version < server.last.1;
                 let mut changed = Vec::new();
                 if !is_outdated && (is_complete || server.last.0 == term) {
-                    if is_complete {
-                        changed.extend(std::mem::take(&mut server.records).into_keys());
-                    }
-                    changed.extend(changes.iter().map(|Change(job, _)| *job));
-                    server.records.extend(changes.into_iter().map(|Change(job, record)| (job, record)));
+                    changed = server.copy(changes, is_complete);
                     server.last = (term, version);
                 }
                 let (own, version) = (server.own, server.last.1 * u32::from(server.last.0 == term));
-                changed.into_iter().for_each(|job| self.tell_if_held(job));
+                changed.into_iter().for_each(|job| self.tell_whether_held(job));
                 self.post(leader, Route::new(), Content::Appended { server: own, term, version });
             }
             Content::Appended { server: peer, term, version } if server.leads && term == server.term => {
@@ -356,34 +378,31 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 }
             }
             Content::Vote { server: other, term, last } => {
-                let is_alone = !server.leads && now >= server.heard + self.net.times.takeover;
-                // The next own question must be above this one, or servers that know less could keep the others from leading for ever.
-                let before = server.bid;
-                server.bid = before.max(term);
-                // A server that votes for another one in the term that it has asked for itself can no longer win it.
-                if term > server.term && term >= before && last >= server.last && is_alone {
-                    (server.term, server.asked) = (term, now);
+                let has_no_leader = !server.leads && now >= server.trusts_until;
+                if term > server.term && last >= server.last && has_no_leader {
+                    (server.term, server.waits_until) = (term, now + self.net.times.takeover);
                     let (own, is_informed) = (server.own, server.is_informed());
                     self.post(other, Route::new(), Content::Granted { server: own, term, is_informed });
                 }
             }
             Content::Granted { server: other, term, is_informed }
-                if !server.leads && term == server.bid && term > server.term =>
+                if !server.leads && term == server.wanted && term > server.term =>
             {
                 server.votes |= 1 << other;
-                server.informed |= u8::from(is_informed) << other;
+                server.informed_votes |= u8::from(is_informed) << other;
                 let all = self.net.servers.len() as u32;
-                if server.informed.count_ones() > all / 2 || server.votes.count_ones() == all {
+                if server.informed_votes.count_ones() > all / 2 || server.votes.count_ones() == all {
                     (server.term, server.last.0) = (term, term);
                     self.lead();
                     self.send_beacon();
                 }
             }
             // The next term begins, so that no late message of that leader makes it seem to be there still.
-            Content::Resigned { term } if term == server.term => {
-                server.term += 1;
-                server.heard = now.saturating_sub(self.net.times.takeover);
-                (server.asked, server.watches_at) = (0, now);
+            Content::Resigned { term, lost } if term == server.term => {
+                (server.term, server.lost) = (term + 1, lost);
+                // Ways between servers may lead through that leader, so new beacons get a moment first.
+                (server.trusts_until, server.waits_until, server.watches_at) = (now, now + SECOND, now);
+                self.send_beacon();
                 self.expect_watch();
             }
             Content::Appended { .. } | Content::Granted { .. } | Content::Resigned { .. } => {}
@@ -401,10 +420,18 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     fn append(&mut self) {
         let Some(server) = &self.node.server else { return };
         let (own, term, version) = (server.own, server.term, server.last.1);
+        let lost = server.lost_nodes();
         let missing = |peer: &Peer| {
             let changed = server.records.iter().filter(|(_, record)| record.version > peer.version);
             let changes = changed.map(|(job, record)| Change(*job, record.clone())).collect();
-            Content::Append { leader: own, term, version, is_complete: peer.version == 0, changes }
+            Content::Append {
+                leader: own,
+                term,
+                version,
+                is_complete: peer.version == 0,
+                changes,
+                lost: lost.clone(),
+            }
         };
         let all: Vec<(u8, Content)> =
             server.peers.iter().enumerate().map(|(peer, known)| (peer as u8, missing(known))).collect();
@@ -429,7 +456,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             || view.heard.is_none()
             || view.lost.is_some();
         if incarnation > view.incarnation {
-            (view.incarnation, view.told) = (incarnation, 0);
+            (view.incarnation, view.latest.told, view.agreed, view.next) = (incarnation, 0, None, None);
         }
         view.carried_out = if orders.0 == server.term { orders.1 } else { 0 };
         view.stops.retain(|(_, version)| *version > view.carried_out);
@@ -441,9 +468,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
         let view = &mut server.views[node.index()];
         view.waits |= !news.is_empty();
-        let told = view.told;
+        let told = view.latest.told;
         for news in news.into_iter().filter(|news| news.number > told) {
-            server.views[node.index()].told = news.number;
+            server.views[node.index()].latest.told = news.number;
             self.learn(node, news.job, news.what);
             let Some(again) = self.node.server.as_mut() else { return };
             server = again;
@@ -468,15 +495,15 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 server.last.1 = next;
                 let record = Record { place: None, has_run: false, is_over: false, version: next };
                 server.records.insert(job, record);
-                server.views[node.index()].due = next;
+                server.views[node.index()].latest.due = next;
                 server.waiting.insert((Reverse(self.net.kind(job).priority), job));
-                self.tell_if_held(job);
+                self.tell_whether_held(job);
             }
             (Some(record), What::Ended) if !record.is_over => {
                 (record.is_over, record.version) = (true, next);
                 server.last.1 = next;
                 let view = &mut server.views[node.index()];
-                view.due = next;
+                view.latest.due = next;
                 match record.place.take_if(|(at, _)| *at == node) {
                     Some(_) => {
                         view.jobs.remove(&job);
@@ -488,7 +515,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                         self.take_back(job);
                     }
                 }
-                self.tell_if_held(job);
+                self.tell_whether_held(job);
             }
             (Some(record), What::Refused) if record.place.as_ref().is_some_and(|(at, _)| *at == node) => {
                 self.take_back(job);
@@ -542,7 +569,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             let version = server.last.1;
             let view = &mut server.views[node.index()];
             view.jobs.insert(job, version);
-            (view.version, view.due) = (version, version);
+            (view.latest.version, view.latest.due) = (version, version);
             server
                 .records
                 .insert(job, Record { place: Some((node, held)), has_run: true, is_over: false, version });
@@ -555,25 +582,33 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let (term, agreed, now) = (server.term, server.agreed, self.now);
         let mut letters = Vec::new();
         for (number, view) in server.views.iter_mut().enumerate() {
-            let (version, at) = view.sent;
-            let is_new = view.version > view.carried_out && (view.version > version || now >= at + REPEAT);
-            if view.heard.is_none() || view.lost.is_some() || view.due > agreed || !is_new && !view.waits {
+            let Some(mark) = view.agree(agreed).filter(|_| view.heard.is_some() && view.lost.is_none())
+            else {
+                continue;
+            };
+            let (sent, at) = view.sent;
+            let is_new =
+                mark.version > view.carried_out && (mark.version > sent.version || now >= at + REPEAT);
+            let is_all = mark.told == view.latest.told;
+            let confirms = view.waits && (is_all || mark.told > sent.told);
+            if !is_new && !confirms {
                 continue;
             }
-            (view.waits, view.sent) = (false, (view.version, now));
-            let since = view.carried_out;
-            let start = view.jobs.iter().filter(|(_, version)| **version > since);
+            (view.waits, view.sent) = (view.waits && !is_all, (mark, now));
+            let (since, is_agreed) = (view.carried_out, |version: &u32| *version <= mark.version);
+            let start = view.jobs.iter().filter(|(_, version)| **version > since && is_agreed(version));
             let start =
                 start.filter_map(|(job, _)| Some((*job, server.records[job].place.as_ref()?.1.clone())));
-            let stop = view.stops.iter().map(|(job, _)| *job).filter(|job| !view.jobs.contains_key(job));
+            let stop = view.stops.iter().filter(|(_, version)| is_agreed(version)).map(|(job, _)| *job);
+            let stop = stop.filter(|job| !view.jobs.get(job).is_some_and(is_agreed));
             let orders = Orders {
                 incarnation: view.incarnation,
                 term,
-                version: view.version,
+                version: mark.version,
                 is_complete: since == 0,
                 start: start.collect(),
                 stop: stop.collect(),
-                heard: view.told,
+                heard: mark.told,
             };
             letters.push((ContainerId::at(number), view.way.clone(), orders));
         }
@@ -587,10 +622,43 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 }
 
+impl View {
+    /// What the node may be told, now that most servers know everything up to this version.
+    fn agree(&mut self, version: u32) -> Option<Mark> {
+        let earlier = self.next.take_if(|next| next.due <= version);
+        if self.latest.due <= version {
+            self.agreed = Some(self.latest);
+        } else {
+            self.agreed = earlier.or(self.agreed);
+            self.next.get_or_insert(self.latest);
+        }
+        self.agreed
+    }
+}
+
 impl Server {
     /// When it will ask for votes, unless it hears from a leader. Servers do not all ask at once.
-    fn asks_next(&self, net: &super::ControlPlane) -> Nanos {
-        self.heard.max(self.asked) + net.times.takeover + SECOND * u64::from(self.own)
+    fn asks_next(&self) -> Nanos {
+        self.trusts_until.max(self.waits_until) + SECOND * u64::from(self.own)
+    }
+
+    /// What the next leader should know, so that it sends no jobs to these nodes.
+    fn lost_nodes(&self) -> LostNodes {
+        let views = self.views.iter().enumerate();
+        views.filter_map(|(node, view)| Some((ContainerId::at(node), view.lost?))).collect()
+    }
+
+    /// Takes over what the leader says about jobs. Returns those that it may have begun or ceased to [hold](Self::holds).
+    fn copy(&mut self, changes: Vec<Change>, is_complete: bool) -> Vec<u32> {
+        let mut before = if is_complete { std::mem::take(&mut self.records) } else { BTreeMap::new() };
+        let mut changed = Vec::new();
+        for Change(job, record) in changes {
+            let is_over = record.is_over;
+            let earlier = self.records.insert(job, record).or_else(|| before.remove(&job));
+            changed.extend(earlier.is_none_or(|earlier| earlier.is_over != is_over).then_some(job));
+        }
+        changed.extend(before.into_keys());
+        changed
     }
 
     /// Whether it knows of a job that is not over.
@@ -610,8 +678,9 @@ impl Server {
 
     /// Whether a node has not carried out its orders yet, or other servers do not know them.
     fn has_open_orders(&self) -> bool {
-        let is_open =
-            |view: &View| view.heard.is_some() && view.lost.is_none() && view.version > view.carried_out;
+        let is_open = |view: &View| {
+            view.heard.is_some() && view.lost.is_none() && view.latest.version > view.carried_out
+        };
         self.leads && (self.last.1 > self.agreed || self.views.iter().any(is_open))
     }
 

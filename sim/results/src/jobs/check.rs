@@ -344,7 +344,15 @@ impl Checker<'_> {
             let is_new = |node, at: Nanos| {
                 (node == entry || settled.contains(&job)) && at < arrives.saturating_add(PATIENCE)
             };
-            if !losses.iter().any(|(node, at)| is_new(*node, *at) || self.network.may_forget(*node, *at)) {
+            // While no server leads, only its entry knows a new job.
+            let is_unconfirmed = |node| {
+                let has_waited = record.state == JobState::EntryDown && !self.network.is_settled(arrives);
+                node == entry && has_waited && self.has_servers()
+            };
+            let may_be_lost = |(node, at): &(ContainerId, Nanos)| {
+                is_new(*node, *at) || is_unconfirmed(*node) || self.network.may_forget(*node, *at)
+            };
+            if !losses.iter().any(may_be_lost) {
                 return Err(match losses.into_iter().max_by_key(|(_, at)| *at) {
                     Some((node, at)) => {
                         let (name, at) = (self.name(node), ms(at));
