@@ -201,7 +201,7 @@ struct Central<'p> {
     refusals: Vec<Option<Refusal>>,
     /// When running jobs end.
     ends: BinaryHeap<Reverse<(Nanos, u32)>>,
-    /// Jobs that wait, by priority and then first come first; with `overtaking`, they are in the queue.
+    /// Jobs that wait, by priority and then first come first; with `overtaking`, or if new jobs are refused, they are in the queue.
     waiting: BTreeMap<Reverse<i64>, VecDeque<u32>>,
     queue: Queue,
     /// With `overtaking`: when the next job that waits is looked at.
@@ -253,7 +253,8 @@ impl Central<'_> {
                 self.change(now);
             } else if next_in_queue == Some(now) {
                 self.next_in_queue = None;
-                self.admit_next();
+                self.start_next();
+                self.admit_waiting();
                 self.place_evicted();
             } else if let Some((_, framework)) = framework.filter(|(at, _)| *at == now) {
                 self.serve(framework);
@@ -283,8 +284,9 @@ impl Central<'_> {
         }
         let kind = self.kind_of(job);
         let is_first = self.first().is_none_or(|first| self.priority(first) < self.priority(job as u32));
-        let may_pass =
-            is_first && self.queue.is_empty() || self.workload.overtaking && !self.queue.is_stuck(kind);
+        let may_pass = !waits
+            || is_first && self.queue.is_empty()
+            || self.workload.overtaking && !self.queue.is_stuck(kind);
         if may_pass && self.start(job) {
             self.admit_waiting();
             return self.place_evicted();
@@ -509,8 +511,12 @@ impl Central<'_> {
             jobs.into_iter().for_each(|job| self.wait(job, true));
         } else {
             for job in jobs.iter().copied() {
-                if !self.start(job) {
-                    self.refuse(job, JobState::Lost);
+                match self.start(job) {
+                    true => {}
+                    // A framework asks for another host.
+                    false if !self.schedulers.is_empty() => self.refuse(job, JobState::Lost),
+                    // Only new jobs are refused. This one was accepted, so it waits, but holds up no others.
+                    false => self.queue.push(job as u32, (self.kind_of(job), self.priority(job as u32))),
                 }
             }
         }
@@ -561,6 +567,10 @@ impl Central<'_> {
 
     /// Starts waiting jobs up to the first for which there is no room; with `overtaking`, soon and one after the other.
     fn admit_waiting(&mut self) {
+        if self.workload.when_full == WhenFull::Refuse {
+            while self.start_next() {}
+            return;
+        }
         if self.workload.overtaking {
             let next = self.queue.next().map(|_| self.job_tracker.load.at + TIME_PER_JOB);
             self.next_in_queue = self.next_in_queue.or(next);
@@ -574,16 +584,16 @@ impl Central<'_> {
         self.backfill();
     }
 
-    /// Starts the first waiting job for which there is room.
-    fn admit_next(&mut self) {
+    /// Starts the first job in the queue for which there is room; returns whether there is one.
+    fn start_next(&mut self) -> bool {
         while let Some((job, kind)) = self.queue.next() {
             if self.start(job as usize) {
                 self.queue.pop(kind);
-                break;
+                return true;
             }
             self.queue.set_stuck(kind);
         }
-        self.admit_waiting();
+        false
     }
 
     /// Starts a job if there is room, or if others have to make room for it.

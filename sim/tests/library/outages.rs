@@ -174,6 +174,18 @@ events: [{{at: 19s, leave: [B, C], lasts: 30s}}, {{at: 20s, upgrade: {{nodes: A,
 }
 
 #[test]
+fn a_job_that_loses_its_node_waits_for_room_even_where_new_jobs_are_refused() {
+    for strategy in ["contract_net", "central", "{central: {at: C}}"] {
+        let text = format!(
+            "{}workload: {{jobs: {{db: {{demand: {{cpu: 4}}, running: [A, B, C], replicas: 3}}}}, order: listed}}
+events: [{{at: 20s, crash: A, lasts: 30s}}]\n",
+            TRIANGLE.replace("contract_net", strategy)
+        );
+        assert_eq!(run(&text, 1).0.jobs().counts.running, 3, "{strategy}");
+    }
+}
+
+#[test]
 fn a_job_of_two_tasks_that_returns_to_its_nodes_runs_its_whole_time_there() {
     let text = "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 0}}, edges: [[A, B], [A, C], [B, C]]}
 resources: {cpu: {}}
