@@ -33,6 +33,26 @@ fn no_page_is_written_without_charts_or_for_damaged_runs() {
     assert!(!place.path(FOLDER).join("report.html").exists());
 }
 
+#[test]
+fn files_of_another_run_are_refused() {
+    let jobs = include_str!("../../scenarios/zones-fail.yaml");
+    let place = Place::with(&[("two.yaml", TWO_GROUPS), ("jobs.yaml", jobs)]);
+    for (scenario, other, file) in [
+        ("two.yaml", "run.until.messages=2", "events.parquet"),
+        ("two.yaml", "run.until.messages=2", "timeline.csv"),
+        ("jobs.yaml", "workload.until.jobs=2", "jobs.csv"),
+    ] {
+        let folder = |more: &str| {
+            let ended = place.run(&format!("run --no-charts --format json {scenario} {more}"));
+            ended.json_lines()[0]["output"].as_str().unwrap().to_owned()
+        };
+        let (own, other) = (folder("-o own"), folder(&format!("-o other --set {other}")));
+        fs::copy(place.path(&other).join(file), place.path(&own).join(file)).unwrap();
+        let ended = place.run(&format!("report {own}"));
+        assert!(ended.error.contains(file) && ended.error.contains("another run"), "{ended:?}");
+    }
+}
+
 /// Folders of runs with two seeds.
 fn two_runs() -> (Place, [&'static str; 2]) {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);

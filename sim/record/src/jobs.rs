@@ -20,6 +20,7 @@ use indexmap::IndexMap;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
+use crate::Summary;
 use crate::file::{ReadError, if_present, read_csv, read_json, read_rows};
 use crate::frameworks::{COURSE_FILE_NAME, FrameworkSummary, MomentRecord};
 use crate::mobility::{MobilityRecording, MobilitySummary};
@@ -229,7 +230,8 @@ impl JobsRecording {
     ///
     /// # Errors
     /// When a file is missing or damaged; the error names it.
-    pub(super) fn read(folder: &Path, summary: &JobsSummary) -> Result<Self, ReadError> {
+    pub(super) fn read(folder: &Path, run: &Summary) -> Result<Self, ReadError> {
+        let summary = run.jobs();
         let (mut recording, path) = (Self::default(), folder.join(LOAD_FILE_NAME));
         if !path.exists() {
             return Ok(recording);
@@ -240,8 +242,10 @@ impl JobsRecording {
             let (running, waiting) = (row.number(2)?, row.number(3)?);
             let (requested, allocated) = (row.numbers(4, resources)?, row.numbers(4 + resources, resources)?);
             // Runs of earlier versions have no means.
-            let means = row.numbers(4 + 2 * resources, resources + 2);
-            let means = means.unwrap_or_else(|_| [&allocated[..], &[running, waiting]].concat());
+            let means = match 4 + 2 * resources {
+                first if first < row.header.len() => row.numbers(first, resources + 2)?,
+                _ => [&allocated[..], &[running, waiting]].concat(),
+            };
             recording.course.push(LoadRecord {
                 at_ms,
                 arrived,
@@ -262,7 +266,9 @@ impl JobsRecording {
             });
             Ok(())
         })?;
-        let jobs: Vec<([IgnoredAny; 3], f64, Option<f64>)> = read_rows(&folder.join(format!("{JOBS}.csv")))?;
+        let path = folder.join(format!("{JOBS}.csv"));
+        let jobs: Vec<([IgnoredAny; 3], f64, Option<f64>)> = read_rows(&path)?;
+        run.check_count(&path, "jobs", jobs.len() as u64, summary.counts.arrived)?;
         recording
             .waits_ms
             .extend(jobs.iter().filter_map(|(_, arrives, started)| Some((*started)? - arrives)));
@@ -304,7 +310,8 @@ mod tests {
         ] {
             std::fs::write(folder.path().join(name), text).unwrap();
         }
-        let recording = JobsRecording::read(folder.path(), &JobsSummary::default()).unwrap();
+        let summary = Summary { placed: crate::PlacedSummary::Jobs(Box::default()), ..Summary::default() };
+        let recording = JobsRecording::read(folder.path(), &summary).unwrap();
         assert_eq!((recording.course[0].waiting, &*recording.nodes[0].name), (3.0, "a"));
     }
 }

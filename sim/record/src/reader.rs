@@ -24,11 +24,16 @@ impl Recording {
         let mut traffic =
             TrafficSelection::new(summary.nodes, TrafficRecord::MOST_MESSAGES, TrafficRecord::MOST_CHANGES);
         let mut deliveries = Deliveries::new(graph);
-        let has_events = read_events(folder, &mut |row| {
+        let mut sent = 0;
+        let events = read_events(folder, &mut |row| {
+            sent += u64::from(row.kind == "sent");
             deliveries.take(row);
             if has_request { bids.take_event(row).and_then(|()| traffic.take(row)) } else { Ok(()) }
         })?;
-        if has_events {
+        if let Some(path) = events {
+            if summary.event_nodes.is_none() {
+                summary.check_count(&path, "messages", sent, summary.messages)?;
+            }
             recording.deliveries = deliveries.profile;
             recording.bids = has_request.then(|| bids.finish(graph));
             recording.traffic = has_request.then(|| traffic.finish());
@@ -47,7 +52,7 @@ impl Recording {
             if_present(&folder.join(GraphRecord::FILE_NAME), |path| GraphRecord::read(path, &summary))?;
         let course = CourseRecord::read(folder, &summary)?;
         let jobs = match &summary.placed {
-            PlacedSummary::Jobs(found) => JobsRecording::read(folder, found)?,
+            PlacedSummary::Jobs(_) => JobsRecording::read(folder, &summary)?,
             PlacedSummary::Request(_) => JobsRecording::default(),
         };
         Ok(Self { summary, graph, course, jobs, ..Self::default() })

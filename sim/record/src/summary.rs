@@ -232,6 +232,16 @@ impl Summary {
         }
     }
 
+    /// Checks that a file has as many of something as this summary says. Live and interrupted runs may have stopped between the two counts.
+    pub(crate) fn check_count(&self, path: &Path, what: &str, found: u64, own: u64) -> Result<(), ReadError> {
+        if found == own || self.partial || self.runtime != RuntimeKind::Virtual.name() {
+            return Ok(());
+        }
+        let reason =
+            format!("it has {found} {what}, but the run had {own}; it is cut off, or belongs to another run");
+        Err(ReadError { path: path.to_owned(), reason: reason.into() })
+    }
+
     /// Whether messages in flight were counted at every moment, and not only at samples.
     pub fn watches_all_in_flight(&self) -> bool {
         self.runtime == RuntimeKind::Virtual.name() && self.nodes <= Course::EXACT_NODES

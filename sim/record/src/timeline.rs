@@ -54,7 +54,11 @@ impl CourseRecord {
     /// # Errors
     /// When the file is damaged or belongs to another run; the error says in which line.
     pub fn read(folder: &Path, summary: &Summary) -> Result<Option<Self>, ReadError> {
-        if_present(&folder.join(FILE_NAME), |path| read_timeline(path, summary.request_nodes_named()))
+        if_present(&folder.join(FILE_NAME), |path| {
+            let course = read_timeline(path, summary.request_nodes_named())?;
+            let messages = course.messages.last().copied().unwrap_or(0);
+            summary.check_count(path, "messages", messages, summary.messages).map(|()| course)
+        })
     }
 }
 

@@ -256,6 +256,10 @@ impl<'a> Explainer<'a> {
                 instance.request.find(request).ok_or_else(|| other_plan("other request nodes".into()))?;
             stitching.set(request, Some(*node_of(node)?));
         }
+        let (welfare, ran) = (instance.welfare(&stitching).to_f64(), found.welfare);
+        if (welfare - ran).abs() > ran.abs() * 1e-12 {
+            return Err(other_plan(format!("credits that give a welfare of {welfare}, the run had {ran}")));
+        }
         let headline = found.parts.iter().find(|component| component.stitching == found.stitching);
         let lowest = headline.map(|component| node_of(&component.lowest)).transpose()?;
         let component = lowest.and_then(|lowest| container.component_of(*lowest)).unwrap_or(0);

@@ -5,7 +5,7 @@
 
 use std::fs::File;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::vec::IntoIter;
 
 use huddle_problem::event::MessageKind;
@@ -69,12 +69,12 @@ pub struct EventRow {
 /// Receives each row, and may refuse it.
 type Receiver<'a> = &'a mut dyn FnMut(&EventRow) -> Result<(), Damage>;
 
-/// Passes all events in a run's folder on, in file order. Returns whether events were recorded. If there are two
+/// Passes all events in a run's folder on, in file order. Returns their file, if events were recorded. If there are two
 /// files, the Parquet file is read.
 ///
 /// # Errors
 /// When the file is damaged or cut off, or belongs to another run.
-pub fn read_events(folder: &Path, take: Receiver) -> Result<bool, ReadError> {
+pub fn read_events(folder: &Path, take: Receiver) -> Result<Option<PathBuf>, ReadError> {
     for format in EventFormat::ALL {
         let read = |file| match format {
             EventFormat::Csv => read_csv(file, take),
@@ -84,11 +84,12 @@ pub fn read_events(folder: &Path, take: Receiver) -> Result<bool, ReadError> {
                     Err("it is damaged in a way that the Parquet library does not expect".into())
                 }),
         };
-        if if_present(&folder.join(format.file_name()), |path| read_file(path, u64::MAX, read))?.is_some() {
-            return Ok(true);
+        let path = folder.join(format.file_name());
+        if if_present(&path, |path| read_file(path, u64::MAX, read))?.is_some() {
+            return Ok(Some(path));
         }
     }
-    Ok(false)
+    Ok(None)
 }
 
 fn event_kind(name: &[u8]) -> Result<&'static str, String> {

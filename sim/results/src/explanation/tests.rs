@@ -194,6 +194,7 @@ fn restitch(plan: &Plan, recording: &mut Recording, seed: u64) -> Stitching {
         stitching.set(request, bidders.get((drawn * bidders.len() as f64) as usize).copied());
     }
     recording.summary.request_mut().stitching = by_name(instance, &stitching);
+    recording.summary.request_mut().welfare = instance.welfare(&stitching).to_f64();
     recording.summary.request_mut().violations = violations(instance, &stitching);
     recording.summary.request_mut().valid = recording.summary.request_mut().violations.is_empty();
     stitching

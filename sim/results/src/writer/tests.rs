@@ -16,7 +16,7 @@ fn events() -> Vec<Event> {
         Event { at, node: ContainerId(node), kind }
     };
     let sent = Event { at: 3, node: ContainerId(0), kind: EventKind::Sent { to: ContainerId(1), bytes: 60 } };
-    vec![bid(1, 0, 0, 5_000_000), bid(2, 2, 1, 4_500_000), sent]
+    vec![bid(1, 0, 0, 5_000_000), bid(2, 2, 1, 4_500_000), sent, sent, sent, sent]
 }
 
 fn finish(writer: RunWriter, plan: &Plan, outcome: &Outcome) -> io::Result<Summary> {
