@@ -78,6 +78,14 @@ pub fn profile(arguments: &Arguments, verbosity: Verbosity, console: &mut Consol
     let are_runs = sources.iter().all(|path| path.is_dir());
     refuse_given(are_runs, &[("--event", event.is_some())], "the profile of a run has deliveries alone")?;
     let sources: Vec<Source> = sources.iter().map(|path| read(path, event.as_deref())).try_collect()?;
+    let scopes = sources.iter().filter_map(|source| match source {
+        Source::Run { summary, .. } => Some(&summary.event_nodes),
+        Source::Trace { .. } => None,
+    });
+    ensure!(
+        { scopes }.all_equal(),
+        "these runs recorded the events of different nodes, so their messages cannot be compared; record both with the same --events-of"
+    );
     if prints {
         let (profile, mut json) = match &sources[0] {
             Source::Run { deliveries, .. } => (deliveries, json!({"idle": 0})),

@@ -114,6 +114,16 @@ fn a_page_is_written_into_the_folder_of_the_run_or_into_the_current_one() {
 }
 
 #[test]
+fn a_recording_of_some_nodes_says_so_and_is_not_compared_with_a_whole_one() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    place.run("run --no-charts -o all two.yaml");
+    place.run("run --no-charts -o some --events-of X two.yaml");
+    place.run("profile -o some.html some/two-groups");
+    assert!(fs::read_to_string(place.path("some.html")).unwrap().contains("Only messages from and to 1 of"));
+    assert!(place.run("profile all/two-groups some/two-groups").error.contains("different nodes"));
+}
+
+#[test]
 fn what_cannot_be_profiled_is_an_error_that_says_why() {
     let place =
         Place::with(&[("two.yaml", TWO_GROUPS), ("trace.txt", TRACE), ("cut.txt", "fn 7 [000] 12.01")]);

@@ -39,6 +39,9 @@ const STACKS_MAX: usize = 10_000_000;
 /// The most frames of an event. `perf script` prints up to 127 unless it is told otherwise.
 const FRAMES_MAX: usize = 1_000;
 
+/// `perf script` pads periods to this width, and threads to less.
+const PERIOD_WIDTH: usize = 10;
+
 /// The first bytes of what gzip has compressed.
 const GZIP: [u8; 2] = [0x1f, 0x8b];
 
@@ -204,11 +207,10 @@ impl Reader {
     }
 
     fn take(&mut self, line: &str) -> Result<(), Mistake> {
+        // The name of a thread can begin like a comment.
+        let is_comment = line.starts_with("# ") || line.starts_with('#') && !HEADERS[0].is_match(line);
         // Records of processes and memory say nothing about where time goes.
-        if line.trim_end().is_empty()
-            || line.starts_with('#')
-            || line.contains(RECORD) && !line.starts_with('\t')
-        {
+        if line.trim_end().is_empty() || is_comment || line.contains(RECORD) && !line.starts_with('\t') {
             self.close();
             return Ok(());
         }
@@ -332,11 +334,18 @@ impl<'a> Header<'a> {
                 hint: "a time is like `5076.100000`".to_owned(),
             })
         });
+        let (process, mut thread, mut period) = (part("process"), part("thread"), part("period"));
+        // A single number without a time is a thread or a period. Only its width tells them apart.
+        let end = |name| found.name(name).map_or(0, |part| part.end());
+        let column = line.get(end("process")..end("thread")).unwrap_or_default();
+        if at.is_none() && period.is_empty() && column.len() > PERIOD_WIDTH && !column.contains('/') {
+            period = std::mem::take(&mut thread);
+        }
         Ok(Some(Self {
-            process: part("process"),
-            thread: part("thread"),
+            process,
+            thread,
             at: at.transpose()?,
-            period: part("period").parse().unwrap_or(1).max(1),
+            period: period.parse().unwrap_or(1).max(1),
             event: part("event"),
             rest: part("rest"),
         }))
@@ -451,6 +460,14 @@ mod tests {
 
     fn read_text(text: &str) -> Result<Trace, Diagnostics> {
         read(Path::new(FILE), text.as_bytes(), None)
+    }
+
+    #[test]
+    fn a_thread_is_neither_taken_for_a_comment_nor_confused_with_a_period() {
+        let folded = |first: &str| read_text(&format!("{first}\n\t 1f f (/a)\n")).unwrap().profile.folded();
+        assert_eq!(folded("#comment\n# a 1 2.0: b:\n#1 pool 7 1.5: 3 cycles:"), "#1_pool;f 3\n");
+        assert_eq!(folded("app        412 page-faults: "), "app;f 412\n");
+        assert_eq!(folded("app     412 page-faults: "), "app;f 1\n");
     }
 
     /// A real trace. It is not part of the repository, but in a folder beside it.

@@ -15,6 +15,9 @@ const WIDE_RANGE = 50;
 /** The most rows of the table of changes. */
 const MOST_CHANGES = 12;
 
+/** Large numbers beside a heat map, where there is little room. */
+const SHORT = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
+
 /** The profiles with their selected cells `from` to `until`, and the tree of all their stacks. */
 const PROFILE = { views: [], column: 1 };
 const FLAME = { top: 0, focus: 0, bars: [], wanted: "", shares: false };
@@ -91,7 +94,8 @@ function heat({ at, weights, columns }) {
 
 function drawHeat(view) {
   const { plot, heat: rows, columns } = view, { context, width, height } = prepared(plot), { l: left, t: top } = AROUND;
-  const timed = PROFILE.views.filter(({ has_times }) => has_times), least = Math.min(...timed.map(({ least: one }) => one)), most = Math.max(...timed.map(({ most: one }) => one));
+  // Heat maps share their colours only if they count the same thing.
+  const timed = PROFILE.views.filter(({ has_times, unit }) => has_times && unit === view.unit), least = Math.min(...timed.map(({ least: one }) => one)), most = Math.max(...timed.map(({ most: one }) => one));
   const isWide = most > least * WIDE_RANGE, shown = (count) => (isWide ? Math.log10(count) : count), lowest = isWide ? shown(least) : 0, range = Math.max(shown(most) - lowest, 1e-9);
   const [weak, strong] = [mixed(COLORS.panel, COLORS.stitch, 0.2), mixed(COLORS.stitch, COLORS.ink, 0.3)], shades = Array.from({ length: 65 }, (_, shade) => mixed(weak, strong, shade / 64));
   const wide = width - left - AROUND.r, high = height - top - AROUND.b, [across, up] = [wide / columns, high / CELLS], gap = columns <= FEW_COLUMNS ? 1 : 0;
@@ -110,7 +114,7 @@ function drawHeat(view) {
   context.textAlign = "left";
   shades.forEach((shade, position) => fillBox(context, [left + wide + 12, top + high - ((position + 1) * high) / 65, 12, high / 65 + 0.3], shade));
   context.fillStyle = COLORS.muted;
-  for (const step of steps) context.fillText(trimmed(step), left + wide + 28, top + high - ((step === 0 ? 0 : shown(step) - lowest) / range) * high);
+  for (const step of steps) context.fillText(step < 1e5 ? trimmed(step) : SHORT.format(step), left + wide + 28, top + high - ((step === 0 ? 0 : shown(step) - lowest) / range) * high);
 }
 
 /** The kind of message that each stack is about, of a run. */
@@ -309,7 +313,8 @@ function showChanges() {
   };
   add(0, new Set());
   const by = ([, [before, after]]) => after - before, all = [...sums].filter((row) => Math.abs(by(row)) >= 0.5).sort((a, b) => Math.abs(by(b)) - Math.abs(by(a)));
-  const rows = all.slice(0, MOST_CHANGES).map((row) => [row[0], ...row[1].map((count) => trimmed(count, 0)), `${by(row) > 0 ? "+" : "−"}${trimmed(Math.abs(by(row)), 0)}`]);
+  const text = (count) => (FLAME.shares ? percent(count / (tree.weights[0][0] || 1)) : trimmed(count, 0));
+  const rows = all.slice(0, MOST_CHANGES).map((row) => [row[0], ...row[1].map(text), `${by(row) > 0 ? "+" : "−"}${text(Math.abs(by(row))).replace("%", "points")}`]);
   FLAME.changes.replaceChildren(...(rows.length ? titledTable("What changed most", ["name", "#A", "#B", "#change"], rows, all.length) : [element("p", "Nothing differs.", "muted")]));
 }
 

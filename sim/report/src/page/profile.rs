@@ -110,7 +110,11 @@ impl<'a> Shown<'a> {
         let endless = cycle.map(|cycle| {
             format!("Repeats itself every {} ms for ever; only the beginning is recorded.", cycle.period_ms)
         });
-        let notes = endless.into_iter().collect();
+        let partial = summary.event_nodes.as_ref().map(|nodes| {
+            let (some, all) = (nodes.len(), summary.nodes);
+            format!("Only messages from and to {some} of {all} nodes were recorded.")
+        });
+        let notes = partial.into_iter().chain(endless).collect();
         Self { name, profile, unit: "deliveries".to_owned(), is_run: true, period, notes }
     }
 
