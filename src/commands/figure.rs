@@ -145,16 +145,19 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, Pa
     };
     let metric = arguments.metric.first().map_or("messages", String::as_str);
     let named = |extension: &str| file.with_file_name(format!("{metric}.{extension}"));
+    let caveat =
+        paper.caveat(metric).map_or(String::new(), |it| format!("\n  for the caption: {}", printable(&it)));
     match format {
         Format::Latex => table(Markup::Latex, "tex"),
         Format::Markdown => table(Markup::Markdown, "md"),
         Format::Svg => {
             let content = paper.svg(metric, width, letters)?.into_bytes();
-            Ok(Output { file: named("svg"), content, about: String::new() })
+            Ok(Output { file: named("svg"), content, about: caveat })
         }
         Format::Pdf => {
             let figure = Figure::new(&paper.svg(metric, width, letters)?, width, true)?;
-            Ok(page(named("pdf"), width, figure))
+            let page = page(named("pdf"), width, figure);
+            Ok(Output { about: page.about + &caveat, ..page })
         }
     }
 }

@@ -156,8 +156,7 @@ fn mean(summary: &StudySummary, variant: &VariantSummary, (key, metric): (&str, 
     // No metric but credits is below 0, though its interval may be.
     let least = if metric.can_be_negative() { f64::MIN } else { 0.0 };
     let ends = estimate.low.zip(estimate.high).map(|(low, high)| (low.max(least), high));
-    let all = if summary.problems > 1 { summary.problems.min(variant.runs) } else { variant.runs };
-    let part = only_if(estimate.runs < all, format!(" in {} of {}", count(estimate.runs), count(all)));
+    let part = variant.part_with(key, summary.problems).map_or(String::new(), |part| format!(" in {part}"));
     let mean = with_interval(estimate.mean, ends, |value| metric.unit.text(value));
     format!("{}{mean}{part}", only_if(variant.has_waiting(key), "≥ "))
 }

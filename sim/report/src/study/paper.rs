@@ -63,6 +63,8 @@ pub enum Markup {
 #[derive(Deserialize)]
 struct StudyFile {
     fields: IndexMap<String, Vec<String>>,
+    #[serde(default)]
+    problems: u64,
     variants: Vec<VariantSummary>,
 }
 
@@ -72,7 +74,7 @@ impl Paper {
     /// # Errors
     /// When it is no study of a grid, or lacks something that should be renamed.
     pub fn read(text: &str, names: HashMap<String, String>) -> Result<Self, PaperError> {
-        let StudyFile { fields, variants } = serde_json::from_str(text)?;
+        let StudyFile { fields, problems, variants } = serde_json::from_str(text)?;
         let is_known = |name: &&String| {
             fields.iter().any(|(field, values)| field == *name || values.contains(name))
                 || variants.iter().any(|variant| variant.metrics.contains_key(*name))
@@ -83,7 +85,7 @@ impl Paper {
         let factors =
             fields.into_iter().map(|(field, values)| Factor { field, levels: Levels::List(values) });
         let study = Study { factors: factors.collect(), seeds: 1, ..Study::default() };
-        let summary = StudySummary { variants, ..StudySummary::default() };
+        let summary = StudySummary { problems, variants, ..StudySummary::default() };
         Ok(Self { results: Results { study, summary, runs: Vec::new() }, names })
     }
 
@@ -135,6 +137,11 @@ impl Paper {
         Ok(charts::svg(&scene, "figure")?.replacen(&own, &asked, 1))
     }
 
+    /// What the caption of a panel must say: which means leave out runs that do not have the metric.
+    pub fn caveat(&self, metric: &str) -> Option<String> {
+        self.column(metric).ok()?.caveat(&self.results.summary)
+    }
+
     /// A table with a row for each variant. Without metrics, it has the main ones that differ between variants.
     ///
     /// # Errors
@@ -154,7 +161,11 @@ impl Paper {
         let mut rows = vec![fields.iter().map(|factor| self.name(&factor.field)).chain(heads).collect_vec()];
         for variant in variants {
             let values = variant.values.iter().map(|value| self.name(value));
-            rows.push(values.chain(columns.iter().map(|column| cell(variant, column))).collect());
+            rows.push(
+                values
+                    .chain(columns.iter().map(|column| cell(variant, column, self.results.summary.problems)))
+                    .collect(),
+            );
         }
         Ok(match markup {
             Markup::Latex => latex(&rows, fields.len()),
@@ -164,7 +175,7 @@ impl Paper {
 }
 
 /// The mean with half of its interval: `89.4 ± 3.8`. The interval of a share of runs has different halves: `90 [70–97]`.
-fn cell(variant: &VariantSummary, column: &Column<'_>) -> String {
+fn cell(variant: &VariantSummary, column: &Column<'_>, problems: u64) -> String {
     let Some(found) = variant.metrics.get(column.key) else { return "–".to_owned() };
     let Estimate { mean, low, high, .. } = found.estimate;
     let half = low.zip(high).map(|(low, high)| (column.value(high) - column.value(low)).abs() / 2.0);
@@ -172,7 +183,8 @@ fn cell(variant: &VariantSummary, column: &Column<'_>) -> String {
         Unit::Truth => with_interval(mean, low.zip(high), whole_percent),
         _ => with_half(column.value(mean), half),
     };
-    if variant.has_waiting(column.key) { format!("≥ {text}") } else { text }
+    let part = variant.part_with(column.key, problems).map_or(String::new(), |part| format!(" (in {part})"));
+    format!("{}{text}{part}", if variant.has_waiting(column.key) { "≥ " } else { "" })
 }
 
 /// Names that a row shares with the one above are left out.
@@ -257,6 +269,16 @@ mod tests {
         assert!(svg.contains("lost messages") && svg.contains("published") && !svg.contains("classic"));
         let figure = Figure::new(&svg, 88.0, true).unwrap();
         assert!((figure.letters_min - 8.0).abs() < 0.05, "{}", figure.letters_min);
+    }
+
+    #[test]
+    fn a_mean_of_only_some_runs_says_so() {
+        let mut paper = paper(&[]);
+        assert_eq!(paper.caveat("messages"), None);
+        paper.results.summary.variants[1].runs = 12;
+        let table = paper.table(&[], Markup::Markdown).unwrap();
+        assert_eq!(table.lines().positions(|row| row.contains("(in 9 of 12)")).collect_vec(), [3], "{table}");
+        assert!(paper.caveat("messages").unwrap().contains("9 of 12 with 0, classic"));
     }
 
     #[test]

@@ -186,6 +186,20 @@ impl<'a> Column<'a> {
         variants.len() < 2 || !variants.iter().map(|variant| mean(variant, self.key)).all_equal()
     }
 
+    /// Says which means leave out runs that do not have this metric.
+    pub fn caveat(&self, summary: &StudySummary) -> Option<String> {
+        let part = |it: &VariantSummary| {
+            Some(format!("{} with {}", it.part_with(self.key, summary.problems)?, it.name))
+        };
+        let parts = match summary.variants.iter().filter_map(part).collect_vec() {
+            parts if parts.is_empty() => return None,
+            parts if parts.len() <= MOST_SERIES => parts.join("; "),
+            parts => format!("not all with {}", counted(parts.len(), "variant")),
+        };
+        let units = if summary.problems > 1 { "problems" } else { "runs" };
+        Some(format!("{}: means of only the {units} that have one ({parts}).", self.name))
+    }
+
     fn point(&self, variant: &VariantSummary) -> Option<Point> {
         let estimate = &variant.metrics.get(self.key)?.estimate;
         let ends = estimate.low.zip(estimate.high).map(|(low, high)| (self.value(low), self.value(high)));
@@ -224,7 +238,8 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
     };
     let waiting =
         waiting.map(|it| format!("Jobs still wait at the end with {it}, so their waits are lower bounds."));
-    let notes = waiting.into_iter().chain(same).chain(notes(results)).collect();
+    let partial = differing.iter().filter_map(|column| column.caveat(summary));
+    let notes = waiting.into_iter().chain(partial).chain(same).chain(notes(results)).collect();
     (
         differing,
         Words { title: summary.headline(&[]), which: which(summary), reading: reading.to_owned(), notes },

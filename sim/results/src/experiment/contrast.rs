@@ -169,7 +169,16 @@ impl Contrast {
                 runs => of_runs(runs, self.pairs),
             };
             let valid = format!("{to} is valid in {}, {from} in {}", often(valid.to), often(valid.from));
-            return format!("{valid}: there is no run in which both are, so nothing else is compared");
+            let shown = self.metrics.iter().filter(|(key, found)| *key != "valid" && found.is_certain());
+            let shares = shown.filter_map(|(key, found)| {
+                let metric = metric::find(key).filter(|metric| metric.unit == Unit::Truth)?;
+                Some(format!("{} {}", metric.label(key), change(metric.unit, &found.difference)))
+            });
+            let rest = match { shares }.join(", ") {
+                shares if shares.is_empty() => "nothing else is compared".to_owned(),
+                shares => format!("only shares of runs are compared: {shares}"),
+            };
+            return format!("{valid}: there is no run in which both are, so {rest}");
         }
         let (mut certain, mut open) = (Vec::new(), Vec::new());
         for (key, found) in self.metrics.iter().filter(|(_, found)| found.difference.estimate.mean != 0.0) {

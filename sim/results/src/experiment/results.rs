@@ -6,6 +6,7 @@ use std::path::Path;
 
 use huddle_problem::metric::{self, Unit};
 use huddle_problem::plan::Plan;
+use huddle_problem::wording::count;
 use huddle_record::CycleSummary;
 use huddle_record::file::write_json;
 use huddle_record::table::Table;
@@ -276,6 +277,14 @@ impl Results {
 }
 
 impl VariantSummary {
+    /// How many runs, or of several `problems` how many of these, have a metric: `2 of 12`. `None` if all do, or none. A run that does not converge has
+    /// no time to converge, so the mean is that of the others.
+    pub fn part_with(&self, key: &str, problems: u64) -> Option<String> {
+        let some = self.metrics.get(key)?.estimate.runs;
+        let all = if problems > 1 { problems.min(self.runs) } else { self.runs };
+        (some < all).then(|| format!("{} of {}", count(some), count(all)))
+    }
+
     /// Whether a metric is a time for which jobs have waited, and some still wait, so that it would have become longer.
     pub fn has_waiting(&self, key: &str) -> bool {
         let jobs = match key.split_once(".wait_s.") {
