@@ -1,7 +1,7 @@
 //! Writes files so that readers always find the complete old text or the complete new one.
 
 use std::fs::{self, Metadata, OpenOptions};
-use std::io::{self, Write};
+use std::io::{self, Read, Write};
 #[cfg(unix)]
 use std::os::unix::fs::{MetadataExt, PermissionsExt, fchown};
 use std::path::Path;
@@ -20,6 +20,26 @@ pub fn check_new(file: &Path, force: bool, alternative: &str) -> Result<(), Fail
     ensure!(metadata.is_file(), "{shown} is not a regular file; {alternative}");
     ensure!(force, "{shown} already exists; --force replaces it");
     Ok(())
+}
+
+/// Checks before any work that a file, if it exists, is `what` an option replaces: something that has `mark` near its beginning. So a slip such as
+/// `--junit *.yaml` destroys no input.
+///
+/// # Errors
+/// When it is something else.
+pub fn check_replaces(file: &Path, mark: &str, what: &str) -> Result<(), Failure> {
+    let mut beginning = Vec::new();
+    if file.is_file() && !is_stream(file) {
+        let read = fs::File::open(file).and_then(|old| old.take(4096).read_to_end(&mut beginning));
+        read.map_err(|error| Failure::cannot("read", file, &error))?;
+    }
+    let fits = beginning.is_empty() || String::from_utf8_lossy(&beginning).contains(mark);
+    ensure!(fits, "{} exists, and is not {what}; name another file, or remove it", file.display());
+    Ok(())
+}
+
+fn is_stream(path: &Path) -> bool {
+    ["/dev/stdout", "/dev/stderr", "/dev/fd"].iter().any(|stream| path.starts_with(stream))
 }
 
 /// Writes a new file and, if necessary, its folder; or replaces an existing one if `force` is set.
@@ -57,9 +77,8 @@ pub fn replace(path: &Path, text: &str) -> Result<(), Failure> {
 /// When the system refuses; an earlier file is then unchanged.
 pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> Result<(), Failure> {
     let contents = contents.as_ref();
-    let is_stream = ["/dev/stdout", "/dev/stderr", "/dev/fd"].iter().any(|stream| path.starts_with(stream));
     let written = match fs::metadata(path) {
-        Ok(old) if old.is_file() && !is_stream => swap(path, contents, &old),
+        Ok(old) if old.is_file() && !is_stream(path) => swap(path, contents, &old),
         Ok(_) => OpenOptions::new().append(true).open(path).and_then(|mut file| file.write_all(contents)),
         Err(_) => temporary(path, contents, None).and_then(|file| Ok(file.into_temp_path().persist(path)?)),
     };

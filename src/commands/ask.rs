@@ -68,7 +68,7 @@ pub struct Arguments {
     /// Also say what has changed since this answer, which --format json printed
     #[arg(long, value_name = "FILE", global = true)]
     against: Option<PathBuf>,
-    /// Write a page with the map of all nodes, before and after; replaces the file
+    /// Write a page with the map of all nodes, before and after; replaces an earlier page
     #[arg(long, value_name = "FILE", global = true)]
     page: Option<PathBuf>,
 }
@@ -123,7 +123,10 @@ enum Question {
 /// Reads the cluster, and answers the question.
 pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { question, files, format, against, page } = arguments;
-    page.iter().try_for_each(|page| files::check_new(page, true, "name a file for the page"))?;
+    if let Some(page) = &page {
+        files::check_new(page, true, "name a file for the page")?;
+        files::check_replaces(page, "<!DOCTYPE html>", "a page")?;
+    }
     let earlier = against.as_deref().map(read_answer).transpose()?;
     let pipeline = Pipeline::start(false)?;
     let (plan, directory) = read_cluster(files, question.interest(), &pipeline.registry)?;

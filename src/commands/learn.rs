@@ -59,7 +59,7 @@ pub struct Arguments {
     /// What the jobs of all episodes, and the tables that are tried, are drawn from
     #[arg(long, value_name = "NUMBER", default_value_t = 1)]
     seed: u64,
-    /// Where to write the table; replaces the file
+    /// Where to write the table; replaces an earlier table
     #[arg(short, long, value_name = "FILE", default_value = "learned.json")]
     output: PathBuf,
     /// Learn on from this table
@@ -102,6 +102,7 @@ pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
         "{} would be the picture of the table; name a file that ends in .json",
         output.display()
     );
+    files::check_replaces(&output, "\"trained_on\"", "a learned table")?;
     // The scenario may name the table that is about to be learned.
     let credits = ("credits".to_owned(), Rule::BestFit.name().unwrap_or_default().to_owned());
     let plan = load_one(&file, None, chain([credits], assignments).collect())?;

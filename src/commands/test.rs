@@ -90,6 +90,7 @@ pub fn test(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -
         "--bless changes scenarios, which continuous integration must not do (the environment variable CI is set); \
          use it where you can review and commit the changes"
     );
+    junit.iter().try_for_each(|file| files::check_replaces(file, "<testsuite", "a JUnit report"))?;
     let files = find(&paths, &filter).map_err(Failure::input)?;
     let pipeline = Pipeline::start(false)?;
     let (mut cases, plans): (Vec<Case>, Vec<_>) =
