@@ -10,7 +10,7 @@ use huddle_sim::learning::{Evolution, Learner, Training, reward_in_words};
 use huddle_sim::metric::Unit;
 use huddle_sim::results::experiment::{Difference, change, holm};
 use huddle_sim::scenario::learned::{self, TrainedOn};
-use huddle_sim::workload::{Learned, Rule, Workload};
+use huddle_sim::workload::{Learned, Rule, Source, Workload};
 use itertools::{Itertools, chain, izip};
 
 use crate::console::Console;
@@ -116,6 +116,7 @@ pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
         bail!("{} has no `workload`, so there is nothing to learn from", file.display());
     };
     let (name, container) = (&plan.name, &plan.instance.container);
+    let start = if from.is_some() { "starting" } else { "untrained" };
     let (base, before) = match from {
         Some(from) => match learned::read(&from, workload, container) {
             Ok((base, trained_on)) => (base, trained_on.episodes),
@@ -140,7 +141,7 @@ pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
     if !pipeline.is_interrupted() && !verbosity.quiet {
         let shown = |file: PathBuf| file.strip_prefix(".").unwrap_or(&file).display().to_string();
         text += &format!("  output      {}\n\n", list(&chain([output], pictures).map(shown).collect_vec()));
-        console.result(&(text + &trainer.compare(workload, &settings)?))?;
+        console.result(&(text + &trainer.compare(workload, &settings, start)?))?;
     }
     Ok(pipeline.exit(Exit::Done))
 }
@@ -212,12 +213,12 @@ impl Trainer<'_> {
         Ok(rewards)
     }
 
-    /// Whether learning helped: the table beside the one from which it started and the named rules, on draws of jobs that no episode had.
-    fn compare(&self, workload: &Workload, settings: &[f64]) -> Result<String, Failure> {
+    /// Whether learning helped: the table beside the one from which it started, called `start`, and the named rules, on draws of jobs that no episode had.
+    fn compare(&self, workload: &Workload, settings: &[f64], start: &str) -> Result<String, Failure> {
         let has_units = workload.resources.iter().any(|resource| resource.in_units);
         let named = Rule::NAMES.into_iter().filter_map(Rule::named);
         let named = named.filter(|rule| has_units || !matches!(rule, Rule::Fragmentation));
-        let tables = [("learned", self.rule(settings)), ("untrained", self.rule(&vec![0.0; settings.len()]))];
+        let tables = [("learned", self.rule(settings)), (start, self.rule(&vec![0.0; settings.len()]))];
         let named = named.map(|rule| (rule.name().unwrap_or_default(), rule));
         let (names, rules): (Vec<&str>, Vec<Rule>) = chain(tables, named).unzip();
         // All rules get the same jobs.
@@ -230,8 +231,9 @@ impl Trainer<'_> {
         let others = others.chunks(DRAWS as usize).collect_vec();
         let differences =
             |other: &&[f64]| learned.iter().zip(*other).map(|(own, other)| own - other).collect_vec();
-        // Jobs from a list, in its order, are the same in every draw.
-        let is_sample = !(learned.iter().all_equal() && others[0].iter().all_equal());
+        // Draws may not differ at all. The rule `random` says nothing about that.
+        let varies = |(name, rewards): (&&str, &[f64])| *name != "random" && !rewards.iter().all_equal();
+        let is_sample = names.iter().zip(rewards.chunks(DRAWS as usize)).any(varies);
         let compared =
             others.iter().filter_map(|other| Difference::of_numbers(&differences(other), is_sample));
         let mut compared = compared.collect_vec();
@@ -242,7 +244,8 @@ impl Trainer<'_> {
         };
         let has_helped = compared[0].is_certain() && compared[0].estimate.mean > 0.0;
         let verdict = if has_helped { "helped" } else { "did not help" };
-        let mut text = format!("Learning {verdict}: {}", against(&compared[0], "the untrained table"));
+        let mut text =
+            format!("Learning {verdict}: {}", against(&compared[0], &format!("the {start} table")));
         let others = izip!(&names[1..], others.into_iter().map(mean), &compared);
         if let Some((name, _, found)) = others.clone().skip(1).max_by(|one, other| one.1.total_cmp(&other.1))
         {
@@ -254,14 +257,16 @@ impl Trainer<'_> {
             let p = found.p.map(|p| if p < 0.001 { "<0.001".to_owned() } else { decimal(p, 3) });
             vec![(*name).to_owned(), percent(reward), change(Unit::Share, found), p.unwrap_or_default()]
         }));
-        let note = match is_sample {
-            true => format!(
-                "means of {DRAWS} draws of jobs that were not learned from; paired t-tests, corrected after Holm"
-            ),
-            false => {
-                "every draw gave the same result, so this may hold only for the jobs that were learned from"
-                    .to_owned()
+        let tests = "paired t-tests, corrected after Holm";
+        let only = "so this may hold only for the jobs that were learned from";
+        let note = match (is_sample, &workload.source) {
+            (false, _) => format!("every draw gave the same result, {only}"),
+            (true, Source::Listed(_)) => {
+                format!(
+                    "means of {DRAWS} draws; {tests}\n  every draw has the same list in the same order, {only}"
+                )
             }
+            (true, _) => format!("means of {DRAWS} draws of jobs that were not learned from; {tests}"),
         };
         Ok(format!("{text}\n\n{}  {note}\n", aligned(&rows, 1)))
     }

@@ -39,3 +39,34 @@ fn nodes_that_bid_by_the_table_beside_the_scenario_earn_more_than_those_that_tak
     let (learned, all) = (earned(&place, "{learned: room.json}"), earned(&place, "best_fit"));
     assert!(learned > 1.1 * all, "{learned} is earned, and {all} with every job that fits");
 }
+
+#[test]
+fn a_table_keeps_room_only_where_jobs_have_a_worth_and_the_run_says_that_it_does() {
+    let place = Place::with(&[("slot.yaml", ONE_SLOT)]);
+    place.run("learn slot.yaml --episodes 400");
+    let run =
+        "run --no-charts slot.yaml --set credits.learned=learned.json --set workload.arrivals.interval=4s";
+    let output = place.run(run).output;
+    assert!(output.contains("1 with room that is kept for better jobs"), "{output}");
+    let output = place.run(&format!("{run} --set workload.jobs.large.worth=1")).output;
+    assert!(output.contains("1,000 arrived: 1,000 finished"), "{output}");
+}
+
+#[test]
+fn jobs_of_a_list_are_not_called_new() {
+    let scenario = "version: 1\nname: list\ncontainer: {nodes: {A: {slots: 3}}}\nresources: {slots: {}}
+workload: {file: list.csv, columns: {demand: {slots: slots}}, arrivals: {rate: 1}, lifetime: 3s}";
+    let place = Place::with(&[("list.yaml", scenario), ("list.csv", "slots\n1\n2\n1\n3\n1\n")]);
+    let ended = place.run("learn list.yaml --episodes 4");
+    assert!(ended.output.contains("every draw has the same list"), "{ended:?}");
+}
+
+#[test]
+fn an_option_that_replaces_a_file_does_not_replace_the_scenario() {
+    let place = Place::with(&[("slot.yaml", ONE_SLOT)]);
+    for command in ["learn slot.yaml -o", "test slot.yaml --junit", "ask pending -f slot.yaml --page"] {
+        let ended = place.run(&format!("{command} slot.yaml"));
+        assert!(ended.code == Some(2) && ended.error.contains("slot.yaml exists, and is not"), "{ended:?}");
+    }
+    assert_eq!(std::fs::read_to_string(place.path("slot.yaml")).unwrap(), ONE_SLOT);
+}

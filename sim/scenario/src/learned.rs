@@ -171,5 +171,7 @@ fn parse(text: &str, workload: &Workload, container: &Container) -> Result<(Lear
         worths.get(&format!("{one} {other}")).or(worths.get(&format!("{other} {one}")))
     };
     together.iter_mut().flatten().set_from(pairs(workload).map(|pair| worth(pair).copied().unwrap_or(0.0)));
+    // Without `worth`, no job is better than another, so there is nothing to keep room for.
+    let price = price.filter(|_| workload.has_worth());
     Ok((Learned { rows, exponent, together, price }, trained_on))
 }

@@ -13,6 +13,7 @@ use huddle_sim::workload::{Learned, Room, Rule, Scorer, Workload};
 
 use super::Round;
 use crate::exit::Failure;
+use crate::wording::decimal;
 
 /// The most columns and rows of the map.
 const STEPS: u64 = 8;
@@ -48,8 +49,11 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
     let all = Room::of(&workload.resources, container, node);
     let levels = |resource: usize| {
         let most = amount(resource, node);
-        let steps = if workload.resources[resource].in_units { (most / WHOLE).min(STEPS) } else { STEPS };
-        (0..=steps).map(|step| most / steps * step / WHOLE * WHOLE).collect::<Vec<u64>>()
+        let in_units = workload.resources[resource].in_units;
+        let steps = if in_units { (most / WHOLE).min(STEPS) } else { STEPS };
+        // Whole numbers are easier to read, if there are enough of them.
+        let finest = if most >= steps * WHOLE { WHOLE } else { 1 };
+        (0..=steps).map(|step| most / steps * step / finest * finest).collect::<Vec<u64>>()
     };
     let (columns, rows) = (levels(0), levels(1));
     let room = |first: u64, second: u64| {
@@ -82,7 +86,8 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
         is_share: false,
         cells: cells(&bid),
     }));
-    let names = |levels: &[u64]| levels.iter().map(|level| (level / WHOLE).to_string()).collect();
+    let names =
+        |levels: &[u64]| levels.iter().map(|level| decimal(*level as f64 / WHOLE as f64, 3)).collect();
     let (x, y) = (&across.name, &upwards.name);
     Some(HeatMaps {
         words: Words {

@@ -10,7 +10,7 @@ use indexmap::IndexMap;
 use rustc_hash::FxBuildHasher;
 
 use super::affinity::Tally;
-use super::{Kind, Relation, Room, Scorer, WHOLE, Workload};
+use super::{Kind, Relation, Room, Rule, Scorer, WHOLE, Workload};
 use crate::model::{Composition, Condition, Container, ContainerId, Enforce, RequestId, Test, Value};
 use crate::order::{Order, Ordered};
 
@@ -39,7 +39,7 @@ pub enum Check {
     Room,
     /// Whether it can use the volumes of the job.
     Volumes,
-    /// Where other jobs run.
+    /// Where other jobs run, or should.
     Jobs,
     /// Nothing is wrong with it, as far as this is known: it may be out of reach.
     Passed,
@@ -103,10 +103,15 @@ impl Refusal {
             return Self { held: Some(held.to_string()), nodes, ..Self::default() };
         }
         let view = scorer.affinities().view(number, tally, nodes.is_up);
-        let related = |node| {
-            Some(relation_text(kind.relations.get(view.closed_by(node)?)?, workload, nodes.container, node))
-        };
+        let keeps_room = matches!(&workload.rule, Rule::Learned(table) if table.price.is_some());
         let of_task = |task: usize| -> Vec<Miss> {
+            let related = |node: ContainerId| {
+                if let Some(relation) = view.closed_by(node).and_then(|it| kind.relations.get(it)) {
+                    return Some(relation_text(relation, workload, nodes.container, node));
+                }
+                let bid = || scorer.bid(0, number, &[task as u16], node, &nodes.rooms[node.index()]);
+                (keeps_room && bid().is_none()).then(|| "with room that is kept for better jobs".to_owned())
+            };
             let obstacle = |node| obstacle((workload, kind, task), nodes, node, &related);
             nodes.container.nodes().map(obstacle).collect()
         };
