@@ -84,6 +84,8 @@ pub enum Content {
         changes: Vec<Change>,
         /// The nodes that count as lost.
         lost: LostNodes,
+        /// Whether this is its last message as leader.
+        resigns: bool,
     },
     /// A server has everything up to a version.
     Appended {
@@ -111,13 +113,6 @@ pub enum Content {
         term: u32,
         /// Whether it has a list of jobs. One that has just lost its disk has none.
         is_informed: bool,
-    },
-    /// The leader is about to stop.
-    Resigned {
-        /// Its term.
-        term: u32,
-        /// The nodes that count as lost, with itself.
-        lost: LostNodes,
     },
 }
 
@@ -448,7 +443,6 @@ impl ControlPlane {
                     Content::Append { changes, lost, .. } => 10 + changes.len() * 14 + lost.len() * 8,
                     Content::Appended { .. } | Content::Granted { .. } => 9,
                     Content::Vote { .. } => 13,
-                    Content::Resigned { lost, .. } => 5 + lost.len() * 8,
                 };
                 HEADER + back.len() * 2 + content
             }
@@ -470,11 +464,11 @@ impl ControlPlane {
                 Content::Report(Report { node, news, .. }) => {
                     format!("{} is up, {} news", self.container(0).name(*node), news.len())
                 }
+                Content::Append { resigns: true, .. } => "the leader resigns".to_owned(),
                 Content::Append { changes, .. } => format!("{} jobs changed", changes.len()),
                 Content::Appended { server, .. } => format!("{} knows that", name(*server)),
                 Content::Vote { server, .. } => format!("may {} lead?", name(*server)),
                 Content::Granted { .. } => "yes, lead".to_owned(),
-                Content::Resigned { .. } => "the leader stops".to_owned(),
             },
             Message::Down { orders, .. } => {
                 format!("start {} jobs, stop {}", orders.start.len(), orders.stop.len())
@@ -564,10 +558,6 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             self.world.tell(job, JobEvent::Returned(tasks(&held)));
             self.node.room.give_back(self.net.demand(job), &held);
             self.begin(job, held);
-        }
-        // Another server may lead by now.
-        if self.net.servers.len() > 1 {
-            self.step_down();
         }
         self.reopen_server();
         if self.is_watchful() {

@@ -227,6 +227,22 @@ fn the_next_leader_sends_no_job_to_one_that_has_left() {
 }
 
 #[test]
+fn the_jobs_of_a_leader_that_leaves_move_within_seconds() {
+    let mut plan = small_jobs(&["n0", "n1", "n2"], 3);
+    plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 50 * MILLISECOND));
+    happens(&mut plan, 30 * SECOND, Fault::Leave(ContainerId(0)), None);
+    (0..30).for_each(|seed| assert!(resumed(&run(&plan, seed)) < 35 * SECOND, "seed {seed}"));
+}
+
+#[test]
+fn a_leader_goes_on_after_a_short_pause() {
+    let mut plan = small_jobs(&["n0", "n1", "n2"], 30);
+    happens(&mut plan, 10 * SECOND + SECOND / 2, Fault::Pause(ContainerId(0)), Some(SECOND / 10));
+    let starts_soon = |it: &JobRecord| it.started.is_some_and(|at| at < it.job.arrives + SECOND);
+    assert!(run(&plan, 1).jobs[11..].iter().all(starts_soon));
+}
+
+#[test]
 fn servers_elect_a_leader_although_they_are_far_apart() {
     let mut plan = small_jobs(&["n0", "n1", "n2"], 40);
     plan.network.latency = Latency::Drawn(Distribution::Constant(1_100 * MILLISECOND));

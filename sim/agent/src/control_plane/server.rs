@@ -88,7 +88,7 @@ struct Mark {
     /// The number of the last news from it.
     told: u32,
     /// The version that most servers must know before the node may hear of these two.
-    due: u32,
+    needs: u32,
 }
 
 /// What the leader knows of another server.
@@ -168,6 +168,11 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     pub(super) fn reopen_server(&mut self) {
+        let Some(server) = &self.node.server else { return };
+        // After a long pause, another server may lead.
+        if !server.hears_most(self.now, RENEW.min(self.net.times.takeover)) {
+            self.step_down();
+        }
         let Some(server) = &mut self.node.server else { return };
         // Whoever was silent meanwhile gets another chance.
         server.trusts_until = self.now + self.net.times.takeover;
@@ -217,7 +222,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             room: net.workload.room(container, node),
             jobs: BTreeMap::new(),
             stops: Vec::new(),
-            latest: Mark { version: server.last.1.max(1), told: 0, due: server.last.1 },
+            latest: Mark { version: server.last.1.max(1), told: 0, needs: server.last.1 },
             agreed: None,
             next: None,
             sent: (Mark::default(), 0),
@@ -229,7 +234,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         server.views[self.node.id.index()].incarnation = self.node.incarnation;
         server.peers = vec![Peer { version: 0, heard: now }; net.servers.len()];
         for (node, since) in std::mem::take(&mut server.lost) {
-            server.views[node.index()].lost = Some(since);
+            // It may have been back for long, while nobody led.
+            let earliest = (now + net.times.not_ready).saturating_sub(net.times.evict);
+            server.views[node.index()].lost = Some(since.max(earliest));
         }
         server.waiting.clear();
         for (job, record) in server.records.iter().filter(|(_, record)| !record.is_over) {
@@ -256,7 +263,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if now < server.watches_at {
             return;
         }
-        let (own, most) = (server.own, self.net.servers.len() / 2 + 1);
+        let own = server.own;
         if !server.leads {
             if is_watchful && now >= server.asks_next() {
                 // Rounds follow the clock, so that terms still rise if all servers have lost their disks.
@@ -268,31 +275,27 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 let (term, last) = (server.wanted, server.last);
                 self.tell_servers(&Content::Vote { server: own, term, last });
             }
+        } else if is_watchful && !server.hears_most(now, RENEW) {
+            self.step_down();
         } else {
-            let others = server.peers.iter().enumerate().filter(|(peer, _)| *peer != usize::from(own));
-            let near = others.filter(|(_, peer)| now < peer.heard + RENEW).count();
-            if is_watchful && near + 1 < most {
-                self.step_down();
-            } else {
-                self.append();
-                if is_watchful {
-                    self.monitor();
-                }
-                self.place_waiting();
-                self.pass_on();
+            self.append(false);
+            if is_watchful {
+                self.monitor();
             }
+            self.place_waiting();
+            self.pass_on();
         }
         self.expect_watch();
     }
 
-    /// A leader that is about to stop says so, and the others need not wait for it (`ReleaseOnCancel` of kube-scheduler).
+    /// A leader tells the others that it ceases to lead, so that they need not wait for it (`ReleaseOnCancel` of kube-scheduler).
     pub(super) fn resign(&mut self) {
-        if let Some(server) = self.node.server.as_ref().filter(|server| server.leads) {
-            self.tell_servers(&Content::Resigned { term: server.term, lost: server.lost_nodes() });
+        if self.node.server.as_ref().is_some_and(|server| server.leads) {
+            self.append(true);
         }
     }
 
-    pub(super) fn step_down(&mut self) {
+    fn step_down(&mut self) {
         let Some(server) = &mut self.node.server else { return };
         server.trusts_until = self.now + self.net.times.takeover;
         if std::mem::replace(&mut server.leads, false) {
@@ -335,7 +338,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let view = &mut server.views[node.index()];
         view.jobs.remove(&job);
         view.stops.push((job, record.version));
-        (view.latest.version, view.latest.due) = (record.version, record.version);
+        (view.latest.version, view.latest.needs) = (record.version, record.version);
         if !record.is_over {
             server.waiting.insert((Reverse(net.kind(job).priority), job));
         }
@@ -349,10 +352,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         match content {
             Content::Report(report) if server.leads => self.hear(back, report),
             Content::Report(_) => {}
-            Content::Append { leader, term, version, is_complete, changes, lost } => {
+            Content::Append { leader, term, version, is_complete, changes, lost, resigns } => {
                 // A server that has lost its disk may know a later term only from beacons.
-                if term < server.term.max(self.node.term) {
-                    return;
+                let (own, latest) = (server.own, server.term.max(self.node.term));
+                if term < latest {
+                    let answer = Content::Appended { server: own, term: latest, version: 0 };
+                    return self.post(leader, Route::new(), answer);
                 }
                 self.step_down();
                 let Some(server) = &mut self.node.server else { return };
@@ -364,9 +369,20 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     changed = server.copy(changes, is_complete);
                     server.last = (term, version);
                 }
-                let (own, version) = (server.own, server.last.1 * u32::from(server.last.0 == term));
+                let version = server.last.1 * u32::from(server.last.0 == term);
                 changed.into_iter().for_each(|job| self.tell_whether_held(job));
-                self.post(leader, Route::new(), Content::Appended { server: own, term, version });
+                match resigns {
+                    true => self.expect_election(),
+                    false => {
+                        self.post(leader, Route::new(), Content::Appended { server: own, term, version })
+                    }
+                }
+            }
+            // That server has voted for another one, and will only follow in a later term.
+            Content::Appended { term, .. } if server.leads && term > server.term => {
+                self.resign();
+                self.step_down();
+                self.expect_election();
             }
             Content::Appended { server: peer, term, version } if server.leads && term == server.term => {
                 let peer = &mut server.peers[usize::from(peer)];
@@ -397,16 +413,20 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     self.send_beacon();
                 }
             }
-            // The next term begins, so that no late message of that leader makes it seem to be there still.
-            Content::Resigned { term, lost } if term == server.term => {
-                (server.term, server.lost) = (term + 1, lost);
-                // Ways between servers may lead through that leader, so new beacons get a moment first.
-                (server.trusts_until, server.waits_until, server.watches_at) = (now, now + SECOND, now);
-                self.send_beacon();
-                self.expect_watch();
-            }
-            Content::Appended { .. } | Content::Granted { .. } | Content::Resigned { .. } => {}
+            Content::Appended { .. } | Content::Granted { .. } => {}
         }
+    }
+
+    /// The leader has resigned.
+    fn expect_election(&mut self) {
+        let now = self.now;
+        let Some(server) = &mut self.node.server else { return };
+        // Its term is over, so that no late message makes it seem to lead still.
+        server.term += 1;
+        // Ways between servers may lead through its node, so new beacons get a moment first.
+        (server.trusts_until, server.waits_until, server.watches_at) = (now, now + SECOND, now);
+        self.send_beacon();
+        self.expect_watch();
     }
 
     fn tell_servers(&mut self, content: &Content) {
@@ -416,8 +436,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
     }
 
-    /// Tells other servers what they do not know yet, and that this one leads.
-    fn append(&mut self) {
+    /// Tells other servers what they do not know yet, and that this one leads or `resigns`.
+    fn append(&mut self, resigns: bool) {
         let Some(server) = &self.node.server else { return };
         let (own, term, version) = (server.own, server.term, server.last.1);
         let lost = server.lost_nodes();
@@ -431,6 +451,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 is_complete: peer.version == 0,
                 changes,
                 lost: lost.clone(),
+                resigns,
             }
         };
         let all: Vec<(u8, Content)> =
@@ -495,7 +516,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 server.last.1 = next;
                 let record = Record { place: None, has_run: false, is_over: false, version: next };
                 server.records.insert(job, record);
-                server.views[node.index()].latest.due = next;
+                server.views[node.index()].latest.needs = next;
                 server.waiting.insert((Reverse(self.net.kind(job).priority), job));
                 self.tell_whether_held(job);
             }
@@ -503,7 +524,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 (record.is_over, record.version) = (true, next);
                 server.last.1 = next;
                 let view = &mut server.views[node.index()];
-                view.latest.due = next;
+                view.latest.needs = next;
                 match record.place.take_if(|(at, _)| *at == node) {
                     Some(_) => {
                         view.jobs.remove(&job);
@@ -533,7 +554,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         versions.order();
         let before = std::mem::replace(&mut server.agreed, versions[(versions.len() - 1) / 2]);
         if last > before && self.net.servers.len() > 1 {
-            self.append();
+            self.append(false);
         }
         self.send_orders();
         self.expect_watch();
@@ -569,7 +590,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             let version = server.last.1;
             let view = &mut server.views[node.index()];
             view.jobs.insert(job, version);
-            (view.latest.version, view.latest.due) = (version, version);
+            (view.latest.version, view.latest.needs) = (version, version);
             server
                 .records
                 .insert(job, Record { place: Some((node, held)), has_run: true, is_over: false, version });
@@ -582,7 +603,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let (term, agreed, now) = (server.term, server.agreed, self.now);
         let mut letters = Vec::new();
         for (number, view) in server.views.iter_mut().enumerate() {
-            let Some(mark) = view.agree(agreed).filter(|_| view.heard.is_some() && view.lost.is_none())
+            let Some(mark) = view.advance(agreed).filter(|_| view.heard.is_some() && view.lost.is_none())
             else {
                 continue;
             };
@@ -623,10 +644,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 }
 
 impl View {
-    /// What the node may be told, now that most servers know everything up to this version.
-    fn agree(&mut self, version: u32) -> Option<Mark> {
-        let earlier = self.next.take_if(|next| next.due <= version);
-        if self.latest.due <= version {
+    /// Most servers now know everything up to this version. Returns what the node may be told.
+    fn advance(&mut self, version: u32) -> Option<Mark> {
+        let earlier = self.next.take_if(|next| next.needs <= version);
+        if self.latest.needs <= version {
             self.agreed = Some(self.latest);
         } else {
             self.agreed = earlier.or(self.agreed);
@@ -637,6 +658,13 @@ impl View {
 }
 
 impl Server {
+    /// Whether most servers, with this one, have answered within this time.
+    fn hears_most(&self, now: Nanos, within: Nanos) -> bool {
+        let is_near =
+            |(number, peer): &(usize, &Peer)| *number == usize::from(self.own) || now < peer.heard + within;
+        self.peers.iter().enumerate().filter(is_near).count() > self.peers.len() / 2
+    }
+
     /// When it will ask for votes, unless it hears from a leader. Servers do not all ask at once.
     fn asks_next(&self) -> Nanos {
         self.trusts_until.max(self.waits_until) + SECOND * u64::from(self.own)
