@@ -565,7 +565,8 @@ impl Central<'_> {
         self.workload.kinds[self.kind_of(job as usize)].priority
     }
 
-    /// Starts waiting jobs up to the first for which there is no room; with `overtaking`, soon and one after the other.
+    /// Starts waiting jobs up to the first for which there is no room; with `overtaking`, soon and one after the other. Where new jobs
+    /// are refused, only those wait that have lost their node, and all start that can.
     fn admit_waiting(&mut self) {
         if self.workload.when_full == WhenFull::Refuse {
             while self.start_next() {}

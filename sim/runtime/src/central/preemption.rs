@@ -41,7 +41,8 @@ impl Central<'_> {
 
     /// The jobs that must leave a node so that it can take another one; `None` if that is no help.
     fn victims(&mut self, kind: usize, node: ContainerId) -> Option<Victims> {
-        if !self.is_up[node.index()] || !self.scorer.may_run(kind, 0, node) {
+        let fits_empty = self.empty[node.index()].fits(&self.workload.kinds[kind].demands[0]);
+        if !fits_empty || !self.is_up[node.index()] || !self.scorer.may_run(kind, 0, node) {
             return None;
         }
         let tenants = self.tenants[node.index()].iter().map(|job| (*job, self.kind_of(*job as usize)));
