@@ -102,7 +102,7 @@ pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
         "{} would be the picture of the table; name a file that ends in .json",
         output.display()
     );
-    files::check_replaces(&output, "\"trained_on\"", "a learned table")?;
+    files::check_replaces(&output, learned::MARK, "a learned table")?;
     // The scenario may name the table that is about to be learned.
     let credits = ("credits".to_owned(), Rule::BestFit.name().unwrap_or_default().to_owned());
     let plan = load_one(&file, None, chain([credits], assignments).collect())?;

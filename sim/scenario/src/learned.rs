@@ -57,6 +57,9 @@ struct FileRow {
     worth: f64,
 }
 
+/// Words near the beginning of every table's file.
+pub const MARK: &str = "What free room is worth";
+
 const ABOUT: &str = "What free room is worth to a node. Room for n jobs of a kind: worth * n ^ exponent. Much of two resources free together: \
                      their entry in `together`, times both shares of the largest amount on any node. Credits for a job are the drop in the sum.";
 
