@@ -148,7 +148,8 @@ impl JobsSummary {
             0 => format!("half of the {which}{noun}s start within {median}, 99 % within {p99}"),
             // Nobody knows how long these will have waited in the end.
             count => format!(
-                "half of the {which}{noun}s wait at least {median}, and 1 % at least {p99}; {count} still wait"
+                "half of the {which}{noun}s wait at least {median}, and 1 % at least {p99}; {count} still wait{}",
+                if count == 1 { "s" } else { "" }
             ),
         })
     }
