@@ -29,7 +29,7 @@ pub use auction::{AuctionRecord, SaidRecord};
 pub use disturbance::{DisturbanceSummary, Disturbed, MoveRecord, Unplaced};
 pub use replay::{Attribute, Incident, JobLine, Replay, Stage, StayLine};
 
-/// What became of the jobs of a run: a part of its [`Summary`](crate::Summary).
+/// What became of the jobs of a run: a part of its [`Summary`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct JobsSummary {
     /// The rule or the formula for credits.
