@@ -134,7 +134,7 @@ fn the_page_fits_a_telephone_and_everyone_can_read_it() {
     is_accessible(&mut tab);
 }
 
-/// Three zones, one of which is lost; two of its jobs find no other node.
+/// Three zones, one of which is lost for good; two of its jobs find no other node.
 const LOST: &str = "\
 version: 1
 name: lost
@@ -144,7 +144,7 @@ container:
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 10ms}, until: {jobs: 14}}
 credits: spread
-events: [{at: 1s, crash: {zone: a}, lasts: 1s}]
+events: [{at: 1s, crash: {zone: a}}]
 run: {seed: 1}
 ";
 
