@@ -39,6 +39,7 @@ impl Default for Description {
 
 impl Description {
     /// Writes a word that is compared by value.
+    #[inline]
     pub fn word(&mut self, word: u64) {
         let [first, second] = &mut self.lanes;
         *first = mix(*first ^ word).wrapping_add(0x9e37_79b9_7f4a_7c15);

@@ -16,6 +16,7 @@ use super::LinkOrder;
 use super::faults::{FaultBudget, Faults};
 use super::local::InFlight;
 use super::store::{Store, Stored};
+use crate::schedule::Step;
 
 /// What does not change during a check or a replay.
 pub struct Rules<'a> {
@@ -42,6 +43,9 @@ pub type AgentRef = Rc<Stored<AnyValue, Option<Description>>>;
 /// A message on one directed link.
 pub type MessageRef = Rc<Stored<AnyValue>>;
 
+/// A message with the step in which it arrives.
+pub type InFlightRef = Rc<Stored<InFlight>>;
+
 /// An agent after a step, and what it did in that step.
 pub type Reaction = Rc<(AgentRef, Outbox<MessageRef>)>;
 
@@ -53,32 +57,43 @@ pub enum Effect<A> {
     Pending(Rc<Description>),
 }
 
+/// What is remembered of one agent.
+#[derive(Default)]
+struct Memory {
+    /// By message or timer; neither for a start.
+    reactions: FxHashMap<(Option<u32>, Option<Timer>), Reaction>,
+    /// By message.
+    effects: FxHashMap<u32, Effect<AgentRef>>,
+}
+
 pub struct Agents<'a> {
     pub rules: &'a Rules<'a>,
     /// Whether messages without effect are dropped, and events that commute are explored in one order only.
     pub pruned: bool,
     remembers: bool,
-    agents: Store<u128, AnyValue, Option<Description>>,
+    pub agents: Store<u128, AnyValue, Option<Description>>,
     messages: Store<u128, AnyValue>,
+    /// By the number of the message, and the arrival.
+    pub in_flight: Store<(u64, Step), InFlight>,
+    effects: FxHashMap<u128, Rc<Description>>,
     /// By node and incarnation.
     fresh: FxHashMap<(ContainerId, u16), AgentRef>,
-    /// By agent, and by message or timer; neither for a start.
-    reactions: FxHashMap<(u64, Option<u64>, Option<Timer>), Reaction>,
-    /// By agent and message.
-    effects: FxHashMap<(u64, u64), Effect<AgentRef>>,
+    /// By agent; empty in a single run.
+    memories: Vec<Memory>,
 }
 
 impl<'a> Agents<'a> {
     /// Agents for a single run.
     pub fn of_run(rules: &'a Rules<'a>) -> Self {
-        let (agents, messages) = (Store::new(), Store::new());
-        let (fresh, reactions, effects) = Default::default();
-        Self { rules, pruned: false, remembers: false, agents, messages, fresh, reactions, effects }
+        let (agents, messages, in_flight) = (Store::new(), Store::new(), Store::new());
+        let (effects, fresh, memories) = Default::default();
+        Self { rules, pruned: false, remembers: false, agents, messages, in_flight, effects, fresh, memories }
     }
 
     /// Agents for a graph. Their steps must not depend on the time.
     pub fn of_graph(rules: &'a Rules<'a>, pruned: bool) -> Self {
-        Self { pruned, remembers: true, ..Self::of_run(rules) }
+        let (agents, in_flight) = (Store::indexed(), Store::indexed());
+        Self { pruned, remembers: true, agents, in_flight, ..Self::of_run(rules) }
     }
 
     /// The agent of a node before it starts.
@@ -96,7 +111,11 @@ impl<'a> Agents<'a> {
         state.word(node.0.into());
         let state = self.rules.strategy.describe(node, &agent, &mut state).then_some(state);
         let key = state.as_ref().filter(|_| self.remembers).map(Description::exact);
-        self.agents.share(key, agent, |_| state)
+        let agent = self.agents.share(key, agent, |_| state);
+        if self.remembers && self.memories.len() == agent.id as usize {
+            self.memories.push(Memory::default());
+        }
+        agent
     }
 
     /// A message from a node to the neighbour at this position.
@@ -109,6 +128,12 @@ impl<'a> Agents<'a> {
         self.messages.share(is_shared.then(|| content.exact()), message, |_| ())
     }
 
+    /// A message that arrives in this step.
+    pub fn in_flight(&mut self, message: MessageRef, arrival: Step) -> InFlightRef {
+        let key = self.remembers.then_some((message.id, arrival));
+        self.in_flight.share(key, InFlight { arrival, message }, |_| ())
+    }
+
     /// One step of the agent of a node.
     pub fn step(
         &mut self,
@@ -116,12 +141,12 @@ impl<'a> Agents<'a> {
         input: Input<MessageRef>,
         now: Nanos,
     ) -> Reaction {
-        let key = match &input {
-            Input::Message { message, .. } => (agent.id, Some(message.id), None),
-            Input::Timer(timer) => (agent.id, None, Some(*timer)),
-            _ => (agent.id, None, None),
+        let (id, key) = match &input {
+            Input::Message { message, .. } => (agent.id as usize, (Some(message.id as u32), None)),
+            Input::Timer(timer) => (agent.id as usize, (None, Some(*timer))),
+            _ => (agent.id as usize, (None, None)),
         };
-        if let Some(reaction) = self.reactions.get(&key) {
+        if let Some(reaction) = self.memories.get(id).and_then(|memory| memory.reactions.get(&key)) {
             return Rc::clone(reaction);
         }
         let input = match input {
@@ -134,18 +159,20 @@ impl<'a> Agents<'a> {
         let (mut agent, mut outbox) = (agent.value.clone(), Outbox::new());
         self.rules.strategy.step(&mut agent, input, now, &mut outbox);
         let Outbox { sent, timers, notes } = outbox;
+        // A graph records nothing.
+        let notes = if self.remembers { Vec::new() } else { notes };
         let sent = sent.into_iter().map(|(to, message)| (to, self.message(node, to, message))).collect();
         let reaction = Rc::new((self.agent(node, agent), Outbox { sent, timers, notes }));
-        if self.remembers {
-            self.reactions.insert(key, Rc::clone(&reaction));
+        if let Some(memory) = self.memories.get_mut(id) {
+            memory.reactions.insert(key, Rc::clone(&reaction));
         }
         reaction
     }
 
     /// What a message in flight can still do to this agent of its receiver.
     pub fn effect(&mut self, agent: &AgentRef, in_flight: &InFlight) -> Effect<AgentRef> {
-        let key = (agent.id, in_flight.message.id);
-        if let Some(effect) = self.effects.get(&key) {
+        let (id, key) = (agent.id as usize, in_flight.message.id as u32);
+        if let Some(effect) = self.memories.get(id).and_then(|memory| memory.effects.get(&key)) {
             return effect.clone();
         }
         let (strategy, message) = (self.rules.strategy, &in_flight.message.value);
@@ -157,11 +184,14 @@ impl<'a> Agents<'a> {
                 let mut effect = Description::default();
                 effect.word(in_flight.channel());
                 strategy.describe_message((node, &agent.value), neighbour, message, &mut effect);
-                Effect::Pending(Rc::new(effect))
+                Effect::Pending(match self.remembers {
+                    true => Rc::clone(self.effects.entry(effect.exact()).or_insert_with(|| effect.into())),
+                    false => effect.into(),
+                })
             }
         };
-        if self.remembers {
-            self.effects.insert(key, effect.clone());
+        if let Some(memory) = self.memories.get_mut(id) {
+            memory.effects.insert(key, effect.clone());
         }
         effect
     }

@@ -16,7 +16,8 @@ use super::cycle::{components, shortest_cycle};
 use super::endings::{Ending, Endings, Views};
 use super::faults::{FaultCount, Faults};
 use super::graph::{Graph, Reached, StateId};
-use super::pool::{Bursts, LocalId, Move, Pool, Silent};
+use super::local::Local;
+use super::pool::{Action, Bursts, LocalId, Move, Pool, Silent};
 use super::run::{Run, all_happen};
 use super::sampling::{Sampled, sample};
 use super::search::{Model, search};
@@ -83,7 +84,7 @@ impl<'a> Convergence<'a> {
     pub fn new(rules: &'a Rules<'a>, pruned: bool) -> Self {
         let Run { agents, locals, steps, faults } = Run::with(Agents::of_graph(rules, pruned)).started();
         let mut pool = Pool::new(agents);
-        let locals = locals.into_iter().map(|local| pool.enter(local)).collect();
+        let locals = locals.iter().map(|local| pool.enter(local)).collect();
         let start = State { locals, events: steps.len() as u32, faults };
         Self { rules, pool, start, endings: Endings::default(), next_look: FIRST_LOOK, patience_ends: None }
     }
@@ -94,15 +95,14 @@ impl<'a> Convergence<'a> {
     }
 
     /// The state after a burst; `None` if it has too many faults.
-    fn after(&mut self, state: &State, silent: &[Step], last: &Move) -> Option<State> {
-        let faults = last.steps.iter().fold(state.faults, |faults, step| faults.after(step.kind));
+    fn after(&mut self, state: &State, silent: Silent, last: Move) -> Option<State> {
+        let Action { steps, faults, .. } = self.pool.action(last);
+        let (events, faults) =
+            (state.events + silent.length + steps.len() as u32, state.faults.plus(*faults));
         faults.fits(self.rules.budget()).then(|| {
             let mut locals = SmallVec::from_slice(&state.locals);
-            locals[last.steps[0].node.index()] = last.after;
-            for (to, message) in &last.sent {
-                locals[to.index()] = self.pool.expect(locals[to.index()], *message);
-            }
-            State { locals, events: state.events + (silent.len() + last.steps.len()) as u32, faults }
+            self.pool.apply(last, &mut locals);
+            State { locals, events, faults }
         })
     }
 
@@ -111,46 +111,47 @@ impl<'a> Convergence<'a> {
         state.locals.iter().map(|local| self.pool.bursts(*local, state.faults)).collect()
     }
 
-    /// Visits each successor of a state whose nodes have these bursts, with the steps to it in two pieces.
+    /// Visits each successor of a state whose nodes have these bursts, with a function that tells the steps to it.
     fn successors(
         &mut self,
         state: &State,
         nodes: &[Rc<Bursts>],
-        mut visit: impl FnMut(Reached<State>, [&[Step]; 2]),
+        mut visit: impl FnMut(Reached<State>, &dyn Fn() -> Vec<Step>),
     ) {
         for node in nodes {
             for (silent, last) in &node.bursts {
-                if let Some(next) = self.after(state, silent, last) {
-                    visit(self.reached(next), [silent, &last.steps]);
+                if let Some(next) = self.after(state, *silent, *last) {
+                    visit(self.reached(next), &|| self.pool.steps(*silent, Some(*last)));
                 }
             }
         }
         if state.events == self.start.events && self.rules.budget().losses > 0 {
             for (next, losses) in self.first_losses(state).into_iter().skip(1) {
-                visit(self.reached(next), [&[], &losses]);
+                visit(self.reached(next), &|| losses.clone());
             }
         }
     }
 
     /// Every choice of losses among the messages of the common start, beginning with none. Later messages are lost in their burst.
     fn first_losses(&mut self, start: &State) -> Vec<(State, Vec<Step>)> {
-        let inboxes = start.locals.iter().flat_map(|local| &self.pool.locals[*local as usize].inbox);
+        let locals: Vec<_> = start.locals.iter().map(|local| self.pool.local(*local)).collect();
         let mut found = vec![(start.clone(), Vec::new())];
-        for losses in inboxes.map(|in_flight| in_flight.losses()).collect::<Vec<_>>() {
+        for losses in locals.iter().flat_map(Local::inbox).map(|in_flight| in_flight.losses()) {
             for (state, before) in found.clone() {
                 found.extend(losses.into_iter().filter_map(|loss| {
-                    let lost = self.pool.step(state.locals[loss.node.index()], loss.kind)?;
-                    Some((self.after(&state, &[], &lost)?, [&before[..], &[loss]].concat()))
+                    let local = self.pool.local(state.locals[loss.node.index()]);
+                    let lost = self.pool.step(local, loss.kind)?;
+                    Some((self.after(&state, Silent::default(), lost)?, [&before[..], &[loss]].concat()))
                 }));
             }
         }
         found
     }
 
-    /// The successors of a state, each with the steps to it.
-    fn transitions(&mut self, state: &State) -> Vec<(Reached<State>, Vec<Step>)> {
-        let (nodes, mut transitions) = (self.bursts(state), Vec::new());
-        self.successors(state, &nodes, |next, steps| transitions.push((next, steps.concat())));
+    /// The successors of a state whose nodes have these bursts, each with the steps to it.
+    fn transitions(&mut self, state: &State, nodes: &[Rc<Bursts>]) -> Vec<(Reached<State>, Vec<Step>)> {
+        let mut transitions = Vec::new();
+        self.successors(state, nodes, |next, steps| transitions.push((next, steps())));
         transitions
     }
 
@@ -166,8 +167,8 @@ impl<'a> Convergence<'a> {
             let (mut views, mut steps) = (Vec::new(), Vec::new());
             for (node, bursts) in nodes.iter().enumerate() {
                 let (silent, rest) = &bursts.rests[if node == varied { way } else { 0 }];
-                views.push(self.endings.view(self.rules.strategy, &self.pool.locals[*rest as usize]));
-                steps.extend_from_slice(silent);
+                views.push(self.endings.view(self.rules.strategy, &self.pool.local(*rest)));
+                steps.extend(self.pool.steps(*silent, None));
             }
             let cost = u64::from(state.events) + steps.len() as u64;
             self.endings.enter(Ending { views, cost, state: id, steps });
@@ -178,7 +179,8 @@ impl<'a> Convergence<'a> {
     fn follow(&mut self, way: &[usize]) -> (Run<'a>, State) {
         let (mut run, mut state) = (Run::new(self.rules).started(), self.start.clone());
         for position in way {
-            let (next, steps) = self.transitions(&state).swap_remove(*position);
+            let nodes = self.bursts(&state);
+            let (next, steps) = self.transitions(&state, &nodes).swap_remove(*position);
             run.take_all(&steps);
             state = next.state;
         }
@@ -221,7 +223,10 @@ impl<'a> Convergence<'a> {
         let mut rounds = vec![run.steps.len()];
         for round in 1..=ROUNDS_MAX {
             for target in &cycle {
-                let mut ways = self.transitions(&state);
+                // Of bursts that end alike, the first may leave an old message in flight, so all are needed here.
+                let all = |local: &LocalId| Rc::new(self.pool.all_bursts(*local, state.faults));
+                let nodes: ByNode<_> = state.locals.iter().map(all).collect();
+                let mut ways = self.transitions(&state, &nodes);
                 ways.retain(|(next, _)| graph.find(next.key) == Some(*target));
                 // The least steps are those that take the oldest messages.
                 let (next, steps) = ways.into_iter().min_by(|(_, one), (_, other)| one.cmp(other))?;
@@ -282,9 +287,9 @@ impl Model for Convergence<'_> {
         failure
     }
 
-    fn refute(&mut self, way: &[usize], (steps, reason): Self::Violation, checked: &mut Checked) {
+    fn refute(&mut self, way: &[usize], (silent, reason): Self::Violation, checked: &mut Checked) {
         let (mut run, _) = self.follow(way);
-        run.take_all(&steps);
+        run.take_all(&self.pool.steps(silent, None));
         checked.explored.local_states = self.pool.locals.len() as u64;
         fail(run, &reason, checked);
     }

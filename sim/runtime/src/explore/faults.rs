@@ -52,6 +52,14 @@ impl FaultCount {
         self
     }
 
+    pub fn plus(self, other: Self) -> Self {
+        Self {
+            losses: self.losses.saturating_add(other.losses),
+            crashes: self.crashes.saturating_add(other.crashes),
+            false_alarms: self.false_alarms.saturating_add(other.false_alarms),
+        }
+    }
+
     /// Of each kind, the smaller number.
     pub fn least(self, other: Self) -> Self {
         Self {

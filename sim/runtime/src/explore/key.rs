@@ -25,12 +25,13 @@ impl From<Description> for Signature {
 /// In place of the position of a reading: it only marks others. It is sorted behind them.
 const MARK: u32 = u32::MAX;
 
-/// The key of the state in which the nodes have these signatures.
-pub fn key<'s>(nodes: impl Iterator<Item = &'s Signature>) -> Key {
+/// The key of the state in which the nodes have these signatures; `None` if one is missing.
+pub fn key<'s>(nodes: impl Iterator<Item = &'s Option<Signature>>) -> Option<Key> {
     let (mut sum, mut count) = (0_u128, 0);
     // Counter and value in one number, and the position among all readings.
     let mut readings: SmallVec<[(u128, u32); 64]> = SmallVec::new();
     for node in nodes {
+        let node = node.as_ref()?;
         sum = sum.wrapping_add(node.plain);
         for Reading { counter, value, mark } in &node.readings {
             readings
@@ -39,7 +40,7 @@ pub fn key<'s>(nodes: impl Iterator<Item = &'s Signature>) -> Key {
         }
     }
     if count == 0 {
-        return sum;
+        return Some(sum);
     }
     // The plain hashes tell the counter at each position. So the sorted positions, in groups of equal value, tell all ranks.
     readings.sort_unstable();
@@ -50,7 +51,7 @@ pub fn key<'s>(nodes: impl Iterator<Item = &'s Signature>) -> Key {
             order.word(u64::from(*position) << 2 | u64::from(index == 0) << 1 | u64::from(is_marked));
         }
     }
-    sum.wrapping_add(order.plain())
+    Some(sum.wrapping_add(order.plain()))
 }
 
 #[cfg(test)]
@@ -67,8 +68,8 @@ mod tests {
         let (left, right) = readings.split_at(2);
         let marks: Vec<Reading> = marked.iter().copied().map(reading(true)).collect();
         let nodes = [(1, &marks[..]), (2, left), (4, right)];
-        let nodes = nodes.map(|(plain, readings)| Signature { plain, readings: readings.into() });
-        super::key(nodes.iter())
+        let nodes = nodes.map(|(plain, readings)| Some(Signature { plain, readings: readings.into() }));
+        super::key(nodes.iter()).expect("all have a signature")
     }
 
     #[test]

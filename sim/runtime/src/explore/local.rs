@@ -10,20 +10,17 @@ use huddle_problem::event::EventKind;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
-use smallvec::SmallVec;
+use smallvec::{SmallVec, smallvec};
 
 use super::LinkOrder;
-use super::agents::{AgentRef, Agents, Effect, MessageRef, Rules};
+use super::agents::{AgentRef, Agents, Effect, InFlightRef, MessageRef, Rules};
 use crate::schedule::{Step, StepKind};
 
 /// A message in flight, or a signal that follows from a fault.
-#[derive(Clone)]
 pub struct InFlight {
     /// The step in which it arrives: a delivery, a time-out, a detection or a probe.
     pub arrival: Step,
     pub message: MessageRef,
-    /// What it can still do to its receiver; `None` until it is in the inbox.
-    effect: Option<Rc<Description>>,
 }
 
 impl InFlight {
@@ -49,23 +46,23 @@ impl InFlight {
     }
 
     /// A message to a neighbour of a node. `arrival` gets the position of that node among the receiver's neighbours.
-    fn new(
-        container: &Container,
+    fn towards(
+        agents: &mut Agents<'_>,
         (from, neighbour): (ContainerId, usize),
         message: MessageRef,
         arrival: impl FnOnce(u32) -> StepKind,
-    ) -> Self {
-        let (node, back) = other_end(container, from, neighbour);
-        Self { arrival: Step { node, kind: arrival(back) }, message, effect: None }
+    ) -> InFlightRef {
+        let (node, back) = other_end(agents.rules.container(), from, neighbour);
+        agents.in_flight(message, Step { node, kind: arrival(back) })
     }
 
     /// The time-out at the sender if this message or its acknowledgement is lost; `None` if the sender does not wait for one.
-    pub fn timeout(&self, agents: &mut Agents<'_>) -> Option<Self> {
+    pub fn timeout(&self, agents: &mut Agents<'_>) -> Option<InFlightRef> {
         let Step { node, kind: StepKind::Delivery { number, .. } } = self.arrival else { return None };
         let signal = (agents.rules.faults.as_ref()?.overdue)(&self.message.value)?;
         let signal = agents.message(node, self.neighbour(), signal);
         let arrival = |neighbour| StepKind::Timeout { neighbour, number };
-        Some(Self::new(agents.rules.container(), (node, self.neighbour()), signal, arrival))
+        Some(Self::towards(agents, (node, self.neighbour()), signal, arrival))
     }
 
     /// The steps in which this message, or else its acknowledgement, is lost.
@@ -84,9 +81,13 @@ pub fn other_end(container: &Container, node: ContainerId, neighbour: usize) -> 
 }
 
 /// What leaves a node in an event, and its notes for the recording.
-pub type Output = (Vec<InFlight>, Vec<EventKind>);
+pub type Output = (SmallVec<[InFlightRef; 4]>, Vec<EventKind>);
+
+/// A local state of a graph as numbers: see [`Local::pack`].
+pub type Packed = SmallVec<[u32; 12]>;
 
 /// One node and everything pending there.
+#[derive(Clone)]
 pub struct Local {
     pub node: ContainerId,
     pub agent: AgentRef,
@@ -99,23 +100,22 @@ pub struct Local {
     pub incarnation: u16,
     /// Whether it has crashed and not restarted.
     pub is_down: bool,
-    /// Sorted by sender and remaining effect, so that states with equal descriptions list their messages in the same order.
-    pub inbox: Vec<InFlight>,
-}
-
-impl Clone for Local {
-    fn clone(&self) -> Self {
-        let (agent, inbox) = (Rc::clone(&self.agent), self.inbox.clone());
-        Self { agent, inbox, timers: self.timers.clone(), sent: self.sent.clone(), ..*self }
-    }
+    /// Each message with what it can still do to the agent, which a packed state leaves out. Sorted by sender and this effect, so that
+    /// states with equal descriptions list their messages in the same order.
+    inbox: SmallVec<[(InFlightRef, Option<Rc<Description>>); 8]>,
 }
 
 impl Local {
     /// A node in its initial state. It waits to be woken.
     pub fn new(agents: &mut Agents<'_>, node: ContainerId) -> Self {
         let sent = SmallVec::from_elem(0, agents.rules.container().neighbours(node).len());
-        let (agent, timers, inbox) = (agents.fresh(node, 0), SmallVec::new(), Vec::new());
+        let (agent, timers, inbox) = (agents.fresh(node, 0), SmallVec::new(), SmallVec::new());
         Self { node, agent, start_pending: false, timers, sent, incarnation: 0, is_down: false, inbox }
+    }
+
+    /// What is in flight to it.
+    pub fn inbox(&self) -> impl Iterator<Item = &InFlightRef> {
+        self.inbox.iter().map(|(in_flight, _)| in_flight)
     }
 
     /// Whether it is down for good.
@@ -138,14 +138,14 @@ impl Local {
         events.extend(self.timers.iter().copied().map(StepKind::Timer));
         events.dedup();
         let must_wait = |in_flight: &InFlight| in_flight.is_message() && self.ahead_of(in_flight) > 0;
-        let next = self.inbox.iter().filter(|in_flight| order == LinkOrder::Any || !must_wait(in_flight));
+        let next = self.inbox().filter(|in_flight| order == LinkOrder::Any || !must_wait(in_flight));
         events.extend(next.map(|in_flight| in_flight.arrival.kind));
         events
     }
 
     /// How many messages in flight were sent before this one on its channel.
     fn ahead_of(&self, in_flight: &InFlight) -> usize {
-        let earlier = self.inbox.iter().filter(|other| other.arrival < in_flight.arrival);
+        let earlier = self.inbox().filter(|other| other.arrival < in_flight.arrival);
         earlier.filter(|other| other.channel() == in_flight.channel()).count()
     }
 
@@ -166,11 +166,11 @@ impl Local {
         let input = match kind {
             StepKind::Loss { neighbour, number } | StepKind::Unacknowledged { neighbour, number } => {
                 let position = self.position(StepKind::Delivery { neighbour, number })?;
-                let timeout = self.inbox[position].timeout(agents)?;
+                let timeout = self.inbox[position].0.timeout(agents)?;
                 if matches!(kind, StepKind::Loss { .. }) {
                     self.inbox.remove(position);
                 }
-                return Some((vec![timeout], Vec::new()));
+                return Some((smallvec![timeout], Vec::new()));
             }
             StepKind::Restart if self.is_down && rules.budget().restarts => {
                 self.is_down = false;
@@ -187,13 +187,13 @@ impl Local {
                 let neighbour = neighbour as usize;
                 let signal = agents.message(node, neighbour, faults.suspected.clone());
                 let arrival = |neighbour| StepKind::Probe { neighbour };
-                probe = Some(InFlight::new(rules.container(), (node, neighbour), signal, arrival));
+                probe = Some(InFlight::towards(agents, (node, neighbour), signal, arrival));
                 let message = agents.message(node, neighbour, faults.suspicion.clone());
                 Input::Message { neighbour, message }
             }
             _ => {
-                let in_flight = self.inbox.remove(self.position(kind)?);
-                Input::Message { neighbour: in_flight.neighbour(), message: in_flight.message }
+                let (in_flight, _) = self.inbox.remove(self.position(kind)?);
+                Input::Message { neighbour: in_flight.neighbour(), message: Rc::clone(&in_flight.message) }
             }
         };
         let reaction = agents.step((node, &self.agent), input, now);
@@ -205,52 +205,51 @@ impl Local {
         let sent = outbox.sent.iter().map(|(to, message)| {
             self.sent[*to] += 1;
             let arrival = |neighbour| StepKind::Delivery { neighbour, number: self.sent[*to] };
-            InFlight::new(rules.container(), (node, *to), Rc::clone(message), arrival)
+            InFlight::towards(agents, (node, *to), Rc::clone(message), arrival)
         });
         Some((sent.chain(probe).collect(), outbox.notes.clone()))
     }
 
     /// The position in the inbox of what arrives in this event.
-    pub fn position(&self, arrival: StepKind) -> Option<usize> {
-        self.inbox.iter().position(|in_flight| in_flight.arrival.kind == arrival)
+    fn position(&self, arrival: StepKind) -> Option<usize> {
+        self.inbox().position(|in_flight| in_flight.arrival.kind == arrival)
     }
 
     /// Crashes the node, and returns the signals by which its neighbours notice. Messages in flight to it are lost, because its next
     /// incarnation would ignore them. After a restart it can still notice crashes of neighbours.
-    fn crash(&mut self, agents: &mut Agents<'_>) -> Option<Vec<InFlight>> {
+    fn crash(&mut self, agents: &mut Agents<'_>) -> Option<SmallVec<[InFlightRef; 4]>> {
         let (rules, node) = (agents.rules, self.node);
         let faults = rules.faults.as_ref()?;
         let (signal, restarts) = ((faults.crashed)(self.incarnation), faults.budget.restarts);
         (self.is_down, self.start_pending) = (true, false);
         self.incarnation += 1;
         self.timers.clear();
-        self.inbox.retain(|one| restarts && matches!(one.arrival.kind, StepKind::Detection { .. }));
+        self.inbox.retain(|(one, _)| restarts && matches!(one.arrival.kind, StepKind::Detection { .. }));
         if restarts {
             self.agent = agents.fresh(node, self.incarnation);
             self.arrange(agents, 0);
         }
         let arrival = |neighbour| StepKind::Detection { neighbour, incarnation: self.incarnation.into() };
         let to = |to| {
-            InFlight::new(rules.container(), (node, to), agents.message(node, to, signal.clone()), arrival)
+            let signal = agents.message(node, to, signal.clone());
+            InFlight::towards(agents, (node, to), signal, arrival)
         };
         Some((0..self.sent.len()).map(to).collect())
     }
 
     /// Adds a message in flight to the node, unless the node is down for good.
-    pub fn expect(&mut self, agents: &mut Agents<'_>, in_flight: InFlight) {
+    pub fn expect(&mut self, agents: &mut Agents<'_>, in_flight: InFlightRef) {
         if !self.is_gone(agents.rules) {
-            // A check keeps millions of inboxes.
-            self.inbox.reserve_exact(1);
-            self.inbox.push(in_flight);
-            self.arrange(agents, self.inbox.len() - 1);
+            self.inbox.push((in_flight, None));
+            self.arrange(agents, self.inbox.iter().take_while(|(_, effect)| effect.is_some()).count());
         }
     }
 
     /// Drops the messages that have no effect any more, and sorts the others. The effects before `position` are up to date.
-    fn arrange(&mut self, agents: &mut Agents<'_>, mut position: usize) {
-        while let Some(in_flight) = self.inbox.get_mut(position) {
+    pub fn arrange(&mut self, agents: &mut Agents<'_>, mut position: usize) {
+        while let Some((in_flight, known)) = self.inbox.get_mut(position) {
             match agents.effect(&self.agent, in_flight) {
-                Effect::Pending(effect) => (in_flight.effect, position) = (Some(effect), position + 1),
+                Effect::Pending(effect) => (*known, position) = (Some(effect), position + 1),
                 Effect::Absorbed(agent) => {
                     self.inbox.remove(position);
                     // The other messages may have another effect on the changed agent.
@@ -258,49 +257,62 @@ impl Local {
                 }
             }
         }
-        fn rank(one: &InFlight) -> impl Ord {
-            (
-                one.channel(),
-                one.effect.as_ref().map(|effect| (effect.plain(), effect.readings())),
-                one.arrival,
-            )
+        fn rank(effect: &Option<Rc<Description>>) -> impl Ord {
+            effect.as_ref().map(|effect| (effect.plain(), effect.readings()))
         }
-        self.inbox.order_by(|one, other| rank(one).cmp(&rank(other)));
+        self.inbox.order_by(|(one, effect), (other, other_effect)| {
+            let by_effect = || rank(effect).cmp(&rank(other_effect));
+            one.channel()
+                .cmp(&other.channel())
+                .then_with(by_effect)
+                .then_with(|| one.arrival.cmp(&other.arrival))
+        });
     }
 
-    /// A hash of everything in this state, including the message numbers that schedules need.
-    pub fn identity(&self) -> u128 {
-        let mut all = self.describe_status();
-        all.word(self.agent.id);
-        self.sent.iter().for_each(|sent| all.word((*sent).into()));
-        for in_flight in &self.inbox {
-            all.word(in_flight.message.id);
-            all.word(in_flight.arrival.kind.number().into());
-        }
-        all.plain()
+    /// Everything in a state of a graph, including the message numbers that schedules need.
+    pub fn pack(&self) -> Packed {
+        let status = u32::from(self.incarnation) << 2 | u32::from(self.is_down) << 1;
+        let status = (self.timers.len() as u32) << 18 | status | u32::from(self.start_pending);
+        let mut packed = Packed::from_slice(&[self.node.0, self.agent.id as u32, status]);
+        packed.extend(self.timers.iter().map(|timer| timer.0));
+        packed.extend_from_slice(&self.sent);
+        packed.extend(self.inbox().map(|in_flight| in_flight.id as u32));
+        packed
     }
 
-    /// Describes all that can influence what the node does; `None` if the strategy cannot.
+    /// The state that was packed.
+    pub fn unpack(agents: &Agents<'_>, packed: &[u32]) -> Self {
+        let ([node, agent, status], rest) = packed.split_first_chunk().expect("it was packed");
+        let (timers, rest) = rest.split_at((status >> 18) as usize);
+        let (sent, inbox) = rest.split_at(agents.rules.container().neighbours(ContainerId(*node)).len());
+        Self {
+            node: ContainerId(*node),
+            agent: Rc::clone(&agents.agents[*agent]),
+            start_pending: status & 1 != 0,
+            timers: timers.iter().copied().map(Timer).collect(),
+            sent: SmallVec::from_slice(sent),
+            incarnation: (status >> 2) as u16,
+            is_down: status & 2 != 0,
+            inbox: inbox.iter().map(|id| (Rc::clone(&agents.in_flight[*id]), None)).collect(),
+        }
+    }
+
+    /// Describes all that can influence what the node does; `None` if the strategy cannot, or if an unpacked state was not arranged.
     pub fn describe(&self, rules: &Rules<'_>) -> Option<Description> {
-        let mut state = self.describe_status();
-        if !self.is_gone(rules) {
-            state.part(self.agent.summary.as_ref()?);
-        }
-        for in_flight in &self.inbox {
-            state.part(in_flight.effect.as_ref()?);
-            if rules.order == LinkOrder::Fifo {
-                state.word(self.ahead_of(in_flight) as u64);
-            }
-        }
-        Some(state)
-    }
-
-    fn describe_status(&self) -> Description {
         let mut state = Description::default();
         let flags = u64::from(self.is_down) << 1 | u64::from(self.start_pending);
         state.word(u64::from(self.node.0) << 32 | u64::from(self.incarnation) << 2 | flags);
         self.timers.iter().for_each(|timer| state.word(timer.0.into()));
         state.word(u64::MAX);
-        state
+        if !self.is_gone(rules) {
+            state.part(self.agent.summary.as_ref()?);
+        }
+        for (in_flight, effect) in &self.inbox {
+            state.part(effect.as_ref()?);
+            if rules.order == LinkOrder::Fifo {
+                state.word(self.ahead_of(in_flight) as u64);
+            }
+        }
+        Some(state)
     }
 }

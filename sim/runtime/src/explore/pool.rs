@@ -12,40 +12,56 @@
 //! therefore be reordered into bursts, with what a node receives after its last message at the very end. Each node sees the same
 //! events in both orders, so both runs end alike, or neither ends. It is enough to explore runs made of bursts and, from each
 //! state, to bring every node to rest without a further message where that is possible.
+//!
+//! A check with faults has millions of bursts. So local states, bursts and their steps are all kept as numbers, and of bursts that end
+//! alike only one is followed. For a triangle with a loss and a crash, that saves a quarter of the time and more than half of the memory.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
 
 use huddle_agent::{Insight, Strategy};
 use huddle_problem::model::ContainerId;
-use indexmap::IndexMap;
+use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
 use super::agents::Agents;
 use super::faults::FaultCount;
 use super::key::{Key, Signature, key};
-use super::local::{InFlight, Local};
+use super::local::{Local, Packed};
 use crate::schedule::{Step, StepKind};
 
 /// Position of a local state in the pool.
 pub type LocalId = u32;
 
-/// Position of a message in flight in the pool.
+/// The number of a message in flight.
 type MessageId = u32;
 
-/// An event at a node, and which of the messages that it sends are lost.
-#[derive(Clone)]
-pub struct Move {
+/// An event at a node, and which of the messages that it sends are lost. Many local states have the same.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct Action {
     /// The event, and then the losses as steps at the receivers.
     pub steps: SmallVec<[Step; 1]>,
-    pub after: LocalId,
+    /// The faults among these steps.
+    pub faults: FaultCount,
     /// The messages that are in flight now, each with its receiver.
-    pub sent: SmallVec<[(ContainerId, MessageId); 2]>,
+    sent: SmallVec<[(ContainerId, MessageId); 2]>,
+}
+
+/// An action, and the local state after it.
+#[derive(Clone, Copy)]
+pub struct Move {
+    action: u32,
+    after: LocalId,
 }
 
 /// Steps at one node that send nothing.
-pub type Silent = Rc<[Step]>;
+#[derive(Clone, Copy, Default)]
+pub struct Silent {
+    pub length: u32,
+    /// The position of the last one among the trails.
+    last: u32,
+}
 
 /// What can happen next at a node.
 #[derive(Default)]
@@ -65,72 +81,125 @@ pub struct Pool<'a> {
     pub agents: Agents<'a>,
     /// Whether the strategy could describe every state so far.
     pub is_described: bool,
-    pub locals: Vec<Local>,
+    pub locals: IndexSet<Packed, FxBuildHasher>,
     /// By local state, once they were asked for. They lie apart from the rest, since each transition reads one for every node.
     signatures: Vec<Option<Signature>>,
     /// Likewise, with the most messages that one of them may lose.
     moves: Vec<Option<(u8, Rc<[Move]>)>>,
     bursts: Vec<Option<Rc<Bursts>>>,
-    ids: FxHashMap<u128, LocalId>,
-    /// By the number of the content, and the arrival.
-    messages: IndexMap<(u64, Step), InFlight, FxBuildHasher>,
+    actions: IndexSet<Action, FxBuildHasher>,
+    /// The actions of silent steps, each with the position of the one before it.
+    trails: Vec<(u32, u32)>,
+    /// The time-out if a message is lost.
+    timeouts: FxHashMap<MessageId, Option<MessageId>>,
     expected: FxHashMap<(LocalId, MessageId), LocalId>,
 }
 
 impl<'a> Pool<'a> {
     pub fn new(agents: Agents<'a>) -> Self {
-        let (locals, signatures, moves, bursts, ids, messages, expected) = Default::default();
-        Self { agents, is_described: true, locals, signatures, moves, bursts, ids, messages, expected }
+        let (locals, signatures, moves, bursts, actions, trails, timeouts, expected) = Default::default();
+        Self {
+            agents,
+            is_described: true,
+            locals,
+            signatures,
+            moves,
+            bursts,
+            actions,
+            trails,
+            timeouts,
+            expected,
+        }
     }
 
     /// The key of the state in which the nodes have these local states.
     pub fn key(&mut self, locals: &[LocalId]) -> Key {
-        for id in locals {
-            self.signatures[*id as usize].get_or_insert_with(|| {
-                let description = self.locals[*id as usize].describe(self.agents.rules);
-                self.is_described &= description.is_some();
-                description.map(Signature::from).unwrap_or_default()
-            });
-        }
-        key(locals.iter().flat_map(|id| &self.signatures[*id as usize]))
-    }
-
-    /// The position of a local state, which is added if it is new.
-    pub fn enter(&mut self, local: Local) -> LocalId {
-        *self.ids.entry(local.identity()).or_insert_with(|| {
-            self.signatures.push(None);
-            self.moves.push(None);
-            self.bursts.push(None);
-            self.locals.push(local);
-            self.locals.len() as LocalId - 1
+        key(locals.iter().map(|id| &self.signatures[*id as usize])).unwrap_or_else(|| {
+            locals.iter().for_each(|id| self.sign(*id));
+            self.key(locals)
         })
     }
 
-    fn keep(&mut self, in_flight: InFlight) -> MessageId {
-        self.messages.insert_full((in_flight.message.id, in_flight.arrival), in_flight).0 as MessageId
+    /// Makes the signature of a local state, if it has none yet.
+    fn sign(&mut self, id: LocalId) {
+        if self.signatures[id as usize].is_none() {
+            let mut local = self.local(id);
+            local.arrange(&mut self.agents, 0);
+            let description = local.describe(self.agents.rules);
+            self.is_described &= description.is_some();
+            self.signatures[id as usize] = Some(description.map(Signature::from).unwrap_or_default());
+        }
+    }
+
+    pub fn local(&self, id: LocalId) -> Local {
+        Local::unpack(&self.agents, &self.locals[id as usize])
+    }
+
+    /// The position of a local state, which is added if it is new.
+    pub fn enter(&mut self, local: &Local) -> LocalId {
+        let (id, is_new) = self.locals.insert_full(local.pack());
+        if is_new {
+            self.signatures.push(None);
+            self.moves.push(None);
+            self.bursts.push(None);
+        }
+        id as LocalId
+    }
+
+    pub fn action(&self, of: Move) -> &Action {
+        &self.actions[of.action as usize]
+    }
+
+    fn as_move(&mut self, action: Action, after: LocalId) -> Move {
+        Move { action: self.actions.insert_full(action).0 as u32, after }
+    }
+
+    /// Silent steps one by one, and then those of a move.
+    pub fn steps(&self, Silent { length, mut last }: Silent, then: Option<Move>) -> Vec<Step> {
+        let mut steps = Vec::new();
+        for _ in 0..length {
+            let action;
+            (action, last) = self.trails[last as usize];
+            steps.push(self.actions[action as usize].steps[0]);
+        }
+        steps.reverse();
+        steps.extend(then.iter().flat_map(|then| &self.action(*then).steps));
+        steps
+    }
+
+    /// Changes the local states of all nodes by a move.
+    pub fn apply(&mut self, next: Move, locals: &mut [LocalId]) {
+        let Action { steps, sent, .. } = self.action(next);
+        locals[steps[0].node.index()] = next.after;
+        for position in 0..sent.len() {
+            let (to, message) = self.action(next).sent[position];
+            locals[to.index()] = self.expect(locals[to.index()], message);
+        }
     }
 
     /// The local state with one more message in flight to the node.
-    pub fn expect(&mut self, id: LocalId, message: MessageId) -> LocalId {
+    fn expect(&mut self, id: LocalId, message: MessageId) -> LocalId {
         if let Some(after) = self.expected.get(&(id, message)) {
             return *after;
         }
-        let mut local = self.locals[id as usize].clone();
-        local.expect(&mut self.agents, self.messages[message as usize].clone());
-        let after = self.enter(local);
+        let (mut local, in_flight) = (self.local(id), Rc::clone(&self.agents.in_flight[message]));
+        local.expect(&mut self.agents, in_flight);
+        let after = self.enter(&local);
         self.expected.insert((id, message), after);
         after
     }
 
     /// An event in which no message is lost; `None` if it cannot happen in this state.
-    pub fn step(&mut self, id: LocalId, kind: StepKind) -> Option<Move> {
-        let mut local = self.locals[id as usize].clone();
+    pub fn step(&mut self, mut local: Local, kind: StepKind) -> Option<Move> {
         let (sent, _) = local.step(&mut self.agents, kind, 0)?;
-        let sent = sent.into_iter().map(|in_flight| (in_flight.arrival.node, self.keep(in_flight))).collect();
-        Some(Move { steps: smallvec![Step { node: local.node, kind }], after: self.enter(local), sent })
+        let sent = sent.iter().map(|in_flight| (in_flight.arrival.node, in_flight.id as MessageId)).collect();
+        let after = self.enter(&local);
+        let (steps, faults) = (smallvec![Step { node: local.node, kind }], FaultCount::default().after(kind));
+        Some(self.as_move(Action { steps, faults, sent }, after))
     }
 
-    /// What can happen next in a local state, in a run that has had these faults. It may include bursts with too many.
+    /// What can happen next in a local state, in a run that has had these faults. It may include bursts with too many. Of
+    /// those that end alike, it has only the first.
     pub fn bursts(&mut self, id: LocalId, faults: FaultCount) -> Rc<Bursts> {
         let spent = match &self.bursts[id as usize] {
             Some(known) if known.spent.losses <= faults.losses && known.spent.crashes <= faults.crashes => {
@@ -139,57 +208,66 @@ impl<'a> Pool<'a> {
             Some(known) => known.spent.least(faults),
             None => faults,
         };
-        let found = Rc::new(self.find_bursts(id, spent));
-        Rc::clone(self.bursts[id as usize].insert(found))
+        let mut found = self.all_bursts(id, spent);
+        // More than half of them end like a shorter one.
+        let mut ends = FxHashSet::with_capacity_and_hasher(found.bursts.len(), FxBuildHasher);
+        found.bursts.retain(|(_, last)| {
+            ends.insert((last.after, self.action(*last).faults, &self.action(*last).sent))
+        });
+        found.bursts.shrink_to_fit();
+        found.rests.shrink_to_fit();
+        Rc::clone(self.bursts[id as usize].insert(Rc::new(found)))
     }
 
-    /// Without pruning, every event is a burst of its own.
-    fn find_bursts(&mut self, from: LocalId, spent: FaultCount) -> Bursts {
+    /// The same with all bursts. Without pruning, every event is a burst of its own.
+    pub fn all_bursts(&mut self, from: LocalId, spent: FaultCount) -> Bursts {
         let rules = self.agents.rules;
         let mut found = Bursts { spent, ..Bursts::default() };
         let (mut seen, mut views) = (FxHashSet::default(), FxHashSet::default());
         // Breadth first, so that the shortest way to each outcome comes first.
         let mut open = VecDeque::from([(from, Silent::default())]);
         while let Some((id, silent)) = open.pop_front() {
-            let local = &self.locals[id as usize];
+            let local = self.local(id);
             if let Some(reason) = rules.strategy.failure(&local.agent.value) {
                 return Bursts { failure: Some((silent, reason)), ..found };
             }
             if local.is_at_rest(rules) && views.insert(rules.strategy.fingerprint(&local.agent.value)) {
-                found.rests.push((Rc::clone(&silent), id));
+                found.rests.push((silent, id));
             }
-            for next in self.moves(id, rules.budget().losses - spent.losses).iter() {
-                if !self.agents.pruned || !next.sent.is_empty() || next.steps.len() > 1 {
-                    found.bursts.push((Rc::clone(&silent), next.clone()));
+            for next in self.moves(id, &local, rules.budget().losses - spent.losses).iter() {
+                let Action { steps, sent, .. } = self.action(*next);
+                if !self.agents.pruned || !sent.is_empty() || steps.len() > 1 {
+                    found.bursts.push((silent, *next));
                 } else if seen.insert(next.after) {
-                    open.push_back((next.after, silent.iter().chain(&next.steps).copied().collect()));
+                    let last = self.trails.len() as u32;
+                    self.trails.push((next.action, silent.last));
+                    open.push_back((next.after, Silent { length: silent.length + 1, last }));
                 }
             }
         }
         // A node crashes before any event that would send nothing, because the crash would erase its effect.
         if rules.budget().crashes > spent.crashes {
-            found.bursts.extend(self.step(from, StepKind::Crash).map(|crash| (Silent::default(), crash)));
+            let crash = self.step(self.local(from), StepKind::Crash);
+            found.bursts.extend(crash.map(|crash| (Silent::default(), crash)));
         }
-        found.bursts.shrink_to_fit();
-        found.rests.shrink_to_fit();
         found
     }
 
     /// Every single event that can happen next in a local state, except a crash. A message that will be lost is lost when it is sent, because
     /// nobody can tell the difference. They include all that lose up to so many messages.
-    fn moves(&mut self, id: LocalId, losses: u8) -> Rc<[Move]> {
+    fn moves(&mut self, id: LocalId, local: &Local, losses: u8) -> Rc<[Move]> {
         if let Some((_, moves)) = self.moves[id as usize].as_ref().filter(|(known, _)| *known >= losses) {
             return Rc::clone(moves);
         }
-        let (rules, local) = (self.agents.rules, &self.locals[id as usize]);
+        let rules = self.agents.rules;
         let mut moves = Vec::new();
         for kind in local.events(rules, rules.order).into_iter().chain(local.suspicions(rules)) {
             let first = moves.len();
-            moves.push(self.step(id, kind).expect("the event is pending"));
-            for (_, message) in moves[first].sent.clone() {
+            moves.push(self.step(local.clone(), kind).expect("the event is pending"));
+            for (_, message) in self.action(moves[first]).sent.clone() {
                 for known in first..moves.len() {
-                    if moves[known].steps.len() <= losses.into() {
-                        moves.extend(self.lose(&moves[known], message).into_iter().flatten());
+                    if self.action(moves[known]).faults.losses < losses {
+                        moves.extend(self.lose(moves[known], message).into_iter().flatten());
                     }
                 }
             }
@@ -198,16 +276,18 @@ impl<'a> Pool<'a> {
     }
 
     /// A move with the loss of one of its messages, and with the loss of the acknowledgement. `None` if the sender does not wait for one.
-    fn lose(&mut self, whole: &Move, message: MessageId) -> Option<[Move; 2]> {
-        let in_flight = &self.messages[message as usize];
-        let (losses, timeout) = (in_flight.losses(), in_flight.timeout(&mut self.agents)?);
-        let timeout = self.keep(timeout);
+    fn lose(&mut self, whole: Move, message: MessageId) -> Option<[Move; 2]> {
+        let in_flight = Rc::clone(&self.agents.in_flight[message]);
+        let timeout = || in_flight.timeout(&mut self.agents).map(|timeout| timeout.id as MessageId);
+        let timeout = (*self.timeouts.entry(message).or_insert_with(timeout))?;
         let after = self.expect(whole.after, timeout);
-        let [mut lost, unacknowledged] = losses.map(|loss| {
-            let steps = whole.steps.iter().copied().chain([loss]).collect();
-            Move { steps, after, sent: whole.sent.clone() }
+        let [mut lost, unacknowledged] = in_flight.losses().map(|loss| {
+            let mut action = self.action(whole).clone();
+            action.steps.push(loss);
+            action.faults = action.faults.after(loss.kind);
+            action
         });
         lost.sent.retain(|(_, other)| *other != message);
-        Some([lost, unacknowledged])
+        Some([lost, unacknowledged].map(|action| self.as_move(action, after)))
     }
 }

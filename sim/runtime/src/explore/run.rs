@@ -81,7 +81,7 @@ impl<'a> Run<'a> {
         for local in &self.locals {
             steps.extend(steps_at(local.node, (!local.is_down).then_some(StepKind::Crash)));
             steps.extend(steps_at(local.node, local.suspicions(rules)));
-            for in_flight in local.inbox.iter().filter(|in_flight| in_flight.is_message()) {
+            for in_flight in local.inbox().filter(|in_flight| in_flight.is_message()) {
                 if (faults.overdue)(&in_flight.message.value).is_some() {
                     steps.extend(in_flight.losses());
                 }
@@ -94,7 +94,7 @@ impl<'a> Run<'a> {
     /// The key of the state of the nodes; `None` if the strategy cannot describe it.
     pub fn key(&self) -> Option<Key> {
         let signature = |local: &Local| local.describe(self.agents.rules).map(Signature::from);
-        Some(key(self.locals.iter().map(signature).collect::<Option<Vec<_>>>()?.iter()))
+        key(self.locals.iter().map(signature).collect::<Vec<_>>().iter())
     }
 
     /// The schedule of this run, with its story.
@@ -109,9 +109,8 @@ impl<'a> Run<'a> {
     fn tell(&mut self, step: Step) -> String {
         let (strategy, container) = (self.agents.rules.strategy, self.agents.rules.container());
         let local = &self.locals[step.node.index()];
-        let heard = local.position(step.kind).map(|position| &local.inbox[position]);
-        let heard =
-            heard.filter(|heard| heard.is_message()).map(|heard| strategy.summarise(&heard.message.value));
+        let heard = local.inbox().find(|heard| heard.arrival == step && heard.is_message());
+        let heard = heard.map(|heard| strategy.summarise(&heard.message.value));
         let mut line = step.in_words(container);
         line.extend(heard.filter(|what| !what.is_empty()).map(|what| format!(": {what}")));
         let (sent, _) = self.take(step, 0).expect("it was taken before");

@@ -1,6 +1,7 @@
 //! Stores equal values once, and gives each a number. Whatever is computed from a value can then be remembered by that number.
 
 use std::hash::Hash;
+use std::ops::{Deref, Index};
 use std::rc::Rc;
 
 use rustc_hash::FxHashMap;
@@ -17,17 +18,28 @@ pub struct Stored<T, D = ()> {
 pub struct Store<K, T, D = ()> {
     by_key: FxHashMap<K, Rc<Stored<T, D>>>,
     count: u64,
+    /// All values by their numbers, if they are kept.
+    all: Option<Vec<Rc<Stored<T, D>>>>,
 }
 
 impl<K: Hash + Eq, T, D> Store<K, T, D> {
     pub fn new() -> Self {
-        Self { by_key: FxHashMap::default(), count: 0 }
+        Self { by_key: FxHashMap::default(), count: 0, all: None }
+    }
+
+    /// A store that keeps all values, so that their numbers can be used as an index.
+    pub fn indexed() -> Self {
+        Self { all: Some(Vec::new()), ..Self::new() }
     }
 
     /// The stored value with this key. If there is none, it is this value. One without a key is never shared.
     pub fn share(&mut self, key: Option<K>, value: T, summarise: impl FnOnce(&T) -> D) -> Rc<Stored<T, D>> {
-        self.count += 1;
-        let new = || Rc::new(Stored { id: self.count, summary: summarise(&value), value });
+        let new = || {
+            let stored = Rc::new(Stored { id: self.count, summary: summarise(&value), value });
+            self.count += 1;
+            self.all.iter_mut().for_each(|all| all.push(Rc::clone(&stored)));
+            stored
+        };
         match key {
             Some(key) => Rc::clone(self.by_key.entry(key).or_insert_with(new)),
             None => new(),
@@ -37,5 +49,21 @@ impl<K: Hash + Eq, T, D> Store<K, T, D> {
     /// Lets go of all values. Those that are in use stay valid.
     pub fn clear(&mut self) {
         self.by_key.clear();
+    }
+}
+
+impl<K, T, D> Index<u32> for Store<K, T, D> {
+    type Output = Rc<Stored<T, D>>;
+
+    fn index(&self, id: u32) -> &Self::Output {
+        &self.all.as_ref().expect("the store is indexed")[id as usize]
+    }
+}
+
+impl<T, D> Deref for Stored<T, D> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.value
     }
 }

@@ -28,7 +28,7 @@ use crate::schedule::{Step, StepKind};
 /// Everything in a state, as bytes.
 fn exact(locals: &[Local]) -> Vec<u8> {
     let local = |local: &Local| {
-        let inbox = local.inbox.iter().map(|one| write(&(format!("{:?}", one.arrival), &one.message.value)));
+        let inbox = local.inbox().map(|one| write(&(format!("{:?}", one.arrival), &one.message.value)));
         write(&(&local.agent.value, &local.timers, local.start_pending, BTreeSet::from_iter(inbox)))
     };
     locals.iter().flat_map(local).collect()
