@@ -739,7 +739,21 @@ impl Central<'_> {
             self.tenants[place.node.index()].retain(|tenant| *tenant as usize != job);
         }
         self.return_places(kind, &places);
-        self.queue.set_all_free();
+        // With `overtaking`, a try takes time even if it fails, so none may be left out.
+        for stuck in self.queue.stuck() {
+            if self.workload.overtaking || places.iter().any(|place| self.may_gain(stuck, place.node)) {
+                self.queue.set_free(stuck);
+            }
+        }
+    }
+
+    /// Whether a kind that has found no room may find some now that a job has left this node.
+    fn may_gain(&self, kind: usize, node: ContainerId) -> bool {
+        let fits = |room: &Room| self.workload.kinds[kind].demands.iter().any(|demand| room.fits(demand));
+        let is_lower = |job: &u32| self.is_below(self.kind_of(*job as usize), kind);
+        let may_evict = self.workload.kinds[kind].preempts && self.tenants[node.index()].iter().any(is_lower);
+        !self.scorer.affinities().is_plain(kind)
+            || fits(if may_evict { &self.empty[node.index()] } else { &self.rooms[node.index()] })
     }
 
     fn return_places(&mut self, kind: usize, places: &[Place]) {

@@ -106,6 +106,18 @@ fn a_run_does_not_last_until_a_job_would_have_ended_that_was_lost() {
 }
 
 #[test]
+fn a_job_that_has_lost_its_node_starts_as_soon_as_there_is_room_or_it_can_make_some() {
+    let jobs = "web: {demand: {cpu: 2}, priority: 5, running: [a]}, first: {demand: {cpu: 1}, priority: 5, running: [b], lifetime: 5s}, \
+                second: {demand: {cpu: 1}, priority: 5, running: [b], lifetime: 9s}";
+    let text = scenario([2, 2], "refuse", jobs, "{at: 3s, crash: a}");
+    assert_eq!(run(&text).1[0], "b at 9 s");
+    assert_eq!(
+        run(&text.replace("5, running: [b], lifetime: 9s", "1, running: [b], lifetime: 9s")).1[0],
+        "b at 5 s"
+    );
+}
+
+#[test]
 fn the_first_job_starts_as_soon_as_one_that_it_must_run_beside_is_backfilled() {
     let jobs = "web: {demand: {cpu: 1}, where: [{same: {jobs: [db]}}]}, db: {demand: {cpu: 1}}";
     assert_eq!(run(&scenario([4, 0], "backfill", jobs, "")).1, ["a at 1 s", "a at 1 s"]);

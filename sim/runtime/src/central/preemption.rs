@@ -34,7 +34,7 @@ impl Central<'_> {
     }
 
     /// Whether jobs of a kind must leave for those of another one.
-    fn is_below(&self, kind: usize, other: usize) -> bool {
+    pub(super) fn is_below(&self, kind: usize, other: usize) -> bool {
         let kinds = &self.workload.kinds;
         kinds[kind].priority < kinds[other].priority && kinds[kind].demands.len() == 1
     }

@@ -74,6 +74,11 @@ impl Queue {
         }
     }
 
+    /// The kinds that have found no room.
+    pub fn stuck(&self) -> Vec<usize> {
+        self.stuck.iter().copied().collect()
+    }
+
     /// Nodes have more room than before, so that any job may find some.
     pub fn set_all_free(&mut self) {
         while let Some(kind) = self.stuck.first().copied() {
