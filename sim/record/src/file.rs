@@ -162,9 +162,9 @@ impl CsvReader {
         }
     }
 
-    /// The numbers in `count` columns, from the column `first` on.
+    /// The finite numbers in `count` columns, from the column `first` on.
     pub fn numbers(&self, first: usize, count: usize) -> Result<Vec<f64>, Damage> {
-        (first..first + count).map(|column| self.number(column)).collect()
+        (first..first + count).map(|column| self.finite(column)).collect()
     }
 
     pub fn finite(&self, column: usize) -> Result<f64, Damage> {

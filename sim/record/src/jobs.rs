@@ -148,7 +148,7 @@ impl JobsSummary {
             0 => format!("half of the {which}{noun}s start within {median}, 99 % within {p99}"),
             // Nobody knows how long these will have waited in the end.
             count => format!(
-                "half of the {which}{noun}s wait at least {median}, and 1 % at least {p99}; {count} still wait{}",
+                "so far, half of the {which}{noun}s have waited up to {median}, 99 % up to {p99}; {count} still wait{}",
                 if count == 1 { "s" } else { "" }
             ),
         })
@@ -239,8 +239,8 @@ impl JobsRecording {
         }
         let resources = summary.allocated.len();
         read_csv(&path, |row| {
-            let (at_ms, arrived) = (row.number(0)?, row.number(1)?);
-            let (running, waiting) = (row.number(2)?, row.number(3)?);
+            let (at_ms, arrived) = (row.finite(0)?, row.finite(1)?);
+            let (running, waiting) = (row.finite(2)?, row.finite(3)?);
             let (requested, allocated) = (row.numbers(4, resources)?, row.numbers(4 + resources, resources)?);
             // Runs of earlier versions have no means.
             let means = match 4 + 2 * resources {
@@ -299,7 +299,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_run_without_resources_reads_back() {
+    fn a_run_without_resources_reads_back_unless_a_number_is_damaged() {
         let folder = tempfile::tempdir().unwrap();
         let replay = serde_json::to_string(&Replay::default()).unwrap();
         let load = "time_ms,arrived,running,waiting\n0,1,2,3\n";
@@ -314,5 +314,8 @@ mod tests {
         let summary = Summary { placed: crate::PlacedSummary::Jobs(Box::default()), ..Summary::default() };
         let recording = JobsRecording::read(folder.path(), &summary).unwrap();
         assert_eq!((recording.course[0].waiting, &*recording.nodes[0].name), (3.0, "a"));
+        std::fs::write(folder.path().join(LOAD_FILE_NAME), load.replace('3', "NaN")).unwrap();
+        let error = JobsRecording::read(folder.path(), &summary).unwrap_err().to_string();
+        assert!(error.contains("column `waiting` holds `NaN`"), "{error}");
     }
 }
