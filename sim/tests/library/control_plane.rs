@@ -334,6 +334,15 @@ workload: {jobs: {j: {demand: {cpu: 1}, replicas: 3, where: [{spread: {skew: 1}}
 }
 
 #[test]
+fn an_eviction_after_a_lost_heartbeat_breaks_no_property() {
+    let text = "version: 1\nname: hasty\ncontainer: {pools: {n: {count: 4, cpu: 4}}, generate: {topology: ring}}
+resources: {cpu: {}}\nbidding: {strategy: {central: {at: n-0, heartbeat: 40, evict_after: 1}}}\nnetwork: {loss: 0.1}
+workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 60s}, until: {jobs: 8}, when_full: wait}";
+    let plan = crate::support::plan_of_text("hasty", text);
+    assert!((0..5).map(|seed| run(&plan, seed).interrupted.len()).sum::<usize>() > 0);
+}
+
+#[test]
 fn jobs_that_arrive_late_start_although_messages_get_lost() {
     let text =
         "version: 1\nname: late\ncontainer: {pools: {n: {count: 12, cpu: 4}}, generate: {topology: ring}}

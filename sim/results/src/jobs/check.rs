@@ -307,7 +307,7 @@ impl Checker<'_> {
                 || self.outcome.amounts.iter().any(is_resized)
                 || is_overruled(self.workload, self.outcome, &self.reservations, stay)
                 || self.has_lost_disks(ended)
-                || has_leases && self.plan.network.impairment.worst_loss() > 0.0
+                || (has_leases || self.has_servers()) && self.plan.network.impairment.worst_loss() > 0.0
                 || !self.network.is_settled(ended) && (needs_others || has_copy);
             if !has_reason {
                 return Err(format!("at {} ms, job {job} loses its place for no reason", ms(ended)));
