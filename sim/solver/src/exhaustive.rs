@@ -32,14 +32,15 @@ impl Solver for Exhaustive {
         "the optimum by trying every stitching, for small problems"
     }
 
-    /// A step is one stitching. Components with too many of them stay unstitched, with an upper bound. There is no time limit.
+    /// A step is one stitching. Components with too many of them stay unstitched, with an upper bound, and so do all once the
+    /// work is cancelled. There is no time limit.
     fn solve(&self, instance: &Instance, _seed: u64, limits: Limits) -> Solved {
         Solved::part_by_part(
             &instance.container,
-            Meter::new(Limits::steps(limits.steps.min(MOST_STEPS))),
+            Meter::new(Limits { steps: limits.steps.min(MOST_STEPS), ..limits }),
             |_, nodes, meter| {
                 let search = BruteForce::new(instance, nodes);
-                if meter.take(search.stitchings()) { search.run() } else { search.give_up() }
+                if meter.take(search.stitchings()) { search.run(meter) } else { search.give_up() }
             },
         )
     }
@@ -47,8 +48,8 @@ impl Solver for Exhaustive {
 
 /// The best valid stitching of every component, however long it takes.
 pub fn best(instance: &Instance) -> Solved {
-    Solved::part_by_part(&instance.container, Meter::new(Limits::NONE), |_, nodes, _| {
-        BruteForce::new(instance, nodes).run()
+    Solved::part_by_part(&instance.container, Meter::new(Limits::NONE), |_, nodes, meter| {
+        BruteForce::new(instance, nodes).run(meter)
     })
 }
 
@@ -63,7 +64,7 @@ pub fn best_of_part(
 ) -> Option<(Stitching, Credits)> {
     let search = BruteForce::new(instance, &instance.container.components()[component]);
     (search.stitchings() <= u128::from(most_candidates))
-        .then(|| search.run())
+        .then(|| search.run(&Meter::new(Limits::NONE)))
         .map(|best| (best.stitching, best.welfare))
 }
 
@@ -153,15 +154,18 @@ impl<'a> BruteForce<'a> {
             self.bids.iter().map(|bids| bids.iter().map(|bid| bid.1).fold(Credits::ZERO, Credits::max));
         let status = Status::Bounded(Bound { stitched: self.bids.len(), welfare: highest.sum() });
         SolvedComponent {
-            stitching: self.current.into(),
+            stitching: Stitching::empty(self.bids.len()),
             welfare: Credits::ZERO,
             status,
             violations: Vec::new(),
         }
     }
 
-    fn run(mut self) -> SolvedComponent {
-        self.decide(0, 0, Credits::ZERO);
+    fn run(mut self, meter: &Meter) -> SolvedComponent {
+        self.decide(0, 0, Credits::ZERO, meter);
+        if meter.is_cancelled() {
+            return self.give_up();
+        }
         let (_, welfare, entries) = self.best.expect("stitching nothing is always valid");
         let status = Status::Optimal { lowest: true };
         SolvedComponent { stitching: entries.into(), welfare, status, violations: Vec::new() }
@@ -169,9 +173,9 @@ impl<'a> BruteForce<'a> {
 
     /// Tries all choices for the request node at `position` and those after it. `stitched` and `welfare` are those of the request
     /// nodes before it.
-    fn decide(&mut self, position: usize, stitched: usize, welfare: Credits) {
+    fn decide(&mut self, position: usize, stitched: usize, welfare: Credits, meter: &Meter) {
         let within_reach = stitched + self.bids.len() - position;
-        if self.best.as_ref().is_some_and(|(most, _, _)| within_reach < *most) {
+        if meter.is_cancelled() || self.best.as_ref().is_some_and(|(most, _, _)| within_reach < *most) {
             return;
         }
         if position == self.bids.len() {
@@ -186,12 +190,12 @@ impl<'a> BruteForce<'a> {
             if self.has_room(node, position)
                 && let Some(costs) = self.costs_due(position)
             {
-                self.decide(position + 1, stitched + 1, welfare + credits - costs);
+                self.decide(position + 1, stitched + 1, welfare + credits - costs, meter);
             }
         }
         self.current[position] = None;
         if let Some(costs) = self.costs_due(position) {
-            self.decide(position + 1, stitched, welfare - costs);
+            self.decide(position + 1, stitched, welfare - costs, meter);
         }
     }
 

@@ -62,9 +62,14 @@ impl Meter {
     pub fn step(&mut self) -> bool {
         let may_go_on = self.steps < self.most
             && self.deadline.is_none_or(|deadline| Instant::now() < deadline)
-            && self.cancelled.as_ref().is_none_or(|flag| !flag.load(Ordering::Relaxed));
+            && !self.is_cancelled();
         self.steps += u64::from(may_go_on);
         may_go_on
+    }
+
+    /// Whether another thread has ended the work.
+    pub fn is_cancelled(&self) -> bool {
+        self.cancelled.as_ref().is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
 
     /// Counts this many steps at once, unless they exceed the limit on steps. Returns whether the solver may take them.

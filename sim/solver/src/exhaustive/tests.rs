@@ -36,6 +36,13 @@ fn the_best_stitching_has_the_lowest_rank_of_all_valid_ones() {
 }
 
 #[test]
+fn once_it_is_cancelled_it_claims_no_optimum() {
+    let limits = Limits::NONE.until(std::sync::Arc::new(true.into()));
+    let solved = Exhaustive.solve(&feasible(0, &Mix::small()), 0, limits);
+    assert!(matches!(solved.status(), Status::Bounded(_)));
+}
+
+#[test]
 fn it_judges_compositions_as_the_model_does() {
     for seed in 0..300 {
         let mix = if seed % 2 == 0 { Mix::everything() } else { Mix::further() };
