@@ -116,7 +116,7 @@ pub struct Trace {
 /// Reads a trace, which gzip may have compressed. `file` is its name in errors. `event` is the kind of events to show, if not the first one.
 ///
 /// # Errors
-/// When a line is neither part of an event nor a comment, or the time of an event is impossible; when there are no events (of this kind), or
+/// When a line is neither part of an event nor a comment, or the time of an event is impossible, or the last frame is cut off; when there are no events (of this kind), or
 /// too many, or one has too many frames; and when the system refuses to read on.
 pub fn read(file: &Path, source: impl BufRead, event: Option<&str>) -> Result<Trace, Diagnostics> {
     let mut reader = Reader { kind: event.map(str::to_owned), first: Some(Nanos::MAX), ..Reader::default() };
@@ -171,6 +171,8 @@ struct Reader {
     first: Option<Nanos>,
     lines: usize,
     events: u64,
+    /// Whether frames are printed with their files.
+    has_files: bool,
 }
 
 struct OpenEvent {
@@ -201,6 +203,15 @@ impl Reader {
                     SHORTER,
                 ));
             }
+            let is_unended = bytes == line.len();
+            if is_unended
+                && self.has_files
+                && line.starts_with(b"\t")
+                && !line.trim_ascii_end().ends_with(b")")
+            {
+                let hint = "copy the whole trace, or remove its last event";
+                return Err(Mistake::of_line("the trace ends in the middle of a frame", hint));
+            }
             self.take(&String::from_utf8_lossy(line))?;
         }
         self.finish()
@@ -222,6 +233,7 @@ impl Reader {
         if !line.starts_with([' ', '\t']) && frame.is_none_or(|frame| frame.file.is_empty()) {
             return Err(not_an_event(line));
         }
+        self.has_files |= frame.is_some_and(|frame| !frame.file.is_empty());
         let Some(OpenEvent { frames, .. }) = &mut self.open else { return Ok(()) };
         frames.extend(frame.into_iter().flat_map(Frame::names));
         if frames.len() > FRAMES_MAX {
@@ -435,8 +447,13 @@ fn tidied(function: &str) -> String {
         character == '(' && depth <= 0 && !function[at..].starts_with("(anonymous namespace)")
     });
     // Methods of Go are like `net/http.(*Client).Do`.
-    let name = arguments.filter(|_| !function.contains(".(")).map_or(function, |(end, _)| &function[..end]);
-    name.replace(['"', '\''], "")
+    let end = arguments.filter(|_| !function.contains(".(")).map_or(function.len(), |(end, _)| end);
+    let (name, rest) = function.split_at(end);
+    // A lambda of C++ is like `f(int)::{lambda()#1}::operator()() const`. As `f`, it would look like a recursion.
+    let is_outside =
+        |start: &usize| rest[..*start].matches('(').count() == rest[..*start].matches(')').count();
+    let inner = rest.find("::{lambda").filter(is_outside).map(|start| tidied(&rest[start..]));
+    name.replace(['"', '\''], "") + &inner.unwrap_or_default()
 }
 
 fn last_part(path: &str) -> &str {
@@ -551,6 +568,8 @@ mod tests {
             ("\t1 (anonymous namespace)::f(int) (/a)", "(anonymous namespace)::f"),
             ("\t1 std::function<int (int, int)>::swap(x&) (/a)", "std::function<int (int, int)>::swap"),
             ("\t1 a::{lambda(int)#1}::run(int) (/a)", "a::{lambda(int)#1}::run"),
+            ("\t1 a::f(int) const::{lambda()#1}::operator()() const (/a)", "a::f::{lambda()#1}::operator"),
+            ("\t1 call(main::{lambda()#1}&) (/a)", "call"),
             ("\t1 net/http.(*Client).Do (/a)", "net/http.(*Client).Do"),
             ("\t1 RegExp:[\"'] (/tmp/perf-7.map)", "RegExp:[]"),
             ("\t1 Lorg/Context;.call(Lorg/Scope;I)V (/tmp/perf-7.map)", "org/Context;.call"),
@@ -648,7 +667,11 @@ mod tests {
 
     #[test]
     fn what_is_no_trace_is_an_error_with_its_place() {
-        let cases: [(&[u8], &str); 9] = [
+        let cases: [(&[u8], &str); 10] = [
+            (
+                b"fn 1 1.5: cycles:\n\t1 f (/fn)\n\t2 ma",
+                "trace.txt:3:1: the trace ends in the middle of a frame",
+            ),
             (b"", "trace.txt: there are no events in this trace"),
             (b"# only comments\n\n", "trace.txt: there are no events in this trace"),
             (b"PERFILE2\0\0", "trace.txt: this was written by `perf record`, and is not a text"),
