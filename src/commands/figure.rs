@@ -10,7 +10,7 @@ use crate::console::{Console, printable};
 use crate::exit::{Exit, Failure};
 use crate::files;
 use crate::options::{Verbosity, refuse_given};
-use crate::wording::decimal;
+use crate::wording::{decimal, only_if};
 
 pub const HELP: &str = "\
 Examples:
@@ -35,6 +35,9 @@ const WIDTHS: std::ops::RangeInclusive<f64> = 20.0..=2_000.0;
 
 /// The size of letters that most journals ask for, in points.
 const LETTERS: f64 = 5.0;
+
+const CUT_LABELS: &str =
+    "\n  some labels are cut short; try a larger --width, smaller --letters, or a shorter --name";
 
 /// Arguments of `huddle figure`.
 #[derive(Debug, clap::Args)]
@@ -145,19 +148,20 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, Pa
     };
     let metric = arguments.metric.first().map_or("messages", String::as_str);
     let named = |extension: &str| file.with_file_name(format!("{metric}.{extension}"));
-    let caveat =
-        paper.caveat(metric).map_or(String::new(), |it| format!("\n  for the caption: {}", printable(&it)));
+    let panel = || {
+        let svg = paper.svg(metric, width, letters)?;
+        let caveat = paper.caveat(metric).map(|it| format!("\n  for the caption: {}", printable(&it)));
+        let notes = caveat.unwrap_or_default() + &only_if(svg.contains('…'), CUT_LABELS);
+        Ok::<_, PaperError>((svg, notes))
+    };
     match format {
         Format::Latex => table(Markup::Latex, "tex"),
         Format::Markdown => table(Markup::Markdown, "md"),
-        Format::Svg => {
-            let content = paper.svg(metric, width, letters)?.into_bytes();
-            Ok(Output { file: named("svg"), content, about: caveat })
-        }
+        Format::Svg => panel().map(|(svg, about)| Output { file: named("svg"), content: svg.into(), about }),
         Format::Pdf => {
-            let figure = Figure::new(&paper.svg(metric, width, letters)?, width, true)?;
-            let page = page(named("pdf"), width, figure);
-            Ok(Output { about: page.about + &caveat, ..page })
+            let (svg, notes) = panel()?;
+            let page = page(named("pdf"), width, Figure::new(&svg, width, true)?);
+            Ok(Output { about: page.about + &notes, ..page })
         }
     }
 }

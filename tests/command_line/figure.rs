@@ -21,6 +21,20 @@ fn every_chart_of_a_run_becomes_a_figure_of_the_width_asked_for() {
 }
 
 #[test]
+fn a_panel_that_is_too_narrow_for_its_labels_says_so() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let swept =
+        place.run("sweep two.yaml --vary bidding.strategy=coalition,contract_net --seeds 1 --name both");
+    assert_eq!(swept.code, Some(0), "{swept:?}");
+    let is_cut = |width: &str| {
+        let ended = place.run(&format!("figure --width {width} output/both/sweep/study.json"));
+        assert_eq!(ended.code, Some(0), "{ended:?}");
+        ended.output.contains("labels are cut short")
+    };
+    assert_eq!(["25mm", "88mm"].map(is_cut), [true, false]);
+}
+
+#[test]
 fn what_is_no_chart_is_refused_before_any_figure_is_written() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS), ("other.svg", "<svg/>")]);
     let ended = place.run("figure other.svg two.yaml");
