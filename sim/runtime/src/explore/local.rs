@@ -84,7 +84,7 @@ pub fn other_end(container: &Container, node: ContainerId, neighbour: usize) -> 
 pub type Output = (SmallVec<[InFlightRef; 4]>, Vec<EventKind>);
 
 /// A local state of a graph as numbers: see [`Local::pack`].
-pub type Packed = SmallVec<[u32; 12]>;
+pub type Packed = SmallVec<[u32; 14]>;
 
 /// One node and everything pending there.
 #[derive(Clone)]
@@ -271,9 +271,10 @@ impl Local {
 
     /// Everything in a state of a graph, including the message numbers that schedules need.
     pub fn pack(&self) -> Packed {
-        let status = u32::from(self.incarnation) << 2 | u32::from(self.is_down) << 1;
-        let status = (self.timers.len() as u32) << 18 | status | u32::from(self.start_pending);
-        let mut packed = Packed::from_slice(&[self.node.0, self.agent.id as u32, status]);
+        let flags = u32::from(self.is_down) << 1 | u32::from(self.start_pending);
+        let status = u32::from(self.incarnation) << 2 | flags;
+        let mut packed =
+            Packed::from_slice(&[self.node.0, self.agent.id as u32, status, self.timers.len() as u32]);
         packed.extend(self.timers.iter().map(|timer| timer.0));
         packed.extend_from_slice(&self.sent);
         packed.extend(self.inbox().map(|in_flight| in_flight.id as u32));
@@ -282,8 +283,8 @@ impl Local {
 
     /// The state that was packed.
     pub fn unpack(agents: &Agents<'_>, packed: &[u32]) -> Self {
-        let ([node, agent, status], rest) = packed.split_first_chunk().expect("it was packed");
-        let (timers, rest) = rest.split_at((status >> 18) as usize);
+        let ([node, agent, status, timers], rest) = packed.split_first_chunk().expect("it was packed");
+        let (timers, rest) = rest.split_at(*timers as usize);
         let (sent, inbox) = rest.split_at(agents.rules.container().neighbours(ContainerId(*node)).len());
         Self {
             node: ContainerId(*node),
