@@ -75,6 +75,7 @@ pub struct Agents<'a> {
     messages: Store<u128, AnyValue>,
     /// By the number of the message, and the arrival.
     pub in_flight: Store<(u64, Step), InFlight>,
+    /// Equal effects are stored once.
     effects: FxHashMap<u128, Rc<Description>>,
     /// By node and incarnation.
     fresh: FxHashMap<(ContainerId, u16), AgentRef>,
@@ -141,10 +142,11 @@ impl<'a> Agents<'a> {
         input: Input<MessageRef>,
         now: Nanos,
     ) -> Reaction {
-        let (id, key) = match &input {
-            Input::Message { message, .. } => (agent.id as usize, (Some(message.id as u32), None)),
-            Input::Timer(timer) => (agent.id as usize, (None, Some(*timer))),
-            _ => (agent.id as usize, (None, None)),
+        let id = agent.id as usize;
+        let key = match &input {
+            Input::Message { message, .. } => (Some(message.id as u32), None),
+            Input::Timer(timer) => (None, Some(*timer)),
+            _ => (None, None),
         };
         if let Some(reaction) = self.memories.get(id).and_then(|memory| memory.reactions.get(&key)) {
             return Rc::clone(reaction);

@@ -223,7 +223,7 @@ impl<'a> Convergence<'a> {
         let mut rounds = vec![run.steps.len()];
         for round in 1..=ROUNDS_MAX {
             for target in &cycle {
-                // Of bursts that end alike, the first may leave an old message in flight, so all are needed here.
+                // Of bursts that end alike, the first may not take the oldest messages, so all are needed here.
                 let all = |local: &LocalId| Rc::new(self.pool.all_bursts(*local, state.faults));
                 let nodes: ByNode<_> = state.locals.iter().map(all).collect();
                 let mut ways = self.transitions(&state, &nodes);

@@ -269,12 +269,15 @@ impl Local {
         });
     }
 
+    /// Its incarnation, whether it is down, and whether it has yet to start, in one number.
+    fn status(&self) -> u32 {
+        u32::from(self.incarnation) << 2 | u32::from(self.is_down) << 1 | u32::from(self.start_pending)
+    }
+
     /// Everything in a state of a graph, including the message numbers that schedules need.
     pub fn pack(&self) -> Packed {
-        let flags = u32::from(self.is_down) << 1 | u32::from(self.start_pending);
-        let status = u32::from(self.incarnation) << 2 | flags;
         let mut packed =
-            Packed::from_slice(&[self.node.0, self.agent.id as u32, status, self.timers.len() as u32]);
+            Packed::from_slice(&[self.node.0, self.agent.id as u32, self.status(), self.timers.len() as u32]);
         packed.extend(self.timers.iter().map(|timer| timer.0));
         packed.extend_from_slice(&self.sent);
         packed.extend(self.inbox().map(|in_flight| in_flight.id as u32));
@@ -301,8 +304,7 @@ impl Local {
     /// Describes all that can influence what the node does; `None` if the strategy cannot, or if an unpacked state was not arranged.
     pub fn describe(&self, rules: &Rules<'_>) -> Option<Description> {
         let mut state = Description::default();
-        let flags = u64::from(self.is_down) << 1 | u64::from(self.start_pending);
-        state.word(u64::from(self.node.0) << 32 | u64::from(self.incarnation) << 2 | flags);
+        state.word(u64::from(self.node.0) << 32 | u64::from(self.status()));
         self.timers.iter().for_each(|timer| state.word(timer.0.into()));
         state.word(u64::MAX);
         if !self.is_gone(rules) {
