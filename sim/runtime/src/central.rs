@@ -749,11 +749,12 @@ impl Central<'_> {
 
     /// Whether a kind that has found no room may find some now that a job has left this node.
     fn may_gain(&self, kind: usize, node: ContainerId) -> bool {
-        let fits = |room: &Room| self.workload.kinds[kind].demands.iter().any(|demand| room.fits(demand));
+        // A search for several tasks may have been cut short, and can end differently the next time.
+        let [demand] = &self.workload.kinds[kind].demands[..] else { return true };
         let is_lower = |job: &u32| self.is_below(self.kind_of(*job as usize), kind);
         let may_evict = self.workload.kinds[kind].preempts && self.tenants[node.index()].iter().any(is_lower);
-        !self.scorer.affinities().is_plain(kind)
-            || fits(if may_evict { &self.empty[node.index()] } else { &self.rooms[node.index()] })
+        let rooms = if may_evict { &self.empty } else { &self.rooms };
+        !self.scorer.affinities().is_plain(kind) || rooms[node.index()].fits(demand)
     }
 
     fn return_places(&mut self, kind: usize, places: &[Place]) {
