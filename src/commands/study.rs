@@ -153,9 +153,7 @@ fn tables(Results { study, summary, .. }: &Results, variants: &[VariantSummary])
 /// The mean with its interval, and how many runs or problems have the metric unless all do.
 fn mean(summary: &StudySummary, variant: &VariantSummary, (key, metric): (&str, &Metric)) -> String {
     let Some(MetricSummary { estimate, .. }) = variant.metrics.get(key) else { return "–".to_owned() };
-    // No metric but credits is below 0, though its interval may be.
-    let least = if metric.can_be_negative() { f64::MIN } else { 0.0 };
-    let ends = estimate.low.zip(estimate.high).map(|(low, high)| (low.max(least), high));
+    let ends = estimate.low.zip(estimate.high).map(|ends| metric.within_bounds(estimate.mean, ends));
     let part = variant.part_with(key, summary.problems).map_or(String::new(), |part| format!(" in {part}"));
     let mean = with_interval(estimate.mean, ends, |value| metric.unit.text(value));
     format!("{}{mean}{part}", only_if(variant.has_waiting(key), "≥ "))

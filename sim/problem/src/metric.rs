@@ -329,6 +329,13 @@ impl Metric {
         self.unit == Credits || self.key.ends_with("steady_error")
     }
 
+    /// Cuts the interval of a mean to the values that are possible. It is symmetric, so it can reach below 0, or above 100 %.
+    pub fn within_bounds(&self, mean: f64, (low, high): (f64, f64)) -> (f64, f64) {
+        let is_part = self.unit == Share && !["overshoot", "requested"].contains(&self.name);
+        let low = if self.can_be_negative() || mean < 0.0 { low } else { low.max(0.0) };
+        (low, if is_part && mean <= 1.0 { high.min(1.0) } else { high })
+    }
+
     /// The keys on the way to a metric: `frameworks`, `batch`, `wait_s`, `mean`. Names may have dots. `None` if the key is that of
     /// another metric.
     pub fn path(&self, key: &str) -> Option<Vec<String>> {
@@ -410,6 +417,14 @@ mod tests {
         );
         assert_eq!((metrics["refused_share"], metrics["hand_offs"]), (Some(0.25), Some(2.0)));
         assert!(!metrics.contains_key("converged") && !metrics.contains_key("earned"));
+    }
+
+    #[test]
+    fn an_interval_keeps_to_the_values_that_are_possible() {
+        let cut = |key| find(key).expect("it is declared").within_bounds(0.5, (-0.2, 1.2));
+        assert_eq!(["agreement", "allocated.cpu", "refused_share"].map(cut), [(0.0, 1.0); 3]);
+        assert_eq!(["requested.cpu", "frameworks.a.ratio.overshoot", "messages"].map(cut), [(0.0, 1.2); 3]);
+        assert_eq!(cut("welfare"), (-0.2, 1.2));
     }
 
     #[test]

@@ -202,10 +202,9 @@ impl<'a> Column<'a> {
 
     fn point(&self, variant: &VariantSummary) -> Option<Point> {
         let estimate = &variant.metrics.get(self.key)?.estimate;
-        let ends = estimate.low.zip(estimate.high).map(|(low, high)| (self.value(low), self.value(high)));
-        // The band of a mean is symmetric, and could reach impossible values below 0.
-        let least = if self.metric.can_be_negative() { f64::NEG_INFINITY } else { 0.0 };
-        let interval = ends.map(|(one, other)| (one.min(other).max(least), one.max(other)));
+        let ends = estimate.low.zip(estimate.high).map(|ends| self.metric.within_bounds(estimate.mean, ends));
+        let ends = ends.map(|(low, high)| (self.value(low), self.value(high)));
+        let interval = ends.map(|(one, other)| (one.min(other), one.max(other)));
         Some(Point { mean: self.value(estimate.mean), interval })
     }
 }
