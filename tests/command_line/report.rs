@@ -40,7 +40,9 @@ fn files_of_another_run_are_refused() {
     for (scenario, other, file) in [
         ("two.yaml", "run.until.messages=2", "events.parquet"),
         ("two.yaml", "run.until.messages=2", "timeline.csv"),
+        ("two.yaml", "container.nodes.A.rank=9", "reasons.json"),
         ("jobs.yaml", "workload.until.jobs=2", "jobs.csv"),
+        ("jobs.yaml", "workload.until.jobs=2", "replay.json"),
     ] {
         let folder = |more: &str| {
             let ended = place.run(&format!("run --no-charts --format json {scenario} {more}"));

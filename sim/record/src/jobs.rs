@@ -274,7 +274,11 @@ impl JobsRecording {
             .waits_ms
             .extend(jobs.iter().filter_map(|(_, arrives, started)| Some((*started)? - arrives)));
         recording.waits_ms.sort_by(f64::total_cmp);
-        recording.replay = read_json(&folder.join(Replay::FILE_NAME))?;
+        let path = folder.join(Replay::FILE_NAME);
+        recording.replay = read_json(&path)?;
+        if let listed @ 1.. = recording.replay.jobs.len() {
+            run.check_count(&path, "jobs", listed as u64, summary.counts.arrived)?;
+        }
         recording.auctions =
             if_present(&folder.join(AuctionRecord::FILE_NAME), read_json)?.unwrap_or_default();
         let moves = folder.join(MoveRecord::FILE_NAME).with_extension("csv");

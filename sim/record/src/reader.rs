@@ -38,7 +38,17 @@ impl Recording {
             recording.bids = has_request.then(|| bids.finish(graph));
             recording.traffic = has_request.then(|| traffic.finish());
         }
-        recording.reasons = if_present(&folder.join(Self::REASONS_FILE_NAME), read_json)?.unwrap_or_default();
+        let path = folder.join(Self::REASONS_FILE_NAME);
+        recording.reasons = if_present(&path, read_json)?.unwrap_or_default();
+        let holder = |request| has_request.then(|| summary.request().stitching.get(request))?;
+        for (request, rivals) in &recording.reasons {
+            if let Some(node) = holder(request).filter(|node| rivals.contains_key(*node)) {
+                let reason = format!(
+                    "it says that {node} did not get {request}, but it did; the file belongs to another run"
+                );
+                return Err(ReadError { path, reason: reason.into() });
+            }
+        }
         Ok(recording)
     }
 

@@ -181,6 +181,10 @@ fn a_request_node_that_does_not_exist_and_a_recording_of_another_run_are_refused
     assert_eq!(message, "no request node \"q\"; the request has x, y, z");
     let other = Plan::new("other", instances::random(3, &Mix::medium()));
     assert!(Explainer::new(&other, &recording, settings()).is_err());
+    let mut with_other_credits = recording.clone();
+    with_other_credits.summary.request_mut().welfare += 0.001;
+    let error = Explainer::new(&plan, &with_other_credits, settings()).err().expect("the welfare differs");
+    assert!(error.to_string().contains("credits that give a welfare of"), "{error}");
 }
 
 /// Replaces the run's stitching by one with random bidders, whatever that breaks.
