@@ -76,7 +76,7 @@ pub enum Content {
         leader: u8,
         /// Its term.
         term: u32,
-        /// The last change that this leads to.
+        /// The last change that this leads to; 0 if the leader only asks for an answer.
         version: u32,
         /// Whether these are all jobs, and not only those that changed.
         is_complete: bool,

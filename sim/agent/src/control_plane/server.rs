@@ -97,6 +97,14 @@ struct Peer {
     /// The version up to which it knows everything.
     version: u32,
     heard: Nanos,
+    /// When the first message went to it that it has not answered.
+    asked: Option<Nanos>,
+}
+
+impl Peer {
+    fn is_silent(&self, now: Nanos) -> bool {
+        self.asked.is_some_and(|asked| now >= asked + WATCH)
+    }
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -232,7 +240,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         server.leads = true;
         server.views = container.nodes().map(view).collect();
         server.views[self.node.id.index()].incarnation = self.node.incarnation;
-        server.peers = vec![Peer { version: 0, heard: now }; net.servers.len()];
+        server.peers = vec![Peer { heard: now, ..Peer::default() }; net.servers.len()];
         for (node, since) in std::mem::take(&mut server.lost) {
             // It may have been back for long, while nobody led.
             let earliest = (now + net.times.not_ready).saturating_sub(net.times.evict);
@@ -388,8 +396,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 let peer = &mut server.peers[usize::from(peer)];
                 // Answers can be late, but one without any version means that the disk is lost.
                 let version = if version == 0 { 0 } else { version.max(peer.version) };
+                let before = std::mem::replace(peer, Peer { version, heard: now, asked: None });
+                if before.is_silent(now) && version < server.last.1 {
+                    self.append(false);
+                }
                 // Without news, leader and server would answer each other for ever.
-                if std::mem::replace(peer, Peer { version, heard: now }).version != version {
+                if before.version != version {
                     self.pass_on();
                 }
             }
@@ -437,28 +449,32 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     /// Tells other servers what they do not know yet, and that this one leads or `resigns`.
+    ///
+    /// As in etcd, a server that is silent gets no changes until it answers again, unless it is needed for a majority. Otherwise one that is
+    /// down would be sent all that it has missed with every change.
     fn append(&mut self, resigns: bool) {
-        let Some(server) = &self.node.server else { return };
-        let (own, term, version) = (server.own, server.term, server.last.1);
-        let lost = server.lost_nodes();
-        let missing = |peer: &Peer| {
-            let changed = server.records.iter().filter(|(_, record)| record.version > peer.version);
-            let changes = changed.map(|(job, record)| Change(*job, record.clone())).collect();
-            Content::Append {
-                leader: own,
-                term,
-                version,
-                is_complete: peer.version == 0,
-                changes,
-                lost: lost.clone(),
-                resigns,
-            }
-        };
-        let all: Vec<(u8, Content)> =
-            server.peers.iter().enumerate().map(|(peer, known)| (peer as u8, missing(known))).collect();
-        for (peer, content) in all.into_iter().filter(|(peer, _)| *peer != own) {
-            self.post(peer, Route::new(), content);
+        let now = self.now;
+        let Some(server) = &mut self.node.server else { return };
+        let (own, term, lost) = (server.own, server.term, server.lost_nodes());
+        let answering = server.peers.iter().filter(|peer| !peer.is_silent(now)).count();
+        let spares_silent = !resigns && answering > server.peers.len() / 2;
+        let mut letters = Vec::new();
+        for (number, peer) in (0..).zip(&mut server.peers).filter(|(number, _)| *number != own) {
+            let (version, is_complete, changes) = if spares_silent && peer.is_silent(now) {
+                (0, false, Vec::new())
+            } else {
+                let changed = server.records.iter().filter(|(_, record)| record.version > peer.version);
+                let changes = changed.map(|(job, record)| Change(*job, record.clone())).collect();
+                (server.last.1, peer.version == 0, changes)
+            };
+            peer.asked.get_or_insert(now);
+            let lost = lost.clone();
+            letters.push((
+                number,
+                Content::Append { leader: own, term, version, is_complete, changes, lost, resigns },
+            ));
         }
+        letters.into_iter().for_each(|(peer, content)| self.post(peer, Route::new(), content));
     }
 
     /// A node has reported.
