@@ -35,7 +35,8 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
         let runs_already = std::mem::take(&mut run_already[listed.kind as usize]);
         let arrives = match &workload.arrivals {
             Some(_) if number == 0 || runs_already => 0,
-            Some(interval) => now + sample_distribution(interval, random(number, Of::Arrival)),
+            // No run lasts until the bound, which is almost 300 years.
+            Some(interval) => (now + sample_distribution(interval, random(number, Of::Arrival))).min(1 << 63),
             None => listed.arrives,
         };
         for copy in 0..u64::from(kind.replicas) {

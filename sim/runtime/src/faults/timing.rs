@@ -3,7 +3,7 @@
 use huddle_agent::contract_net::{ContractNet, Reliability};
 use huddle_agent::control_plane::ControlPlane;
 use huddle_agent::{HEADER_BYTES, Timing};
-use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
+use huddle_problem::plan::{MILLISECOND, Nanos, Plan, SECOND};
 use huddle_problem::random::sample_distribution;
 
 use super::timeline::FaultTimeline;
@@ -29,6 +29,9 @@ const SPARE_ATTEMPTS: u32 = 10;
 /// The random bits that one draw in a thousand exceeds.
 const RARE: u64 = u64::MAX / 1000 * 999;
 
+/// Nobody waits longer for an answer. Leases and other multiples of this time then fit into 64 bits.
+const LONGEST_RETRY: Nanos = 24 * 3_600 * SECOND;
+
 /// Bytes of one bid on the wire, about.
 const BID_BYTES: u64 = 28;
 
@@ -40,7 +43,7 @@ const BID_BYTES: u64 = 28;
 /// can fall silent.
 pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
     let round_trip = longest_way(plan).saturating_mul(2).saturating_add(sending(plan, HEADER_BYTES.into()));
-    let retry = round_trip.saturating_add(MILLISECOND);
+    let retry = round_trip.saturating_add(MILLISECOND).min(LONGEST_RETRY);
     let loss = plan.network.impairment.worst_loss();
     let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEVER);
     let retry_most = (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MOST_BACKOFF));
