@@ -138,12 +138,15 @@ pub fn run(
         && last_arrival <= plan.run.until.time
         && (outcome.verdict != Verdict::Exhausted || are_over());
     if is_complete {
-        auctions.job_tracker().forget(plan.run.until.time, |_| true);
+        auctions.job_tracker().forget(plan.run.until.time, |_, _| true);
         auctions.job_tracker().pass_time(last_arrival);
     } else {
-        // Other jobs may be on their way from one node to another.
-        let is_down = |job: &Job| schedule.as_ref().is_some_and(|it| it.is_down(job.entry, job.arrives));
-        auctions.job_tracker().forget(outcome.ended_at, is_down);
+        // A control plane lets go of a job only when another node has it. Between bidders, jobs may be on their way.
+        let is_gone = |job: &Job, is_forgotten| {
+            is_forgotten && ControlPlane::is_meant(parameters)
+                || schedule.as_ref().is_some_and(|it| it.is_down(job.entry, job.arrives))
+        };
+        auctions.job_tracker().forget(outcome.ended_at, is_gone);
         auctions.job_tracker().pass_time(outcome.ended_at);
     }
     control.end_jobs(|| JobsGlimpse { at: outcome.ended_at, ..auctions.glimpse() });

@@ -12,7 +12,7 @@ use huddle_problem::workload::outcome::{
 };
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Demand, Job, Room, Workload};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::course::{Course, State};
 use crate::faults::{FaultTimeline, Step};
@@ -485,12 +485,15 @@ impl JobTracker {
     }
 
     /// Nothing happens after `until`. Jobs still wait if a node looks after them, or if it is not certain that they are `gone`.
-    pub fn forget(&mut self, until: Nanos, gone: impl Fn(&Job) -> bool) {
+    /// That also hears whether a node crashed while it looked after the job.
+    pub fn forget(&mut self, until: Nanos, gone: impl Fn(&Job, bool) -> bool) {
         self.follow(until);
-        for job in 0..self.jobs.len() {
+        let forgotten: FxHashSet<usize> = self.forgotten.iter().map(|(job, ..)| *job as usize).collect();
+        for job in 0..self.load.arrived as usize {
             let is_held = self.waiting.range((job as u32, ContainerId(0))..).next();
             let is_held = is_held.is_some_and(|(held, _)| *held as usize == job);
-            if self.jobs[job].state == JobState::Waiting && !is_held && gone(&self.jobs[job].job) {
+            let record = &self.jobs[job];
+            if record.state == JobState::Waiting && !is_held && gone(&record.job, forgotten.contains(&job)) {
                 let has_run = self.has_run.contains_key(&(job as u32));
                 self.jobs[job].state = if has_run { JobState::Lost } else { JobState::EntryDown };
                 self.load.waiting -= 1;

@@ -261,6 +261,36 @@ fn jobs_start_although_others_arrive_faster_than_servers_agree() {
 }
 
 #[test]
+fn a_server_that_is_down_adds_little_traffic_and_catches_up_when_it_is_back() {
+    let mut plan = small_jobs(&["n0", "n1", "n2"], 500);
+    plan.workload_mut().kinds = vec![Kind::single("web", [WHOLE / 100])];
+    plan.workload_mut().arrivals = Some(Distribution::Constant(SECOND / 10));
+    let bytes_if_lost = |node| {
+        let mut plan = plan.clone();
+        happens(&mut plan, SECOND, Fault::Crash(ContainerId(node)), None);
+        crate::support::outcome(&plan, None).bytes
+    };
+    assert!(bytes_if_lost(2) < bytes_if_lost(5), "{} and {}", bytes_if_lost(2), bytes_if_lost(5));
+
+    // In the end, only n2 has the list.
+    happens(&mut plan, SECOND, Fault::Crash(ContainerId(2)), Some(60 * SECOND));
+    (0..2).for_each(|it| happens(&mut plan, 75 * SECOND, Fault::Crash(ContainerId(it)), Some(SECOND)));
+    let is_kept = |job: &JobRecord| job.state == JobState::Running || job.job.entry == ContainerId(2);
+    assert!(run(&plan, 1).jobs.iter().all(is_kept));
+}
+
+#[test]
+fn jobs_that_the_only_server_has_forgotten_do_not_wait_at_a_time_limit() {
+    let mut plan = plan(&["n0"], 10);
+    happens(&mut plan, 30 * SECOND, Fault::Crash(ContainerId(0)), Some(SECOND));
+    let states = |plan: &Plan| run(plan, 1).jobs.iter().map(|job| job.state).collect::<Vec<_>>();
+    let in_the_end = states(&plan);
+    plan.run.until.time = 60 * SECOND;
+    assert_eq!(states(&plan), in_the_end);
+    assert!(!in_the_end.contains(&JobState::Waiting));
+}
+
+#[test]
 fn a_job_that_a_server_knows_waits_while_none_can_lead() {
     let mut plan = plan(&["n0", "n1", "n2"], 10);
     happens(&mut plan, 30 * SECOND, Fault::Partition(vec![ContainerId(1)]), None);

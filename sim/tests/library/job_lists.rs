@@ -13,6 +13,8 @@ use huddle_sim::workload::outcome::{JobState, JobsOutcome};
 use huddle_sim::workload::{Source, WHOLE};
 use proptest::prelude::*;
 
+use crate::support;
+
 /// Reads a scenario on `nodes` nodes whose `workload` is this text, beside a file `jobs` with this content.
 fn plan_of(nodes: &str, workload: &str, (name, jobs): (&str, &str)) -> Result<Plan, String> {
     let folder = tempfile::tempdir().expect("there is a place for temporary files");
@@ -177,6 +179,34 @@ network: {{latency: 1s}}\nrun: {{until: {{messages: 3, time: {time}}}}}"
         summary.notices.iter().any(|notice| notice.contains("limit of 3 messages"))
     };
     assert_eq!(["1min", "500ms"].map(names_it), [true, false]);
+}
+
+#[test]
+fn a_run_that_ends_in_the_middle_of_faults_counts_its_jobs_and_breaks_no_property() {
+    let text =
+        "version: 1\nname: cut\ncontainer: {pools: {n: {count: 5, cpu: 8}}, generate: {topology: complete}}
+resources: {cpu: {}}\nevents: [{at: 20s, partition: [n-1], lasts: 500s}, {at: 30s, crash: n-2}]
+workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 2s}, until: {jobs: 40}, when_full: wait}";
+    for strategy in ["contract_net", "central", "{central: {at: n-0}}"] {
+        let mut plan = support::plan_of_text("cut", &format!("{text}\nbidding: {{strategy: {strategy}}}"));
+        for seconds in [10, 25, 45, 70, 450] {
+            plan.run.until.time = seconds * SECOND;
+            let outcome = support::outcome(&plan, None);
+            let broken = support::summed_up(&plan, &outcome).properties.into_iter().find(|it| !it.ok);
+            assert!(broken.is_none(), "{strategy}, {seconds} s: {broken:?}");
+            let waiting = outcome.jobs().jobs.iter().filter(|job| job.state == JobState::Waiting).count();
+            let last = outcome.jobs().course.last().expect("there is a course");
+            assert_eq!(last.waiting, waiting as u64, "{strategy}, {seconds} s");
+        }
+    }
+}
+
+#[test]
+fn latencies_and_pauses_of_years_do_not_overflow() {
+    let text = "version: 1\nname: years\ncontainer: {pools: {n: {count: 3, cpu: 8}}, generate: {topology: ring}}
+resources: {cpu: {}}\nevents: [{at: 1s, crash: n-2}]\nnetwork: {latency: 876000h}\nbidding: {strategy: contract_net}
+workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 876000h}, until: {jobs: 40}}\nrun: {until: {time: 1h}}";
+    assert_eq!(support::run(&support::plan_of_text("years", text)).jobs().counts.arrived, 1);
 }
 
 #[test]

@@ -41,7 +41,7 @@ pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome, is_at_rest: boo
         ("one_state", outcome.jobs.iter().enumerate().try_for_each(one_state)),
         ("nothing_leaks", checker.nothing_leaks()),
         ("placed_whole", checker.placed_whole()),
-        ("never_twice", checker.never_twice()),
+        ("never_twice", checker.never_twice(if is_at_rest { Nanos::MAX } else { outcome.ended_at })),
         ("stays_put", checker.stays_put()),
         ("none_is_lost", checker.none_is_lost()),
         ("fits_others", checker.fits_others()),
@@ -263,7 +263,8 @@ impl Checker<'_> {
         Ok(())
     }
 
-    fn never_twice(&self) -> Result<(), String> {
+    /// Room that is not given back is known to stay taken until `end`.
+    fn never_twice(&self, end: Nanos) -> Result<(), String> {
         // Only what nodes have reported can overlap.
         let lasting = self.outcome.reservations.iter().filter(|it| it.to != Some(it.from));
         let tasks = lasting.flat_map(|it| it.tasks.iter().map(move |(task, _)| ((it.job, *task), it)));
@@ -273,7 +274,7 @@ impl Checker<'_> {
             for (position, one) in all.iter().enumerate() {
                 let until = one.to.unwrap_or(Nanos::MAX);
                 for other in all[position + 1..].iter().take_while(|other| other.from < until) {
-                    let both = (other.from, until.min(other.to.unwrap_or(Nanos::MAX)));
+                    let both = (other.from, until.min(other.to.unwrap_or(end)));
                     let broken = if is_strict { Some(both.0) } else { self.network.settled_between(both) };
                     let Some(at) = broken.map(ms) else { continue };
                     let (one, two) = (self.name(one.node), self.name(other.node));
