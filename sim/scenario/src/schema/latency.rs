@@ -144,6 +144,10 @@ fn as_duration(value: &Value, unit: Option<f64>) -> Result<Nanos, String> {
 
 fn from_distance(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
     let Geographic { latitude, longitude, per_km, least, default } = Geographic::read(at)?;
+    if duration::in_nanos(distance_km((0.0, 0.0), (0.0, 180.0)) * per_km as f64).is_none() {
+        let message = "a message to the other side of the globe would take more than 100 years";
+        return at.get("per_km")?.fail(message, "light in a fibre takes about `5us`");
+    }
     let container = at.container()?;
     let position = |link: LinkId| {
         let degrees = |name: &str| number(container.attribute(container.target(link), name)?);

@@ -251,6 +251,7 @@ fn invalid_latencies_per_link_are_reported() {
         "{geographic: {latitude: lat, longitude: long, per_km: 5us}}",
         "{geographic: {latitude: lat, longitude: lat, per_km: 5us}}",
         "{geographic: {latitude: lat}}",
+        "{geographic: {latitude: lat, longitude: lat, per_km: 2d}}",
     ]));
 }
 
