@@ -329,7 +329,7 @@ impl Metric {
         self.unit == Credits || self.key.ends_with("steady_error")
     }
 
-    /// Cuts the interval of a mean to the values that are possible. It is symmetric, so it can reach below 0, or above 100 %.
+    /// Cuts the interval of a mean to the values that are possible. A symmetric interval can reach below 0, or above 100 %.
     pub fn within_bounds(&self, mean: f64, (low, high): (f64, f64)) -> (f64, f64) {
         let is_part = self.unit == Share && !["overshoot", "requested"].contains(&self.name);
         let low = if self.can_be_negative() || mean < 0.0 { low } else { low.max(0.0) };

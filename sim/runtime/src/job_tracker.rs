@@ -485,7 +485,7 @@ impl JobTracker {
     }
 
     /// Nothing happens after `until`. Jobs still wait if a node looks after them, or if it is not certain that they are `gone`.
-    /// That also hears whether a node crashed while it looked after the job.
+    /// The second argument of `gone` says whether a node crashed while it looked after the job.
     pub fn forget(&mut self, until: Nanos, gone: impl Fn(&Job, bool) -> bool) {
         self.follow(until);
         let forgotten: FxHashSet<usize> = self.forgotten.iter().map(|(job, ..)| *job as usize).collect();
