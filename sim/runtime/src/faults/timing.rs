@@ -29,7 +29,7 @@ const SPARE_ATTEMPTS: u32 = 10;
 /// The random bits that one draw in a thousand exceeds.
 const RARE: u64 = u64::MAX / 1000 * 999;
 
-/// Nobody waits longer for an answer. Leases and other multiples of this time then fit into 64 bits.
+/// The longest pause before a message is first sent again. Leases and other multiples of this time then fit into 64 bits.
 const LONGEST_RETRY: Nanos = 24 * 3_600 * SECOND;
 
 /// Bytes of one bid on the wire, about.
