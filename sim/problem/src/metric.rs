@@ -46,6 +46,8 @@ pub struct Metric {
     pub gap: Option<&'static str>,
     /// Whether it says nothing of an invalid stitching, which may be worth more than any valid one.
     pub is_of_valid: bool,
+    /// The least and the greatest value that it can have.
+    bounds: (f64, f64),
     /// How it is computed, if it is no field of `summary.json` itself.
     computed: Option<fn(&Value) -> Option<Value>>,
 }
@@ -187,9 +189,9 @@ static GROUPS: &[Group] = &[
     ]),
     Group("frameworks.*.ratio", Section::Frameworks, "the ratio that its controller looks at, while jobs wait", &[
         metric("mean", "ratio", Number, Neither, "the mean over time").or_none("no job ever waited"),
-        metric("overshoot", "overshoot", Share, Less, "how far it goes beyond the target, as a share of the target").or_none("it never reached it"),
+        metric("overshoot", "overshoot", Share, Less, "how far it goes beyond the target, as a share of the target").or_none("it never reached it").at_least(0.0),
         metric("settling_s", "settling time", Seconds, Less, "seconds until it stays within 10 % of the target").or_none("it did not"),
-        metric("steady_error", "steady error", Number, Neither, "the target minus the mean in the last quarter of the run").or_none("no job waited then"),
+        metric("steady_error", "steady error", Number, Neither, "the target minus the mean in the last quarter of the run").or_none("no job waited then").at_least(f64::NEG_INFINITY),
     ]),
     Group("jobs", Section::Jobs, "how many jobs ended in each state", &[
         metric("arrived", "jobs", Count, Neither, "all jobs"),
@@ -231,7 +233,7 @@ static GROUPS: &[Group] = &[
         metric("messages", "messages in outages", Count, Less, "messages about these jobs during their outages"),
     ]),
     Group("requested", Section::Jobs, "what all jobs asked for of each resource, as a share of what all nodes have", &[
-        metric("*", "requested", Share, Neither, "of this resource"),
+        metric("*", "requested", Share, Neither, "of this resource").at_least(0.0),
     ]),
     Group("allocated", Section::Jobs, "the share of each resource that jobs hold: in the end if no job that ran has a run time, and otherwise the mean over time", &[
         main("*", "allocated", Share, More, "of this resource").with_gap("not allocated"),
@@ -290,7 +292,12 @@ pub fn about_group(key: &str) -> &'static str {
 const fn metric(key: Text, name: Text, unit: Unit, better: Better, about: Text) -> Metric {
     let (section, is_main, is_of_valid) = (Section::Request, false, false);
     let (absent, gap, computed) = (None, None, None);
-    Metric { key, name, unit, better, section, about, is_main, absent, gap, is_of_valid, computed }
+    let bounds = match unit {
+        Share => (0.0, 1.0),
+        Credits => (f64::NEG_INFINITY, f64::INFINITY),
+        _ => (0.0, f64::INFINITY),
+    };
+    Metric { key, name, unit, better, section, about, is_main, absent, gap, is_of_valid, bounds, computed }
 }
 
 /// A metric that tables and charts show.
@@ -319,6 +326,11 @@ impl Metric {
         Self { is_of_valid: true, ..self }
     }
 
+    /// It can have any value from this one on, whatever is usual for its unit.
+    const fn at_least(self, least: f64) -> Self {
+        Self { bounds: (least, f64::INFINITY), ..self }
+    }
+
     /// Computed from other fields of the summary.
     const fn computed(self, from: fn(&Value) -> Option<Value>) -> Self {
         Self { computed: Some(from), ..self }
@@ -326,14 +338,13 @@ impl Metric {
 
     /// Whether it can be below 0.
     pub fn can_be_negative(&self) -> bool {
-        self.unit == Credits || self.key.ends_with("steady_error")
+        self.bounds.0 < 0.0
     }
 
     /// Cuts the interval of a mean to the values that are possible. A symmetric interval can reach below 0, or above 100 %.
     pub fn within_bounds(&self, mean: f64, (low, high): (f64, f64)) -> (f64, f64) {
-        let is_part = self.unit == Share && !["overshoot", "requested"].contains(&self.name);
-        let low = if self.can_be_negative() || mean < 0.0 { low } else { low.max(0.0) };
-        (low, if is_part && mean <= 1.0 { high.min(1.0) } else { high })
+        let (least, most) = self.bounds;
+        (if mean < least { low } else { low.max(least) }, if mean > most { high } else { high.min(most) })
     }
 
     /// The keys on the way to a metric: `frameworks`, `batch`, `wait_s`, `mean`. Names may have dots. `None` if the key is that of
@@ -424,7 +435,7 @@ mod tests {
         let cut = |key| find(key).expect("it is declared").within_bounds(0.5, (-0.2, 1.2));
         assert_eq!(["agreement", "allocated.cpu", "refused_share"].map(cut), [(0.0, 1.0); 3]);
         assert_eq!(["requested.cpu", "frameworks.a.ratio.overshoot", "messages"].map(cut), [(0.0, 1.2); 3]);
-        assert_eq!(cut("welfare"), (-0.2, 1.2));
+        assert_eq!(["welfare", "frameworks.a.ratio.steady_error"].map(cut), [(-0.2, 1.2); 2]);
     }
 
     #[test]
