@@ -15,7 +15,6 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
 use huddle_agent::contract_net::{ContractNet, JobEvent, JobInput, JobWorld};
-use huddle_agent::control_plane::ControlPlane;
 use huddle_agent::strategy::Coming;
 use huddle_agent::{Decision, Disturbance, Footprint, Input, Insight, Speed, Strategy, Timer, World};
 use huddle_problem::event::{EventKind, JobChange, Observer, Topic};
@@ -26,7 +25,6 @@ use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::JobsOutcome;
 use parking_lot::{Mutex, MutexGuard};
 
-use crate::durations::Durations;
 use crate::follow::{JobsGlimpse, PausePoint};
 use crate::frameworks::{FrameworkTracker, Frameworks};
 use crate::job_tracker::JobTracker;
@@ -59,27 +57,7 @@ pub fn run(
         0 => workload.jobs(&plan.instance.container, seed).into(),
         count => (0..count).map(|number| frameworks.host(number)).collect(),
     };
-    let reliability = schedule.as_ref().map(|schedule| {
-        let mut reliability = faults::reliability(plan, schedule);
-        // A control plane needs its heartbeats to make up for lost messages, so they go on as long as jobs arrive.
-        if ControlPlane::is_meant(parameters) && plan.network.impairment.worst_loss() > 0.0 {
-            let later = jobs.last().map_or(0, |job| job.arrives.saturating_sub(schedule.last()));
-            reliability.until = reliability.until.saturating_add(later);
-        }
-        reliability
-    });
-    let at_the_start = [Arc::clone(&plan.instance)];
-    let problems = schedule.as_ref().map_or(&at_the_start[..], |schedule| schedule.problems());
-    let jobs_too = Arc::clone(&jobs);
-    let net = match ControlPlane::is_meant(parameters) {
-        true => {
-            Protocol::Central(ControlPlane::new(workload, problems, jobs_too, parameters, seed, reliability))
-        }
-        false => {
-            let net = ContractNet::new(workload, problems, jobs_too, parameters, seed, reliability);
-            Protocol::Bidding(net.with_longest_latency(longest_latency(plan).unwrap_or(Nanos::MAX)))
-        }
-    };
+    let net = Protocol::new(plan, &jobs, schedule.as_ref(), seed);
     let is_live = plan.run.runtime == RuntimeKind::Live;
     let is_listed = plan.frameworks().is_empty();
     let mut job_tracker =
@@ -141,9 +119,8 @@ pub fn run(
         auctions.job_tracker().forget(plan.run.until.time, |_, _| true);
         auctions.job_tracker().pass_time(last_arrival);
     } else {
-        // A control plane lets go of a job only when another node has it. Between bidders, jobs may be on their way.
         let is_gone = |job: &Job, is_forgotten| {
-            is_forgotten && ControlPlane::is_meant(parameters)
+            is_forgotten && auctions.net.has_no_jobs_in_transit()
                 || schedule.as_ref().is_some_and(|it| it.is_down(job.entry, job.arrives))
         };
         auctions.job_tracker().forget(outcome.ended_at, is_gone);
@@ -163,14 +140,6 @@ pub fn run(
     let busiest_link = links.busiest(&plan.instance.container);
     let found = JobsOutcome { auctions, frameworks: outcomes, refusals, busiest_link, ..found };
     Ok(Outcome { verdict, ended_at: found.ended_at, placed: Placed::Jobs(Box::new(found)), ..outcome })
-}
-
-/// The longest time that a message can take, if nothing but its latency delays it.
-fn longest_latency(plan: &Plan) -> Option<Nanos> {
-    let durations = Durations::new(0, &plan.network);
-    let is_known =
-        plan.run.runtime == RuntimeKind::Virtual && plan.runs_smoothly() && !durations.has_processing();
-    durations.latencies(u64::MAX).max().filter(|_| is_known)
 }
 
 struct Auctions {

@@ -1,12 +1,18 @@
 //! The two ways in which messages place jobs, as one: runtimes are compiled for both at once.
 
+use std::sync::Arc;
+
 use huddle_agent::contract_net::{self, ContractNet, JobInput, JobWorld};
 use huddle_agent::control_plane::{self, ControlPlane};
 use huddle_problem::event::Topic;
 use huddle_problem::model::ContainerId;
-use huddle_problem::plan::Nanos;
+use huddle_problem::plan::{Nanos, Plan, RuntimeKind};
+use huddle_problem::workload::Job;
 use huddle_problem::workload::placement::Place;
 use serde::{Deserialize, Serialize};
+
+use crate::durations::Durations;
+use crate::faults::{self, FaultTimeline};
 
 /// Who places jobs.
 pub enum Protocol {
@@ -63,6 +69,33 @@ impl Node {
 }
 
 impl Protocol {
+    /// The protocol that a plan with a workload asks for.
+    pub fn new(plan: &Plan, jobs: &Arc<[Job]>, schedule: Option<&FaultTimeline>, seed: u64) -> Self {
+        let workload = plan.workload().expect("the plan has a workload");
+        let (parameters, jobs) = (&plan.bidding.parameters, Arc::clone(jobs));
+        let at_the_start = [Arc::clone(&plan.instance)];
+        let problems = schedule.map_or(&at_the_start[..], FaultTimeline::problems);
+        let mut reliability = schedule.map(|schedule| faults::reliability(plan, schedule));
+        if !ControlPlane::is_meant(parameters) {
+            let net = ContractNet::new(workload, problems, jobs, parameters, seed, reliability);
+            return Self::Bidding(net.with_longest_latency(longest_latency(plan).unwrap_or(Nanos::MAX)));
+        }
+        // A control plane needs its heartbeats to make up for lost messages, so they go on as long as jobs arrive.
+        if let (Some(reliability), Some(schedule), Some(last)) = (&mut reliability, schedule, jobs.last())
+            && plan.network.impairment.worst_loss() > 0.0
+        {
+            reliability.until =
+                reliability.until.saturating_add(last.arrives.saturating_sub(schedule.last()));
+        }
+        Self::Central(ControlPlane::new(workload, problems, jobs, parameters, seed, reliability))
+    }
+
+    /// Whether a job that no node looks after is gone. A control plane lets go of a job only when another node has it. Between bidders, it may
+    /// be on its way.
+    pub fn has_no_jobs_in_transit(&self) -> bool {
+        matches!(self, Self::Central(_))
+    }
+
     pub fn settled(&self) -> Vec<(u32, &Place)> {
         match self {
             Self::Bidding(net) => net.settled().collect(),
@@ -111,4 +144,12 @@ impl Protocol {
             _ => String::new(),
         }
     }
+}
+
+/// The longest time that a message can take, if nothing but its latency delays it.
+fn longest_latency(plan: &Plan) -> Option<Nanos> {
+    let durations = Durations::new(0, &plan.network);
+    let is_known =
+        plan.run.runtime == RuntimeKind::Virtual && plan.runs_smoothly() && !durations.has_processing();
+    durations.latencies(u64::MAX).max().filter(|_| is_known)
 }
