@@ -147,6 +147,27 @@ fn mistakes_in_objects_are_located() {
     insta::assert_snapshot!(ended.error);
 }
 
+#[test]
+fn too_many_pods_are_refused_where_they_are_asked_for() {
+    let error = |group: &str, kind: &str, spec: &str| {
+        let object =
+            format!("apiVersion: {group}/v1\nkind: {kind}\nmetadata: {{name: many}}\nspec: {{{spec}}}\n");
+        let ended = Place::with(&[("many.yaml", &(object + &zones()))]).run("ask pending -f many.yaml");
+        assert_eq!(ended.code == Some(2), !ended.error.is_empty(), "{ended:?}");
+        ended.error
+    };
+    for (group, kind, field) in
+        [("apps", "Deployment", "replicas"), ("autoscaling", "HorizontalPodAutoscaler", "minReplicas")]
+    {
+        let error = error(group, kind, &format!("{field}: 4294967296"));
+        assert!(error.contains("many.yaml:4:"), "{error}");
+        assert!(error.contains(&format!("spec.{field}: expected a whole number from 0 to 65535")), "{error}");
+    }
+    let job = error("batch", "Job", "parallelism: 2147483647");
+    assert!(job.contains("many.yaml:1:1") && job.contains("2147483647 pods at once"), "{job}");
+    assert_eq!(error("batch", "Job", "parallelism: 2147483647, completions: 3"), "");
+}
+
 /// 200 nodes in three zones.
 fn zones() -> String {
     let node = |number: usize| {

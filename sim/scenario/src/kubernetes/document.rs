@@ -38,6 +38,9 @@ impl de::Error for Mismatch {
     fn invalid_type(found: Unexpected<'_>, expected: &dyn Expected) -> Self {
         let expected = match expected.to_string().as_str() {
             "usize" => "a whole number that is not negative".to_owned(),
+            "u16" => format!("a whole number from 0 to {}", u16::MAX),
+            "u32" => format!("a whole number from 0 to {}", u32::MAX),
+            "i64" => "a whole number".to_owned(),
             "f64" => "a number".to_owned(),
             other => other.to_owned(),
         };

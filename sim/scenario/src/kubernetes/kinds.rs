@@ -82,7 +82,7 @@ pub(super) fn gather<'o>(
     notices: &mut Vec<String>,
 ) -> Workload<'o> {
     let autoscalers = objects.autoscalers.values().map(|Object { metadata, spec, .. }| {
-        let (target, least) = (&spec.scale_target_ref, spec.min_replicas.unwrap_or(1));
+        let (target, least) = (&spec.scale_target_ref, spec.min_replicas.map_or(1, usize::from));
         let most = spec.max_replicas.unwrap_or(usize::MAX).max(least);
         (identity(&target.kind, metadata.namespace(), &target.name), (least, most))
     });
@@ -131,11 +131,11 @@ pub(super) fn gather<'o>(
 }
 
 /// How many pods a controller wants to run at once.
-fn wanted(kind: &str, Object { spec, status, .. }: &Controller) -> usize {
+pub(super) fn wanted(kind: &str, Object { spec, status, .. }: &Controller) -> usize {
     let left = spec.completions.unwrap_or(usize::MAX).saturating_sub(status.succeeded);
     match kind {
         "Job" | "CronJob" => spec.parallelism.unwrap_or(1).min(left),
-        _ => spec.replicas.unwrap_or(1),
+        _ => spec.replicas.map_or(1, usize::from),
     }
 }
 

@@ -136,7 +136,7 @@ objects! {
     Expression { key: String, operator: String, values: Vec<String> }
 
     ControllerSpec {
-        replicas: Option<usize>,
+        replicas: Option<u16>,
         parallelism: Option<usize>,
         completions: Option<usize>,
         suspend: bool,
@@ -148,9 +148,9 @@ objects! {
     Ordinals { start: u32 }
     ControllerStatus { conditions: Vec<StatusCondition>, succeeded: usize, updated_replicas: usize }
     CronJob { suspend: bool, job_template: Controller }
-    ReplicationController { replicas: Option<usize>, selector: Labels, template: Pod }
+    ReplicationController { replicas: Option<u16>, selector: Labels, template: Pod }
 
-    Autoscaler { scale_target_ref: Reference, min_replicas: Option<usize>, max_replicas: Option<usize> }
+    Autoscaler { scale_target_ref: Reference, min_replicas: Option<u16>, max_replicas: Option<usize> }
     Service { selector: Labels }
     Budget { selector: Option<Selector>, min_available: Option<Share>, max_unavailable: Option<Share> }
     PriorityClass { value: i64, global_default: bool, preemption_policy: String }

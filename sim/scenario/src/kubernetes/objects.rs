@@ -10,6 +10,7 @@ use serde::de::IgnoredAny;
 use super::Source;
 use super::admission::HASH;
 use super::document::{self, Document, Head, Mismatch};
+use super::kinds::wanted;
 use super::object::*;
 
 /// The label that each namespace has.
@@ -73,6 +74,18 @@ impl Incoming<'_> {
         kept.insert(identity, Object { number: self.number, place: self.place, ..object });
         Ok(())
     }
+
+    /// The same for a controller. The type of `replicas` limits its pods, but a Job may have any `parallelism` if it has few `completions`.
+    fn keep_controller(self, controller: Controller, objects: &mut Objects) -> Result<(), Mismatch> {
+        let Document { head: Head { kind, .. }, place, .. } = *self.document;
+        let (pods, most) = (wanted(kind, &controller), u16::MAX);
+        if pods > most.into() {
+            let message =
+                format!("the `parallelism` of this {kind} asks for {pods} pods at once, at most {most} fit");
+            return Err(Mismatch::new(Some(place), message));
+        }
+        self.keep(controller, &mut objects.controllers)
+    }
 }
 
 /// Reads a class, which has its fields beside `metadata` and not under `spec`.
@@ -128,13 +141,13 @@ impl Objects {
             ("node.k8s.io", "RuntimeClass") => new.keep(read_class(&document)?, &mut self.runtimes),
             ("storage.k8s.io", "StorageClass") => new.keep(read_class(&document)?, &mut self.storage),
             ("apps", "Deployment" | "ReplicaSet" | "StatefulSet" | "DaemonSet") | ("batch", "Job") => {
-                new.keep(document.read()?, &mut self.controllers)
+                new.keep_controller(document.read()?, self)
             }
             // One run of it counts as a Job that goes on.
             ("batch", "CronJob") => {
                 let Object { metadata, mut spec, .. }: Plain<CronJob> = document.read()?;
                 spec.job_template.spec.suspend |= spec.suspend;
-                new.keep(Object { metadata, ..spec.job_template }, &mut self.controllers)
+                new.keep_controller(Object { metadata, ..spec.job_template }, self)
             }
             // It is like a ReplicaSet, but for its selector.
             ("", "ReplicationController") => {
@@ -142,7 +155,7 @@ impl Objects {
                 let ReplicationController { replicas, selector, template } = spec;
                 let selector = Selector { match_labels: selector, ..Selector::default() };
                 let spec = ControllerSpec { replicas, selector, template, ..ControllerSpec::default() };
-                new.keep(Object { metadata, spec, ..Object::default() }, &mut self.controllers)
+                new.keep_controller(Object { metadata, spec, ..Object::default() }, self)
             }
             ("", "Namespace") => document.read().map(|Object { metadata, .. }: Plain<IgnoredAny>| {
                 self.namespaces.insert(metadata.name, metadata.labels);
