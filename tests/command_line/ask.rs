@@ -211,6 +211,22 @@ fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ_or_wait() {
 }
 
 #[test]
+fn answers_speak_of_one_pod_in_the_singular() {
+    let place = Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-0"]).place();
+    assert_eq!(answer(&place, "lose node/a-0").0, "Yes: if node a-0 is lost, 1 pod stops and runs again.");
+    assert!(answer(&place, "upgrade").0.ends_with("1 of 1 workload has no copy up for a moment."));
+    let full = Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-0", "a-1"]).place();
+    assert_eq!(answer(&full, "lose node/a-0").0, "No: if node a-0 is lost, 1 of 1 pod does not run again.");
+}
+
+#[test]
+fn a_node_with_an_exabyte_of_memory_gets_its_points() {
+    let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &[""]);
+    cluster.items[0]["status"]["allocatable"]["memory"] = "1E".into();
+    assert_eq!(answer(&cluster.place(), "lose node/a-1").1, Some(0));
+}
+
+#[test]
 fn a_pod_of_a_higher_priority_takes_its_room_before_any_node_is_lost() {
     let mut high = cores("3");
     high["priority"] = 5.into();

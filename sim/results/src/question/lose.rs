@@ -72,6 +72,9 @@ fn sentence(cases: &[Case]) -> String {
     let Some((worst, others)) = bad.as_slice().split_first() else {
         return match cases {
             [case] if case.numbers["pods"] == 0 => format!("Yes: no pod runs on {}.", case.about),
+            [case] if case.numbers["pods"] == 1 => {
+                format!("Yes: {}, 1 pod stops and runs again.", is_lost(case))
+            }
             [case] => format!("Yes: {}, all {} pods run again.", is_lost(case), case.numbers["pods"]),
             [case, ..] => {
                 let label = case.about.split(' ').next().unwrap_or_default();
@@ -81,8 +84,9 @@ fn sentence(cases: &[Case]) -> String {
         };
     };
     let counts = |case: &Case| format!("{} of {}", case.numbers["lost"], case.numbers["pods"]);
+    let pods = if worst.numbers["pods"] == 1 { "pod" } else { "pods" };
     let verb = if worst.numbers["lost"] == 1 { "does" } else { "do" };
-    let mut sentence = format!("No: {}, {} pods {verb} not run again", is_lost(worst), counts(worst));
+    let mut sentence = format!("No: {}, {} {pods} {verb} not run again", is_lost(worst), counts(worst));
     for case in others.iter().take(MOST_PLACES - 1) {
         sentence += &format!("; if {} is, {}", case.about, counts(case));
     }

@@ -6,6 +6,7 @@ use std::io;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw};
+use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobsOutcome, Stay};
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -70,8 +71,11 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     let sentence = match (budgets, gone) {
         (0, 0) if down == 0 => format!("Yes: {well}, and every workload always has a copy up."),
         (0, 0) => {
-            format!("Yes: {well}, but {down} of {workloads} workloads have no copy up for a moment.")
+            let (workloads, verb) =
+                (counted(workloads as u64, "workload"), if down == 1 { "has" } else { "have" });
+            format!("Yes: {well}, but {down} of {workloads} {verb} no copy up for a moment.")
         }
+        (0, 1) => "No: 1 pod does not run again.".to_owned(),
         (0, gone) => format!("No: {gone} pods do not run again."),
         (budgets, _) => {
             let (first, copies) = &all.first().expect("some budget is broken");

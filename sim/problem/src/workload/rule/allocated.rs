@@ -48,10 +48,8 @@ impl Allocated {
             shares[count] = (used as f64 / amount as f64).min(1.0);
             count += 1;
             let scored = counted.map_or(used, |counted| Workload::UNLIMITED - after.amount(counted));
-            sum += match self.prefers_full {
-                true => scored.min(amount) * MOST / amount,
-                false => amount.saturating_sub(scored) * MOST / amount,
-            };
+            let part = if self.prefers_full { scored.min(amount) } else { amount.saturating_sub(scored) };
+            sum += (u128::from(part) * u128::from(MOST) / u128::from(amount)) as u64;
         }
         let free = sum / count.max(1) as u64;
         // The scheduler leaves this out for pods without requests, which would all go to one node.
