@@ -198,10 +198,10 @@ impl Node {
                 claims.push(&mut told.claims);
             }
         }
-        close_gaps(&mut lists);
-        close_gaps(&mut claims);
-        drop((lists, claims));
-        self.claims.sort();
+        close_gaps(lists);
+        if close_gaps(claims) {
+            self.claims.sort();
+        }
     }
 
     /// A hash of the numbers of its hellos, which its [`Hash`] leaves out. Nodes that are equal in both hashes behave alike in every way.
@@ -237,14 +237,15 @@ impl Node {
 /// Numbers that are given anew after every step of a check.
 type Numbers<'a> = SmallVec<[&'a mut u32; 32]>;
 
-/// Replaces numbers by smaller ones in the same order. What is zero stays so.
-fn close_gaps(numbers: &mut [&mut u32]) {
+/// Replaces numbers by smaller ones in the same order. What is zero stays so. Returns whether any has changed.
+fn close_gaps(mut numbers: Numbers) -> bool {
     numbers.sort_unstable_by_key(|number| **number);
     let (mut before, mut rank) = (0, 0);
     for number in numbers {
-        rank += u32::from(**number != before);
+        rank += u32::from(*number != before);
         before = std::mem::replace(number, rank);
     }
+    before != rank
 }
 
 impl Reliability {

@@ -275,14 +275,14 @@ impl Model for Convergence<'_> {
     fn expand(
         &mut self,
         id: StateId,
-        state: &State,
+        state: State,
         found: &mut Vec<Reached<State>>,
     ) -> Option<Self::Violation> {
-        let nodes = self.bursts(state);
+        let nodes = self.bursts(&state);
         let failure = nodes.iter().find_map(|node| node.failure.clone());
         if failure.is_none() {
-            self.end(id, state, &nodes);
-            self.successors(state, &nodes, |next, _| found.push(next));
+            self.end(id, &state, &nodes);
+            self.successors(&state, &nodes, |next, _| found.push(next));
         }
         failure
     }

@@ -141,7 +141,7 @@ impl<T> Graph<T> {
         // A state that was reached again on a shorter way is already expanded.
         for (id, state) in states.into_iter().filter(|(id, _)| self.distance(*id) == distance) {
             let first = successors.len();
-            violation = model.expand(id, &state, &mut successors).map(|violation| (id, violation));
+            violation = model.expand(id, state, &mut successors).map(|violation| (id, violation));
             if violation.is_some() {
                 break;
             }

@@ -11,6 +11,7 @@
 mod nodes;
 mod promises;
 
+use std::iter::repeat_n;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -30,7 +31,7 @@ use super::local::other_end;
 use super::search::{Model, STEPS_MAX, search};
 use super::{Checked, FaultBudget, Finding, Settings};
 use crate::Control;
-use nodes::{MessageRef, NodeRef, Nodes};
+use nodes::{MessageRef, NodeRef, Nodes, hash_of};
 use promises::Promises;
 
 /// A neighbour answers within so much of a lease.
@@ -130,18 +131,13 @@ enum Event {
 impl State<'_> {
     fn reached(self: Box<Self>) -> Reached<Box<Self>> {
         let mut all = Description::default();
-        all.word(self.now);
+        all.word(hash_of(&(self.now, &self.timers, &self.promises)));
         self.nodes.iter().for_each(|node| all.word(node.summary));
         // The order of messages does not matter.
         let hashes = self.in_flight.iter().map(|InFlight { to, from, message, is_held_back }| {
             mix(message.summary ^ (u64::from(to.0) << 32 | u64::from(*from) << 1 | u64::from(*is_held_back)))
         });
         all.word(hashes.fold(0, u64::wrapping_add));
-        for (at, node, timer) in &self.timers {
-            all.word(*at);
-            all.word(u64::from(node.0) << 32 | u64::from(timer.0));
-        }
-        self.promises.describe(&mut all);
         Reached { key: self.faults.key_of(all.plain()), distance: self.now, state: self }
     }
 
@@ -303,15 +299,16 @@ impl<'a> Model for Jobs<'a> {
     fn expand(
         &mut self,
         _: StateId,
-        state: &Self::State,
+        state: Self::State,
         found: &mut Vec<Reached<Self::State>>,
     ) -> Option<Self::Violation> {
         if let Some(broken) = state.wrong_end() {
             return Some((None, broken));
         }
-        self.events(state).iter().enumerate().find_map(|(position, event)| {
-            let mut next = state.clone();
-            let broken = self.apply(&mut next, *event);
+        let events = self.events(&state);
+        // Most states have one successor, and `repeat_n` makes no copy for the last one.
+        repeat_n(state, events.len()).zip(events).enumerate().find_map(|(position, (mut next, event))| {
+            let broken = self.apply(&mut next, event);
             found.push(next.reached());
             Some((Some(position), broken?))
         })

@@ -25,7 +25,7 @@ pub trait Model {
     fn expand(
         &mut self,
         id: StateId,
-        state: &Self::State,
+        state: Self::State,
         found: &mut Vec<Reached<Self::State>>,
     ) -> Option<Self::Violation>;
 

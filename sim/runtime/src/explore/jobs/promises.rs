@@ -10,16 +10,17 @@
 //! This is judged from outside, by what nodes report.
 
 use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
 
-use huddle_agent::Description;
 use huddle_agent::contract_net::{JobEvent, Tasks};
 use huddle_problem::model::{Container, ContainerId, RequestId, Value};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::{Held, Job, Kind, Resource, WHOLE, WhenFull, Workload};
+use smallvec::{SmallVec, smallvec};
 
 use crate::faults::Judged;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Fate {
     Waits,
     Runs,
@@ -36,24 +37,25 @@ pub struct Promises<'a> {
     /// The tasks of each job that a node gave room to.
     held: BTreeMap<(u32, ContainerId), Tasks>,
     /// By job.
-    fates: Vec<Fate>,
+    fates: SmallVec<[Fate; 8]>,
     /// By node, its incarnation and whether it is down.
-    nodes: Vec<(u16, bool)>,
+    nodes: SmallVec<[(u16, bool); 4]>,
     /// Until then, a task may have room twice.
     settles_until: Option<Nanos>,
 }
 
+/// Leaves out what follows from the states of the nodes.
+impl Hash for Promises<'_> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (&self.fates, self.settles_until).hash(state);
+        self.nodes.iter().for_each(|(_, is_down)| is_down.hash(state));
+    }
+}
+
 impl<'a> Promises<'a> {
     pub fn new(workload: &'a Workload, container: &'a Container, jobs: &'a [Job], lease: Nanos) -> Self {
-        let (fates, nodes) = (vec![Fate::Waits; jobs.len()], vec![(0, false); container.len()]);
+        let (fates, nodes) = (smallvec![Fate::Waits; jobs.len()], smallvec![(0, false); container.len()]);
         Self { workload, container, jobs, lease, held: BTreeMap::new(), fates, nodes, settles_until: None }
-    }
-
-    /// Writes down what does not follow from the states of the nodes.
-    pub fn describe(&self, state: &mut Description) {
-        self.fates.iter().for_each(|fate| state.word(*fate as u64));
-        self.nodes.iter().for_each(|(_, is_down)| state.word(u64::from(*is_down)));
-        self.settles_until.into_iter().for_each(|until| state.word(until));
     }
 
     pub fn is_down(&self, id: ContainerId) -> bool {
