@@ -1,6 +1,6 @@
-//! Jobs placed by messages between nodes: by the nodes themselves ([`ContractNet`]), or by a scheduler that runs on one of them ([`ControlPlane`]). Both
-//! run like every other strategy, on the same networks, with the same faults, in simulated time or as actors. What becomes of the jobs goes to a
-//! `JobTracker`.
+//! Jobs placed by messages between nodes: by the nodes themselves ([`ContractNet`]), or by a scheduler that runs on one of them
+//! ([`huddle_agent::control_plane`]). Both run like every other strategy, on the same networks, with the same faults, in simulated time
+//! or as actors. What becomes of the jobs goes to a `JobTracker`.
 //!
 //! The schedulers of frameworks stand at their entries. They take and give back hosts through the node there.
 
