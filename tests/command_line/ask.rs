@@ -109,7 +109,7 @@ fn pods_run_again_without_a_zone_if_the_others_have_room_for_them() {
         "No: if zone a is lost, 3 of 4 pods do not run again; if zone b is, 3 of 4; if zone c is, 3 of 3.";
     assert_eq!((text.as_str(), code), (expected, Some(1)));
     let (text, code) = answer(&place, "lose node/c-1");
-    assert_eq!((text.as_str(), code), ("No: if node c-1 is lost, 1 of 1 pods does not run again.", Some(1)));
+    assert_eq!((text.as_str(), code), ("No: if node c-1 is lost, 1 of 1 pod does not run again.", Some(1)));
     let (selected, _) = answer(&place, "lose -l zone=a,pool");
     assert_eq!(selected, "No: if zone=a,pool is lost, 3 of 4 pods do not run again.");
 }
@@ -161,7 +161,7 @@ fn pods_that_wait_are_named_with_the_nodes_that_almost_take_them() {
     }
     assert_eq!(
         answer(&place, "pending -l app=web"),
-        ("No pod waits: all 1 have a node.".to_owned(), Some(0))
+        ("No pod waits: the only one has a node.".to_owned(), Some(0))
     );
 }
 
@@ -202,7 +202,7 @@ fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ_or_wait() {
         pod["spec"]["containers"] = cores(amount)["containers"].take();
     }
     let (text, _) = answer(&cluster.with_budget("db", 2).place(), "upgrade --at-once 2");
-    assert!(text.ends_with("is broken: 1 of 3 copies stay up, and it asks for 2."), "{text}");
+    assert!(text.ends_with("is broken: 1 of 3 copies stays up, and it asks for 2."), "{text}");
 
     // The third copy waits, and takes the place that an upgrade frees.
     let cluster = Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-0", "a-1", ""]);
@@ -334,7 +334,7 @@ fn pods_of_an_owner_without_a_template_keep_their_own_rules() {
     cluster.items.remove(2);
     cluster.items[3]["spec"]["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "b"});
     let (text, _) = answer(&cluster.place(), "lose --each zone");
-    assert_eq!(text, "No: if zone b is lost, 1 of 1 pods does not run again.");
+    assert_eq!(text, "No: if zone b is lost, 1 of 1 pod does not run again.");
 }
 
 #[test]
@@ -410,7 +410,7 @@ fn a_budget_covers_the_pods_that_its_selector_matches_of_whichever_workload() {
         answer(&cluster.place(), "upgrade").0
     };
     let broken = "No: the disruption budget pdb/lead -n shop is broken";
-    assert_eq!(upgraded(&[4], 1), format!("{broken}: 0 of 1 copies stay up, and it asks for 1."));
+    assert_eq!(upgraded(&[4], 1), format!("{broken}: 0 of 1 copy stays up, and it asks for 1."));
     assert_eq!(upgraded(&[4, 7], 1), format!("{broken}: 0 of 2 copies stay up, and it asks for 1."));
     assert!(upgraded(&[4, 7], 0).starts_with("Yes"));
 }
@@ -421,7 +421,7 @@ fn a_pod_of_a_daemon_set_can_wait_and_one_that_is_tied_to_its_node_cannot_move()
     cluster.items[1]["kind"] = "DaemonSet".into();
     cluster.items[2]["metadata"]["ownerReferences"][0] =
         serde_json::json!({"kind": "DaemonSet", "name": "agent", "controller": true});
-    assert_eq!(answer(&cluster.place(), "pending"), ("1 of 1 pods waits.".to_owned(), Some(1)));
+    assert_eq!(answer(&cluster.place(), "pending"), ("1 of 1 pod waits.".to_owned(), Some(1)));
 
     let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
     cluster.items[2]["spec"]["template"]["spec"]["nodeName"] = "a-0".into();

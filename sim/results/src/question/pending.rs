@@ -25,14 +25,17 @@ pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io
     let (order, &(waiting, running, ref groups)) = worst(&seen, |(waiting, ..)| *waiting);
     let (all, starts) = (waiting + running, running.saturating_sub(settled));
     let sentence = match (waiting, starts) {
+        (0, 0) if all == 1 => "No pod waits: the only one has a node.".to_owned(),
         (0, 0) => format!("No pod waits: all {all} have a node."),
         (0, _) => {
-            format!("No pod has to wait: there is room for the {starts} of {all} that have no node yet.")
+            let verb = if starts == 1 { "has" } else { "have" };
+            format!("No pod has to wait: there is room for the {starts} of {all} that {verb} no node yet.")
         }
         (waiting, starts) => {
             let verb = if waiting == 1 { "waits" } else { "wait" };
+            let pods = if all == 1 { "pod" } else { "pods" };
             let others = format!(" There is room for {starts} more without a node yet.");
-            format!("{waiting} of {all} pods {verb}.{}", if starts == 0 { "" } else { &others })
+            format!("{waiting} of {all} {pods} {verb}.{}", if starts == 0 { "" } else { &others })
         }
     };
     let (numbers, variant) = ([("all", all), ("waiting", waiting)], Variant { order, ..Variant::default() });

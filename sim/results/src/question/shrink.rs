@@ -39,6 +39,7 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     }
     let left = all - gone.len();
     let mut sentence = match gone.len() {
+        0 if all == 1 => "No node can go: the only one is needed.".to_owned(),
         0 => format!("No node can go: all {all} are needed."),
         1 => format!("1 of {all} nodes can go: everything runs on the other {left}."),
         gone => format!("{gone} of {all} nodes can go: everything runs on the other {left}."),

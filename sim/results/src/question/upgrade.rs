@@ -82,9 +82,10 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
             let of = if copies.is_owner { "of " } else { "" };
             let more = if budgets == 1 { String::new() } else { format!(", and {} more", budgets - 1) };
             let least = copies.budget.unwrap_or(0);
+            let (up, all) = (copies.least, counted(copies.all, "copy"));
+            let verb = if up == 1 || copies.all == 1 { "stays" } else { "stay" };
             format!(
-                "No: the disruption budget {of}{first} is broken{more}: {} of {} copies stay up, and it asks for {least}.",
-                copies.least, copies.all
+                "No: the disruption budget {of}{first} is broken{more}: {up} of {all} {verb} up, and it asks for {least}."
             )
         }
     };
