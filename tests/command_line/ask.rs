@@ -217,6 +217,10 @@ fn answers_speak_of_one_pod_in_the_singular() {
     assert!(answer(&place, "upgrade").0.ends_with("1 of 1 workload has no copy up for a moment."));
     let full = Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-0", "a-1"]).place();
     assert_eq!(answer(&full, "lose node/a-0").0, "No: if node a-0 is lost, 1 of 1 pod does not run again.");
+    let alone = Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0", ""]).place();
+    let room = "No pod has to wait: there is room for the 1 of 2 that has no node yet.";
+    assert_eq!(answer(&alone, "pending").0, room);
+    assert_eq!(answer(&alone, "shrink").0, "No node can go: the only one is needed. Fewer are not enough.");
 }
 
 #[test]
