@@ -29,7 +29,7 @@ section! {
             "{jobs: {web: {demand: {cpu: 2}, lifetime: 1min}}, arrivals: {rate: 1}, until: {jobs: 100}}",
         ]) => read_workload,
         /// what it takes from an offer of a node
-        host: Demand = Demand::FORM.required().such_as(&["{cpu: 1}"]),
+        host: Demand = Demand::FORM.required().such_as(&["{cpu: 1}"]) => |at| at.strictly(Demand::read),
         /// the node where its queue is; by default the first node for the first framework, and so on
         entry: Option<ContainerId> = ContainerId::FORM,
         /// a host that no job needs is given back after this time

@@ -345,6 +345,18 @@ fn what_would_never_end_is_refused_at_its_place() {
     assert!(steps.contains("frameworks.f.control: it would take 31536000000 steps"), "{steps}");
 }
 
+#[test]
+fn a_mistake_in_the_host_of_a_framework_is_reported_only_once() {
+    for (host, mistake) in [("cpu: 2e9", "cpu: found the float"), ("cpus: 1", "cpus: unknown resource")] {
+        let text = format!(
+            "version: 1\nname: hosts\ncontainer: {{nodes: {{A: {{cpu: 4}}}}}}\nresources: {{cpu: {{}}}}\nframeworks:\n  f:\n    host: {{{host}}}
+    workload: {{jobs: {{a: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{rate: 1}}, until: {{jobs: 9}}}}"
+        );
+        let found = reported(&text);
+        assert!(found.contains(mistake) && found.matches("frameworks.f").count() == 1, "{found}");
+    }
+}
+
 /// The least scenario without its request.
 fn without_request(sections: &str) -> String {
     let text = with(sections);
