@@ -9,11 +9,13 @@ use std::cmp::Reverse;
 use std::io;
 use std::path::Path;
 
+use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::Verdict;
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation};
+use huddle_problem::workload::refusal::{Check, Refusal};
 use huddle_problem::workload::{Demand, Rule, WHOLE, Workload};
 use huddle_record::Summary;
 use huddle_record::file::write_file;
@@ -146,7 +148,25 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
             counted(late as u64, "job")
         )
     });
-    chain!(cut_short, kept, late, stuck).collect()
+    let unheard = (verdict == Verdict::Completed).then(|| unheard(plan, outcome)).flatten();
+    chain!(cut_short, kept, late, stuck, unheard).collect()
+}
+
+/// Says if jobs may wait only because a scheduler on a node has stopped its heartbeats and elections, which a real one never does.
+fn unheard(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
+    if !ControlPlane::is_meant(&plan.bidding.parameters) || plan.network.impairment.worst_loss() == 0.0 {
+        return None;
+    }
+    let has_room = |refusal: &Refusal| refusal.obstacles.iter().any(|(it, _)| it.check == Check::Passed);
+    let waiting = outcome.jobs.iter().positions(|job| job.state == JobState::Waiting);
+    let jobs = waiting.filter(|job| outcome.refusal(*job).is_some_and(has_room)).count();
+    (jobs > 0).then(|| {
+        format!(
+            "Nodes may have room for {} that still waited at the end. Messages get lost, and heartbeats and elections stop some \
+             time after the last arrival or event so that the run can end. A real scheduler would keep trying.",
+            counted(jobs as u64, "job")
+        )
+    })
 }
 
 /// The kinds of which most jobs have no place at the end.

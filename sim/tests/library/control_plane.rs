@@ -389,6 +389,39 @@ workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 60s}, until: {job
 }
 
 #[test]
+fn a_run_says_if_jobs_wait_although_nodes_have_room() {
+    // Jobs of three cores fill the nodes; those of one core do not.
+    let waits_and_says_so = |cores: u32, servers: &str, seed| {
+        let text = format!(
+            "version: 1\nname: lossy\ncontainer: {{pools: {{n: {{count: 12, cpu: 4}}}}, generate: {{topology: ring}}}}
+resources: {{cpu: {{}}}}\nbidding: {{strategy: {{central: {{at: {servers}}}}}}}\nnetwork: {{loss: 0.3}}
+workload: {{jobs: {{j: {{demand: {{cpu: {cores}}}}}}}, arrivals: {{interval: 60s}}, until: {{jobs: 20}}, when_full: wait}}"
+        );
+        let plan = crate::support::plan_of_text("lossy", &text);
+        let outcome = Registry::default().run(&plan, seed, None, &Control::default()).expect("it can be run");
+        let notices = summarise(&plan, seed, &outcome, Measured::default()).notices;
+        let waits = outcome.into_jobs().jobs.iter().any(|job| job.state == JobState::Waiting);
+        (waits, notices.iter().any(|notice| notice.ends_with("A real scheduler would keep trying.")))
+    };
+    let runs: Vec<_> = (0..20).map(|seed| waits_and_says_so(1, "[n-0, n-4, n-8]", seed)).collect();
+    assert!(runs.contains(&(true, true)) && runs.iter().all(|(waits, says)| waits == says), "{runs:?}");
+    assert!((0..5).any(|seed| waits_and_says_so(3, "n-0", seed) == (true, false)));
+}
+
+#[test]
+fn a_new_leader_gives_a_lost_node_time_to_report() {
+    let mut plan = plan(&["n0", "n1", "n2"], 6);
+    let node = ContainerId(5);
+    assert!(places(&run(&plan, 1)).contains(&Some(node)));
+    // The node counts as lost when the other servers are cut off. It is still away when they are back, but only for a moment.
+    happens(&mut plan, 30 * SECOND, Fault::Partition(vec![node]), Some(710 * SECOND));
+    for server in [1, 2] {
+        happens(&mut plan, 120 * SECOND, Fault::Partition(vec![ContainerId(server)]), Some(580 * SECOND));
+    }
+    assert_eq!(run(&plan, 1).interrupted.len(), 0);
+}
+
+#[test]
 fn jobs_of_time_0_are_not_refused_before_all_nodes_have_reported() {
     let mut plan = plan(&["n0"], 24);
     let workload = plan.workload().expect("there is one");
