@@ -160,7 +160,7 @@ impl Contrast {
         (name(&self.to), name(&self.from))
     }
 
-    /// What tests have shown, in one sentence: `b instead of a: messages +105 ± 6; no difference in time to converge (p = 0.26)`.
+    /// What tests have shown, in one sentence: `b instead of a: messages +105 ± 6; no difference shown in time to converge (p = 0.26)`.
     pub fn sentence(&self) -> String {
         let (to, from) = self.names();
         if let (Some(0), Some(valid)) = (self.valid_pairs, self.metrics.get("valid")) {
