@@ -346,4 +346,10 @@ pub trait Speed: Insight {
     fn prefetch_early(&self, node: ContainerId) {
         let _ = node;
     }
+
+    /// Whether [`Input::Start`] does nothing at a node, so that a runtime may leave it out. That saves one event for each node.
+    fn ignores_start(&self, node: ContainerId) -> bool {
+        let _ = node;
+        false
+    }
 }

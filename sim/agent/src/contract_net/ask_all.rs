@@ -49,7 +49,7 @@ pub enum Message {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Asked {
     /// The outcome, once it is known.
-    outcome: Retained,
+    outcome: Option<Retained>,
     node: ContainerId,
     has_started: bool,
     /// The position of the neighbour that asked first; `None` at the entry.
@@ -110,7 +110,12 @@ impl AskAll {
         for (child, _) in std::mem::take(&mut agent.answers) {
             world.send(child as usize, Message::Outcome(outcome.clone()));
         }
-        agent.outcome = outcome;
+        agent.outcome = Some(outcome);
+    }
+
+    /// The bids that a node decides by. Nodes do not hold the empty set themselves: threads would compete for its reference count.
+    fn view<'a>(&'a self, agent: &'a Asked) -> &'a Retained {
+        agent.outcome.as_ref().unwrap_or(self.rules.problem().nothing_retained())
     }
 }
 
@@ -121,7 +126,7 @@ impl Strategy for AskAll {
 
     fn agent(&self, node: ContainerId, _incarnation: u16) -> Asked {
         Asked {
-            outcome: self.rules.problem().nothing_retained().clone(),
+            outcome: None,
             node,
             has_started: false,
             parent: None,
@@ -132,7 +137,7 @@ impl Strategy for AskAll {
 
     fn step<W: World<Message>>(&self, agent: &mut Asked, input: Input<Message>, _now: Nanos, world: &mut W) {
         match input {
-            Input::Start if !agent.has_started && self.entries.binary_search(&agent.node).is_ok() => {
+            Input::Start if !agent.has_started && !self.ignores_start(agent.node) => {
                 self.ask(agent, world);
                 self.answer(agent, world);
             }
@@ -157,11 +162,11 @@ impl Strategy for AskAll {
     }
 
     fn fingerprint(&self, agent: &Asked) -> u64 {
-        agent.outcome.fingerprint()
+        self.view(agent).fingerprint()
     }
 
     fn snapshot(&self, agent: &Asked) -> Retained {
-        agent.outcome.clone()
+        self.view(agent).clone()
     }
 
     fn decide(&self, outcome: &Retained) -> Decision {
@@ -177,12 +182,12 @@ impl Strategy for AskAll {
     }
 
     fn footprint(&self, agent: &Asked) -> Footprint {
-        let shared = agent.outcome.bytes();
+        let outcome = self.view(agent);
         Footprint {
-            bids: agent.outcome.ids().len(),
-            capped: agent.outcome.capped(),
+            bids: outcome.ids().len(),
+            capped: outcome.capped(),
             pruning_incomplete: false,
-            bytes: size_of::<Asked>() + shared,
+            bytes: size_of::<Asked>() + outcome.bytes(),
         }
     }
 }
@@ -203,7 +208,7 @@ impl Insight for AskAll {
     fn describe(&self, _: ContainerId, agent: &Asked, state: &mut Description) -> bool {
         state.word(u64::from(agent.has_started) << 32 | u64::from(agent.waiting));
         state.word(agent.parent.map_or(0, |parent| u64::from(parent) + 1));
-        state.word(agent.outcome.fingerprint());
+        state.word(self.view(agent).fingerprint());
         let mut answers: SmallVec<[(u32, u64); 4]> = agent
             .answers
             .iter()
@@ -270,5 +275,9 @@ impl Speed for AskAll {
     #[inline]
     fn prefetch_early(&self, node: ContainerId) {
         self.rules.problem().prefetch_ids_of(node);
+    }
+
+    fn ignores_start(&self, node: ContainerId) -> bool {
+        self.entries.binary_search(&node).is_err()
     }
 }

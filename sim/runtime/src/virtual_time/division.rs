@@ -1,6 +1,7 @@
 //! How the nodes of a run are divided into shards, and these among processes. The outcome does not depend on it.
 
 use std::ops::Range;
+use std::time::Duration;
 
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};
@@ -42,8 +43,9 @@ pub struct Windows {
     pub width: Nanos,
     /// Nodes in a shard.
     pub shard: usize,
-    /// After a window with no more events than this, one thread handles the next: waking the others would take longer.
-    pub few_events: u64,
+    /// After a window that took less time than this, one thread handles the next: waking the others would not pay. The number of
+    /// events would be a poor guide, since a single one can make a hub merge thousands of sets.
+    pub quick: Duration,
 }
 
 impl Windows {
@@ -51,7 +53,7 @@ impl Windows {
     pub fn of(plan: &Plan) -> Self {
         let least = Durations::new(0, &plan.network).least().clamp(1, GRID);
         let shard = plan.instance.container.len().div_ceil(SHARDS).max(SMALLEST_SHARD).next_power_of_two();
-        Self { width: 1 << least.ilog2(), shard, few_events: 512 }
+        Self { width: 1 << least.ilog2(), shard, quick: Duration::from_micros(250) }
     }
 }
 

@@ -2,6 +2,7 @@
 //!
 //! A turn ends wherever the engine has to look at the whole run: at a sample, a fault, a limit, or a comparison of states.
 
+use std::time::{Duration, Instant};
 use std::{io, thread};
 
 use fixedbitset::FixedBitSet;
@@ -86,7 +87,7 @@ pub fn run(
             next: None,
             now: 0,
             traffic: Traffic::default(),
-            last_events: u64::MAX,
+            last_window: Duration::MAX,
             unreported_events: EVENTS_PER_REPORT,
         };
         let ending = engine.drive()?;
@@ -121,8 +122,9 @@ struct Engine<'a> {
     /// The time of the last event or fault.
     now: Nanos,
     traffic: Traffic,
-    /// Number of events in the last turn, and since progress was reported.
-    last_events: u64,
+    /// How long it took to simulate the last window.
+    last_window: Duration,
+    /// Number of events since progress was reported.
     unreported_events: u64,
 }
 
@@ -158,7 +160,9 @@ impl Engine<'_> {
                     let end = next.at + windows.width;
                     is_cut_short = limits.time < end;
                     let turn = self.window(Key::last_at(limits.time.min(end - 1)))?;
-                    self.advance(turn)
+                    let (began, reports) = (Instant::now(), self.advance(turn));
+                    self.last_window = began.elapsed();
+                    reports
                 }
             };
             self.end_turn(reports)?;
@@ -234,7 +238,7 @@ impl Engine<'_> {
     fn advance(&mut self, turn: Turn) -> Vec<Report> {
         let (simulation, mut reports) = (self.simulation, Vec::new());
         let next = move |shard: usize| simulation.next(shard..shard + 1).filter(|next| *next <= turn.last);
-        if self.division.windows.is_some_and(|windows| self.last_events > windows.few_events) {
+        if self.division.windows.is_some_and(|windows| self.last_window >= windows.quick) {
             self.workers.share(self.simulated(), move |shard| {
                 if next(shard).is_some() {
                     simulation.advance(shard, turn);
@@ -303,7 +307,6 @@ impl Engine<'_> {
 
     fn enter(&mut self, report: Report) -> io::Result<()> {
         self.now = self.now.max(report.latest);
-        self.last_events = report.events;
         self.unreported_events += report.events;
         let peak = report.peak.map_or(0, |peak| self.traffic.in_flight().saturating_add_signed(peak));
         self.traffic.most_in_flight = self.traffic.most_in_flight.max(peak);

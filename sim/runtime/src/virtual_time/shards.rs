@@ -288,7 +288,9 @@ impl<S: Speed> Simulation for Shards<'_, S> {
             [range.start, range.end].map(|bound| starts.partition_point(|(node, _)| node.index() < bound));
         self.visit(position, |shard| {
             shard.nodes = Nodes::new(self.strategy, self.environment, range);
-            for (node, at) in &starts[first..end] {
+            // A later start can be the last event of a run, and then tells when it ends.
+            let matters = |(node, at): &&(_, Nanos)| *at > 0 || !self.strategy.ignores_start(*node);
+            for (node, at) in starts[first..end].iter().filter(matters) {
                 shard.nodes.schedule(*node, *at, Pending::Start);
                 shard.route(position, self.division);
             }

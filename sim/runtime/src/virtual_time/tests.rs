@@ -2,7 +2,10 @@
 
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
+use huddle_agent::AnyStrategy;
+use huddle_agent::contract_net::AskAll;
 use huddle_agent::strategy::{Cbba, Coalition};
 use huddle_problem::event::{Event, Observer};
 use huddle_problem::model::{
@@ -189,11 +192,11 @@ proptest! {
     #[test]
     fn windows_change_neither_the_outcome_nor_the_events(
         plan in plans(), seed in any::<u64>(), narrower in 0_u32..3, shard in 4_u32..11,
-        few_events in prop::sample::select(vec![0, 512]), threads in 1_u32..4,
+        quick in prop::sample::select(vec![Duration::ZERO, Duration::MAX]), threads in 1_u32..4,
         observed in prop::sample::select(vec![0, 1, 20, usize::MAX]), processes in 1_usize..4,
     ) {
         let widest = Windows::of(&plan).width;
-        let windows = Windows { width: widest >> narrower, shard: 1 << shard, few_events };
+        let windows = Windows { width: widest >> narrower, shard: 1 << shard, quick };
         let manner = Manner { windows, threads, processes, observed };
         let strategy = Coalition::new(&plan.instance, &plan.bidding);
         let (one_by_one, in_windows) = both(&strategy, &plan, seed, &manner);
@@ -206,10 +209,25 @@ proptest! {
     fn windows_do_not_change_runs_of_cbba(mut plan in plans(), seed in any::<u64>(), threads in 1_u32..4, processes in 1_usize..4) {
         plan.bidding.parameters.clear();
         let strategy = Cbba::new(&plan.instance, &plan.bidding);
-        let windows = Windows { shard: 64, few_events: 0, ..Windows::of(&plan) };
+        let windows = Windows { shard: 64, quick: Duration::ZERO, ..Windows::of(&plan) };
         let manner = Manner { windows, threads, processes, observed: usize::MAX };
         let (one_by_one, in_windows) = both(&strategy, &plan, seed, &manner);
         prop_assert!(one_by_one == in_windows);
+    }
+
+    #[test]
+    fn leaving_out_ignored_starts_changes_nothing(
+        mut plan in plans(), seed in any::<u64>(), latest_start in prop::option::of(prop::sample::select(vec![1, 5_000 * MILLISECOND])),
+    ) {
+        plan.bidding.parameters.clear();
+        if let Some(latest) = latest_start {
+            plan.bidding.start = Start::All(Distribution::Uniform(0, latest));
+        }
+        let manner = Manner { windows: Windows::of(&plan), threads: 1, processes: 1, observed: usize::MAX };
+        let strategy = || AskAll::new(&plan.instance, &plan.bidding);
+        // A strategy whose type is hidden gets every start.
+        let with_all_starts = both(&AnyStrategy::new(strategy()), &plan, seed, &manner);
+        prop_assert!(both(&strategy(), &plan, seed, &manner) == with_all_starts);
     }
 }
 

@@ -73,6 +73,8 @@ pub struct Item {
     pub value_ties: Vec<(AttributeId, usize)>,
     /// The attributes that make the key of its bids.
     pub key: Vec<AttributeId>,
+    /// How many different keys its bids have.
+    pub key_count: usize,
     /// The number after that of its last bid.
     bids_end: u32,
 }
@@ -152,6 +154,8 @@ pub struct Problem {
     pub(super) rooms: Rooms,
     /// All bids that can be made, by number.
     pub(super) bids: Vec<Bid>,
+    /// The key of each bid again, if all keys fit in a byte. Otherwise it is empty.
+    pub(super) short_keys: Vec<u8>,
     /// The number of different keys.
     pub(super) keys: usize,
     /// The bids of all nodes, node by node.

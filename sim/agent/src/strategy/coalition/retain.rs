@@ -326,6 +326,10 @@ fn ascending(ids: impl IntoIterator<Item = BidId>) -> Ids {
 /// All bids of some ascending lists, ascending and each once.
 fn union(lists: &[&[BidId]]) -> Ids {
     let [left, right] = *lists else {
+        // The many short lists that meet at a hub are faster to sort. Long ones mostly overlap, and are faster to merge.
+        if lists.len() > 4 && lists.iter().map(|list| list.len()).sum::<usize>() < 16 * lists.len() {
+            return ascending(lists.concat());
+        }
         let (left, right) = lists.split_at(lists.len() / 2);
         return if left.is_empty() {
             Ids::from_slice(right[0])

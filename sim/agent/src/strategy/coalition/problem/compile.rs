@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use fixedbitset::FixedBitSet;
 use huddle_problem::model::{Composition, Container, Credits, Enforce, Instance, RequestId};
 use huddle_problem::order::Ordered;
 use itertools::Itertools;
@@ -51,6 +52,7 @@ impl Problem {
             symbols,
             rooms: Rooms::new(instance),
             bids: Vec::new(),
+            short_keys: Vec::new(),
             keys: 0,
             by_node: Vec::new(),
             node_starts: Vec::new(),
@@ -258,8 +260,11 @@ impl Problem {
                     starts[node.index()] += 1;
                 }
             }
+            item.key_count =
+                bids.iter().map(|(.., key)| *key as usize).collect::<FixedBitSet>().count_ones(..);
             // The highest come first. Equal ones stay in the order of their nodes.
             radsort::sort_by_key(&mut bids, |(credits, ..)| !credits.micros());
+            self.short_keys.extend(bids.iter().map(|(.., key)| *key as u8));
             self.bids.extend(bids.drain(..).map(|(credits, node, key)| Bid {
                 credits,
                 item: position,
@@ -274,6 +279,9 @@ impl Problem {
         for (id, bid) in self.bids.iter().enumerate().rev() {
             starts[bid.node.index()] -= 1;
             self.by_node[starts[bid.node.index()] as usize] = BidId(id as u32);
+        }
+        if keys.len() > usize::from(u8::MAX) {
+            self.short_keys = Vec::new();
         }
         (self.keys, self.node_starts) = (keys.len() + 1, starts);
     }

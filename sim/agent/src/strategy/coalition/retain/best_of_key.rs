@@ -62,6 +62,20 @@ pub fn keep_best_of_keys(problem: &Problem, item: &Item, ids: &[BidId], selected
     if item.value_ties.is_empty() && (item.key.is_empty() || ids.len() <= item.node_ties + 1) {
         return kept.extend_from_slice(&ids[..ids.len().min(item.node_ties + 1)]);
     }
+    if item.value_ties.is_empty()
+        && !problem.short_keys.is_empty()
+        && let Ok(places) = u8::try_from(item.node_ties + 1)
+    {
+        // A table of bytes stays in the cache, and at a hub the first bids fill all places. With the smaller changes that
+        // docs/design/runtimes.md lists under "Weak spots", this saves an eighth of a large run under `contract_net`.
+        let mut taken = [0_u8; 256];
+        let finds_place = |id: &&BidId| {
+            let taken = &mut taken[usize::from(problem.short_keys[id.0 as usize])];
+            std::mem::replace(taken, taken.saturating_add(1)) < places
+        };
+        let all_places = item.key_count * usize::from(places);
+        return ids.iter().filter(finds_place).take(all_places).for_each(|id| kept.push(*id));
+    }
     if item.value_ties.is_empty() {
         return with_key_sums(problem, ids.iter().map(|id| problem.bid(*id)), |sums| {
             for id in ids {

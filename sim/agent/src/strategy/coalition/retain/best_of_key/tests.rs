@@ -4,6 +4,7 @@ mod orders;
 
 use std::sync::Arc;
 
+use huddle_problem::model::ContainerBuilder;
 use huddle_samples::instances::{self, CompositionWeights, Mix};
 
 use self::orders::Orders;
@@ -91,4 +92,41 @@ fn the_sums_of_keys_begin_at_nothing_each_time() {
             bids.iter().for_each(|bid| sums[bid.key as usize].add(bid));
         });
     });
+}
+
+#[test]
+fn the_first_bids_of_each_key_are_kept_whether_or_not_keys_and_counts_fit_in_a_byte() {
+    let kinds = CompositionWeights { same: 0, diff: 0, share: 1, nshare: 0 };
+    let without_links = || {
+        let mut graph = ContainerBuilder::default();
+        for number in 0..2000 {
+            graph.node(format!("n{number}"));
+        }
+        graph
+    };
+    let mut most_keys = [0; 2];
+    for (seed, groups) in (0..).zip([2, 30, 254, 255, 256, 400].repeat(4)) {
+        let mix = Mix { groupings: groups..=groups, compositions: 1..=1, kinds, ..Mix::coupled() };
+        let problem = Problem::new(&Arc::new(instances::over(seed, &mix, without_links())), 4096, u64::MAX);
+        let most = &mut most_keys[usize::from(problem.short_keys.is_empty())];
+        *most = problem.keys.max(*most);
+        let all: Vec<BidId> = (0..problem.bids.len() as u32).map(BidId).collect();
+        for (item, ids) in problem.items.iter().zip(problem.by_item(&all)) {
+            for node_ties in [0, 2, 254, 255] {
+                let mut seen = vec![0; problem.keys];
+                let is_early = |id: &BidId| {
+                    let count = &mut seen[problem.bid(*id).key as usize];
+                    *count += 1;
+                    *count <= node_ties + 1
+                };
+                let (expected, mut kept): (Ids, _) =
+                    (ids.iter().copied().filter(is_early).collect(), Ids::new());
+                let mut item = item.clone();
+                item.node_ties = node_ties;
+                keep_best_of_keys(&problem, &item, ids, &[], &mut kept);
+                assert_eq!(kept, expected, "seed {seed}, {node_ties} ties");
+            }
+        }
+    }
+    assert!(most_keys[0] > 250 && most_keys[1] > 300, "{most_keys:?}");
 }
