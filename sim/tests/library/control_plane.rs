@@ -398,7 +398,7 @@ resources: {{cpu: {{}}}}\nbidding: {{strategy: {{central: {{at: {servers}}}}}}}\
 workload: {{jobs: {{j: {{demand: {{cpu: {cores}}}}}}}, arrivals: {{interval: 60s}}, until: {{jobs: 20}}, when_full: wait}}"
         );
         let plan = crate::support::plan_of_text("lossy", &text);
-        let outcome = Registry::default().run(&plan, seed, None, &Control::default()).expect("it can be run");
+        let outcome = crate::support::outcome_of_seed(&plan, seed, None);
         let notices = summarise(&plan, seed, &outcome, Measured::default()).notices;
         let waits = outcome.into_jobs().jobs.iter().any(|job| job.state == JobState::Waiting);
         (waits, notices.iter().any(|notice| notice.ends_with("A real scheduler would keep trying.")))

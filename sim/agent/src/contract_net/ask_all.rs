@@ -77,6 +77,10 @@ impl AskAll {
         Self { rules: Coalition::without_ceilings(instance, bidding), entries }
     }
 
+    fn is_entry(&self, node: ContainerId) -> bool {
+        self.entries.binary_search(&node).is_ok()
+    }
+
     fn ask<W: World<Message>>(&self, agent: &mut Asked, world: &mut W) {
         agent.has_started = true;
         world.note(EventKind::Started);
@@ -137,7 +141,7 @@ impl Strategy for AskAll {
 
     fn step<W: World<Message>>(&self, agent: &mut Asked, input: Input<Message>, _now: Nanos, world: &mut W) {
         match input {
-            Input::Start if !agent.has_started && !self.ignores_start(agent.node) => {
+            Input::Start if !agent.has_started && self.is_entry(agent.node) => {
                 self.ask(agent, world);
                 self.answer(agent, world);
             }
@@ -278,6 +282,6 @@ impl Speed for AskAll {
     }
 
     fn ignores_start(&self, node: ContainerId) -> bool {
-        self.entries.binary_search(&node).is_err()
+        !self.is_entry(node)
     }
 }

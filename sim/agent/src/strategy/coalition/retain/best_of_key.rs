@@ -58,35 +58,10 @@ pub fn with_key_sums<'a, R>(
 /// Adds those bids of an item to `kept` that pass step 1. `selected` are bids that passed it together before. All lists
 /// are ascending.
 pub fn keep_best_of_keys(problem: &Problem, item: &Item, ids: &[BidId], selected: &[BidId], kept: &mut Ids) {
-    let key = |id: &BidId| problem.bid(*id).key as usize;
-    if item.value_ties.is_empty() && (item.key.is_empty() || ids.len() <= item.node_ties + 1) {
-        return kept.extend_from_slice(&ids[..ids.len().min(item.node_ties + 1)]);
-    }
-    if item.value_ties.is_empty()
-        && !problem.short_keys.is_empty()
-        && let Ok(places) = u8::try_from(item.node_ties + 1)
-    {
-        // A table of bytes stays in the cache, and at a hub the first bids fill all places. With the smaller changes that
-        // docs/design/runtimes.md lists under "Weak spots", this saves an eighth of a large run under `contract_net`.
-        let mut taken = [0_u8; 256];
-        let finds_place = |id: &&BidId| {
-            let taken = &mut taken[usize::from(problem.short_keys[id.0 as usize])];
-            std::mem::replace(taken, taken.saturating_add(1)) < places
-        };
-        let all_places = item.key_count * usize::from(places);
-        return ids.iter().filter(finds_place).take(all_places).for_each(|id| kept.push(*id));
-    }
     if item.value_ties.is_empty() {
-        return with_key_sums(problem, ids.iter().map(|id| problem.bid(*id)), |sums| {
-            for id in ids {
-                let sum = &mut sums[key(id)];
-                sum.bids += 1;
-                if sum.bids <= item.node_ties + 1 {
-                    kept.push(*id);
-                }
-            }
-        });
+        return keep_first_of_keys(problem, item, ids, kept);
     }
+    let key = |id: &BidId| problem.bid(*id).key;
     let (first, mut by_key) = (kept.len(), Ids::from_slice(ids));
     by_key.sort_by_key(key);
     for ids in by_key.chunk_by(|left, right| key(left) == key(right)) {
@@ -102,6 +77,33 @@ pub fn keep_best_of_keys(problem: &Problem, item: &Item, ids: &[BidId], selected
         }
     }
     kept[first..].sort_unstable();
+}
+
+/// Step 1 for an item without `nshare` ties: each key has a fixed number of places, and its first bids take them.
+fn keep_first_of_keys(problem: &Problem, item: &Item, ids: &[BidId], kept: &mut Ids) {
+    let places = item.node_ties + 1;
+    if item.key.is_empty() || ids.len() <= places {
+        return kept.extend_from_slice(&ids[..ids.len().min(places)]);
+    }
+    if !problem.short_keys.is_empty() && places <= usize::from(u8::MAX) {
+        // A table of bytes stays in the cache, and at a hub the first bids fill all places. With the smaller changes that
+        // docs/design/runtimes.md lists under "Weak spots", this saves an eighth of a large run under `contract_net`.
+        let mut taken = [0_u8; 256];
+        let finds_place = |id: &&BidId| {
+            let taken = &mut taken[usize::from(problem.short_keys[id.0 as usize])];
+            usize::from(std::mem::replace(taken, taken.saturating_add(1))) < places
+        };
+        return ids.iter().filter(finds_place).take(item.key_count * places).for_each(|id| kept.push(*id));
+    }
+    with_key_sums(problem, ids.iter().map(|id| problem.bid(*id)), |sums| {
+        for id in ids {
+            let sum = &mut sums[problem.bid(*id).key as usize];
+            sum.bids += 1;
+            if sum.bids <= places {
+                kept.push(*id);
+            }
+        }
+    });
 }
 
 /// Whether a bid would pass step 1 beside the `better` ones of its item.
