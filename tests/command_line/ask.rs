@@ -194,6 +194,20 @@ fn an_upgrade_breaks_a_budget_if_too_many_copies_stop_at_once() {
     assert_eq!((text.as_str(), code), (expected, Some(1)));
 }
 
+/// Few orders of a hundred nodes bring two given ones together.
+#[test]
+fn an_upgrade_finds_the_nodes_that_must_not_go_down_together() {
+    for (one, other) in [("a-17", "a-60"), ("a-3", "a-98"), ("a-41", "a-72")] {
+        let cluster = Cluster::with(&["a"], 100).deploy("web", cores("1"), &[one, other]);
+        // Without a budget, a workload that is down for a moment is no reason for a no.
+        let place = cluster.deploy("api", cores("1"), &["a-5", "a-80"]).with_budget("web", 1).place();
+        let ended = place.run("ask upgrade --at-once 2 -f cluster.json");
+        assert_eq!(ended.code, Some(1), "{ended:?}");
+        assert!(ended.output.contains(&format!("which is broken without {one} and {other}")), "{ended:?}");
+        assert!(ended.output.contains("deployment/api -n shop: 0 of 2 always up"), "{ended:?}");
+    }
+}
+
 #[test]
 fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ_or_wait() {
     let mut cluster = Cluster::with(&["a"], 3).deploy("db", cores("1"), &["a-0", "a-1", "a-2"]);

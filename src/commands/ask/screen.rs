@@ -70,9 +70,12 @@ pub fn sure(Answer { orders, alike, missing, .. }: &Answer, notices: &[String]) 
     let mut lines = vec![match orders {
         1 => "The order in which pods are placed does not change this.".to_owned(),
         _ if orders == alike => format!("Pods were placed in {orders} orders, and all end like this."),
-        _ => format!(
-            "Pods were placed in {orders} orders, and {alike} of them end like this. Others end better."
-        ),
+        _ => {
+            let end = if *alike == 1 { "ends" } else { "end" };
+            format!(
+                "Pods were placed in {orders} orders, and {alike} of them {end} like this. Others end better."
+            )
+        }
     }];
     if !missing.is_empty() {
         let kinds = list(missing);

@@ -6,13 +6,16 @@ use std::io;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw};
-use huddle_problem::wording::counted;
+use huddle_problem::wording::{counted, list};
 use huddle_problem::workload::outcome::{JobsOutcome, Stay};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, crash, worst};
 use crate::jobs::stays;
+
+/// The most nodes that are named in a reason.
+const MOST_NAMED: usize = 4;
 
 /// The copies of one owner, or those that one disruption budget covers.
 #[derive(Clone, Default)]
@@ -24,31 +27,81 @@ struct Copies {
     /// The fewest that were up at any time, and how many are at the end.
     least: u64,
     last: u64,
+    /// The nodes of each copy before the upgrade.
+    nodes: Vec<Vec<ContainerId>>,
 }
 
 impl Copies {
     /// A budget that was not met before is only broken if more copies stop.
     fn has_broken_budget(&self) -> bool {
-        self.budget.is_some_and(|budget| self.least < budget.min(self.all))
+        self.are_too_few(self.least)
+    }
+
+    fn are_too_few(&self, up: u64) -> bool {
+        self.budget.is_some_and(|budget| up < budget.min(self.all))
+    }
+
+    /// The nodes with most copies, and how many copies stay up if the upgrade begins with these.
+    fn worst_start(&self, at_once: usize) -> (Vec<ContainerId>, u64) {
+        let (mut first, mut up) = (Vec::new(), self.nodes.iter().collect_vec());
+        while first.len() < at_once {
+            let counts = up.iter().copied().flatten().counts();
+            let Some((node, _)) = counts.into_iter().max_by_key(|(node, count)| (*count, Reverse(*node)))
+            else {
+                break;
+            };
+            first.push(*node);
+            up.retain(|nodes| !nodes.contains(node));
+        }
+        (first, up.len() as u64)
+    }
+
+    /// What its budget asks for if that is broken, and which nodes must not go down together.
+    fn why(&self, cluster: &Cluster, at_once: usize) -> String {
+        let Some(budget) = self.budget.filter(|_| self.has_broken_budget()) else { return String::new() };
+        let (first, up) = self.worst_start(at_once);
+        if !self.are_too_few(up) || first.len() > MOST_NAMED {
+            return format!("its budget asks for {budget}");
+        }
+        let names = first.iter().map(|node| cluster.container().name(*node).to_owned()).sorted();
+        format!("its budget asks for {budget}, which is broken without {}", list(&names.collect_vec()))
     }
 }
 
 /// Takes `at_once` nodes down at a time, until each was down once, and counts the copies that stay up. The pods of a node stop together, and
-/// start elsewhere if there is room. Each order of nodes is another one. Pods that waited before count once they run.
+/// start elsewhere if there is room. Pods that waited before count once they run.
+///
+/// Each order of pods has another order of nodes. In a large cluster, these seldom bring the nodes of one workload together. So the
+/// start with the nodes that have most of its copies counts, too.
 ///
 /// # Errors
 /// When all nodes would be down at once, or the question was interrupted.
 pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
-    let variant = |order: u64| {
+    let variant = |order: u64, first: &[ContainerId]| {
         let mut nodes: Vec<ContainerId> = cluster.container().nodes().collect();
         if order > 0 {
             nodes.sort_by_key(|node| draw(order, Purpose::JobOrder, u64::from(node.0), 1));
         }
+        nodes.sort_by_key(|node| !first.contains(node));
         let groups = nodes.chunks(at_once).zip(0..);
         let events = groups.flat_map(|(group, step)| crash(group, CHANGE * (1 + 2 * step), Some(CHANGE)));
         Variant { events: events.collect(), more: None, order }
     };
-    let seen = cluster.in_orders(ORDERS, variant, |outcome| Some(copies(cluster, outcome)))?;
+    let mut variants = (0..ORDERS).map(|order| variant(order, &[])).collect_vec();
+    let see = |outcome: &JobsOutcome| Some(copies(cluster, outcome));
+    let mut seen = cluster.in_orders(ORDERS, |order| variants[order as usize].clone(), see)?;
+    // A no needs a run that shows it.
+    let missed = (0..).zip(&seen).find_map(|(order, all)| {
+        let mut kept = all.values().filter(|copies| !copies.has_broken_budget());
+        kept.find_map(|copies| {
+            let (first, up) = copies.worst_start(at_once);
+            copies.are_too_few(up).then(|| variant(order, &first))
+        })
+    });
+    if let Some(missed) = missed {
+        seen.push(copies(cluster, &cluster.run(&missed)?));
+        variants.push(missed);
+    }
     let broken = |copies: &IndexMap<String, Copies>| {
         copies.values().filter(|copies| copies.has_broken_budget() || copies.last < copies.all).count()
     };
@@ -57,7 +110,8 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     let mut all = worst.clone();
     for (owner, copies) in seen.iter().flatten() {
         if let Some(known) = all.get_mut(owner) {
-            (known.least, known.last) = (known.least.min(copies.least), known.last.min(copies.last));
+            known.least = known.least.min(copies.least).min(copies.worst_start(at_once).1);
+            known.last = known.last.min(copies.last);
         }
     }
     all.sort_by_cached_key(|_, copies| (!copies.has_broken_budget(), copies.least, Reverse(copies.all)));
@@ -91,13 +145,13 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     };
     let yes = budgets == 0 && gone == 0;
     let group = |(owner, copies): (&String, &Copies)| {
-        let budget = copies.budget.filter(|_| copies.has_broken_budget());
-        let why = budget.map(|budget| format!("its budget asks for {budget}")).unwrap_or_default();
+        let why = copies.why(cluster, at_once);
         Group { of: owner.clone(), count: copies.least, total: copies.all, why, ..Group::default() }
     };
     let numbers = [("workloads", workloads), ("broken_budgets", budgets), ("down", down)];
     let groups = all.iter().map(group).collect();
-    let case = Case::new(&format!("{at_once} at once"), yes, &numbers, groups, variant(order));
+    let case =
+        Case::new(&format!("{at_once} at once"), yes, &numbers, groups, variants.swap_remove(order as usize));
     let alike = seen.iter().map(|copies| (broken(copies) == 0) == yes).collect_vec();
     Ok(cluster.answer(["upgrade", "always up"], sentence, vec![case], &alike))
 }
@@ -117,11 +171,12 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
     // What stops at a moment stops before anything starts again.
     let mut turns: Vec<(Nanos, i64, u32)> = Vec::new();
     let stays = stays(outcome).filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started);
-    for Stay { job, started, ended, .. } in stays.sorted_by_key(|stay| stay.job) {
+    for Stay { job, started, ended, places, .. } in stays.sorted_by_key(|stay| stay.job) {
         for (position, (name, budget)) in groups[kind_of(job)].iter().enumerate().filter(|_| started < CHANGE)
         {
             let copies = all.entry(name.clone()).or_default();
             copies.all += 1;
+            copies.nodes.push(places.iter().map(|place| place.node).unique().collect());
             (copies.least, copies.last) = (copies.all, copies.all);
             (copies.is_owner, copies.budget) = (position == 0, *budget);
         }
