@@ -1,0 +1,384 @@
+//! How a holder finds a place for a job: it opens an auction, hands the job over to the best node, and tries the next one if that refuses.
+
+use std::cmp::Reverse;
+
+use huddle_problem::model::ContainerId;
+use huddle_problem::order::Order;
+use huddle_problem::plan::Nanos;
+use huddle_problem::random::{Purpose, below, draw};
+use huddle_problem::workload::placement::{Candidate, best};
+use huddle_problem::workload::{Room, WhenFull};
+use rustc_hash::FxHashSet;
+use smallvec::SmallVec;
+
+use super::{Holding, State};
+use crate::contract_net::claim_log::{Claim, Phase};
+use crate::contract_net::packet::{self, Content, Route};
+use crate::contract_net::permit::Permits;
+use crate::contract_net::worker::Worker;
+use crate::contract_net::{AuctionId, Bid, ContractNet, JobEvent, Step};
+
+impl ContractNet {
+    /// The best nodes for a job among those that bid, in ascending order; none if they have no room for all tasks.
+    pub fn choose(
+        &self,
+        problem: u32,
+        job: u32,
+        bids: &[Bid],
+        others: &[(u32, ContainerId)],
+    ) -> SmallVec<[Worker; 1]> {
+        let number = self.job(job).kind as usize;
+        let (kind, shape) = (&self.workload.kinds[number], &self.shapes[number]);
+        let worker = |bid: &Bid, tasks: SmallVec<[u16; 1]>| Worker {
+            node: bid.node,
+            incarnation: bid.incarnation,
+            way: Some(bid.way.clone()),
+            tasks,
+            held: SmallVec::new(),
+            since: None,
+        };
+        let single = |bid: &Bid| worker(bid, SmallVec::from_elem(0, 1));
+        let affinities = self.scorer(problem).affinities();
+        if !affinities.is_plain(number) {
+            let offers = bids.iter().filter_map(|bid| Some((bid.node, bid.credits?)));
+            let known: FxHashSet<ContainerId> = bids.iter().map(|bid| bid.node).collect();
+            // Nodes that may not run the job never bid, but some conditions count them.
+            let is_there = |node| known.contains(&node) || !self.scorer(problem).may_run(number, 0, node);
+            let best =
+                affinities.best(number, offers, &affinities.tally(number, others), is_there, usize::MAX);
+            let best = best.and_then(|node| bids.iter().find(|bid| bid.node == node));
+            return best.map(single).into_iter().collect();
+        }
+        if kind.demands.len() == 1 {
+            let best = bids.iter().min_by_key(|bid| (Reverse(bid.credits), bid.node));
+            return best.map(single).into_iter().collect();
+        }
+        let candidates: Vec<Vec<Candidate>> = (0..shape.items.len())
+            .map(|item| {
+                let on_it = bids.iter().filter(|bid| usize::from(bid.item) == item);
+                let mut on_it: Vec<Candidate> = on_it
+                    .filter_map(|bid| Some(Candidate { node: bid.node, credits: bid.credits? }))
+                    .collect();
+                on_it.order_by_key(|bid| (Reverse(bid.credits), bid.node));
+                on_it
+            })
+            .collect();
+        let candidates: Vec<&[Candidate]> =
+            shape.alike.iter().map(|first| candidates[*first].as_slice()).collect();
+        let of_node = |node: ContainerId| {
+            bids.iter().find(|bid| bid.node == node).expect("only nodes that bid are candidates")
+        };
+        let room = |node: ContainerId| -> &Room {
+            of_node(node).room.as_deref().expect("bids on several items tell what is free")
+        };
+        let found =
+            best((number, kind, shape), self.scorer(problem), self.container(problem), &candidates, room);
+        let mut workers: SmallVec<[Worker; 1]> = SmallVec::new();
+        for (task, place) in found.places.into_iter().flatten().enumerate() {
+            let known = workers.iter().position(|worker| worker.node == place.node).unwrap_or_else(|| {
+                workers.push(worker(of_node(place.node), SmallVec::new()));
+                workers.len() - 1
+            });
+            workers[known].tasks.push(task as u16);
+        }
+        workers.order_by_key(|worker| worker.node);
+        workers
+    }
+}
+
+impl Step<'_> {
+    /// Announces a job, if it may be placed from here, and now.
+    pub fn look_for_place(&mut self, job: u32) {
+        let (now, id, may_place) = (self.now, self.node.id, self.may_place(job));
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        if ContractNet::is_coordinator(job) {
+            // It needs no room.
+            *holding = Holding::coordinates(id, holding.claim.version + 1, now);
+            let claim = holding.claim;
+            self.node.list += 1;
+            return self.publish(job, claim);
+        }
+        if holding.claim.phase == Phase::Asks {
+            holding.claim =
+                Claim { version: holding.claim.version + 1, phase: Phase::Waits, ..holding.claim };
+        }
+        if !may_place {
+            // The coordinator will claim it, unless it is beyond a cut that never heals.
+            let claim = holding.claim;
+            holding.turn(State::Pauses, now);
+            holding.bids.clear();
+            self.publish(job, claim);
+            if self.is_late() {
+                return self.wait_for_ever(job);
+            }
+            return self.wake(job, now + self.net.lease);
+        }
+        if !self.has_turn(job) {
+            if let Some(holding) = self.node.held.get_mut(&job) {
+                holding.turn(State::Queues, now);
+            }
+            return;
+        }
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        holding.turn(State::Collects(self.node.next_auction), now);
+        holding.announced += 1;
+        holding.announced_at = now;
+        self.open_auction(job);
+    }
+
+    /// Asks all nodes in reach for bids.
+    pub fn open_auction(&mut self, job: u32) {
+        let number = self.node.next_auction;
+        self.node.next_auction += 1;
+        self.open(AuctionId { job, by: self.node.id, number });
+    }
+
+    /// All nodes in reach have answered. `may_change` says whether any of them will have more room once a job ends.
+    pub fn award(&mut self, job: u32, number: u32, bids: Vec<Bid>, may_change: bool) {
+        let others = self.others(job);
+        let Some(holding) = self.node.held.get_mut(&job).filter(|it| it.state == State::Collects(number))
+        else {
+            return self.move_misplaced(job, &bids);
+        };
+        holding.bids = bids;
+        let workers = self.net.choose(self.node.problem, job, &holding.bids, &others);
+        match workers.is_empty() {
+            true => self.has_no_room(job, may_change),
+            false => self.offer(job, workers),
+        }
+    }
+
+    /// Hands a job over to these nodes.
+    fn offer(&mut self, job: u32, workers: SmallVec<[Worker; 1]>) {
+        let (now, id) = (self.now, self.node.id);
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        // The version between is that of the new holder.
+        holding.claim.version += 2;
+        let stays = workers[0].node == id || self.net.is_host(job);
+        holding.workers = workers;
+        holding.reserved = holding.claim.version + 1;
+        if !stays {
+            holding.turn(State::Awards, now);
+            self.repeat_award(job)
+        } else if self.net.is_once(job) {
+            holding.turn(State::Asks, now);
+            self.ask_for_permits(job);
+        } else {
+            self.reserve_next(job, 0);
+        }
+    }
+
+    /// Tells the best node to take a job, until it answers.
+    pub(super) fn repeat_award(&mut self, job: u32) {
+        let (net, now) = (self.net, self.now);
+        let is_known = self.node.claims.get(job).is_some();
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let is_claimed = is_known || holding.is_claimed;
+        let Some(worker) = holding.workers.first() else { return };
+        if net.has_outages() && now >= holding.since + net.lease / 2 {
+            // Did it start there or not?
+            return self.ask_who_runs(job);
+        }
+        let (node, way, version) = (worker.node, worker.way.clone(), holding.reserved);
+        let award =
+            packet::Award { incarnation: worker.incarnation, is_claimed, workers: holding.workers.clone() };
+        if let Some(reliability) = net.reliability {
+            self.wake(job, now + reliability.within(way.as_ref()) + reliability.round_trip);
+        }
+        self.post(node, way, job, version, Content::Award(Box::new(award)));
+    }
+
+    /// Claims a job that waits here, and listens for some time. If it runs elsewhere, that node objects.
+    pub fn ask_who_runs(&mut self, job: u32) {
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let known = self.node.claims.get(job).map_or(0, |claim| claim.version);
+        holding.claim.version = known.max(holding.claim.version + 1) + 1;
+        // As it may run, it cannot be refused any more.
+        holding.is_new = false;
+        holding.turn(State::Listens, self.now);
+        let claim = holding.claim;
+        self.publish(job, claim);
+        self.wake(job, self.now + self.net.lease / 4);
+    }
+
+    /// Another node hands over a job.
+    pub fn awarded(
+        &mut self,
+        (from, back): (ContainerId, Route),
+        job: u32,
+        version: u32,
+        award: packet::Award,
+    ) {
+        let (now, id) = (self.now, self.node.id);
+        let claim = Claim { version, phase: Phase::Waits, born: version, holder: id };
+        if self.node.over.contains_key(&job) {
+            let claim = Claim { phase: Phase::Done, ..claim };
+            return self.post(from, Some(back), job, version, Content::Accepted(claim, None));
+        }
+        if let Some(holding) = self.node.held.get_mut(&job)
+            && (holding.runs() || holding.claim.version >= version)
+        {
+            // The answer was lost, or is still to come.
+            if holding.giver.is_none() {
+                holding.giver = Some((from, back, self.node.list));
+                self.node.unconfirmed.push(job);
+            }
+            return self.confirm_awards();
+        }
+        let known = self.node.claims.get(job);
+        let is_outdated = known.is_some_and(|known| known.is_news_to(&Claim { phase: Phase::Runs, ..claim }));
+        let answered = self.node.answered.get(&(job, version)).copied();
+        if answered == Some(true) {
+            // It took the job, and has passed it on.
+            let claim = Claim { phase: Phase::Runs, ..claim };
+            return self.post(from, Some(back), job, version, Content::Accepted(claim, None));
+        }
+        if award.incarnation != self.node.incarnation {
+            // It may have run here before this node lost its memory. The sender will ask everybody.
+            return;
+        }
+        if is_outdated || answered.is_some() || self.is_barred(job) {
+            self.remember_answer(job, version, false);
+            return self.post(from, Some(back), job, version, Content::Refused(id));
+        }
+        self.remember_answer(job, version, true);
+        let mut workers = award.workers;
+        let own_way = workers[0].way.take().unwrap_or_default();
+        for worker in &mut workers {
+            worker.way = match (worker.node == id, worker.node == from) {
+                (true, _) => Some(Route::new()),
+                (_, true) => Some(back.clone()),
+                _ => worker.way.take().map(|way| {
+                    // It leads back towards the sender, up to the node where the ways from there part.
+                    let steps = way.iter().rev().zip(own_way.iter().rev());
+                    let shared = steps.take_while(|(one, other)| one == other).count().min(back.len());
+                    way[..way.len() - shared].iter().chain(&back[shared..]).copied().collect()
+                }),
+            };
+        }
+        self.node.list += 1;
+        let giver = Some((from, back, self.node.list));
+        let (state, claim) = match self.net.is_once(job) {
+            true => (State::Asks, Claim { phase: Phase::Asks, ..claim }),
+            false => (State::Reserves(0), claim),
+        };
+        let is_claimed = award.is_claimed;
+        let holding =
+            Holding { workers, reserved: version, giver, is_claimed, ..Holding::new(claim, state, now) };
+        if let Some(earlier) = self.node.held.insert(job, holding) {
+            self.release(job, earlier.reserved, earlier.workers);
+        }
+        self.node.unconfirmed.push(job);
+        match state {
+            State::Asks => {
+                self.world.tell(job, JobEvent::Waits);
+                self.ask_for_permits(job);
+            }
+            _ => self.reserve_next(job, 0),
+        }
+    }
+
+    pub(super) fn remember_answer(&mut self, job: u32, version: u32, takes: bool) {
+        if self.net.reliability.is_some() {
+            self.node.answered.insert(self.now, self.net.lease * 3, (job, version), takes);
+        }
+    }
+
+    /// A node has no room for a job, or not any more.
+    pub fn refused(&mut self, job: u32, version: u32, node: ContainerId) {
+        let is_its = |holding: &&mut Holding| holding.reserved == version;
+        let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else { return };
+        match holding.state {
+            State::Awards => self.try_next(job, node),
+            State::Runs | State::Ends if holding.workers.iter().any(|worker| worker.node == node) => {
+                self.place_again(job);
+            }
+            State::Reserves(_) => {
+                let workers = std::mem::take(&mut holding.workers);
+                // Some of them may keep their room until the permits end.
+                holding.permits = Permits::default();
+                // One that needs permits was taken over before it had them, and one that found its place from here is this node's own.
+                let is_award = holding.claim.born == version && !self.net.is_once(job);
+                let giver = if is_award { holding.giver.take() } else { None };
+                // A copy of the question may still get room from the node that refused.
+                let may_give = |worker: &Worker| worker.node != node || self.net.reliability.is_some();
+                let workers = workers.into_iter().filter(may_give);
+                self.release(job, version, workers.collect::<SmallVec<[Worker; 1]>>());
+                match giver {
+                    // Whoever handed it over knows other nodes.
+                    Some((giver, back, _)) => {
+                        self.remember_answer(job, version, false);
+                        self.post(giver, Some(back), job, version, Content::Refused(node));
+                        self.fall_back(job, node);
+                    }
+                    None => self.try_next(job, node),
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// A job that was handed over has no room here. It goes on waiting if this node looked after it before, as others rely on that.
+    fn fall_back(&mut self, job: u32, refused: ContainerId) {
+        let id = self.node.id;
+        let earlier = self.node.claims.get(job).filter(|claim| claim.holder == id).map(|claim| claim.born);
+        match (earlier, self.node.held.get_mut(&job)) {
+            (Some(born), Some(holding)) => {
+                holding.claim.born = born;
+                let claim = holding.claim;
+                self.publish(job, claim);
+                self.try_next(job, refused);
+            }
+            _ => {
+                self.node.held.remove(&job);
+                self.node.list += 1;
+            }
+        }
+    }
+
+    /// Tries the next best nodes, without this one.
+    fn try_next(&mut self, job: u32, refused: ContainerId) {
+        let (net, now, others) = (self.net, self.now, self.others(job));
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        holding.bids.retain(|bid| bid.node != refused);
+        let workers = net.choose(self.node.problem, job, &holding.bids, &others);
+        if !workers.is_empty() {
+            holding.attempts = holding.attempts.saturating_add(1);
+            return self.offer(job, workers);
+        }
+        if holding.announced >= net.attempts {
+            return self.has_no_room(job, true);
+        }
+        // Whoever lost waits for a random time, up to that of the last attempt, so that the same jobs do not meet again. A job that has run since
+        // was announced long ago.
+        let bits = draw(net.seed, Purpose::Pause, job.into(), holding.attempts.into());
+        holding.attempts = holding.attempts.saturating_add(1);
+        let pause = 1 + below((now - holding.announced_at).min(net.lease), bits);
+        holding.turn(State::Pauses, now);
+        self.wake(job, now + pause);
+    }
+
+    /// No node in reach has room. A job that has run before waits, and so does a new one if the workload says so.
+    fn has_no_room(&mut self, job: u32, may_change: bool) {
+        let (net, now) = (self.net, self.now);
+        // Without outages, jobs that end, or jobs that leave for others, nothing will change.
+        let may_change = may_change || now < net.last_eviction || self.is_watched();
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        if net.is_host(job) || holding.is_new && net.workload.when_full == WhenFull::Refuse {
+            // It does not count as over: beyond a cut, it may have found a place.
+            self.node.held.remove(&job);
+            self.node.list += 1;
+            self.world.tell(job, JobEvent::Refused);
+            if net.has_outages() {
+                self.world.tell(job, JobEvent::LetGo);
+            }
+            return;
+        }
+        self.world.tell(job, JobEvent::Waits);
+        holding.turn(State::Pauses, now);
+        holding.bids.clear();
+        let doublings = holding.announced.min(3);
+        let next = if may_change { now + ((net.lease / 4) << doublings) } else { Nanos::MAX };
+        self.wake(job, next);
+    }
+}

@@ -1,0 +1,252 @@
+//! How a holder runs a job: it reserves room for all tasks, renews their leases, and finds out whether they lasted until the end.
+
+use huddle_problem::model::ContainerId;
+use huddle_problem::order::Order;
+use huddle_problem::plan::Nanos;
+use huddle_problem::workload::Held;
+use huddle_problem::workload::placement::Place;
+use smallvec::SmallVec;
+
+use super::{Holding, State};
+use crate::contract_net::claim_log::{Claim, Phase};
+use crate::contract_net::packet::{Content, Reserve, Route};
+use crate::contract_net::{JobEvent, Rule, Step};
+
+impl Step<'_> {
+    /// It has the permits to run a job here.
+    pub fn start_permitted(&mut self, job: u32) {
+        if self.node.held.get(&job).is_some_and(|holding| holding.state == State::Asks) {
+            self.reserve_next(job, 0);
+        }
+    }
+
+    /// For how long it has waited for permits, if it does.
+    pub fn asks_since(&self, job: u32) -> Option<Nanos> {
+        let holding = self.node.held.get(&job)?;
+        (holding.state == State::Asks).then_some(holding.since)
+    }
+
+    /// A job has lost its permits. It stops before another node can start it, and goes on here when it has new ones.
+    pub fn pause(&mut self, job: u32) {
+        let now = self.now;
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let (workers, reserved) = (holding.take_room(), holding.reserved);
+        let born = holding.claim.version + 1;
+        holding.claim = Claim { version: born, phase: Phase::Asks, born, ..holding.claim };
+        holding.reserved = born;
+        holding.turn(State::Asks, now);
+        let claim = holding.claim;
+        self.node.list += 1;
+        self.release(job, reserved, workers);
+        self.world.tell(job, JobEvent::Waits);
+        self.publish_if_known(job, claim);
+        self.ask_for_permits(job);
+    }
+
+    /// Asks the worker at a position for room.
+    pub(super) fn reserve_next(&mut self, job: u32, position: usize) {
+        let now = self.now;
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        holding.turn(State::Reserves(position), now);
+        holding.workers[position].since = Some(now);
+        self.remind_workers(job);
+    }
+
+    /// Asks all workers for room that owe an answer, and gives up those that gave none for long.
+    pub(super) fn remind_workers(&mut self, job: u32) {
+        let (net, now, id) = (self.net, self.now, self.node.id);
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let is_running = holding.runs();
+        let patience = if is_running { net.lease } else { net.lease / 4 };
+        let version = holding.reserved;
+        let lease = match net.reliability {
+            Some(reliability) if net.is_once(job) && now < reliability.until => {
+                holding.permits.valid_until(net.voters(job).len()).saturating_sub(now)
+            }
+            // From some time after the last fault, nobody needs to renew it any more.
+            Some(reliability)
+                if reliability.watches(now + if is_running { reliability.lease } else { 0 }) =>
+            {
+                reliability.lease + reliability.lease / 2
+            }
+            _ => Nanos::MAX,
+        };
+        let mut next = Nanos::MAX;
+        let mut messages: Vec<(ContainerId, Option<Route>, Content)> = Vec::new();
+        for worker in &mut holding.workers {
+            let Some(since) = worker.since else { continue };
+            let waited = now - since;
+            if net.has_outages() && waited >= patience {
+                let node = worker.node;
+                return self.refused(job, version, node);
+            }
+            let way = worker.way.clone().filter(|_| !net.has_outages() || waited < net.lease / 8);
+            if let Some(reliability) = net.reliability {
+                next = next.min(
+                    now + reliability.within(way.as_ref()).max(if way.is_none() {
+                        net.lease / 16
+                    } else {
+                        0
+                    }),
+                );
+            }
+            let (tasks, incarnation) = (worker.tasks.clone(), worker.incarnation);
+            // What the holder runs itself needs no renewal.
+            let lease = if worker.node == id { Nanos::MAX } else { lease };
+            let reserve = Reserve { tasks, incarnation, lease, is_running };
+            messages.push((worker.node, way, Content::Reserve(reserve)));
+        }
+        let next = if is_running { next.min(self.next_duty(job)) } else { next };
+        self.wake(job, next);
+        for (node, way, content) in messages {
+            self.post(node, way, job, version, content);
+        }
+    }
+
+    /// A worker has reserved room, or renewed the lease.
+    pub fn reserved(
+        &mut self,
+        (from, back): (ContainerId, Route),
+        job: u32,
+        version: u32,
+        held: SmallVec<[Held; 1]>,
+    ) {
+        let is_its = |holding: &&mut Holding| holding.reserved == version;
+        let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else { return };
+        let Some(position) = holding.workers.iter().position(|worker| worker.node == from) else { return };
+        let worker = &mut holding.workers[position];
+        worker.since = None;
+        worker.held = held;
+        if self.net.reliability.is_some() {
+            worker.way = Some(back);
+        }
+        match holding.state {
+            State::Reserves(present) if present == position => match position + 1 < holding.workers.len() {
+                true => self.reserve_next(job, position + 1),
+                false => self.run(job),
+            },
+            State::Runs if holding.workers.iter().all(|worker| worker.since.is_none()) => self.rest(job),
+            _ => {}
+        }
+    }
+
+    /// All tasks have room.
+    fn run(&mut self, job: u32) {
+        let now = self.now;
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        holding.turn(State::Runs, now);
+        holding.claim = Claim {
+            version: holding.claim.version.max(holding.reserved),
+            phase: Phase::Runs,
+            born: holding.reserved,
+            ..holding.claim
+        };
+        holding.bids = Vec::new();
+        (holding.is_new, holding.announced, holding.attempts) = (false, 0, 0);
+        holding.ends = self.net.job(job).runs.map(|runs| now.saturating_add(runs));
+        let mut places: SmallVec<[(u16, Place); 1]> = SmallVec::new();
+        for worker in &holding.workers {
+            let tasks = worker.tasks.iter().zip(&worker.held);
+            places.extend(tasks.map(|(task, held)| (*task, Place { node: worker.node, held: held.clone() })));
+        }
+        places.order_by_key(|(task, _)| *task);
+        let (claim, ends) = (holding.claim, holding.ends);
+        self.node.list += 1;
+        if let Some((_, _, list)) = &mut holding.giver {
+            *list = self.node.list;
+        }
+        self.world.tell(job, JobEvent::Started(places.into_iter().map(|(_, place)| place).collect()));
+        self.publish_if_known(job, claim);
+        self.place_member(job, claim, ends);
+        self.rest(job);
+        self.confirm_awards();
+    }
+
+    /// Waits until the job ends, or its leases or permits must be renewed.
+    pub fn rest(&mut self, job: u32) {
+        let (net, now, id) = (self.net, self.now, self.node.id);
+        let Some(holding) = self.node.held.get(&job) else { return };
+        // Some may have been given shortly before the end of all leases.
+        let may_have = net.reliability.is_some_and(|reliability| {
+            reliability.has_outages && now < reliability.until.saturating_add(reliability.lease)
+        });
+        let has_leases = may_have && holding.workers.iter().any(|worker| worker.node != id);
+        let renewal = if has_leases { now + net.lease / 4 } else { Nanos::MAX };
+        self.wake(job, renewal.min(self.next_duty(job)));
+    }
+
+    /// When a running job ends, or must ask for permits.
+    fn next_duty(&self, job: u32) -> Nanos {
+        let ends = self.node.held.get(&job).and_then(|holding| holding.ends).unwrap_or(Nanos::MAX);
+        ends.min(self.next_question(job))
+    }
+
+    pub fn renew_leases(&mut self, job: u32) {
+        let (now, id) = (self.now, self.node.id);
+        let Some(holding) = self.node.held.get_mut(&job).filter(|holding| holding.runs()) else { return };
+        let mut others = holding.workers.iter_mut().filter(|worker| worker.node != id).peekable();
+        if others.peek().is_none() {
+            return self.rest(job);
+        }
+        others.for_each(|worker| _ = worker.since.get_or_insert(now));
+        self.remind_workers(job);
+    }
+
+    /// A job has run as long as it should. If nodes can fail, the others first confirm that they had its tasks until now.
+    pub(super) fn end_tasks(&mut self, job: u32) {
+        let (now, id) = (self.now, self.node.id);
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let is_sure = !self.net.has_outages() || !self.net.follows(Rule::Last);
+        if is_sure || holding.workers.iter().all(|worker| worker.node == id) {
+            return self.finish(job);
+        }
+        let (workers, reserved) = (holding.take_room(), holding.reserved);
+        holding.workers.retain(|worker| worker.node != id);
+        holding.turn(State::Ends, now);
+        self.wake(job, now + self.net.lease / 4);
+        self.release(job, reserved, workers);
+    }
+
+    /// Looks on all ways for the nodes that have not confirmed the end of a job. Without an answer for a lease, it must run again.
+    pub(super) fn ask_if_lasted(&mut self, job: u32) {
+        let Some(holding) = self.node.held.get(&job) else { return };
+        if self.now >= holding.since + self.net.lease {
+            return self.place_again(job);
+        }
+        let (workers, reserved) = (holding.workers.clone(), holding.reserved);
+        self.wake(job, self.now + self.net.lease / 4);
+        for worker in workers {
+            self.post(worker.node, None, job, reserved, Content::GiveBack);
+        }
+    }
+
+    /// A node has ended its tasks of a job, or had lost them before.
+    pub fn ended(&mut self, job: u32, version: u32, node: ContainerId, lasted: bool) {
+        let ends = |holding: &&mut Holding| holding.state == State::Ends && holding.reserved == version;
+        let Some(holding) = self.node.held.get_mut(&job).filter(ends) else { return };
+        if !lasted {
+            return self.refused(job, version, node);
+        }
+        holding.workers.retain(|worker| worker.node != node);
+        if holding.workers.is_empty() {
+            self.finish(job);
+        }
+    }
+
+    /// A job is over.
+    pub(super) fn finish(&mut self, job: u32) {
+        let Some(holding) = self.node.held.get(&job) else { return };
+        let claim = Claim { phase: Phase::Done, ..holding.claim };
+        self.world.tell(job, JobEvent::Finished);
+        self.end(job);
+        self.publish_if_known(job, claim);
+        self.let_go(job);
+    }
+
+    /// Remembers that a job is over.
+    pub(super) fn end(&mut self, job: u32) {
+        if self.net.has_outages() && !self.net.is_host(job) {
+            self.node.over.entry(job).or_insert(self.now);
+        }
+    }
+}
