@@ -76,6 +76,8 @@ pub enum Purpose {
     Startup,
     /// What learners try, and the jobs of their episodes.
     Learning,
+    /// Which of equally good nodes gets a job.
+    Ties,
 }
 
 /// A hash of a seed, a purpose and two coordinates, uniform over 64 bits.

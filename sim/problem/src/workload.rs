@@ -213,6 +213,8 @@ pub struct Workload {
     pub rule: Rule,
     /// The jobs, if they have been drawn before, by time of arrival.
     pub drawn: Option<Arc<[Job]>>,
+    /// Whether `central` draws one of equally good nodes for a job of one task, as the scheduler of Kubernetes does. If not, it takes the first.
+    pub draws_ties: bool,
 }
 
 /// A job.

@@ -48,7 +48,8 @@ use huddle_problem::order::Ordered;
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::parameter::{StrategySpec, Takes};
 use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
-use huddle_problem::workload::affinity::Tally;
+use huddle_problem::random::{Purpose, draw};
+use huddle_problem::workload::affinity::{Tally, Ties};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::placement::{Best, Candidate, Place, Shape, best};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
@@ -626,12 +627,13 @@ impl Central<'_> {
         if self.workload.kinds[kind].demands.len() == 1 {
             let (affinities, nodes) = (self.scorer.affinities(), self.rooms.len());
             let most = affinities.most_compared(nodes);
+            let ties = Ties(self.workload.draws_ties.then(|| draw(self.seed, Purpose::Ties, job as u64, 0)));
             let node = match affinities.is_plain(kind) && most == nodes {
-                true => self.bids.best_node(&self.scorer, job, kind, &self.rooms, &self.is_up)?,
+                true => self.bids.best_node(&self.scorer, (job, kind), &self.rooms, &self.is_up, ties)?,
                 false => {
                     let bids = self.bids.in_turn(&self.scorer, job, kind, &self.rooms, &self.is_up);
                     let is_up = |node: ContainerId| self.is_up[node.index()];
-                    affinities.best(kind, bids, &self.tallies[kind], is_up, most)?
+                    affinities.best(kind, bids, &self.tallies[kind], is_up, most, ties)?
                 }
             };
             return Some(vec![self.take(kind, node)]);

@@ -13,6 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::{Nanos, SECOND};
+use huddle_problem::workload::affinity::Ties;
 use huddle_problem::workload::{Held, Room, WhenFull};
 use serde::{Deserialize, Serialize};
 
@@ -765,6 +766,7 @@ impl Server {
             &tally,
             |node| is_ready(&self.views[node.index()]),
             usize::MAX,
+            Ties::default(),
         )?;
         Some((node, scorer.take(kind, 0, node, &mut self.views[node.index()].room)))
     }

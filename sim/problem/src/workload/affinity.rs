@@ -17,6 +17,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::relation::Relation;
 use super::{Rule, Workload};
 use crate::model::{Composition, Container, ContainerId, Credits, Enforce};
+use crate::random::combine;
 use points::Wish;
 
 /// The place of a node without the attribute.
@@ -33,6 +34,17 @@ pub struct Affinities {
     /// For each kind, what it wishes for on each node. Only where credits are points.
     wishes: Vec<Option<Box<[Wish]>>>,
     has_points: bool,
+}
+
+/// Which of equally good nodes gets a job: one that these random bits choose, or else the first.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct Ties(pub Option<u64>);
+
+impl Ties {
+    /// The node with the greatest rank wins.
+    pub fn rank(self, node: ContainerId) -> (u64, Reverse<ContainerId>) {
+        (self.0.map_or(0, |bits| combine(bits, node.0.into())), Reverse(node))
+    }
 }
 
 /// A condition, prepared.
@@ -223,20 +235,21 @@ impl Affinities {
         tally: &Tally,
         is_there: impl Fn(ContainerId) -> bool,
         most: usize,
+        ties: Ties,
     ) -> Option<ContainerId> {
         let view = self.view(kind, tally, &is_there);
         let open: Vec<(ContainerId, Credits)> =
             bids.filter(|(node, _)| view.closed_by(*node).is_none()).take(most).collect();
         if self.has_points {
             let points = points::points(&view, self.wishes[kind].as_deref(), &open);
-            let points = open.iter().zip(points).map(|((node, _), points)| (points, Reverse(*node)));
-            return points.max().map(|(_, Reverse(node))| node);
+            let points = open.iter().zip(points).map(|((node, _), points)| (points, ties.rank(*node)));
+            return points.max().map(|(_, (_, Reverse(node)))| node);
         }
         let worth = view.worth(is_there);
         let bids = open.iter().filter_map(|(node, credits)| {
-            Some((Credits::from_f64(credits.to_f64() + worth(*node))?, Reverse(*node)))
+            Some((Credits::from_f64(credits.to_f64() + worth(*node))?, ties.rank(*node)))
         });
-        bids.max().map(|(_, Reverse(node))| node)
+        bids.max().map(|(_, (_, Reverse(node)))| node)
     }
 
     /// What the conditions of a kind allow now.

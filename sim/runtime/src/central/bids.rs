@@ -5,6 +5,8 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::{ContainerId, Credits};
+use huddle_problem::random::below;
+use huddle_problem::workload::affinity::Ties;
 use huddle_problem::workload::{Room, Scorer};
 use rustc_hash::FxHashMap;
 
@@ -98,32 +100,38 @@ impl Bids {
         })
     }
 
-    /// The node that bids most for the only task of a job; the lowest of several.
+    /// The node that bids most for the only task of a job.
     pub fn best_node(
         &mut self,
         scorer: &Scorer,
-        job: usize,
-        kind: usize,
+        (job, kind): (usize, usize),
         rooms: &[Room],
         is_up: &[bool],
+        ties: Ties,
     ) -> Option<ContainerId> {
         self.prepare(scorer, kind, rooms);
         let known = &mut self.known[scorer.alike(kind)];
-        let mut best: Option<(Credits, Reverse<ContainerId>)> = None;
+        let mut best = None;
+        // Ranking all nodes of a state would take too long, so the first from here on stands for them.
+        let from = ContainerId::at(ties.0.map_or(0, |bits| below(rooms.len() as u64, bits) as usize));
         for (state, nodes) in &self.nodes {
             let state = *state as usize;
             if known[state].is_some_and(|bid| bid < best.map(|(most, _)| most) || bid.is_none()) {
                 continue;
             }
-            let Some(node) = nodes.iter().copied().find(|node| is_up[node.index()]) else { continue };
+            let Some(node) =
+                nodes.range(from..).chain(nodes.range(..from)).copied().find(|node| is_up[node.index()])
+            else {
+                continue;
+            };
             if !scorer.may_run(kind, 0, node) {
                 continue;
             }
             let ask =
                 || scorer.bid_again(job, kind, &[0], (node, &mut self.shared[state]), &rooms[node.index()]);
-            let bid = known[state].get_or_insert_with(ask).map(|credits| (credits, Reverse(node)));
+            let bid = known[state].get_or_insert_with(ask).map(|credits| (credits, ties.rank(node)));
             best = best.max(bid);
         }
-        best.map(|(_, Reverse(node))| node)
+        best.map(|(_, (_, Reverse(node)))| node)
     }
 }

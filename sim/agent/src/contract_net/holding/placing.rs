@@ -6,6 +6,7 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
+use huddle_problem::workload::affinity::Ties;
 use huddle_problem::workload::placement::{Candidate, best};
 use huddle_problem::workload::{Room, WhenFull};
 use rustc_hash::FxHashSet;
@@ -44,8 +45,14 @@ impl ContractNet {
             let known: FxHashSet<ContainerId> = bids.iter().map(|bid| bid.node).collect();
             // Nodes that may not run the job never bid, but some conditions count them.
             let is_there = |node| known.contains(&node) || !self.scorer(problem).may_run(number, 0, node);
-            let best =
-                affinities.best(number, offers, &affinities.tally(number, others), is_there, usize::MAX);
+            let best = affinities.best(
+                number,
+                offers,
+                &affinities.tally(number, others),
+                is_there,
+                usize::MAX,
+                Ties::default(),
+            );
             let best = best.and_then(|node| bids.iter().find(|bid| bid.node == node));
             return best.map(single).into_iter().collect();
         }
