@@ -130,8 +130,9 @@ pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
     let earlier = against.as_deref().map(read_answer).transpose()?;
     let pipeline = Pipeline::start(false)?;
     let (plan, directory) = read_cluster(files, question.interest(), &pipeline.registry)?;
-    let notices = plan.notices.clone();
+    let mut notices = plan.notices.clone();
     let cluster = Cluster::new(plan, directory, &pipeline.registry, &pipeline.control)?;
+    notices.extend(question.left_out(&cluster));
     let answer = match question.answer(&cluster).map_err(Failure::Input)? {
         Err(error) if error.kind() == io::ErrorKind::Interrupted => return Ok(Exit::Interrupted),
         answer => Answer { question: question.as_asked(), ..answer? },
@@ -181,6 +182,19 @@ impl Question {
             Self::Shrink { keep } => format!("shrink{}", option("--keep", keep)),
             Self::Upgrade { at_once } => format!("upgrade --at-once {at_once}"),
         }
+    }
+
+    /// Names the nodes that are never lost, since they lack the label.
+    fn left_out(&self, cluster: &Cluster) -> Option<String> {
+        let Self::Lose { each: Some(label), .. } = self else { return None };
+        let nodes = cluster.directory().nodes_with(&format!("!{label}")).ok()?;
+        let first = cluster.container().name(ContainerId::at(nodes[0]));
+        Some(match nodes.len() - 1 {
+            0 => format!("the node {first} has no label {label}, so it is never lost here"),
+            more => {
+                format!("the node {first} and {more} more have no label {label}, so they are never lost here")
+            }
+        })
     }
 
     /// The answer, or why its runs have stopped. The outer error is about names or labels that mean nothing here.

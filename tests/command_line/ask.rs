@@ -497,3 +497,89 @@ fn a_cluster_without_pods_can_be_asked_too() {
     }
     assert_eq!(place.run("ask fit deployment/wbe -f cluster.json").code, Some(2));
 }
+
+/// The scheduler of Kubernetes 1.34 left `db` without a node in 6 of 10 trials in which `web` came first.
+#[test]
+fn an_answer_does_not_rely_on_which_of_equal_nodes_comes_first() {
+    for with_disk in [1, 2] {
+        let mut spec = cores("3");
+        spec["nodeSelector"] = serde_json::json!({"disk": "ssd"});
+        let mut cluster =
+            Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0"]).deploy("db", spec, &["a-0"]);
+        for node in [0, with_disk] {
+            cluster.items[node]["metadata"]["labels"]["disk"] = "ssd".into();
+        }
+        assert_eq!(answer(&cluster.place(), "lose a-0").1, Some(1), "the disk is in a-{with_disk}");
+    }
+}
+
+#[test]
+fn a_budget_counts_only_pods_that_are_ready_and_is_quoted_as_it_is_written() {
+    let upgraded = |ready: &str, available| {
+        let mut cluster = Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0", "a-1", "a-2"]);
+        cluster.items[5]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": ready}]);
+        answer(&cluster.with_budget("web", available).place(), "upgrade").0
+    };
+    assert!(upgraded("True", 2).starts_with("Yes"));
+    let end = "1 of 2 copies stays up, and it asks for 2. 1 pod is not ready, and does not count.";
+    assert!(upgraded("False", 2).ends_with(end), "{}", upgraded("False", 2));
+    assert!(upgraded("True", 5).ends_with("2 of 3 copies stay up, and it asks for 5."));
+}
+
+#[test]
+fn a_zone_keeps_a_node_that_takes_pods_when_the_cluster_shrinks() {
+    for (cordoned, name) in [(2, "b-0"), (3, "b-1")] {
+        let mut cluster = Cluster::with(&["a", "b"], 2).deploy("web", cores("3"), &["a-0"]);
+        cluster.items[cordoned]["spec"]["unschedulable"] = true.into();
+        let ended = cluster.place().run("ask shrink --keep zone --format json -f cluster.json");
+        let answer: Value = serde_json::from_str(&ended.output).unwrap();
+        assert_eq!(answer["cases"][0]["groups"][0]["names"], serde_json::json!(["a-1", name]));
+    }
+}
+
+#[test]
+fn memory_in_decimal_units_fills_a_node_exactly() {
+    let fit = |memory: &str| {
+        let spec =
+            serde_json::json!({"containers": [{"name": "c", "resources": {"requests": {"memory": memory}}}]});
+        let mut cluster = Cluster::with(&["a"], 1).deploy("web", spec, &["a-0"]);
+        cluster.items[0]["status"]["allocatable"]["memory"] = "1G".into();
+        cluster.place().run("ask fit web -f cluster.json").output
+    };
+    for (memory, more) in [("100M", 9), ("125M", 7), ("10M", 99), ("100001k", 8)] {
+        assert!(fit(memory).starts_with(&format!("Yes: {more} more copies")), "{}", fit(memory));
+    }
+    assert!(fit("100M").contains("a-0 lacks 95.368 MiB of memory"), "{}", fit("100M"));
+}
+
+#[test]
+fn answers_say_which_nodes_are_never_lost_and_when_the_control_plane_loses_its_majority() {
+    let lose = |servers: &[usize]| {
+        let mut cluster = Cluster::with(&["a", "b", "c", "d"], 2).deploy("web", cores("1"), &["b-1"]);
+        cluster.items[7]["metadata"]["labels"] = serde_json::json!({});
+        for node in servers {
+            cluster.items[*node]["metadata"]["labels"]["node-role.kubernetes.io/control-plane"] = "".into();
+        }
+        cluster.place().run("ask lose --each zone -f cluster.json").output
+    };
+    assert!(lose(&[0, 2, 3]).contains("it has no majority without zone b."));
+    let spread = lose(&[0, 2, 4]);
+    assert!(!spread.contains("majority") && spread.contains("the node d-1 has no label zone"), "{spread}");
+}
+
+#[test]
+fn answers_say_what_they_leave_out_about_a_daemon_set() {
+    let pending = |amount: &str, topology: &str| {
+        let (labels, mut near, mut agent) = (serde_json::json!({"app": "agent"}), cores("1"), cores(amount));
+        near["affinity"]["podAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] =
+            serde_json::json!([{"labelSelector": {"matchLabels": labels}, "topologyKey": topology}]);
+        agent["nodeSelector"] = serde_json::json!({"kubernetes.io/hostname": "a-0"});
+        let mut cluster = Cluster::with(&["a"], 2).deploy("agent", agent, &[]).deploy("web", near, &["a-0"]);
+        cluster.items[2]["kind"] = "DaemonSet".into();
+        cluster.place().run("ask pending -f cluster.json").output
+    };
+    let (host, zone) = ("kubernetes.io/hostname", "topology.kubernetes.io/zone");
+    assert!(!pending("1", host).contains("cluster.json:"), "{}", pending("1", host));
+    assert!(pending("1", zone).contains("pods of a DaemonSet in the same zone"));
+    assert!(pending("5", host).contains("agent has no room on the node a-0"));
+}

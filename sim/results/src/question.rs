@@ -95,7 +95,7 @@ pub struct Variant {
     events: Vec<FaultEvent>,
     /// More copies of a kind. They take nobody's room.
     more: Option<(usize, u64)>,
-    /// Order 0 is that of the plan. In all of them, higher priorities come first.
+    /// Order 0 is that of the plan; the others also draw one of equally good nodes. In all of them, higher priorities come first.
     order: u64,
 }
 
@@ -183,7 +183,7 @@ impl<'a> Cluster<'a> {
             let more = Job { arrives: CHANGE, runs: None, estimate: None, entry, kind: kind as u32 };
             jobs.extend(std::iter::repeat_n(more, copies as usize));
         }
-        workload.drawn = Some(jobs.into());
+        (workload.drawn, workload.draws_ties) = (Some(jobs.into()), variant.order > 0);
         plan
     }
 
@@ -244,15 +244,21 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    /// Puts jobs into groups that belong together and have the same trouble, the largest first.
-    fn groups(&self, outcome: &JobsOutcome, jobs: impl IntoIterator<Item = usize>) -> Vec<Group> {
-        let kinds = self.workload().kinds.len();
-        let (mut copies, mut numbers) = (vec![0; kinds], Vec::with_capacity(outcome.jobs.len()));
+    /// How many copies each kind has, and for each job which copy of its kind it is.
+    fn copies(&self, outcome: &JobsOutcome) -> (Vec<usize>, Vec<usize>) {
+        let (mut copies, mut numbers) = (vec![0; self.workload().kinds.len()], Vec::new());
         for record in &outcome.jobs {
             let copies = &mut copies[record.job.kind as usize];
             numbers.push(*copies);
             *copies += 1;
         }
+        (copies, numbers)
+    }
+
+    /// Puts jobs into groups that belong together and have the same trouble, the largest first.
+    fn groups(&self, outcome: &JobsOutcome, jobs: impl IntoIterator<Item = usize>) -> Vec<Group> {
+        let kinds = self.workload().kinds.len();
+        let (copies, numbers) = self.copies(outcome);
         let by_kind = jobs.into_iter().into_group_map_by(|job| outcome.jobs[*job].job.kind as usize);
         let mut groups: IndexMap<(String, String), Group> = IndexMap::new();
         for (kind, jobs) in by_kind.into_iter().sorted() {

@@ -24,6 +24,8 @@ pub struct Directory {
     pub owners: BTreeMap<String, Owner>,
     /// Kinds of objects that could change answers, but of which there are none.
     pub missing: Vec<String>,
+    /// The resources that are known to be counted in MiB.
+    pub in_mebibytes: BTreeSet<String>,
 }
 
 /// What pods belong to, such as a Deployment.
@@ -39,6 +41,8 @@ pub struct Owner {
     pub labels: Labels,
     /// The names of its pods, as far as they have any. Those that run come first, in the order of [`Kind::running`](huddle_problem::workload::Kind).
     pub pods: Vec<String>,
+    /// The positions of those that run, but are not ready.
+    pub not_ready: Vec<usize>,
     /// The disruption budgets that cover these pods, each with how many of all its pods must stay up. One that covers this object and no
     /// other has the name of the object.
     pub budgets: BTreeMap<String, u64>,
@@ -82,7 +86,7 @@ impl Directory {
         Self {
             nodes: container.nodes().map(labels).collect(),
             owners: kinds.map(|kind| (kind.name.to_string(), owner(kind))).collect(),
-            missing: Vec::new(),
+            ..Self::default()
         }
     }
 

@@ -117,7 +117,9 @@ fn convert(sources: &[Source], name: &str, interest: Interest) -> Result<(Adopte
     let workload = kinds::gather(&objects, interest, &mut cluster, &mut notices);
     let rules = rules::of_all(&workload, &mut cluster, &objects, &mut notices);
     let text = page::write(name, sources, &cluster, &workload.kinds, &rules, &mut notices);
+    let bytes = cluster.resources.into_iter().filter(|(resource, _)| quantity::is_bytes(resource));
     let mut directory = Directory {
+        in_mebibytes: bytes.map(|(_, name)| name).collect(),
         nodes: cluster.nodes.into_iter().map(|node| node.labels).collect(),
         owners: workload.kinds.into_iter().map(|kind| (kind.name, kind.owner)).collect(),
         missing: objects.missing(),

@@ -108,7 +108,9 @@ impl Answer {
 pub(super) fn nearest(refusal: &Refusal, cluster: &Cluster) -> Vec<String> {
     let resources = &cluster.workload().resources;
     let lacks = |(resource, amount): &(usize, u64)| {
-        format!("{} {}", (in_units(*amount) * 1e3).ceil() / 1e3, resources[*resource].name)
+        let name = &*resources[*resource].name;
+        let unit = if cluster.directory.in_mebibytes.contains(name) { " MiB of" } else { "" };
+        format!("{}{unit} {name}", (in_units(*amount) * 1e3).ceil() / 1e3)
     };
     let text = |Miss { node, obstacle, lacks: missing }: &Miss| {
         let node = cluster.container().name(*node);

@@ -41,7 +41,20 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
             " Until the lost nodes are deleted, topology spread constraints hold back up to {pods}."
         );
     }
+    sentence.extend(places.iter().find_map(|(name, nodes)| without_majority(cluster, name, nodes)));
     Ok(cluster.answer(["lose", "lost"], sentence, cases, &alike))
+}
+
+/// Says so if no more than half of the control plane is left without these nodes. Its etcd then stops, unless that runs elsewhere.
+fn without_majority(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -> Option<String> {
+    let is_control_plane = |node: &ContainerId| cluster.directory.is_control_plane(node.index());
+    let all = cluster.container().nodes().filter(is_control_plane).count();
+    let lost = nodes.iter().copied().unique().filter(is_control_plane).count();
+    (lost > 0 && 2 * lost >= all).then(|| {
+        format!(
+            " This assumes that the control plane still works, although it has no majority without {name}."
+        )
+    })
 }
 
 /// The name of the number that [`held_back`] finds.
@@ -71,7 +84,7 @@ fn sentence(cases: &[Case]) -> String {
     };
     let Some((worst, others)) = bad.as_slice().split_first() else {
         return match cases {
-            [case] if case.numbers["pods"] == 0 => format!("Yes: no pod runs on {}.", case.about),
+            [case] if case.numbers["pods"] == 0 => format!("Yes: {}, no pod has to move.", is_lost(case)),
             [case] if case.numbers["pods"] == 1 => {
                 format!("Yes: {}, 1 pod stops and runs again.", is_lost(case))
             }

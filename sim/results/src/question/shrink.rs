@@ -8,18 +8,22 @@ use std::io;
 
 use fixedbitset::FixedBitSet;
 use huddle_problem::model::{Composition, ContainerId, Enforce, RequestId};
+use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
+use huddle_problem::workload::refusal::TAINT;
 use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::{Answer, Case, Cluster, Group, ORDERS, Variant, displaced};
 
-/// Finds nodes that can go together. One node of each of the places in `keep` stays, and so does the control plane.
+/// Finds nodes that can go together. One node of each of the places in `keep` stays, if possible one without a taint. So does the
+/// control plane.
 ///
 /// # Errors
 /// When the question was interrupted.
 pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer> {
     let before = cluster.run(&Variant::default())?;
+    let keep = &keep.iter().map(|place| without_taints(cluster, place)).collect_vec();
     let needs = Needs::new(cluster, &before);
     let nodes = cluster.container().nodes().filter(|node| !needs.stay.contains(node.index()));
     let nodes = nodes.sorted_by_cached_key(|node| (needs.used(&before, *node), Reverse(*node)));
@@ -48,12 +52,24 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
         0 => " Fewer are not enough.".to_owned(),
         more => format!(" At least {least} are needed, so at best {more} more could go."),
     };
+    if let nodes @ 1.. = needs.stay.count_ones(..) as u64 {
+        sentence += &format!(" The control plane keeps its {}.", counted(nodes, "node"));
+    }
     let names = gone.iter().map(|node| cluster.container().name(*node).to_owned()).sorted().collect();
     let (count, total) = (gone.len() as u64, all as u64);
     let group = Group { of: "nodes".to_owned(), count, total, names, ..Group::default() };
     let numbers = [("nodes", all), ("needed", left), ("bound", least)];
     let case = Case::new("cluster", true, &numbers, vec![group], Variant::without(&gone));
     Ok(cluster.answer(["shrink", "not needed"], sentence, vec![case], &[true; ORDERS as usize]))
+}
+
+/// The nodes that have no taint and are not cordoned, or all if there are none.
+fn without_taints(cluster: &Cluster, nodes: &[ContainerId]) -> Vec<ContainerId> {
+    let container = cluster.container();
+    let taints = container.attributes().filter(|name| name.starts_with(TAINT)).collect_vec();
+    let is_open = |node: &ContainerId| taints.iter().all(|taint| container.attribute(*node, taint).is_none());
+    let open = nodes.iter().copied().filter(is_open).collect_vec();
+    if open.is_empty() { nodes.to_vec() } else { open }
 }
 
 /// Whether everything runs without these nodes, in whatever order pods are placed.

@@ -69,7 +69,7 @@ impl Copies {
 }
 
 /// Takes `at_once` nodes down at a time, until each was down once, and counts the copies that stay up. The pods of a node stop together, and
-/// start elsewhere if there is room. Pods that waited before count once they run.
+/// start elsewhere if there is room. Pods that waited before count once they run; those that are not ready never do.
 ///
 /// Each order of pods has another order of nodes. In a large cluster, these seldom bring the nodes of one workload together. So the
 /// start with the nodes that have most of its copies counts, too.
@@ -122,7 +122,7 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     let gone: u64 = owners().map(|copies| copies.all.saturating_sub(copies.last)).sum();
     let has_budgets = all.values().any(|copies| copies.budget.is_some());
     let well = if has_budgets { "no disruption budget is broken" } else { "all pods run again" };
-    let sentence = match (budgets, gone) {
+    let mut sentence = match (budgets, gone) {
         (0, 0) if down == 0 => format!("Yes: {well}, and every workload always has a copy up."),
         (0, 0) => {
             let (workloads, verb) =
@@ -142,6 +142,11 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
                 "No: the disruption budget {of}{first} is broken{more}: {up} of {all} {verb} up, and it asks for {least}."
             )
         }
+    };
+    sentence += &match cluster.directory.owners.values().map(|owner| owner.not_ready.len()).sum() {
+        0 => String::new(),
+        1 => " 1 pod is not ready, and does not count.".to_owned(),
+        pods => format!(" {pods} pods are not ready, and do not count."),
     };
     let yes = budgets == 0 && gone == 0;
     let group = |(owner, copies): (&String, &Copies)| {
@@ -170,7 +175,10 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
     let mut all: IndexMap<String, Copies> = IndexMap::new();
     // What stops at a moment stops before anything starts again.
     let mut turns: Vec<(Nanos, i64, u32)> = Vec::new();
-    let stays = stays(outcome).filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started);
+    let (_, numbers) = cluster.copies(outcome);
+    let is_ready = |job: u32| !cluster.owner(kind_of(job)).not_ready.contains(&numbers[job as usize]);
+    let stays =
+        stays(outcome).filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started && is_ready(stay.job));
     for Stay { job, started, ended, places, .. } in stays.sorted_by_key(|stay| stay.job) {
         for (position, (name, budget)) in groups[kind_of(job)].iter().enumerate().filter(|_| started < CHANGE)
         {

@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
-use super::object::{Labels, Machine, NodeTerm, NodeTerms, Object, PORT, PodSpec, Taint, has_all};
+use super::object::{
+    Labels, Machine, NodeTerm, NodeTerms, Object, PORT, PodSpec, Taint, has_all, is_not_ready,
+};
 use super::objects::Objects;
 use super::quantity::{Amounts, Quantity};
 
@@ -94,11 +96,8 @@ pub(super) struct Cluster<'o> {
 
 impl<'o> Cluster<'o> {
     pub fn new(objects: &'o Objects, notices: &mut Vec<String>) -> Self {
-        // Nodes without a word about it, as in manifests, count as ready.
-        let (ready, others): (Vec<_>, Vec<_>) = objects.machines.values().partition(|machine| {
-            let ready = machine.status.conditions.iter().find(|condition| condition.r#type == "Ready");
-            ready.is_none_or(|condition| condition.status == "True")
-        });
+        let (ready, others): (Vec<_>, Vec<_>) =
+            objects.machines.values().partition(|machine| !is_not_ready(&machine.status.conditions));
         if let [Object { metadata, place, .. }, more @ ..] = &others[..] {
             let more = if more.is_empty() { String::new() } else { format!(", and {} more", more.len()) };
             notices.push(format!("{place}: the node {} is not ready and left out{more}", metadata.name));

@@ -8,7 +8,7 @@ use itertools::{Itertools, chain};
 use super::Interest;
 use super::admission::HASH;
 use super::cluster::{Cluster, Node};
-use super::object::{Controller, Object, PORT, Pod, PodSpec, Taint};
+use super::object::{Controller, Object, PORT, Pod, PodSpec, Taint, is_not_ready};
 use super::objects::{Identity, Objects, identity};
 use super::owners::{Family, families, without_hash};
 use super::quantity::{Amounts, Quantity};
@@ -100,7 +100,7 @@ pub(super) fn gather<'o>(
     for (number, (owner, mut family)) in families.into_iter().enumerate() {
         let owner @ [kind, _, name] = &owner;
         if kind == "DaemonSet" || kind == "Node" {
-            fixed.extend(place_fixed(&family, cluster));
+            fixed.extend(place_fixed((name, &family), cluster, notices));
             // Those that wait are like any other pods. Their affinity names their node.
             family.pods.retain(|pod| !pod.spec.is_bound());
             family.controller = None;
@@ -147,7 +147,11 @@ fn demand(pod: &Pod) -> Amounts {
 }
 
 /// Takes what pods need off the nodes that they never leave. Returns those nodes, for each run of pods that are alike.
-fn place_fixed<'o>(family: &Family<'o>, cluster: &mut Cluster) -> Vec<(&'o Pod, Vec<usize>)> {
+fn place_fixed<'o>(
+    (name, family): (&str, &Family<'o>),
+    cluster: &mut Cluster,
+    notices: &mut Vec<String>,
+) -> Vec<(&'o Pod, Vec<usize>)> {
     let template = family.model();
     // Such pods tolerate what Kubernetes itself finds wrong with a node.
     let bears = |taint: &Taint| {
@@ -157,10 +161,18 @@ fn place_fixed<'o>(family: &Family<'o>, cluster: &mut Cluster) -> Vec<(&'o Pod, 
     let has_room = |node: &Node| {
         needs.iter().all(|(name, amount)| node.amounts.get(name).is_none_or(|has| has.0 >= amount.0))
     };
-    let gets_one =
-        |node: &Node| node.is_selected_by(&template.spec) && node.taints.iter().all(bears) && has_room(node);
+    let gets_one = |node: &Node| node.is_selected_by(&template.spec) && node.taints.iter().all(bears);
     let placed: Vec<(&Pod, usize)> = match &family.pods[..] {
-        [] => cluster.nodes.iter().positions(gets_one).map(|node| (template, node)).collect(),
+        [] => {
+            let nodes = cluster.nodes.iter().positions(gets_one);
+            let (open, full): (Vec<_>, Vec<_>) = nodes.partition(|node| has_room(&cluster.nodes[*node]));
+            notices.extend(full.first().map(|first| {
+                let (place, first) = (&template.place, cluster.nodes[*first].name);
+                let more = if full.len() == 1 { String::new() } else { format!(" and {} more", full.len() - 1) };
+                format!("{place}: {name} has no room on the node {first}{more}: its pod would wait there, and is left out")
+            }));
+            open.into_iter().map(|node| (template, node)).collect()
+        }
         pods => pods.iter().filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?))).collect(),
     };
     for (pod, node) in &placed {
@@ -291,6 +303,10 @@ fn kinds_of<'o>(
             name: name.to_owned(),
             labels: labels.map(|(key, value)| (key.clone(), value.clone())).collect(),
             pods: made.map(|replica| replica.pod.metadata.name.clone()).collect(),
+            not_ready: replicas
+                .iter()
+                .positions(|it| it.node.is_some() && is_not_ready(&it.pod.status.conditions))
+                .collect(),
             budgets: BTreeMap::new(),
             is_planned: count == 0,
             counts_lost_nodes: spreads.any(|spread| spread.is_hard() && spread.counts_tainted_nodes()),
@@ -363,11 +379,12 @@ fn keep_budgets(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>
             .map_or_else(|| format!("pdb/{} -n {}", metadata.name, metadata.namespace()), Owner::to_string);
         let covered = kinds.iter_mut().filter(|kind| is_covered(&kind.owner)).collect_vec();
         let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
-        let spare = match (&spec.min_available, &spec.max_unavailable) {
-            (Some(least), _) => pods.saturating_sub(least.of(pods)),
-            (None, Some(most)) => most.of(pods).min(pods),
+        let wanted = match (&spec.min_available, &spec.max_unavailable) {
+            (Some(least), _) => least.of(pods),
+            (None, Some(most)) => pods.saturating_sub(most.of(pods)),
             (None, None) => continue,
         };
+        let spare = pods.saturating_sub(wanted);
         if covered.len() > 1 {
             let is_split = covered.iter().map(|kind| kind.family).all_equal();
             let (name, covers) =
@@ -378,20 +395,19 @@ fn keep_budgets(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>
         }
         for kind in covered {
             let least = kind.owner.budgets.entry(about.clone()).or_default();
-            *least = (*least).max((pods - spare) as u64);
+            *least = (*least).max(wanted as u64);
             kind.available = kind.available.max(kind.replicas.saturating_sub(spare));
         }
     }
 }
 
-/// What runs has room: where the amounts say otherwise, they are rounded, or the node has shrunk since.
+/// What runs has room: where the amounts say otherwise, the node has shrunk since.
 fn make_room(kinds: &[Kind], cluster: &mut Cluster) {
     let mut used: HashMap<(usize, &String), i128> = HashMap::new();
     for kind in kinds {
         for (node, (resource, amount)) in kind.running.iter().cartesian_product(&kind.requests) {
-            // Scenarios have demands that are rounded up, see `Quantity::shown`.
             let used = used.entry((*node, resource)).or_default();
-            *used += amount.rounded_up(resource).0;
+            *used += amount.0;
             let has = cluster.nodes[*node].amounts.entry(resource.clone()).or_default();
             has.0 = has.0.max(*used);
         }

@@ -66,7 +66,7 @@ objects! {
     }
     Reference { kind: String, name: String, controller: bool }
     StatusCondition { r#type: String, status: String }
-    Phase { phase: String }
+    Phase { phase: String, conditions: Vec<StatusCondition> }
 
     MachineSpec { taints: Vec<Taint>, unschedulable: bool }
     MachineStatus { allocatable: Amounts, capacity: Amounts, conditions: Vec<StatusCondition> }
@@ -206,6 +206,11 @@ impl Metadata {
     pub fn controller(&self) -> Option<&Reference> {
         self.owner_references.iter().find(|owner| owner.controller)
     }
+}
+
+/// Whether a node or a pod says that it is not ready. Those without a word about it, as in manifests, count as ready.
+pub(super) fn is_not_ready(conditions: &[StatusCondition]) -> bool {
+    conditions.iter().any(|condition| condition.r#type == "Ready" && condition.status != "True")
 }
 
 /// Whether all wanted labels are there, with their values.

@@ -19,7 +19,7 @@ const BINARY: [&str; 6] = ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
 const DECIMAL: [&str; 10] = ["n", "u", "m", "k", "M", "G", "T", "P", "E", ""];
 const DECIMAL_FACTORS: [f64; 10] = [1e-9, 1e-6, 1e-3, 1e3, 1e6, 1e9, 1e12, 1e15, 1e18, 1.0];
 
-const MIB: f64 = 1_048_576.0;
+const MIB: i128 = 1 << 20;
 
 impl Quantity {
     /// One core, byte or unit.
@@ -40,23 +40,16 @@ impl Quantity {
         })
     }
 
-    /// The amount that a demand becomes, see [`Quantity::shown`].
-    pub fn rounded_up(self, resource: &str) -> Self {
-        match is_bytes(resource) {
-            true => Self((self.shown(resource, false) * MIB * 1000.0).ceil() as i128),
-            false => self,
-        }
-    }
-
-    /// The number as scenarios have it: memory and storage in MiB, everything else as it is counted. Of what a node has,
-    /// `is_supply`, parts of a MiB are left out; a demand is rounded up to the next thousandth.
+    /// The number as scenarios have it: memory and storage in MiB, everything else as it is counted. Scenarios count in millionths, and a
+    /// millionth of a MiB is about a byte. What a node has, `is_supply`, is rounded up and a demand down, so that all fits that fits in the
+    /// cluster, such as two pods of `500M` on a node of `1G`.
     pub fn shown(self, resource: &str, is_supply: bool) -> f64 {
-        let number = self.0 as f64 / 1000.0;
-        match is_bytes(resource) {
-            true if is_supply => (number / MIB).floor(),
-            true => (number / MIB * 1000.0).ceil() / 1000.0,
-            false => number,
+        if !is_bytes(resource) {
+            return self.0 as f64 / 1000.0;
         }
+        let millionths =
+            self.0.saturating_mul(1000).saturating_add(if is_supply { MIB - 1 } else { 0 }) / MIB;
+        millionths as f64 / 1e6
     }
 }
 
@@ -112,10 +105,10 @@ mod tests {
     }
 
     #[test]
-    fn no_rounding_makes_room() {
+    fn rounding_takes_no_room_away() {
         let memory = |text: &str, is_supply| Quantity::parse(text).unwrap().shown("memory", is_supply);
-        assert_eq!(memory("32886000Ki", true), 32_115.0);
-        assert_eq!(memory("64M", false), 61.036);
-        assert_eq!(memory("64Mi", false), 64.0);
+        assert_eq!(memory("32886000Ki", true), 32_115.234_375);
+        assert_eq!([memory("64M", false), memory("64M", true)], [61.035_156, 61.035_157]);
+        assert_eq!([memory("64Mi", false), memory("64Mi", true)], [64.0; 2]);
     }
 }

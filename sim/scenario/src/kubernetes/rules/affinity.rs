@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{Writer, condition};
 use crate::directory::Owner;
-use crate::kubernetes::cluster::{HOSTNAME, current};
+use crate::kubernetes::cluster::{HOSTNAME, current, short};
 use crate::kubernetes::object::{Affinity, Labels, PodTerm, PreferredPods, Selector};
 use crate::kubernetes::objects::NAMESPACE_NAME;
 
@@ -59,12 +59,15 @@ impl Writer<'_, '_> {
     }
 
     fn notice(&mut self, sentence: &str) {
-        self.notices.push(format!("{}: {}: {sentence}", self.kind.place, self.kind.name));
+        let notice = format!("{}: {}: {sentence}", self.kind.place, self.kind.name);
+        if self.notices.last() != Some(&notice) {
+            self.notices.push(notice);
+        }
     }
 
     /// The kinds that all of these terms select. If they also select pods that never leave their nodes: whether each node is near one of
     /// those, by the topology of `term`.
-    fn selected(&self, all: &[&PodTerm], term: &PodTerm) -> (Vec<usize>, Option<Vec<bool>>) {
+    fn selected(&mut self, all: &[&PodTerm], term: &PodTerm) -> (Vec<usize>, Option<Vec<bool>>) {
         let own = &self.kind.owner.namespace;
         let is_selected = |namespace: &str, labels: &Labels| {
             all.iter().all(|term| self.selects(term, own, namespace, labels))
@@ -72,18 +75,28 @@ impl Writer<'_, '_> {
         let kinds = self.kinds_where(|kind| is_selected(&kind.owner.namespace, &kind.owner.labels));
         let fixed = self.workload.fixed.iter();
         let fixed = fixed.filter(|(pod, _)| is_selected(pod.metadata.namespace(), &pod.metadata.labels));
-        (kinds, self.near(fixed.flat_map(|(_, nodes)| nodes), term))
+        let nodes: Vec<usize> = fixed.flat_map(|(_, nodes)| nodes).copied().collect();
+        (kinds, self.near(&nodes, term))
     }
 
     /// Whether each node is near one of these, by the topology of a term; `None` if none is.
-    fn near<'n>(&self, nodes: impl IntoIterator<Item = &'n usize>, term: &PodTerm) -> Option<Vec<bool>> {
+    fn near(&mut self, nodes: &[usize], term: &PodTerm) -> Option<Vec<bool>> {
         let label = current(&term.topology_key);
         let domains: BTreeSet<_> =
-            nodes.into_iter().filter_map(|node| self.cluster.nodes[*node].labels.get(label)).collect();
-        let near = || {
-            self.cluster.which(|node| node.labels.get(label).is_some_and(|domain| domains.contains(domain)))
-        };
-        (!domains.is_empty()).then(near)
+            nodes.iter().filter_map(|node| self.cluster.nodes[*node].labels.get(label)).collect();
+        if domains.is_empty() {
+            return None;
+        }
+        let near =
+            self.cluster.which(|node| node.labels.get(label).is_some_and(|domain| domains.contains(domain)));
+        let own: BTreeSet<&usize> = nodes.iter().collect();
+        if near.iter().enumerate().any(|(node, is_near)| *is_near && !own.contains(&node)) {
+            self.notice(&format!(
+                "its place depends on pods of a DaemonSet in the same {}; here, they still count after their nodes are lost",
+                short(label)
+            ));
+        }
+        Some(near)
     }
 
     /// Whether a term of a pod in the namespace `own` selects pods of a namespace that have these labels.
