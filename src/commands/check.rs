@@ -63,7 +63,8 @@ Jobs:
   no time but arrive in any order, since reservations last for a time. With
   --losses, a message is lost or arrives very late. If a crash splits the
   network, each side may run a job until a lease after the sides are joined,
-  unless it is at_most_once. Use few nodes and reach: 1.
+  unless it is at_most_once. A single crash may lose a job only at its entry,
+  before that has handed it over. Use few nodes and reach: 1.
 
 Clusters:
   For entities among nodes that elect their leaders, the check explores the

@@ -94,6 +94,35 @@ fn no_crash_among_the_first_states_breaks_a_promise() {
     }
 }
 
+/// The job arrives at either node, and the other one can get it before the first hello.
+#[test]
+fn a_crash_loses_no_job_that_was_handed_over() {
+    let mut plan = plan(container(2, &[(0, 1)]), 1, 1);
+    for rule in ["rank", "0 - rank"] {
+        plan.workload_mut().rule = Rule::Formula(Box::new(Expression::parse(rule).expect("it is a formula")));
+        let settings =
+            Settings { faults: FaultBudget { crashes: 1, ..FaultBudget::default() }, ..Settings::default() };
+        let checked = Registry::default().check(&plan, &settings, &Control::default());
+        let checked = checked.expect("it can be checked");
+        assert_eq!(checked.finding, Finding::Holds, "{:#?}", checked.story);
+    }
+}
+
+#[test]
+fn the_coordinator_of_a_group_can_move_without_breaking_a_promise() {
+    let text = "version: 1\nname: group\ncontainer: {nodes: {A: {cpu: 0}, B: {cpu: 2}}, edges: [[A, B]]}
+resources: {cpu: {}}\nbidding: {strategy: {contract_net: {reach: 1}}}\nrun: {seed: 1}
+workload: {jobs: {j: {demand: {cpu: 1}, where: [{diff: {}}]}}, arrivals: {interval: 0ms}, until: {jobs: 2}}";
+    let faults = FaultBudget { losses: 1, crashes: 1, restarts: true, ..FaultBudget::default() };
+    let settings = Settings { faults, seed: 1, ..Settings::default() };
+    let checked = Registry::default().check(
+        &crate::support::plan_of_text("group", text),
+        &settings,
+        &Control::default(),
+    );
+    assert_eq!(checked.expect("it can be checked").finding, Finding::Holds);
+}
+
 #[test]
 fn after_a_restart_has_joined_two_sides_they_keep_one_copy_of_a_job() {
     for at_most_once in [false, true] {

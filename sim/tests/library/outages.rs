@@ -52,6 +52,17 @@ fn a_node_that_is_cut_off_or_returns_takes_no_job_from_the_others() {
 }
 
 #[test]
+fn a_node_that_crashes_again_right_after_its_restart_loses_no_job() {
+    let text = "container: {nodes: {A: {cpu: 2}, B: {cpu: 0}}, edges: [[A, B]]}
+network: {latency: {uniform: [1ms, 50ms]}}
+resources: {cpu: {}}
+workload: {jobs: {a: {demand: {cpu: 0.001}}}, arrivals: {interval: 20ms}, until: {jobs: 150}}
+bidding: {strategy: {contract_net: {reach: 1}}}
+events: [{at: 2s, crash: A, lasts: 100ms}, {at: 2200ms, crash: A, lasts: 1s}]";
+    (0..30).for_each(|seed| drop(run(text, seed)));
+}
+
+#[test]
 fn after_a_long_cut_each_job_runs_once_and_where_it_ran_before() {
     for seed in 0..10 {
         let text = format!(

@@ -94,7 +94,7 @@ impl Screen<'_> {
             }
             Finding::Converges => "every run ends, with the same outcome",
             Finding::Holds if faults.crashes > 0 => {
-                "every job is placed whole and once (once on each side of a split), or not at all; nodes never give more than they have"
+                "every job is placed whole and once (once on each side of a split), or not at all; a single crash loses no job that was handed over; nodes never give more than they have"
             }
             Finding::Holds => {
                 "every job is placed whole and once, or not at all; nodes never give more than they have"

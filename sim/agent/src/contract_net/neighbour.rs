@@ -307,13 +307,14 @@ impl Step<'_> {
         zones[self.id_of(neighbour).index()] != zones[self.node.id.index()]
     }
 
-    /// Whether enough neighbours have confirmed this list of jobs, one of them on the way out of the zone.
+    /// Whether enough neighbours have confirmed this list of jobs, one of them on the way out of the zone. Those that were not heard yet
+    /// count until they are lost. Otherwise a node that has just started would need no guard at all.
     pub(super) fn is_guarded(&self, list: u32, guards: usize, but: Option<usize>) -> bool {
         let depth = self.depth(None);
         let list = list.max(self.node.deeper_since);
         let knows = |other: &Neighbour| other.confirmed.list >= list;
         let up = self.node.neighbours.iter().enumerate();
-        let up = up.filter(|(position, other)| other.is_up() && Some(*position) != but);
+        let up = up.filter(|(position, other)| !other.is_lost && Some(*position) != but);
         let is_way_out =
             |(position, other): &(usize, &Neighbour)| other.depth < depth || self.is_outside(*position);
         let mut way_out = up.clone().filter(is_way_out).peekable();

@@ -148,7 +148,7 @@ impl State<'_> {
     /// What is wrong if the run can end here. What was held back may also never arrive.
     fn wrong_end(&self) -> Option<String> {
         let can_end = self.timers.is_empty() && self.is_quiet();
-        can_end.then(|| self.promises.wrong_end(self.faults.crashes > 0))?
+        can_end.then(|| self.promises.wrong_end(self.faults.crashes))?
     }
 }
 
@@ -315,11 +315,24 @@ impl<'a> Model for Jobs<'a> {
     }
 
     fn refute(&mut self, way: &[usize], (last, broken): Self::Violation, checked: &mut Checked) {
-        let mut state = self.started();
+        let (mut state, mut lines) = (self.started(), Vec::new());
         for position in way.iter().chain(&last) {
             let event = self.events(&state)[*position];
-            checked.story.push(self.in_words(&state, event));
+            lines.push((matches!(event, Event::Timer(_)), self.in_words(&state, event)));
             self.apply(&mut state, event);
+        }
+        // Hellos go on for several leases, and would bury the rest.
+        for alike in lines.chunk_by(|(one, _), (other, _)| one == other) {
+            match alike {
+                [(true, first), between @ .., (_, last)] if between.len() > 2 => {
+                    checked.story.extend([
+                        first.clone(),
+                        format!("{} more timers expire", between.len()),
+                        last.clone(),
+                    ]);
+                }
+                _ => checked.story.extend(alike.iter().map(|(_, line)| line.clone())),
+            }
         }
         checked.story.push(broken);
         checked.finding = Finding::Broken;

@@ -5,6 +5,8 @@
 //! - A crash can split the network, and then each side may run the job. A restart that joins the sides gives them a lease.
 //! - If a job has lost one of its nodes, the others may keep their room until their leases end. That gives them two leases.
 //!
+//! A single crash may lose a job only at its entry, before that has let go of it.
+//!
 //! Jobs that may run at most once get no such time, and must not have room on two sides either.
 //!
 //! This is judged from outside, by what nodes report.
@@ -27,6 +29,15 @@ enum Fate {
     IsOver,
 }
 
+/// How far a job has ever come. Unlike its fate, this never goes back when another copy starts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Stage {
+    New,
+    /// Some node has let go of it.
+    HandedOver,
+    Ended,
+}
+
 /// What has become of the jobs and nodes of a run.
 #[derive(Clone)]
 pub struct Promises<'a> {
@@ -38,6 +49,9 @@ pub struct Promises<'a> {
     held: BTreeMap<(u32, ContainerId), Tasks>,
     /// By job.
     fates: SmallVec<[Fate; 8]>,
+    stages: SmallVec<[Stage; 8]>,
+    /// The nodes that look after each job while it waits.
+    keepers: SmallVec<[(u32, ContainerId); 4]>,
     /// By node, its incarnation and whether it is down.
     nodes: SmallVec<[(u16, bool); 4]>,
     /// Until then, a task may have room twice.
@@ -47,7 +61,7 @@ pub struct Promises<'a> {
 /// Leaves out what follows from the states of the nodes.
 impl Hash for Promises<'_> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        (&self.fates, self.settles_until).hash(state);
+        (&self.fates, &self.stages, self.settles_until).hash(state);
         self.nodes.iter().for_each(|(_, is_down)| is_down.hash(state));
     }
 }
@@ -55,7 +69,9 @@ impl Hash for Promises<'_> {
 impl<'a> Promises<'a> {
     pub fn new(workload: &'a Workload, container: &'a Container, jobs: &'a [Job], lease: Nanos) -> Self {
         let (fates, nodes) = (smallvec![Fate::Waits; jobs.len()], smallvec![(0, false); container.len()]);
-        Self { workload, container, jobs, lease, held: BTreeMap::new(), fates, nodes, settles_until: None }
+        let (stages, (held, keepers, settles_until)) =
+            (smallvec![Stage::New; jobs.len()], Default::default());
+        Self { workload, container, jobs, lease, held, fates, stages, keepers, nodes, settles_until }
     }
 
     pub fn is_down(&self, id: ContainerId) -> bool {
@@ -68,6 +84,7 @@ impl<'a> Promises<'a> {
             self.settles_until = self.settles_until.max(Some(now + 2 * self.lease));
         }
         self.held.retain(|(_, node), _| *node != id);
+        self.keepers.retain(|(_, node)| *node != id);
         self.interrupt_jobs();
         self.nodes[id.index()].1 = true;
         self.nodes[id.index()].0
@@ -98,6 +115,8 @@ impl<'a> Promises<'a> {
     /// Enters what a node reports about a job. Returns what that breaks.
     pub fn note(&mut self, id: ContainerId, job: u32, event: &JobEvent) -> Option<String> {
         match event {
+            // The coordinator of a group is no job of the workload.
+            _ if job as usize >= self.jobs.len() => {}
             JobEvent::Reserved(tasks) => {
                 self.held.insert((job, id), tasks.clone());
                 return self.too_much(id).or_else(|| self.twice(id, job));
@@ -109,27 +128,31 @@ impl<'a> Promises<'a> {
             JobEvent::Started(places) => {
                 self.fates[job as usize] = Fate::Runs;
                 // The holder may not know yet that a node has crashed.
-                let has_crashed = |node: ContainerId| self.nodes[node.index()] != (0, false);
                 if !places
                     .iter()
                     .zip(0..)
-                    .all(|(place, task)| has_crashed(place.node) || self.holds(place.node, job, task))
+                    .all(|(place, task)| self.has_crashed(place.node) || self.holds(place.node, job, task))
                 {
                     return Some(format!("job {job} starts although not all of its tasks have room"));
                 }
             }
-            JobEvent::Finished | JobEvent::Refused => self.fates[job as usize] = Fate::IsOver,
-            JobEvent::Arrived
-            | JobEvent::Denied
-            | JobEvent::Interrupted
-            | JobEvent::Waits
-            | JobEvent::LetGo => {}
+            JobEvent::Finished | JobEvent::Refused => {
+                (self.fates[job as usize], self.stages[job as usize]) = (Fate::IsOver, Stage::Ended)
+            }
+            JobEvent::Arrived | JobEvent::Waits if !self.keepers.contains(&(job, id)) => {
+                self.keepers.push((job, id))
+            }
+            JobEvent::LetGo => {
+                self.keepers.retain(|keeper| *keeper != (job, id));
+                self.stages[job as usize] = self.stages[job as usize].max(Stage::HandedOver);
+            }
+            JobEvent::Arrived | JobEvent::Waits | JobEvent::Denied | JobEvent::Interrupted => {}
         }
         None
     }
 
     /// What is wrong with a run that ends here.
-    pub fn wrong_end(&self, has_crashes: bool) -> Option<String> {
+    pub fn wrong_end(&self, crashes: u8) -> Option<String> {
         let sides = self.sides();
         self.fates.iter().zip(0..).find_map(|(fate, job)| {
             let (held, wanted) = (self.tasks_held(job, |_| true), self.kind(job).demands.len());
@@ -143,10 +166,25 @@ impl<'a> Promises<'a> {
                     format!("job {job} does not run, and still has room")
                 }
                 Fate::Runs if held == 0 => format!("job {job} counts as running, but has no room"),
-                Fate::Waits if !has_crashes && !self.may_wait(job) => format!("job {job} waits for ever"),
+                Fate::Waits if crashes == 1 && self.is_lost(job) => format!("job {job} is lost"),
+                Fate::Waits if crashes == 0 && !self.may_wait(job) => format!("job {job} waits for ever"),
                 _ => return None,
             })
         })
+    }
+
+    fn has_crashed(&self, node: ContainerId) -> bool {
+        self.nodes[node.index()] != (0, false)
+    }
+
+    /// Whether nobody looks after a job that waits, although it was accepted and has never ended.
+    fn is_lost(&self, job: u32) -> bool {
+        let must_be_kept = match self.stages[job as usize] {
+            Stage::New => !self.has_crashed(self.jobs[job as usize].entry),
+            Stage::HandedOver => true,
+            Stage::Ended => false,
+        };
+        must_be_kept && self.keepers.iter().all(|(other, _)| *other != job)
     }
 
     /// Whether a job may wait for ever: the workload lets jobs wait, and it is not plain that its entry or a neighbour of that has room.
