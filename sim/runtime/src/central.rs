@@ -293,7 +293,7 @@ impl Central<'_> {
             return self.place_evicted();
         }
         if waits && (self.workload.overtaking || self.fits_empty(kind)) {
-            self.wait(job, false);
+            self.wait(job);
             self.backfill();
             return self.place_evicted();
         }
@@ -338,13 +338,13 @@ impl Central<'_> {
 
     /// A job waits behind those of a higher priority. Among its equals, one that ran comes before those that never did, unless these may
     /// overtake it anyway.
-    fn wait(&mut self, job: usize, has_run: bool) {
+    fn wait(&mut self, job: usize) {
         let priority = self.priority(job as u32);
         if self.workload.overtaking {
             return self.queue.push(job as u32, (self.kind_of(job), priority));
         }
         let equals = self.waiting.entry(Reverse(priority)).or_default();
-        if has_run { equals.push_front(job as u32) } else { equals.push_back(job as u32) }
+        equals.insert(equals.partition_point(|other| *other < job as u32), job as u32);
     }
 
     /// The waiting job whose turn it is, without `overtaking`.
@@ -462,7 +462,7 @@ impl Central<'_> {
         }
     }
 
-    /// Jobs that lose a node are placed again, those that arrived first first. Returns them.
+    /// Jobs that lose a node are placed again, by priority and then in the order of their arrival. Returns them.
     fn change_nodes(&mut self, now: Nanos) -> Vec<usize> {
         let mut leaving = Vec::new();
         while let Some(NodeStep { node, step, .. }) = self.steps.pop_front_if(|step| step.at == now) {
@@ -505,13 +505,9 @@ impl Central<'_> {
     /// Looks for other places for jobs that have lost theirs.
     fn place_again(&mut self, jobs: &[usize]) {
         if self.workload.when_full != WhenFull::Refuse {
-            let mut jobs = jobs.to_vec();
-            if !self.workload.overtaking {
-                jobs.reverse();
-            }
-            jobs.into_iter().for_each(|job| self.wait(job, true));
+            jobs.iter().for_each(|job| self.wait(*job));
         } else {
-            for job in jobs.iter().copied() {
+            for job in jobs.iter().copied().ordered_by_key(|job| Reverse(self.priority(*job as u32))) {
                 match self.start(job) {
                     true => {}
                     // A framework asks for another host.
@@ -539,7 +535,7 @@ impl Central<'_> {
         if std::mem::replace(&mut self.problem, problem) != problem {
             self.instance = Arc::clone(&self.problems[problem as usize]);
             self.scorer = Scorer::new(self.workload, &self.instance, self.seed);
-            self.bids = Bids::new(&self.scorer, self.workload.kinds.len(), &self.rooms);
+            self.bids.forget(&self.scorer, &self.rooms);
             self.tallies = self.scorer.affinities().tallies();
             for (node, tenants) in self.tenants.iter().enumerate() {
                 for job in tenants {

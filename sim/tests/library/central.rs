@@ -131,3 +131,42 @@ fn a_job_that_runs_for_ever_does_not_hide_what_others_held() {
     let refused = scenario([1, 0], "refuse", jobs, "").replace("interval: 1s", "interval: 0s");
     assert_eq!(run(&refused).0.jobs().allocated["cpu"], 1.0);
 }
+
+#[test]
+fn jobs_that_have_lost_their_node_are_served_by_priority_and_then_in_the_order_of_their_arrival() {
+    let jobs = "low: {demand: {cpu: 1}, running: [a]}, high: {demand: {cpu: 1}, running: [a], priority: 1, preempts: false}";
+    for when_full in ["refuse", "wait"] {
+        assert_eq!(run(&scenario([2, 1], when_full, jobs, "{at: 5s, crash: a}")).1, ["waiting", "b at 5 s"]);
+    }
+    let (jobs, events) = (
+        "first: {demand: {cpu: 1}, running: [a]}, second: {demand: {cpu: 1}, running: [b]}",
+        "{at: 5s, crash: a, lasts: 5s}, {at: 6s, crash: b}",
+    );
+    assert_eq!(run(&scenario([1, 1], "wait", jobs, events)).1, ["a at 10 s", "waiting"]);
+}
+
+#[test]
+fn a_higher_priority_does_not_get_the_free_room_of_a_node_that_does_not_bid() {
+    let jobs = "low: {demand: {cpu: 1}, running: [a]}, high: {demand: {cpu: 1}, priority: 1}";
+    let text =
+        scenario([4, 0], "refuse", jobs, "").replace("cpu: 0", "cpu: 0, worth: 1") + "\ncredits: worth";
+    assert_eq!(run(&text).1, ["a at 0 s", "refused: no room"]);
+}
+
+/// With many different amounts of disk, nodes go through so many states that the scheduler forgets their bids on the way.
+#[test]
+fn a_resource_that_is_neither_scarce_nor_scored_changes_no_place() {
+    let places = |disk: u32| {
+        let kind =
+            |number: u32| format!("k{number}: {{demand: {{cpu: 1, disk: {}}}}}", disk * (1 + number.pow(5)));
+        let text = format!(
+            "version: 1\nname: turns\ncontainer: {{pools: {{p: {{count: 120, cpu: 16, disk: 1000000000}}}}}}
+resources: {{cpu: {{}}, disk: {{}}}}\ncredits: least_allocated
+workload: {{jobs: {{{}}}, arrivals: {{interval: 1ms}}, lifetime: 1s, until: {{jobs: 14000}}}}",
+            Vec::from_iter((0..20).map(kind)).join(", ")
+        );
+        let jobs = outcome(&plan_of_text("turns", &text), None).into_jobs().jobs;
+        Vec::from_iter(jobs.iter().map(|job| job.places[0].node))
+    };
+    assert!(places(0) == places(1));
+}

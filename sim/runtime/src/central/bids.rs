@@ -48,6 +48,11 @@ impl Bids {
         bids
     }
 
+    /// Forgets all bids. Nodes keep their turn.
+    pub fn forget(&mut self, scorer: &Scorer, rooms: &[Room]) {
+        *self = Self { next: self.next, ..Self::new(scorer, self.known.len(), rooms) };
+    }
+
     /// Notes what a node has free now.
     pub fn changed(&mut self, node: ContainerId, room: &Room) {
         let next = self.numbers.len() as u32;
@@ -66,7 +71,7 @@ impl Bids {
     /// Makes ready for the bids on a kind.
     fn prepare(&mut self, scorer: &Scorer, kind: usize, rooms: &[Room]) {
         if self.numbers.len() > rooms.len() + FORMER_STATES_MAX {
-            *self = Self::new(scorer, self.known.len(), rooms);
+            self.forget(scorer, rooms);
         }
         let known = &mut self.known[scorer.alike(kind)];
         if scorer.varies_by_job() {

@@ -56,7 +56,8 @@ impl Central<'_> {
         let mut candidate = Candidate { central: self, kind, node };
         let victims = Victims::among(&mut candidate, &lower, workload, |kind| running[kind]);
         self.running = running;
-        victims
+        // A node that has room as it is did not want the job.
+        victims.filter(|victims| !victims.jobs.is_empty())
     }
 
     /// What is lost if these jobs leave; the least is best.
