@@ -202,7 +202,7 @@ fn a_run_that_is_killed_again_and_again_leaves_the_same_files() {
 }
 
 #[test]
-fn only_the_build_that_saved_a_run_resumes_it() {
+fn only_the_build_that_saved_a_run_resumes_it_and_only_from_undamaged_files() {
     let (place, _) = place(0);
     let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/ten-thousand.yaml");
     // One process leaves no children that could change its files while they are copied.
@@ -222,6 +222,13 @@ fn only_the_build_that_saved_a_run_resumes_it() {
         String::from_utf8(ended.stderr).unwrap()
     };
     execute("cp".as_ref(), &["-R", "output", "killed"]);
+    execute("cp".as_ref(), &["-R", "output", "damaged"]);
+    let log = place.path("damaged/ten-thousand/seed1-coalition-virtual.checkpoint/0-of-1/log");
+    let mut bytes = fs::read(&log).unwrap();
+    bytes[14] ^= 1;
+    fs::write(log, bytes).unwrap();
+    let refused = place.run(&format!("{command} -o damaged"));
+    assert!(refused.code == Some(3) && refused.error.contains("log is missing or damaged"), "{refused:?}");
     execute("cp".as_ref(), &[env!("CARGO_BIN_EXE_huddle"), "rebuilt"]);
     let said = execute(&place.path("rebuilt"), &Vec::from_iter(command.split(' ')));
     assert!(!said.contains("resumed from"), "another build may have saved its nodes differently");

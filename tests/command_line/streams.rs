@@ -46,6 +46,15 @@ fn standard_output_to_a_full_disk_ends_with_3() {
     assert!(String::from_utf8_lossy(&output.stderr).contains("cannot write to standard output"));
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+fn a_log_that_cannot_be_written_does_not_stop_a_run() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let full = std::fs::File::options().write(true).open("/dev/full").unwrap();
+    let output = place.huddle_process("run -v --no-charts two.yaml").stderr(full).output().unwrap();
+    assert_eq!(output.status.code(), Some(0));
+}
+
 #[test]
 fn logs_are_optional_and_go_to_standard_error() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);

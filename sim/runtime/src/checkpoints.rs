@@ -152,6 +152,8 @@ impl Checkpoints {
 }
 
 fn forget(folder: &Path) -> io::Result<()> {
+    // Without its key, a folder that is only half removed is not resumed from.
+    let _ = fs::remove_file(folder.join(KEY));
     if folder.exists() { fs::remove_dir_all(folder) } else { Ok(()) }
 }
 

@@ -1,11 +1,14 @@
-//! A list of entries that grows. The latest are in memory, and the others in a file.
+//! A list of entries that grows. The latest are in memory, and the others in a file. Each entry follows its length and its checksum.
 
 use std::fs::{self, File};
 use std::io::{self, BufReader, Cursor, Read, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// No more bytes are held in memory. Runs that soon end leave no file.
 const MOST_HELD: usize = 1 << 23;
+
+/// Bytes of the length and the checksum of an entry.
+const HEAD: u64 = 12;
 
 pub struct Log {
     /// Without one, everything stays in memory.
@@ -27,12 +30,9 @@ impl Log {
     /// If it is not that long, or cannot be read.
     pub fn resume(&mut self, length: u64) -> io::Result<()> {
         if let Some(path) = &self.path
-            && fs::metadata(path)?.len() < length
+            && !fs::metadata(path).is_ok_and(|file| file.len() >= length)
         {
-            return Err(io::Error::new(
-                io::ErrorKind::UnexpectedEof,
-                format!("{} is too short", path.display()),
-            ));
+            return Err(damaged(path));
         }
         (self.written, self.held) = (length, Vec::new());
         Ok(())
@@ -40,6 +40,7 @@ impl Log {
 
     pub fn add(&mut self, entry: &[u8]) -> io::Result<()> {
         self.held.extend((entry.len() as u64).to_le_bytes());
+        self.held.extend(crc32fast::hash(entry).to_le_bytes());
         self.held.extend_from_slice(entry);
         if self.held.len() > MOST_HELD { self.write().map(drop) } else { Ok(()) }
     }
@@ -70,12 +71,13 @@ impl Log {
             Some(path) => Box::new(BufReader::new(File::open(path)?).take(self.written).chain(held)),
             None => Box::new(held),
         };
-        Ok(Entries { bytes, left })
+        Ok(Entries { path: self.path.clone().unwrap_or_default(), bytes, left })
     }
 }
 
 /// Reads the entries of a log.
 pub struct Entries {
+    path: PathBuf,
     bytes: Box<dyn Read + Send>,
     /// How many bytes are left.
     left: u64,
@@ -91,12 +93,20 @@ impl Entries {
     /// # Errors
     /// If there is none, or the file is damaged.
     pub fn read(&mut self) -> io::Result<Vec<u8>> {
-        let mut length = [0; 8];
+        let (mut length, mut checksum) = ([0; 8], [0; 4]);
+        self.left = self.left.checked_sub(HEAD).ok_or_else(|| damaged(&self.path))?;
         self.bytes.read_exact(&mut length)?;
+        self.bytes.read_exact(&mut checksum)?;
         let length = u64::from_le_bytes(length);
-        self.left = self.left.checked_sub(length.saturating_add(8)).ok_or(io::ErrorKind::InvalidData)?;
+        self.left = self.left.checked_sub(length).ok_or_else(|| damaged(&self.path))?;
         let mut entry = vec![0; length as usize];
         self.bytes.read_exact(&mut entry)?;
-        Ok(entry)
+        if crc32fast::hash(&entry).to_le_bytes() == checksum { Ok(entry) } else { Err(damaged(&self.path)) }
     }
+}
+
+fn damaged(path: &Path) -> io::Error {
+    let message =
+        format!("{} is missing or damaged; remove its folder to start the run over", path.display());
+    io::Error::new(io::ErrorKind::InvalidData, message)
 }

@@ -156,11 +156,13 @@ impl Team {
         let folder = all.join(format!("{}-of-{}", peers.own(), peers.count()));
         let checkpoints = Checkpoints::open(&folder, &self.key, self.checkpoint, &*peers)?;
         if checkpoints.is_replaying() && peers.own() == 0 {
-            console::message(&format!("{} seed {seed}: resumed from {}", plan.name, all.display()));
+            console::message(&format!("{} seed {seed}: resumed from {}\n", plan.name, all.display()));
         }
         let saved = Arc::new(Saved { peers, checkpoints });
         let result = run(&control.clone().among(saved.clone()))?;
-        if !control.is_cancelled() {
+        // Process 0 writes the results. Until it is done, all must be able to resume.
+        let have_all_ended = || saved.peers.exchange(vec![Vec::new(); saved.peers.count()]).is_ok();
+        if !result.summary.partial && have_all_ended() {
             saved.checkpoints.clear()?;
             // Other processes may still have theirs.
             let _ = fs::remove_dir(all);
