@@ -8,7 +8,7 @@
 //! The plan and the recording are enough; agents are not asked. For each container node:
 //!
 //! - `obstacle`: why it cannot bid at all.
-//! - `swap`: which conditions would break, or be mended, if it took the request node and nothing else changed.
+//! - `swap`: which conditions would break, or be mended, if it took the request node and those that `same` ties to it, and nothing else changed.
 //! - the exact solver: the best stitching in which it holds the request node.
 //! - `why`: one sentence from the two above.
 //!
@@ -126,7 +126,7 @@ pub struct Rival {
     pub bids_recorded: bool,
     /// The factor between its credits and its last bid; `None` if they are equal.
     pub boost: Option<String>,
-    /// Conditions that would break if it took the request node and nothing else changed.
+    /// Conditions that would break if it took the request node and those that `same` ties to it, and nothing else changed.
     pub breaks: Vec<String>,
     /// Broken conditions that this would mend.
     pub mends: Vec<String>,

@@ -123,8 +123,11 @@ pub fn run(
             is_forgotten && auctions.net.has_no_jobs_in_transit()
                 || schedule.as_ref().is_some_and(|it| it.is_down(job.entry, job.arrives))
         };
-        auctions.job_tracker().forget(outcome.ended_at, is_gone);
-        auctions.job_tracker().pass_time(outcome.ended_at);
+        // Jobs run and wait until the limit of time, however long ago the last message came.
+        let is_time_up = !outcome.partial && outcome.messages < plan.run.until.messages;
+        let end = if is_time_up { plan.run.until.time } else { outcome.ended_at };
+        auctions.job_tracker().forget(end, is_gone);
+        auctions.job_tracker().pass_time(end);
     }
     control.end_jobs(|| JobsGlimpse { at: outcome.ended_at, ..auctions.glimpse() });
     let Auctions { job_tracker, trace, framework_tracker, frameworks, links, .. } =

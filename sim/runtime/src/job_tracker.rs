@@ -35,6 +35,8 @@ pub struct JobTracker {
     waiting: BTreeSet<(u32, ContainerId)>,
     /// The jobs in `interrupted`, each with the position of its last stay.
     has_run: FxHashMap<u32, usize>,
+    /// Whether the jobs are hosts of frameworks.
+    has_hosts: bool,
     faults: Option<Faults>,
 }
 
@@ -78,6 +80,7 @@ impl JobTracker {
             forgotten: Vec::new(),
             waiting: BTreeSet::new(),
             has_run: FxHashMap::default(),
+            has_hosts: false,
             faults: None,
         }
     }
@@ -201,9 +204,25 @@ impl JobTracker {
             .interrupted
             .iter()
             .rposition(|stay| stay.job as usize == job && self.is_whole(job, &stay.places, stay.started));
-        if let Some(other) = others {
-            self.go_back(other);
+        match others {
+            Some(other) => self.go_back(other),
+            None if self.has_lost_its_framework(job) => self.give_up(job),
+            None => {}
         }
+    }
+
+    /// Whether a job is a host whose entry has crashed since it took it. Nobody looks for another place for it.
+    fn has_lost_its_framework(&self, job: usize) -> bool {
+        let Job { entry, arrives, .. } = self.jobs[job].job;
+        let crashed = self.faults.as_ref().and_then(|faults| faults.crashes.get(&entry));
+        self.has_hosts && crashed.is_some_and(|crashed| *crashed > arrives)
+    }
+
+    /// Nobody looks after a job that waits.
+    fn give_up(&mut self, job: usize) {
+        let has_run = self.has_run.contains_key(&(job as u32));
+        self.jobs[job].state = if has_run { JobState::Lost } else { JobState::EntryDown };
+        self.load.waiting -= 1;
     }
 
     /// An earlier copy of a job has its room back. If it ran to its end, the job is finished, even if a later copy still runs beyond a partition.
@@ -321,6 +340,7 @@ impl JobTracker {
 
     /// A framework takes another host: a job that arrives now. Returns its position.
     pub fn take(&mut self, job: Job, now: Nanos) -> usize {
+        self.has_hosts = true;
         self.jobs.push(waiting(&Job { arrives: now, ..job }));
         self.jobs.len() - 1
     }
@@ -494,9 +514,7 @@ impl JobTracker {
             let is_held = is_held.is_some_and(|(held, _)| *held as usize == job);
             let record = &self.jobs[job];
             if record.state == JobState::Waiting && !is_held && gone(&record.job, forgotten.contains(&job)) {
-                let has_run = self.has_run.contains_key(&(job as u32));
-                self.jobs[job].state = if has_run { JobState::Lost } else { JobState::EntryDown };
-                self.load.waiting -= 1;
+                self.give_up(job);
             }
         }
     }

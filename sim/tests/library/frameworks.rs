@@ -370,3 +370,38 @@ fn a_fortnight_of_a_real_log_starts_in_order_with_greedy_and_ends_with_every_con
     assert_eq!(mean_wait("{backlog: {maximum: 100}}"), greedy);
     assert!(mean_wait("{pid: {interval: 10s}}") > 1.5 * greedy);
 }
+
+/// The outcome of a scenario with these lines on three nodes, whoever places the jobs.
+fn under_both_strategies(lines: &str) -> [JobsOutcome; 2] {
+    ["central", "{contract_net: {reach: all}}"].map(|strategy| {
+        let text = format!(
+            "version: 1\nname: small\ncontainer: {{pools: {{n: {{count: 3, cpu: 1}}}}, generate: {{topology: ring}}}}
+resources: {{cpu: {{}}}}\nbidding: {{strategy: {strategy}}}\n{lines}"
+        );
+        crate::support::outcome(&plan_of_text("small", &text), None).into_jobs()
+    })
+}
+
+#[test]
+fn a_run_that_is_cut_short_lasts_until_its_limit() {
+    let workload =
+        "{jobs: {j: {demand: {cpu: 1}, lifetime: 10h}}, arrivals: {interval: 1min}, until: {jobs: 3}}";
+    let framework =
+        format!("frameworks: {{a: {{workload: {workload}, host: {{cpu: 1}}, control: {{fixed: 2}}}}}}");
+    for work in [format!("workload: {workload}"), framework] {
+        for outcome in under_both_strategies(&format!("{work}\nrun: {{until: {{time: 5h}}}}")) {
+            assert_eq!(outcome.ended_at, 5 * 3_600 * SECOND, "{work}");
+        }
+    }
+}
+
+#[test]
+fn the_hosts_of_a_framework_that_has_crashed_do_not_wait() {
+    let lines = "frameworks: {a: {host: {cpu: 1}, control: {fixed: 2},
+  workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 150s}}, arrivals: {interval: 200s}, until: {jobs: 10}}}}
+events: [{at: 100s, crash: n-0, lasts: 50s}]\nrun: {until: {time: 1900s}}";
+    for outcome in under_both_strategies(lines) {
+        assert!(outcome.jobs.iter().all(|host| host.state != JobState::Waiting), "{:?}", outcome.jobs);
+        assert!(outcome.course.iter().all(|load| load.at < 200 * SECOND || load.waiting == 0));
+    }
+}

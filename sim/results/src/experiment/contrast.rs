@@ -215,7 +215,8 @@ fn of_runs(some: u64, all: u64) -> String {
     format!("{} of {}", count(some), counted(all, "run"))
 }
 
-/// A difference with half of its interval, to two digits of that: `+105 ± 6`, `−3.7 ± 1.2 ms`, `−20 ± 8.3 points`.
+/// A difference with half of its interval, to two digits of that: `+105 ± 6`, `−3.7 ± 1.2 ms`. The interval of a difference between
+/// shares of runs has different halves, so its ends are given: `−100 [−100, −59] points`.
 pub fn change(unit: Unit, difference: &Difference) -> String {
     let Estimate { mean, low, high, .. } = difference.estimate;
     let half = low.zip(high).map(|(low, high)| (high - low) / 2.0).filter(|half| *half > 0.0);
@@ -227,6 +228,22 @@ pub fn change(unit: Unit, difference: &Difference) -> String {
         (_, 0) => format!("{}{sign}", count((value * scale).round() as u64)),
         _ => format!("{}{sign}", decimal(value * scale, places)),
     };
+    if let (Unit::Truth, Some(low), Some(high), Some(_)) = (unit, low, high, half) {
+        let [mean, low, high] = [mean, low, high].map(|value| {
+            let size = text(value.abs()).replace(sign, "");
+            format!(
+                "{}{size}",
+                if size == "0" {
+                    ""
+                } else if value < 0.0 {
+                    "−"
+                } else {
+                    "+"
+                }
+            )
+        });
+        return format!("{mean} [{low}, {high}]{sign}");
+    }
     let (size, sign) = (text(mean.abs()), if mean < 0.0 { "−" } else { "+" });
     let Some(half) = half.map(text) else { return format!("{sign}{size}") };
     match (size.split_once(' '), half.split_once(' ')) {
@@ -283,5 +300,16 @@ impl StudySummary {
         Some(format!(
             "Pairs with the same problem and seed, and with all other fields equal. {tests}{but}; p-values corrected after Holm."
         ))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_difference_between_shares_of_runs_has_the_ends_of_its_interval() {
+        let difference = Difference::of_property(0, 12, 12, true).expect("there are pairs");
+        assert_eq!(change(Unit::Truth, &difference), "−100 [−100, −59] points");
     }
 }

@@ -297,3 +297,15 @@ fn nodes_that_were_lost_neither_complete_a_stitching_nor_compete_for_it() {
     let alternatives = left_out.rivals.iter().map(|rival| rival.alternative.expect("it was sought").stitched);
     assert_eq!(alternatives.collect::<Vec<_>>(), [2, 2]);
 }
+
+#[test]
+fn a_reason_names_the_request_nodes_that_would_move_too() {
+    let plan = of_text(
+        "version: 1\nname: same\ncontainer: {nodes: {A: {type: h}, B: {type: h}}, edges: [[A, B]]}\nmapping: {t: h}
+request: {nodes: {x: {type: t, scores: {A: 1, B: 5}}, y: {type: t, scores: {A: 10, B: 1}}}}\nconditions: [{same: {nodes: [x, y]}}]",
+    );
+    let recording = run(&plan, 1);
+    let explainer = Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
+    let x = explainer.explain(explainer.find("x").expect("it exists"));
+    assert_eq!(x.rivals[0].why, "together with y: worth 5 less");
+}

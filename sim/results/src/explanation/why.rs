@@ -3,9 +3,12 @@
 use std::cmp::Ordering::{Equal, Greater, Less};
 
 use huddle_problem::model::{ContainerId, Credits, RequestId};
+use huddle_problem::wording::list;
 
+use super::obstacle::together;
 use super::swap::Swap;
 use super::{Alternative, Explainer};
+use crate::summarise::names;
 
 const NOT_BEST: &str = "this stitching is not the best";
 const NOT_VALID: &str = "this stitching is not valid";
@@ -29,6 +32,11 @@ impl Explainer<'_> {
             (Some(worth), false, false) => format!("would mend {mends}, {worth}, but {stays} stays broken"),
             (Some(worth), true, false) => format!("{worth}, and {stays} stays broken"),
             (Some(_), true, true) => self.compare_valid(request, node, swap.gain.unwrap_or(Credits::ZERO)),
+        };
+        let others = together(&self.instance, request).into_iter().filter(|other| *other != request);
+        let direct = match &names(&self.instance, others)[..] {
+            [] => direct,
+            others => format!("together with {}: {direct}", list(others)),
         };
         match best {
             Some(best) if !swap.is_valid() => format!("{direct}; {}", self.compare_best(request, best)),
