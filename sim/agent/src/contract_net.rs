@@ -248,8 +248,12 @@ pub struct ContractNet {
     groups: Vec<Option<u32>>,
     /// Jobs that run when the run starts, and where.
     settled: BTreeMap<u32, Place>,
+    /// By node, those of them that it knows of: it runs them, or is a neighbour of their node, or a voter.
+    known_at_start: FxHashMap<ContainerId, Vec<u32>>,
     /// For each node, the number of its zone. Losing a zone must lose no job.
     zones: Vec<u32>,
+    /// The limit of the depths of nodes in their zones.
+    deepest: u8,
     seed: u64,
     reach: u8,
     /// For how long nodes remember an auction.
@@ -493,7 +497,9 @@ impl ContractNet {
             Some(Reliability { has_outages: true, .. }) => usize::from(MOST_HOPS),
             _ => hops_max(&problems[0].instance.container),
         };
-        Self {
+        let zones = zones(workload, &problems[0].instance.container);
+        let mut net = Self {
+            known_at_start: FxHashMap::default(),
             settled: settled(workload, &jobs, &problems[0].instance.container, &problems[0].scorer)
                 .collect_one_by_one(),
             workload: Arc::clone(workload),
@@ -501,7 +507,8 @@ impl ContractNet {
             arrivals,
             shapes: workload.kinds.iter().map(Shape::of).collect(),
             groups: workload.groups(),
-            zones: zones(workload, &problems[0].instance.container),
+            deepest: neighbour::deepest(&problems[0].instance.container, &zones),
+            zones,
             problems,
             seed,
             reach: usize::from(Self::reach(parameters)).min(hops) as u8,
@@ -513,7 +520,9 @@ impl ContractNet {
             reliability,
             #[cfg(test)]
             without: None,
-        }
+        };
+        net.known_at_start = net.who_knows_settled_jobs();
+        net
     }
 
     /// The same for a network on which every message arrives within this time. Nodes do the same, but forget an auction as soon as no
@@ -557,7 +566,7 @@ impl ContractNet {
             over: BTreeMap::new(),
             claims: ClaimLog::default(),
             neighbours: vec![Neighbour::default(); watched],
-            depth: neighbour::DEEPEST + 1,
+            depth: self.deepest + 1,
             deeper_since: 0,
             last_beat: 0,
             beats_at: 0,
@@ -752,6 +761,8 @@ impl Step<'_> {
 
     /// Goes on after a pause.
     fn resume(&mut self) {
+        // It may have stopped before it started.
+        self.start();
         self.skip_arrivals(self.now + 1);
         self.node.neighbours.iter_mut().for_each(|neighbour| neighbour.is_heard_again(self.now));
         self.claim_all();

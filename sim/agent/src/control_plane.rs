@@ -193,6 +193,8 @@ pub struct Node {
     id: ContainerId,
     incarnation: u16,
     has_started: bool,
+    /// Whether it has said that it leaves, so that its jobs may run elsewhere.
+    has_left: bool,
     /// How many of the jobs that enter here have arrived.
     arrived: usize,
     problem: u32,
@@ -372,6 +374,7 @@ impl ControlPlane {
             id,
             incarnation,
             has_started: false,
+            has_left: false,
             arrived: 0,
             problem: 0,
             room: self.workload.room(self.container(0), id),
@@ -406,6 +409,7 @@ impl ControlPlane {
             JobInput::Start => step.start(),
             JobInput::Resumed => step.resume(),
             JobInput::Leaving => {
+                step.node.has_left = true;
                 step.report(true);
                 step.resign();
             }
@@ -550,16 +554,21 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
     }
 
-    /// Goes on after a pause. What ran here has stopped, and begins anew.
+    /// Goes on after a pause. What ran here has stopped. It begins anew, unless this node had left.
     fn resume(&mut self) {
         self.skip_arrivals();
         self.expect_arrival();
+        let jobs: Vec<u32> = self.node.running.keys().copied().collect();
+        let gone = if std::mem::take(&mut self.node.has_left) { jobs } else { Vec::new() };
+        gone.iter().for_each(|job| self.stop(*job));
         for (job, (held, _)) in std::mem::take(&mut self.node.running) {
             self.world.tell(job, JobEvent::Returned(tasks(&held)));
             self.node.room.give_back(self.net.demand(job), &held);
             self.begin(job, held);
         }
         self.reopen_server();
+        // The leader may not have heard that it left.
+        gone.into_iter().for_each(|job| self.tell_leader(job, What::Refused));
         if self.is_watchful() {
             self.set(self.now, Alarm::Beat);
         }

@@ -50,6 +50,8 @@ struct Faults {
     open: FxHashMap<(u32, ContainerId), usize>,
     /// When each node crashed last.
     crashes: FxHashMap<ContainerId, Nanos>,
+    /// The moments at which a node returns, and stops again at once.
+    relapses: FxHashSet<(ContainerId, Nanos)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -97,7 +99,12 @@ impl JobTracker {
             };
             Some((step.at, step.node, turn))
         });
+        let returns = schedule.steps().iter().filter(|it| matches!(it.step, Step::Up { .. }));
+        let relapses = returns
+            .map(|it| (it.node, it.at))
+            .filter(|(node, at)| schedule.is_down(*node, at.saturating_add(1)));
         self.faults = Some(Faults {
+            relapses: relapses.collect(),
             turns: turns.collect(),
             problems: schedule.problems().to_vec(),
             reservations: Vec::new(),
@@ -123,6 +130,12 @@ impl JobTracker {
     pub fn enter(&mut self, now: Nanos, node: ContainerId, job: usize, event: JobEvent) {
         self.follow(now);
         match event {
+            // The stop was entered first, so nothing would end this reservation.
+            JobEvent::Reserved(_)
+                if self.faults.as_ref().is_some_and(|it| it.relapses.contains(&(node, now))) =>
+            {
+                return;
+            }
             JobEvent::Reserved(tasks) => return self.reserved(now, node, job, tasks),
             JobEvent::Returned(tasks) => return self.returned(now, node, job, &tasks),
             JobEvent::Denied => return self.awards.refused += 1,

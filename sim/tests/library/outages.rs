@@ -407,3 +407,73 @@ fn random_runs_end_and_keep_all_properties_also_if_faults_last_for_ever() {
         }
     }
 }
+
+/// How many jobs run at the end.
+fn running(text: &str) -> u64 {
+    run(&format!("resources: {{cpu: {{}}}}\n{text}"), 0).0.jobs().counts.running
+}
+
+#[test]
+fn the_crash_of_a_deep_zone_loses_no_job_also_soon_after_the_start() {
+    for at in ["3s", "100s"] {
+        let text = format!(
+            "container: {{pools: {{a: {{count: 30, cpu: 1, zone: a}}, b: {{count: 30, cpu: 4, zone: b}}}}, generate: {{topology: ring}}}}
+workload: {{jobs: {{j: {{demand: {{cpu: 1}}, running: [a-14, a-15]}}}}, order: listed}}
+bidding: {{strategy: {{contract_net: {{reach: all}}}}}}\nevents: [{{at: {at}, crash: {{zone: a}}, lasts: 30s}}]"
+        );
+        assert_eq!(running(&text.replace("running:", "replicas: 2, running:")), 2, "at {at}");
+    }
+}
+
+#[test]
+fn a_job_that_runs_from_the_start_survives_a_crash_at_time_0() {
+    for rest in ["", ", lasts: 5s", ", lasts: 5s, memory: true"] {
+        let workload = "workload: {jobs: {db: {demand: {cpu: 1}, running: [A]}}, order: listed}";
+        let (summary, _) = run(&format!("{TRIANGLE}{workload}\nevents: [{{at: 0s, crash: A{rest}}}]"), 0);
+        assert_eq!(summary.jobs().counts.running, 1, "{rest}");
+    }
+}
+
+#[test]
+fn a_job_that_may_run_at_most_once_does_not_run_twice_after_a_node_has_left() {
+    let start = "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 0}}, edges: [[A, C], [B, C]]}
+workload: {jobs: {db: {demand: {cpu: 1}, at_most_once: true, running: [B]}}, order: listed}";
+    for (strategy, events) in [
+        ("contract_net", "{at: 100ms, leave: C, lasts: 30s}"),
+        (
+            "{central: {at: C}}",
+            "{at: 20s, leave: B}, {at: 21s, partition: B, lasts: 60s}, {at: 30s, restart: B, memory: true}",
+        ),
+        (
+            "{central: {at: C}}",
+            "{at: 19s, partition: B, lasts: 20s}, {at: 20s, leave: B}, {at: 30s, restart: B, memory: true}",
+        ),
+    ] {
+        assert_eq!(
+            running(&format!("{start}\nbidding: {{strategy: {strategy}}}\nevents: [{events}]")),
+            1,
+            "{events}"
+        );
+    }
+}
+
+#[test]
+fn a_job_that_may_run_at_most_once_survives_the_loss_of_an_entry_with_one_neighbour() {
+    let text = "container: {nodes: {A: {cpu: 0}, B: {cpu: 4}, C: {cpu: 4}, D: {cpu: 4}}, edges: [[A, B], [B, C], [B, D], [C, D]]}
+workload: {jobs: {db: {demand: {cpu: 1}, at_most_once: true}}, order: listed}
+bidding: {strategy: contract_net}\nevents: [{at: 20s, crash: A}]";
+    let (summary, outcome) = run(&format!("resources: {{cpu: {{}}}}\n{text}"), 0);
+    assert_eq!((outcome.jobs[0].job.entry.0, summary.jobs().counts.running), (0, 1));
+}
+
+#[test]
+fn a_node_that_returns_and_stops_again_at_once_keeps_no_room() {
+    for memory in [false, true] {
+        let text = format!(
+            "container: {{nodes: {{S: {{cpu: 0}}, A: {{cpu: 1}}}}, edges: [[S, A]]}}
+workload: {{jobs: {{j: {{demand: {{cpu: 1}}}}}}, order: listed}}\nbidding: {{strategy: {{central: {{at: S}}}}}}
+events: [{{at: 10s, crash: A, lasts: 10s, memory: true}}, {{at: 20s, crash: A, lasts: 10s, memory: {memory}}}]"
+        );
+        assert_eq!(running(&text), 1);
+    }
+}

@@ -91,13 +91,38 @@ impl ContractNet {
         self.settled.iter().map(|(job, place)| (*job, place))
     }
 
-    /// Gives room to the jobs that run here when the run starts.
+    /// By node, the jobs that it knows of when the run starts.
+    pub(super) fn who_knows_settled_jobs(&self) -> FxHashMap<ContainerId, Vec<u32>> {
+        let mut known: FxHashMap<ContainerId, Vec<u32>> = FxHashMap::default();
+        for (job, place) in self.settled() {
+            let guards =
+                self.container(0).neighbours(place.node).iter().copied().filter(|_| self.has_outages());
+            let voters = self.is_once(job).then(|| self.voters(job)).into_iter().flatten();
+            for node in guards.chain(voters).chain([place.node]).collect::<BTreeSet<_>>() {
+                known.entry(node).or_default().push(job);
+            }
+        }
+        known
+    }
+
+    /// Jobs that run when the run starts have their room, their guards and their permits, as if they had been placed before.
     pub(super) fn settle(&self, node: &mut Node) {
-        for (job, place) in self.settled().filter(|(_, place)| place.node == node.id) {
-            node.room.take_held(&self.kind(job).demands[0], &place.held);
-            let tasks = SmallVec::from_elem((0, place.held.clone()), 1);
-            node.tenancies.insert(job, Tenancy::own(node.id, tasks));
-            node.held.insert(job, Holding::settled(place, self.job(job).runs));
+        for job in self.known_at_start.get(&node.id).into_iter().flatten().copied() {
+            let place = &self.settled[&job];
+            let holding = Holding::settled(place, self.job(job).runs);
+            let position = self.container(0).neighbours(node.id).iter().position(|it| *it == place.node);
+            if let Some(neighbour) = position.and_then(|position| node.neighbours.get_mut(position)) {
+                neighbour.holds_at_start(job, holding.claim);
+            }
+            if self.is_once(job) && self.voters(job).contains(&node.id) {
+                node.permits.insert(job, ((place.node, 0), self.lease));
+            }
+            if place.node == node.id {
+                node.room.take_held(&self.kind(job).demands[0], &place.held);
+                let tasks = SmallVec::from_elem((0, place.held.clone()), 1);
+                node.tenancies.insert(job, Tenancy::own(node.id, tasks));
+                node.held.insert(job, holding);
+            }
         }
     }
 }

@@ -10,12 +10,13 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::{BuildHasher, Hash, Hasher};
+use std::ops::RangeInclusive;
 
-use huddle_problem::model::ContainerId;
+use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
-use rustc_hash::{FxBuildHasher, FxHasher};
+use rustc_hash::{FxBuildHasher, FxHashSet, FxHasher};
 use serde::{Deserialize, Serialize};
 use smallvec::{SmallVec, smallvec};
 
@@ -26,7 +27,8 @@ use super::{Alarm, Message, Node, Reliability, Rule, Step};
 /// So many neighbours must know a job before somebody else may forget it.
 pub const GUARDS: usize = 2;
 
-pub(super) const DEEPEST: u8 = 9;
+/// The least limit of depths, and the greatest. Without a limit, nodes that are cut off from other zones would count up for ever.
+const DEEPEST: RangeInclusive<u8> = 9..=250;
 
 /// For how many leases a node remembers that a job is over. No cut may last longer.
 const LEASES_REMEMBERED: u64 = 360;
@@ -178,6 +180,11 @@ impl Neighbour {
         known.into_iter().filter_map(|(claim, is_orphan)| Some((*claim?, is_orphan)))
     }
 
+    /// It holds a job when the run starts.
+    pub fn holds_at_start(&mut self, job: u32, claim: Claim) {
+        self.held.insert(job, claim);
+    }
+
     /// After a pause, nobody counts as silent.
     pub fn is_heard_again(&mut self, now: Nanos) {
         self.heard = now;
@@ -248,6 +255,25 @@ fn close_gaps(mut numbers: Numbers) -> bool {
     before != rank
 }
 
+/// The limit of depths in a container whose nodes are in these zones. It leaves room for ways that faults make up to twice as long.
+pub(super) fn deepest(container: &Container, zones: &[u32]) -> u8 {
+    let is_at_edge = |node: &ContainerId| {
+        let neighbours = container.neighbours(*node);
+        neighbours.len() >= GUARDS
+            && neighbours.iter().any(|other| zones[other.index()] != zones[node.index()])
+    };
+    let mut layer: Vec<ContainerId> = container.nodes().filter(is_at_edge).collect();
+    let (mut known, mut limit) = (FxHashSet::from_iter(layer.iter().copied()), 0_u8);
+    loop {
+        let next = layer.iter().flat_map(|node| container.neighbours(*node)).copied();
+        layer = next.filter(|node| known.insert(*node)).collect();
+        if layer.is_empty() {
+            return limit.clamp(*DEEPEST.start(), *DEEPEST.end());
+        }
+        limit = limit.saturating_add(2);
+    }
+}
+
 impl Reliability {
     /// The time between two hellos to a neighbour.
     pub(super) fn beat(&self) -> Nanos {
@@ -289,16 +315,23 @@ impl Step<'_> {
     /// How far it is to a node with enough neighbours, one of them in another zone. What a neighbour hears leaves out the way through itself.
     /// Otherwise, two nodes that are cut off would go on believing that the other one knows a way.
     fn depth(&self, listener: Option<usize>) -> u8 {
+        let deepest = self.net.deepest;
         let up = self.node.neighbours.iter().enumerate().filter(|(_, other)| other.is_up());
         let ways = up.clone().filter(|(position, _)| Some(*position) != listener);
-        let next = ways.map(|(_, other)| other.depth + 1).min().unwrap_or(DEEPEST + 1);
+        let next = ways.map(|(_, other)| other.depth + 1).min().unwrap_or(deepest + 1);
         if up.clone().count() < GUARDS {
-            next.min(DEEPEST + 1)
+            next.min(deepest + 1)
         } else if up.clone().any(|(position, _)| self.is_outside(position)) {
             0
         } else {
-            next.min(DEEPEST)
+            next.min(deepest)
         }
+    }
+
+    /// Whether its depth has fallen, and it has neighbours in its zone. They must hear so soon: until then, their lists do not leave the zone.
+    fn is_nearer_to_edge(&self) -> bool {
+        let has_neighbour_inside = || (0..self.node.neighbours.len()).any(|other| !self.is_outside(other));
+        self.node.depth > 0 && has_neighbour_inside() && self.depth(None) < self.node.depth
     }
 
     /// Whether a neighbour is in another zone.
@@ -336,7 +369,7 @@ impl Step<'_> {
         }
         if neighbour.incarnation != Some(hello.incarnation) {
             let held = std::mem::take(&mut neighbour.held);
-            if neighbour.incarnation.is_some() {
+            if neighbour.incarnation.is_some() || hello.incarnation > 0 {
                 neighbour.orphans.extend(held);
                 neighbour.claims_at = claims_at;
             }
@@ -478,7 +511,8 @@ impl Step<'_> {
             return;
         };
         let present = self.present();
-        if self.node.neighbours.iter().any(|other| !other.is_lost && other.told != present) {
+        let is_behind = |other: &Neighbour| !other.is_lost && other.told != present;
+        if self.node.neighbours.iter().any(is_behind) || self.is_nearer_to_edge() {
             self.beat_at(self.now + reliability.round_trip / 2);
         }
     }
@@ -511,6 +545,7 @@ impl Step<'_> {
             }
         }
         let depth = self.depth(None);
+        self.node.list += u32::from(self.is_nearer_to_edge());
         if depth > self.node.depth {
             // What was confirmed before was not passed on.
             self.node.list += 1;

@@ -1,6 +1,6 @@
 //! Permits for jobs that must never run twice.
 //!
-//! Three *voters* are fixed with the job: the node where it arrives, and two of its neighbours. A node runs the job only with permits of most
+//! Three *voters* are fixed with the job: the node where it arrives, and the two nearest others. A node runs the job only with permits of most
 //! of them, and stops it when they run out. A voter permits one node at a time, for a lease. So on the smaller side of a cut the job stands
 //! still.
 //!
@@ -14,7 +14,7 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
-use smallvec::SmallVec;
+use smallvec::{SmallVec, smallvec};
 
 use super::holding::Holding;
 use super::packet::{Content, Route};
@@ -48,9 +48,15 @@ impl ContractNet {
     /// The nodes that permit a job to run.
     pub(super) fn voters(&self, job: u32) -> SmallVec<[ContainerId; 3]> {
         let entry = self.job(job).entry;
-        let neighbours = self.container(0).neighbours(entry);
-        let others = if neighbours.len() < 2 { &[][..] } else { &neighbours[..2] };
-        others.iter().copied().chain([entry]).collect()
+        let neighbours = |node| self.container(0).neighbours(node);
+        match *neighbours(entry) {
+            [one, other, ..] => smallvec![one, other, entry],
+            [one] if let Some(other) = neighbours(one).iter().find(|it| **it != entry) => {
+                smallvec![one, *other, entry]
+            }
+            // Two voters would both have to be up.
+            _ => smallvec![entry],
+        }
     }
 
     /// For how long a node counts on a permit. Clocks differ, so it is less than the lease that the voter counts.
@@ -86,7 +92,7 @@ impl Step<'_> {
             return self.wait_for_ever(job);
         }
         let voters = net.voters(job);
-        // A job that runs from the start has its first permit without asking: nobody can claim it before a lease is over.
+        // A job that runs from the start has its first permits without asking.
         let first = if net.settled.contains_key(&job) { net.permit() } else { 0 };
         let valid_until = holding.permits.valid_until(voters.len()).max(first);
         if holding.runs() && valid_until <= now && net.follows(Rule::Fence) {

@@ -326,7 +326,6 @@ impl Checker<'_> {
             return Ok(());
         }
         let stays = self.outcome.interrupted.iter().into_group_map_by(|stay| stay.job);
-        let settled = self.settled();
         let waits = self.outcome.forgotten.iter().map(|&(job, node, at)| (job, (node, at))).into_group_map();
         for (record, job) in self.outcome.jobs.iter().zip(0..) {
             // The lowest node looks after a job that runs.
@@ -341,9 +340,10 @@ impl Checker<'_> {
                 }
                 _ => continue,
             }
-            // Neighbours need a moment to hear of a job that has just arrived, or that runs from the start.
+            // Neighbours need a moment to hear of a job that has just arrived. Until then, only its entry may know it.
             let is_new = |node, at: Nanos| {
-                (node == entry || settled.contains(&job)) && at < arrives.saturating_add(PATIENCE)
+                (node == entry || self.network.fails_soon(entry, arrives))
+                    && at < arrives.saturating_add(PATIENCE)
             };
             // While no server leads, only its entry knows a new job.
             let is_unconfirmed = |node| {
@@ -370,13 +370,15 @@ impl Checker<'_> {
         ControlPlane::is_meant(&self.plan.bidding.parameters)
     }
 
-    /// Whether most servers of a control plane have stopped until a moment, and do not return with what they knew.
+    /// Whether most servers of a control plane have stopped until a moment, and do not return with what they knew. One that joins
+    /// late knows nothing either.
     fn has_lost_disks(&self, at: Nanos) -> bool {
         let servers = ControlPlane::servers(&self.plan.bidding.parameters, &self.plan.instance.container);
         let Some(schedule) = &self.network.schedule else { return false };
         let has_lost_disk = |server: &&ContainerId| {
             let mut steps = schedule.steps().iter().enumerate().take_while(|(_, it)| it.at <= at);
-            steps.any(|(position, it)| it.node == **server && schedule.loses_memory(position))
+            !schedule.is_present_at_start(**server)
+                || steps.any(|(position, it)| it.node == **server && schedule.loses_memory(position))
         };
         servers.iter().filter(has_lost_disk).count() * 2 > servers.len()
     }
@@ -572,10 +574,10 @@ impl<'a> Network<'a> {
                 continue;
             }
             let up = self.container.nodes().filter(|node| !schedule.is_down(*node, from)).collect_vec();
-            let leases =
-                if up.len() < self.container.len() { LEASES_WITHOUT_NEIGHBOURS } else { LEASES_TO_SETTLE };
+            let are_all_up = up.len() == self.container.len();
+            let leases = if are_all_up { LEASES_TO_SETTLE } else { LEASES_WITHOUT_NEIGHBOURS };
             if up.first().is_some_and(|first| self.side_at(*first, from).count_ones(..) == up.len()) {
-                settled.push((if from == 0 { 0 } else { settles(leases) }, to));
+                settled.push((if from == 0 && are_all_up { 0 } else { settles(leases) }, to));
             }
         }
         settled.retain(|(from, to)| from < to);
