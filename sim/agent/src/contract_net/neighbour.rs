@@ -346,12 +346,12 @@ impl Step<'_> {
         let depth = self.depth(None);
         let list = list.max(self.node.deeper_since);
         let knows = |other: &Neighbour| other.confirmed.list >= list;
-        let up = self.node.neighbours.iter().enumerate();
-        let up = up.filter(|(position, other)| !other.is_lost && Some(*position) != but);
+        let others = self.node.neighbours.iter().enumerate();
+        let others = others.filter(|(position, other)| !other.is_lost && Some(*position) != but);
         let is_way_out =
             |(position, other): &(usize, &Neighbour)| other.depth < depth || self.is_outside(*position);
-        let mut way_out = up.clone().filter(is_way_out).peekable();
-        up.clone().filter(|(_, other)| knows(other)).count() >= guards.min(up.count())
+        let mut way_out = others.clone().filter(is_way_out).peekable();
+        others.clone().filter(|(_, other)| knows(other)).count() >= guards.min(others.count())
             && (way_out.peek().is_none() || way_out.any(|(_, other)| knows(other)))
     }
 

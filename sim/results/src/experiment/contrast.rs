@@ -228,27 +228,16 @@ pub fn change(unit: Unit, difference: &Difference) -> String {
         (_, 0) => format!("{}{sign}", count((value * scale).round() as u64)),
         _ => format!("{}{sign}", decimal(value * scale, places)),
     };
+    let signed = |value: f64| format!("{}{}", if value < 0.0 { "−" } else { "+" }, text(value.abs()));
     if let (Unit::Truth, Some(low), Some(high), Some(_)) = (unit, low, high, half) {
-        let [mean, low, high] = [mean, low, high].map(|value| {
-            let size = text(value.abs()).replace(sign, "");
-            format!(
-                "{}{size}",
-                if size == "0" {
-                    ""
-                } else if value < 0.0 {
-                    "−"
-                } else {
-                    "+"
-                }
-            )
-        });
+        let [mean, low, high] = [mean, low, high].map(|value| signed(value).replace(sign, ""));
         return format!("{mean} [{low}, {high}]{sign}");
     }
-    let (size, sign) = (text(mean.abs()), if mean < 0.0 { "−" } else { "+" });
-    let Some(half) = half.map(text) else { return format!("{sign}{size}") };
-    match (size.split_once(' '), half.split_once(' ')) {
-        (Some((size, one)), Some((_, other))) if one == other => format!("{sign}{size} ± {half}"),
-        _ => format!("{sign}{size} ± {half}"),
+    let mean = signed(mean);
+    let Some(half) = half.map(text) else { return mean };
+    match (mean.split_once(' '), half.split_once(' ')) {
+        (Some((number, one)), Some((_, other))) if one == other => format!("{number} ± {half}"),
+        _ => format!("{mean} ± {half}"),
     }
 }
 
