@@ -160,9 +160,9 @@ fn a_resource_that_is_neither_scarce_nor_scored_changes_no_place() {
         let kind =
             |number: u32| format!("k{number}: {{demand: {{cpu: 1, disk: {}}}}}", disk * (1 + number.pow(5)));
         let text = format!(
-            "version: 1\nname: turns\ncontainer: {{pools: {{p: {{count: 120, cpu: 16, disk: 1000000000}}}}}}
+            "version: 1\nname: turns\ncontainer: {{pools: {{p: {{count: 300, cpu: 16, disk: 1000000000}}}}}}
 resources: {{cpu: {{}}, disk: {{}}}}\ncredits: least_allocated
-workload: {{jobs: {{{}}}, arrivals: {{interval: 1ms}}, lifetime: 1s, until: {{jobs: 14000}}}}",
+workload: {{jobs: {{{}}}, arrivals: {{interval: 1ms}}, lifetime: 2s, until: {{jobs: 14000}}}}",
             Vec::from_iter((0..20).map(kind)).join(", ")
         );
         let jobs = outcome(&plan_of_text("turns", &text), None).into_jobs().jobs;
