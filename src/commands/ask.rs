@@ -184,15 +184,15 @@ impl Question {
         }
     }
 
-    /// Names the nodes that are never lost, since they lack the label.
+    /// Names the nodes whose loss is not tried, since they lack the label.
     fn left_out(&self, cluster: &Cluster) -> Option<String> {
         let Self::Lose { each: Some(label), .. } = self else { return None };
         let nodes = cluster.directory().nodes_with(&format!("!{label}")).ok()?;
         let first = cluster.container().name(ContainerId::at(nodes[0]));
         Some(match nodes.len() - 1 {
-            0 => format!("the node {first} has no label {label}, so it is never lost here"),
+            0 => format!("the node {first} has no label {label}, so its loss is not tried"),
             more => {
-                format!("the node {first} and {more} more have no label {label}, so they are never lost here")
+                format!("the node {first} and {more} more have no label {label}, so their loss is not tried")
             }
         })
     }

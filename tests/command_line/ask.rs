@@ -553,7 +553,7 @@ fn memory_in_decimal_units_fills_a_node_exactly() {
 }
 
 #[test]
-fn answers_say_which_nodes_are_never_lost_and_when_the_control_plane_loses_its_majority() {
+fn answers_say_which_nodes_are_not_tried_and_when_the_control_plane_loses_its_majority() {
     let lose = |servers: &[usize]| {
         let mut cluster = Cluster::with(&["a", "b", "c", "d"], 2).deploy("web", cores("1"), &["b-1"]);
         cluster.items[7]["metadata"]["labels"] = serde_json::json!({});
