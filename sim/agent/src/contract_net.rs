@@ -252,7 +252,7 @@ pub struct ContractNet {
     known_at_start: FxHashMap<ContainerId, Vec<u32>>,
     /// For each node, the number of its zone. Losing a zone must lose no job.
     zones: Vec<u32>,
-    /// The limit of the depths of nodes in their zones.
+    /// The limit of the depths of nodes in their zones; 0 if nothing fails, since depths are not used then.
     deepest: u8,
     seed: u64,
     reach: u8,
@@ -497,7 +497,6 @@ impl ContractNet {
             Some(Reliability { has_outages: true, .. }) => usize::from(MOST_HOPS),
             _ => hops_max(&problems[0].instance.container),
         };
-        let zones = zones(workload, &problems[0].instance.container);
         let mut net = Self {
             known_at_start: FxHashMap::default(),
             settled: settled(workload, &jobs, &problems[0].instance.container, &problems[0].scorer)
@@ -507,8 +506,8 @@ impl ContractNet {
             arrivals,
             shapes: workload.kinds.iter().map(Shape::of).collect(),
             groups: workload.groups(),
-            deepest: neighbour::deepest(&problems[0].instance.container, &zones),
-            zones,
+            zones: zones(workload, &problems[0].instance.container),
+            deepest: 0,
             problems,
             seed,
             reach: usize::from(Self::reach(parameters)).min(hops) as u8,
@@ -522,6 +521,9 @@ impl ContractNet {
             without: None,
         };
         net.known_at_start = net.who_knows_settled_jobs();
+        if net.has_outages() {
+            net.deepest = neighbour::deepest(net.container(0), &net.zones);
+        }
         net
     }
 

@@ -558,8 +558,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     fn resume(&mut self) {
         self.skip_arrivals();
         self.expect_arrival();
-        let jobs: Vec<u32> = self.node.running.keys().copied().collect();
-        let gone = if std::mem::take(&mut self.node.has_left) { jobs } else { Vec::new() };
+        let has_left = std::mem::take(&mut self.node.has_left);
+        let gone: Vec<u32> = self.node.running.keys().copied().filter(|_| has_left).collect();
         gone.iter().for_each(|job| self.stop(*job));
         for (job, (held, _)) in std::mem::take(&mut self.node.running) {
             self.world.tell(job, JobEvent::Returned(tasks(&held)));

@@ -123,7 +123,7 @@ pub fn run(
             is_forgotten && auctions.net.has_no_jobs_in_transit()
                 || schedule.as_ref().is_some_and(|it| it.is_down(job.entry, job.arrives))
         };
-        // Jobs run and wait until the limit of time, however long ago the last message came.
+        // Jobs run and wait until the time limit, however long ago the last message came.
         let is_time_up = !outcome.partial && outcome.messages < plan.run.until.messages;
         let end = if is_time_up { plan.run.until.time } else { outcome.ended_at };
         auctions.job_tracker().forget(end, is_gone);

@@ -336,8 +336,8 @@ impl Central<'_> {
         }
     }
 
-    /// A job waits behind those of a higher priority. Among its equals, one that ran comes before those that never did, unless these may
-    /// overtake it anyway.
+    /// A job waits behind those of a higher priority. Among its equals, it waits behind those that arrived earlier, also if it has
+    /// run before. With `overtaking`, it joins the end of the queue.
     fn wait(&mut self, job: usize) {
         let priority = self.priority(job as u32);
         if self.workload.overtaking {

@@ -418,10 +418,10 @@ fn the_crash_of_a_deep_zone_loses_no_job_also_soon_after_the_start() {
     for at in ["3s", "100s"] {
         let text = format!(
             "container: {{pools: {{a: {{count: 30, cpu: 1, zone: a}}, b: {{count: 30, cpu: 4, zone: b}}}}, generate: {{topology: ring}}}}
-workload: {{jobs: {{j: {{demand: {{cpu: 1}}, running: [a-14, a-15]}}}}, order: listed}}
+workload: {{jobs: {{j: {{demand: {{cpu: 1}}, replicas: 2, running: [a-14, a-15]}}}}, order: listed}}
 bidding: {{strategy: {{contract_net: {{reach: all}}}}}}\nevents: [{{at: {at}, crash: {{zone: a}}, lasts: 30s}}]"
         );
-        assert_eq!(running(&text.replace("running:", "replicas: 2, running:")), 2, "at {at}");
+        assert_eq!(running(&text), 2, "at {at}");
     }
 }
 

@@ -124,11 +124,9 @@ impl Bids {
             if known[state].is_some_and(|bid| bid < best.map(|(most, _)| most) || bid.is_none()) {
                 continue;
             }
-            let Some(node) =
-                nodes.range(from..).chain(nodes.range(..from)).copied().find(|node| is_up[node.index()])
-            else {
-                continue;
-            };
+            let is_up = |node: &&ContainerId| is_up[node.index()];
+            let first = nodes.range(from..).find(is_up).or_else(|| nodes.range(..from).find(is_up));
+            let Some(&node) = first else { continue };
             if !scorer.may_run(kind, 0, node) {
                 continue;
             }

@@ -41,8 +41,8 @@ impl Quantity {
     }
 
     /// The number as scenarios have it: memory and storage in MiB, everything else as it is counted. Scenarios count in millionths, and a
-    /// millionth of a MiB is about a byte. What a node has, `is_supply`, is rounded up and a demand down, so that all fits that fits in the
-    /// cluster, such as two pods of `500M` on a node of `1G`.
+    /// millionth of a MiB is about a byte. What a node has, `is_supply`, is rounded up and a demand down, so that two pods of `500M`
+    /// fit on a node of `1G`. Pods that are too large by a byte each may fit, too.
     pub fn shown(self, resource: &str, is_supply: bool) -> f64 {
         if !is_bytes(resource) {
             return self.0 as f64 / 1000.0;

@@ -5,9 +5,9 @@
 //! - A crash can split the network, and then each side may run the job. A restart that joins the sides gives them a lease.
 //! - If a job has lost one of its nodes, the others may keep their room until their leases end. That gives them two leases.
 //!
-//! A single crash may lose a job only at its entry, before that has let go of it.
-//!
 //! Jobs that may run at most once get no such time, and must not have room on two sides either.
+//!
+//! A single crash may lose a job only if its entry crashes before it has handed the job over.
 //!
 //! This is judged from outside, by what nodes report.
 
@@ -49,6 +49,7 @@ pub struct Promises<'a> {
     held: BTreeMap<(u32, ContainerId), Tasks>,
     /// By job.
     fates: SmallVec<[Fate; 8]>,
+    /// By job.
     stages: SmallVec<[Stage; 8]>,
     /// The nodes that look after each job while it waits.
     keepers: SmallVec<[(u32, ContainerId); 4]>,
