@@ -146,11 +146,13 @@ fn jobs_that_have_lost_their_node_are_served_by_priority_and_then_in_the_order_o
 }
 
 #[test]
-fn a_higher_priority_does_not_get_the_free_room_of_a_node_that_does_not_bid() {
+fn a_higher_priority_gets_no_room_on_a_node_that_does_not_bid() {
     let jobs = "low: {demand: {cpu: 1}, running: [a]}, high: {demand: {cpu: 1}, priority: 1}";
-    let text =
-        scenario([4, 0], "refuse", jobs, "").replace("cpu: 0", "cpu: 0, worth: 1") + "\ncredits: worth";
-    assert_eq!(run(&text).1, ["a at 0 s", "refused: no room"]);
+    for (cores, strategy) in [(4, "central"), (1, "central"), (4, "contract_net"), (1, "contract_net")] {
+        let text = scenario([cores, 0], "refuse", jobs, "").replace("0}}", "0, worth: 1}}, edges: [[a, b]]");
+        let text = format!("{text}\ncredits: worth\nbidding: {{strategy: {strategy}}}");
+        assert_eq!(run(&text).1, ["a at 0 s", "refused: no room"], "{cores} cores, {strategy}");
+    }
 }
 
 /// With many different amounts of disk, nodes go through so many states that the scheduler forgets their bids on the way.

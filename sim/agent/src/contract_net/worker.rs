@@ -7,7 +7,7 @@
 
 use std::cmp::Reverse;
 
-use huddle_problem::model::{ContainerId, Credits, Demand, Enforce};
+use huddle_problem::model::{ContainerId, Credits, Enforce};
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::preemption::{Tenants, Victims};
@@ -90,7 +90,8 @@ impl ContractNet {
         let lower = node.tenancies.keys().copied().filter(is_lower);
         let mut lower: Vec<(u32, usize)> = lower.map(|job| (job, self.job(job).kind as usize)).collect();
         lower.order_by_key(|(job, _)| (Reverse(self.kind(*job).priority), *job));
-        let mut room = Candidate { net: self, node, room: node.room.clone(), demand };
+        let mut room =
+            Candidate { net: self, node, room: node.room.clone(), kind: self.job(job).kind as usize };
         Victims::among(&mut room, &lower, &self.workload, |kind| self.workload.kinds[kind].replicas)
     }
 
@@ -108,12 +109,12 @@ impl ContractNet {
     }
 }
 
-/// A node that may have to let jobs go for one with this demand.
+/// A node that may have to let jobs go for one of this kind.
 struct Candidate<'n> {
     net: &'n ContractNet,
     node: &'n Node,
     room: Room,
-    demand: &'n Demand,
+    kind: usize,
 }
 
 impl Tenants for Candidate<'_> {
@@ -129,7 +130,7 @@ impl Tenants for Candidate<'_> {
     }
 
     fn has_place(&self) -> bool {
-        self.room.fits(self.demand)
+        self.net.scorer(self.node.problem).has_place(self.kind, self.node.id, &self.room)
     }
 }
 

@@ -98,7 +98,7 @@ impl Tenants for Candidate<'_, '_> {
             let is_up = |node: ContainerId| central.is_up[node.index()];
             central.scorer.affinities().view(*kind, &central.tallies[*kind], is_up)
         };
-        central.rooms[node.index()].fits(&central.workload.kinds[*kind].demands[0])
+        central.scorer.has_place(*kind, *node, &central.rooms[node.index()])
             && view().closed_by(*node).is_none()
     }
 }
