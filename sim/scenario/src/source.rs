@@ -73,6 +73,13 @@ pub(super) fn line_of_row(text: &str, position: Option<&csv::Position>) -> usize
     position.line() as usize + breaks.filter(|byte| **byte == b'\n').count()
 }
 
+/// Whether a row of a CSV table has swallowed the lines after a stray quote. `next` is where the next row starts, if there is one.
+pub(super) fn has_open_quote(text: &str, row: &csv::StringRecord, next: Option<&csv::Position>) -> bool {
+    let byte = |position: &csv::Position| position.byte() as usize;
+    let own = &text.as_bytes()[row.position().map_or(0, byte)..next.map_or(text.len(), byte)];
+    row.as_slice().contains('\n') && own.iter().filter(|byte| **byte == b'"').count() % 2 == 1
+}
+
 /// Why a text is not XML: line, column and reason. Of a file that was cut off, the place is its end.
 pub(super) fn xml_mistake(text: &str, error: &roxmltree::Error) -> (usize, usize, String) {
     if matches!(error, roxmltree::Error::UnclosedRootNode | roxmltree::Error::UnexpectedEndOfStream) {

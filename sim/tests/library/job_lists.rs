@@ -382,15 +382,15 @@ events: [{at: 1s, attributes: {node: B, values: {zone: a}}}]
 
 #[test]
 fn jobs_are_spread_over_the_nodes_that_their_entry_can_know() {
-    for seed in 0..20 {
+    for (seed, (edges, reach)) in (0..40).zip([("[A, B], [B, C]", 1), ("[A, B]", 9)].into_iter().cycle()) {
         run_text(&format!(
-            "container: {{nodes: {{A: {{cpu: 4}}, B: {{cpu: 4}}, C: {{cpu: 4}}}}, edges: [[A, B], [B, C]]}}
+            "container: {{nodes: {{A: {{cpu: 4}}, B: {{cpu: 4}}, C: {{cpu: 4}}}}, edges: [{edges}]}}
 workload:
   jobs: {{web: {{demand: {{cpu: 1}}, where: [{{spread: {{skew: 1}}}}]}}}}
   until: {{jobs: 5}}
   arrivals: {{interval: 1s}}
   seed: {seed}
-bidding: {{strategy: {{contract_net: {{reach: 1}}}}}}
+bidding: {{strategy: {{contract_net: {{reach: {reach}}}}}}}
 "
         ));
     }
@@ -478,12 +478,22 @@ fn no_row_of_a_table_is_dropped_or_cut_without_a_word() {
     assert_eq!(run(&read("JobID,n\n1.batch,1\n1,1\n2.pbs,1\n3.0,1\n").unwrap()).jobs.len(), 3);
     for (table, mistake) in [
         ("n,name\n1,\"a\n1,b\n1,c\n", "line 2 of the table: a quote is not closed"),
+        ("n,name\n1,\"a\n1,\"b\"\n1,c\n", "line 2 of the table: a quote is not closed"),
         ("name,n\na,1\nb,2,3\n", "line 3 of the table: the row has 3 cells"),
         ("n,name\n1,a\n2", "line 3 of the table: the row has 1 cell,"),
         ("name,n\r\na,1\r\n\r\nb,2.5\r\n", "line 4 of the table: the job has 2.5 tasks"),
     ] {
         let found = read(table).expect_err("the table is refused");
         assert!(found.contains(mistake), "{found}");
+    }
+}
+
+#[test]
+fn weights_in_a_table_have_the_bounds_of_those_in_a_scenario() {
+    let workload = "{file: jobs.csv, until: {jobs: 3}, columns: {demand: {cpu: n}, weight: w}}";
+    for weight in ["-5", "1e308"] {
+        let found = plan_of(FOUR, workload, ("jobs.csv", &format!("\nn;w\n1;1\n2;{weight}\n")));
+        assert!(found.expect_err("it is refused").contains("line 4 of the table: the weight is"));
     }
 }
 

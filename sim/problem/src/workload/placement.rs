@@ -72,8 +72,9 @@ impl Shape {
             let first = joined.iter().copied().min().unwrap_or(0);
             item_of.iter_mut().filter(|item| joined.contains(item)).for_each(|item| *item = first);
         }
-        let members = |item| (0..count as u16).filter(|task| item_of[usize::from(*task)] == item).collect();
-        let items: Vec<Item> = (0..count).map(members).filter(|item: &Item| !item.is_empty()).collect();
+        let mut items = vec![Item::new(); count];
+        item_of.iter().zip(0..count as u16).for_each(|(item, task)| items[*item].push(task));
+        items.retain(|item| !item.is_empty());
         let relates = |condition: &CompositionCondition, task: u16| {
             condition.nodes.iter().any(|node| node.0 == u32::from(task))
         };

@@ -554,10 +554,10 @@ impl<'a> Network<'a> {
     fn new(plan: &'a Plan, seed: u64) -> Self {
         let schedule = plan.needs_resilience().then(|| FaultTimeline::new(plan, seed).ok()).flatten();
         let lease = schedule.as_ref().map_or(0, |schedule| reliability(plan, schedule).lease);
+        let (container, patience) = (&plan.instance.container, 2 * lease);
         let reach = (plan.bidding.strategy == ContractNet::spec().name)
             .then(|| usize::from(ContractNet::reach(&plan.bidding.parameters)))
-            .filter(|hops| *hops < plan.instance.container.len());
-        let (container, patience) = (&plan.instance.container, 2 * lease);
+            .filter(|hops| *hops < container.len() || container.components().len() > 1);
         let mut network = Self { container, schedule, reach, patience, settled: Vec::new() };
         network.settled = network.find_settled(lease);
         network

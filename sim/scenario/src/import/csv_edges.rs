@@ -68,10 +68,7 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
 }
 
 fn check_closed(cells: &[Cell]) -> Result<(), Mistake> {
-    cells
-        .last()
-        .filter(|cell| cell.is_open)
-        .map_or(Ok(()), |cell| Err(Mistake::new(cell.at, NO_CLOSING_QUOTE)))
+    cells.iter().find(|cell| cell.is_open).map_or(Ok(()), |cell| Err(Mistake::new(cell.at, NO_CLOSING_QUOTE)))
 }
 
 /// Adds the edge of a row, or reports what is wrong with the row. `ends` are the columns of its nodes.
@@ -124,9 +121,12 @@ fn row<'t>(scanner: &mut Scanner<'t>, separator: &str) -> Option<Vec<Cell<'t>>> 
                 text = text + "\"" + scanner.take_while(|character| character != '"');
             }
         }
-        let is_open = is_quoted && !scanner.take("\"");
-        text +=
+        let is_closed = !is_quoted || scanner.take("\"");
+        let rest =
             scanner.take_while(|character| !is_line_break(character) && !separator.starts_with(character));
+        // A stray quote seems to be closed by one that opens a cell of a later row.
+        let is_open = !is_closed || (text.contains(is_line_break) && !rest.trim().is_empty());
+        text += rest;
         if text.trim().len() < text.len() {
             text = text.trim().to_owned().into();
         }

@@ -75,6 +75,9 @@ pub fn read(at: &At, plane: &Plane) -> Option<Vec<Entity>> {
             return entry.fail(message, None);
         }
     }
+    if let Some(name) = entities.iter().map(|entity| &entity.name).duplicates().next() {
+        return at.fail(format!("two entities are called {}", quoted(name)), "rename one of their groups");
+    }
     Some(entities)
 }
 

@@ -33,7 +33,10 @@ impl Plane {
             plane.places =
                 pairs.iter().map(|pair| pair.map(|[x, y]| Point { x: x * scale, y: y * scale })).collect();
         } else if let Some(degrees) = pairs(["latitude", "longitude"]) {
-            let [low, high] = corners(degrees.iter().flatten().copied());
+            // Counted from one of the nodes, so that they may lie on both sides of the date line.
+            let first = degrees.iter().flatten().next()?[1];
+            let [low, high] =
+                corners(degrees.iter().flatten().map(|[north, east]| [*north, near(*east, first)]));
             plane.middle = Some([0, 1].map(|axis| (low[axis] + high[axis]) / 2.0));
             plane.places = degrees.iter().map(|degrees| plane.project((*degrees)?)).collect();
         } else {
@@ -51,7 +54,7 @@ impl Plane {
     pub fn project(&self, [latitude, longitude]: [f64; 2]) -> Option<Point> {
         let [north, east] = self.middle?;
         let metres = |degrees: f64| degrees.to_radians() * EARTH_RADIUS;
-        let x = metres(longitude - east) * libm::cos(north.to_radians());
+        let x = metres(near(longitude, east) - east) * libm::cos(north.to_radians());
         Some(Point { x, y: metres(latitude - north) })
     }
 
@@ -59,6 +62,11 @@ impl Plane {
     pub fn is_on_earth(&self) -> bool {
         self.middle.is_some()
     }
+}
+
+/// A longitude that means the same, and differs from another one by at most 180 degrees.
+fn near(longitude: f64, other: f64) -> f64 {
+    longitude - 360.0 * ((longitude - other) / 360.0).round()
 }
 
 /// The lowest and the highest coordinates of some places.

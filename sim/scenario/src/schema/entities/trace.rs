@@ -4,9 +4,10 @@
 
 use std::path::Path;
 
-use csv::{ReaderBuilder, Trim};
+use csv::{ErrorKind, ReaderBuilder, StringRecord, Trim};
 use huddle_problem::diagnostic::{Finding, TextPosition};
 use huddle_problem::mobility::{Point, WayPoint};
+use huddle_problem::wording::counted;
 use indexmap::IndexMap;
 
 use super::{NamedWay, Plane};
@@ -48,8 +49,11 @@ section! {
 /// The largest file that is read, in bytes.
 const BYTES_MAX: u64 = 1 << 32;
 
-/// Coordinates that fit. The mark of SUMO for no position is among them.
-const COORDINATES: Range = (-2e9, 2e9);
+/// Coordinates that fit, in metres. The mark of SUMO for no position is among them.
+const METRES: Range = (-2e9, 2e9);
+
+/// Latitudes and longitudes that fit. Some count the latter eastwards all the way round.
+const DEGREES: [Range; 2] = [(-90.0, 90.0), (-180.0, 360.0)];
 
 /// Seconds in a hundred years: no point may be farther from the first one in the file.
 const CENTURY: f64 = 3_155_760_000.0;
@@ -67,7 +71,17 @@ impl Trace {
         let read = text.and_then(|text| {
             if is_fcd { stops.read_fcd(&text) } else { stops.read_table(&text, &self.columns) }
         });
-        read.map(|()| stops.ways()).map_err(|finding| file.report(finding)).ok()
+        read.map_err(|finding| file.report(finding)).ok()?;
+        let (ways, dropped) = stops.ways();
+        if dropped > 0 {
+            at.findings.notice(format!(
+                "{}: {} left out, since the same entity is somewhere else at that time; if they belong to several entities, name their \
+                 column with `columns: {{entity: NAME}}`",
+                file.path(),
+                counted(dropped, "point")
+            ));
+        }
+        Some(ways)
     }
 }
 
@@ -95,6 +109,15 @@ impl Stops<'_> {
         self.first.map_or((-1e12, 1e12), |first| (first - CENTURY, first + CENTURY))
     }
 
+    /// Reads a coordinate: the first or the second one, in the order of the columns.
+    fn coordinate(&self, text: &str, axis: usize) -> Result<f64, String> {
+        match self.plane.is_on_earth() && text.parse() != Ok(NOWHERE) {
+            true => parse(text, DEGREES[axis])
+                .map_err(|expected| expected + ", since nodes are placed in degrees"),
+            false => parse(text, METRES),
+        }
+    }
+
     /// Adds a point by its coordinates, in the order of the columns, unless it is nowhere.
     fn add(&mut self, entity: Option<&str>, time: f64, [x, y]: [f64; 2]) {
         if x != NOWHERE && y != NOWHERE {
@@ -109,7 +132,15 @@ impl Stops<'_> {
             let line = source::line_of_row(text, position);
             Finding::new(path, Some(TextPosition { line, column }), message, hint)
         };
-        let malformed = |error: csv::Error| mistake(error.position(), 1, error.to_string(), None);
+        let malformed = |error: csv::Error| {
+            let message = match *error.kind() {
+                ErrorKind::UnequalLengths { len, expected_len, .. } => {
+                    format!("the row has {}, but there are {expected_len} columns", counted(len, "cell"))
+                }
+                _ => error.to_string(),
+            };
+            mistake(error.position(), 1, message, None)
+        };
         let mut reader = ReaderBuilder::new().trim(Trim::All).from_reader(text.as_bytes());
         let heading = reader.headers().map_err(malformed)?.clone();
         let find = |name: &String| {
@@ -131,10 +162,13 @@ impl Stops<'_> {
             true => [find(&columns.latitude)?, find(&columns.longitude)?],
             false => [find(&columns.x)?, find(&columns.y)?],
         };
-        for row in reader.records() {
-            let row = row.map_err(malformed)?;
-            let number = |column: usize, range: Range| {
-                parse(&row[column], range).map_err(|expected| {
+        let mut row = StringRecord::new();
+        while reader.read_record(&mut row).map_err(malformed)? {
+            if source::has_open_quote(text, &row, Some(reader.position())) {
+                return Err(mistake(row.position(), 1, "a quote is not closed".to_owned(), None));
+            }
+            let number = |column: usize, parse: &dyn Fn(&str) -> Result<f64, String>| {
+                parse(&row[column]).map_err(|expected| {
                     let before: usize = row.iter().take(column).map(|cell| cell.chars().count() + 1).sum();
                     let [cell, name] = [&row[column], &heading[column]].map(quoted);
                     mistake(
@@ -145,13 +179,16 @@ impl Stops<'_> {
                     )
                 })
             };
-            let time = number(time, self.times())?;
+            let time = number(time, &|cell| parse(cell, self.times()))?;
             self.first.get_or_insert(time);
-            self.add(
-                entity.map(|entity| &row[entity]),
-                time,
-                [number(one, COORDINATES)?, number(other, COORDINATES)?],
-            );
+            let place = [
+                number(one, &|cell| self.coordinate(cell, 0))?,
+                number(other, &|cell| self.coordinate(cell, 1))?,
+            ];
+            self.add(entity.map(|entity| &row[entity]), time, place);
+        }
+        if self.by_entity.is_empty() {
+            return Err(mistake(None, 1, "the table has no rows".to_owned(), None));
         }
         Ok(())
     }
@@ -163,25 +200,23 @@ impl Stops<'_> {
         };
         let document =
             roxmltree::Document::parse(text).map_err(|error| mistake(source::xml_mistake(text, &error)))?;
-        let number = |node: roxmltree::Node, name: &str, range: Range| {
+        let number = |node: roxmltree::Node, name: &str, parse: &dyn Fn(&str) -> Result<f64, String>| {
             let value = node.attribute(name).unwrap_or_default();
-            parse(value, range).map_err(|expected| {
+            parse(value).map_err(|expected| {
                 let (place, tag) = (document.text_pos_at(node.range().start), node.tag_name().name());
                 let message = format!("`{name}` of <{tag}> is {}, {expected}", quoted(value));
                 mistake((place.row as usize, place.col as usize, message))
             })
         };
         for step in document.root_element().children().filter(|node| node.has_tag_name("timestep")) {
-            let time = number(step, "time", self.times())?;
+            let time = number(step, "time", &|value| parse(value, self.times()))?;
             self.first.get_or_insert(time);
             for entity in step.children().filter(|node| node.is_element()) {
-                let (x, y) = (number(entity, "x", COORDINATES)?, number(entity, "y", COORDINATES)?);
                 // With `--fcd-output.geo`, x is the longitude.
-                self.add(
-                    entity.attribute("id"),
-                    time,
-                    if self.plane.is_on_earth() { [y, x] } else { [x, y] },
-                );
+                let names = if self.plane.is_on_earth() { ["y", "x"] } else { ["x", "y"] };
+                let [one, other] =
+                    [0, 1].map(|axis| number(entity, names[axis], &|value| self.coordinate(value, axis)));
+                self.add(entity.attribute("id"), time, [one?, other?]);
             }
         }
         if self.by_entity.is_empty() {
@@ -191,8 +226,9 @@ impl Stops<'_> {
         Ok(())
     }
 
-    /// Orders the stops of each entity. Of several at one time, the first in the file counts.
-    fn ways(self) -> Vec<NamedWay> {
+    /// Orders the stops of each entity. Of several at one time, the first in the file counts. Also returns how many others are somewhere else.
+    fn ways(self) -> (Vec<NamedWay>, u64) {
+        let mut dropped = 0;
         let first = self.by_entity.values().flatten().map(|(time, _)| *time).fold(f64::MAX, f64::min);
         let point = |(time, place): (f64, Point)| {
             Some(WayPoint { at: in_nanos((time - first) * SECOND as f64)?, place })
@@ -200,8 +236,12 @@ impl Stops<'_> {
         let ways = self.by_entity.into_iter().map(|(name, stops)| {
             let points =
                 stops.into_iter().sorted_by(|one, other| one.0.total_cmp(&other.0)).filter_map(point);
-            (name, points.dedup_by(|one, other| one.at == other.at).collect())
+            let points = points.dedup_by(|one, other| {
+                dropped += u64::from(one.at == other.at && one.place != other.place);
+                one.at == other.at
+            });
+            (name, points.collect())
         });
-        ways.collect()
+        (ways.collect(), dropped)
     }
 }

@@ -15,7 +15,7 @@ pub const KIND: Reader<Kind> = reader! {
     /// A kind of job: one task with a `demand`, or a `request` with several.
     Kind("workload.jobs") {
         /// how often it is drawn, relative to other kinds; with `running`, 0 means that only its first jobs come
-        weight = Number(0.0, 1e9).or("1"),
+        weight = Number(0.0, WEIGHT_MAX).or("1"),
         /// what it is worth that a job runs, relative to other kinds; nodes that have learned to can keep room for better jobs
         worth = Number(0.0, WORTH_MAX).or("1"),
         /// what a job needs of each resource
@@ -89,10 +89,25 @@ const TASK: Reader<RequestNode> = reader! {
     }
 };
 
+/// The largest weight of a kind.
+pub const WEIGHT_MAX: f64 = 1e9;
+
+/// The most tasks of all kinds together. Each takes more than a hundred bytes.
+const TASKS_MAX: usize = 5_000_000;
+
+/// Adds the tasks of a kind to those of the kinds before it. The error says that there are too many.
+pub fn count_tasks(all: &mut usize, more: usize) -> Result<(), String> {
+    *all += more;
+    (*all <= TASKS_MAX)
+        .then_some(())
+        .ok_or_else(|| "all kinds of jobs together have more than 5,000,000 tasks".to_owned())
+}
+
 /// Reads all kinds; those with findings are left out.
 pub fn read_all(at: &At) -> Option<Vec<Kind>> {
     let names: IndexSet<&str> = at.entries()?.map(|entry| entry.key()).collect();
-    let mut kinds: Vec<Kind> = at.read_entries(|entry| read(entry, &names))?;
+    let mut tasks = 0;
+    let mut kinds: Vec<Kind> = at.read_entries(|entry| read(entry, &names, &mut tasks))?;
     if kinds.len() == names.len() {
         for (entry, kind) in at.entries()?.zip(&kinds) {
             let mut others =
@@ -123,7 +138,7 @@ fn hold_both_ways(kinds: &mut [Kind]) {
     }
 }
 
-fn read(at: &At, names: &IndexSet<&str>) -> Option<Kind> {
+fn read(at: &At, names: &IndexSet<&str>, tasks: &mut usize) -> Option<Kind> {
     let mut kind = Kind { name: at.key().into(), ..(KIND.read)(at)? };
     if kind.weight == 0.0 && kind.running.is_empty() {
         let hint = "give it a `weight` above 0, or say where its jobs are `running` when the run starts";
@@ -134,6 +149,8 @@ fn read(at: &At, names: &IndexSet<&str>) -> Option<Kind> {
         Some(demand) => read_single(at, demand, names, &mut kind),
         None => read_tasks(&At { mapping: Some(&mapping), ..*at }, &mut kind)?,
     }
+    let own = if together { kind.replicas as usize } else { kind.demands.len() };
+    count_tasks(tasks, own).map_err(|why| at.refuse(why, None)).ok()?;
     if together {
         join(at, names.get_index_of(at.key())? as u32, &mut kind)?;
     }

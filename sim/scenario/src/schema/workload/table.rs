@@ -11,7 +11,7 @@ use huddle_problem::model::Expression;
 use huddle_problem::wording::counted;
 use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
 
-use super::kind::{self, WORTH_MAX};
+use super::kind::{self, WEIGHT_MAX, WORTH_MAX};
 use crate::schema::duration::in_nanos;
 use crate::schema::prelude::*;
 use crate::schema::resources::{demand, find_resource};
@@ -60,6 +60,18 @@ pub struct JobList {
     pub is_weighted: bool,
     /// Whether the list says when jobs arrive.
     pub has_times: bool,
+    /// The tasks of all kinds together.
+    tasks: usize,
+}
+
+impl JobList {
+    /// Adds a kind with so many tasks like its only one, and returns its position, or else what is wrong.
+    fn add(&mut self, mut kind: Kind, tasks: usize) -> Result<u32, String> {
+        kind::count_tasks(&mut self.tasks, tasks)?;
+        kind::repeat(&mut kind, tasks, "");
+        self.kinds.push(kind);
+        Ok(self.kinds.len() as u32 - 1)
+    }
 }
 
 /// Reads the file that a workload names.
@@ -135,12 +147,11 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
             let message = format!("line {number} of the log: the job runs for more than 100 years");
             return at.fail(message, "a run time that is not known is -1");
         };
-        let kind = *sizes.entry(processors as usize).or_insert_with_key(|processors| {
-            let mut kind = Kind::single(&format!("{processors} cpu"), needs.clone());
-            kind::repeat(&mut kind, *processors, "");
-            list.kinds.push(kind);
-            list.kinds.len() as u32 - 1
-        });
+        let add = |tasks: &usize| list.add(Kind::single(&format!("{tasks} cpu"), needs.clone()), *tasks);
+        let kind = match sizes.entry(processors as usize).or_insert_with_key(add) {
+            Ok(kind) => *kind,
+            Err(why) => return at.fail(format!("line {number} of the log: {why}"), None),
+        };
         let estimate = field(8).filter(|estimate| *estimate >= 0.0).and_then(seconds);
         jobs.push((Listed { kind, arrives: 0, runs: Some(runs), estimate }, submitted, number));
         list.ids.push(fields[0].into());
@@ -219,7 +230,8 @@ impl Table<'_> {
                 continue;
             }
             let is_long = !ends_with_name && row.iter().skip(self.names.len()).any(|cell| !cell.is_empty());
-            let job = if rows.peek().is_none() && has_open_quote(text, &row) {
+            let job = if source::has_open_quote(text, &row, rows.peek().and_then(|(_, next)| next.position()))
+            {
                 Err(Unfit::Wrong("a quote is not closed".to_owned()))
             } else if is_long || row.len() < named {
                 Err(Unfit::Wrong(format!(
@@ -228,7 +240,7 @@ impl Table<'_> {
                     self.names.len()
                 )))
             } else {
-                self.job(&row, &mut list.kinds, &mut known)
+                self.job(&row, &mut list, &mut known)
             };
             match job {
                 Ok((job, arrives)) => {
@@ -257,8 +269,8 @@ impl Table<'_> {
     fn job(
         &self,
         row: &StringRecord,
-        kinds: &mut Vec<Kind>,
-        known: &mut HashMap<KindKey, u32>,
+        list: &mut JobList,
+        known: &mut HashMap<KindKey, Result<u32, String>>,
     ) -> Result<(Listed, f64), Unfit> {
         let columns = &self.columns;
         let optional = |formula: &Option<Expression>| {
@@ -283,7 +295,12 @@ impl Table<'_> {
                 u16::MAX
             )));
         }
-        let weight = optional(&columns.weight)?.unwrap_or(0.0).max(0.0);
+        let weight = optional(&columns.weight)?.unwrap_or(0.0);
+        if !(0.0..=WEIGHT_MAX).contains(&weight) {
+            return Err(Unfit::Wrong(format!(
+                "the weight is {weight:?}, expected a number from 0 to {WEIGHT_MAX:e}"
+            )));
+        }
         let runs = optional(&columns.lifetime)?.map(|runs| time(runs, "runs")).transpose()?;
         // A job without a limit may run for ever.
         let estimate = match optional(&columns.estimate) {
@@ -292,13 +309,10 @@ impl Table<'_> {
         };
         let arrives = optional(&columns.arrival)?.unwrap_or(0.0);
         // This comes last, so that a row that is left out adds no kind.
-        let kind = *known
-            .entry((needs, cells.collect(), worth.map(f64::to_bits), tasks as usize))
-            .or_insert_with_key(|key| {
-                kinds.push(self.kind(key));
-                kinds.len() as u32 - 1
-            });
-        kinds[kind as usize].weight += weight;
+        let key = (needs, cells.collect(), worth.map(f64::to_bits), tasks as usize);
+        let kind = known.entry(key).or_insert_with_key(|key| list.add(self.kind(key), tasks as usize));
+        let kind = kind.clone().map_err(Unfit::Wrong)?;
+        list.kinds[kind as usize].weight += weight;
         Ok((Listed { kind, arrives: 0, runs, estimate }, arrives))
     }
 
@@ -316,10 +330,7 @@ impl Table<'_> {
             kind::fits(attribute, cell.split('|').flat_map(cell_values).collect())
         });
         let (weight, worth) = (if self.columns.weight.is_some() { 0.0 } else { 1.0 }, worth.unwrap_or(1.0));
-        let mut kind =
-            Kind { weight, worth, conditions: conditions.collect(), ..Kind::single(&name, needs.clone()) };
-        kind::repeat(&mut kind, *tasks, "");
-        kind
+        Kind { weight, worth, conditions: conditions.collect(), ..Kind::single(&name, needs.clone()) }
     }
 
     fn value(&self, formula: &Expression, row: &StringRecord) -> Result<f64, Unfit> {
@@ -395,15 +406,9 @@ fn time_spent(text: &str) -> Option<f64> {
     (2..=3).contains(&parts.len()).then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
 }
 
-/// Whether the last row of a table has swallowed the lines after a quote.
-fn has_open_quote(text: &str, row: &StringRecord) -> bool {
-    let rest = &text.as_bytes()[row.position().map_or(0, |position| position.byte() as usize)..];
-    row.as_slice().contains('\n') && rest.iter().filter(|byte| **byte == b'"').count() % 2 == 1
-}
-
 /// The rows of a table, each with its line. The cells of the first one say what separates cells.
 fn rows(text: &str) -> impl Iterator<Item = (usize, StringRecord)> {
-    let head = text.lines().next().unwrap_or_default();
+    let head = text.lines().find(|line| !line.is_empty()).unwrap_or_default();
     let delimiter =
         b";|\t,".iter().copied().max_by_key(|one| head.bytes().filter(|byte| byte == one).count());
     let reader = ReaderBuilder::new()
