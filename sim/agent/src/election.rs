@@ -10,14 +10,12 @@
 //!
 //! If nodes or links fail, nodes also repeat at every [`Beat`] what they know. A neighbour that falls silent takes along what it said.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_problem::event::EventKind;
 use huddle_problem::mobility::Preference;
 use huddle_problem::model::{Container, ContainerId, Credits, RequestId, Stitching};
-use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
 
@@ -51,6 +49,8 @@ pub struct Election {
     ranks: Vec<u32>,
     hops: u8,
     beat: Option<Beat>,
+    /// What each node knows from an earlier election, and which links worked in it. Both are empty in the first one.
+    earlier: (Vec<KnownLeaders>, Vec<bool>),
 }
 
 /// Leaders, and how far they are, in the order of nodes.
@@ -70,6 +70,8 @@ pub struct Announcement {
 pub struct Elector {
     node: ContainerId,
     has_started: bool,
+    /// A node that starts late says nothing until it has heard one beat. Otherwise it would lead for a moment, because it knows nobody.
+    listens_until: Option<Nanos>,
     number: (u16, u32),
     /// The latest news of each neighbour, and when it came.
     heard: Vec<Option<(Announcement, Nanos)>>,
@@ -90,18 +92,36 @@ impl Election {
     /// The role that nodes elect each other for: see [`Mobility::role`](huddle_problem::mobility::Mobility::role).
     pub const ROLE: RequestId = RequestId(0);
 
-    /// An election among these nodes. They take `beat` if nodes or links can fail.
-    pub fn new(container: &Container, preference: &Preference, beat: Option<Beat>) -> Self {
-        let weight = |node: ContainerId| {
-            let value = container.attribute(node, preference.attribute.as_deref()?)?;
-            value.number().and_then(Credits::from_f64)
-        };
-        let weights: Vec<_> = container.nodes().map(weight).collect();
+    /// The first election among these nodes, in which nothing fails.
+    pub fn new(container: &Container, preference: &Preference) -> Self {
+        let weight = |node| container.attribute(node, preference.attribute.as_deref()?)?.number();
+        // Adding zero makes −0 equal to 0.
+        let weights: Vec<f64> =
+            container.nodes().map(|node| weight(node).unwrap_or(f64::MIN) + 0.0).collect();
         let mut order: Vec<ContainerId> = container.nodes().collect();
-        order.order_by_key(|node| Reverse(weights[node.index()]));
+        order.sort_by(|one, other| weights[other.index()].total_cmp(&weights[one.index()]));
         let mut ranks = vec![0; container.len()];
         order.iter().enumerate().for_each(|(rank, node)| ranks[node.index()] = rank as u32);
-        Self { container: container.clone(), ranks, hops: preference.hops, beat }
+        Self {
+            container: container.clone(),
+            ranks,
+            hops: preference.hops,
+            beat: None,
+            earlier: Default::default(),
+        }
+    }
+
+    /// Goes on after the first election, while nodes and links can fail. It has ended with these `leaders`, in ascending order. `is_open` says
+    /// for each link whether it worked then.
+    pub fn after(self, leaders: impl Iterator<Item = ContainerId>, is_open: Vec<bool>, beat: Beat) -> Self {
+        let mut known = vec![Vec::new(); self.container.len()];
+        for leader in leaders {
+            let near = self.container.by_hops(leader, |link| is_open[link as usize]);
+            for (node, hops) in near.take_while(|(_, hops)| *hops < self.hops.into()) {
+                known[node.index()].push((leader, hops as u8));
+            }
+        }
+        Self { beat: Some(beat), earlier: (known.into_iter().map(Arc::from).collect(), is_open), ..self }
     }
 
     /// Concludes from what neighbours have said which leaders are in reach, and which one to obey. Tells the neighbours if they
@@ -172,12 +192,19 @@ impl Strategy for Election {
     type Snapshot = Option<ContainerId>;
 
     fn agent(&self, node: ContainerId, incarnation: u16) -> Elector {
+        let (known, is_open) = &self.earlier;
+        let known = |node: ContainerId| known.get(node.index()).filter(|_| incarnation == 0).cloned();
+        let heard = |link| {
+            let known = known(self.container.target(link)).filter(|_| is_open[link as usize])?;
+            Some((Announcement { known, number: (0, 0), leaves: false }, 0))
+        };
         Elector {
             node,
             has_started: false,
+            listens_until: None,
             number: (incarnation, 0),
-            heard: vec![None; self.container.neighbours(node).len()],
-            known: Arc::from([]),
+            heard: self.container.links(node).map(heard).collect(),
+            known: known(node).unwrap_or_default(),
             leader: None,
         }
     }
@@ -194,6 +221,10 @@ impl Strategy for Election {
         }
         if !std::mem::replace(&mut elector.has_started, true) {
             world.note(EventKind::Started);
+            if let Some(beat) = self.beat.as_ref().filter(|_| now > 0) {
+                elector.listens_until = Some(now + beat.interval / 2);
+                world.note(EventKind::Assigned { request: Self::ROLE, holder: None, credits: Credits::ZERO });
+            }
             self.expect(now, TELL, world);
             self.expect(now, LISTEN, world);
         }
@@ -202,10 +233,13 @@ impl Strategy for Election {
                 elector.heard[neighbour] = (!message.leaves).then_some((message, now));
             }
             Input::Timer(TELL) => {
-                elector.tell(false, world);
+                if elector.listens_until.is_none() {
+                    elector.tell(false, world);
+                }
                 self.expect(now, TELL, world);
             }
             Input::Timer(_) => {
+                elector.listens_until.take_if(|until| now >= *until);
                 self.drop_silent(elector, now);
                 self.expect(now, LISTEN, world);
             }
@@ -215,7 +249,9 @@ impl Strategy for Election {
             }
             _ => {}
         }
-        self.update(elector, world);
+        if elector.listens_until.is_none() {
+            self.update(elector, world);
+        }
     }
 
     fn fingerprint(&self, elector: &Elector) -> u64 {

@@ -10,6 +10,7 @@ use std::io;
 use std::path::Path;
 
 use huddle_agent::control_plane::ControlPlane;
+use huddle_problem::mobility::Leaders;
 use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::Verdict;
 use huddle_problem::plan::{Nanos, Plan, SECOND};
@@ -149,7 +150,18 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         )
     });
     let unheard = (verdict == Verdict::Completed).then(|| unheard(plan, outcome)).flatten();
-    chain!(cut_short, kept, late, stuck, unheard).collect()
+    chain!(cut_short, kept, late, stuck, unheard, unseen_by_clusters(plan)).collect()
+}
+
+/// Says if events set attributes that clusters only read at the start.
+fn unseen_by_clusters(plan: &Plan) -> Option<String> {
+    let preferred = match &plan.mobility()?.leaders {
+        Leaders::Elected(preference) => preference.attribute.as_deref(),
+        Leaders::Given(_) => None,
+    };
+    let mut read = ["x", "y", "latitude", "longitude"].into_iter().chain(preferred);
+    let set = read.find(|attribute| plan.faults.values_set(attribute).next().is_some())?;
+    Some(format!("Events change `{set}`, but entities and the election keep the values from the start."))
 }
 
 /// Says if jobs may wait only because a scheduler on a node has stopped its heartbeats and elections, which a real one never does.

@@ -45,14 +45,12 @@ pub fn run(plan: &Plan, mobility: &Mobility, seed: u64, control: &Control) -> io
                 schedule.steps().iter().map(|step| step.at).chain(schedule.link_changes().into_keys());
             let mut faults: Vec<Nanos> = faults.filter(|at| *at < ends).collect();
             faults.order();
-            let first = faults.first().copied().unwrap_or(Nanos::MAX);
-            let (spans, settled) = match plan.network.impairment.is_unreliable() {
-                true => (vec![(0, ends)], margin.min(first)),
-                false => (restless(&faults, margin), first),
+            let spans = match plan.network.impairment.is_unreliable() {
+                true => vec![(0, ends)],
+                false => restless(&faults, margin),
             };
-            let beat = (!spans.is_empty()).then_some(Beat { interval, lost_after, spans });
-            let election = AnyStrategy::new(Election::new(&plan.instance.container, preference, beat));
-            History::elected(&election, (&election_plan(plan, ends), seed), settled, control)?
+            let beat = Beat { interval, lost_after, spans };
+            History::elected((&election_plan(plan, ends), seed), preference, (&schedule, beat), control)?
         }
     };
     let clusters = hear(&history, &schedule, (interval, lost_after), ends);
@@ -106,7 +104,7 @@ pub fn election(plan: &Plan, mobility: &Mobility) -> io::Result<(AnyStrategy, Pl
         let message = "there is no election to explore: `clusters.leaders` says who leads";
         return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
     };
-    let election = Election::new(&plan.instance.container, preference, None);
+    let election = Election::new(&plan.instance.container, preference);
     Ok((AnyStrategy::new(election), election_plan(plan, Nanos::MAX)))
 }
 

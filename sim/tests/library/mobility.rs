@@ -578,10 +578,17 @@ fn what_does_not_fit_is_reported_where_it_stands() {
     write("twice.csv", "time,entity,x,y,entity\n1,a,2,3,b\n");
     write("far.csv", "time,x,y\n1,2,3\n2,1e300,3\n");
     write("late.csv", "time,x,y\n1,2,3\n1e10,2,3\n");
+    write("stray.csv", "time,x,y,entity\n1,2,3,\"a\n2,2,3,a\n");
     write("empty.xml", "<fcd-export>\n<timestep time=\"0\"/>\n</fcd-export>");
     write("cut.xml", "<fcd-export>\n<timestep time=\"0\">\n<vehicle id=\"a\" x=\"1\" ");
     let trace = |file: &str| format!("{{trace: {{file: {file}}}}}");
     let cases = [
+        (
+            "{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}",
+            &*trace("stray.csv"),
+            "stray.csv:2:1",
+            "a quote is not closed",
+        ),
         ("hysteresis: 3 dB", "hysteresis: 3 m", "test.yaml:11:15", "does not go with a path loss"),
         ("hysteresis: 3 dB", "hysteresis: much", "test.yaml:11:15", "expected a length or a number of dB"),
         ("16.667s, 500", "0s, 500", "test.yaml:7:39", "the times of a way must rise"),
@@ -682,6 +689,43 @@ fn sumos_export_gives_the_same_ways_as_a_table() {
     assert_eq!([&*b.name, &*c.name], ["car-b", "car-c"]);
     // At 13 s it has no position.
     assert_eq!(b.way.last(), Some(&WayPoint { at: 2 * SECOND, place: point(7.0, 8.0) }));
+}
+
+/// A car that is parked at the end of a path of 100 nodes. The first election takes seconds.
+const PARKED: &str = "version: 1
+name: parked
+container:
+  generate: {topology: grid, rows: 1, columns: 100}
+  attributes: {x: {attribute: column}, y: {attribute: row}}
+entities: {car: {way: [[0s, 99, 0], [60s, 99, 0]]}}
+clusters: {hops: 1}
+network: {latency: 40ms}
+";
+
+#[test]
+fn the_first_election_is_over_before_entities_set_out() {
+    let calm = run(&of_text(PARKED), 0).clusters;
+    let early = format!("{PARKED}events: [{{at: 1ms, crash: n1, lasts: 1ms}}]");
+    let short = format!("{PARKED}run: {{until: {{time: 1s}}}}");
+    for text in [early, short, PARKED.replace("40ms", "40ms, duplication: 0.000001")] {
+        let plan = of_text(&text);
+        assert_eq!(run(&plan, 0).clusters[0].leader_of, calm[0].leader_of, "{text}");
+        assert_eq!(hand_offs(&plan).len(), 0, "{text}");
+    }
+}
+
+#[test]
+fn the_node_with_most_bytes_leads_also_while_a_follower_restarts() {
+    let plan = of_text(
+        "version: 1
+name: bytes
+container: {nodes: {a: {x: 0, y: 0, memory: 8.0e9}, b: {x: 9, y: 0, memory: 64.0e9}, c: {x: 20, y: 0, memory: 5.0e8}}, edges: [[a, b], [b, c]]}
+entities: {car: {way: [[0s, 20, 0], [60s, 20, 0]]}}
+clusters: {hops: 2, prefer: memory}
+network: {latency: 1ms}
+events: [{at: 30s, crash: c, lasts: 1s}]",
+    );
+    assert_eq!(Vec::from_iter(run(&plan, 0).terms[0].iter().map(|term| term.leader)), [ContainerId(1)]);
 }
 
 #[test]

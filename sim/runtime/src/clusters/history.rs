@@ -4,10 +4,12 @@ use std::collections::VecDeque;
 use std::io;
 
 use huddle_agent::AnyStrategy;
-use huddle_agent::election::Election;
+use huddle_agent::election::{Beat, Election};
 use huddle_problem::event::{Event, EventKind, Observer};
+use huddle_problem::mobility::Preference;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::order::Order;
+use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Nanos, Plan};
 
 use crate::faults::FaultTimeline;
@@ -51,20 +53,49 @@ impl History {
         Self { at_start: leader_of, ..Self::default() }
     }
 
-    /// Whom the nodes elect. Entities set out when the first leaders have been elected, which is so at the time `settled`.
+    /// Whom the nodes elect. The first election is over before entities set out, however long it takes. It is held among the nodes and links that
+    /// work at time 0, and loses no message.
     pub fn elected(
-        election: &AnyStrategy,
         (plan, seed): (&Plan, u64),
-        settled: Nanos,
+        preference: &Preference,
+        (schedule, beat): (&FaultTimeline, Beat),
         control: &Control,
     ) -> io::Result<Self> {
-        let mut log = Log::default();
-        let outcome =
-            virtual_time::run_event_by_event(election, plan, seed, Some(&mut log), control, |_| {})?;
-        let changes = log.0.split_off(log.0.partition_point(|change| change.at < settled));
-        let mut at_start = vec![None; plan.instance.container.len()];
-        log.0.iter().for_each(|change| at_start[change.node.index()] = change.leader);
-        Ok(Self { at_start, changes, messages: outcome.messages, bytes: outcome.bytes })
+        let (container, mut history) = (&plan.instance.container, Self::default());
+        let mut run = |election, plan: &Plan| {
+            let (election, mut log) = (AnyStrategy::new(election), Log::default());
+            let outcome =
+                virtual_time::run_event_by_event(&election, plan, seed, Some(&mut log), control, |_| {})?;
+            history.messages += outcome.messages;
+            history.bytes += outcome.bytes;
+            io::Result::Ok(log.0)
+        };
+        let mut first = Plan { faults: Faults::default(), ..plan.clone() };
+        first.run.until.time = Nanos::MAX;
+        first.network.impairment.loss = 0.0;
+        first.network.impairment.links.values_mut().for_each(|link| link.loss = None);
+        let mut is_open = Vec::new();
+        for (node, link) in
+            container.nodes().flat_map(|node| container.links(node).map(move |link| (node, link)))
+        {
+            let other = container.target(link);
+            let is_closed = schedule.is_down(node, 0)
+                || schedule.is_down(other, 0)
+                || schedule.is_cut(container, link, 0, 0);
+            is_open.push(!is_closed);
+            let cut = FaultEvent { at: 0, fault: Fault::LinkDown(node, other), lasts: None };
+            first.faults.events.extend((is_closed && node < other).then_some(cut));
+        }
+        let mut at_start = vec![None; container.len()];
+        for Change { node, leader, .. } in run(Election::new(container, preference), &first)? {
+            at_start[node.index()] = leader.filter(|_| !schedule.is_down(node, 0));
+        }
+        let leaders = container.nodes().filter(|node| at_start[node.index()] == Some(*node));
+        let changes = match beat.spans.is_empty() {
+            true => Vec::new(),
+            false => run(Election::new(container, preference).after(leaders, is_open, beat), plan)?,
+        };
+        Ok(Self { at_start, changes, ..history })
     }
 
     /// When each node leads although another leader is within so many hops.
