@@ -159,7 +159,7 @@ impl Tracker {
             changed_unwatched: Vec::new(),
             lost_views: false,
             decisions: FxHashMap::default(),
-            holders: Holders::new(instance.request.len()),
+            holders: Holders::new(&instance.request),
             last_view_change: 0,
             view_changes: 0,
         }

@@ -168,6 +168,29 @@ fn ties_go_to_the_lowest_nodes_in_the_order_of_the_latest_request() {
 }
 
 #[test]
+fn a_request_whose_nodes_are_replaced_has_had_a_full_placement() {
+    let text = format!("{ONE}events: [{{at: 1s, request: {{nodes: {{y: {{type: t}}}}}}}}]");
+    assert!(run(&plan(TWO, &text)).0.request().flips.is_some());
+}
+
+#[test]
+fn a_limit_of_latency_is_not_met_over_a_way_that_is_gone() {
+    let container = "{nodes: {A: {type: a}, H: {type: hub}, B: {type: a}}, \
+                     edges: [{from: A, to: H, d: 1ms}, {from: H, to: B, d: 1ms}, {from: A, to: B, d: 50ms}]}";
+    for (fault, is_valid) in
+        [("crash: H", false), ("link_down: [A, H]", false), ("crash: H, lasts: 1s", true)]
+    {
+        let text = format!(
+            "request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}, edges: [{{from: x, to: y, latency: {{at_most: 5ms}}}}]}}
+capacity: 1\nnetwork: {{latency: {{attribute: d}}}}\nevents: [{{at: 1s, {fault}}}]"
+        );
+        let plan = plan(container, &text);
+        let summary = crate::support::summed_up(&plan, &run(&plan).0);
+        assert_eq!(summary.request().valid, is_valid, "{fault}");
+    }
+}
+
+#[test]
 fn together_and_latencies_hold_again_for_a_request_node_that_returns() {
     let changes = "capacity: 1
 events: [{at: 1s, request: {nodes: {x: {type: t}}}}, {at: 2s, request: {nodes: {x: {type: t}, y: {type: t}}}}]";

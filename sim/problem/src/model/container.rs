@@ -304,6 +304,20 @@ impl Container {
         self.latencies = Some(Arc::new(Latencies { links, from }));
     }
 
+    /// Whether latencies between nodes were set.
+    pub fn has_latencies(&self) -> bool {
+        self.latencies.is_some()
+    }
+
+    /// Lets ways for [`Container::latency`] take only the links that are left.
+    pub fn retain_latencies(&mut self, is_left: impl Fn(LinkId) -> bool) {
+        let Some(all) = &self.latencies else { return };
+        let links =
+            all.links.iter().zip(0..).map(|(latency, link)| latency.filter(|_| is_left(link))).collect();
+        let from = self.nodes().map(|_| OnceLock::new()).collect();
+        self.latencies = Some(Arc::new(Latencies { links, from }));
+    }
+
     /// The time that the fastest way along edges takes between two nodes; `None` if there is no way, or if latencies were
     /// not set.
     pub fn latency(&self, from: ContainerId, to: ContainerId) -> Option<Nanos> {

@@ -317,6 +317,10 @@ impl<'a> Draft<'a> {
             let problem = Arc::make_mut(&mut left);
             problem.container = std::mem::take(&mut problem.container).reduced_to(judged.components());
         }
+        let is_left = |link| carries(link) && is_alive(container.target(link));
+        if container.has_latencies() && !(0..container.directed_links() as LinkId).all(is_left) {
+            Arc::make_mut(&mut left).container.retain_latencies(is_left);
+        }
         Ok(FaultTimeline { judged, left, ..timeline })
     }
 }

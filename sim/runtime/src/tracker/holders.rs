@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use huddle_problem::model::{ContainerId, Stitching};
+use huddle_problem::model::{ContainerId, Request, Stitching};
 use rustc_hash::FxHashMap;
 
 /// Everything is by request node.
@@ -13,14 +13,22 @@ pub struct Holders {
     /// The holders at the last call of [`settle`](Self::settle).
     pub present: Vec<Option<ContainerId>>,
     pub flips: Vec<u64>,
-    /// Whether flips are counted: all request nodes have had a holder at the same time.
+    /// Whether it is no longer requested at the end of the run.
+    leaves: Vec<bool>,
+    /// Whether it leaves, and has had a holder.
+    is_done: Vec<bool>,
+    /// Whether flips are counted: all request nodes that are not done have had a holder at the same time.
     pub are_counted: bool,
 }
 
 impl Holders {
-    pub fn new(requests: usize) -> Self {
-        let named = vec![FxHashMap::default(); requests];
-        Self { named, present: vec![None; requests], flips: vec![0; requests], are_counted: false }
+    /// `request` is that at the end of the run.
+    pub fn new(request: &Request) -> Self {
+        let requests = request.len();
+        let (named, mut leaves) = (vec![FxHashMap::default(); requests], vec![true; requests]);
+        request.requested().for_each(|stays| leaves[stays.index()] = false);
+        let (present, is_done) = (vec![None; requests], vec![false; requests]);
+        Self { named, present, flips: vec![0; requests], leaves, is_done, are_counted: false }
     }
 
     /// Updates the counts when the view of a node changes. A node that is down has none.
@@ -51,6 +59,11 @@ impl Holders {
             *flips += u64::from(self.are_counted && most != *holder);
             *holder = most;
         }
-        self.are_counted |= self.present.iter().all(Option::is_some);
+        let mut is_full = true;
+        for ((holder, leaves), is_done) in self.present.iter().zip(&self.leaves).zip(&mut self.is_done) {
+            *is_done |= *leaves && holder.is_some();
+            is_full &= *is_done || holder.is_some();
+        }
+        self.are_counted |= is_full;
     }
 }
