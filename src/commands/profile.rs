@@ -11,11 +11,12 @@ use huddle_sim::report::page::profile::{self, Shown};
 use itertools::Itertools;
 use serde_json::json;
 
-use crate::console::{Console, json_line};
+use crate::console::{Console, json_line, message};
 use crate::destination::PageOutput;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::load::run_folder;
 use crate::options::{Format, Verbosity, refuse_given};
+use crate::wording::count;
 
 pub const HELP: &str = "\
 Examples:
@@ -90,6 +91,15 @@ pub fn profile(arguments: &Arguments, verbosity: Verbosity, console: &mut Consol
         let (profile, mut json) = match &sources[0] {
             Source::Run { deliveries, .. } => (deliveries, json!({"idle": 0})),
             Source::Trace { trace: Trace { profile, event, idle, others, .. }, .. } => {
+                if *folded && !others.is_empty() {
+                    let others = others
+                        .iter()
+                        .map(|(kind, events)| format!("{} of {kind:?}", count(*events)))
+                        .join(", ");
+                    message(&format!(
+                        "notice: only events {event:?} are printed; --event chooses others: {others}\n"
+                    ));
+                }
                 (profile, json!({"idle": idle, "event": event, "other_events": others}))
             }
         };

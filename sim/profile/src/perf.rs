@@ -93,8 +93,9 @@ static HEADERS: LazyLock<[Regex; 2]> = LazyLock::new(|| {
     let [cpu, period, event] = [r"(?:\s+\[\d+\])?", r"(?:\s+(?<period>\d+))?", r"(?:\s+(?<event>\S+?):+)"];
     let pattern = |text: String| Regex::new(&text).expect("the pattern is valid");
     [
+        // The letters are those of `--fields +misc`.
         pattern(format!(
-            r"{process}(?:{thread})?{cpu}\s+(?<time>\d+\.[\d.]+):{period}{event}?(?:\s+(?<rest>.*))?$"
+            r"{process}(?:{thread}(?:{cpu}\s+[KUHGg]\s)?)?{cpu}\s+(?<time>\d+\.[\d.]+):{period}{event}?(?:\s+(?<rest>.*))?$"
         )),
         pattern(format!(r"{process}{thread}{cpu}{period}(?:{event}(?:\s+(?<rest>.*))?|\s+)$")),
     ]
@@ -183,6 +184,8 @@ struct OpenEvent {
     period: u64,
     /// Names of functions, the innermost first.
     frames: Vec<String>,
+    /// Those in its first line. If more lines follow, they are something else, such as the address of data.
+    inline: Vec<String>,
 }
 
 impl Reader {
@@ -212,7 +215,7 @@ impl Reader {
                 let hint = "copy the whole trace, or remove its last event";
                 return Err(Mistake::of_line("the trace ends in the middle of a frame", hint));
             }
-            self.take(&String::from_utf8_lossy(line))?;
+            self.take(String::from_utf8_lossy(line).trim_start_matches('\u{feff}'))?;
         }
         self.finish()
     }
@@ -263,15 +266,19 @@ impl Reader {
             return Ok(());
         }
         let may_idle = process == IDLE_PROCESS && matches!(thread, "" | "0");
-        let (process, frames) =
+        let (process, inline) =
             (process.replace(' ', "_"), Frame::parse(rest).map_or(Vec::new(), Frame::names));
-        self.open = Some(OpenEvent { process, may_idle, at: at.unwrap_or(0), period, frames });
+        self.open =
+            Some(OpenEvent { process, may_idle, at: at.unwrap_or(0), period, frames: Vec::new(), inline });
         Ok(())
     }
 
     /// Ends the event that is open.
     fn close(&mut self) {
-        let Some(OpenEvent { process, may_idle, at, period, frames }) = self.open.take() else { return };
+        let Some(OpenEvent { process, may_idle, at, period, frames, inline }) = self.open.take() else {
+            return;
+        };
+        let frames = if frames.is_empty() { inline } else { frames };
         if may_idle && is_idle(&frames) {
             self.trace.idle += 1;
         } else {
@@ -440,8 +447,9 @@ fn tidied(function: &str) -> String {
     let mut depth = 0;
     let arguments = function.char_indices().find(|&(at, character)| {
         let before = &function[..at];
-        let is_bracket =
-            !before.ends_with('-') && !before.trim_end_matches(['<', '>', '=']).ends_with("operator");
+        // An operator has at most three such signs.
+        let signs = before.bytes().rev().take(3).take_while(|byte| b"<>=".contains(byte)).count();
+        let is_bracket = !before.ends_with('-') && !before[..at - signs].ends_with("operator");
         depth += i32::from(is_bracket)
             * (i32::from(matches!(character, '<' | '{')) - i32::from(matches!(character, '>' | '}')));
         character == '(' && depth <= 0 && !function[at..].starts_with("(anonymous namespace)")
@@ -485,6 +493,17 @@ mod tests {
         assert_eq!(folded("#comment\n# a 1 2.0: b:\n#1 pool 7 1.5: 3 cycles:"), "#1_pool;f 3\n");
         assert_eq!(folded("app        412 page-faults: "), "app;f 412\n");
         assert_eq!(folded("app     412 page-faults: "), "app;f 1\n");
+    }
+
+    #[test]
+    fn further_fields_are_neither_frames_nor_part_of_a_name() {
+        for first in [
+            "app 7 1.5: page-faults: 5c30 data+0x0 (/a)",
+            "app 7 [001] U     1.5: cycles:",
+            "\u{feff}app 7 1.5: cycles:",
+        ] {
+            assert_eq!(read_text(&format!("{first}\n\t 1f f (/a)\n")).unwrap().profile.folded(), "app;f 1\n");
+        }
     }
 
     /// A real trace. It is not part of the repository, but in a folder beside it.
