@@ -169,6 +169,26 @@ fn draw(folder: &Path) -> io::Result<()> {
     Ok(())
 }
 
+/// Runs a plan once without recording it. Its properties are checked wherever a recording would check them by default.
+///
+/// # Errors
+/// [`io::ErrorKind::InvalidInput`] if the plan cannot be run.
+pub fn run_unrecorded(
+    registry: &Registry,
+    plan: &Plan,
+    seed: u64,
+    judge: &Judge,
+    control: &Control,
+) -> io::Result<Summary> {
+    let is_checked = plan.jobs().is_none() && plan.instance.container.len() <= NODES_WITH_EVENTS_MAX;
+    let spec = registry.spec(&plan.bidding.strategy).filter(|_| is_checked);
+    let mut properties = spec.map(|spec| Properties::new(plan, seed, spec)).transpose()?;
+    let outcome = registry.run(plan, seed, properties.as_mut().map(|it| it as &mut dyn Observer), control)?;
+    let mut summary = summarise_by(judge, plan, seed, &outcome, Measured::default());
+    summary.properties.extend(properties.iter().flat_map(|properties| properties.verdicts(&outcome)));
+    Ok(summary)
+}
+
 /// The level at which a plan is recorded if the user does not choose one. If the container is too large for events, adds a
 /// notice to the plan.
 pub fn default_level(plan: &mut Plan) -> RecordLevel {

@@ -9,9 +9,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use huddle_sim::plan::{Plan, Quota, RuntimeKind};
-use huddle_sim::record::{Measured, Summary};
+use huddle_sim::record::Summary;
+use huddle_sim::recorder::run_unrecorded;
 use huddle_sim::results::expectation::Judge;
-use huddle_sim::results::summarise_by;
 use huddle_sim::scenario::Overrides;
 use huddle_sim::scenario::files::find;
 use indicatif::{MultiProgress, ProgressDrawTarget};
@@ -52,7 +52,7 @@ Exit codes of a test:
 /// Arguments of `huddle test`.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// Scenario files, and folders to search for *.yaml
+    /// Scenario files, and folders to search for *.yaml and *.yml
     #[arg(value_name = "PATH", default_value = "scenarios")]
     paths: Vec<PathBuf>,
     /// Test only scenarios with this text in their path; can be given several times, to test those with any of the texts
@@ -182,10 +182,9 @@ impl Run<'_> {
         let label =
             plan.name.clone() + &only_if(all > 1, format!(", run {} of {}", count(number + 1), count(all)));
         tracing::info!(scenario = plan.name, seed, "run begins");
-        let outcome = with_line(lines, label, &pipeline.control, |control| {
-            pipeline.registry.run(plan, seed, None, control)
+        let summary = with_line(lines, label, &pipeline.control, |control| {
+            run_unrecorded(&pipeline.registry, plan, seed, judge, control)
         });
-        let summary = outcome.map(|outcome| summarise_by(judge, plan, seed, &outcome, Measured::default()));
         tracing::info!(scenario = plan.name, seed, took = ?started.elapsed(), "run ended");
         let is_wrong = summary.as_ref().is_ok_and(|summary| !summary.partial && !summary.is_as_it_should());
         has_failed.fetch_or(is_wrong && plan.expect.runs == Quota::All, Ordering::Relaxed);

@@ -1,4 +1,4 @@
-//! Finds scenario files: paths of files are taken as they are, folders are searched for `*.yaml`.
+//! Finds scenario files: paths of files are taken as they are, folders are searched for `*.yaml` and `*.yml`.
 
 use std::path::{Path, PathBuf};
 
@@ -68,7 +68,7 @@ fn search(folder: &Path, files: &mut Vec<PathBuf>) -> Result<(), walkdir::Error>
     let entries = WalkDir::new(folder).follow_links(true).sort_by_file_name().into_iter();
     for entry in entries.filter_entry(|entry| !is_hidden(entry.path())) {
         let path = entry.map(DirEntry::into_path).or_else(|error| broken_link(&error).ok_or(error))?;
-        let is_yaml = path.extension().is_some_and(|extension| extension == "yaml");
+        let is_yaml = path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
         // Broken links come as errors, so the filter above has not seen them.
         if is_yaml && !path.is_dir() && !is_hidden(&path) {
             files.push(path);
@@ -105,11 +105,11 @@ mod tests {
             fs::write(folder.join(file), "").unwrap();
         }
         let all = find(&[folder.join("b/z.yaml"), folder.to_owned()], &[]).unwrap();
-        assert_eq!(names(all, folder), ["b/z.yaml", "a.yaml", "b/y.yaml"]);
+        assert_eq!(names(all, folder), ["b/z.yaml", "a.yaml", "b/y.yaml", "c.yml"]);
         let filtered = find(&[folder.to_owned()], &["/y".to_owned(), "z.y".to_owned()]).unwrap();
         assert_eq!(names(filtered, folder), ["b/y.yaml", "b/z.yaml"]);
         let none = find(&[folder.to_owned()], &["absent".to_owned()]).unwrap_err();
-        assert_eq!(none.to_string(), "no path contains `absent` (scenarios searched: 3)");
+        assert_eq!(none.to_string(), "no path contains `absent` (scenarios searched: 4)");
         let hidden = find(&[folder.join(".hidden")], &[]).unwrap();
         assert_eq!(names(hidden, folder), [".hidden/x.yaml"], "a hidden folder is searched when it is named");
     }

@@ -101,8 +101,8 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
     };
     let valid_pairs = valid.map(|_| pairs.iter().filter(are_valid).count() as u64);
     // All runs of jobs count as drawn, also those that cannot differ. Runs of requests that are drawn can only be equal by chance.
-    let is_sample = pairs.iter().any(|(first, second)| first.drawn || second.drawn)
-        && (valid.is_some() || do_seeds_matter(study, pairs.iter().flat_map(|(one, other)| [*one, *other])));
+    let is_sample = (valid.is_some() && pairs.iter().any(|(first, second)| first.drawn || second.drawn))
+        || do_seeds_matter(study, pairs.iter().flat_map(|(one, other)| [*one, *other]));
     let metrics = study.metrics.iter().enumerate().filter_map(|(position, key)| {
         let metric = metric::find(key)?;
         let counts_always = metric.unit == Unit::Truth || is_only_spent(key, valid_pairs);
@@ -263,7 +263,9 @@ impl StudySummary {
         {
             let (to, from) = contrast.names();
             let [one, other] = [found.to, found.from].map(|value| metric.unit.text(value));
-            return format!("{}: {one} with {to}, {other} with {from}", metric.label(key));
+            let some = (found.compared < contrast.pairs).then(|| of_runs(found.compared, contrast.pairs));
+            let some = some.map(|runs| format!(" in {runs}")).unwrap_or_default();
+            return format!("{}{some}: {one} with {to}, {other} with {from}", metric.label(key));
         }
         if let [only] = self.variants.as_slice() {
             let main = only.metrics.iter().filter_map(|(key, found)| {

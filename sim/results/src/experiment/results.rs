@@ -186,7 +186,7 @@ impl StudySummary {
                 self.about.notices.push(notice.to_owned());
             }
         }
-        self.drawn |= runs.iter().any(|run| run.drawn) && do_seeds_matter(study, runs.iter());
+        self.drawn |= do_seeds_matter(study, runs.iter());
         let walls = Spread::of(runs.iter().map(|run| run.wall_seconds)).filter(|_| self.measured.len() < 100);
         self.measured.extend(walls.map(|walls| (variant.name.clone(), walls)));
         if self.variants.len() < VARIANTS_LISTED_MAX {
@@ -325,7 +325,7 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
     let counts = |run: &&Run| valid.is_none_or(|valid| run.values[valid] == Some(1.0));
     let found = || runs.iter().filter(counts).filter_map(|run| Some((run, run.values[position]?)));
     let spread = Spread::of(found().map(|(_, value)| value))?;
-    let is_sample = runs.iter().all(|run| run.drawn) && do_seeds_matter(study, runs.iter());
+    let is_sample = do_seeds_matter(study, runs.iter());
     let numbers = by_unit(study, found().map(|(run, value)| (run.run, value)));
     let estimate = match metric.unit {
         Unit::Truth if found().count() < runs.len() => return None,
@@ -335,15 +335,16 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
     Some(MetricSummary { estimate: estimate?, spread })
 }
 
-/// Whether runs differ with their seeds. Some that could do not, as with jobs that all come from a file: then there is nothing uncertain. Of a
-/// single run of each variant, nobody knows.
+/// Whether runs differ with their seeds. Some that could do not, as with jobs that all come from a file: then there is nothing uncertain. Others do
+/// unexpectedly, as with a strategy that has random numbers of its own. A single run of each variant counts if it is drawn.
 pub(super) fn do_seeds_matter<'r>(study: &Study, mut runs: impl Iterator<Item = &'r Run>) -> bool {
-    let (mut first, mut count): (BTreeMap<u64, &Vec<_>>, usize) = (BTreeMap::new(), 0);
+    let (mut first, mut count, mut is_drawn) = (BTreeMap::new(), 0, false);
     let differ = runs.any(|run| {
         count += 1;
+        is_drawn |= run.drawn;
         *first.entry(study.place(run.run).variant).or_insert(&run.values) != &run.values
     });
-    differ || count == first.len()
+    differ || (is_drawn && count == first.len())
 }
 
 /// The mean of each unit of the sample: the problems or, if there is only one, the seeds.

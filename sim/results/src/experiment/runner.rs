@@ -289,7 +289,9 @@ impl<'a> Runner<'a> {
         let notices = notices.chain(optimum.filter(|optimum| !optimum.proven).map(|_| BOUND_ONLY));
         let new = notices.filter(|notice| self.notices.lock().insert(gist(notice)));
         let notices = new.map(|notice| notice.replace(char::is_control, " ")).join("\t");
-        let drawn = self.study.all_problems() > 1 || solver.map_or(plan.draws_from_seed(), Solver::is_random);
+        // Random faults decide which problem a solver gets.
+        let is_random = |solver: &dyn Solver| solver.is_random() || !plan.faults.churn.is_empty();
+        let drawn = self.study.all_problems() > 1 || solver.map_or(plan.draws_from_seed(), is_random);
         Ok(Some(Run { run: number, drawn, notices, ..Run::of(&summary, &self.study.metrics) }))
     }
 
