@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+import ctypes
 import hashlib
 import json
 import re
 import sys
+import threading
 import time
+import traceback
+import warnings
+from collections import deque
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -88,7 +93,33 @@ class Strategies:
             raise ValueError(f"{name!r} cannot name a strategy: tables would take it for a number")
         if self.own.setdefault(name, strategy) is not strategy:
             raise ValueError(f"two strategies are called {name}")
+        warn_of_shared_state(type(strategy))
         return name
+
+
+def warn_of_shared_state(strategy: type[Node]) -> None:
+    """Warns of lists, dicts and sets in the body of a class, unless their names mark them as constants."""
+    for name in dir(strategy):
+        is_mutable = isinstance(getattr(strategy, name, None), (list, dict, set, deque))
+        if is_mutable and not name.isupper() and not re.fullmatch(r"_.*_", name):
+            warnings.warn(
+                f"all nodes and all runs share `{strategy.__name__}.{name}`. If it changes, set it in "
+                "`__init__`, or results are wrong. If it is a constant, write its name in capitals",
+                stacklevel=4,
+            )
+
+
+def interrupt_nodes() -> None:
+    """Raises `KeyboardInterrupt` in every thread that is in a method of a node."""
+    for thread, top in sys._current_frames().items():
+        *_, (first, _) = traceback.walk_stack(top)
+        if (
+            any(isinstance(value, Node) for value in first.f_locals.values())
+            and thread != threading.get_ident()
+        ):
+            ctypes.pythonapi.PyThreadState_SetAsyncExc(
+                ctypes.c_ulong(thread), ctypes.py_object(KeyboardInterrupt)
+            )
 
 
 def call(

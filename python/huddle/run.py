@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import csv
 import html
+import re
 from collections.abc import Hashable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -14,6 +16,9 @@ if TYPE_CHECKING:
 
 #: The height of a page in a notebook, in pixels.
 _PAGE_HEIGHT = 800
+
+#: The columns of tables that hold names.
+_NAME_COLUMNS = re.compile(r"holder\[.*|nodes?|entry|from|to|kind", re.DOTALL)
 
 
 class Run:
@@ -39,7 +44,7 @@ class Run:
 
     @property
     def stitching(self) -> dict[str, Hashable]:
-        """Who holds each request node. The nodes are those of the networkx graph, if the scenario has one."""
+        """Who holds each request node. Holders are nodes of the networkx graph, if there is one."""
         stitching = self.metrics.get("stitching") or {}
         return {request: self._nodes.get(node, node) for request, node in stitching.items()}
 
@@ -77,6 +82,10 @@ def read_table(folder: Path, name: str) -> pa.Table:
     if (file := folder / f"{name}.parquet").is_file():
         return pyarrow.parquet.read_table(file)
     if (file := folder / f"{name}.csv").is_file():
-        return pyarrow.csv.read_csv(file)
+        # A node may be called `007`.
+        with file.open(encoding="utf-8", newline="") as lines:
+            texts = dict.fromkeys(filter(_NAME_COLUMNS.fullmatch, next(csv.reader(lines), [])), "string")
+        options = pyarrow.csv.ConvertOptions(column_types=texts, null_values=[""], strings_can_be_null=True)
+        return pyarrow.csv.read_csv(file, convert_options=options)
     names = sorted({file.stem for ending in ("csv", "parquet") for file in folder.glob(f"*.{ending}")})
     raise ValueError(f"there is no table {name!r}; there are {', '.join(names) or 'none'}")

@@ -49,6 +49,7 @@ class Scenario:
 
         `container` is a networkx graph, or what a scenario has under that key. Nodes need the attribute
         `type`. Attributes that are neither numbers, texts nor truth values are left out, with a warning.
+        So are attributes of edges that are called `from` or `to`.
         `request` has the attributes of each request node, or is a networkx graph.
         `mapping` says which types of container nodes can take which types of request nodes; by default, each
         takes its own type.
@@ -225,12 +226,14 @@ def _graph(graph: Any, is_container: bool) -> tuple[dict[str, Any], dict[str, Ha
     edges: list[Any] = []
     for start, end, values in graph.edges(data=True):
         more = _attributes(values, dropped)
+        # These keys name the ends of an edge.
+        dropped |= {key for key in ("from", "to") if more.pop(key, None) is not None}
         if graph.is_directed() and is_container:
             more["directed"] = True
         edges.append({"from": str(start), "to": str(end), **more} if more else [str(start), str(end)])
     if dropped:
         warnings.warn(
-            f"left out attributes that are no single values: {', '.join(sorted(dropped))}", stacklevel=3
+            f"left out attributes that a scenario cannot hold: {', '.join(sorted(dropped))}", stacklevel=3
         )
     return {"nodes": nodes, "edges": edges}, names
 

@@ -42,9 +42,9 @@ class Study:
         import pyarrow as pa
 
         table = read_table(self.folder, "runs")
-        if "contender" in table.column_names and self._labels:
-            names = [self._labels.get(name, name) for name in table.column("contender").to_pylist()]
-            table = table.set_column(table.column_names.index("contender"), "contender", pa.array(names))
+        for column in {"contender", "bidding.strategy"}.intersection(table.column_names):
+            names = [self._labels.get(name, name) for name in table.column(column).to_pylist()]
+            table = table.set_column(table.column_names.index(column), column, pa.array(names, pa.string()))
         return table
 
     def to_pandas(self) -> pd.DataFrame:
@@ -106,12 +106,8 @@ def compare(
 
     Raises `StrategyError` if a strategy of your own raises an exception.
     """
-    known, labels, folder = Strategies(), {}, Folder(output)
-    for label, strategy in _named(strategies):
-        name = known.add(strategy, label)
-        if name in labels:
-            raise ValueError(f"the strategy {name} is listed twice")
-        labels[name] = label or name
+    known, folder = Strategies(), Folder(output)
+    labels = _labels(strategies, known)
     arguments = options(format="json", output=folder.path, problems=problems) + scenario._arguments()
     # A comma in the settings of a contender stands in brackets, so this list can be split again.
     arguments += [f"--with={','.join(labels)}", *seed_options(seeds)]
@@ -139,21 +135,30 @@ def sweep(
 
     Raises `StrategyError` if a strategy of your own raises an exception.
     """
-    known, folder = Strategies(), Folder(output)
+    known, labels, folder = Strategies(), {}, Folder(output)
     arguments = options(format="json", output=folder.path, name=scenario.name, problems=problems)
     arguments += scenario._arguments() + seed_options(seeds)
     if strategy is not None:
         arguments += settings({"bidding.strategy": known.add(strategy)})
     for field, values in vary.items():
         if field == "bidding.strategy" and not isinstance(values, str):
-            values = ",".join(known.add(one, name) for name, one in _named(values))
+            labels = _labels(values, known)
+            values = ",".join(labels)
         elif not isinstance(values, str):
             values = ",".join(map(yaml, values))
         arguments.append(f"--vary={field}={values}")
     arguments += options(fresh=bool(known.own) if resume is None else not resume)
     _, printed = call("sweep", *arguments, strategies=known, progress=progress)
-    return Study(printed, folder, {})
+    return Study(printed, folder, labels)
 
 
-def _named(strategies: Iterable[Any]) -> Iterable[tuple[str | None, Strategy]]:
-    return strategies.items() if isinstance(strategies, Mapping) else [(None, one) for one in strategies]
+def _labels(strategies: Iterable[Any], known: Strategies) -> dict[str, str]:
+    """Adds strategies to those that are known. Returns what the user calls each, by its name in commands."""
+    labels = {}
+    named = strategies.items() if isinstance(strategies, Mapping) else [(None, one) for one in strategies]
+    for label, strategy in named:
+        name = known.add(strategy, label)
+        if name in labels:
+            raise ValueError(f"the strategy {name} is listed twice")
+        labels[name] = label or name
+    return labels

@@ -82,10 +82,13 @@ fn call(
         let _ = sender.send(result);
     });
     let mut interrupt = None;
-    let result = loop {
-        // The thread sends a result, whatever happens. A receiver can only go to another thread by a unique reference.
+    // The thread sends a result, whatever happens. A receiver can only go to another thread by a unique reference.
+    let mut wait = || {
         let receiver = &mut receiver;
-        if let Ok(result) = py.detach(move || receiver.recv_timeout(GLANCE)) {
+        py.detach(move || receiver.recv_timeout(GLANCE))
+    };
+    let result = loop {
+        if let Ok(result) = wait() {
             break result.unwrap_or_else(|panic| resume_unwind(panic));
         }
         let shown = match (&show, caller.progress()) {
@@ -94,7 +97,13 @@ fn call(
         };
         let signalled = py.check_signals();
         if signalled.is_err() && interrupt.is_some() {
-            // A strategy in an endless loop never lets the run stop.
+            // A strategy in an endless loop never lets the run stop. One that waits outside of Python is left behind after a second.
+            for _ in 0..20 {
+                py.import("huddle.command")?.call_method0("interrupt_nodes")?;
+                if wait().is_ok() {
+                    break;
+                }
+            }
             return signalled.map(|()| Default::default());
         }
         if let Err(error) = signalled.and(shown) {

@@ -17,7 +17,7 @@ use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::node::{Effect, Node, Site};
-use crate::value::{copied, describe, pickled, size, unpickled};
+use crate::value::{copied, describe, describe_sent, pickled, size, unpickled};
 
 /// The longest text of a message in a story.
 const SUMMARY_MAX: usize = 80;
@@ -280,10 +280,7 @@ impl Insight for PythonStrategy {
         message: &Message,
         state: &mut Description,
     ) {
-        // An object that cannot be described is in the state of its sender, too, or makes states differ by its bytes.
-        if Python::attach(|py| describe(message.content.bind(py), state)).is_err() {
-            state.word(u64::from(message.bytes));
-        }
+        Python::attach(|py| describe_sent(message.content.bind(py), state));
     }
 
     fn describe_content(

@@ -138,6 +138,14 @@ pub fn describe(value: &Bound<'_, PyAny>, state: &mut Description) -> PyResult<(
     describe_at(value, state, (value, 0))
 }
 
+/// As [`describe`], for a message. If that fails, its pickle stands in for it, so equal messages may count as different, but never the other way
+/// round. Such a message has a pickle, or it would have had no [`size`].
+pub fn describe_sent(value: &Bound<'_, PyAny>, state: &mut Description) {
+    if describe(value, state).is_err() {
+        bytes(18, &pickled(value).unwrap_or_default(), state);
+    }
+}
+
 fn describe_at(
     value: &Bound<'_, PyAny>,
     state: &mut Description,
@@ -169,7 +177,7 @@ fn describe_at(
         for item in value.try_iter()? {
             describe_at(&item?, state, (root, depth))?;
         }
-    } else if value.is_instance_of::<PySet>() || value.is_instance_of::<PyFrozenSet>() {
+    } else if value.is_exact_instance_of::<PySet>() || value.is_exact_instance_of::<PyFrozenSet>() {
         let mut items = Vec::new();
         for item in value.try_iter()? {
             let mut described = Description::default();

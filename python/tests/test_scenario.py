@@ -43,6 +43,15 @@ def test_attributes_that_are_no_single_values_are_left_out_with_a_warning():
     assert scenario.run().metrics["complete"]
 
 
+def test_attributes_of_an_edge_do_not_move_its_ends_and_names_in_tables_stay_texts():
+    graph = nx.Graph([("007", "7"), ("7", "8", {"to": "007"})])
+    nx.set_node_attributes(graph, {"007": "host", "7": "relay", "8": "relay"}, "type")
+    with pytest.warns(UserWarning, match="to$"):
+        run = huddle.Scenario(graph, {"web": {"type": "host"}}).run()
+    assert run.metrics["components"] == 1
+    assert run.table("timeline")["holder[web]"][-1].as_py() == "007"
+
+
 def test_a_scenario_reads_back_from_its_text(tmp_path, triangle):
     file = tmp_path / "again.yaml"
     file.write_text(triangle.to_yaml())

@@ -189,6 +189,89 @@ def test_a_sweep_takes_own_strategies(triangle):
     assert messages[0] < messages[0.2]
 
 
+def test_a_sweep_keeps_the_names_that_built_in_strategies_are_given(triangle):
+    study = huddle.sweep(triangle, {"bidding.strategy": {"old": "cbba", "new": "coalition"}})
+    assert study.runs.column("bidding.strategy").to_pylist() == ["old", "new"]
+
+
+def test_state_in_the_body_of_a_class_gets_a_warning(triangle):
+    shared = type("Shared", (Loudest,), {"best": {}, "WEIGHTS": [1, 2]})
+    with pytest.warns(UserWarning, match="Shared.best") as found:
+        triangle.run(strategy=shared())
+    assert len(found) == 1
+
+
+class Jitter(Loudest):
+    """Starts at a time that does not come from the seed."""
+
+    def start(self):
+        self.after(random.random(), {})
+
+    def receive(self, sender, message):
+        super().receive(sender, message) if message else super().start()
+
+
+def test_runs_that_differ_are_tested_even_if_the_scenario_has_nothing_random():
+    pair = {"nodes": {"A": {"type": "t"}, "B": {"type": "t"}}, "edges": [["A", "B"]]}
+    study = huddle.compare({"a": Jitter(), "b": Jitter()}, huddle.Scenario(pair, {"x": {"type": "t"}}))
+    assert study.summary["contrasts"][0]["metrics"]["converged_at_ms"]["p"] is not None
+
+
+def test_the_command_test_fails_if_a_holder_is_named_that_never_bid(tmp_path):
+    (tmp_path / "liar.py").write_text(
+        "import huddle\nclass Liar(huddle.Node):\n    def holders(self): return {'x': 'B'}"
+    )
+    pair = {"nodes": {"A": {"type": "t"}, "B": {"type": "other"}}, "edges": [["A", "B"]]}
+    scenario = huddle.Scenario(pair, {"x": {"type": "t"}}, expect={"verdict": "converged"})
+    (tmp_path / "pair.yaml").write_text(scenario.to_yaml())
+    command = [*HUDDLE, "test", "--strategy", "liar.py:Liar", "pair.yaml"]
+    ended = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert ended.returncode == 1
+    assert "claims_are_bid" in ended.stdout
+
+
+class Tagged(set):
+    """A set with attributes."""
+
+
+class First(huddle.Node):
+    """H tells Z whose offer came first, in a message that is hard to look into."""
+
+    def __init__(self, is_cyclic):
+        self.is_cyclic, self.offers, self.winner = is_cyclic, [], None
+
+    def start(self):
+        if self.name in "AB":
+            self.send("H", "offer")
+
+    def receive(self, sender, message):
+        if message == "offer":
+            self.offers.append(sender)
+            if len(self.offers) == 2:
+                wrapped = Tagged()
+                wrapped.name, self.offers = self.offers[0], []
+                self.send("Z", [cycle(), wrapped.name] if self.is_cyclic else [wrapped])
+        elif self.winner is None:
+            self.winner = message if isinstance(message, str) else getattr(message[-1], "name", message[-1])
+            self.broadcast(self.winner)
+
+    def holders(self):
+        return {"x": self.winner}
+
+
+def cycle():
+    items = []
+    items.append(items)
+    return items
+
+
+@pytest.mark.parametrize("is_cyclic", [False, True])
+def test_a_check_tells_messages_of_equal_size_apart(is_cyclic):
+    star = {"nodes": {name: {"type": "t"} for name in "ABHZ"}, "edges": [["H", leaf] for leaf in "ABZ"]}
+    found = huddle.check(First(is_cyclic), huddle.Scenario(star, {"x": {"type": "t"}}))
+    assert found.finding == "several_outcomes"
+
+
 def random_problem(seed):
     """Eight robots and four tasks; each robot can take any task, but only one."""
     source, tasks = random.Random(seed), ["a", "b", "c", "d"]
@@ -394,17 +477,24 @@ def test_scenarios_strategies_results_and_errors_pass_between_processes(triangle
     assert run.table("timeline") == triangle.run(strategy=Loudest()).table("timeline")
 
 
-def test_a_second_interrupt_leaves_a_strategy_that_never_returns():
+def test_a_second_interrupt_ends_a_strategy_that_never_returns():
     program = """
 import huddle, os, signal, time
 class Stuck(huddle.Node):
     def start(self):
-        while True:
-            os.kill(os.getpid(), signal.SIGINT)
-            time.sleep(0.2)
+        global is_stuck
+        is_stuck = True
+        try:
+            for _ in range(2):
+                os.kill(os.getpid(), signal.SIGINT)
+                time.sleep(0.3)
+            while True:
+                pass
+        finally:
+            is_stuck = False
 try:
     huddle.Scenario.load("scenarios/triangle.yaml").run(strategy=Stuck())
 except KeyboardInterrupt:
-    os._exit(7)
+    raise SystemExit(1 if is_stuck else 7)
 """
     assert subprocess.run([sys.executable, "-c", program], cwd=ROOT, timeout=60, check=False).returncode == 7
