@@ -149,6 +149,7 @@ impl Server {
             runs: Runs::new(folder),
             host,
             page_permit: Semaphore::new(1),
+            rerun_permit: Semaphore::new(1),
         };
         Ok(Self { bound: listener.local_addr()?, listener, shared: Data::new(shared) })
     }
@@ -224,6 +225,8 @@ struct Shared {
     host: String,
     /// Pages of large runs take time and memory, so only one is made at a time.
     page_permit: Semaphore,
+    /// Pages for which a scenario runs again take far longer, so others do not wait for them.
+    rerun_permit: Semaphore,
 }
 
 impl Shared {

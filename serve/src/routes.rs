@@ -11,16 +11,17 @@ use actix_web::{HttpRequest, HttpResponse, ResponseError, guard};
 use huddle_sim::Registry;
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::plan::RuntimeKind;
-use huddle_sim::record::Recording;
+use huddle_sim::record::{Measured, Recording, Summary};
 use huddle_sim::report::page::comparison::{self, CompareError, RUNS_MAX};
 use huddle_sim::report::page::{self, Live, Sheet, served};
-use huddle_sim::results::{RunWriter, auctions};
+use huddle_sim::results::{RunWriter, auctions, summarise};
 use huddle_sim::runtime::Control;
 use huddle_sim::scenario::{self, Overrides, source};
 use itertools::Itertools;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use serde_json::json;
+use tokio::sync::Semaphore;
 
 use super::guard::FOREIGN_POLICY;
 use super::refusal::{Refusal, text};
@@ -114,8 +115,16 @@ async fn foreign(
     shared: Data<Shared>,
     make: impl FnOnce(&Shared) -> Result<String, Refusal> + Send + 'static,
 ) -> Answer {
-    let _permit = shared.page_permit.acquire().await;
-    let mut response = html(blocking(shared.clone(), make).await?);
+    foreign_with(&shared.page_permit, shared.clone(), make).await
+}
+
+async fn foreign_with(
+    permit: &Semaphore,
+    shared: Data<Shared>,
+    make: impl FnOnce(&Shared) -> Result<String, Refusal> + Send + 'static,
+) -> Answer {
+    let _permit = permit.acquire().await;
+    let mut response = html(blocking(shared, make).await?);
     response.headers_mut().insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(FOREIGN_POLICY));
     Ok(response)
 }
@@ -173,6 +182,7 @@ async fn figures(shared: Data<Shared>) -> Answer {
 
 /// The report of a run: the one in its folder, or a new one from the recording.
 async fn report(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
+    let permit = if query.auction.is_some() { &shared.rerun_permit } else { &shared.page_permit };
     let make = move |shared: &Shared| {
         let folder = shared.run_list.find(&query.run, |listed| listed.run.is_some())?;
         let file = folder.join(page::FILE_NAME);
@@ -186,7 +196,7 @@ async fn report(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
         }
         Ok(page::html(&recording))
     };
-    foreign(shared, make).await
+    foreign_with(permit, shared.clone(), make).await
 }
 
 /// Finds the auction of one job by running the scenario again: the same seed gives the same run.
@@ -197,7 +207,17 @@ fn trace_auction(folder: &Path, job: u32, recording: &mut Recording) -> Result<(
     if plan.workload().is_none() || plan.run.runtime != RuntimeKind::Virtual {
         return Err(Refusal::invalid("Only auctions of jobs in simulated time can be run again."));
     }
+    if recording.summary.partial {
+        return Err(Refusal::invalid("This run was interrupted, so it cannot be run again in the same way."));
+    }
     let outcome = registry.run(&plan, seed, None, &Control::tracing(job)).map_err(Refusal::invalid)?;
+    // Through text, as the recorded one has come: reading can change the last bit of a number.
+    let again = json!(summarise(&plan, seed, &outcome, Measured::default())).to_string();
+    if serde_json::from_str::<Summary>(&again).map_err(Refusal::system)?.placed != recording.summary.placed {
+        return Err(Refusal::invalid(
+            "The run went differently this time. Huddle, or a file that the scenario names, has changed since it was recorded.",
+        ));
+    }
     recording.jobs.auctions = auctions::records(&plan, outcome.jobs());
     if recording.jobs.auctions.is_empty() {
         return Err(Refusal::invalid(format!("No node asked others about job {job}.")));

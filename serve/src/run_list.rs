@@ -143,6 +143,7 @@ pub fn describe(summary: &Summary) -> Json {
             "arrived": jobs.counts.arrived,
             "refused": jobs.counts.refused,
             "lost": jobs.counts.lost,
+            "waiting": jobs.counts.waiting,
             "allocated": Vec::from_iter(&jobs.allocated),
         }),
     };

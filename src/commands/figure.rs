@@ -16,7 +16,7 @@ pub const HELP: &str = "\
 Examples:
   huddle figure output/edge-city/seed42-coalition-virtual/*.svg
       every chart of a run, 180 mm wide: both columns of most journals
-  huddle figure --no-title --width 122mm output/boosts/sweep/sweep.svg
+  huddle figure --no-title --width 122mm output/boosts/sweep/study.svg
       without title and subtitles, which a caption replaces
 
   huddle figure --metric messages --width 88mm output/loss/sweep/study.json

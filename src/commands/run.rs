@@ -58,7 +58,7 @@ Output:
     graph.json      the two graphs, for the charts (unless very large)
     timeline.csv    agreement, welfare, messages and holders over time
     events.parquet  every event
-    *.svg, *.png    the charts convergence, stability, bids, stitching
+    *.svg, *.png    the charts convergence, stability, stitching
     report.html     everything on one page, with a replay, for any browser
   Another run with the same name replaces the folder once it is complete, and
   says so.";

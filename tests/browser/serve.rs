@@ -338,4 +338,9 @@ fn the_server_finds_out_the_auction_of_any_job() {
         "{}",
         tab.text("#auction-text")
     );
+    let scenario = place.path(&format!("output/{run}/scenario.yaml"));
+    let text = fs::read_to_string(&scenario).expect("it is written");
+    fs::write(scenario, text + "\nevents: [{at: 1s, crash: large-0}]\n").expect("it can be changed");
+    let mut changed = browser.visit(&page(&serving, &format!("/report?run={run}&auction=7")));
+    assert!(changed.text("body").contains("The run went differently"), "{}", changed.text("body"));
 }

@@ -67,7 +67,7 @@ function differing(text, isOther, className = "") {
 function showSettings() {
   const settings = byId("settings");
   if (DATA.settings === null) settings.append(element("p", "The scenario of at least one run is missing, so settings cannot be compared.", "muted"));
-  else if (DATA.settings.rows.length === 0) settings.append(element("p", "The runs have the same scenario and seed.", "muted"));
+  else if (DATA.settings.rows.length === 0) settings.append(element("p", "The runs have the same scenario and seed. Files that it names are not compared.", "muted"));
   else {
     const rows = DATA.settings.rows.map(([field, values]) => [field, ...values.map((value, position) => differing(value === null ? "not set" : value, position > 0 && value !== values[0]))]);
     settings.append(sideBySide("Settings that differ", "field", rows, DATA.settings.more));

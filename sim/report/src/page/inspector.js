@@ -111,9 +111,9 @@ function inspectRequest(request, time) {
   parts.push(element("h3", "Auction"));
   if (BIDS) {
     const bids = standing(auctionOf(request), time).sort((a, b) => (b.credits ?? -Infinity) - (a.credits ?? -Infinity) || a.who - b.who);
-    const reasons = RUN.reasons[name] ?? {}, isOver = time >= AXIS.end;
+    const reasons = Object.hasOwn(RUN.reasons, name) ? RUN.reasons[name] : {}, isOver = time >= AXIS.end;
     const rows = bids.slice(0, MOST_LINES).map((bid) => {
-      const who = NAMED[bid.who][0], held = who === holder, why = isOver && reasons[who], cell = element("td", who);
+      const who = NAMED[bid.who][0], held = who === holder, why = isOver && Object.hasOwn(reasons, who) && reasons[who], cell = element("td", who);
       if (why) cell.append(element("div", why, "muted small"));
       return [held ? element("td", "●", "mark") : "", cell, creditText(bid), timeText(bid.at)];
     });

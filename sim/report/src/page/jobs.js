@@ -260,14 +260,14 @@ function showDisturbed() {
   byId("happened").hidden = false;
   byId("happened-text").textContent = interrupted === 0 ? `No ${JOB} lost its node.` : [
     `${FRAMEWORKS.length > 0 ? "Hosts" : "Jobs"} lost their node ${interrupted === 1 ? "once" : `${trimmed(interrupted)} times`}`,
-    resumed === interrupted ? `and always ran again${longest > 0 ? `, after at most ${outage(longest)}` : " at once"}.` : `and ran again ${trimmed(resumed)} times; ${rest.join(", ")}.`,
+    resumed === interrupted ? `and always ran again${longest > 0 ? `, after at most ${outage(longest)}` : " at once"}.` : `and ran again ${resumed === 1 ? "once" : `${trimmed(resumed)} times`}; ${rest.join(", ")}.`,
   ].join(" ");
   const rows = events.map((event) => {
     const what = element("td", event.what);
     for (const { kind, jobs, why } of event.unplaced) what.append(element("div", `No other node for ${trimmed(jobs)} ${kind}: ${why}`, "bad small"));
     return [linkedCell(timeText(event.at_ms * 1e3), () => go(event.at_ms * 1e3), "Show the nodes at this time"), what, trimmed(event.interrupted), trimmed(event.resumed), outage(event.median_outage_ms), outage(event.longest_outage_ms), ...(SUMMARY.messages > 0 ? [trimmed(event.messages)] : [])];
   });
-  byId("happened").append(framed("What events did to jobs", table(["at", "event", "#lost their node", "#ran again", "#half within", "#all within", ...(SUMMARY.messages > 0 ? ["#messages"] : [])], rows, disturbed.events_total)));
+  byId("happened").append(framed("What events did to jobs", table(["at", "event", "#lost their node", "#ran again", "#half of these within", "#all of these within", ...(SUMMARY.messages > 0 ? ["#messages"] : [])], rows, disturbed.events_total)));
   if (MOVES.length === 0) return;
   const more = element("details", undefined, "small");
   more.append(element("summary", `The jobs that lost their node (${trimmed(MOVES.length)})`), framed("Jobs that lost their node", movesTable(MOVES.slice(0, MOST_ROWS), MOVES.length, AXIS.end)));

@@ -44,16 +44,19 @@ impl<'r> Data<'r> {
     pub(super) fn of(recording: &'r Recording) -> Self {
         let (summary, jobs) = (recording.summary.jobs(), &recording.jobs);
         let scarcest = summary.scarcest().and_then(|name| summary.allocated.get_index_of(name));
+        let hits = summary.disturbed.iter().flat_map(|it| &it.events).filter(|event| event.interrupted > 0);
+        let last_hit_ms = hits.map(|event| event.at_ms).fold(0.0, f64::max);
         let fullest = |resource: usize| {
             jobs.course
                 .iter()
                 .rev()
+                .take_while(|load| load.at_ms >= last_hit_ms)
                 .max_by(|one, other| one.allocated[resource].total_cmp(&other.allocated[resource]))
         };
-        // A run is best seen at the end if jobs run on, otherwise when nodes are fullest.
+        // A run is best seen at the end if jobs run on or wait. Otherwise it is when nodes are fullest, but not before jobs lost their nodes.
         let shown_ms = match (&jobs.mobility, scarcest.and_then(fullest)) {
             (Some(moved), _) if !summary.has_jobs() => moved.map.at_ms,
-            (_, Some(load)) if summary.counts.running == 0 => load.at_ms,
+            (_, Some(load)) if summary.counts.running + summary.counts.waiting == 0 => load.at_ms,
             _ => recording.summary.ended_at_ms,
         };
         let rest = json!({

@@ -91,7 +91,7 @@ const VIEWER = {
     const changes = HOLDERS.reduce((sum, held) => sum + upTo(held.at, time), 0);
     return [
       [`${trimmed(held)} of ${trimmed(isOver ? SUMMARY.request_nodes : REQUESTS.length)}`, "request nodes have a holder"], [percent(agreement), isOver && SUMMARY.converged_at_ms !== null ? `of the nodes agree, since ${timeText(SUMMARY.converged_at_ms * 1e3)}` : "of the nodes agree"],
-      [trimmed(sent), `${sent === 1 ? "message" : "messages"} sent, and ${counted(changes, "change")} of a holder`],
+      [trimmed(sent), `${sent === 1 ? "message" : "messages"} sent${course ? `, and ${counted(changes, "change")} of a holder` : ""}`],
     ];
   },
   paint: GRAPH ? paintGraph : null,

@@ -211,6 +211,8 @@ fn latex(rows: &[Vec<String>], names: usize) -> String {
 fn latex_letter(letter: char) -> String {
     match letter {
         '%' | '&' | '_' | '#' | '$' | '{' | '}' => format!("\\{letter}"),
+        // At the start of a row, it would begin an argument of the line break before it.
+        '[' | '*' => format!("{{{letter}}}"),
         '–' => "--".to_owned(),
         '−' => "$-$".to_owned(),
         '±' => "$\\pm$".to_owned(),

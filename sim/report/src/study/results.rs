@@ -239,10 +239,8 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
         waiting.map(|it| format!("Jobs still wait at the end with {it}, so their waits are lower bounds."));
     let partial = differing.iter().filter_map(|column| column.caveat(summary));
     let notes = waiting.into_iter().chain(partial).chain(same).chain(notes(results)).collect();
-    (
-        differing,
-        Words { title: summary.headline(&[]), which: which(summary), reading: reading.to_owned(), notes },
-    )
+    let title = summary.headline(&differing.iter().map(|column| column.key).collect_vec());
+    (differing, Words { title, which: which(summary), reading: reading.to_owned(), notes })
 }
 
 fn notes(results: &Results) -> Vec<String> {
