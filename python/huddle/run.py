@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 _PAGE_HEIGHT = 800
 
 #: The columns of tables that hold names.
-_NAME_COLUMNS = re.compile(r"holder\[.*|nodes?|entry|from|to|kind", re.DOTALL)
+_NAME_COLUMNS = re.compile(r"holder\[.*|nodes?|entry|from|to|kind|entity|leader|framework", re.DOTALL)
 
 
 class Run:
@@ -85,6 +85,8 @@ def read_table(folder: Path, name: str) -> pa.Table:
         # A node may be called `007`.
         with file.open(encoding="utf-8", newline="") as lines:
             texts = dict.fromkeys(filter(_NAME_COLUMNS.fullmatch, next(csv.reader(lines), [])), "string")
+        if name == "events":
+            del texts["node"]  # It is a position here.
         options = pyarrow.csv.ConvertOptions(column_types=texts, null_values=[""], strings_can_be_null=True)
         return pyarrow.csv.read_csv(file, convert_options=options)
     names = sorted({file.stem for ending in ("csv", "parquet") for file in folder.glob(f"*.{ending}")})

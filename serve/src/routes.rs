@@ -211,7 +211,7 @@ fn trace_auction(folder: &Path, job: u32, recording: &mut Recording) -> Result<(
         return Err(Refusal::invalid("This run was interrupted, so it cannot be run again in the same way."));
     }
     let outcome = registry.run(&plan, seed, None, &Control::tracing(job)).map_err(Refusal::invalid)?;
-    // Through text, as the recorded one has come: reading can change the last bit of a number.
+    // Reading JSON can change the last bit of a number, so the new summary is written and read, too.
     let again = json!(summarise(&plan, seed, &outcome, Measured::default())).to_string();
     if serde_json::from_str::<Summary>(&again).map_err(Refusal::system)?.placed != recording.summary.placed {
         return Err(Refusal::invalid(

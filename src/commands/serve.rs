@@ -42,7 +42,7 @@ pub struct Arguments {
     /// The folder of the runs, searched with all folders in it; it need not exist yet. Or a scenario to run now
     #[arg(value_name = "DIR|SCENARIO", default_value = "output")]
     folder: PathBuf,
-    /// Offer this scenario on the page, or all *.yaml files in this folder; can be given several times
+    /// Offer this scenario on the page, or all YAML files in this folder; can be given several times
     #[arg(long = "scenario", value_name = "PATH")]
     scenarios: Vec<PathBuf>,
     /// The address or name to listen on; 0.0.0.0 also admits other machines
@@ -59,7 +59,8 @@ pub struct Arguments {
 /// Serves until it is interrupted. Runs in progress are then stopped and recorded.
 pub fn serve(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { mut folder, mut scenarios, host, port, open } = arguments;
-    let is_scenario = !folder.is_dir() && folder.extension().is_some_and(|ending| ending == "yaml");
+    let is_scenario =
+        !folder.is_dir() && folder.extension().is_some_and(|ending| ending == "yaml" || ending == "yml");
     let run_now = is_scenario.then(|| std::mem::replace(&mut folder, PathBuf::from("output")));
     scenarios.splice(0..0, run_now.clone());
     let hint = "name a folder that contains runs, or a scenario (*.yaml)";

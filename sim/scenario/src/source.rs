@@ -7,9 +7,11 @@
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::Path;
+use std::sync::LazyLock;
 
 use flate2::read::MultiGzDecoder;
 use huddle_problem::diagnostic::Finding;
+use regex::Regex;
 
 /// The largest scenario that is read, in bytes.
 pub const BYTES_MAX: u64 = 64 << 20;
@@ -75,9 +77,14 @@ pub(super) fn line_of_row(text: &str, position: Option<&csv::Position>) -> usize
 
 /// Whether a row of a CSV table has swallowed the lines after a stray quote. `next` is where the next row starts, if there is one.
 pub(super) fn has_open_quote(text: &str, row: &csv::StringRecord, next: Option<&csv::Position>) -> bool {
+    // Each cell is in quotes from its start to its end, or has neither a quote at its start nor a line break.
+    static SOUND: LazyLock<Regex> = LazyLock::new(|| {
+        Regex::new(r#"^(("([^"]|"")*" *|[^"\r\n,;\t][^\r\n,;\t]*|)([,;\t]|$))*$"#)
+            .expect("the pattern is valid")
+    });
     let byte = |position: &csv::Position| position.byte() as usize;
-    let own = &text.as_bytes()[row.position().map_or(0, byte)..next.map_or(text.len(), byte)];
-    row.as_slice().contains('\n') && own.iter().filter(|byte| **byte == b'"').count() % 2 == 1
+    let own = text[row.position().map_or(0, byte)..next.map_or(text.len(), byte)].trim();
+    row.as_slice().contains(['\r', '\n']) && !SOUND.is_match(own)
 }
 
 /// Why a text is not XML: line, column and reason. Of a file that was cut off, the place is its end.

@@ -33,10 +33,11 @@ impl Plane {
             plane.places =
                 pairs.iter().map(|pair| pair.map(|[x, y]| Point { x: x * scale, y: y * scale })).collect();
         } else if let Some(degrees) = pairs(["latitude", "longitude"]) {
-            // Counted from one of the nodes, so that they may lie on both sides of the date line.
-            let first = degrees.iter().flatten().next()?[1];
-            let [low, high] =
-                corners(degrees.iter().flatten().map(|[north, east]| [*north, near(*east, first)]));
+            // The map is centred on Greenwich, unless nodes are closer together across the date line.
+            let around =
+                |middle| corners(degrees.iter().flatten().map(|[north, east]| [*north, near(*east, middle)]));
+            let width = |[low, high]: [[f64; 2]; 2]| high[1] - low[1];
+            let [low, high] = around(if width(around(180.0)) < width(around(0.0)) { 180.0 } else { 0.0 });
             plane.middle = Some([0, 1].map(|axis| (low[axis] + high[axis]) / 2.0));
             plane.places = degrees.iter().map(|degrees| plane.project((*degrees)?)).collect();
         } else {

@@ -52,7 +52,7 @@ const BYTES_MAX: u64 = 1 << 32;
 /// Coordinates that fit, in metres. The mark of SUMO for no position is among them.
 const METRES: Range = (-2e9, 2e9);
 
-/// Latitudes and longitudes that fit. Some count the latter eastwards all the way round.
+/// Latitudes and longitudes that fit. Some files count longitudes from 0 to 360.
 const DEGREES: [Range; 2] = [(-90.0, 90.0), (-180.0, 360.0)];
 
 /// Seconds in a hundred years: no point may be farther from the first one in the file.
@@ -143,6 +143,11 @@ impl Stops<'_> {
         };
         let mut reader = ReaderBuilder::new().trim(Trim::All).from_reader(text.as_bytes());
         let heading = reader.headers().map_err(malformed)?.clone();
+        let open_quote =
+            |row: &StringRecord| mistake(row.position(), 1, "a quote is not closed".to_owned(), None);
+        if source::has_open_quote(text, &heading, Some(reader.position())) {
+            return Err(open_quote(&heading));
+        }
         let find = |name: &String| {
             let found = heading.iter().positions(|known| known == name).collect_vec();
             let (message, hint) = match found[..] {
@@ -165,7 +170,7 @@ impl Stops<'_> {
         let mut row = StringRecord::new();
         while reader.read_record(&mut row).map_err(malformed)? {
             if source::has_open_quote(text, &row, Some(reader.position())) {
-                return Err(mistake(row.position(), 1, "a quote is not closed".to_owned(), None));
+                return Err(open_quote(&row));
             }
             let number = |column: usize, parse: &dyn Fn(&str) -> Result<f64, String>| {
                 parse(&row[column]).map_err(|expected| {
@@ -188,7 +193,7 @@ impl Stops<'_> {
             self.add(entity.map(|entity| &row[entity]), time, place);
         }
         if self.by_entity.is_empty() {
-            return Err(mistake(None, 1, "the table has no rows".to_owned(), None));
+            return Err(mistake(None, 1, "the table has no row with a position".to_owned(), None));
         }
         Ok(())
     }
@@ -226,7 +231,7 @@ impl Stops<'_> {
         Ok(())
     }
 
-    /// Orders the stops of each entity. Of several at one time, the first in the file counts. Also returns how many others are somewhere else.
+    /// Orders the stops of each entity. Of several at one time, the first in the file counts. Also returns how many points were left out that had another place.
     fn ways(self) -> (Vec<NamedWay>, u64) {
         let mut dropped = 0;
         let first = self.by_entity.values().flatten().map(|(time, _)| *time).fold(f64::MAX, f64::min);

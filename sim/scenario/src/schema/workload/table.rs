@@ -95,7 +95,12 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
             Some(Columns::FORM.section().example()),
         );
     };
-    let names = rows(&text).next()?.1.iter().map(str::to_owned).collect_vec();
+    let mut first = rows(&text).map(|(_, row)| row);
+    let heading = first.next()?;
+    if source::has_open_quote(&text, &heading, first.next().as_ref().and_then(StringRecord::position)) {
+        return at.fail("the heading of the table: a quote is not closed", None);
+    }
+    let names = heading.iter().map(str::to_owned).collect_vec();
     let columns = At { columns: &names, ..columns }.strictly(Columns::read)?;
     Table { at, names: &names, resources: at.resources?, columns }.read(&text)
 }
