@@ -114,6 +114,11 @@ impl Levels {
     /// # Errors
     /// When the ends or the step are not numbers of the same unit, or the range is empty or too long.
     pub fn range(low: &str, high: &str, step: Option<&str>) -> Result<Self, StudyError> {
+        if low.trim_start().starts_with('+') {
+            return refuse(
+                "a range cannot add to the value in the scenario; list what to add, as in `+0,+5,+10`",
+            );
+        }
         let ((low, unit), (high, of_high)) = (quantity(low)?, quantity(high)?);
         if unit != of_high {
             return refuse(format!("both ends must have the same unit; found `{unit}` and `{of_high}`"));

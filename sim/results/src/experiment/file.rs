@@ -235,15 +235,23 @@ fn read_levels(at: &At) -> Option<Levels> {
             let fields = at.fields(&LEVELS)?;
             if let Some(between) = fields.get("between") {
                 let [low, high] = between.pair()?;
-                Levels::range(&as_yaml(&low), &as_yaml(&high), None)
+                Levels::range(&as_decimal(&low), &as_decimal(&high), None)
             } else {
                 let [from, to, step] = ["from", "to", "step"].map(|key| fields.required(key, |at| Some(*at)));
-                Levels::range(&as_yaml(&from?), &as_yaml(&to?), Some(&as_yaml(&step?)))
+                Levels::range(&as_decimal(&from?), &as_decimal(&to?), Some(&as_decimal(&step?)))
             }
         }
         _ => return at.unfit(),
     };
     levels.map_err(|error| at.refuse(error.to_string(), None)).ok()
+}
+
+/// As [`as_yaml`], but small numbers have no exponent.
+fn as_decimal(at: &At) -> String {
+    match at.node.content {
+        Content::Float(number) if number.fract() != 0.0 => number.to_string(),
+        _ => as_yaml(at),
+    }
 }
 
 /// A value as one line of YAML: a plain text if that reads back as the same value, otherwise JSON.

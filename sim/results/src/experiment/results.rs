@@ -335,8 +335,8 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
     Some(MetricSummary { estimate: estimate?, spread })
 }
 
-/// Whether runs differ with their seeds. Some that could do not, as with jobs that all come from a file: then there is nothing uncertain. Others do
-/// unexpectedly, as with a strategy that has random numbers of its own. A single run of each variant counts if it is drawn.
+/// Whether the runs of a variant differ. The plan cannot tell: jobs from a file give equal runs, and a strategy may have random numbers of its
+/// own. If each variant has only one run, it counts whether that run is drawn.
 pub(super) fn do_seeds_matter<'r>(study: &Study, mut runs: impl Iterator<Item = &'r Run>) -> bool {
     let (mut first, mut count, mut is_drawn) = (BTreeMap::new(), 0, false);
     let differ = runs.any(|run| {

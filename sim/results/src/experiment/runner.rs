@@ -132,7 +132,7 @@ impl<'a> Runner<'a> {
         self.about.clone()
     }
 
-    /// A checksum of the containers and the work, which may come from other files: of the first variant, and of others that name files.
+    /// A checksum of the containers and the work, which may come from other files: of the first variant, and of others that name files or their columns.
     ///
     /// # Errors
     /// When a scenario is not valid any more.
@@ -146,7 +146,7 @@ impl<'a> Runner<'a> {
         let names_files = |(variant, _): &(u64, u64)| {
             let values = izip!(&self.study.factors, self.study.values(*variant), &first);
             let mut changes = values.filter(|(_, value, first)| value != *first);
-            let names_file = |text: &str| text.contains("file") || text.contains("learned");
+            let names_file = |text: &str| ["file", "learned", "columns"].iter().any(|key| text.contains(key));
             *variant == 0 || changes.any(|(factor, value, _)| names_file(&factor.field) || names_file(&value))
         };
         let each: Vec<u64> = self.checked_tasks().filter(names_files).map(of_task).try_collect()?;
@@ -160,13 +160,13 @@ impl<'a> Runner<'a> {
             let plan = self.task(variant, problem)?.plan;
             metrics.extend(metrics_of(&plan, self.exact.is_some()));
             is_mixed |= plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience();
-            let has_seeds = study.runs_each() > 1 || study.design != Design::Grid;
-            let varies_seed = study.factors.iter().any(|factor| factor.field == "run.seed");
-            if has_seeds && varies_seed && plan.run.seed != self.first.run.seed {
-                let message = "varies, but each combination already runs with several seeds: some runs would count twice";
-                let hint = "leave out `run.seed`, and say with `seeds` how many seeds to run";
-                return Err(self.refusal("run.seed", message, hint));
-            }
+        }
+        let has_seeds = study.runs_each() > 1 || study.design != Design::Grid;
+        if has_seeds && study.factors.iter().any(|it| it.field == "run.seed" && it.levels.len() != Some(1)) {
+            let message =
+                "varies, but each combination already runs with several seeds: some runs would count twice";
+            let hint = "leave out `run.seed`, and say with `seeds` how many seeds to run";
+            return Err(self.refusal("run.seed", message, hint));
         }
         self.refuse_copies()?;
         let position = |key: &String| METRICS.iter().position(|metric| metric.path(key).is_some());
@@ -202,13 +202,13 @@ impl<'a> Runner<'a> {
         for (path, scenario) in self.study.scenarios.iter().zip(0..) {
             let drawn = |number: u64| {
                 let task = self.task(0, scenario * problems + number);
-                task.map(|Task { plan, .. }| fingerprint(&(&plan.instance.container, plan.mobility())))
+                task.map(|Task { plan, .. }| fingerprint(&(&plan.instance.container, &plan.work)))
             };
             let first = drawn(0)?;
             if (1..problems.min(DRAWS_COMPARED)).all(|other| drawn(other).is_ok_and(|other| other == first)) {
                 let message = "nothing in `container` is random, so all problems would be the same";
-                let hint = "use `container.generate` or random attributes, name with --draw what else has a seed, or compare several \
-                            scenarios with --problems 1";
+                let hint = "use `container.generate` or random attributes, name what else has a seed (`draw` in a study file, --draw of \
+                            `compare`), or compare several scenarios with --problems 1";
                 return Err(self.refusal("", &format!("{}: {message}", path.display()), hint));
             }
         }

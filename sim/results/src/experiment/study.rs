@@ -129,14 +129,20 @@ impl Study {
             }
             let is_within = |outer: &str| format!("{field}.").starts_with(&format!("{outer}."));
             let later = self.factors[position + 1..].iter().map(|other| other.field.as_str());
-            let has_contenders = self.factors.iter().any(|other| other.field == super::CONTENDER);
+            let contenders = self.factors.iter().find(|other| other.field == super::CONTENDER);
+            let mut settings = contenders.and_then(|it| it.levels.listed()).into_iter().flatten();
+            let parameter = field.strip_prefix("bidding.").and_then(|path| path.rsplit('.').next());
+            let sets =
+                |contender: &&String| parameter.is_some_and(|name| contender.contains(&format!(":{name}=")));
             let drawn = self.draw.iter().filter(|_| self.problems.is_some_and(|problems| problems > 1));
             if let Some(outer) = later.filter(|other| other != field).find(|other| is_within(other)) {
                 return refuse(format!("`{outer}` would replace the values of `{field}`; let it vary first"));
-            } else if has_contenders && field == "bidding.strategy" {
+            } else if contenders.is_some() && field == "bidding.strategy" {
                 return refuse(format!(
                     "the contenders would replace the values of `{field}`; list these strategies among them"
                 ));
+            } else if let Some(contender) = settings.find(sets) {
+                return refuse(format!("the contender `{contender}` would replace the values of `{field}`"));
             } else if drawn.map(String::as_str).any(is_within) {
                 return refuse(format!("`{field}` varies, but it is also drawn anew for each problem"));
             }

@@ -262,6 +262,8 @@ fn no_run_counts_for_two_combinations() {
     let found = swept(seeds.clone()).err().expect("it is refused").render(false);
     assert!(found.contains("some runs would count twice"), "{found}");
     assert!(swept(seeds.replace("seeds: 3", "seeds: 1")).is_ok());
+    let found = swept(seeds.replace("seeds: 3", "problems: 2")).err().expect("it is refused").render(false);
+    assert!(found.contains("some runs would count twice"), "{found}");
     // Two values for 20 random variants: most have the same values as others.
     let random = "version: 1\nscenario: pair.yaml\nvary: {bidding.strategy: [coalition, classic]}\ndesign: {random: 20}\nseeds: 2\n";
     let runner = swept(random.to_owned()).unwrap_or_else(|found| panic!("{}", found.render(false)));
