@@ -27,7 +27,8 @@ use itertools::{Itertools, chain};
 
 use crate::{frameworks, milliseconds, mobility, percentile};
 
-pub(crate) use check::{properties, stays};
+pub(crate) use check::properties;
+pub use check::stays;
 pub(crate) use replay::stage;
 
 /// The workload of a plan that has one, as all plans in this module do.
@@ -53,7 +54,8 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
     let [no_room, too_large, entry_down] = [JobState::NoRoom, JobState::TooLarge, JobState::EntryDown]
         .map(|reason| states().filter(|state| *state == reason).count() as u64);
     let last = outcome.course.last();
-    let runs_on = !outcome.has_run_times();
+    // A host has no run time until it is given back.
+    let runs_on = plan.frameworks().is_empty() && !outcome.has_run_times();
     let most = most_amounts(plan, outcome);
     let shares = |amount: &dyn Fn(usize) -> f64| {
         let share = |resource| match total(&most, resource) {

@@ -5,9 +5,10 @@ use std::collections::{BTreeMap, HashSet};
 
 use huddle_sim::agent::contract_net::ContractNet;
 use huddle_sim::model::ContainerId;
-use huddle_sim::plan::{Plan, SECOND};
+use huddle_sim::plan::{Nanos, Plan, SECOND};
+use huddle_sim::results::stays;
 use huddle_sim::runtime::Control;
-use huddle_sim::workload::outcome::JobRecord;
+use huddle_sim::workload::outcome::{JobRecord, JobsOutcome};
 use huddle_sim::workload::{Room, Rule, Scorer, Workload};
 use itertools::{Either, Itertools};
 use serde_json::json;
@@ -54,18 +55,20 @@ pub fn explain(plan: &Plan, arguments: &Arguments, console: &mut Console) -> Res
     for job in wanted {
         let is_single = kind(&jobs[job]).demands.len() == 1;
         ensure!(is_single, "job {job} has several tasks; only jobs of one task can be explained");
-        let moment = Moment::before(job, jobs, plan, workload);
+        let moment = Moment::before(job, outcome.jobs(), plan, workload);
         console.result(&moment.explain(&scorer, arguments.rivals, arguments.format))?;
     }
     Ok(Exit::Done)
 }
 
-/// The container just before a job started, or, if it never did, when it was refused or else arrived.
+/// The container just before a job started, or, if it never did, when it was refused, evicted, or else arrived.
 struct Moment<'a> {
     plan: &'a Plan,
     workload: &'a Workload,
     job: usize,
     record: &'a JobRecord,
+    /// When it last had to leave its node for a higher priority.
+    evicted: Option<Nanos>,
     /// What each node had free.
     rooms: Vec<Room>,
     /// The kind and the node of each task that ran.
@@ -73,23 +76,31 @@ struct Moment<'a> {
 }
 
 impl<'a> Moment<'a> {
-    fn before(job: usize, jobs: &'a [JobRecord], plan: &'a Plan, workload: &'a Workload) -> Self {
-        let (record, container, mut tasks) = (&jobs[job], &plan.instance.container, Vec::new());
+    fn before(job: usize, outcome: &'a JobsOutcome, plan: &'a Plan, workload: &'a Workload) -> Self {
+        let (record, container, mut tasks) = (&outcome.jobs[job], &plan.instance.container, Vec::new());
         let mut rooms =
             container.nodes().map(|node| Room::of(&workload.resources, container, node)).collect_vec();
-        let moment = record.started.or(record.ended).unwrap_or(record.job.arrives);
-        for (number, other) in jobs.iter().enumerate() {
-            let has_begun = other.started.is_some_and(|started| (started, number) < (moment, job));
-            if has_begun && other.ended.is_none_or(|ended| ended > moment) {
-                for (place, demand) in
-                    other.places.iter().zip(&workload.kinds[other.job.kind as usize].demands)
-                {
+        let evicted =
+            outcome.interrupted.iter().filter(|stay| stay.job as usize == job).map(|stay| stay.ended).max();
+        let moment = record.started.or(record.ended).or(evicted).unwrap_or(record.job.arrives);
+        for other in stays(outcome).filter(|other| other.job as usize != job) {
+            let (has_begun, is_still_there) = match record.started {
+                Some(_) => (other.turns.start < record.turn, other.turns.contains(&record.turn)),
+                None => (
+                    other.started < moment
+                        || other.started == moment && (evicted.is_some() || (other.job as usize) < job),
+                    false,
+                ),
+            };
+            if has_begun && (other.ended > moment || is_still_there) {
+                let kind = outcome.jobs[other.job as usize].job.kind;
+                for (place, demand) in other.places.iter().zip(&workload.kinds[kind as usize].demands) {
                     rooms[place.node.index()].take_held(demand, &place.held);
-                    tasks.push((other.job.kind, place.node));
+                    tasks.push((kind, place.node));
                 }
             }
         }
-        Self { plan, workload, job, record, rooms, tasks }
+        Self { plan, workload, job, record, evicted, rooms, tasks }
     }
 
     /// The nodes that heard of the job, if not all did. It is not known for jobs that were announced by another node than their entry.
@@ -106,7 +117,7 @@ impl<'a> Moment<'a> {
 
     /// The best bids, and the nodes that a condition on other jobs ruled out.
     fn explain(&self, scorer: &Scorer, rivals: usize, format: Format) -> String {
-        let Self { plan, workload, job, record, rooms, tasks } = self;
+        let Self { plan, workload, job, record, evicted, rooms, tasks } = self;
         let (kind, kinds, container) = (record.job.kind as usize, &workload.kinds, &plan.instance.container);
         let view = scorer.affinities().view(kind, &scorer.affinities().tally(kind, tasks), |_| true);
         let nodes = container.nodes().filter(|node| scorer.may_run(kind, 0, *node));
@@ -115,14 +126,17 @@ impl<'a> Moment<'a> {
         let (mut bids, ruled_out): (Vec<_>, Vec<_>) = bids.partition_map(|(credits, node)| {
             match view.closed_by(node).and_then(|relation| kinds[kind].relations.get(relation)) {
                 Some(relation) => Either::Right((container.name(node), relation.composition.key())),
-                None => Either::Left((credits, node)),
+                None => Either::Left((node, credits)),
             }
         });
         let (with_room, reached) = (bids.len(), self.reached());
-        bids.retain(|(_, node)| reached.as_ref().is_none_or(|reached| reached.contains(node)));
+        bids.retain(|(node, _)| reached.as_ref().is_none_or(|reached| reached.contains(node)));
         let out_of_reach = with_room - bids.len();
-        bids.sort_by_key(|(credits, node)| (Reverse(*credits), *node));
-        let best = bids.iter().take(rivals).map(|&(credits, node)| {
+        if !scorer.affinities().is_plain(kind) {
+            scorer.affinities().add_wishes(kind, &view, |_| true, &mut bids);
+        }
+        bids.sort_by_key(|(node, credits)| (Reverse(*credits), *node));
+        let best = bids.iter().take(rivals).map(|&(node, credits)| {
             let losses = scorer.losses(kind, node, &rooms[node.index()]).into_iter().take(LOSSES);
             (
                 container.name(node),
@@ -143,13 +157,16 @@ impl<'a> Moment<'a> {
                 "out_of_reach": out_of_reach,
             }));
         }
-        let at = decimal(record.job.arrives as f64 / SECOND as f64, 3);
+        let seconds = |at: Nanos| decimal(at as f64 / SECOND as f64, 3);
+        let at = seconds(record.job.arrives);
         let on = node.map_or(String::new(), |node| format!(" on {node}"));
         let waited =
-            record.started.map(|started| started - record.job.arrives).filter(|waited| *waited >= SECOND);
+            record.started.map(|started| started.saturating_sub(evicted.unwrap_or(record.job.arrives)));
+        let waited = waited.filter(|waited| *waited >= SECOND);
         let waited =
             waited.map_or(String::new(), |it| format!(" and waited {}", milliseconds(it as f64 / 1e6)));
-        let head = printable(&format!("job {job} ({name}) arrived after {at} s{waited}: {state}{on}"));
+        let left = evicted.map_or(String::new(), |at| format!(", was evicted after {} s", seconds(at)));
+        let head = printable(&format!("job {job} ({name}) arrived after {at} s{left}{waited}: {state}{on}"));
         let named = ruled_out.iter().map(|(node, condition)| format!("{} (`{condition}`)", printable(node)));
         let named = at_most(rivals, named, |_| "...".to_owned()).join(", ");
         let ruled_out =
@@ -170,6 +187,14 @@ impl<'a> Moment<'a> {
         }
         let nodes = counted(bids.len() as u64, "node");
         let verb = if node.is_some() { "bid" } else { "had room" };
-        format!("{head}\n  {nodes} {verb}; the best:\n{}{ruled_out}", aligned(&table, 1))
+        let own =
+            bids.iter().find(|(node, _)| record.places.first().is_some_and(|place| place.node == *node));
+        let is_outbid = node.is_some() && own.is_none_or(|(_, credits)| *credits < bids[0].1);
+        let late = "  These bids are those at its start. When it was placed, nodes had other room, or not all were compared.\n";
+        format!(
+            "{head}\n  {nodes} {verb}; the best:\n{}{ruled_out}{}",
+            aligned(&table, 1),
+            only_if(is_outbid, late.to_owned())
+        )
     }
 }

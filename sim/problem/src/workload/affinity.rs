@@ -238,18 +238,31 @@ impl Affinities {
         ties: Ties,
     ) -> Option<ContainerId> {
         let view = self.view(kind, tally, &is_there);
-        let open: Vec<(ContainerId, Credits)> =
-            bids.filter(|(node, _)| view.closed_by(*node).is_none()).take(most).collect();
+        let mut open = bids.filter(|(node, _)| view.closed_by(*node).is_none()).take(most).collect();
+        self.add_wishes(kind, &view, is_there, &mut open);
+        let bids = open.into_iter().map(|(node, credits)| (credits, ties.rank(node)));
+        bids.max().map(|(_, (_, Reverse(node)))| node)
+    }
+
+    /// Adds to the bids of the nodes that may take a job what its soft conditions make them worth. Drops those that are then out of range.
+    pub fn add_wishes(
+        &self,
+        kind: usize,
+        view: &View,
+        is_there: impl Fn(ContainerId) -> bool,
+        bids: &mut Vec<(ContainerId, Credits)>,
+    ) {
         if self.has_points {
-            let points = points::points(&view, self.wishes[kind].as_deref(), &open);
-            let points = open.iter().zip(points).map(|((node, _), points)| (points, ties.rank(*node)));
-            return points.max().map(|(_, (_, Reverse(node)))| node);
+            let points = points::points(view, self.wishes[kind].as_deref(), bids);
+            for ((_, credits), points) in bids.iter_mut().zip(points) {
+                *credits = Credits::from_micros(points * Credits::ONE.micros());
+            }
+            return;
         }
         let worth = view.worth(is_there);
-        let bids = open.iter().filter_map(|(node, credits)| {
-            Some((Credits::from_f64(credits.to_f64() + worth(*node))?, ties.rank(*node)))
+        bids.retain_mut(|(node, credits)| {
+            Credits::from_f64(credits.to_f64() + worth(*node)).map(|sum| *credits = sum).is_some()
         });
-        bids.max().map(|(_, (_, Reverse(node)))| node)
     }
 
     /// What the conditions of a kind allow now.

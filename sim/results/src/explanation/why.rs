@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering::{Equal, Greater, Less};
 
-use huddle_problem::model::{ContainerId, Credits, RequestId};
+use huddle_problem::model::{Condition, ContainerId, Credits, Enforce, RequestId};
 use huddle_problem::wording::list;
 
 use super::obstacle::together;
@@ -46,10 +46,13 @@ impl Explainer<'_> {
 
     /// Compares the run's valid stitching with the valid one after the move.
     fn compare_valid(&self, request: RequestId, node: ContainerId, gain: Credits) -> String {
+        let is_soft = |condition: &Condition| matches!(condition, Condition::Composition(it) if it.enforce != Enforce::Hard);
         match self.stitching.get(request) {
             None => format!("free to take it: {NOT_BEST}"),
             Some(_) if gain > Credits::ZERO => format!("{}: {NOT_BEST}", difference(gain)),
             Some(_) if gain < Credits::ZERO => difference(gain),
+            // With such conditions, ties are not decided by the order of nodes.
+            Some(_) if self.instance.conditions.iter().any(is_soft) => "worth as much".to_owned(),
             Some(holder) if node < holder => {
                 format!("worth as much and earlier in the order of nodes: {NOT_BEST}")
             }
