@@ -112,6 +112,12 @@ pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
             file.display()
         );
     }
+    if plan.mobility().is_some() {
+        bail!(
+            "{} has entities, which episodes leave out; learn from a scenario without them",
+            file.display()
+        );
+    }
     let Some(workload) = plan.workload().filter(|workload| !workload.kinds.is_empty()) else {
         bail!("{} has no `workload`, so there is nothing to learn from", file.display());
     };

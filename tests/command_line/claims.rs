@@ -160,10 +160,44 @@ fn a_node_out_of_reach_makes_no_bid_and_a_job_that_follows_without_having_starte
 }
 
 #[test]
+fn the_best_bid_that_explain_shows_is_that_of_the_node_that_a_scheduler_chose() {
+    let scenario = "version: 1
+name: busy
+container: {nodes: {a: {cpu: 4}, b: {cpu: 6}, c: {cpu: 9}}}
+resources: {cpu: {}}
+credits: spread
+workload:
+  jobs:
+    low: {demand: {cpu: 2}, where: [{diff: {enforce: soft, weight: 5}}]}
+    mid: {demand: {cpu: 1}, priority: 1}
+    high: {demand: {cpu: 3}, priority: 9}
+  arrivals: {rate: 1}
+  lifetime: 10s
+  when_full: wait
+  until: {jobs: 100}
+";
+    let place = Place::with(&[("busy.yaml", scenario)]);
+    let jobs = Vec::from_iter((0..100).map(|job| job.to_string())).join(" ");
+    assert!(place.run(&format!("explain busy.yaml {jobs}")).output.contains("was evicted"));
+    for job in place.run(&format!("explain --format json busy.yaml {jobs}")).json_lines() {
+        let bids = job["bids"].as_array().expect("it is a list");
+        let own = bids.iter().find(|bid| bid["node"] == job["node"]);
+        assert!(own.is_some_and(|own| own["credits"] == bids[0]["credits"]), "{job}");
+    }
+}
+
+#[test]
 fn validate_refuses_what_a_strategy_cannot_run() {
     let refused =
         Place::with(&[("apart.yaml", UNLINKED)]).run("validate apart.yaml --set workload.when_full=backfill");
     assert!(refused.code == Some(2) && refused.output.contains("cannot plan ahead"), "{refused:?}");
+}
+
+#[test]
+fn nodes_do_not_bid_on_jobs_of_entities_that_depend_on_each_other() {
+    let related = UNLINKED.replace("lifetime: 80s", "where: [{diff: {}}]");
+    let refused = Place::with(&[("apart.yaml", &related)]).run("run apart.yaml");
+    assert!(refused.code == Some(2) && refused.error.contains("must enter at one node"), "{refused:?}");
 }
 
 #[test]

@@ -657,9 +657,9 @@ impl ContractNet {
         self.reliability.is_some_and(|reliability| reliability.has_outages)
     }
 
-    /// Whether a job waits if there is no room for it.
+    /// Whether a job may have to wait for room: a new one, or one that has lost its node or was evicted.
     fn has_waiting_jobs(&self) -> bool {
-        self.has_outages() || self.workload.when_full == WhenFull::Wait
+        self.has_outages() || self.workload.when_full == WhenFull::Wait || self.last_eviction > 0
     }
 
     /// Whether a job is the host of a framework. Its entry holds it until the framework gives it back. If the entry is lost, so is the framework, and

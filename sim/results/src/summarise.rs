@@ -7,7 +7,7 @@ use std::sync::Arc;
 use huddle_agent::strategy::QRouting;
 use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Violation};
 use huddle_problem::outcome::{ComponentOutcome, Cycle, Outcome, Placed, RequestOutcome, Verdict};
-use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_record::*;
 use huddle_runtime::faults::Step;
 use huddle_scenario::out_of_range;
@@ -36,7 +36,10 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
         Placed::Jobs(found) => {
             let section = jobs::summarise(plan, seed, found, outcome.messages, outcome.bytes);
             // If a limit ends the run, messages about room may still be on their way.
-            let is_at_rest = outcome.verdict == Verdict::Completed || outcome.messages == 0;
+            // That is also so if frameworks give back their last hosts just before the limit, although their run counts as completed.
+            let is_close = !plan.frameworks().is_empty()
+                && plan.run.until.time.saturating_sub(outcome.ended_at) < SECOND;
+            let is_at_rest = (outcome.verdict == Verdict::Completed && !is_close) || outcome.messages == 0;
             let properties = jobs::properties(plan, seed, found, is_at_rest);
             let notices = jobs::notices(plan, outcome.verdict, found);
             (PlacedSummary::Jobs(Box::new(section)), properties, notices)

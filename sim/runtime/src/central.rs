@@ -109,7 +109,7 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
         scorer.affinities().count(&mut tallies, kind, place.node, true);
     }
     let is_up = |node| schedule.as_ref().is_none_or(|schedule| schedule.is_present_at_start(node));
-    let frameworks = Frameworks::new(plan, seed, None, None);
+    let frameworks = Frameworks::new(plan, seed, None, schedule.as_ref());
     let schedulers = frameworks.all.iter().enumerate();
     let schedulers = schedulers.map(|(number, framework)| {
         is_up(framework.entry).then(|| Scheduler::new(&frameworks, number, 0, true))

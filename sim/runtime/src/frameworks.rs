@@ -34,7 +34,7 @@ pub struct Frameworks {
     pub all: Arc<[Framework]>,
     /// For each framework, its jobs and how many hosts each needs.
     pub queues: Vec<Arc<[(Job, u32)]>>,
-    /// For each framework, how many hosts there would be if all nodes in reach were empty.
+    /// For each framework, how many hosts there would be if all nodes in reach were empty, and as large as they ever get.
     pub most: Vec<u32>,
     pub seed: u64,
     /// For each framework, which hosts work; empty if nothing fails, or if frameworks know of it at once.
@@ -47,21 +47,32 @@ impl Frameworks {
         self.queues.iter().filter_map(|jobs| Some(jobs.last()?.0.arrives)).max().unwrap_or(0)
     }
 
-    /// Those of a plan. Offers come from nodes up to `reach` hops away from the entry. `faults` are those that frameworks notice late.
+    /// When the jobs of all other frameworks would be over if they ran one after the other. Jobs without an end do not count.
+    fn others_end_at(&self, number: usize) -> Nanos {
+        let end =
+            |end: Nanos, (job, _): &(Job, u32)| end.max(job.arrives).saturating_add(job.runs.unwrap_or(0));
+        let others = self.queues.iter().enumerate().filter(|(other, _)| *other != number);
+        others.flat_map(|(_, jobs)| jobs.iter()).fold(0, end)
+    }
+
+    /// Those of a plan. Offers come from nodes up to `reach` hops away from the entry. Without a reach, frameworks notice `faults` at once.
     pub fn new(plan: &Plan, seed: u64, reach: Option<u8>, faults: Option<&FaultTimeline>) -> Arc<Self> {
+        let problems = faults.map_or(std::slice::from_ref(&plan.instance), FaultTimeline::problems);
         let container = &plan.instance.container;
         let queue = |(number, framework): (usize, &Framework)| {
             let jobs = framework.jobs(number, container, seed).into_iter();
             jobs.map(|job| (job, framework.hosts_for(job.kind as usize))).collect()
         };
         let most = |framework: &Framework| {
-            let hosts = |node| hosts_on(framework, container, node);
+            let hosts =
+                |node| problems.iter().map(|it| hosts_on(framework, &it.container, node)).max().unwrap_or(0);
             let Some(reach) = reach else { return container.nodes().map(hosts).fold(0, u32::saturating_add) };
             let near =
                 container.by_hops(framework.entry, |_| true).take_while(|(_, hops)| *hops <= reach.into());
             near.map(|(node, _)| hosts(node)).fold(0, u32::saturating_add)
         };
-        let faults = faults.filter(|_| !plan.frameworks().is_empty()).cloned().map(Arc::new);
+        let faults =
+            faults.filter(|_| reach.is_some() && !plan.frameworks().is_empty()).cloned().map(Arc::new);
         let working = |framework| Some(WorkingHosts::new(framework, &plan.instance, faults.as_ref()?));
         Arc::new(Self {
             queues: plan.frameworks().iter().enumerate().map(queue).collect(),

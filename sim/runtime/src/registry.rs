@@ -155,6 +155,11 @@ impl Registry {
             })
         } else if *name != ContractNet::spec().name {
             Some(format!("the strategy `{name}` places no jobs"))
+        } else if plan.mobility().is_some() && workload.groups().iter().any(Option::is_some) {
+            Some(format!(
+                "under `{name}`, jobs that depend on where others run must enter at one node, but those of entities enter at their leaders; \
+                 use `central`"
+            ))
         } else {
             plans_ahead.then(|| {
                 format!("`{name}` cannot plan ahead: there is no common queue; use `when_full: wait`")
@@ -171,6 +176,9 @@ impl Registry {
         observer: Option<&mut dyn Observer>,
         control: &Control,
     ) -> io::Result<Outcome> {
+        if let Some(message) = Self::refusal(plan) {
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+        }
         let Jobs { workload, frameworks, mobility } = jobs;
         if let Some(mobility) = mobility {
             let outcome = clusters::run(plan, mobility, seed, &control.unfollowed())?;
@@ -182,13 +190,10 @@ impl Registry {
             let mut found = self.run(&plan, seed, observer, control)?;
             found.ended_at = found.ended_at.max(mobility.ends());
             if let Placed::Jobs(jobs) = &mut found.placed {
-                jobs.ended_at = found.ended_at;
+                jobs.extend_to(found.ended_at);
                 jobs.mobility = Some(MobilityOutcome { jobs_kept: kept, ..outcome });
             }
             return Ok(found);
-        }
-        if let Some(message) = Self::refusal(plan) {
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         if central::is_meant(plan) {
             let outcome = central::run(plan, seed, control)?;

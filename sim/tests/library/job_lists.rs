@@ -415,6 +415,41 @@ run: {{until: {{time: 20h}}}}
     }
 }
 
+#[test]
+fn a_framework_gets_the_hosts_of_a_node_that_grows_or_of_a_job_that_takes_days() {
+    let framework = |name: &str, cpu: u32, lifetime: &str, jobs: u32| {
+        format!(
+            "{name}: {{host: {{cpu: 1}}, workload: {{jobs: {{j: {{demand: {{cpu: {cpu}}}, lifetime: {lifetime}}}}}, \
+             arrivals: {{interval: 1h}}, until: {{jobs: {jobs}}}}}}}"
+        )
+    };
+    let behind =
+        format!("frameworks: {{{}, {}}}", framework("long", 2, "50h", 1), framework("short", 1, "1s", 2));
+    let grows = "events: [{at: 1s, attributes: {node: n-1, values: {cpu: 9}}}]";
+    let grows = format!("frameworks: {{{}}}\n{grows}", framework("large", 3, "1s", 2));
+    for (rest, strategy) in
+        ["central", "contract_net"].into_iter().flat_map(|it| [(&behind, it), (&grows, it)])
+    {
+        let outcome = run_text(&format!(
+            "container: {{pools: {{n: {{count: 2, cpu: 1}}}}, generate: {{topology: complete}}}}\n{rest}\nbidding: {{strategy: {strategy}}}"
+        ));
+        let mut jobs = outcome.frameworks.iter().flat_map(|framework| &framework.jobs);
+        assert!(jobs.all(|job| job.state == JobState::Finished), "{strategy}: {rest}");
+    }
+}
+
+#[test]
+fn a_job_that_was_evicted_runs_again_when_the_other_one_has_ended() {
+    for strategy in ["central", "contract_net"] {
+        let outcome = run_text(&format!(
+            "container: {{nodes: {{A: {{cpu: 1}}, B: {{cpu: 0}}}}, edges: [[A, B]]}}
+workload: {{order: listed, arrivals: {{interval: 1s}}, lifetime: 60s, jobs: {{low: {{demand: {{cpu: 1}}}}, high: {{demand: {{cpu: 1}}, priority: 1}}}}}}
+bidding: {{strategy: {strategy}}}"
+        ));
+        assert!(outcome.jobs.iter().all(|job| job.state == JobState::Finished), "{strategy}");
+    }
+}
+
 /// Pieces of tables and logs, which land in any order.
 const PIECES: [&str; 26] = [
     "start,end,cores\n",
@@ -476,9 +511,12 @@ fn no_row_of_a_table_is_dropped_or_cut_without_a_word() {
     let workload = "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, parts: n}}";
     let read = |table| plan_of(FOUR, workload, ("jobs.csv", table));
     assert_eq!(run(&read("JobID,n\n1.batch,1\n1,1\n2.pbs,1\n3.0,1\n").unwrap()).jobs.len(), 3);
+    assert_eq!(run(&read("n,a,b\r\n1,\"two\r\n\"\"lines\"\"\",5\" disk\r\n1,,\r\n").unwrap()).jobs.len(), 2);
     for (table, mistake) in [
         ("n,name\n1,\"a\n1,b\n1,c\n", "line 2 of the table: a quote is not closed"),
         ("n,name\n1,\"a\n1,\"b\"\n1,c\n", "line 2 of the table: a quote is not closed"),
+        ("n,name\n1,\"a\n1,5\" disk\n1,c\n", "line 2 of the table: a quote is not closed"),
+        ("n,\"name\n1,a\n1,\"b\"\n1,c\n", "the heading of the table: a quote is not closed"),
         ("name,n\na,1\nb,2,3\n", "line 3 of the table: the row has 3 cells"),
         ("n,name\n1,a\n2", "line 3 of the table: the row has 1 cell,"),
         ("name,n\r\na,1\r\n\r\nb,2.5\r\n", "line 4 of the table: the job has 2.5 tasks"),

@@ -715,6 +715,37 @@ fn the_first_election_is_over_before_entities_set_out() {
 }
 
 #[test]
+fn a_short_outage_of_a_follower_causes_no_hand_off() {
+    let parked = PARKED.replace("100}", "4}").replace("99, 0", "1.2, 0").replace("hops: 1", "hops: 2");
+    for at in [5_000, 5_020, 5_070] {
+        let plan = of_text(&format!("{parked}events: [{{at: {at}ms, crash: n1, lasts: 10ms}}]"));
+        assert_eq!(hand_offs(&plan).len(), 0, "at {at} ms");
+    }
+}
+
+#[test]
+fn a_way_in_degrees_is_short_on_both_sides_of_the_earth() {
+    let folder = tempfile::tempdir().expect("there is a place for temporary files");
+    for ([a, b, c], [from, to]) in [([179, -179, 178], [179, -179]), ([-88, 0, 140], [91, 93])] {
+        let trace = format!("time,latitude,longitude\n0,0,{from}\n9,0,{to}\n");
+        std::fs::write(folder.path().join("way.csv"), trace).expect("there is room");
+        let node = |east| format!("n{east}: {{latitude: 0, longitude: {east}}}");
+        let text = format!(
+            "version: 1\nname: earth\ncontainer: {{nodes: {{{}}}}}\nentities: {{ship: {{trace: {{file: way.csv}}}}}}\nclusters: {{leaders: all}}",
+            [a, b, c].map(node).join(", ")
+        );
+        let plan = load_text(
+            &text,
+            &folder.path().join("earth.yaml"),
+            &Overrides::default(),
+            &Registry::default().specs(),
+        );
+        let metres = plan.expect("it is valid").mobility().expect("there are entities").entities[0].metres();
+        assert!((metres - 222_390.0).abs() < 10.0, "{metres} m from {from}° to {to}°");
+    }
+}
+
+#[test]
 fn the_node_with_most_bytes_leads_also_while_a_follower_restarts() {
     let plan = of_text(
         "version: 1

@@ -257,6 +257,17 @@ impl JobsOutcome {
             .any(|job| job.job.runs.is_some())
     }
 
+    /// Lets the run last until a later time. Nothing changes for jobs meanwhile.
+    pub fn extend_to(&mut self, end: Nanos) {
+        if let Some(last) = self.course.last().filter(|_| end > self.ended_at) {
+            let added = (end - self.ended_at) as f64 / end as f64;
+            for (mean, last) in self.mean_allocated.iter_mut().zip(&last.allocated) {
+                *mean += (*last as f64 - *mean) * added;
+            }
+        }
+        self.ended_at = end;
+    }
+
     /// The most moments in the course of a run.
     pub const MOST_LOADS: usize = 2_048;
 

@@ -56,6 +56,8 @@ pub fn hear(
     for (at, news) in news.into_iter().take_while(|(at, _)| *at <= until) {
         for news in news {
             match news {
+                // It has restarted and only listens. After a short outage, what it said before still counts.
+                ClusterChange::Leader(node, None) if !is_silent[node.index()] => {}
                 ClusterChange::Leader(node, leader) => leader_of[node.index()] = leader,
                 ClusterChange::Silent(node, silent) => is_silent[node.index()] = silent,
             }

@@ -19,7 +19,7 @@ use crate::{Control, virtual_time};
 #[derive(Default)]
 pub struct History {
     pub at_start: Vec<Option<ContainerId>>,
-    /// By time. Changes while the first leaders were elected are left out.
+    /// By time. At time 0, nodes may repeat the leader that they have at the start.
     pub changes: Vec<Change>,
     pub messages: u64,
     pub bytes: u64,

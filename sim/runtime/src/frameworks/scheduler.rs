@@ -69,6 +69,8 @@ pub struct Scheduler {
     pauses_until: Nanos,
     /// When something last happened to a job.
     active: Nanos,
+    /// See [`Frameworks::others_end_at`].
+    others_end_at: Nanos,
     /// It has given up.
     is_stuck: bool,
 }
@@ -97,6 +99,7 @@ impl Scheduler {
             pause: None,
             pauses_until: 0,
             active: now,
+            others_end_at: frameworks.others_end_at(number),
             is_stuck: false,
         }
     }
@@ -322,7 +325,9 @@ impl Scheduler {
         let waits_alone =
             self.arrived == self.jobs().len() && self.running.is_empty() && !self.waiting.is_empty();
         let steps = self.controller().interval().unwrap_or(PAUSE).saturating_mul(PATIENCE_STEPS);
-        waits_alone.then(|| self.active.saturating_add(PATIENCE.max(steps)))
+        // After a refusal, it waits for as long as other frameworks may need their hosts.
+        let since = if self.pause.is_some() { self.active.max(self.others_end_at) } else { self.active };
+        waits_alone.then(|| since.saturating_add(PATIENCE.max(steps)))
     }
 
     /// How many more hosts it would take now.

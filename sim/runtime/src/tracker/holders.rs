@@ -13,9 +13,9 @@ pub struct Holders {
     /// The holders at the last call of [`settle`](Self::settle).
     pub present: Vec<Option<ContainerId>>,
     pub flips: Vec<u64>,
-    /// Whether it is no longer requested at the end of the run.
+    /// Whether a request node is removed before the end of the run.
     leaves: Vec<bool>,
-    /// Whether it leaves, and has had a holder.
+    /// Whether such a node has had a holder, so that a full placement does not wait for it.
     is_done: Vec<bool>,
     /// Whether flips are counted: all request nodes that are not done have had a holder at the same time.
     pub are_counted: bool,

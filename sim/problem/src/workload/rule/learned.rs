@@ -17,7 +17,7 @@ use super::best_unit;
 use super::fragments::popular_tasks;
 use crate::model::ContainerId;
 use crate::order::Order;
-use crate::workload::{Demand, Free, Room, WHOLE, Workload};
+use crate::workload::{Demand, Free, Room, WHOLE, WhenFull, Workload};
 
 /// More jobs of one kind than this make a node no more valuable.
 const JOBS_MAX: usize = 1_000;
@@ -141,7 +141,9 @@ impl Valuer {
         let class = |runs: &Vec<bool>| {
             Class::new(resources, rows.iter().zip(runs).filter(|(_, runs)| **runs).map(|(row, _)| row))
         };
-        let limit = |worth: f64| table.price.map_or(f64::INFINITY, |price| worth / price);
+        // A job that waits would block those behind it for ever if no node bid for it.
+        let price = table.price.filter(|_| workload.when_full == WhenFull::Refuse);
+        let limit = |worth: f64| price.map_or(f64::INFINITY, |price| worth / price);
         Self {
             needs,
             class_of,
