@@ -11,6 +11,7 @@ import threading
 import time
 import traceback
 import warnings
+import weakref
 from collections import deque
 from collections.abc import Iterable, Mapping
 from pathlib import Path
@@ -34,6 +35,8 @@ class Folder:
     def __init__(self, path: str | Path | None = None):
         if path is None:
             self._temporary = TemporaryDirectory(prefix="huddle-")
+            # Otherwise Python warns when it removes the folder.
+            weakref.finalize(self, self._temporary.cleanup)
             path = self._temporary.name
         self.path = Path(path).absolute()
 
