@@ -18,6 +18,7 @@ use std::sync::{Arc, OnceLock};
 use huddle_sim::Registry;
 use huddle_sim::parameter::StrategySpec;
 use huddle_sim::random::combine;
+use huddle_sim::scenario::files::is_yaml;
 
 use crate::exit::{Failure, bail};
 
@@ -126,7 +127,7 @@ fn names_in(text: &str) -> Vec<String> {
 fn scenario(path: &Path) -> Option<String> {
     let is_run = path.is_dir() && PYTHON.get().is_some();
     let file = if is_run { &path.join("scenario.yaml") } else { path };
-    let is_scenario = matches!(file.extension()?.to_str()?, "yaml" | "yml") && file.is_file();
+    let is_scenario = is_yaml(file) && file.is_file();
     // What cannot be read here is reported where it is needed.
     is_scenario.then(|| std::fs::read_to_string(file).ok())?
 }

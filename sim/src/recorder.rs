@@ -95,9 +95,9 @@ impl<'a> Recorder<'a> {
         let mut writer = RunWriter::begin(folder.path(), self.level, self.events)?;
         let has_events = self.level == RecordLevel::Events;
         // Properties need the events of all nodes.
-        let is_checked = has_events && self.scope.is_none() && plan.jobs().is_none();
-        let spec = self.registry.spec(&plan.bidding.strategy).filter(|_| is_checked);
-        writer.properties = spec.map(|spec| Properties::new(plan, seed, spec)).transpose()?;
+        if has_events && self.scope.is_none() {
+            writer.properties = properties_of_request(self.registry, plan, seed)?;
+        }
         writer.scope = self.scope;
         let observer = has_events.then_some(&mut writer as &mut dyn Observer);
         let started = Instant::now();
@@ -169,6 +169,12 @@ fn draw(folder: &Path) -> io::Result<()> {
     Ok(())
 }
 
+/// The observer that checks the properties of a request. `None` for jobs, whose properties are checked with their outcome.
+fn properties_of_request(registry: &Registry, plan: &Plan, seed: u64) -> io::Result<Option<Properties>> {
+    let spec = registry.spec(&plan.bidding.strategy).filter(|_| plan.jobs().is_none());
+    spec.map(|spec| Properties::new(plan, seed, spec)).transpose()
+}
+
 /// Runs a plan once without recording it. Its properties are checked wherever a recording would check them by default.
 ///
 /// # Errors
@@ -180,9 +186,8 @@ pub fn run_unrecorded(
     judge: &Judge,
     control: &Control,
 ) -> io::Result<Summary> {
-    let is_checked = plan.jobs().is_none() && plan.instance.container.len() <= NODES_WITH_EVENTS_MAX;
-    let spec = registry.spec(&plan.bidding.strategy).filter(|_| is_checked);
-    let mut properties = spec.map(|spec| Properties::new(plan, seed, spec)).transpose()?;
+    let is_checked = plan.instance.container.len() <= NODES_WITH_EVENTS_MAX;
+    let mut properties = if is_checked { properties_of_request(registry, plan, seed)? } else { None };
     let outcome = registry.run(plan, seed, properties.as_mut().map(|it| it as &mut dyn Observer), control)?;
     let mut summary = summarise_by(judge, plan, seed, &outcome, Measured::default());
     summary.properties.extend(properties.iter().flat_map(|properties| properties.verdicts(&outcome)));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use huddle_serve::{ServeError, Server, Settings};
-use huddle_sim::scenario::files::find;
+use huddle_sim::scenario::files::{find, is_yaml};
 
 use crate::console::{self, Console};
 use crate::destination::open_in_browser;
@@ -59,8 +59,7 @@ pub struct Arguments {
 /// Serves until it is interrupted. Runs in progress are then stopped and recorded.
 pub fn serve(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { mut folder, mut scenarios, host, port, open } = arguments;
-    let is_scenario =
-        !folder.is_dir() && folder.extension().is_some_and(|ending| ending == "yaml" || ending == "yml");
+    let is_scenario = !folder.is_dir() && is_yaml(&folder);
     let run_now = is_scenario.then(|| std::mem::replace(&mut folder, PathBuf::from("output")));
     scenarios.splice(0..0, run_now.clone());
     let hint = "name a folder that contains runs, or a scenario (*.yaml)";

@@ -61,6 +61,11 @@ pub fn find(paths: &[PathBuf], filters: &[String]) -> Result<Vec<PathBuf>, FindE
     Ok(found)
 }
 
+/// Whether a path is named like a scenario: `*.yaml` or `*.yml`.
+pub fn is_yaml(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml")
+}
+
 fn search(folder: &Path, files: &mut Vec<PathBuf>) -> Result<(), walkdir::Error> {
     let is_hidden = |path: &Path| {
         path != folder && path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"."))
@@ -68,9 +73,8 @@ fn search(folder: &Path, files: &mut Vec<PathBuf>) -> Result<(), walkdir::Error>
     let entries = WalkDir::new(folder).follow_links(true).sort_by_file_name().into_iter();
     for entry in entries.filter_entry(|entry| !is_hidden(entry.path())) {
         let path = entry.map(DirEntry::into_path).or_else(|error| broken_link(&error).ok_or(error))?;
-        let is_yaml = path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
         // Broken links come as errors, so the filter above has not seen them.
-        if is_yaml && !path.is_dir() && !is_hidden(&path) {
+        if is_yaml(&path) && !path.is_dir() && !is_hidden(&path) {
             files.push(path);
         }
     }

@@ -8,7 +8,7 @@ use huddle_sim::model::ContainerId;
 use huddle_sim::plan::{Nanos, Plan, SECOND};
 use huddle_sim::results::stays;
 use huddle_sim::runtime::Control;
-use huddle_sim::workload::outcome::{JobRecord, JobsOutcome};
+use huddle_sim::workload::outcome::{JobRecord, JobsOutcome, Stay};
 use huddle_sim::workload::{Room, Rule, Scorer, Workload};
 use itertools::{Either, Itertools};
 use serde_json::json;
@@ -83,21 +83,22 @@ impl<'a> Moment<'a> {
         let evicted =
             outcome.interrupted.iter().filter(|stay| stay.job as usize == job).map(|stay| stay.ended).max();
         let moment = record.started.or(record.ended).or(evicted).unwrap_or(record.job.arrives);
-        for other in stays(outcome).filter(|other| other.job as usize != job) {
-            let (has_begun, is_still_there) = match record.started {
-                Some(_) => (other.turns.start < record.turn, other.turns.contains(&record.turn)),
-                None => (
-                    other.started < moment
-                        || other.started == moment && (evicted.is_some() || (other.job as usize) < job),
-                    false,
-                ),
-            };
-            if has_begun && (other.ended > moment || is_still_there) {
-                let kind = outcome.jobs[other.job as usize].job.kind;
-                for (place, demand) in other.places.iter().zip(&workload.kinds[kind as usize].demands) {
-                    rooms[place.node.index()].take_held(demand, &place.held);
-                    tasks.push((kind, place.node));
-                }
+        // Within a moment, turns tell which job came first. One that did not start has no turn: it comes after the jobs that arrived before
+        // it, or after all if it was evicted.
+        let was_running = |other: &Stay| match record.started {
+            Some(_) => {
+                other.turns.contains(&record.turn) || other.turns.start < record.turn && other.ended > moment
+            }
+            None => {
+                let position = if evicted.is_some() { usize::MAX } else { job };
+                (other.started, other.job as usize) < (moment, position) && other.ended > moment
+            }
+        };
+        for other in stays(outcome).filter(|other| other.job as usize != job && was_running(other)) {
+            let kind = outcome.jobs[other.job as usize].job.kind;
+            for (place, demand) in other.places.iter().zip(&workload.kinds[kind as usize].demands) {
+                rooms[place.node.index()].take_held(demand, &place.held);
+                tasks.push((kind, place.node));
             }
         }
         Self { plan, workload, job, record, evicted, rooms, tasks }

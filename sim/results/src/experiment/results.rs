@@ -336,7 +336,7 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
 }
 
 /// Whether the runs of a variant differ. The plan cannot tell: jobs from a file give equal runs, and a strategy may have random numbers of its
-/// own. If each variant has only one run, it counts whether that run is drawn.
+/// own. With one run of each variant nothing can differ, so the answer is whether any run is drawn.
 pub(super) fn do_seeds_matter<'r>(study: &Study, mut runs: impl Iterator<Item = &'r Run>) -> bool {
     let (mut first, mut count, mut is_drawn) = (BTreeMap::new(), 0, false);
     let differ = runs.any(|run| {

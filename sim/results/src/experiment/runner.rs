@@ -137,10 +137,7 @@ impl<'a> Runner<'a> {
     /// # Errors
     /// When a scenario is not valid any more.
     pub fn checksum(&self) -> Result<u64, Diagnostics> {
-        let of_task = |(variant, problem)| {
-            let task = self.task(variant, problem);
-            task.map(|Task { plan, .. }| fingerprint(&(&plan.instance.container, &plan.work)))
-        };
+        let of_task = |(variant, problem)| self.checksum_of(variant, problem);
         // To load and hash every variant again would make a sweep over large graphs start three times as slowly.
         let first = self.study.values(0);
         let names_files = |(variant, _): &(u64, u64)| {
@@ -151,6 +148,12 @@ impl<'a> Runner<'a> {
         };
         let each: Vec<u64> = self.checked_tasks().filter(names_files).map(of_task).try_collect()?;
         Ok(fingerprint(&each))
+    }
+
+    /// A checksum of the container and the work of a variant on a problem.
+    fn checksum_of(&self, variant: u64, problem: u64) -> Result<u64, Diagnostics> {
+        let Task { plan, .. } = self.task(variant, problem)?;
+        Ok(fingerprint(&(&plan.instance.container, &plan.work)))
     }
 
     /// Checks every scenario and the values of every field, and enters the keys of all metrics into the study.
@@ -200,10 +203,7 @@ impl<'a> Runner<'a> {
     fn refuse_copies(&self) -> Result<(), Diagnostics> {
         let Some(problems) = self.study.problems.filter(|problems| *problems > 1) else { return Ok(()) };
         for (path, scenario) in self.study.scenarios.iter().zip(0..) {
-            let drawn = |number: u64| {
-                let task = self.task(0, scenario * problems + number);
-                task.map(|Task { plan, .. }| fingerprint(&(&plan.instance.container, &plan.work)))
-            };
+            let drawn = |number: u64| self.checksum_of(0, scenario * problems + number);
             let first = drawn(0)?;
             if (1..problems.min(DRAWS_COMPARED)).all(|other| drawn(other).is_ok_and(|other| other == first)) {
                 let message = "nothing in `container` is random, so all problems would be the same";
