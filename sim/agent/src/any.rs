@@ -14,7 +14,7 @@ use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::Description;
-use crate::strategy::coalition::apart;
+use crate::strategy::coalition::sets_once;
 use crate::strategy::{Decision, Footprint, Input, Insight, Portable, Speed, Strategy, Timer, World};
 
 /// A strategy of any type.
@@ -103,7 +103,7 @@ impl<T: Portable> Value for T {
     }
 
     fn write(&self) -> Vec<u8> {
-        apart(|| postcard::to_extend(self, Vec::new())).expect("memory takes every value")
+        sets_once(|| postcard::to_extend(self, Vec::new())).expect("memory takes every value")
     }
 }
 
@@ -115,7 +115,7 @@ struct Serialized {
 
 impl Serialized {
     fn read<T: Portable>(&self) -> Box<dyn Value> {
-        Box::new(postcard::from_bytes::<T>(&self.bytes).expect(FOREIGN))
+        Box::new(sets_once(|| postcard::from_bytes::<T>(&self.bytes)).expect(FOREIGN))
     }
 }
 

@@ -49,7 +49,7 @@ use crate::strategy::{Coming, Speed, World};
 
 pub use gossip::{CoalitionAgent, CoalitionMessage};
 pub use problem::{Bid, BidId, ItemId, Problem};
-pub use retain::{Retained, apart, sets_once};
+pub use retain::{Retained, sets_once};
 
 /// The version that every bid is recorded with.
 const BID_VERSION: u32 = 1;

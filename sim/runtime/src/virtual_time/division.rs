@@ -69,13 +69,14 @@ pub struct Division {
 }
 
 impl Division {
-    /// Divides the nodes so that every process has about as many nodes and links.
+    /// Divides the nodes so that every process has about as much work. A node counts like two of its links, since it also has timers and
+    /// memory of its own.
     pub fn new(container: &Container, windows: Option<Windows>, peers: Option<&dyn Peers>) -> Self {
         let (own, processes) = peers.map_or((0, 1), |peers| (peers.own(), peers.count()));
         let (nodes, block) = (container.len(), windows.map_or(1, |windows| windows.shard));
         let load_before = |node: usize| match node.checked_sub(1) {
             None => 0,
-            Some(last) => node + container.links(ContainerId::at(last)).end as usize,
+            Some(last) => 2 * node + container.links(ContainerId::at(last)).end as usize,
         };
         let blocks: Vec<usize> = (0..nodes).step_by(block).chain([nodes]).collect();
         let first_node = |process: usize| {

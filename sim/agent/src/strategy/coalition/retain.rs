@@ -30,7 +30,7 @@ use smallvec::SmallVec;
 use triomphe::ThinArc;
 
 pub use self::best_of_key::with_key_sums;
-pub use self::portable::{apart, sets_once};
+pub use self::portable::sets_once;
 
 use self::best_of_key::{is_among_best_of_key, keep_best_of_keys};
 use super::ceiling::{Ceiling, CeilingRule, ceiling};
