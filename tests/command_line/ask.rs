@@ -583,3 +583,111 @@ fn answers_say_what_they_leave_out_about_a_daemon_set() {
     assert!(pending("1", zone).contains("pods of a DaemonSet in the same zone"));
     assert!(pending("5", host).contains("agent has no room on the node a-0"));
 }
+
+/// The first line of `ask pending` for a cluster and some more objects, and all that it prints.
+fn pending_with(cluster: Cluster, objects: &str) -> (String, String) {
+    let place = cluster.place();
+    std::fs::write(place.path("more.yaml"), objects).unwrap();
+    let ended = place.run("ask pending -f cluster.json -f more.yaml");
+    (ended.output.lines().next().unwrap_or_else(|| panic!("{ended:?}")).to_owned(), ended.output)
+}
+
+/// A pod in the namespace `shop` that `kubectl` has printed.
+fn made_pod(metadata: &str, cores: u32, spec: &str, status: &str) -> String {
+    format!(
+        "---\n{{apiVersion: v1, kind: Pod, metadata: {{namespace: shop, creationTimestamp: '2026-01-02T00:00:00Z', {metadata}}}, \
+         spec: {{containers: [{{name: c, resources: {{requests: {{cpu: {cores}}}}}}}], {spec}}}, status: {{{status}}}}}\n"
+    )
+}
+
+#[test]
+fn every_list_of_a_file_is_read_or_refused() {
+    let nodes = Cluster::with(&["a"], 1);
+    let pods = Cluster::default().deploy("web", cores("3"), &["a-0"]);
+    let list = |items| serde_json::json!({"apiVersion": "v1", "items": items, "kind": "List", "metadata": {"resourceVersion": ""}});
+    let [nodes, pods] = [nodes.items, pods.items].map(list);
+    let place = Place::with(&[("cluster.json", &format!("{nodes:#}\n{pods:#}\n"))]);
+    assert_eq!(answer(&place, "lose node/a-0").1, Some(1));
+
+    let as_yaml = |list: &Value| format!("apiVersion: v1\nitems: {}\nkind: List\n", list["items"]);
+    let refused =
+        Place::with(&[("two.yaml", &(as_yaml(&nodes) + &as_yaml(&pods)))]).run("ask pending -f two.yaml");
+    assert!(refused.code == Some(2) && refused.error.contains("two.yaml:6:1"), "{refused:?}");
+}
+
+#[test]
+fn pods_keep_their_priority_if_its_class_is_not_in_the_files() {
+    let mut cluster = Cluster::with(&["a"], 1).deploy("web", cores("4"), &["a-0"]);
+    cluster.items[1]["status"] = serde_json::json!({"updatedReplicas": 1});
+    cluster.items[2]["spec"]["priority"] = 1000.into();
+    let (_, all) = pending_with(cluster, &made_pod("name: low", 4, "priority: 10", ""));
+    assert!(all.contains("pod/low -n shop: 1 of 1 waiting") && !all.contains("deployment/web"), "{all}");
+}
+
+#[test]
+fn a_deployment_does_not_adopt_a_pod_without_its_hash() {
+    let cluster = Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0"]);
+    // `kubectl` prints this commit without quotes.
+    let pod =
+        made_pod("name: debug, labels: {app: web, commit: 1234e567}", 1, "nodeSelector: {disk: ssd}", "");
+    let (first, all) = pending_with(cluster, &pod);
+    assert!(first == "1 of 2 pods waits." && !all.contains("container node"), "{all}");
+}
+
+#[test]
+fn a_pod_that_is_resized_counts_with_the_larger_amount_unless_its_node_has_refused() {
+    let waits = |wanted, has, condition| {
+        let status = format!(
+            "containerStatuses: [{{name: c, resources: {{requests: {{cpu: {has}}}}}}}], conditions: [{condition}]"
+        );
+        let pods =
+            made_pod("name: old", wanted, "nodeName: a-0", &status) + &made_pod("name: new", 1, "", "");
+        pending_with(Cluster::with(&["a"], 1), &pods).0.contains("1 of 2 pods waits")
+    };
+    let refused = "{type: PodResizePending, status: 'True', reason: Infeasible}";
+    assert_eq!(
+        [waits(1, 1, ""), waits(1, 4, ""), waits(4, 1, ""), waits(100, 1, refused)],
+        [false, true, true, false]
+    );
+}
+
+#[test]
+fn pods_beyond_the_limits_of_their_namespace_are_not_made() {
+    let with_limit = |limit: &str| {
+        let mut cluster = Cluster::with(&["a"], 1).deploy("web", cores("1"), &[]);
+        cluster.items[1]["spec"]["replicas"] = 1.into();
+        let head = "apiVersion: v1, kind: LimitRange, metadata: {name: l, namespace: shop}";
+        pending_with(cluster, &format!("{{{head}, spec: {{limits: [{{type: Container, {limit}}}]}}}}")).1
+    };
+    let limits =
+        ["default: {cpu: 500m}", "max: {cpu: 500m}", "min: {cpu: 2}", "default: {cpu: 1}, min: {cpu: 1}"];
+    assert_eq!(limits.map(|limit| with_limit(limit).contains("rejects its cpu")), [true, true, true, false]);
+}
+
+#[test]
+fn a_daemon_set_takes_room_on_new_nodes_but_not_where_it_cannot_run() {
+    let daemon_set = |requests: &str| {
+        format!(
+            "{{apiVersion: apps/v1, kind: DaemonSet, metadata: {{name: agent, namespace: shop}}, spec: {{selector: {{matchLabels: {{app: agent}}}}, \
+             template: {{spec: {{containers: [{{name: c, resources: {{requests: {{{requests}}}}}}}]}}}}}}}}\n"
+        )
+    };
+    let cluster = || Cluster::with(&["a"], 2).deploy("web", cores("3"), &[""]);
+    let on_first = made_pod("name: agent-1, labels: {app: agent}", 2, "nodeName: a-0", "");
+    assert_eq!(pending_with(cluster(), &(daemon_set("cpu: 2") + &on_first)).0, "1 of 1 pod waits.");
+    assert!(
+        pending_with(cluster(), &daemon_set("cpu: 2, nvidia.com/gpu: 1")).0.starts_with("No pod has to wait")
+    );
+}
+
+#[test]
+fn resources_of_other_makers_may_be_counted_in_bytes() {
+    let mut spec = cores("1");
+    spec["containers"][0]["resources"]["requests"]["kubernetes.io/batch-memory"] = "400Gi".into();
+    let mut cluster = Cluster::with(&["a"], 2);
+    for node in &mut cluster.items {
+        node["status"]["allocatable"]["kubernetes.io/batch-memory"] = "600Gi".into();
+    }
+    let ended = cluster.deploy("web", spec, &["a-0", "a-1", ""]).place().run("ask pending -f cluster.json");
+    assert!(ended.output.contains("MiB of batch-memory") && ended.code == Some(1), "{ended:?}");
+}

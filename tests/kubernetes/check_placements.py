@@ -217,7 +217,9 @@ class Cluster:
             counts = {other.labels[key]: 0 for other in counted}
             names = {other.name for other in counted}
             for other, place in self.placed:
-                if place.name in names and other.namespace == pod.namespace and selects(each["labelSelector"], other.labels, pod, each):
+                # A selector without any label counts no pods here.
+                is_named = any((each["labelSelector"] or {}).values()) or each.get("matchLabelKeys")
+                if is_named and place.name in names and other.namespace == pod.namespace and selects(each["labelSelector"], other.labels, pod, each):
                     counts[place.labels[key]] += 1
             least = 0 if len(counts) < (each.get("minDomains") or 1) else min(counts.values(), default=0)
             after = counts.get(node.labels[key], 0) + selects(each["labelSelector"], pod.labels, pod, each)

@@ -31,6 +31,7 @@ use huddle_problem::plan::Plan;
 use crate::directory::{Directory, Owner};
 use crate::graph_stitcher::Adopted;
 use crate::import::scanner::Mistake;
+use crate::schema::lookup::NO_ATTRIBUTE;
 use crate::{source, writing};
 use cluster::Cluster;
 pub(crate) use object::Selector;
@@ -95,6 +96,8 @@ pub fn read(
 ) -> Result<(Plan, Directory), Diagnostics> {
     let (Adopted { text, notices }, directory) = convert(sources, name, interest)?;
     let mut plan = writing::read_back(&text, strategies)?;
+    // The answer says which labels are missing.
+    plan.notices.retain(|notice| !notice.contains(NO_ATTRIBUTE));
     plan.notices.splice(..0, notices.into_iter().filter(|notice| kinds::is_about_pods(notice)));
     Ok((plan, directory))
 }
@@ -117,7 +120,7 @@ fn convert(sources: &[Source], name: &str, interest: Interest) -> Result<(Adopte
     let workload = kinds::gather(&objects, interest, &mut cluster, &mut notices);
     let rules = rules::of_all(&workload, &mut cluster, &objects, &mut notices);
     let text = page::write(name, sources, &cluster, &workload.kinds, &rules, &mut notices);
-    let bytes = cluster.resources.into_iter().filter(|(resource, _)| quantity::is_bytes(resource));
+    let bytes = cluster.resources.into_iter().filter(|(resource, _)| cluster.in_bytes.contains(resource));
     let mut directory = Directory {
         in_mebibytes: bytes.map(|(_, name)| name).collect(),
         nodes: cluster.nodes.into_iter().map(|node| node.labels).collect(),

@@ -19,7 +19,7 @@ mod event;
 mod expect;
 mod frameworks;
 mod latency;
-mod lookup;
+pub(crate) mod lookup;
 mod network;
 mod prelude;
 pub(super) mod reader;
@@ -87,7 +87,7 @@ pub const FORM: Form = declare! {
         "frameworks" = frameworks::FRAMEWORKS,
         /// what a stitching must meet, and what bids are worth
         "conditions" = condition::CONDITIONS,
-        /// a formula for what a bid is worth, in place of the sum `base`; for jobs also `random`, `best_fit` (the default), `spread` or `fragmentation`, or a learned table
+        /// a formula for what a bid is worth, in place of the sum `base`; for jobs also `random`, `best_fit` (the default), `spread`, `fragmentation`, `least_allocated` or `most_allocated`, or a learned table
         "credits" = Any(&[Text, workload::LEARNED]).such_as(&["base + 0.1 * cpu + 4 * or(gpu, 0)"]),
         /// how many request nodes a container node takes; any number by default
         "capacity" = Capacity::FORM.such_as(&["2", "{attribute: slots}"]),

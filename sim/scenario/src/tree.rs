@@ -125,7 +125,25 @@ pub(crate) fn parse_up_to(values: usize, text: &str, origin: u16) -> Result<Node
 /// As for [`parse`]; the limits are on all documents together.
 pub fn parse_all(text: &str) -> Result<Vec<Node>, SyntaxError> {
     let parse = || serde_yaml::from_multiple_with_options(text, options(NODES_MAX, NODES_MAX));
-    on_enough_stack(text, || parse().map_err(|error| syntax_error(&error, NODES_MAX)))
+    let mut nodes: Vec<Node> =
+        on_enough_stack(text, || parse().map_err(|error| syntax_error(&error, NODES_MAX)))?;
+    nodes.iter_mut().for_each(|node| spell_overflows(node, text));
+    Ok(nodes)
+}
+
+/// What is too large for a number is a text: `kubectl` prints the commit `1234e567` without quotes.
+fn spell_overflows(node: &mut Node, text: &str) {
+    match &mut node.content {
+        Content::List(items) => items.iter_mut().for_each(|item| spell_overflows(item, text)),
+        Content::Map(entries) => entries.iter_mut().for_each(|(_, value)| spell_overflows(value, text)),
+        Content::Float(number)
+            if number.is_infinite()
+                && let Some(word) = written(text, node.mark) =>
+        {
+            node.content = Content::Text(word.to_owned());
+        }
+        _ => {}
+    }
 }
 
 /// Parses on a thread of its own if the text may be nested deeply: each level takes one of a few characters.

@@ -25,6 +25,7 @@ pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io
     let (order, &(waiting, running, ref groups)) = worst(&seen, |(waiting, ..)| *waiting);
     let (all, starts) = (waiting + running, running.saturating_sub(settled));
     let sentence = match (waiting, starts) {
+        (0, 0) if all == 0 => "No pod waits: there are none.".to_owned(),
         (0, 0) if all == 1 => "No pod waits: the only one has a node.".to_owned(),
         (0, 0) => format!("No pod waits: all {all} have a node."),
         (0, _) => {

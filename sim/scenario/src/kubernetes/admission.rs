@@ -19,6 +19,8 @@ const JOB_NAMES: [&str; 2] = ["job-name", "batch.kubernetes.io/job-name"];
 /// Fills in what is missing in all templates, and in pods that nobody has made yet. Templates get the namespace and the place of their
 /// controllers.
 pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
+    learn_priorities(objects);
+    objects.pods.values_mut().for_each(follow_resizing);
     let (mut pods, mut controllers) =
         (std::mem::take(&mut objects.pods), std::mem::take(&mut objects.controllers));
     let templates = controllers.iter_mut().map(|([kind, namespace, name], controller)| {
@@ -55,6 +57,37 @@ fn pin(spec: &mut PodSpec) {
     }
 }
 
+/// The classes of priorities may not be in the files, but pods have their values.
+fn learn_priorities(objects: &mut Objects) {
+    let known = families(objects).into_iter().filter_map(|(id, family)| {
+        let class = &family.controller?.spec.template.spec.priority_class_name;
+        // Pods name the default class, although their template does not.
+        let has_class =
+            |spec: &&PodSpec| spec.priority_class_name == *class || !family.has_outdated_pods(&id[0]);
+        let spec = family.pods.iter().map(|pod| &pod.spec).find(has_class)?;
+        Some((spec.priority?, spec.preemption_policy.clone(), id))
+    });
+    for (priority, policy, id) in known.collect_vec() {
+        let spec = &mut objects.controllers[&id].spec.template.spec;
+        (spec.priority, spec.preemption_policy) = (Some(priority), policy);
+    }
+}
+
+/// While a pod is resized, the scheduler counts the larger of what it has and what it asks for; only what it has if its node has refused.
+/// (`determineEffectiveRequests` of k8s.io/component-helpers.)
+fn follow_resizing(Object { spec, status, .. }: &mut Pod) {
+    let is_refused =
+        status.conditions.iter().any(|it| it.r#type == "PodResizePending" && it.reason == "Infeasible");
+    for actual in chain(&status.container_statuses, &status.init_container_statuses) {
+        let mut containers = chain(&mut spec.containers, &mut spec.init_containers);
+        let Some(container) = containers.find(|container| container.name == actual.name) else { continue };
+        for (resource, has) in &actual.resources.requests {
+            let counted = container.resources.requests.entry(resource.clone()).or_default();
+            *counted = if is_refused { *has } else { *has.max(counted) };
+        }
+    }
+}
+
 /// Plugins and webhooks of a cluster add tolerations and selectors to pods. What all pods of a controller have there, its next ones get, too.
 fn learn_from_pods(objects: &mut Objects) {
     let shared = families(objects).into_iter().filter_map(|(id, family)| {
@@ -77,7 +110,7 @@ fn learn_from_pods(objects: &mut Objects) {
     }
 }
 
-/// Where only a limit is set, it is the request. Otherwise the default of the namespace is.
+/// Where only a limit is set, it is the request. Otherwise the default of the namespace is. A pod beyond the bounds of its namespace is rejected.
 fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
     // Of several amounts of a resource, the last one counts.
     let overlaid = |layers: &[&Amounts]| layers.iter().copied().flat_map(Amounts::clone).collect();
@@ -87,6 +120,17 @@ fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
         for own in chain(&mut spec.containers, &mut spec.init_containers).map(|each| &mut each.resources) {
             own.requests = overlaid(&[&defaults, &own.limits, &own.requests]);
             own.limits = overlaid(&[&limit.max, &limit.default, &own.limits]);
+            let bounds =
+                [(&own.requests, &own.limits), (&own.limits, &limit.max), (&limit.min, &own.requests)];
+            for (low, high) in bounds {
+                let broken = low
+                    .iter()
+                    .find(|(resource, amount)| high.get(*resource).is_some_and(|most| *amount > most));
+                let why = |(resource, _)| {
+                    format!("is not made: the LimitRange of its namespace rejects its {resource}")
+                };
+                spec.rejected = spec.rejected.take().or(broken.map(why));
+            }
         }
     }
 }

@@ -9,7 +9,7 @@ use super::object::{
     Labels, Machine, NodeTerm, NodeTerms, Object, PORT, PodSpec, Taint, has_all, is_not_ready,
 };
 use super::objects::Objects;
-use super::quantity::{Amounts, Quantity};
+use super::quantity::{Amounts, Quantity, is_bytes};
 
 pub(super) const HOSTNAME: &str = "kubernetes.io/hostname";
 pub(super) const ZONE: &str = "topology.kubernetes.io/zone";
@@ -90,6 +90,8 @@ pub(super) struct Cluster<'o> {
     pub labels: BTreeMap<String, String>,
     /// The same for resources.
     pub resources: BTreeMap<String, String>,
+    /// The resources that are counted in bytes.
+    pub in_bytes: BTreeSet<String>,
     /// Attributes that only some nodes have, by name.
     marks: BTreeMap<String, Vec<bool>>,
 }
@@ -118,6 +120,13 @@ impl<'o> Cluster<'o> {
             USUAL_RESOURCES.contains(&name.as_str()) || (name.contains('/') && cluster.has(name))
         });
         cluster.resources = names(offered.chain(&requested).map(String::as_str).collect(), &[]);
+        let most =
+            |resource| cluster.nodes.iter().filter_map(|node| node.amounts.get(resource).copied()).max();
+        let in_bytes = cluster
+            .resources
+            .keys()
+            .filter(|resource| is_bytes(resource, most(*resource).unwrap_or_default()));
+        cluster.in_bytes = in_bytes.cloned().collect();
         let taken = cluster.resources.values().map(String::as_str).collect_vec();
         cluster.labels = names(cluster.useful_labels(objects), &taken);
         cluster.notice_annotations(objects, notices);

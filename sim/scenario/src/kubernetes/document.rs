@@ -122,6 +122,12 @@ fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, Mi
     let head = Head { version: text("apiVersion", of_list.version), kind: text("kind", of_list.kind) };
     match (head.kind.strip_suffix("List"), value("items")) {
         _ if node.content == Content::Null => Vec::new(),
+        _ if let Some((second, _)) = node.entries().iter().filter(|(key, _)| key.text == "kind").nth(1) => {
+            let message =
+                "a second `kind` follows in the same document; put a line `---` between two objects or lists"
+                    .to_owned();
+            vec![Err(Mismatch::new(Some(second.mark.place()), message))]
+        }
         _ if head.kind.is_empty() => {
             let message = format!("expected a Kubernetes object with a `kind`, found {}", node.describe());
             vec![Err(Mismatch::new(Some(node.mark.place()), message))]
@@ -134,17 +140,23 @@ fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, Mi
     }
 }
 
-/// The objects in what `kubectl get -o json` prints; `None` for any other text.
+/// The objects in what `kubectl get -o json` prints, once or several times; `None` for any other text.
 fn in_json(text: &str) -> Option<Vec<Document<'_>>> {
     let pattern = |pattern| Regex::new(pattern).expect("the pattern is correct");
     let lines = |text: &str| text.bytes().filter(|byte| *byte == b'\n').count();
-    let json = text.trim_start().strip_prefix('{')?;
-    let mut rest = &json[pattern(r#"^\s*"apiVersion":\s*"v1",\s*"items":\s*\["#).find(json)?.end()..];
+    let start = pattern(r#"^\s*\{\s*"apiVersion":\s*"v1",\s*"items":\s*\["#);
+    let end = pattern(r#"^\]\s*,\s*"kind":\s*"List"\s*(,\s*"metadata":\s*\{[^{}]*\}\s*)?\}\s*"#);
+    let mut rest = &text[start.find(text)?.end()..];
     let (mut documents, mut line, mut uncounted) = (Vec::new(), 1, text);
     loop {
         rest = rest.trim_start_matches(|letter: char| letter == ',' || letter.is_whitespace());
         if rest.starts_with(']') {
-            return pattern(r#"^\]\s*,\s*"kind":\s*"List""#).is_match(rest).then_some(documents);
+            rest = &rest[end.find(rest)?.end()..];
+            if rest.is_empty() {
+                return Some(documents);
+            }
+            rest = &rest[start.find(rest)?.end()..];
+            continue;
         }
         line += lines(&uncounted[..uncounted.len() - rest.len()]);
         let mut heads = serde_json::Deserializer::from_str(rest).into_iter();

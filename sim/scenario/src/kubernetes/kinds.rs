@@ -20,6 +20,9 @@ const DIFFER: &str = "differ in what they need, and become a kind for each";
 const SPLIT: &str = "covers pods of one controller that became several kinds";
 const GOES_ON: &str = "runs on for ever, unless you give it a `lifetime`";
 
+/// The labels that tell the pods of a StatefulSet apart.
+const POD_NAMES: [&str; 2] = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
+
 const RETURN: &str = "start again here if their node is lost; in a cluster they do not";
 
 /// Whether a notice matters to those who never see the scenario.
@@ -90,7 +93,12 @@ pub(super) fn gather<'o>(
     let (families, selected) = (families(objects), objects.selected_labels());
     let running = families.values().flat_map(|family| &family.pods).copied();
     let mut volumes = Volumes::new(running.filter(|pod| cluster.node_of(&pod.spec).is_some()));
+    let used = objects.pods.values().filter_map(|pod| cluster.node_of(&pod.spec)).collect();
     let (mut kinds, mut fixed) = (Vec::new(), Vec::new());
+    let is_leaving = |pod: &&Pod| pod.metadata.deletion_timestamp.is_some() && pod.spec.is_bound();
+    notices.extend(objects.pods.values().find(is_leaving).map(|Object { place, metadata, .. }| {
+        format!("{place}: pods that are being deleted, such as {}, count as gone; in the cluster they keep their room until they are", metadata.name)
+    }));
     let is_single =
         |([kind, ..], family): &(&Identity, &Family)| kind == "Pod" && family.model().spec.is_bound();
     if let Some(([.., name], family)) = families.iter().find(is_single) {
@@ -100,7 +108,7 @@ pub(super) fn gather<'o>(
     for (number, (owner, mut family)) in families.into_iter().enumerate() {
         let owner @ [kind, _, name] = &owner;
         if kind == "DaemonSet" || kind == "Node" {
-            fixed.extend(place_fixed((name, &family), cluster, notices));
+            fixed.extend(place_fixed((name, &family), &used, cluster, notices));
             // Those that wait are like any other pods. Their affinity names their node.
             family.pods.retain(|pod| !pod.spec.is_bound());
             family.controller = None;
@@ -117,7 +125,7 @@ pub(super) fn gather<'o>(
         let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name));
         let replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
         let made = kinds_of(&family, owner, number, replicas, &selected);
-        notices.extend(differences(&family, owner, wanted, &made));
+        notices.extend(differences(&family, owner, wanted, &made, &selected));
         kinds.extend(made);
     }
     volumes.finish(cluster, notices);
@@ -125,14 +133,16 @@ pub(super) fn gather<'o>(
     let is_asked = |resource: &str| kinds.iter().any(|kind| kind.requests.contains_key(resource));
     cluster.resources.retain(|resource, _| !resource.starts_with(PORT) || is_asked(resource));
     keep_budgets(objects, &mut kinds, notices);
-    make_room(&kinds, cluster);
+    notices.extend(make_room(&kinds, cluster));
     name_apart(&mut kinds);
     Workload { kinds, fixed }
 }
 
 /// How many pods a controller wants to run at once.
 pub(super) fn wanted(kind: &str, Object { spec, status, .. }: &Controller) -> usize {
-    let left = spec.completions.unwrap_or(usize::MAX).saturating_sub(status.succeeded);
+    // Without `completions`, a Job makes no more pods once one has succeeded.
+    let open = if status.succeeded == 0 { usize::MAX } else { 0 };
+    let left = spec.completions.unwrap_or(open).saturating_sub(status.succeeded);
     match kind {
         "Job" | "CronJob" => spec.parallelism.unwrap_or(1).min(left),
         _ => spec.replicas.map_or(1, usize::from),
@@ -146,9 +156,11 @@ fn demand(pod: &Pod) -> Amounts {
     requests
 }
 
-/// Takes what pods need off the nodes that they never leave. Returns those nodes, for each run of pods that are alike.
+/// Takes what pods need off the nodes that they never leave. Returns those nodes, for each run of pods that are alike. `used` are the nodes
+/// on which any pod runs.
 fn place_fixed<'o>(
     (name, family): (&str, &Family<'o>),
+    used: &BTreeSet<usize>,
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
 ) -> Vec<(&'o Pod, Vec<usize>)> {
@@ -159,22 +171,27 @@ fn place_fixed<'o>(
     };
     let needs = demand(template);
     let has_room = |node: &Node| {
-        needs.iter().all(|(name, amount)| node.amounts.get(name).is_none_or(|has| has.0 >= amount.0))
+        needs.iter().all(|(name, amount)| node.amounts.get(name).map_or(0, |has| has.0) >= amount.0)
     };
     let gets_one = |node: &Node| node.is_selected_by(&template.spec) && node.taints.iter().all(bears);
-    let placed: Vec<(&Pod, usize)> = match &family.pods[..] {
-        [] => {
-            let nodes = cluster.nodes.iter().positions(gets_one);
-            let (open, full): (Vec<_>, Vec<_>) = nodes.partition(|node| has_room(&cluster.nodes[*node]));
-            notices.extend(full.first().map(|first| {
-                let (place, first) = (&template.place, cluster.nodes[*first].name);
-                let more = if full.len() == 1 { String::new() } else { format!(" and {} more", full.len() - 1) };
-                format!("{place}: {name} has no room on the node {first}{more}: its pod would wait there, and is left out")
-            }));
-            open.into_iter().map(|node| (template, node)).collect()
-        }
-        pods => pods.iter().filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?))).collect(),
+    let lacks_one = |node: &usize| {
+        let is_for_it = |pod: &&Pod| !pod.spec.is_bound() && cluster.nodes[*node].is_selected_by(&pod.spec);
+        // A node without any pod was added to the files by hand.
+        let is_new =
+            family.controller.is_some() && !used.contains(node) && !family.pods.iter().any(is_for_it);
+        family.pods.is_empty() || is_new
     };
+    let nodes = cluster.nodes.iter().positions(gets_one).filter(lacks_one);
+    let (open, full): (Vec<_>, Vec<_>) = nodes.partition(|node| has_room(&cluster.nodes[*node]));
+    notices.extend(full.first().map(|first| {
+        let (place, first) = (&template.place, cluster.nodes[*first].name);
+        let more = if full.len() == 1 { String::new() } else { format!(" and {} more", full.len() - 1) };
+        format!(
+            "{place}: {name} has no room on the node {first}{more}: its pod would wait there, and is left out"
+        )
+    }));
+    let made = family.pods.iter().filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?)));
+    let placed = made.chain(open.into_iter().map(|node| (template, node))).collect_vec();
     for (pod, node) in &placed {
         for (resource, amount) in demand(pod) {
             if let Some(free) = cluster.nodes[*node].amounts.get_mut(&resource) {
@@ -238,7 +255,7 @@ fn replicas<'o>(
 fn held(spec: &PodSpec) -> Option<String> {
     match (spec.scheduling_gates.first(), spec.scheduler_name.as_str()) {
         (Some(gate), _) => Some(format!("waits for the scheduling gate {} to be removed", gate.name)),
-        (None, "" | "default-scheduler") => None,
+        (None, "" | "default-scheduler") => spec.rejected.clone(),
         (None, other) => Some(format!("left to the scheduler {other}")),
     }
 }
@@ -328,7 +345,13 @@ fn kinds_of<'o>(
 }
 
 /// Notices on what is not as the objects say.
-fn differences(family: &Family, [kind, _, name]: &Identity, wanted: usize, kinds: &[Kind]) -> Vec<String> {
+fn differences(
+    family: &Family,
+    [kind, _, name]: &Identity,
+    wanted: usize,
+    kinds: &[Kind],
+    selected: &BTreeMap<&String, BTreeSet<&String>>,
+) -> Vec<String> {
     let (is_controlled, pods) = (family.controller.is_some(), family.pods.len());
     let mut ports =
         kinds.iter().flat_map(|kind| &kind.spec.containers).flat_map(|container| &container.ports);
@@ -343,7 +366,19 @@ fn differences(family: &Family, [kind, _, name]: &Identity, wanted: usize, kinds
     let terms = spec.pod_terms().flat_map(|term| chain(&term.match_label_keys, &term.mismatch_label_keys));
     let mut keys = terms.chain(spec.topology_spread_constraints.iter().flat_map(|it| &it.match_label_keys));
     let tells_revisions = keys.any(|key| key == HASH || key == "controller-revision-hash");
+    let chooses_others = |Object { metadata, spec: own, .. }: &&Pod| {
+        metadata.creation_timestamp.is_some()
+            && (own.node_selector != spec.node_selector
+                || own.affinity.node_affinity != spec.affinity.node_affinity)
+    };
+    let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
     let notices = [
+        (family.has_outdated_pods(kind) && family.pods.iter().any(chooses_others)).then(|| {
+            format!("{name} is being rolled out, and its template selects other nodes than some of its pods; here, all follow the template if they start again")
+        }),
+        (kind == "StatefulSet" && wanted > pods && names_pods).then(|| {
+            format!("pods of {name} that are not made yet have no labels with their names or numbers here, so rules that select by these miss them")
+        }),
         (family.has_outdated_pods(kind) && tells_revisions).then(|| {
             format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods count as one revision, so too many may wait")
         }),
@@ -401,17 +436,21 @@ fn keep_budgets(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>
     }
 }
 
-/// What runs has room: where the amounts say otherwise, the node has shrunk since.
-fn make_room(kinds: &[Kind], cluster: &mut Cluster) {
-    let mut used: HashMap<(usize, &String), i128> = HashMap::new();
+/// What runs has room: where the amounts say otherwise, the node has shrunk since. Returns a notice about the first such node.
+fn make_room(kinds: &[Kind], cluster: &mut Cluster) -> Option<String> {
+    let (mut used, mut first) = (HashMap::<(usize, &String), i128>::new(), None);
     for kind in kinds {
         for (node, (resource, amount)) in kind.running.iter().cartesian_product(&kind.requests) {
             let used = used.entry((*node, resource)).or_default();
             *used += amount.0;
             let has = cluster.nodes[*node].amounts.entry(resource.clone()).or_default();
-            has.0 = has.0.max(*used);
+            if has.0 < *used {
+                has.0 = *used;
+                first.get_or_insert((kind.place, cluster.nodes[*node].name, resource));
+            }
         }
     }
+    first.map(|(place, node, resource)| format!("{place}: the pods on the node {node} request more {resource} than it has; here, such nodes have as much as their pods request"))
 }
 
 /// Adds the namespace to names that several kinds have, and a number where that is not enough.

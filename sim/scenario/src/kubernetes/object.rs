@@ -65,8 +65,13 @@ objects! {
         deletion_timestamp: Option<String>,
     }
     Reference { kind: String, name: String, controller: bool }
-    StatusCondition { r#type: String, status: String }
-    Phase { phase: String, conditions: Vec<StatusCondition> }
+    StatusCondition { r#type: String, status: String, reason: String }
+    Phase {
+        phase: String,
+        conditions: Vec<StatusCondition>,
+        container_statuses: Vec<PodContainer>,
+        init_container_statuses: Vec<PodContainer>,
+    }
 
     MachineSpec { taints: Vec<Taint>, unschedulable: bool }
     MachineStatus { allocatable: Amounts, capacity: Amounts, conditions: Vec<StatusCondition> }
@@ -91,8 +96,10 @@ objects! {
         host_network: bool,
         volumes: Vec<PodVolume>,
         resource_claims: Vec<Reference>,
+        /// Why the API server would not accept it.
+        #[serde(skip)] rejected: Option<String>,
     }
-    PodContainer { restart_policy: String, resources: Resources, ports: Vec<Port> }
+    PodContainer { name: String, restart_policy: String, resources: Resources, ports: Vec<Port> }
     Port { container_port: u16, host_port: u16, protocol: String, #[serde(rename = "hostIP")] host_ip: String }
     PodVolume { name: String, persistent_volume_claim: Option<ClaimName>, ephemeral: Option<Ephemeral> }
     ClaimName { claim_name: String }
@@ -231,6 +238,11 @@ impl Spread {
 }
 
 impl Selector {
+    /// Whether it names no label.
+    pub fn is_empty(&self) -> bool {
+        self.match_labels.is_empty() && self.match_expressions.is_empty()
+    }
+
     /// The labels that it looks at, with the values that it names.
     pub fn labels(&self) -> impl Iterator<Item = (&String, &[String])> {
         let equal = self.match_labels.iter().map(|(key, value)| (key, std::slice::from_ref(value)));

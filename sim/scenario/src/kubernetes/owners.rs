@@ -88,7 +88,10 @@ fn is_over(controller: &Controller) -> bool {
 /// Whether a controller of this kind selects a pod, and can be what the pod names as its owner.
 fn may_own(kind: &str, controller: &Controller, pod: &Pod) -> bool {
     let (selector, owner) = (&controller.spec.selector, pod.metadata.controller());
-    owner.is_none_or(|owner| owner.kind == kind || (owner.kind == "ReplicaSet" && kind == "Deployment"))
-        && !(selector.match_labels.is_empty() && selector.match_expressions.is_empty())
+    // The ReplicaSets of a Deployment also select by the hash. A running pod that was written by hand needs none.
+    let is_by_hand = pod.metadata.creation_timestamp.is_none() && pod.spec.is_bound();
+    let adopts = kind != "Deployment" || is_by_hand || pod.metadata.labels.contains_key(HASH);
+    owner.map_or(adopts, |owner| owner.kind == kind || (owner.kind == "ReplicaSet" && kind == "Deployment"))
+        && !selector.is_empty()
         && selector.matches(&pod.metadata.labels)
 }

@@ -7,7 +7,7 @@ use super::Source;
 use super::cluster::{Cluster, Node, REGION, USUAL_RESOURCES, ZONE};
 use super::kinds::Kind;
 use super::network::{self, WITHIN_ZONE};
-use super::quantity::{Amounts, is_bytes};
+use super::quantity::Amounts;
 use super::rules::{self, Rules};
 use crate::writing::{self, WIDTH_MAX, braces, brackets, lines, text};
 
@@ -36,8 +36,9 @@ pub(super) fn write(
     let notes = lines("# Note: ", notices.iter().map(|notice| escaped(notice)));
     let resources = braces(resources(cluster).map(|(resource, attribute)| {
         let mut amounts = cluster.nodes.iter().filter_map(|node| node.amounts.get(resource));
-        let in_units =
-            resource.contains('/') && !is_bytes(resource) && amounts.all(|amount| amount.0 <= MOST_UNITS);
+        let in_units = resource.contains('/')
+            && !cluster.in_bytes.contains(resource)
+            && amounts.all(|amount| amount.0 <= MOST_UNITS);
         format!("{}: {}", text(attribute), braces(in_units.then_some("units: true")))
     }));
     let (title, container) = (writing::name(name), container(cluster));
@@ -99,7 +100,9 @@ fn amounts(amounts: &Amounts, cluster: &Cluster, is_supply: bool) -> impl Iterat
     resources(cluster).filter_map(move |(resource, attribute)| {
         let amount = amounts.get(resource).copied().unwrap_or_default();
         let is_shown = amount.0 != 0 || (is_supply && !cluster.has(resource));
-        is_shown.then(|| format!("{}: {}", text(attribute), amount.shown(resource, is_supply)))
+        is_shown.then(|| {
+            format!("{}: {}", text(attribute), amount.shown(cluster.in_bytes.contains(resource), is_supply))
+        })
     })
 }
 

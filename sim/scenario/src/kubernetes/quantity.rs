@@ -40,11 +40,11 @@ impl Quantity {
         })
     }
 
-    /// The number as scenarios have it: memory and storage in MiB, everything else as it is counted. Scenarios count in millionths, and a
+    /// The number as scenarios have it: in MiB if it `is_bytes`, and otherwise as it is counted. Scenarios count in millionths, and a
     /// millionth of a MiB is about a byte. What a node has, `is_supply`, is rounded up and a demand down, so that two pods of `500M`
     /// fit on a node of `1G`. Pods that are too large by a byte each may fit, too.
-    pub fn shown(self, resource: &str, is_supply: bool) -> f64 {
-        if !is_bytes(resource) {
+    pub fn shown(self, is_bytes: bool, is_supply: bool) -> f64 {
+        if !is_bytes {
             return self.0 as f64 / 1000.0;
         }
         let millionths =
@@ -53,9 +53,11 @@ impl Quantity {
     }
 }
 
-/// Whether a resource is counted in bytes.
-pub(super) fn is_bytes(resource: &str) -> bool {
-    ["memory", "ephemeral-storage"].contains(&resource) || resource.starts_with("hugepages-")
+/// Whether a resource is counted in bytes. Of one that is not built in, such as `kubernetes.io/batch-memory`, only a large amount tells so.
+pub(super) fn is_bytes(resource: &str, amount: Quantity) -> bool {
+    ["memory", "ephemeral-storage"].contains(&resource)
+        || resource.starts_with("hugepages-")
+        || amount.0 >= 64 * MIB * Quantity::ONE.0
 }
 
 impl<'de> Deserialize<'de> for Quantity {
@@ -106,7 +108,7 @@ mod tests {
 
     #[test]
     fn rounding_takes_no_room_away() {
-        let memory = |text: &str, is_supply| Quantity::parse(text).unwrap().shown("memory", is_supply);
+        let memory = |text: &str, is_supply| Quantity::parse(text).unwrap().shown(true, is_supply);
         assert_eq!(memory("32886000Ki", true), 32_115.234_375);
         assert_eq!([memory("64M", false), memory("64M", true)], [61.035_156, 61.035_157]);
         assert_eq!([memory("64Mi", false), memory("64Mi", true)], [64.0; 2]);

@@ -28,9 +28,9 @@ impl Writer<'_, '_> {
         for constraints in [hard, soft] {
             let labels = constraints.iter().map(|constraint| current(&constraint.topology_key)).collect_vec();
             for constraint in constraints {
-                let selects = |labels: &Labels| {
-                    constraint.label_selector.as_ref().is_some_and(|selector| selector.matches(labels))
-                };
+                // Unlike elsewhere, an empty selector counts no pods.
+                let selector = constraint.label_selector.as_ref().filter(|selector| !selector.is_empty());
+                let selects = |labels: &Labels| selector.is_some_and(|selector| selector.matches(labels));
                 let kinds = self.kinds_where(|kind| {
                     kind.owner.namespace == owner.namespace && selects(&kind.owner.labels)
                 });
