@@ -9,7 +9,7 @@
 #     n4     has no price: no bid                      no bid
 # train goes to n3 and serve to n2: 52 credits.
 #
-# Look at: the bids in report.html, and `notices` in summary.json.
+# Look at: the bids in report.html.
 # Try: `--set credits=base`. The price no longer matters, so n4 bids too and wins train with 497 credits.
 version: 1
 name: credits-by-formula

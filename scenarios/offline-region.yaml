@@ -2,7 +2,7 @@
 #
 # Forty shops in four regions run their tills and a service for prices, and prepare orders that customers place there. From minute 5 on, the shops
 # in the north reach each other, but nobody else. What runs there goes on. With a scheduler in the cloud, new orders in the north wait until the
-# region is back; without one, its shops go on placing them.
+# region is back, and what the scheduler has evicted meanwhile is then stopped and placed again. Without one, the shops go on placing orders.
 #
 # Look at: how long orders wait (`placing`), and how long the price service of the north runs twice, as the others take it for lost.
 # Try: `huddle compare --with central:at=cloud-0,contract_net scenarios/offline-region.yaml` for both worlds side by side.

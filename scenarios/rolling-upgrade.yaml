@@ -6,7 +6,7 @@
 # Look at: the screen, or the head of the report: jobs find their next node within milliseconds, or seconds if the node where they had arrived
 # is gone.
 # Try: half of all nodes at once: `--set "events=[{at: 10s, upgrade: {nodes: {zone: [a, b, c]}, at_once: 6, takes: 10s}}]"`.
-# With 8 at once, room runs out, and some jobs wait until nodes return.
+# With 8 at once, room runs out, and some jobs wait until nodes return. The nodes that are left fall apart, so some jobs also run twice.
 version: 1
 name: rolling-upgrade
 description: all nodes are replaced, two at a time, and no job is lost

@@ -1,7 +1,7 @@
 # Shows: a day of taxis in a city, and one cluster that loses its leader at rush hour.
 #
 # Sixty sites elect leaders, each for the sites up to three links away. The taxis drive from one random place to the next, and each obeys the
-# leader of the cluster that it hears best. At half past five n1, who leads the centre, crashes for two hours: the taxis there notice after
+# leader of the cluster that it hears best. At half past five n1, who leads the centre, crashes for two hours: the taxis there notice within
 # half a second, and obey the leaders that the other sites elect.
 #
 # Look at: report.html: play it, and taxis drive from leader to leader.

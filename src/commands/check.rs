@@ -32,7 +32,7 @@ Examples:
       counterexample as a list of deliveries, saved as a schedule
   huddle check --strategy classic scenarios/triangle.yaml
   huddle run --strategy classic scenarios/triangle.yaml \\
-      --schedule output/triangle/check-classic.yaml
+      --schedule output/triangle/check-classic-1.yaml
       find a counterexample, and replay it with charts
   huddle check --losses 1 scenarios/triangle.yaml
       also lose any one message or acknowledgement

@@ -21,7 +21,7 @@ Examples:
   huddle explain output/for-the-greater-good X
       why C holds X although A bids more: what would break if A held X, and
       the welfare of the best stitching in which it does
-  huddle explain output/infeasible/seed1-coalition-virtual
+  huddle explain output/infeasible/seed0-coalition-virtual
       all request nodes of a run; for unstitched ones also how many container
       nodes each condition rules out, and which demands conflict
   huddle explain --format json output/infeasible | jq '.ruled_out'

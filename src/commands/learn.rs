@@ -28,7 +28,7 @@ Examples:
       what free room is worth on this cluster, from 600 episodes
   huddle run scenarios/gpu-cluster.yaml --set credits=\"{learned: room.json}\"
       nodes bid by it; the file is relative to the scenario
-  huddle learn scenarios/gpu-cluster.yaml --from room.json --seed 2 -o better.json
+  huddle learn scenarios/gpu-cluster.yaml --from scenarios/room.json --seed 2 -o better.json
       learn on from a table, with other jobs
 
 Episodes:

@@ -71,10 +71,10 @@ pub struct Arguments {
     files: Vec<PathBuf>,
     #[command(flatten)]
     results: ResultOptions,
-    /// How much to record [default: events, or metrics if the container has more than 20,000 nodes]
+    /// How much to record [default: events, or metrics if the container has more than 20,000 nodes, or 1,000 for jobs]
     #[arg(long, value_name = "LEVEL", value_parser = choice([
         ("summary", "summary.json, graph.json and the stitching chart", RecordLevel::Summary),
-        ("metrics", "Also timeline.csv", RecordLevel::Metrics),
+        ("metrics", "Also timeline.csv, or the tables of jobs", RecordLevel::Metrics),
         ("events", "Also every event", RecordLevel::Events),
     ]))]
     record: Option<RecordLevel>,

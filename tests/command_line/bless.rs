@@ -177,3 +177,18 @@ fn an_expectation_that_checks_nothing_or_hides_another_is_refused() {
         assert_eq!(place.run("test it.yaml").code, Some(2), "{expect}");
     }
 }
+
+#[test]
+fn the_first_expectations_cover_frameworks_and_entities() {
+    let nodes = "version: 1\nname: new\ncontainer: {nodes: {west: {x: 0, y: 0, cpu: 2}, east: {x: 500, y: 0, cpu: 2}}}\n";
+    let frameworks = "resources: {cpu: {}}
+frameworks:
+  batch: {host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, until: {jobs: 3}}}
+";
+    let entities = "entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}\nclusters: {leaders: all}\n";
+    for (work, expected) in [(frameworks, "batch: {jobs: {finished: 3"), (entities, "hand_offs: 1")] {
+        let place = Place::with(&[("new.yaml", &format!("{nodes}{work}"))]);
+        let ended = place.run("test --bless new.yaml");
+        assert!(read(&place, "new.yaml").contains(expected), "{ended:?}");
+    }
+}

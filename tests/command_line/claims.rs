@@ -207,3 +207,74 @@ fn a_controller_that_swings_to_the_end_has_not_settled_and_jobs_that_are_left_ar
     let screen = Place::with(&[("step.yaml", scenario)]).run(run).output;
     assert!(screen.contains("never settled") && screen.contains("still waiting"), "{screen}");
 }
+
+#[test]
+fn a_sweep_does_not_resume_after_a_file_has_changed_that_only_one_variant_reads() {
+    let scenario =
+        "{version: 1, name: it, container: {file: one.edgelist, attributes: {type: {cycle: [host]}}},
+        request: {nodes: {r: {type: job}}}, mapping: {job: host}}";
+    let place =
+        Place::with(&[("it.yaml", scenario), ("one.edgelist", "a b\n"), ("two.edgelist", "a b\nb c\n")]);
+    let sweep = "sweep it.yaml --no-charts --vary container.file=one.edgelist,two.edgelist";
+    assert_eq!([place.run(sweep).code, place.run(sweep).code], [Some(0); 2]);
+    fs::write(place.path("two.edgelist"), "a b\na c\n").unwrap();
+    let refused = place.run(sweep);
+    assert!(refused.code == Some(2) && refused.error.contains("--fresh"), "{refused:?}");
+}
+
+#[test]
+fn entities_may_lose_all_nodes_for_good() {
+    let scenario = "version: 1
+name: dark
+container: {nodes: {west: {x: 0, y: 0}, east: {x: 500, y: 0}}, edges: [[west, east]]}
+entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}
+clusters: {hops: 1}
+events: [{at: 40s, crash: west}, {at: 40s, crash: east}]
+";
+    let ended = Place::with(&[("dark.yaml", scenario)]).run("run dark.yaml --format json");
+    let summary = &ended.json_lines()[0];
+    let unled = ["dead_leader_ms", "no_leader_ms"].map(|key| summary[key].as_f64().unwrap());
+    assert!((unled[0] + unled[1] - 60_000.0).abs() < 1e-6, "{ended:?}");
+}
+
+#[test]
+fn settings_that_mean_nothing_to_a_framework_are_refused() {
+    let scenario = "version: 1
+name: idle
+container: {nodes: {a: {cpu: 4, rack: 1}}}
+resources: {cpu: {}}
+frameworks:
+  batch:
+    host: {cpu: 1}
+    workload:
+      jobs: {j: {demand: {cpu: 1}, lifetime: 1s, worth: 2, at_most_once: true}}
+      guards: {over: rack}
+      until: {jobs: 1}
+";
+    let refused = Place::with(&[("idle.yaml", scenario)]).run("run idle.yaml");
+    assert_eq!(refused.error.matches("has no effect on the jobs of a framework").count(), 3, "{refused:?}");
+}
+
+#[test]
+fn a_log_whose_last_line_was_cut_off_is_refused() {
+    let scenario = "{version: 1, name: log, container: {nodes: {a: {cpu: 64}}}, resources: {cpu: {}}, workload: {file: it.swf}}";
+    let log = "1 0 0 60 16 -1 -1 16 60 -1 1 1 1 1 1 1 -1 -1\n2 5 0 60 1";
+    let refused = Place::with(&[("log.yaml", scenario), ("it.swf", log)]).run("run log.yaml");
+    assert!(
+        refused.error.contains("line 2 of the log has 5 numbers, but the first job has 18"),
+        "{refused:?}"
+    );
+}
+
+#[test]
+fn times_of_strategies_may_have_a_unit() {
+    let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/rolling-upgrade.yaml");
+    let run = |lease: &str| {
+        let set = format!("--set bidding.strategy.contract_net.lease={lease}");
+        Place::with(&[]).run(&format!("run --no-charts --format json {scenario} {set}"))
+    };
+    let [number, unit, other] =
+        ["60", "1min", "10s"].map(|lease| run(lease).json_lines()[0]["messages"].clone());
+    assert!(number == unit && number != other, "{number}, {unit}, {other}");
+    assert!(run("1500ms").error.contains("expected whole seconds"));
+}

@@ -202,6 +202,37 @@ fn a_run_that_is_killed_again_and_again_leaves_the_same_files() {
 }
 
 #[test]
+fn a_run_with_elected_leaders_resumes_among_its_jobs() {
+    let scenario = "version: 1
+name: led
+container: {nodes: {west: {x: 0, y: 0, cpu: 64}, east: {x: 500, y: 0, cpu: 64}}, edges: [[west, east]]}
+resources: {cpu: {}}
+entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}
+clusters: {hops: 1}
+workload: {jobs: {x: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {rate: 50}, until: {time: 90s}}
+bidding: {strategy: contract_net}
+";
+    let place = Place::with(&[("led.yaml", scenario)]);
+    assert_eq!(place.run("run led.yaml --no-charts -o alone").error, "");
+    let command = "run led.yaml --no-charts --processes 1 --checkpoint 1ms";
+    let (mut running, begun) = (start(&place, command), Instant::now());
+    // The election takes a few turns, so a long log is that of the jobs.
+    let folder = place.path("output/led/seed0-contract_net-virtual.checkpoint/0-of-1");
+    while !(folder.join("key").exists()
+        && fs::metadata(folder.join("log")).is_ok_and(|log| log.len() > 20_000))
+    {
+        assert!(begun.elapsed() < 4 * SECONDS, "nothing was saved");
+        thread::sleep(Duration::from_millis(1));
+    }
+    running.0.kill().unwrap();
+    running.ended();
+    let resumed = place.run(command);
+    assert!(resumed.code == Some(0) && resumed.error.contains("resumed from"), "{resumed:?}");
+    let [alone, killed] = ["alone", "output"].map(|output| recorded(&place.path(output)));
+    assert!(alone == killed, "the files differ");
+}
+
+#[test]
 fn only_the_build_that_saved_a_run_resumes_it_and_only_from_undamaged_files() {
     let (place, _) = place(0);
     let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/ten-thousand.yaml");

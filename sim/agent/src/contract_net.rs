@@ -424,10 +424,10 @@ fn hops_max(container: &Container) -> usize {
 impl ContractNet {
     /// Its name and parameters.
     pub fn spec() -> StrategySpec {
-        let whole_number = |name, summary, range: (i64, i64), default: i64| ParameterSpec {
+        let parameter = |name, summary, kind, default: i64| ParameterSpec {
             name,
             summary,
-            kind: ParameterKind::Integer(range.0, range.1),
+            kind,
             default: Some(default.into()),
         };
         StrategySpec {
@@ -436,22 +436,22 @@ impl ContractNet {
                 "one auction for each job, among the nodes around the one where it arrives, or for a request, among all nodes; no scheduler"
                     .to_owned(),
             parameters: vec![
-                ParameterSpec {
-                    name: REACH,
-                    summary: "how many hops a job is announced; `all` for 32. One request is always announced to all nodes",
-                    kind: ParameterKind::IntegerOr(1, MOST_HOPS.into(), "all"),
-                    default: Some(3.into()),
-                },
-                whole_number(
+                parameter(
+                    REACH,
+                    "how many hops a job is announced; `all` for 32. One request is always announced to all nodes",
+                    ParameterKind::IntegerOr(1, MOST_HOPS.into(), "all"),
+                    3,
+                ),
+                parameter(
                     ATTEMPTS,
                     "how often a job is announced before it is refused, if others take the room that was offered",
-                    (1, 1_000),
+                    ParameterKind::Integer(1, 1_000),
                     8,
                 ),
-                whole_number(
+                parameter(
                     LEASE,
                     "for how many seconds a node may be silent before its neighbours claim its jobs, if nodes or links fail",
-                    (1, 86_400),
+                    ParameterKind::Seconds,
                     10,
                 ),
             ],

@@ -295,7 +295,7 @@ impl ControlPlane {
         let seconds = |name, summary, default: i64| ParameterSpec {
             name,
             summary,
-            kind: ParameterKind::Integer(1, 86_400),
+            kind: ParameterKind::Seconds,
             default: Some(default.into()),
         };
         vec![

@@ -18,6 +18,7 @@ mod expect;
 pub mod faults;
 
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use crate::framework::Framework;
@@ -48,6 +49,8 @@ pub struct Plan {
     pub variant: String,
     /// The text of the scenario, with `--set` and other overrides applied.
     pub source: Arc<str>,
+    /// The other files that the scenario was read from: a graph, lists of jobs, traces, a learned table.
+    pub files: Vec<PathBuf>,
     /// The problem.
     pub instance: Arc<Instance>,
     /// What nodes bid on.
@@ -77,7 +80,7 @@ impl Plan {
     /// Jobs that come and go, if there are any.
     pub fn jobs(&self) -> Option<&Jobs> {
         match &self.work {
-            Work::Request => None,
+            Work::Request | Work::Election => None,
             Work::Jobs(jobs) => Some(jobs),
         }
     }
@@ -141,6 +144,8 @@ pub enum Work {
     /// The request of the problem.
     #[default]
     Request,
+    /// The [role](Mobility::role) of a leader. Only the runtime makes such a plan, from one with entities.
+    Election,
     /// Jobs that come and go.
     Jobs(Jobs),
 }

@@ -18,6 +18,8 @@ mod distribution;
 
 pub use distribution::{below, exponential, sample_distribution, standard_normal, uniform_integer};
 
+use std::fmt::{self, Write};
+
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
 
@@ -113,4 +115,17 @@ pub fn unit(bits: u64) -> f64 {
 /// A generator for a purpose. `index` distinguishes several streams with the same purpose.
 pub fn stream(seed: u64, purpose: Purpose, index: u64) -> ChaCha8Rng {
     ChaCha8Rng::seed_from_u64(draw(seed, purpose, index, 0))
+}
+/// A number that tells values apart by what they contain: 64-bit FNV-1a of how they are shown. The text is never whole in memory.
+pub fn fingerprint(value: &impl fmt::Debug) -> u64 {
+    struct Hashed(u64);
+    impl Write for Hashed {
+        fn write_str(&mut self, text: &str) -> fmt::Result {
+            text.bytes().for_each(|byte| self.0 = (self.0 ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
+            Ok(())
+        }
+    }
+    let mut hashed = Hashed(0xcbf2_9ce4_8422_2325);
+    write!(hashed, "{value:?}").expect("a hasher takes everything");
+    hashed.0
 }

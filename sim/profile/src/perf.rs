@@ -401,7 +401,8 @@ impl<'a> Frame<'a> {
         };
         // The program of a deleted file still runs.
         let file = file.strip_suffix(" (deleted)").unwrap_or(file);
-        (!function.is_empty()).then_some(Self { function, file })
+        // `perf script --fields ip,dso` prints no functions.
+        Some(Self { function: if function.is_empty() { UNKNOWN } else { function }, file })
     }
 
     /// The name of the function; with others if a compiler put them into it, the innermost first.
@@ -653,6 +654,12 @@ mod tests {
         let trace = read_text("fn 7 cycles:\n1 main (/fn)\n\nfn 7 cycles:\n\t1 main (/fn)\n").unwrap();
         assert_eq!(trace.profile.folded(), "fn;main 2\n");
         assert!(trace.profile.cells().is_empty() && !trace.profile.has_times());
+    }
+
+    #[test]
+    fn frames_without_functions_are_named_after_their_files() {
+        let trace = read_text("fn 7 cycles:\n\t 1f (/lib/libc.so)\n\t 2f (/bin/fn)\n").unwrap();
+        assert_eq!(trace.profile.folded(), "fn;[fn];[libc.so] 1\n");
     }
 
     #[test]

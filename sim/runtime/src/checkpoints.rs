@@ -15,7 +15,7 @@ use std::{fs, io};
 
 use parking_lot::Mutex;
 
-use crate::log::{Entries, Log};
+use crate::log::{Entries, Log, cannot_write};
 use crate::peers::{Peers, gather, read, write};
 
 /// Writing checkpoints takes at most one part in this many of the run's time.
@@ -130,7 +130,8 @@ impl Checkpoints {
         entries.try_for_each(|entry| state.add(&entry))?;
         state.save()?;
         if number == 1 {
-            fs::write(self.folder.join(KEY), &self.key)?;
+            let path = self.folder.join(KEY);
+            fs::write(&path, &self.key).map_err(|error| cannot_write(&path, &error))?;
         }
         fs::rename(unfinished, state_file(&self.folder, number))?;
         // All processes have the last state, since they have gone on from it.

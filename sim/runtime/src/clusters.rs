@@ -110,7 +110,7 @@ pub fn election(plan: &Plan, mobility: &Mobility) -> io::Result<(AnyStrategy, Pl
 
 /// The plan of the election alone.
 fn election_plan(plan: &Plan, ends: Nanos) -> Plan {
-    let mut plan = Plan { work: Work::Request, ..plan.clone() };
+    let mut plan = Plan { work: Work::Election, ..plan.clone() };
     plan.bidding.start = Start::All(Distribution::Constant(0));
     plan.run.runtime = RuntimeKind::Virtual;
     plan.run.until = Limits { time: ends, messages: u64::MAX };

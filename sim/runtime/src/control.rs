@@ -103,6 +103,11 @@ impl Control {
         Self { follower: None, ..self.clone() }
     }
 
+    /// A handle for what this process simulates by itself, and does not save.
+    pub(crate) fn alone(&self) -> Self {
+        Self { peers: None, ..self.clone() }
+    }
+
     /// Shows a run of jobs to its follower, which may hold it here.
     pub(crate) fn pass_jobs(&self, place: PausePoint, at: Nanos, glimpse: impl Fn(Nanos) -> JobsGlimpse) {
         if let Some(follower) = &self.follower {

@@ -48,10 +48,13 @@ impl Log {
     /// Moves what is held to the file, if there is to be one.
     fn write(&mut self) -> io::Result<Option<File>> {
         let Some(path) = &self.path else { return Ok(None) };
-        path.parent().map_or(Ok(()), fs::create_dir_all)?;
-        let mut file = File::options().create(true).append(true).open(path)?;
-        file.set_len(self.written)?;
-        file.write_all(&self.held)?;
+        let append = || {
+            path.parent().map_or(Ok(()), fs::create_dir_all)?;
+            let mut file = File::options().create(true).append(true).open(path)?;
+            file.set_len(self.written)?;
+            file.write_all(&self.held).map(|()| file)
+        };
+        let file = append().map_err(|error| cannot_write(path, &error))?;
         self.written += self.held.len() as u64;
         self.held.clear();
         Ok(Some(file))
@@ -103,6 +106,11 @@ impl Entries {
         self.bytes.read_exact(&mut entry)?;
         if crc32fast::hash(&entry).to_le_bytes() == checksum { Ok(entry) } else { Err(damaged(&self.path)) }
     }
+}
+
+/// The same error with the name of the file.
+pub fn cannot_write(path: &Path, error: &io::Error) -> io::Error {
+    io::Error::new(error.kind(), format!("cannot write {}: {error}", path.display()))
 }
 
 fn damaged(path: &Path) -> io::Error {

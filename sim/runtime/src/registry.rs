@@ -181,7 +181,10 @@ impl Registry {
         }
         let Jobs { workload, frameworks, mobility } = jobs;
         if let Some(mobility) = mobility {
-            let outcome = clusters::run(plan, mobility, seed, &control.unfollowed())?;
+            // Checkpoints hold one simulation, that of the jobs. So every process holds the elections by itself, also if it resumes.
+            let outcome = clusters::run(plan, mobility, seed, &control.unfollowed().alone())?;
+            // If they were cut short, the jobs are not those of other processes, or of a checkpoint.
+            let control = &if control.is_cancelled() { control.alone() } else { control.clone() };
             let container = &plan.instance.container;
             let (drawn, kept) = clusters::enter(workload, container, (mobility, &outcome), seed);
             let workload = Workload { drawn: Some(drawn.into()), ..Workload::clone(workload) };

@@ -77,6 +77,7 @@ pub fn plan() -> Plan {
     let within =
         |key: &str, at_least, at_most| (key.to_owned(), Expected::Within(Range { at_least, at_most }));
     Plan {
+        files: Vec::new(),
         name: "pair".to_owned(),
         description: "two request nodes on three nodes".to_owned(),
         source: Arc::from("version: 1\nname: pair\n"),

@@ -38,10 +38,10 @@ pub fn find(paths: &[PathBuf], filters: &[String]) -> Result<Vec<PathBuf>, FindE
     for path in paths {
         if path.is_dir() {
             search(path, &mut files)?;
-        } else if !path.exists() && path.extension().is_none_or(|extension| extension != "yaml") {
+        } else if !path.exists() && !is_yaml(path) {
             return Err(FindError::Missing(path.clone()));
         } else {
-            // A missing `*.yaml` file is reported when it is read, like any other mistake in a scenario.
+            // A missing YAML file is reported when it is read, like any other mistake in a scenario.
             files.push(path.clone());
         }
     }

@@ -36,6 +36,8 @@ pub struct Findings<'t> {
     text: &'t str,
     list: RefCell<Vec<Finding>>,
     notices: RefCell<Vec<String>>,
+    /// The files that the scenario names.
+    pub files: RefCell<Vec<PathBuf>>,
     compared: Cell<usize>,
     defaults: RefCell<HashMap<&'static str, Rc<Node>>>,
     /// How much a container may generate.
@@ -61,6 +63,13 @@ impl<'t> Findings<'t> {
     /// The folder of the scenario, to which the paths in it are relative.
     pub fn folder(&self) -> &Path {
         self.origins[0].0.parent().unwrap_or(Path::new(""))
+    }
+
+    /// The path of a file that the scenario names.
+    pub fn file(&self, name: impl AsRef<Path>) -> PathBuf {
+        let path = self.folder().join(name);
+        self.files.borrow_mut().push(path.clone());
+        path
     }
 
     /// A declared default, which is read like a value that is written.

@@ -85,11 +85,11 @@ pub fn load_text(
     let mut root = tree::parse(text, 0).map_err(|error| unparsed(file, text, error))?;
     overrides::apply(&mut root, &edits, strategies, &findings);
     let plan = schema::read(&root, strategies, &findings);
-    let folder = findings.folder().to_owned();
+    let (folder, files) = (findings.folder().to_owned(), findings.files.take());
     let (found, notices) = findings.finish();
     let plan = plan.ok_or_else(|| located(found, file, text))?;
     let source = recorded::write(text, root, &edits, &folder, &plan.instance.container).into();
-    Ok(Plan { variant: overrides.variant(), source, notices, ..plan })
+    Ok(Plan { variant: overrides.variant(), source, files, notices, ..plan })
 }
 
 /// The hint for an unknown name: the nearest known one, and all known names unless they are many.

@@ -25,6 +25,7 @@ use huddle_sim::runtime::{Control, virtual_time};
 
 fn plan(instance: Instance) -> Plan {
     Plan {
+        files: Vec::new(),
         name: "test".to_owned(),
         description: String::new(),
         source: Arc::from(""),

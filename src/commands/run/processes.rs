@@ -3,7 +3,7 @@
 //! All processes run this program with the same arguments and scenarios. Process 0 prints and writes the results; the others discard
 //! theirs. Each saves its state now and then, so that the same command resumes a run that was stopped.
 
-use std::fmt::{self, Debug, Write};
+use std::fmt::Debug;
 use std::fs::{self, File};
 use std::hash::{DefaultHasher, Hasher};
 use std::io::{self, BufRead, BufReader, Seek};
@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 use clap::ArgGroup;
 use huddle_peers::{Connection, Fact, Meeting};
 use huddle_sim::plan::{Plan, RuntimeKind};
+use huddle_sim::random::fingerprint;
 use huddle_sim::record::RunFolder;
 use huddle_sim::recorder::{SavedRun, run_name};
 use huddle_sim::runtime::central;
@@ -111,7 +112,7 @@ impl Division {
             Some(listener) => meeting.connect_from(listener)?,
             None => meeting.connect()?,
         });
-        let scratch = (own > 0).then(tempfile::tempdir).transpose()?;
+        let scratch = (own > 0).then(tempfile::tempdir).transpose().map_err(no_temporary)?;
         if own > 0 {
             *control = control.with_watcher(Arc::new(|_| {}));
         }
@@ -191,6 +192,10 @@ impl Team {
     }
 }
 
+fn no_temporary(error: io::Error) -> Failure {
+    Failure::cannot("create a temporary file in", &std::env::temp_dir(), &error)
+}
+
 /// A process that this one has started. It is killed if it has not ended when this one has.
 struct Started {
     process: Child,
@@ -201,7 +206,7 @@ struct Started {
 impl Started {
     /// Starts a process with the arguments of this one. `first` is the address of process 0.
     fn new(number: usize, first: &str) -> Result<Self, Failure> {
-        let (command, errors) = (own::program()?.0, tempfile::tempfile()?);
+        let (command, errors) = (own::program()?.0, tempfile::tempfile().map_err(no_temporary)?);
         let process = Command::new(&command[0])
             .args(&command[1..])
             .args(own::ARGUMENTS.get().into_iter().flatten().skip(1))
@@ -268,7 +273,8 @@ fn facts(
         facts.push(fact("the scenario", plan.name.clone()));
         facts.push((of("the seed"), plan.run.seed.to_string()));
         facts.push((of("the strategy"), plan.bidding.strategy.clone()));
-        facts.push((of("the content (checksum)"), checksum(plan)));
+        // The scenario may be in another folder on each machine.
+        facts.push((of("the content (checksum)"), checksum(&Plan { files: Vec::new(), ..plan.clone() })));
     }
     Ok(facts)
 }
@@ -284,16 +290,6 @@ fn checksum_of_program() -> io::Result<String> {
     Ok(format!("{:016x}", hasher.finish()))
 }
 
-/// A checksum that is the same in every process of this program. The text of a large plan is never whole in memory.
 fn checksum(value: &impl Debug) -> String {
-    struct Hashed(DefaultHasher);
-    impl Write for Hashed {
-        fn write_str(&mut self, text: &str) -> fmt::Result {
-            self.0.write(text.as_bytes());
-            Ok(())
-        }
-    }
-    let mut hashed = Hashed(DefaultHasher::new());
-    write!(hashed, "{value:?}").expect("a hasher takes everything");
-    format!("{:016x}", hashed.0.finish())
+    format!("{:016x}", fingerprint(value))
 }

@@ -134,21 +134,34 @@ fn all(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
 fn of_jobs(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
     let bounds = |name: &str| tally.whole.get(name).and_then(|found| found.bounds);
     let verdict = tally.whole.get("verdict").map(|verdict| ("verdict".to_owned(), choice(verdict, plan)));
-    let count = |state: &str| {
-        let (least, most) = bounds(&format!("jobs.{state}"))?;
-        Some((state.to_owned(), Written::bounds(least, most)))
+    let counts = |section: &str, keys: &[&str]| {
+        let count = |key: &&str| {
+            let (least, most) = bounds(&format!("{section}{key}"))?;
+            Some(((*key).to_owned(), Written::bounds(least, most)))
+        };
+        keys.iter().filter_map(count).collect_vec()
     };
     let has_jobs = bounds("jobs.arrived").is_some_and(|(_, most)| most > 0.0);
-    let jobs = ["refused", "lost"].into_iter().filter(|_| has_jobs).filter_map(count).collect_vec();
+    let jobs = counts("jobs.", if has_jobs { &["refused", "lost"] } else { &[] });
+    let frameworks = plan.frameworks().iter().map(|framework| {
+        let jobs = counts(&format!("frameworks.{}.jobs.", framework.name), &["finished", "refused", "lost"]);
+        (framework.name.to_string(), Written::Map(vec![("jobs".to_owned(), Written::Map(jobs))]))
+    });
+    let entities = counts("", if plan.mobility().is_some() { &["hand_offs"] } else { &[] });
     let resources = plan.workload().into_iter().flat_map(|workload| &workload.resources);
     let allocated = resources.filter_map(|resource| {
         let (least, _) = bounds(&format!("allocated.{}", resource.name))?;
         let least = ("at_least".to_owned(), Written::Number((least * 1e3).floor() / 1e3));
         Some((resource.name.to_string(), Written::Map(vec![least])))
     });
-    let maps =
-        [("jobs", jobs), ("allocated", allocated.collect())].into_iter().filter(|(_, map)| !map.is_empty());
-    verdict.into_iter().chain(maps.map(|(key, map)| (key.to_owned(), Written::Map(map)))).collect()
+    let maps = [("jobs", jobs), ("allocated", allocated.collect()), ("frameworks", frameworks.collect())]
+        .into_iter()
+        .filter(|(_, map)| !map.is_empty());
+    verdict
+        .into_iter()
+        .chain(entities)
+        .chain(maps.map(|(key, map)| (key.to_owned(), Written::Map(map))))
+        .collect()
 }
 
 /// One value, or a list of several.

@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use super::{About, Run, Study};
 
 /// The version of the format.
-const VERSION: u32 = 5;
+const VERSION: u32 = 6;
 
 /// The longest line to read, in bytes.
 const LINE_MAX: u64 = 256 << 20;
@@ -57,7 +57,7 @@ pub struct Heading {
     pub scenarios: Vec<String>,
     /// What all runs have in common. Another version of Huddle may give other results.
     pub about: About,
-    /// Checksum of the containers and jobs, which may come from other files.
+    /// Checksum of the files that the scenarios name.
     pub problem: u64,
     /// Time limit of the exact solver per problem in milliseconds, if runs are compared with the optimum.
     pub exact_limit_ms: Option<u64>,

@@ -1,23 +1,24 @@
 //! Runs a study: from the number of a run to its row.
 
 use std::collections::{BTreeSet, VecDeque};
-use std::fmt::{self, Write};
-use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
+use std::{fs, io};
 
 use huddle_problem::diagnostic::{Diagnostics, Finding};
 use huddle_problem::metric::METRICS;
 use huddle_problem::model::Instance;
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
+use huddle_problem::random::fingerprint;
+use huddle_record::file::located;
 use huddle_record::{GraphRecord, Measured};
 use huddle_runtime::faults::FaultTimeline;
 use huddle_runtime::{Control, Registry};
 use huddle_scenario::{Overrides, load_text, source};
 use huddle_solver::{Limits, Solved, Solver, Status, conflict, exact};
-use itertools::{Itertools, izip};
+use itertools::Itertools;
 use parking_lot::Mutex;
 use serde_json::{Value as Json, json};
 
@@ -55,6 +56,8 @@ pub struct Runner<'a> {
     study: Study,
     varied_by: &'static str,
     texts: Vec<String>,
+    /// The files that the scenarios name.
+    files: Vec<PathBuf>,
     registry: &'a Registry,
     specs: Vec<StrategySpec>,
     exact: Option<Limits>,
@@ -95,6 +98,7 @@ impl<'a> Runner<'a> {
             study,
             varied_by,
             texts,
+            files: Vec::new(),
             registry,
             specs: registry.specs(),
             exact,
@@ -132,38 +136,28 @@ impl<'a> Runner<'a> {
         self.about.clone()
     }
 
-    /// A checksum of the containers and the work, which may come from other files: of the first variant, and of others that name files or their columns.
+    /// A checksum of the files that the scenarios name, in all variants that were checked.
     ///
     /// # Errors
-    /// When a scenario is not valid any more.
-    pub fn checksum(&self) -> Result<u64, Diagnostics> {
-        let of_task = |(variant, problem)| self.checksum_of(variant, problem);
-        // To load and hash every variant again would make a sweep over large graphs start three times as slowly.
-        let first = self.study.values(0);
-        let names_files = |(variant, _): &(u64, u64)| {
-            let values = izip!(&self.study.factors, self.study.values(*variant), &first);
-            let mut changes = values.filter(|(_, value, first)| value != *first);
-            let names_file = |text: &str| ["file", "learned", "columns"].iter().any(|key| text.contains(key));
-            *variant == 0 || changes.any(|(factor, value, _)| names_file(&factor.field) || names_file(&value))
+    /// When one of them cannot be read any more.
+    pub fn checksum(&self) -> io::Result<u64> {
+        let of_file = |path: &PathBuf| {
+            fs::read(path).map(|bytes| crc32fast::hash(&bytes)).map_err(|error| located("read", path, error))
         };
-        let each: Vec<u64> = self.checked_tasks().filter(names_files).map(of_task).try_collect()?;
+        let each: Vec<u32> = self.files.iter().unique().map(of_file).try_collect()?;
         Ok(fingerprint(&each))
-    }
-
-    /// A checksum of the container and the work of a variant on a problem.
-    fn checksum_of(&self, variant: u64, problem: u64) -> Result<u64, Diagnostics> {
-        let Task { plan, .. } = self.task(variant, problem)?;
-        Ok(fingerprint(&(&plan.instance.container, &plan.work)))
     }
 
     /// Checks every scenario and the values of every field, and enters the keys of all metrics into the study.
     fn check(&mut self) -> Result<(), Diagnostics> {
-        let (study, mut metrics, mut is_mixed) = (&self.study, Vec::new(), false);
+        let (study, mut metrics, mut files, mut is_mixed) = (&self.study, Vec::new(), Vec::new(), false);
         for (variant, problem) in self.checked_tasks() {
             let plan = self.task(variant, problem)?.plan;
             metrics.extend(metrics_of(&plan, self.exact.is_some()));
             is_mixed |= plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience();
+            files.extend(plan.files);
         }
+        self.files = files;
         let has_seeds = study.runs_each() > 1 || study.design != Design::Grid;
         if has_seeds && study.factors.iter().any(|it| it.field == "run.seed" && it.levels.len() != Some(1)) {
             let message =
@@ -203,7 +197,10 @@ impl<'a> Runner<'a> {
     fn refuse_copies(&self) -> Result<(), Diagnostics> {
         let Some(problems) = self.study.problems.filter(|problems| *problems > 1) else { return Ok(()) };
         for (path, scenario) in self.study.scenarios.iter().zip(0..) {
-            let drawn = |number: u64| self.checksum_of(0, scenario * problems + number);
+            let drawn = |number: u64| {
+                let task = self.task(0, scenario * problems + number);
+                task.map(|Task { plan, .. }| fingerprint(&(&plan.instance.container, &plan.work)))
+            };
             let first = drawn(0)?;
             if (1..problems.min(DRAWS_COMPARED)).all(|other| drawn(other).is_ok_and(|other| other == first)) {
                 let message = "nothing in `container` is random, so all problems would be the same";
@@ -391,20 +388,6 @@ fn final_problem(plan: &Plan, seed: u64) -> io::Result<Arc<Instance>> {
         true => Ok(Arc::clone(&plan.instance)),
         false => Ok(Arc::clone(FaultTimeline::new(plan, seed)?.final_problem())),
     }
-}
-
-/// A number that tells values apart by what they contain: 64-bit FNV-1a of how they are shown.
-fn fingerprint(value: &impl fmt::Debug) -> u64 {
-    struct Hashed(u64);
-    impl Write for Hashed {
-        fn write_str(&mut self, text: &str) -> fmt::Result {
-            text.bytes().for_each(|byte| self.0 = (self.0 ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
-            Ok(())
-        }
-    }
-    let mut hashed = Hashed(0xcbf2_9ce4_8422_2325);
-    write!(hashed, "{value:?}").expect("a hasher takes everything");
-    hashed.0
 }
 
 /// The last `most` results of something that takes long. Whoever asks first computes a result, and others wait for it.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use huddle_problem::model::{Container, ContainerId, Instance, LinkId, Value};
 use huddle_problem::order::Order;
 use huddle_problem::plan::faults::Fault;
-use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::plan::{Nanos, Plan, Work};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::churn;
@@ -305,8 +305,8 @@ impl<'a> Draft<'a> {
             !timeline.links.get(&link.min(container.reverse(link))).is_some_and(Outages::last_for_ever)
         };
         let judged = Judged::survivors(container, is_alive, carries);
-        // What becomes of jobs can be said even if no node is left.
-        if judged.components().is_empty() && !container.is_empty() && plan.workload().is_none() {
+        // What becomes of jobs and entities can be said even if no node is left.
+        if judged.components().is_empty() && !container.is_empty() && matches!(plan.work, Work::Request) {
             return Err(
                 "no container node is alive at the end of `events`: there is nothing to judge".to_owned()
             );

@@ -3,7 +3,7 @@
 //! Every section is one definition under `$defs`, however often it is used. What the schema
 //! refuses, the reader refuses; the reader also checks what no schema can say, such as whether names exist.
 
-use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec};
+use huddle_problem::parameter::{ParameterKind, ParameterSpec, SECONDS_MAX, StrategySpec};
 use serde_json::{Value, json};
 
 use super::shape::{Form, Key, Rule, Section};
@@ -165,6 +165,9 @@ fn parameter(spec: &ParameterSpec) -> Value {
         ParameterKind::Integer(least, most) => whole(least.into(), most.into()),
         ParameterKind::IntegerOr(least, most, word) => {
             json!({"anyOf": [whole(least.into(), most.into()), {"const": word}]})
+        }
+        ParameterKind::Seconds => {
+            json!({"anyOf": [whole(1, SECONDS_MAX.into()), {"type": "string", "pattern": "^[0-9]"}]})
         }
         ParameterKind::Number(least, most) => number(least, most),
         ParameterKind::Boolean => json!({"type": "boolean"}),

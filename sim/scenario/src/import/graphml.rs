@@ -49,7 +49,10 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     add_nodes(graph, &keys, draft)?;
     for (position, xml) in in_all_graphs(graph, "edge").enumerate() {
         let edge = element(xml, position);
-        let directed = flag(xml, &edge.field, "directed", ["true", "false"], draft);
+        let inner =
+            xml.parent().filter(|parent| *parent != graph).and_then(|inner| inner.attribute("edgedefault"));
+        let directed = flag(xml, &edge.field, "directed", ["true", "false"], draft)
+            .or(inner.map(|default| default == "directed"));
         if let (Some(ends), attributes) = (edge.ends(draft, false), keys.attributes(xml, &edge, draft)) {
             draft.edge(ends, directed, attributes)?;
         }
@@ -121,6 +124,12 @@ fn in_all_graphs<'a, 'd>(top: Node<'a, 'd>, name: &'static str) -> impl Iterator
 /// Which of two words, for true and for false, an XML attribute says; `None` when it is absent or neither.
 fn flag(xml: Node, field: &str, attribute: &str, [yes, no]: [&str; 2], draft: &mut Draft) -> Option<bool> {
     let (at, word) = xml.attribute_node(attribute).map(|found| (found.range().start, found.value()))?;
+    // XML Schema has two spellings of booleans.
+    let word = match word {
+        "1" if yes == "true" => yes,
+        "0" if no == "false" => no,
+        _ => word,
+    };
     if word != yes && word != no {
         draft.refuse(
             at,

@@ -132,7 +132,7 @@ fn read_elements<'a>(list: Vec<&'a Json>, key: &str, expected: &str, draft: &mut
             Some(object) => {
                 elements.push(Element {
                     at: object.start(),
-                    properties: properties(object, &field, draft),
+                    properties: properties(object, None, &field, draft),
                     field,
                 });
             }
@@ -142,15 +142,28 @@ fn read_elements<'a>(list: Vec<&'a Json>, key: &str, expected: &str, draft: &mut
     elements
 }
 
-/// All keys of an object, with those under `attributes`.
-fn properties<'a>(object: &'a Object, field: &str, draft: &mut Draft) -> Vec<Property<'a>> {
+/// All keys of an object, with those under `attributes`. These have the node or edge as their `owner`.
+fn properties<'a>(
+    object: &'a Object,
+    owner: Option<&Object>,
+    field: &str,
+    draft: &mut Draft,
+) -> Vec<Property<'a>> {
     refuse_repeated_keys(object, field, draft);
     let mut all = Vec::new();
     for property in &object.properties {
         let key = property.name.as_str();
         let value = match (key, &property.value) {
             ("attributes", Json::Object(inside)) => {
-                all.extend(properties(inside, &format!("{field}.attributes"), draft));
+                all.extend(properties(inside, Some(object), &format!("{field}.attributes"), draft));
+                continue;
+            }
+            ("id" | "source" | "target", _)
+                if owner.is_some_and(|owner| {
+                    owner.get(key).or(owner.get("key").filter(|_| key == "id")).is_some()
+                }) =>
+            {
+                draft.leave_out(format!("the key `{key}` under `attributes`"));
                 continue;
             }
             ("id" | "source" | "target" | "key", json) if let Some(name) = tuple(json) => {
@@ -162,7 +175,7 @@ fn properties<'a>(object: &'a Object, field: &str, draft: &mut Draft) -> Vec<Pro
             (_, Json::NullKeyword(_)) => RawValue::Null,
             (_, nested) => RawValue::Nested(kind(nested)),
         };
-        let key = if key == "key" && !has_id_or_source(object) { "id" } else { key };
+        let key = if key == "key" && owner.is_none() && !has_id_or_source(object) { "id" } else { key };
         all.push(Property { key, at: property.start(), value, value_at: property.value.start() });
     }
     all

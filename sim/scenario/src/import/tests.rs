@@ -152,6 +152,24 @@ fn nested_attributes_are_left_out_with_a_notice() {
 }
 
 #[test]
+fn attributes_of_graphology_do_not_replace_names_and_ends() {
+    let text = r#"{"nodes": [{"key": "a", "attributes": {"id": 17}}, {"key": "b"}],
+        "edges": [{"source": "a", "target": "b", "attributes": {"source": "atlas", "delay": 5}}]}"#;
+    assert_eq!(parsed(text, Format::NodeLinkJson).unwrap().notices.len(), 2);
+    let container = imported(text, Format::NodeLinkJson);
+    assert_eq!((names(&container), container.edges()[0].from), (vec!["a", "b"], ContainerId(0)));
+}
+
+#[test]
+fn a_graph_within_a_graph_has_its_own_default_direction() {
+    let text = r#"<graphml><graph edgedefault="undirected"><node id="c"/>
+        <node id="g"><graph edgedefault="directed"><node id="a"/><node id="b"/><edge source="a" target="b"/></graph></node>
+        <edge source="a" target="c"/><edge source="b" target="c" directed="1"/></graph></graphml>"#;
+    let container = imported(text, Format::GraphMl);
+    assert_eq!(Vec::from_iter(container.edges().iter().map(|edge| edge.directed)), [true, false, true]);
+}
+
+#[test]
 fn edges_may_name_their_ends_by_position() {
     let ends = |text: &str| {
         let container = imported(text, Format::NodeLinkJson);

@@ -3,7 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use huddle_problem::parameter::{NEXT_NAME, ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes};
+use huddle_problem::parameter::{
+    NEXT_NAME, ParameterKind, ParameterSpec, Parameters, SECONDS_MAX, StrategySpec, Takes,
+};
 use huddle_problem::plan::{Auction, Bidding, Start};
 
 use super::lookup::{NODE_LIST, read_listed};
@@ -154,6 +156,15 @@ fn read_parameter(at: &At, spec: &ParameterSpec) -> Option<Value> {
     let fits = match (spec.kind, &value) {
         (Integer(least, most) | IntegerOr(least, most, _), Value::Integer(number)) => {
             (least..=most).contains(number)
+        }
+        (Seconds, _) => {
+            let written =
+                duration::of(at.node).filter(|time| time % SECOND == 0).map(|time| (time / SECOND) as i64);
+            let seconds = if let Value::Integer(number) = value { Some(number) } else { written };
+            match seconds.filter(|seconds| (1..=SECONDS_MAX).contains(seconds)) {
+                Some(seconds) => return Some(seconds.into()),
+                None => false,
+            }
         }
         (IntegerOr(.., word), _) => value.as_text() == Some(word),
         (Number(least, most), _) => value.number().is_some_and(|number| (least..=most).contains(&number)),

@@ -171,7 +171,7 @@ fn read_pools(at: &At) -> Option<Vec<Pool>> {
 
 /// Findings without a place in the graph file are reported where the scenario names it; the others where they are.
 fn import_file(at: &At, path: &str, format: Option<Format>, directed: bool) -> Option<ContainerBuilder> {
-    let imported = import::read(&at.findings.folder().join(path), format, directed);
+    let imported = import::read(&at.findings.file(path), format, directed);
     let imported = imported.map_err(|found| found.into_iter().for_each(|finding| at.report(finding))).ok()?;
     imported.notices.iter().for_each(|notice| at.findings.notice(format!("{path}: {notice}")));
     Some(imported.builder)

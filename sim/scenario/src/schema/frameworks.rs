@@ -131,6 +131,16 @@ fn read_workload(at: &At) -> Option<Workload> {
     if let Some(other) = at.get("when_full") {
         other.on_key().refuse("jobs of a framework always wait for hosts", None);
     }
+    let refuse_idle = |at: &At, keys: &[&str]| {
+        for idle in keys.iter().filter_map(|key| at.get(key)) {
+            idle.on_key().refuse("this has no effect on the jobs of a framework", "leave it out");
+        }
+    };
+    refuse_idle(at, &["guards"]);
+    if let Some(jobs) = at.get("jobs") {
+        let keys = ["worth", "at_most_once", "preempts", "available", "counts_as"];
+        jobs.each_entry().for_each(|kind| refuse_idle(&kind, &keys));
+    }
     if workload.kinds.iter().any(|kind| kind.priority != 0) {
         at.refuse(
             "jobs of a framework start in the order of their arrival, so they have no `priority`",

@@ -180,7 +180,7 @@ fn check_count(at: &At, jobs: f64) -> Option<()> {
 /// Reads `credits` for the jobs of a workload: the name of a rule, a formula, or a learned table.
 pub fn read_rule(at: &At, workload: &Workload) -> Option<Rule> {
     if at.is_mapping() {
-        let path = at.findings.folder().join(at.declared_fields()?.required("learned", At::text)?);
+        let path = at.findings.file(at.declared_fields()?.required("learned", At::text)?);
         return match learned::read(&path, workload, at.container()?) {
             Ok((table, _)) => Some(Rule::Learned(Arc::new(table))),
             Err((message, hint)) => {

@@ -64,7 +64,7 @@ const NOWHERE: f64 = -1_073_741_824.0;
 impl Trace {
     /// The way of each entity in the file; one without a name has an empty one.
     pub fn ways(&self, at: &At, plane: &Plane) -> Option<Vec<NamedWay>> {
-        let (path, file) = (at.findings.folder().join(&self.file), at.get("file")?);
+        let (path, file) = (at.findings.file(&self.file), at.get("file")?);
         let is_fcd = self.file.to_lowercase().trim_end_matches(".gz").ends_with(".xml");
         let mut stops = Stops { path: &path, plane, first: None, by_entity: IndexMap::new() };
         let text = source::read_text_up_to(&path, BYTES_MAX);

@@ -41,7 +41,7 @@ pub const KIND: Reader<Kind> = reader! {
         lifetime = Distribution::FORM,
         /// why its jobs cannot be placed; those that do not run from the start are refused, or wait
         held = Text.such_as(&["\"waits for the gate example.com/quota\""]),
-        /// under `central`, jobs of a higher priority are placed first, and take the room of others if there is none
+        /// jobs of a higher priority take the room of others if there is none; under `central` they are also placed first
         priority = Whole(-PRIORITY_MAX, PRIORITY_MAX).or("0"),
         /// whether its jobs may take the room of others
         preempts = Boolean.or("true"),
@@ -107,7 +107,9 @@ pub fn count_tasks(all: &mut usize, more: usize) -> Result<(), String> {
 pub fn read_all(at: &At) -> Option<Vec<Kind>> {
     let names: IndexSet<&str> = at.entries()?.map(|entry| entry.key()).collect();
     let mut tasks = 0;
-    let mut kinds: Vec<Kind> = at.read_entries(|entry| read(entry, &names, &mut tasks))?;
+    // One finding is enough to say that there are too many tasks.
+    let mut kinds: Vec<Kind> =
+        at.read_entries(|entry| (tasks <= TASKS_MAX).then(|| read(entry, &names, &mut tasks))?)?;
     if kinds.len() == names.len() {
         for (entry, kind) in at.entries()?.zip(&kinds) {
             let mut others =

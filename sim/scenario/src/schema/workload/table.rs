@@ -77,7 +77,7 @@ impl JobList {
 /// Reads the file that a workload names.
 pub fn read(workload: &At, name: &str) -> Option<JobList> {
     let (at, columns) = (workload.get("file")?, workload.get("columns"));
-    let path = at.findings.folder().join(name);
+    let path = at.findings.file(name);
     let is_log = [".swf", ".swf.gz"].iter().any(|end| name.to_lowercase().ends_with(end));
     let text = source::read_bytes(&path, BYTES_MAX).and_then(|bytes| match is_log {
         // Logs name their authors in other encodings; only comments have such letters.
@@ -105,6 +105,9 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
     Table { at, names: &names, resources: at.resources?, columns }.read(&text)
 }
 
+/// The numbers in a line of the Standard Workload Format.
+const LOG_FIELDS: usize = 18;
+
 /// Reads a log in the Standard Workload Format. Unless it `needs_times`, the scenario says when jobs arrive.
 fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
     let resources = at.resources?;
@@ -115,7 +118,7 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
     }
     let (mut list, mut sizes) = (JobList { has_times: true, ..JobList::default() }, HashMap::new());
     let (mut jobs, mut left_out) = (Vec::new(), Vec::new());
-    let (mut wholes, mut pieces) = (HashSet::new(), Vec::new());
+    let (mut wholes, mut pieces, mut first_width) = (HashSet::new(), Vec::new(), None);
     let seconds = |seconds: f64| in_nanos((seconds * SECOND as f64).round());
     let lines = text.trim_start_matches('\u{feff}').lines().flat_map(|line| line.trim_end().split('\r'));
     let lines = (1..).zip(lines.map(str::trim));
@@ -126,6 +129,15 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
             let message = format!("line {number} is no job of a log: {}", quoted(line));
             return at.fail(message, "lines have 18 numbers; comments start with `;`");
         };
+        // A line that was cut off, or joined with the next, would give wrong numbers. Logs that are written by hand may leave out the last ones.
+        let width = *first_width.get_or_insert(fields.len());
+        if width >= LOG_FIELDS && fields.len() != width {
+            let message = format!(
+                "line {number} of the log has {} numbers, but the first job has {width}",
+                fields.len()
+            );
+            return at.fail(message, "lines have 18 numbers; one that is not known is -1");
+        }
         // These are pieces of a job that was interrupted. It should have a line for the whole, too.
         if field(10).is_some_and(|status| (2.0..=4.0).contains(&status)) {
             pieces.push(fields[0]);
