@@ -609,6 +609,10 @@ fn every_list_of_a_file_is_read_or_refused() {
     let place = Place::with(&[("cluster.json", &format!("{nodes:#}\n{pods:#}\n"))]);
     assert_eq!(answer(&place, "lose node/a-0").1, Some(1));
 
+    let place =
+        Place::with(&[("cluster.json", &format!("{nodes:#}\n{}{}", pods["items"][0], pods["items"][1]))]);
+    assert_eq!(answer(&place, "lose node/a-0").1, Some(1));
+
     let as_yaml = |list: &Value| format!("apiVersion: v1\nitems: {}\nkind: List\n", list["items"]);
     let refused =
         Place::with(&[("two.yaml", &(as_yaml(&nodes) + &as_yaml(&pods)))]).run("ask pending -f two.yaml");
@@ -622,6 +626,14 @@ fn pods_keep_their_priority_if_its_class_is_not_in_the_files() {
     cluster.items[2]["spec"]["priority"] = 1000.into();
     let (_, all) = pending_with(cluster, &made_pod("name: low", 4, "priority: 10", ""));
     assert!(all.contains("pod/low -n shop: 1 of 1 waiting") && !all.contains("deployment/web"), "{all}");
+}
+
+#[test]
+fn what_a_shrinking_pod_still_has_does_not_move_with_it() {
+    let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
+    cluster.items[3]["status"] = serde_json::json!({"containerStatuses": cores("3")["containers"]});
+    let (text, _) = answer(&cluster.place(), "fit deployment/web -n shop");
+    assert!(text.contains(" 5 more"), "{text}");
 }
 
 #[test]

@@ -1,12 +1,13 @@
 //! Watch, pause and cancel a run while it is under way.
 
+use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use huddle_problem::plan::Nanos;
 
 use super::follow::{Follower, JobsGlimpse, PausePoint};
-use super::peers::Peers;
+use super::peers::{Peers, gather};
 use super::tracker::Tracker;
 use super::traffic::Traffic;
 
@@ -103,9 +104,19 @@ impl Control {
         Self { follower: None, ..self.clone() }
     }
 
-    /// A handle for what this process simulates by itself, and does not save.
-    pub(crate) fn alone(&self) -> Self {
-        Self { peers: None, ..self.clone() }
+    /// A handle for a run among the same processes that is not saved.
+    pub(crate) fn unsaved(&self) -> Self {
+        Self { peers: self.peers.clone().map(|peers| peers.unsaved().unwrap_or(peers)), ..self.clone() }
+    }
+
+    /// Cancels the run if any process was cancelled, and returns whether one was. All must call it.
+    pub(crate) fn cancel_together(&self) -> io::Result<bool> {
+        let is_cancelled = match self.peers() {
+            Some(peers) => gather(peers, || self.is_cancelled())?.contains(&true),
+            None => self.is_cancelled(),
+        };
+        self.cancelled.fetch_or(is_cancelled, Ordering::Relaxed);
+        Ok(is_cancelled)
     }
 
     /// Shows a run of jobs to its follower, which may hold it here.

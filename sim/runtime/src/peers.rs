@@ -39,6 +39,11 @@ pub trait Peers: Send + Sync {
     fn checkpoints(&self) -> Option<&Checkpoints> {
         None
     }
+
+    /// The same processes without checkpoints, if these have some.
+    fn unsaved(&self) -> Option<Arc<dyn Peers>> {
+        None
+    }
 }
 
 /// What all processes tell: the result of `ask`, or that of the last time if the run is resumed.
@@ -101,6 +106,10 @@ impl Peers for Saved {
 
     fn checkpoints(&self) -> Option<&Checkpoints> {
         Some(&self.checkpoints)
+    }
+
+    fn unsaved(&self) -> Option<Arc<dyn Peers>> {
+        Some(Arc::clone(&self.peers))
     }
 }
 

@@ -181,10 +181,11 @@ impl Registry {
         }
         let Jobs { workload, frameworks, mobility } = jobs;
         if let Some(mobility) = mobility {
-            // Checkpoints hold one simulation, that of the jobs. So every process holds the elections by itself, also if it resumes.
-            let outcome = clusters::run(plan, mobility, seed, &control.unfollowed().alone())?;
-            // If they were cut short, the jobs are not those of other processes, or of a checkpoint.
-            let control = &if control.is_cancelled() { control.alone() } else { control.clone() };
+            // Checkpoints hold one simulation, that of the jobs. So a run that is resumed holds its elections again.
+            let unsaved = control.unsaved();
+            let outcome = clusters::run(plan, mobility, seed, &unsaved.unfollowed())?;
+            // If that was cut short, the jobs are not those of a checkpoint.
+            let control = if unsaved.cancel_together()? { &unsaved } else { control };
             let container = &plan.instance.container;
             let (drawn, kept) = clusters::enter(workload, container, (mobility, &outcome), seed);
             let workload = Workload { drawn: Some(drawn.into()), ..Workload::clone(workload) };

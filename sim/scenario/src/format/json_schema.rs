@@ -167,7 +167,7 @@ fn parameter(spec: &ParameterSpec) -> Value {
             json!({"anyOf": [whole(least.into(), most.into()), {"const": word}]})
         }
         ParameterKind::Seconds => {
-            json!({"anyOf": [whole(1, SECONDS_MAX.into()), {"type": "string", "pattern": "^[0-9]"}]})
+            json!({"anyOf": [whole(1, SECONDS_MAX.into()), {"type": "string", "pattern": "^[0-9.+]"}]})
         }
         ParameterKind::Number(least, most) => number(least, most),
         ParameterKind::Boolean => json!({"type": "boolean"}),

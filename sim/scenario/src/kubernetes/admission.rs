@@ -5,8 +5,8 @@
 
 use itertools::{Itertools, chain};
 
-use super::object::{Expression, NodeTerm, NodeTerms, Object, Pod, PodSpec, Selector, Terms, Toleration};
-use super::objects::Objects;
+use super::object::*;
+use super::objects::{Objects, identity};
 use super::owners::families;
 use super::quantity::Amounts;
 
@@ -20,7 +20,7 @@ const JOB_NAMES: [&str; 2] = ["job-name", "batch.kubernetes.io/job-name"];
 /// controllers.
 pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
     learn_priorities(objects);
-    objects.pods.values_mut().for_each(follow_resizing);
+    follow_resizing(objects);
     let (mut pods, mut controllers) =
         (std::mem::take(&mut objects.pods), std::mem::take(&mut objects.controllers));
     let templates = controllers.iter_mut().map(|([kind, namespace, name], controller)| {
@@ -57,15 +57,22 @@ fn pin(spec: &mut PodSpec) {
     }
 }
 
-/// The classes of priorities may not be in the files, but pods have their values.
+/// If the class of a template is not in the files, its pods tell the priority.
 fn learn_priorities(objects: &mut Objects) {
     let known = families(objects).into_iter().filter_map(|(id, family)| {
         let class = &family.controller?.spec.template.spec.priority_class_name;
         // Pods name the default class, although their template does not.
-        let has_class =
-            |spec: &&PodSpec| spec.priority_class_name == *class || !family.has_outdated_pods(&id[0]);
-        let spec = family.pods.iter().map(|pod| &pod.spec).find(has_class)?;
-        Some((spec.priority?, spec.preemption_policy.clone(), id))
+        let is_default = class.is_empty() && !family.has_outdated_pods(&id[0]);
+        let spec = family
+            .pods
+            .iter()
+            .map(|pod| &pod.spec)
+            .find(|it| is_default || it.priority_class_name == *class)?;
+        priority_class(class, objects).is_none().then_some((
+            spec.priority?,
+            spec.preemption_policy.clone(),
+            id,
+        ))
     });
     for (priority, policy, id) in known.collect_vec() {
         let spec = &mut objects.controllers[&id].spec.template.spec;
@@ -74,16 +81,31 @@ fn learn_priorities(objects: &mut Objects) {
 }
 
 /// While a pod is resized, the scheduler counts the larger of what it has and what it asks for; only what it has if its node has refused.
-/// (`determineEffectiveRequests` of k8s.io/component-helpers.)
-fn follow_resizing(Object { spec, status, .. }: &mut Pod) {
-    let is_refused =
-        status.conditions.iter().any(|it| it.r#type == "PodResizePending" && it.reason == "Infeasible");
-    for actual in chain(&status.container_statuses, &status.init_container_statuses) {
-        let mut containers = chain(&mut spec.containers, &mut spec.init_containers);
-        let Some(container) = containers.find(|container| container.name == actual.name) else { continue };
-        for (resource, has) in &actual.resources.requests {
-            let counted = container.resources.requests.entry(resource.clone()).or_default();
-            *counted = if is_refused { *has } else { *has.max(counted) };
+/// (`determineEffectiveRequests` of k8s.io/component-helpers.) What it has too much is taken off its node, since it would not move with the pod.
+fn follow_resizing(Objects { pods, machines, .. }: &mut Objects) {
+    for Object { spec, status, .. } in pods.values_mut() {
+        let has = |container: &PodContainer| {
+            let mut all = chain(&status.container_statuses, &status.init_container_statuses);
+            let has = &all.find(|actual| actual.name == container.name)?.resources.requests;
+            (!has.is_empty() && *has != container.resources.requests).then_some(has)
+        };
+        if chain(&spec.containers, &spec.init_containers).all(|container| has(container).is_none()) {
+            continue;
+        }
+        let mut actual = spec.clone();
+        for container in chain(&mut actual.containers, &mut actual.init_containers) {
+            let has = has(container).cloned();
+            container.resources.requests.extend(has.into_iter().flatten());
+        }
+        if status.conditions.iter().any(|it| it.r#type == "PodResizePending" && it.reason == "Infeasible") {
+            *spec = actual;
+        } else if let Some(node) = machines.get_mut(&identity("Node", "default", &spec.node_name)) {
+            let (has, wants) = (actual.requests(), spec.requests());
+            for (resource, free) in &mut node.status.allocatable {
+                let [has, wants] =
+                    [&has, &wants].map(|amounts| amounts.get(resource).map_or(0, |amount| amount.0));
+                free.0 = (free.0 - (has - wants).max(0)).max(0);
+            }
         }
     }
 }
@@ -135,13 +157,18 @@ fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
     }
 }
 
+/// The class with this name; without a name, the default one.
+fn priority_class<'o>(name: &str, objects: &'o Objects) -> Option<&'o Plain<PriorityClass>> {
+    objects
+        .priorities
+        .values()
+        .find(|class| class.metadata.name == name || (name.is_empty() && class.spec.global_default))
+}
+
 /// Sets a missing priority by its class. Returns a notice if the class is unknown.
 fn set_priority(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
     let name = spec.priority_class_name.as_str();
-    let mut classes = objects.priorities.values();
-    let class =
-        classes.find(|class| class.metadata.name == name || (name.is_empty() && class.spec.global_default));
-    match (class, name) {
+    match (priority_class(name, objects), name) {
         _ if spec.priority.is_some() => {}
         (Some(class), _) => {
             spec.priority = Some(class.spec.value);

@@ -107,10 +107,10 @@ impl<'o> Cluster<'o> {
         let [nodes, not_ready] =
             [ready, others].map(|machines| machines.into_iter().map(Node::new).collect());
         let mut cluster = Self { nodes, not_ready, ..Self::default() };
-        let requested: BTreeSet<String> =
-            objects.pods_and_templates().flat_map(|pod| pod.spec.requests().into_keys()).collect();
+        let requests = objects.pods_and_templates().flat_map(|pod| pod.spec.requests());
+        let most_requested = Amounts::from_iter(requests.into_grouping_map().max());
         for (position, node) in cluster.nodes.iter_mut().enumerate() {
-            let ports = requested.iter().filter(|resource| resource.starts_with(PORT));
+            let ports = most_requested.keys().filter(|resource| resource.starts_with(PORT));
             node.amounts.extend(ports.map(|port| (port.clone(), Quantity::ONE)));
             cluster.positions.insert(node.name, position);
         }
@@ -119,14 +119,11 @@ impl<'o> Cluster<'o> {
         let offered = offered.filter(|name| {
             USUAL_RESOURCES.contains(&name.as_str()) || (name.contains('/') && cluster.has(name))
         });
-        cluster.resources = names(offered.chain(&requested).map(String::as_str).collect(), &[]);
-        let most =
-            |resource| cluster.nodes.iter().filter_map(|node| node.amounts.get(resource).copied()).max();
-        let in_bytes = cluster
-            .resources
-            .keys()
-            .filter(|resource| is_bytes(resource, most(*resource).unwrap_or_default()));
-        cluster.in_bytes = in_bytes.cloned().collect();
+        cluster.resources = names(offered.chain(most_requested.keys()).map(String::as_str).collect(), &[]);
+        let amounts = cluster.nodes.iter().flat_map(|node| &node.amounts).chain(&most_requested);
+        let in_bytes =
+            amounts.filter(|(resource, amount)| is_bytes(resource, **amount)).map(|(resource, _)| resource);
+        cluster.in_bytes = in_bytes.unique().cloned().collect();
         let taken = cluster.resources.values().map(String::as_str).collect_vec();
         cluster.labels = names(cluster.useful_labels(objects), &taken);
         cluster.notice_annotations(objects, notices);

@@ -144,23 +144,25 @@ fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, Mi
 fn in_json(text: &str) -> Option<Vec<Document<'_>>> {
     let pattern = |pattern| Regex::new(pattern).expect("the pattern is correct");
     let lines = |text: &str| text.bytes().filter(|byte| *byte == b'\n').count();
-    let start = pattern(r#"^\s*\{\s*"apiVersion":\s*"v1",\s*"items":\s*\["#);
-    let end = pattern(r#"^\]\s*,\s*"kind":\s*"List"\s*(,\s*"metadata":\s*\{[^{}]*\}\s*)?\}\s*"#);
-    let mut rest = &text[start.find(text)?.end()..];
+    let start = pattern(r#"^\{\s*"apiVersion":\s*"v1",\s*"items":\s*\["#);
+    let end = pattern(r#"^\]\s*,\s*"kind":\s*"List"\s*(,\s*"metadata":\s*\{[^{}]*\}\s*)?\}"#);
     let (mut documents, mut line, mut uncounted) = (Vec::new(), 1, text);
+    let (mut rest, mut is_in_list) = (text, false);
     loop {
-        rest = rest.trim_start_matches(|letter: char| letter == ',' || letter.is_whitespace());
-        if rest.starts_with(']') {
-            rest = &rest[end.find(rest)?.end()..];
-            if rest.is_empty() {
-                return Some(documents);
-            }
-            rest = &rest[start.find(rest)?.end()..];
+        rest = rest.trim_start_matches(|letter: char| letter == ',' && is_in_list || letter.is_whitespace());
+        if rest.is_empty() {
+            return (!is_in_list).then_some(documents);
+        }
+        if let Some(found) = if is_in_list { &end } else { &start }.find(rest) {
+            (rest, is_in_list) = (&rest[found.end()..], !is_in_list);
             continue;
         }
         line += lines(&uncounted[..uncounted.len() - rest.len()]);
-        let mut heads = serde_json::Deserializer::from_str(rest).into_iter();
-        let head = heads.next()?.ok()?;
+        let mut heads = serde_json::Deserializer::from_str(rest).into_iter::<Head>();
+        let head = heads
+            .next()?
+            .ok()
+            .filter(|head| rest.starts_with('{') && !(head.kind.is_empty() || head.kind.ends_with("List")))?;
         let (object, after) = rest.split_at(heads.byte_offset());
         documents.push(Document { head, place: TextPosition { line, column: 1 }, body: Body::Json(object) });
         (uncounted, rest) = (rest, after);

@@ -165,9 +165,12 @@ fn place_fixed<'o>(
     notices: &mut Vec<String>,
 ) -> Vec<(&'o Pod, Vec<usize>)> {
     let template = family.model();
-    // Such pods tolerate what Kubernetes itself finds wrong with a node.
+    // Such pods tolerate what Kubernetes itself finds wrong with a node, unless they need its network.
     let bears = |taint: &Taint| {
-        taint.key.starts_with("node.kubernetes.io/") || !taint.is_hard() || template.spec.tolerates(taint)
+        let fault = taint.key.strip_prefix("node.kubernetes.io/");
+        fault.is_some_and(|fault| fault != "network-unavailable" || template.spec.host_network)
+            || !taint.is_hard()
+            || template.spec.tolerates(taint)
     };
     let needs = demand(template);
     let has_room = |node: &Node| {
@@ -179,7 +182,7 @@ fn place_fixed<'o>(
         // A node without any pod was added to the files by hand.
         let is_new =
             family.controller.is_some() && !used.contains(node) && !family.pods.iter().any(is_for_it);
-        family.pods.is_empty() || is_new
+        template.spec.rejected.is_none() && (family.pods.is_empty() || is_new)
     };
     let nodes = cluster.nodes.iter().positions(gets_one).filter(lacks_one);
     let (open, full): (Vec<_>, Vec<_>) = nodes.partition(|node| has_room(&cluster.nodes[*node]));
@@ -227,7 +230,9 @@ fn replicas<'o>(
             is_planned: state == State::Next,
         };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
-        reach.held = held(&pod.spec).or(reach.held);
+        // A pod that runs would be made anew from the template.
+        let rejected = if node.is_some() { &model.spec.rejected } else { &pod.spec.rejected };
+        reach.held = held(&pod.spec).or(rejected.clone()).or(reach.held);
         let mut requests = demand(pod);
         reach.takes.iter().for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
         Replica { pod, state, requests, node, reach }
@@ -255,7 +260,7 @@ fn replicas<'o>(
 fn held(spec: &PodSpec) -> Option<String> {
     match (spec.scheduling_gates.first(), spec.scheduler_name.as_str()) {
         (Some(gate), _) => Some(format!("waits for the scheduling gate {} to be removed", gate.name)),
-        (None, "" | "default-scheduler") => spec.rejected.clone(),
+        (None, "" | "default-scheduler") => None,
         (None, other) => Some(format!("left to the scheduler {other}")),
     }
 }

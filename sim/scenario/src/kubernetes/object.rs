@@ -153,7 +153,7 @@ objects! {
         ordinals: Ordinals,
     }
     Ordinals { start: u32 }
-    ControllerStatus { conditions: Vec<StatusCondition>, succeeded: usize, updated_replicas: usize }
+    ControllerStatus { conditions: Vec<StatusCondition>, succeeded: usize, #[serde(alias = "updatedNumberScheduled")] updated_replicas: usize }
     CronJob { suspend: bool, job_template: Controller }
     ReplicationController { replicas: Option<u16>, selector: Labels, template: Pod }
 
