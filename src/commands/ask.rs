@@ -26,7 +26,8 @@ use crate::wording::list;
 
 pub const HELP: &str = "\
 Examples:
-  kubectl get nodes,pods,deployments,pdb,pvc,pv -A -o json > cluster.json
+  kubectl get no,ns,po,deploy,sts,ds,jobs,pdb,pvc,pv,sc,pc -A -o json \\
+      > cluster.json
   huddle ask lose --each zone -f cluster.json
       does everything run again if a zone is lost? Which pods do not, and why?
   huddle ask lose node/a node/b -f cluster.json

@@ -586,10 +586,8 @@ fn answers_say_what_they_leave_out_about_a_daemon_set() {
 
 /// The first line of `ask pending` for a cluster and some more objects, and all that it prints.
 fn pending_with(cluster: Cluster, objects: &str) -> (String, String) {
-    let place = cluster.place();
-    std::fs::write(place.path("more.yaml"), objects).unwrap();
-    let ended = place.run("ask pending -f cluster.json -f more.yaml");
-    (ended.output.lines().next().unwrap_or_else(|| panic!("{ended:?}")).to_owned(), ended.output)
+    let (all, _) = ask_about(cluster, objects, "pending");
+    (all.lines().next().unwrap_or_default().to_owned(), all)
 }
 
 /// A pod in the namespace `shop` that `kubectl` has printed.
@@ -702,4 +700,110 @@ fn resources_of_other_makers_may_be_counted_in_bytes() {
     }
     let ended = cluster.deploy("web", spec, &["a-0", "a-1", ""]).place().run("ask pending -f cluster.json");
     assert!(ended.output.contains("MiB of batch-memory") && ended.code == Some(1), "{ended:?}");
+}
+
+/// An object in the namespace `shop`, with more fields in YAML.
+fn object(version: &str, kind: &str, name: &str, fields: &str) -> String {
+    format!(
+        "---\n{{apiVersion: {version}, kind: {kind}, metadata: {{name: {name}, namespace: shop}}, {fields}}}\n"
+    )
+}
+
+/// All that a question prints about a cluster and some more objects, and its exit code.
+fn ask_about(cluster: Cluster, objects: &str, question: &str) -> (String, Option<i32>) {
+    let place = cluster.place();
+    std::fs::write(place.path("more.yaml"), objects).unwrap();
+    let ended = place.run(&format!("ask {question} -f cluster.json -f more.yaml"));
+    assert!(ended.error.is_empty(), "{ended:?}");
+    (ended.output, ended.code)
+}
+
+#[test]
+fn a_job_without_a_retry_does_not_run_again() {
+    let code = |retries: u32| {
+        let job = object("batch/v1", "Job", "once", &format!("spec: {{backoffLimit: {retries}}}"));
+        let pod = made_pod(
+            "name: once-1, ownerReferences: [{kind: Job, name: once, controller: true}]",
+            1,
+            "nodeName: a-0",
+            "",
+        );
+        ask_about(Cluster::with(&["a"], 2), &(job + &pod), "lose node/a-0").1
+    };
+    assert_eq!([code(0), code(1)], [Some(1), Some(0)]);
+}
+
+#[test]
+fn a_claim_takes_only_a_volume_that_suits_it() {
+    let waits = |claim: &str, volume: &str| {
+        let class =
+            object("storage.k8s.io/v1", "StorageClass", "local", "provisioner: kubernetes.io/no-provisioner");
+        let claim = object(
+            "v1",
+            "PersistentVolumeClaim",
+            "data",
+            &format!("spec: {{storageClassName: local, {claim}}}"),
+        );
+        let volume =
+            object("v1", "PersistentVolume", "disk", &format!("spec: {{storageClassName: local}}, {volume}"));
+        let pod =
+            made_pod("name: db", 1, "volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]", "");
+        ask_about(Cluster::with(&["a"], 2), &[class, claim, volume, pod].concat(), "pending").1 == Some(1)
+    };
+    assert!(!waits("volumeMode: Filesystem", ""));
+    assert!(waits("volumeMode: Block", "") && waits("selector: {matchLabels: {fast: 'yes'}}", ""));
+    assert!(waits("", "status: {phase: Released}"));
+}
+
+#[test]
+fn an_ephemeral_volume_does_not_keep_its_pod_on_a_node_but_a_lost_claim_stops_it() {
+    let code = |volume: &str, phase: &str| {
+        let claim = format!("spec: {{volumeName: disk}}, status: {{phase: {phase}}}");
+        let only_first = "nodeAffinity: {required: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [a-0]}]}]}}";
+        let is_local = phase != "Lost";
+        let disk = object(
+            "v1",
+            "PersistentVolume",
+            "disk",
+            &format!("spec: {{{}}}, status: {{phase: Bound}}", if is_local { only_first } else { "" }),
+        );
+        let pod = made_pod("name: db", 1, &format!("nodeName: a-0, volumes: [{{name: v, {volume}}}]"), "");
+        let objects = [
+            object("v1", "PersistentVolumeClaim", "db-v", &claim),
+            disk.replace(", namespace: shop", ""),
+            pod,
+        ];
+        ask_about(Cluster::with(&["a"], 2), &objects.concat(), "lose node/a-0").1
+    };
+    let (named, ephemeral) =
+        ("persistentVolumeClaim: {claimName: db-v}", "ephemeral: {volumeClaimTemplate: {spec: {}}}");
+    assert_eq!(
+        [code(named, "Bound"), code(ephemeral, "Bound"), code(named, "Lost")],
+        [Some(1), Some(0), Some(1)]
+    );
+}
+
+#[test]
+fn a_stateful_set_can_grow_although_kubectl_prints_its_template_of_claims_as_pending() {
+    let class = object("storage.k8s.io/v1", "StorageClass", "fast", "provisioner: ebs.csi.aws.com");
+    let claim = "{metadata: {name: data}, spec: {storageClassName: fast}, status: {phase: Pending}}";
+    let spec =
+        format!("spec: {{replicas: 0, template: {{spec: {}}}, volumeClaimTemplates: [{claim}]}}", cores("2"));
+    let objects = class + &object("apps/v1", "StatefulSet", "db", &spec);
+    let (text, _) = ask_about(Cluster::with(&["a"], 2), &objects, "fit statefulset/db -n shop");
+    assert!(text.starts_with("Yes: 4 more"), "{text}");
+}
+
+#[test]
+fn budgets_that_allow_no_eviction_stop_an_upgrade() {
+    let upgrade = |bound: &str, has_other| {
+        let cluster = Cluster::with(&["a"], 3).deploy("web", cores("1"), &["a-0", "a-1", "a-2"]);
+        let budget = format!("spec: {{selector: {{matchLabels: {{app: web}}}}, {bound}}}");
+        let cluster = if has_other { cluster.with_budget("web", 1) } else { cluster };
+        let (text, code) =
+            ask_about(cluster, &object("policy/v1", "PodDisruptionBudget", "more", &budget), "upgrade");
+        (text.contains("allows no eviction"), code)
+    };
+    assert_eq!(upgrade("minAvailable: 1", false), (false, Some(0)));
+    assert_eq!([upgrade("minAvailable: 1", true), upgrade("", false)], [(true, Some(1)); 2]);
 }

@@ -278,3 +278,45 @@ fn times_of_strategies_may_have_a_unit() {
     assert!(number == unit && number != other, "{number}, {unit}, {other}");
     assert!(run("1500ms").error.contains("expected whole seconds"));
 }
+
+#[test]
+fn a_limit_on_the_time_that_cuts_a_way_exhausts_the_run_even_before_anybody_sets_out() {
+    let place = Place::with(&[("late.yaml", &UNLINKED.replace("[0s, 0, 0]", "[2s, 0, 0]"))]);
+    let verdict = |limit: &str| {
+        let ended =
+            place.run(&format!("run late.yaml --no-charts --format json --set run.until.time={limit}"));
+        ended.json_lines().first().unwrap_or_else(|| panic!("{ended:?}"))["verdict"].clone()
+    };
+    assert_eq!(["1s", "99s", "1h"].map(verdict), ["exhausted", "exhausted", "completed"]);
+}
+
+#[test]
+fn a_run_ends_with_its_last_message_if_duplicates_reach_the_limit() {
+    let scenario = "version: 1
+name: doubled
+container: {nodes: {a: {cpu: 4}, b: {cpu: 4}}, edges: [[a, b]]}
+resources: {cpu: {}}
+workload: {jobs: {j: {demand: {cpu: 4}}}, arrivals: {interval: 1ms}, until: {jobs: 3}, when_full: wait}
+bidding: {strategy: contract_net}
+network: {duplication: 0.9}
+run: {until: {messages: 10}}
+";
+    let ended = Place::with(&[("doubled.yaml", scenario)]).run("run doubled.yaml --no-charts --format json");
+    assert!(ended.json_lines()[0]["ended_at_ms"].as_f64().unwrap() < 1e3, "{ended:?}");
+}
+
+#[test]
+fn a_job_that_runs_from_the_start_passes_the_check() {
+    let scenario = "version: 1
+name: running
+container: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: [[a, b]]}
+resources: {cpu: {}}
+workload: {order: listed, jobs: {web: {demand: {cpu: 1}, running: [b]}}}
+bidding: {strategy: contract_net}
+";
+    let place = Place::with(&[("running.yaml", scenario)]);
+    for faults in ["", "--crashes 1"] {
+        let ended = place.run(&format!("check running.yaml {faults}"));
+        assert_eq!(ended.code, Some(0), "{ended:?}");
+    }
+}

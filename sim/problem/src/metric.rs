@@ -252,6 +252,7 @@ static GROUPS: &[Group] = &[
         main("dead_leader_ms", "time under a dead leader", Milliseconds, Less, "milliseconds under a dead leader, all together"),
         metric("two_leaders_ms", "time under two leaders", Milliseconds, Less, "milliseconds under one of two leaders of a cluster"),
         main("no_leader_ms", "time without a leader", Milliseconds, Less, "milliseconds without a leader"),
+        main("election_messages", "messages of elections", Count, Less, "messages with which nodes elected and watched their leaders"),
     ]),
 ];
 

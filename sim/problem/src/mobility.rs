@@ -159,6 +159,8 @@ pub struct Mobility {
     pub obedience: Obedience,
     /// Whether running jobs move to the new leader with their entity.
     pub jobs_follow: bool,
+    /// Whether ways would go on after the limit on the time of the run.
+    pub is_cut: bool,
 }
 
 impl Mobility {

@@ -44,6 +44,8 @@ pub struct Outcome {
     pub ended_at: Nanos,
     /// Messages sent.
     pub messages: u64,
+    /// Messages delivered, with duplicates.
+    pub delivered: u64,
     /// Messages lost, in transit or at a stopped node.
     pub lost: u64,
     /// Messages duplicated in transit.

@@ -137,7 +137,7 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     let stuck = plan.frameworks().iter().zip(&outcome.frameworks).filter_map(|(framework, found)| {
         let (name, waiting) = (&framework.name, counts(found.jobs.iter().map(|job| job.state)).waiting);
         (waiting > 0 && verdict == Verdict::Completed).then(|| {
-            format!("{waiting} jobs of {name} would wait for ever: it takes no hosts for them any more.")
+            format!("{waiting} jobs of {name} would wait for ever: it has given up, after at least a day without the hosts to start one.")
         })
     });
     let is_late =

@@ -119,8 +119,7 @@ impl<'a> Cluster<'a> {
     ) -> io::Result<Self> {
         let own = plan.jobs().filter(|jobs| jobs.frameworks.is_empty() && jobs.mobility.is_none());
         let Some(workload) = own.map(|jobs| &jobs.workload) else {
-            let message =
-                "questions are about the jobs of a `workload`, and this scenario has none of its own";
+            let message = "questions are about the jobs of a `workload`, in a scenario without `frameworks` or `entities`";
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         };
         let jobs = workload.jobs(&plan.instance.container, plan.run.seed).into_iter();

@@ -106,7 +106,7 @@ pub fn run(
     let are_over = || {
         let mut job_tracker = auctions.job_tracker();
         job_tracker.follow(outcome.ended_at);
-        outcome.messages < plan.run.until.messages
+        outcome.delivered < plan.run.until.messages
             && auctions.framework_tracker.lock().are_over(outcome.ended_at)
             && job_tracker.load.running == 0
     };
@@ -124,7 +124,7 @@ pub fn run(
                 || schedule.as_ref().is_some_and(|it| it.is_down(job.entry, job.arrives))
         };
         // Jobs run and wait until the time limit, however long ago the last message came.
-        let is_time_up = !outcome.partial && outcome.messages < plan.run.until.messages;
+        let is_time_up = !outcome.partial && outcome.delivered < plan.run.until.messages;
         let end = if is_time_up { plan.run.until.time } else { outcome.ended_at };
         auctions.job_tracker().forget(end, is_gone);
         auctions.job_tracker().pass_time(end);
@@ -139,7 +139,7 @@ pub fn run(
     let stints = outcomes.iter_mut().flat_map(|framework| &mut framework.stints);
     stints.flat_map(|stint| &mut stint.hosts).for_each(|host| *host /= frameworks.numbers());
     let verdict = if is_complete { Verdict::Completed } else { Verdict::Exhausted };
-    let refusals = refusals(workload, &plan.instance, schedule.as_ref(), &found);
+    let refusals = refusals(workload, &plan.instance, schedule.as_ref(), &found, is_complete);
     let busiest_link = links.busiest(&plan.instance.container);
     let found = JobsOutcome { auctions, frameworks: outcomes, refusals, busiest_link, ..found };
     Ok(Outcome { verdict, ended_at: found.ended_at, placed: Placed::Jobs(Box::new(found)), ..outcome })

@@ -162,6 +162,7 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
         partial: control.is_cancelled(),
         ended_at: jobs.ended_at,
         messages: 0,
+        delivered: 0,
         lost: 0,
         doubled: 0,
         bytes: 0,

@@ -15,6 +15,7 @@ pub fn refusals(
     instance: &Arc<Instance>,
     schedule: Option<&FaultTimeline>,
     outcome: &JobsOutcome,
+    is_complete: bool,
 ) -> Vec<Option<Refusal>> {
     let mut has_no_place = vec![false; workload.kinds.len()];
     let (mut waits, mut found_no_room) = (has_no_place.clone(), has_no_place.clone());
@@ -53,7 +54,7 @@ pub fn refusals(
             (0..workload.resources.len()).any(|it| workload.kinds[kind].total(it) > totals[it]);
         Some(if is_too_large {
             refusal.with_open_nodes("with room for a task, but all nodes together are too small")
-        } else if is_late {
+        } else if is_late || !is_complete {
             refusal.with_open_nodes("with room at the end of the run")
         } else {
             refusal

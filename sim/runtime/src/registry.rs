@@ -12,7 +12,7 @@ use huddle_problem::event::Observer;
 use huddle_problem::mobility::MobilityOutcome;
 use huddle_problem::model::Instance;
 use huddle_problem::order::Order;
-use huddle_problem::outcome::{Outcome, Placed};
+use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Bidding, Jobs, Plan, RuntimeKind, Work};
 use huddle_problem::workload::{WhenFull, Workload};
@@ -140,7 +140,9 @@ impl Registry {
     pub fn refusal(plan: &Plan) -> Option<String> {
         let (workload, name) = (plan.workload()?, &plan.bidding.strategy);
         let plans_ahead = workload.when_full == WhenFull::Backfill;
-        if *name == central::spec().name && ControlPlane::is_meant(&plan.bidding.parameters) {
+        if workload.kinds.is_empty() && plan.run.runtime == RuntimeKind::Live {
+            Some("entities and their elections only run in virtual time, and there are no jobs to run live; use --runtime virtual".to_owned())
+        } else if *name == central::spec().name && ControlPlane::is_meant(&plan.bidding.parameters) {
             let refused = if !plan.frameworks().is_empty() {
                 "frameworks take hosts from a scheduler that sees everything, or from `contract_net`"
             } else if workload.kinds.iter().any(|kind| kind.demands.len() > 1) {
@@ -192,6 +194,9 @@ impl Registry {
             let jobs = Jobs { workload: workload.into(), frameworks: Arc::clone(frameworks), mobility: None };
             let plan = Plan { work: Work::Jobs(jobs), ..plan.clone() };
             let mut found = self.run(&plan, seed, observer, control)?;
+            if mobility.is_cut {
+                found.verdict = Verdict::Exhausted;
+            }
             found.ended_at = found.ended_at.max(mobility.ends());
             if let Placed::Jobs(jobs) = &mut found.placed {
                 jobs.extend_to(found.ended_at);

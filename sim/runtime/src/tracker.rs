@@ -400,6 +400,7 @@ impl Tracker {
             partial: ending == Ending::Cancelled,
             ended_at: at,
             messages: traffic.sent,
+            delivered: traffic.delivered,
             lost: traffic.lost,
             doubled: traffic.doubled,
             bytes: traffic.bytes,

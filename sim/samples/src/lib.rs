@@ -138,6 +138,7 @@ pub fn outcome() -> Outcome {
         partial: false,
         ended_at: 3 * MILLISECOND,
         messages: 4,
+        delivered: 4,
         lost: 0,
         doubled: 0,
         bytes: 320,

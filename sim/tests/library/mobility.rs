@@ -65,7 +65,7 @@ fn plan(
     let instance = Instance { container, request: Mobility::role(), ..Instance::default() };
     let mut plan = Plan::new("moves", instance);
     let places = places.iter().copied().map(Some).collect();
-    let mobility = Mobility { entities, places, leaders, obedience, jobs_follow: false };
+    let mobility = Mobility { entities, places, leaders, obedience, jobs_follow: false, is_cut: false };
     let workload = Workload::default().into();
     plan.work = Work::Jobs(Jobs { workload, frameworks: Arc::default(), mobility: Some(mobility.into()) });
     plan.bidding.strategy = "central".to_owned();

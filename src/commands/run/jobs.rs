@@ -159,7 +159,11 @@ fn effect(event: &DisturbanceSummary, noun: &str) -> String {
 
 fn placing(summary: &JobsSummary, noun: &str) -> String {
     let times = summary.waits(milliseconds).unwrap_or_else(|| format!("no {noun} started"));
-    format!("{times}; {} messages per {noun}", decimal(summary.messages_per_job, 1))
+    times
+        + &only_if(
+            summary.counts.arrived > 0,
+            format!("; {} messages per {noun}", decimal(summary.messages_per_job, 1)),
+        )
 }
 
 fn traffic(summary: &JobsSummary) -> Option<String> {

@@ -57,7 +57,8 @@ pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
         nearest: answer::nearest(&refusal, cluster),
         names: Vec::new(),
     };
-    let case = Case::new(&of, *copies > 0, &[], vec![group], Variant { order, ..variant });
+    let groups = Vec::from_iter((*copies as u64 <= MOST_COPIES).then_some(group));
+    let case = Case::new(&of, *copies > 0, &[], groups, Variant { order, ..variant });
     let alike = seen.iter().map(|(fit, _)| fit == copies).collect_vec();
     Ok(cluster.answer(["fit", "new"], sentence, vec![case], &alike))
 }

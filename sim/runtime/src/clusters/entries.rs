@@ -54,7 +54,7 @@ pub fn enter(
 fn entity_at(entities: &[Entity], at: Nanos, seed: u64, job: u64) -> Option<usize> {
     let drawn = (0..DRAWS)
         .map(|number| below(entities.len() as u64, draw(seed, Purpose::Entity, job, number)) as usize);
-    let mut drawn = drawn.filter(|entity| entities[*entity].is_there(at));
+    let mut drawn = drawn.filter(|entity| entities.get(*entity).is_some_and(|entity| entity.is_there(at)));
     drawn.next().or_else(|| {
         let there: Vec<usize> = (0..entities.len()).filter(|entity| entities[*entity].is_there(at)).collect();
         let bits = draw(seed, Purpose::Entity, job, DRAWS);

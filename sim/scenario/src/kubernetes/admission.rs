@@ -13,6 +13,8 @@ use super::quantity::Amounts;
 /// The label that tells the revisions of a Deployment apart.
 pub(super) const HASH: &str = "pod-template-hash";
 
+const OS: &str = "kubernetes.io/os";
+
 /// The labels that have the name of a pod's Job.
 const JOB_NAMES: [&str; 2] = ["job-name", "batch.kubernetes.io/job-name"];
 
@@ -24,6 +26,8 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
     let (mut pods, mut controllers) =
         (std::mem::take(&mut objects.pods), std::mem::take(&mut objects.controllers));
     let templates = controllers.iter_mut().map(|([kind, namespace, name], controller)| {
+        // `kubectl` prints these as pending, although no such claim exists yet.
+        controller.spec.volume_claim_templates.iter_mut().for_each(|claim| claim.status.phase.clear());
         let template = &mut controller.spec.template;
         (template.metadata.namespace, template.place) = (Some(namespace.clone()), controller.place.clone());
         if kind == "Deployment" {
@@ -41,6 +45,17 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         let unknown = chain(set_priority(&mut pod.spec, objects), set_runtime(&mut pod.spec, objects));
         notices.extend(unknown.map(|notice| format!("{}: {notice}", pod.place)));
         merge_keys(pod);
+    }
+    // The scheduler does not look at `os`, but a node with another one rejects the pod.
+    for spec in pods
+        .values_mut()
+        .chain(controllers.values_mut().map(|it| &mut it.spec.template))
+        .map(|pod| &mut pod.spec)
+    {
+        let is_other = |node: &Machine| node.metadata.labels.get(OS).is_some_and(|os| *os != spec.os.name);
+        if !spec.os.name.is_empty() && objects.machines.values().any(is_other) {
+            spec.node_selector.insert(OS.to_owned(), spec.os.name.clone());
+        }
     }
     (objects.pods, objects.controllers) = (pods, controllers);
     learn_from_pods(objects);

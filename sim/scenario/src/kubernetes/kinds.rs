@@ -8,11 +8,11 @@ use itertools::{Itertools, chain};
 use super::Interest;
 use super::admission::HASH;
 use super::cluster::{Cluster, Node};
-use super::object::{Controller, Object, PORT, Pod, PodSpec, Taint, is_not_ready};
+use super::object::{Controller, Object, PORT, Pod, PodSpec, Share, Taint, is_not_ready};
 use super::objects::{Identity, Objects, identity};
 use super::owners::{Family, families, without_hash};
 use super::quantity::{Amounts, Quantity};
-use super::volumes::{Claimant, Reach, Volumes};
+use super::volumes::{Claimant, DISK, Reach, Volumes};
 use crate::directory::Owner;
 
 /// Notices for those who run the scenario. They say nothing about where the pods of the cluster go.
@@ -96,6 +96,18 @@ pub(super) fn gather<'o>(
     let used = objects.pods.values().filter_map(|pod| cluster.node_of(&pod.spec)).collect();
     let (mut kinds, mut fixed) = (Vec::new(), Vec::new());
     let is_leaving = |pod: &&Pod| pod.metadata.deletion_timestamp.is_some() && pod.spec.is_bound();
+    let is_away = |pod: &&Pod| {
+        pod.spec.is_bound()
+            && !objects.machines.contains_key(&identity("Node", "default", &pod.spec.node_name))
+    };
+    notices.extend(families.values().flat_map(|family| family.pods.iter().copied()).find(is_away).map(
+        |Object { place, spec, .. }| {
+            format!(
+                "{place}: pods on nodes that are in no file, such as {}, look for another node here",
+                spec.node_name
+            )
+        },
+    ));
     notices.extend(objects.pods.values().find(is_leaving).map(|Object { place, metadata, .. }| {
         format!("{place}: pods that are being deleted, such as {}, count as gone; in the cluster they keep their room until they are", metadata.name)
     }));
@@ -208,7 +220,7 @@ fn place_fixed<'o>(
 }
 
 /// All pods: those that there are, and as many more as are wanted. These request what the template says; if no pod does, since the cluster
-/// adds defaults, what most of them do. Pods of an earlier revision cannot make that less.
+/// adds defaults, what most of them do, if that is more.
 fn replicas<'o>(
     ([kind, _, name], family): (&Identity, &Family<'o>),
     (wanted, with_next): (usize, bool),
@@ -230,9 +242,8 @@ fn replicas<'o>(
             is_planned: state == State::Next,
         };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
-        // A pod that runs would be made anew from the template.
-        let rejected = if node.is_some() { &model.spec.rejected } else { &pod.spec.rejected };
-        reach.held = held(&pod.spec).or(rejected.clone()).or(reach.held);
+        let rejected = if node.is_some() { family.no_replacement(kind) } else { pod.spec.rejected.clone() };
+        reach.held = held(&pod.spec).or(rejected).or(reach.held);
         let mut requests = demand(pod);
         reach.takes.iter().for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
         Replica { pod, state, requests, node, reach }
@@ -249,7 +260,7 @@ fn replicas<'o>(
         let mut missing = replica(model, &name, state);
         for (resource, amount) in usual.iter().flat_map(|(_, requests)| requests) {
             let own = missing.requests.entry(resource.clone()).or_default();
-            *own = if family.has_outdated_pods(kind) { *amount.max(own) } else { *amount };
+            *own = *amount.max(own);
         }
         replicas.push(missing);
     }
@@ -377,7 +388,13 @@ fn differences(
                 || own.affinity.node_affinity != spec.affinity.node_affinity)
     };
     let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
+    let is_ordered = family
+        .controller
+        .is_some_and(|it| kind == "StatefulSet" && it.spec.pod_management_policy != "Parallel");
     let notices = [
+        (is_ordered && family.pods.iter().any(|pod| is_not_ready(&pod.status.conditions) || !pod.spec.is_bound())).then(|| {
+            format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
+        }),
         (family.has_outdated_pods(kind) && family.pods.iter().any(chooses_others)).then(|| {
             format!("{name} is being rolled out, and its template selects other nodes than some of its pods; here, all follow the template if they start again")
         }),
@@ -387,7 +404,7 @@ fn differences(
         (family.has_outdated_pods(kind) && tells_revisions).then(|| {
             format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods count as one revision, so too many may wait")
         }),
-        (family.has_outdated_pods(kind) && family.pods.iter().any(asks_less)).then(|| {
+        (is_controlled && family.pods.iter().any(asks_less)).then(|| {
             format!("pods of {name} request less than its template; here, they still do if they start again")
         }),
         (kind == "CronJob" && pods == 0)
@@ -419,10 +436,27 @@ fn keep_budgets(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>
             .map_or_else(|| format!("pdb/{} -n {}", metadata.name, metadata.namespace()), Owner::to_string);
         let covered = kinds.iter_mut().filter(|kind| is_covered(&kind.owner)).collect_vec();
         let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
+        let is_relative = !matches!(spec.min_available, Some(Share::Number(_)));
+        let has_no_scale = covered.iter().any(|kind| ["job", "cronjob", "pod"].contains(&&*kind.owner.kind));
+        let blocks = [
+            (
+                spec.min_available.is_none() && spec.max_unavailable.is_none(),
+                "it says neither `minAvailable` nor `maxUnavailable`",
+            ),
+            (is_relative && has_no_scale, "Jobs and single pods need a number in `minAvailable`"),
+            (
+                covered.iter().any(|kind| !kind.owner.budgets.is_empty()),
+                "another budget covers the same pods",
+            ),
+        ];
+        let blocks = blocks.into_iter().find(|(holds, _)| *holds && pods > 0);
+        notices.extend(blocks.map(|(_, why)| {
+            format!("{place}: the budget {} allows no eviction at all: {why}", metadata.name)
+        }));
         let wanted = match (&spec.min_available, &spec.max_unavailable) {
             (Some(least), _) => least.of(pods),
             (None, Some(most)) => pods.saturating_sub(most.of(pods)),
-            (None, None) => continue,
+            (None, None) => pods,
         };
         let spare = pods.saturating_sub(wanted);
         if covered.len() > 1 {
@@ -435,7 +469,7 @@ fn keep_budgets(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>
         }
         for kind in covered {
             let least = kind.owner.budgets.entry(about.clone()).or_default();
-            *least = (*least).max(wanted as u64);
+            *least = (*least).max(wanted.max(blocks.map_or(0, |_| pods)) as u64);
             kind.available = kind.available.max(kind.replicas.saturating_sub(spare));
         }
     }
@@ -451,7 +485,12 @@ fn make_room(kinds: &[Kind], cluster: &mut Cluster) -> Option<String> {
             let has = cluster.nodes[*node].amounts.entry(resource.clone()).or_default();
             if has.0 < *used {
                 has.0 = *used;
-                first.get_or_insert((kind.place, cluster.nodes[*node].name, resource));
+                // A pod that runs has its volume already.
+                first = first.or((!resource.starts_with(DISK)).then_some((
+                    kind.place,
+                    cluster.nodes[*node].name,
+                    resource,
+                )));
             }
         }
     }

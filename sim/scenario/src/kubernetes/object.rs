@@ -41,6 +41,8 @@ pub(super) type Machine = Object<MachineSpec, MachineStatus>;
 pub(super) type Pod = Object<PodSpec, Phase>;
 /// A Deployment, ReplicaSet, StatefulSet, DaemonSet or Job.
 pub(super) type Controller = Object<ControllerSpec, ControllerStatus>;
+/// A PersistentVolume.
+pub(super) type Volume = Object<VolumeSpec, Phase>;
 /// A PersistentVolumeClaim.
 pub(super) type Claim = Object<ClaimSpec, Phase>;
 
@@ -80,6 +82,7 @@ objects! {
     PodSpec {
         node_name: String,
         node_selector: Labels,
+        os: Reference,
         affinity: Affinity,
         tolerations: Vec<Toleration>,
         topology_spread_constraints: Vec<Spread>,
@@ -146,6 +149,9 @@ objects! {
         replicas: Option<u16>,
         parallelism: Option<usize>,
         completions: Option<usize>,
+        backoff_limit: Option<usize>,
+        pod_failure_policy: Option<IgnoredAny>,
+        pod_management_policy: String,
         suspend: bool,
         selector: Selector,
         template: Pod,
@@ -153,7 +159,12 @@ objects! {
         ordinals: Ordinals,
     }
     Ordinals { start: u32 }
-    ControllerStatus { conditions: Vec<StatusCondition>, succeeded: usize, #[serde(alias = "updatedNumberScheduled")] updated_replicas: usize }
+    ControllerStatus {
+        conditions: Vec<StatusCondition>,
+        succeeded: usize,
+        failed: usize,
+        #[serde(alias = "updatedNumberScheduled")] updated_replicas: usize,
+    }
     CronJob { suspend: bool, job_template: Controller }
     ReplicationController { replicas: Option<u16>, selector: Labels, template: Pod }
 
@@ -167,9 +178,16 @@ objects! {
     Overhead { pod_fixed: Amounts }
     RuntimeScheduling { node_selector: Labels, tolerations: Vec<Toleration> }
 
-    ClaimSpec { volume_name: String, storage_class_name: Option<String>, access_modes: Vec<String>, resources: Resources }
-    /// A PersistentVolume.
-    Volume {
+    ClaimSpec {
+        volume_name: String,
+        storage_class_name: Option<String>,
+        access_modes: Vec<String>,
+        volume_mode: Option<String>,
+        selector: Selector,
+        resources: Resources,
+    }
+    VolumeSpec {
+        volume_mode: Option<String>,
         storage_class_name: String,
         capacity: Amounts,
         access_modes: Vec<String>,

@@ -38,7 +38,7 @@ pub(super) struct Objects {
     pub limits: IndexMap<Identity, Plain<LimitRange>>,
     pub runtimes: IndexMap<Identity, Plain<RuntimeClass>>,
     pub claims: IndexMap<Identity, Claim>,
-    pub volumes: IndexMap<Identity, Plain<Volume>>,
+    pub volumes: IndexMap<Identity, Volume>,
     pub storage: IndexMap<Identity, Plain<StorageClass>>,
     /// How many there are of all kinds.
     count: usize,
@@ -222,6 +222,16 @@ impl Objects {
             };
             format!("{place}: the {kind}{more} is left out: {consequence}")
         });
-        notices.collect()
+        notices.chain(self.one_namespace()).collect()
+    }
+
+    /// Says so if the files look like those of `kubectl get` without `-A`.
+    fn one_namespace(&self) -> Option<String> {
+        self.machines.values().next()?.metadata.creation_timestamp.as_ref()?;
+        let namespace = self.pods.values().map(|pod| pod.metadata.namespace()).all_equal_value().ok()?;
+        let place = &self.pods[0].place;
+        Some(format!(
+            "{place}: all pods are in the namespace {namespace}; if the cluster has others, nodes look emptier here than they are"
+        ))
     }
 }

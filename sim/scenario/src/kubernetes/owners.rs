@@ -6,7 +6,7 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::admission::HASH;
-use super::object::{Controller, Pod, StatusCondition};
+use super::object::{Controller, Object, Pod, StatusCondition};
 use super::objects::{Identity, Objects, identity};
 
 /// A controller with its pods. Without an object of its own it is known from its pods alone.
@@ -20,6 +20,20 @@ impl<'o> Family<'o> {
     /// The template of its pods, or else the first of them.
     pub fn model(&self) -> &'o Pod {
         self.controller.map_or_else(|| self.pods[0], |controller| &controller.spec.template)
+    }
+
+    /// Why no pod would be made in place of one that is lost.
+    pub fn no_replacement(&self, kind: &str) -> Option<String> {
+        let Object { spec, status, .. } = self.controller?;
+        // A policy may say that such a loss does not count.
+        let fails = kind == "Job"
+            && spec.pod_failure_policy.is_none()
+            && status.failed >= spec.backoff_limit.unwrap_or(6);
+        fails.then(|| "is not made again: its Job has no retry left (backoffLimit)".to_owned()).or(spec
+            .template
+            .spec
+            .rejected
+            .clone())
     }
 
     /// Whether some pods may be of an earlier revision than the template. The template of a Job never changes.
@@ -90,8 +104,9 @@ fn may_own(kind: &str, controller: &Controller, pod: &Pod) -> bool {
     let (selector, owner) = (&controller.spec.selector, pod.metadata.controller());
     // The ReplicaSets of a Deployment also select by the hash. A running pod that was written by hand needs none.
     let is_by_hand = pod.metadata.creation_timestamp.is_none() && pod.spec.is_bound();
-    let adopts = kind != "Deployment" || is_by_hand || pod.metadata.labels.contains_key(HASH);
-    owner.map_or(adopts, |owner| owner.kind == kind || (owner.kind == "ReplicaSet" && kind == "Deployment"))
+    (kind != "Deployment" || is_by_hand || pod.metadata.labels.contains_key(HASH))
+        && owner
+            .is_none_or(|owner| owner.kind == kind || (owner.kind == "ReplicaSet" && kind == "Deployment"))
         && !selector.is_empty()
         && selector.matches(&pod.metadata.labels)
 }

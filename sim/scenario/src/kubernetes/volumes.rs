@@ -4,7 +4,8 @@
 //! |---|---|
 //! | has a volume | where the `nodeAffinity` of the volume and its labels allow it |
 //! | waits for the first pod (`WaitForFirstConsumer`) | where its class can make a volume (`allowedTopologies`), or has one that is free |
-//! | is in no file | nowhere, unless pods with it run already |
+//! | is in no file | nowhere, unless pods with it run already, or the files have no claims at all |
+//! | is being deleted, or has lost its volume | nowhere |
 //! | is for one pod at a time (`ReadWriteOncePod`) | nowhere, if another pod has it |
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,12 +13,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 
 use super::cluster::{Cluster, Node, REGION, ZONE, current};
-use super::object::{Claim, Expression, Object, Plain, Pod, Volume};
+use super::object::{Claim, Expression, Object, Pod, Volume};
 use super::objects::{Identity, Objects, identity};
 use super::quantity::Quantity;
 
 /// The provisioner of volumes that somebody else makes.
 const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
+
+/// The beginning of the resources that stand for the free volumes of a node.
+pub(super) const DISK: &str = "disk:";
 
 /// The annotation of the class of claims that name none.
 const IS_DEFAULT: &str = "storageclass.kubernetes.io/is-default-class";
@@ -66,6 +70,8 @@ pub(super) struct Volumes {
     local: BTreeMap<String, BTreeMap<usize, usize>>,
     /// Claims that a pod has. Those for one pod at a time are not for others.
     used: BTreeSet<Identity>,
+    /// Claims that a pod has named so far.
+    named: BTreeSet<Identity>,
     /// Free volumes that several nodes can use, each with the claim that gets it.
     given: BTreeMap<usize, Identity>,
 }
@@ -92,16 +98,26 @@ impl Volumes {
         let before = is_planned.then(|| (self.used.clone(), self.given.clone()));
         let volumes =
             pod.spec.volumes.iter().filter(|own| of_set.iter().all(|claim| claim.metadata.name != own.name));
+        // With each claim its template, and whether the next pod gets a new one: a claim that is ephemeral ends with its pod.
         let own = volumes.filter_map(|volume| {
             let named = volume.persistent_volume_claim.as_ref().map(|claim| claim.claim_name.clone());
             let template = volume.ephemeral.as_ref().map(|ephemeral| &ephemeral.volume_claim_template);
-            Some((named.or(template.map(|_| format!("{pod_name}-{}", volume.name)))?, template))
+            Some((
+                named.or(template.map(|_| format!("{pod_name}-{}", volume.name)))?,
+                template,
+                runs || is_planned,
+            ))
         });
-        let made = of_set.iter().map(|claim| (format!("{}-{pod_name}", claim.metadata.name), Some(claim)));
+        let made = of_set
+            .iter()
+            .map(|claim| (format!("{}-{pod_name}", claim.metadata.name), Some(claim), is_planned));
         let mut reach = Reach::default();
-        for (name, template) in made.chain(own) {
+        for (name, template, is_renewed) in made.chain(own) {
             let key = identity("PersistentVolumeClaim", pod.metadata.namespace(), &name);
-            let claim = objects.claims.get(&key).or(template);
+            let known = objects.claims.get(&key);
+            let is_deleted = known.is_some_and(|claim| claim.metadata.deletion_timestamp.is_some());
+            let claim = template.filter(|_| is_renewed || is_deleted).or(known).or(template);
+            let is_excused = some_run && (objects.claims.is_empty() || self.used.contains(&key));
             let is_exclusive = claim
                 .is_some_and(|claim| claim.spec.access_modes.iter().any(|mode| mode == "ReadWriteOncePod"));
             if is_exclusive && !self.used.insert(key.clone()) && !runs {
@@ -113,8 +129,15 @@ impl Volumes {
             });
             let mut assumed = None;
             match (claim, volume) {
-                (None, _) if !some_run => {
+                (None, _) if !is_excused => {
                     reach.held = Some(format!("the PersistentVolumeClaim {name} is in no file"))
+                }
+                (Some(claim), _)
+                    if claim.metadata.deletion_timestamp.is_some() || claim.status.phase == "Lost" =>
+                {
+                    reach.held = Some(format!(
+                        "the PersistentVolumeClaim {name} is being deleted, or has lost its volume"
+                    ))
                 }
                 (Some(claim), _) if claim.spec.volume_name.is_empty() => {
                     assumed = self.bind((&key, claim), runs, &mut reach, objects, cluster);
@@ -126,7 +149,14 @@ impl Volumes {
                     ))
                 }
             }
-            if let Some(assumed) = assumed {
+            let is_shared = template.is_none() && (!self.named.insert(key) || is_planned);
+            let is_for_one =
+                claim.is_some_and(|claim| claim.spec.access_modes.iter().any(|mode| mode.contains("Once")));
+            let has_one_node = reach.nodes.iter().filter(|is_reached| **is_reached).count() == 1;
+            let shared = (is_shared && is_for_one && !has_one_node && reach.held.is_none()).then(|| {
+                format!("the volume of {name} can be attached to one node only: here, pods that share it may run on several")
+            });
+            for assumed in assumed.into_iter().chain(shared) {
                 self.assumed.entry(assumed).or_insert_with(|| place.to_owned());
             }
         }
@@ -151,30 +181,29 @@ impl Volumes {
             None => metadata.annotations.get(IS_DEFAULT).is_some_and(|flag| flag == "true"),
         });
         let class_name = wanted.or(class.map(|class| &*class.metadata.name)).unwrap_or_default();
-        let is_free =
-            |it: &&Plain<Volume>| it.spec.storage_class_name == class_name && suits(&it.spec, key, claim);
+        let is_free = |it: &&Volume| it.spec.storage_class_name == class_name && suits(it, key, claim);
         let mut free: Vec<_> = objects.volumes.values().filter(is_free).collect();
         // A claim gets the volume that is reserved for it, or else the smallest.
         if free.iter().any(|volume| volume.spec.claim_ref.is_some()) {
             free.retain(|volume| volume.spec.claim_ref.is_some());
         }
         free.sort_by_key(|volume| volume.spec.capacity.get("storage"));
-        let only_node = |volume: &&Plain<Volume>| {
+        let only_node = |volume: &&Volume| {
             Some((
                 volume.number,
                 cluster.nodes.iter().positions(|node| reaches(node, volume)).exactly_one().ok()?,
             ))
         };
         let waits = class.is_some_and(|class| class.spec.volume_binding_mode == "WaitForFirstConsumer");
-        let can_make =
-            class.is_none_or(|class| class.spec.provisioner != NO_PROVISIONER) && wanted != Some("");
+        // Free volumes of a class that is in no file suggest that somebody makes them by hand.
+        let can_make = class.map_or(free.is_empty(), |class| class.spec.provisioner != NO_PROVISIONER)
+            && wanted != Some("");
         let is_made = can_make && (waits || claim.status.phase != "Pending");
         match class {
-            _ if !free.is_empty() && can_make => {}
-            _ if !free.is_empty() => {
+            _ if !free.is_empty() && !can_make => {
                 reach.restrict(cluster, |node| free.iter().any(|volume| reaches(node, volume)));
                 if let Some(local) = free.iter().map(only_node).collect::<Option<Vec<_>>>() {
-                    let resource = format!("disk:{}", wanted.unwrap_or_default());
+                    let resource = format!("{DISK}{}", wanted.unwrap_or_default());
                     self.local.entry(resource.clone()).or_default().extend(local);
                     reach.takes.push(resource);
                 } else if runs
@@ -223,13 +252,18 @@ impl Volumes {
 
 /// Whether a claim could get a volume of its class.
 fn suits(volume: &Volume, [_, namespace, name]: &Identity, Object { spec, .. }: &Claim) -> bool {
-    volume.claim_ref.as_ref().is_none_or(|claim| claim.namespace() == namespace && claim.name == *name)
+    let is_block = |mode: &Option<String>| mode.as_deref() == Some("Block");
+    let Object { metadata, spec: volume, status, .. } = volume;
+    !["Bound", "Released", "Failed"].contains(&status.phase.as_str())
+        && spec.selector.matches(&metadata.labels)
+        && is_block(&spec.volume_mode) == is_block(&volume.volume_mode)
+        && volume.claim_ref.as_ref().is_none_or(|claim| claim.namespace() == namespace && claim.name == *name)
         && spec.resources.requests.iter().all(|(what, amount)| volume.capacity.get(what) >= Some(amount))
         && spec.access_modes.iter().all(|mode| volume.access_modes.contains(mode))
 }
 
 /// Older volumes have no `nodeAffinity`, but labels with their zones, as in `a__b`. Nodes without such a label can use them all.
-fn reaches(node: &Node, Object { metadata, spec, .. }: &Plain<Volume>) -> bool {
+fn reaches(node: &Node, Object { metadata, spec, .. }: &Volume) -> bool {
     let mut places = metadata.labels.iter().filter(|(label, _)| [ZONE, REGION].contains(&current(label)));
     let is_in = |(label, values): (&String, &String)| {
         node.labels.get(current(label)).is_none_or(|own| values.split("__").any(|value| value == own))

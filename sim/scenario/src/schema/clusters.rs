@@ -66,11 +66,14 @@ pub fn read(entities: &At, limit: Option<Nanos>) -> Option<Mobility> {
     let jobs_follow = at.field("jobs") == Some("follow");
     let plane = Plane::of(at.field("scale")?, entities)?;
     let mut entities = entities.strictly(|at| entities::read(at, &plane))?;
+    let is_cut = limit.is_some_and(|limit| {
+        entities.iter().any(|entity| entity.way.last().is_some_and(|last| last.at > limit))
+    });
     if let Some(limit) = limit {
         entities.retain(|entity| entity.way[0].at < limit);
         entities.iter_mut().for_each(|entity| entity.stop(limit));
     }
-    Some(Mobility { entities, places: plane.places, leaders, obedience, jobs_follow })
+    Some(Mobility { entities, places: plane.places, leaders, obedience, jobs_follow, is_cut })
 }
 
 fn check_hysteresis(at: &At, obedience: &Obedience) -> Option<()> {

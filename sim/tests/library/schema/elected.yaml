@@ -33,3 +33,4 @@ expect:
   dead_leader_ms: 0
   two_leaders_ms: 0
   no_leader_ms: {at_least: 0}
+  election_messages: {at_least: 0}

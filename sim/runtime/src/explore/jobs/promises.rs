@@ -17,6 +17,7 @@ use std::hash::{Hash, Hasher};
 use huddle_agent::contract_net::{JobEvent, Tasks};
 use huddle_problem::model::{Container, ContainerId, RequestId, Value};
 use huddle_problem::plan::Nanos;
+use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Held, Job, Kind, Resource, WHOLE, WhenFull, Workload};
 use smallvec::{SmallVec, smallvec};
 
@@ -73,6 +74,15 @@ impl<'a> Promises<'a> {
         let (stages, (held, keepers, settles_until)) =
             (smallvec![Stage::New; jobs.len()], Default::default());
         Self { workload, container, jobs, lease, held, fates, stages, keepers, nodes, settles_until }
+    }
+
+    /// Enters a job that runs from the start. The neighbours of its node know it, so it must not be lost.
+    pub fn begin_with(&mut self, job: u32, place: &Place) {
+        self.held.insert((job, place.node), std::iter::once((0, place.held.clone())).collect());
+        self.fates[job as usize] = Fate::Runs;
+        if !self.container.neighbours(place.node).is_empty() {
+            self.stages[job as usize] = Stage::HandedOver;
+        }
     }
 
     pub fn is_down(&self, id: ContainerId) -> bool {
