@@ -775,8 +775,10 @@ fn an_ephemeral_volume_does_not_keep_its_pod_on_a_node_but_a_lost_claim_stops_it
         ];
         ask_about(Cluster::with(&["a"], 2), &objects.concat(), "lose node/a-0").1
     };
-    let (named, ephemeral) =
-        ("persistentVolumeClaim: {claimName: db-v}", "ephemeral: {volumeClaimTemplate: {spec: {}}}");
+    let (named, ephemeral) = (
+        "persistentVolumeClaim: {claimName: db-v}",
+        "ephemeral: {volumeClaimTemplate: {spec: {storageClassName: fast}}}",
+    );
     assert_eq!(
         [code(named, "Bound"), code(ephemeral, "Bound"), code(named, "Lost")],
         [Some(1), Some(0), Some(1)]

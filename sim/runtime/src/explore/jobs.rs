@@ -65,7 +65,7 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
     let (last_fault, last_arrival) =
         if budget.crashes > 0 { (lease / 2, lease) } else { (Nanos::MAX, Nanos::MAX) };
     let mut promises = Promises::new(workload, container, &jobs, lease);
-    net.settled().into_iter().for_each(|(job, place)| promises.begin_with(job, place));
+    net.settled().for_each(|(job, place)| promises.begin_with(job, place));
     let (nodes, promises) = (Nodes::new(net), Rc::new(promises));
     let last_restart = lease * LEASES_DOWN;
     let mut model = Jobs { nodes, container, promises, budget, last_fault, last_restart, last_arrival };

@@ -92,8 +92,10 @@ impl Document<'_> {
                 tree::parse_all(text).map_err(|error| Mismatch::new(Some(self.place), error.message))?;
             let node =
                 nodes.first().ok_or_else(|| Mismatch::new(Some(self.place), "this is empty".to_owned()))?;
-            let in_file =
-                |place: TextPosition| TextPosition { line: place.line + self.place.line - 1, ..place };
+            let in_file = |TextPosition { line, column }| TextPosition {
+                line: line + self.place.line - 1,
+                column: if line == 1 { column + self.place.column - 1 } else { column },
+            };
             let read = T::deserialize(Located { node, step: String::new() });
             read.map_err(|mismatch| Mismatch { place: mismatch.place.map(in_file), ..mismatch })
         })
@@ -143,10 +145,16 @@ fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, Mi
 /// The objects in what `kubectl get -o json` prints, once or several times; `None` for any other text.
 fn in_json(text: &str) -> Option<Vec<Document<'_>>> {
     let pattern = |pattern| Regex::new(pattern).expect("the pattern is correct");
-    let lines = |text: &str| text.bytes().filter(|byte| *byte == b'\n').count();
+    let after = |place: TextPosition, text: &str| match text.rsplit_once('\n') {
+        Some((lines, last)) => TextPosition {
+            line: place.line + lines.matches('\n').count() + 1,
+            column: last.chars().count() + 1,
+        },
+        None => TextPosition { column: place.column + text.chars().count(), ..place },
+    };
     let start = pattern(r#"^\{\s*"apiVersion":\s*"v1",\s*"items":\s*\["#);
     let end = pattern(r#"^\]\s*,\s*"kind":\s*"List"\s*(,\s*"metadata":\s*\{[^{}]*\}\s*)?\}"#);
-    let (mut documents, mut line, mut uncounted) = (Vec::new(), 1, text);
+    let (mut documents, mut place, mut uncounted) = (Vec::new(), TextPosition { line: 1, column: 1 }, text);
     let (mut rest, mut is_in_list) = (text, false);
     loop {
         rest = rest.trim_start_matches(|letter: char| letter == ',' && is_in_list || letter.is_whitespace());
@@ -157,15 +165,15 @@ fn in_json(text: &str) -> Option<Vec<Document<'_>>> {
             (rest, is_in_list) = (&rest[found.end()..], !is_in_list);
             continue;
         }
-        line += lines(&uncounted[..uncounted.len() - rest.len()]);
+        place = after(place, &uncounted[..uncounted.len() - rest.len()]);
         let mut heads = serde_json::Deserializer::from_str(rest).into_iter::<Head>();
         let head = heads
             .next()?
             .ok()
             .filter(|head| rest.starts_with('{') && !(head.kind.is_empty() || head.kind.ends_with("List")))?;
-        let (object, after) = rest.split_at(heads.byte_offset());
-        documents.push(Document { head, place: TextPosition { line, column: 1 }, body: Body::Json(object) });
-        (uncounted, rest) = (rest, after);
+        let (object, others) = rest.split_at(heads.byte_offset());
+        documents.push(Document { head, place, body: Body::Json(object) });
+        (uncounted, rest) = (rest, others);
     }
 }
 

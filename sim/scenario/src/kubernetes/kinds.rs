@@ -388,11 +388,16 @@ fn differences(
                 || own.affinity.node_affinity != spec.affinity.node_affinity)
     };
     let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
-    let is_ordered = family
-        .controller
-        .is_some_and(|it| kind == "StatefulSet" && it.spec.pod_management_policy != "Parallel");
+    let ordered =
+        family.controller.filter(|it| kind == "StatefulSet" && it.spec.pod_management_policy != "Parallel");
+    let last =
+        ordered.map(|it| format!("{name}-{}", (it.spec.ordinals.start as usize + wanted).saturating_sub(1)));
+    let holds_up = |pod: &&Pod| {
+        last.as_ref().is_some_and(|last| *last != pod.metadata.name)
+            && (is_not_ready(&pod.status.conditions) || !pod.spec.is_bound())
+    };
     let notices = [
-        (is_ordered && family.pods.iter().any(|pod| is_not_ready(&pod.status.conditions) || !pod.spec.is_bound())).then(|| {
+        family.pods.iter().any(holds_up).then(|| {
             format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
         }),
         (family.has_outdated_pods(kind) && family.pods.iter().any(chooses_others)).then(|| {
@@ -437,7 +442,9 @@ fn keep_budgets(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>
         let covered = kinds.iter_mut().filter(|kind| is_covered(&kind.owner)).collect_vec();
         let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
         let is_relative = !matches!(spec.min_available, Some(Share::Number(_)));
-        let has_no_scale = covered.iter().any(|kind| ["job", "cronjob", "pod"].contains(&&*kind.owner.kind));
+        let is_job = |owner: &Owner| owner.kind.ends_with("job") && !owner.pods.is_empty();
+        let has_no_scale = covered.iter().any(|kind| is_job(&kind.owner))
+            || covered.iter().all(|kind| kind.owner.kind == "pod");
         let blocks = [
             (
                 spec.min_available.is_none() && spec.max_unavailable.is_none(),

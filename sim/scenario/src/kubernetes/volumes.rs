@@ -10,7 +10,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use super::cluster::{Cluster, Node, REGION, ZONE, current};
 use super::object::{Claim, Expression, Object, Pod, Volume};
@@ -22,6 +22,9 @@ const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
 
 /// The beginning of the resources that stand for the free volumes of a node.
 pub(super) const DISK: &str = "disk:";
+
+/// The annotation of volumes that a provisioner has made.
+const PROVISIONED: &str = "pv.kubernetes.io/provisioned-by";
 
 /// The annotation of the class of claims that name none.
 const IS_DEFAULT: &str = "storageclass.kubernetes.io/is-default-class";
@@ -108,9 +111,8 @@ impl Volumes {
                 runs || is_planned,
             ))
         });
-        let made = of_set
-            .iter()
-            .map(|claim| (format!("{}-{pod_name}", claim.metadata.name), Some(claim), is_planned));
+        let made =
+            of_set.iter().map(|claim| (format!("{}-{pod_name}", claim.metadata.name), Some(claim), false));
         let mut reach = Reach::default();
         for (name, template, is_renewed) in made.chain(own) {
             let key = identity("PersistentVolumeClaim", pod.metadata.namespace(), &name);
@@ -156,7 +158,11 @@ impl Volumes {
             let shared = (is_shared && is_for_one && !has_one_node && reach.held.is_none()).then(|| {
                 format!("the volume of {name} can be attached to one node only: here, pods that share it may run on several")
             });
-            for assumed in assumed.into_iter().chain(shared) {
+            let is_retained = is_planned && !is_renewed && template.is_some() && known.is_some();
+            let retained = is_retained.then(|| {
+                format!("the next pod gets the claim {name}, which is still there: here, all new pods run where its volume is")
+            });
+            for assumed in chain!(assumed, shared, retained) {
                 self.assumed.entry(assumed).or_insert_with(|| place.to_owned());
             }
         }
@@ -181,10 +187,13 @@ impl Volumes {
             None => metadata.annotations.get(IS_DEFAULT).is_some_and(|flag| flag == "true"),
         });
         let class_name = wanted.or(class.map(|class| &*class.metadata.name)).unwrap_or_default();
-        let is_free = |it: &&Volume| it.spec.storage_class_name == class_name && suits(it, key, claim);
-        let mut free: Vec<_> = objects.volumes.values().filter(is_free).collect();
+        let mut of_class = objects.volumes.values().filter(|it| it.spec.storage_class_name == class_name);
+        // A pod that runs with an ephemeral claim takes the volume that it has.
+        let own = objects.claims.get(key).filter(|_| runs).map(|known| &known.spec.volume_name);
+        let is_free = |it: &&Volume| own == Some(&it.metadata.name) || suits(it, key, claim);
+        let mut free: Vec<_> = of_class.clone().filter(is_free).collect();
         // A claim gets the volume that is reserved for it, or else the smallest.
-        if free.iter().any(|volume| volume.spec.claim_ref.is_some()) {
+        if !runs && free.iter().any(|volume| volume.spec.claim_ref.is_some()) {
             free.retain(|volume| volume.spec.claim_ref.is_some());
         }
         free.sort_by_key(|volume| volume.spec.capacity.get("storage"));
@@ -195,8 +204,10 @@ impl Volumes {
             ))
         };
         let waits = class.is_some_and(|class| class.spec.volume_binding_mode == "WaitForFirstConsumer");
-        // Free volumes of a class that is in no file suggest that somebody makes them by hand.
-        let can_make = class.map_or(free.is_empty(), |class| class.spec.provisioner != NO_PROVISIONER)
+        // Of a class that is in no file, only its volumes tell whether they are made by hand.
+        let is_provisioned =
+            free.is_empty() || of_class.any(|it| it.metadata.annotations.contains_key(PROVISIONED));
+        let can_make = class.map_or(is_provisioned, |class| class.spec.provisioner != NO_PROVISIONER)
             && wanted != Some("");
         let is_made = can_make && (waits || claim.status.phase != "Pending");
         match class {
@@ -206,6 +217,9 @@ impl Volumes {
                     let resource = format!("{DISK}{}", wanted.unwrap_or_default());
                     self.local.entry(resource.clone()).or_default().extend(local);
                     reach.takes.push(resource);
+                    return (class.is_none() && !class_name.is_empty()).then(|| {
+                        format!("the StorageClass {class_name} is in no file: here, it makes no new volumes")
+                    });
                 } else if runs
                     || free.iter().any(|it| self.given.entry(it.number).or_insert_with(|| key.clone()) == key)
                 {
@@ -217,8 +231,9 @@ impl Volumes {
             }
             _ if !is_made => reach.held = Some(format!("the PersistentVolumeClaim {name} has no volume")),
             None => {
-                let consequence = "its volume can be used on any node";
-                return Some(format!("the StorageClass of the claim {name} is in no file: {consequence}"));
+                let class = wanted
+                    .map_or("the default StorageClass".to_owned(), |name| format!("the StorageClass {name}"));
+                return Some(format!("{class} is in no file: its new volumes can be used on any node"));
             }
             Some(Object { spec, .. }) => {
                 reach.restrict(cluster, |node| {
@@ -229,9 +244,9 @@ impl Volumes {
                     allowed.is_empty()
                         || allowed.iter().any(|term| term.match_label_expressions.iter().all(holds))
                 });
-                let consequence = "here, the pod may run in all of them";
+                let consequence = "here, the pods may run in all of them";
                 return (!waits).then(|| {
-                    format!("the volume of {name} is made before its pod, in any zone: {consequence}")
+                    format!("volumes of the class {class_name} are made before their pods, in any zone: {consequence}")
                 });
             }
         }
