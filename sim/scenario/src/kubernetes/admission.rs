@@ -46,19 +46,20 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         notices.extend(unknown.map(|notice| format!("{}: {notice}", pod.place)));
         merge_keys(pod);
     }
-    // The scheduler does not look at `os`, but a node with another one rejects the pod.
-    for spec in pods
-        .values_mut()
-        .chain(controllers.values_mut().map(|it| &mut it.spec.template))
-        .map(|pod| &mut pod.spec)
-    {
-        let is_other = |node: &Machine| node.metadata.labels.get(OS).is_some_and(|os| *os != spec.os.name);
-        if !spec.os.name.is_empty() && objects.machines.values().any(is_other) {
+    (objects.pods, objects.controllers) = (pods, controllers);
+    learn_from_pods(objects);
+    select_os(objects);
+}
+
+/// The scheduler does not look at `os`, but a node with another one rejects the pod.
+fn select_os(Objects { machines, pods, controllers, .. }: &mut Objects) {
+    let systems = machines.values().filter_map(|node| node.metadata.labels.get(OS)).unique().collect_vec();
+    let templates = controllers.values_mut().map(|controller| &mut controller.spec.template);
+    for Object { spec, .. } in chain(pods.values_mut(), templates) {
+        if !spec.os.name.is_empty() && systems.iter().any(|os| **os != spec.os.name) {
             spec.node_selector.insert(OS.to_owned(), spec.os.name.clone());
         }
     }
-    (objects.pods, objects.controllers) = (pods, controllers);
-    learn_from_pods(objects);
 }
 
 /// Turns the `nodeName` of a template into rules: its pods run there or nowhere, and no taint keeps them from being scheduled.
@@ -78,16 +79,9 @@ fn learn_priorities(objects: &mut Objects) {
         let class = &family.controller?.spec.template.spec.priority_class_name;
         // Pods name the default class, although their template does not.
         let is_default = class.is_empty() && !family.has_outdated_pods(&id[0]);
-        let spec = family
-            .pods
-            .iter()
-            .map(|pod| &pod.spec)
-            .find(|it| is_default || it.priority_class_name == *class)?;
-        priority_class(class, objects).is_none().then_some((
-            spec.priority?,
-            spec.preemption_policy.clone(),
-            id,
-        ))
+        let pod = family.pods.iter().find(|pod| is_default || pod.spec.priority_class_name == *class)?;
+        let priority = pod.spec.priority.filter(|_| priority_class(class, objects).is_none())?;
+        Some((priority, pod.spec.preemption_policy.clone(), id))
     });
     for (priority, policy, id) in known.collect_vec() {
         let spec = &mut objects.controllers[&id].spec.template.spec;

@@ -95,22 +95,7 @@ pub(super) fn gather<'o>(
     let mut volumes = Volumes::new(running.filter(|pod| cluster.node_of(&pod.spec).is_some()));
     let used = objects.pods.values().filter_map(|pod| cluster.node_of(&pod.spec)).collect();
     let (mut kinds, mut fixed) = (Vec::new(), Vec::new());
-    let is_leaving = |pod: &&Pod| pod.metadata.deletion_timestamp.is_some() && pod.spec.is_bound();
-    let is_away = |pod: &&Pod| {
-        pod.spec.is_bound()
-            && !objects.machines.contains_key(&identity("Node", "default", &pod.spec.node_name))
-    };
-    notices.extend(families.values().flat_map(|family| family.pods.iter().copied()).find(is_away).map(
-        |Object { place, spec, .. }| {
-            format!(
-                "{place}: pods on nodes that are in no file, such as {}, look for another node here",
-                spec.node_name
-            )
-        },
-    ));
-    notices.extend(objects.pods.values().find(is_leaving).map(|Object { place, metadata, .. }| {
-        format!("{place}: pods that are being deleted, such as {}, count as gone; in the cluster they keep their room until they are", metadata.name)
-    }));
+    notices.extend(displaced(objects));
     let is_single =
         |([kind, ..], family): &(&Identity, &Family)| kind == "Pod" && family.model().spec.is_bound();
     if let Some(([.., name], family)) = families.iter().find(is_single) {
@@ -148,6 +133,26 @@ pub(super) fn gather<'o>(
     notices.extend(make_room(&kinds, cluster));
     name_apart(&mut kinds);
     Workload { kinds, fixed }
+}
+
+/// Notices on pods that have a node in the cluster, but not here.
+fn displaced(objects: &Objects) -> impl Iterator<Item = String> {
+    let mut bound = objects.pods.values().filter(|pod| pod.spec.is_bound() && !pod.has_ended());
+    let is_away =
+        |pod: &&Pod| !objects.machines.contains_key(&identity("Node", "default", &pod.spec.node_name));
+    let away =
+        bound.clone().find(is_away).map(|Object { place, spec: PodSpec { node_name, .. }, .. }| {
+            format!(
+                "{place}: pods on nodes that are in no file, such as {node_name}, look for another node here"
+            )
+        });
+    let leaving = bound.find(|pod| pod.metadata.deletion_timestamp.is_some()).map(
+        |Object { place, metadata, .. }| {
+            let consequence = "count as gone; in the cluster they keep their room until they are";
+            format!("{place}: pods that are being deleted, such as {}, {consequence}", metadata.name)
+        },
+    );
+    chain(away, leaving)
 }
 
 /// How many pods a controller wants to run at once.

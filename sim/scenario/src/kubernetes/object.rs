@@ -304,6 +304,12 @@ impl Taint {
     }
 }
 
+impl Pod {
+    pub fn has_ended(&self) -> bool {
+        ["Succeeded", "Failed"].contains(&self.status.phase.as_str())
+    }
+}
+
 impl PodSpec {
     /// What the scheduler sets aside for the pod.
     pub fn requests(&self) -> Amounts {

@@ -29,11 +29,8 @@ impl<'o> Family<'o> {
         let fails = kind == "Job"
             && spec.pod_failure_policy.is_none()
             && status.failed >= spec.backoff_limit.unwrap_or(6);
-        fails.then(|| "is not made again: its Job has no retry left (backoffLimit)".to_owned()).or(spec
-            .template
-            .spec
-            .rejected
-            .clone())
+        let no_retry = fails.then_some("is not made again: its Job has no retry left (backoffLimit)");
+        no_retry.or(spec.template.spec.rejected.as_deref()).map(str::to_owned)
     }
 
     /// Whether some pods may be of an earlier revision than the template. The template of a Job never changes.
@@ -50,9 +47,8 @@ pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
     let childless = |controller| Family { controller: Some(controller), pods: Vec::new() };
     let mut families: IndexMap<_, _> =
         roots.map(|(id, controller)| (id.clone(), childless(controller))).collect();
-    let has_ended = |pod: &Pod| ["Succeeded", "Failed"].contains(&pod.status.phase.as_str());
     let pods =
-        objects.pods.iter().filter(|(_, pod)| !has_ended(pod) && pod.metadata.deletion_timestamp.is_none());
+        objects.pods.iter().filter(|(_, pod)| !pod.has_ended() && pod.metadata.deletion_timestamp.is_none());
     for (own @ [_, namespace, _], pod) in pods {
         // `kubectl get pods,deployments` prints no ReplicaSets, which are the owners of most pods. So where the owner is unknown, it is
         // the Deployment that the owner is named after, or else the controller whose selector matches.

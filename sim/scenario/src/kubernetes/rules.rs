@@ -189,7 +189,7 @@ impl Writer<'_, '_> {
     fn label(&mut self, expression @ Expression { key, operator, values }: &Expression, weight: Option<f64>) {
         // Attributes have the present names of labels, but a pod that asks for an old name needs nodes with that one.
         let has_other = |node: &Node| node.labels.get(key) != node.labels.get(current(key));
-        if current(key) == HOSTNAME || self.cluster.nodes.iter().any(has_other) {
+        if current(key) == HOSTNAME || (current(key) != key && self.cluster.nodes.iter().any(has_other)) {
             return self.marked("fits", &self.cluster.which(|node| expression.matches(&node.labels)), weight);
         }
         let is_known = self.cluster.attribute(key).is_some();
