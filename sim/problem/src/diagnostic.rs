@@ -22,6 +22,7 @@ mod render;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::io;
 use std::path::{Path, PathBuf};
 
 use annotate_snippets::Renderer;
@@ -198,6 +199,11 @@ pub fn escaped_json(json: &str) -> Cow<'_, str> {
     }
     // All of them fit into 16 bits.
     Cow::Owned(replaced(json, is_unsafe, |character| format!("\\u{:04x}", u32::from(character))))
+}
+
+/// Adds to an error what failed and the path: `cannot create PATH: ...`.
+pub fn located(doing: &str, path: &Path, error: io::Error) -> io::Error {
+    io::Error::new(error.kind(), format!("cannot {doing} {}: {error}", path.display()))
 }
 
 #[cfg(test)]

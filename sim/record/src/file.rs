@@ -10,10 +10,7 @@ use csv::StringRecord;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// Adds to an error what failed and the path: `cannot create PATH: ...`.
-pub fn located(doing: &str, path: &Path, error: io::Error) -> io::Error {
-    io::Error::new(error.kind(), format!("cannot {doing} {}: {error}", path.display()))
-}
+pub use huddle_problem::diagnostic::located;
 
 pub(crate) fn create(path: &Path) -> io::Result<File> {
     File::create(path).map_err(|error| located("create", path, error))

@@ -13,9 +13,10 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use std::{fs, io};
 
+use huddle_problem::diagnostic::located;
 use parking_lot::Mutex;
 
-use crate::log::{Entries, Log, cannot_write};
+use crate::log::{Entries, Log};
 use crate::peers::{Peers, gather, read, write};
 
 /// Writing checkpoints takes at most one part in this many of the run's time.
@@ -131,7 +132,7 @@ impl Checkpoints {
         state.save()?;
         if number == 1 {
             let path = self.folder.join(KEY);
-            fs::write(&path, &self.key).map_err(|error| cannot_write(&path, &error))?;
+            fs::write(&path, &self.key).map_err(|error| located("write", &path, error))?;
         }
         fs::rename(unfinished, state_file(&self.folder, number))?;
         // All processes have the last state, since they have gone on from it.

@@ -4,6 +4,8 @@ use std::fs::{self, File};
 use std::io::{self, BufReader, Cursor, Read, Write};
 use std::path::{Path, PathBuf};
 
+use huddle_problem::diagnostic::located;
+
 /// No more bytes are held in memory. Runs that soon end leave no file.
 const MOST_HELD: usize = 1 << 23;
 
@@ -54,7 +56,7 @@ impl Log {
             file.set_len(self.written)?;
             file.write_all(&self.held).map(|()| file)
         };
-        let file = append().map_err(|error| cannot_write(path, &error))?;
+        let file = append().map_err(|error| located("write", path, error))?;
         self.written += self.held.len() as u64;
         self.held.clear();
         Ok(Some(file))
@@ -106,11 +108,6 @@ impl Entries {
         self.bytes.read_exact(&mut entry)?;
         if crc32fast::hash(&entry).to_le_bytes() == checksum { Ok(entry) } else { Err(damaged(&self.path)) }
     }
-}
-
-/// The same error with the name of the file.
-pub fn cannot_write(path: &Path, error: &io::Error) -> io::Error {
-    io::Error::new(error.kind(), format!("cannot write {}: {error}", path.display()))
 }
 
 fn damaged(path: &Path) -> io::Error {
