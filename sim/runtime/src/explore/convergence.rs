@@ -139,8 +139,7 @@ impl<'a> Convergence<'a> {
         for losses in locals.iter().flat_map(Local::inbox).map(|in_flight| in_flight.losses()) {
             for (state, before) in found.clone() {
                 found.extend(losses.into_iter().filter_map(|loss| {
-                    let local = self.pool.local(state.locals[loss.node.index()]);
-                    let lost = self.pool.step(local, loss.kind)?;
+                    let lost = self.pool.step(state.locals[loss.node.index()], loss.kind)?;
                     Some((self.after(&state, Silent::default(), lost)?, [&before[..], &[loss]].concat()))
                 }));
             }

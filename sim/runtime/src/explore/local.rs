@@ -83,8 +83,8 @@ pub fn other_end(container: &Container, node: ContainerId, neighbour: usize) -> 
 /// What leaves a node in an event, and its notes for the recording.
 pub type Output = (SmallVec<[InFlightRef; 4]>, Vec<EventKind>);
 
-/// A local state of a graph as numbers: see [`Local::pack`].
-pub type Packed = SmallVec<[u32; 14]>;
+/// A node of a graph as numbers: see [`Local::pack`].
+pub type Packed = SmallVec<[u32; 10]>;
 
 /// One node and everything pending there.
 #[derive(Clone)]
@@ -130,11 +130,11 @@ impl Local {
     }
 
     /// Everything that can happen next at this node, except faults. With [`LinkOrder::Any`], that is all that is pending.
-    pub fn events(&self, rules: &Rules<'_>, order: LinkOrder) -> Vec<StepKind> {
+    pub fn events(&self, rules: &Rules<'_>, order: LinkOrder) -> SmallVec<[StepKind; 8]> {
         if self.is_down {
-            return Vec::from_iter(rules.budget().restarts.then_some(StepKind::Restart));
+            return SmallVec::from_iter(rules.budget().restarts.then_some(StepKind::Restart));
         }
-        let mut events = Vec::from_iter(self.start_pending.then_some(StepKind::Start));
+        let mut events = SmallVec::from_iter(self.start_pending.then_some(StepKind::Start));
         events.extend(self.timers.iter().copied().map(StepKind::Timer));
         events.dedup();
         let must_wait = |in_flight: &InFlight| in_flight.is_message() && self.ahead_of(in_flight) > 0;
@@ -274,21 +274,19 @@ impl Local {
         u32::from(self.incarnation) << 2 | u32::from(self.is_down) << 1 | u32::from(self.start_pending)
     }
 
-    /// Everything in a state of a graph, including the message numbers that schedules need.
+    /// Everything except the inbox, including the message numbers that schedules need.
     pub fn pack(&self) -> Packed {
         let mut packed =
             Packed::from_slice(&[self.node.0, self.agent.id as u32, self.status(), self.timers.len() as u32]);
         packed.extend(self.timers.iter().map(|timer| timer.0));
         packed.extend_from_slice(&self.sent);
-        packed.extend(self.inbox().map(|in_flight| in_flight.id as u32));
         packed
     }
 
-    /// The state that was packed.
-    pub fn unpack(agents: &Agents<'_>, packed: &[u32]) -> Self {
+    /// The node that was packed, with these messages in flight to it. They are not [arranged](Self::arrange).
+    pub fn unpack(agents: &Agents<'_>, packed: &[u32], inbox: &[u32]) -> Self {
         let ([node, agent, status, timers], rest) = packed.split_first_chunk().expect("it was packed");
-        let (timers, rest) = rest.split_at(*timers as usize);
-        let (sent, inbox) = rest.split_at(agents.rules.container().neighbours(ContainerId(*node)).len());
+        let (timers, sent) = rest.split_at(*timers as usize);
         Self {
             node: ContainerId(*node),
             agent: Rc::clone(&agents.agents[*agent]),

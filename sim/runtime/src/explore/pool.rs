@@ -15,12 +15,15 @@
 //!
 //! A check with faults has millions of bursts. So local states, bursts and their steps are all kept as numbers, and of bursts that end
 //! alike only one is followed. For a triangle with a loss and a crash, that saves a quarter of the time and more than half of the memory.
+//! Most local states differ only in their inboxes, so what an event does is remembered for the *bare* node, without its inbox. That saves
+//! another fifth.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
 
 use huddle_agent::{Insight, Strategy};
 use huddle_problem::model::ContainerId;
+use huddle_problem::order::Order;
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
@@ -36,6 +39,12 @@ pub type LocalId = u32;
 
 /// The number of a message in flight.
 type MessageId = u32;
+
+/// Position of a bare node in the pool.
+type BareId = u32;
+
+/// The messages in flight to a node, in ascending order.
+type Inbox = SmallVec<[MessageId; 6]>;
 
 /// An event at a node, and which of the messages that it sends are lost. Many local states have the same.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -53,6 +62,33 @@ pub struct Action {
 pub struct Move {
     action: u32,
     after: LocalId,
+}
+
+/// The single events that can happen next in a local state.
+#[derive(Clone)]
+struct Moves {
+    /// The most messages that one of them may lose.
+    losses: u8,
+    /// Whether the node is at rest, or cannot go on.
+    stops: bool,
+    all: Rc<[Move]>,
+}
+
+/// What is known of a bare node, in sorted lists. With one hash table for all nodes, each look would wait for memory.
+#[derive(Default)]
+struct Memory {
+    /// Messages, each with the result of [`Pool::absorb`].
+    absorbed: Vec<(MessageId, Option<BareId>)>,
+    /// Events, each with its action and the node afterwards.
+    reactions: Vec<(Cause, (u32, BareId))>,
+}
+
+/// An event, and the message that arrives in it.
+type Cause = (Option<MessageId>, StepKind);
+
+/// What a sorted list has for a key, or else the position for it.
+fn look_up<K: Ord, V: Copy>(list: &[(K, V)], key: &K) -> Result<V, usize> {
+    list.binary_search_by(|(other, _)| other.cmp(key)).map(|position| list[position].1)
 }
 
 /// Steps at one node that send nothing.
@@ -81,11 +117,13 @@ pub struct Pool<'a> {
     pub agents: Agents<'a>,
     /// Whether the strategy could describe every state so far.
     pub is_described: bool,
-    pub locals: IndexSet<Packed, FxBuildHasher>,
+    bare: IndexSet<Packed, FxBuildHasher>,
+    /// By bare node.
+    memories: Vec<Memory>,
+    pub locals: IndexSet<(BareId, Inbox), FxBuildHasher>,
     /// By local state, once they were asked for. They lie apart from the rest, since each transition reads one for every node.
     signatures: Vec<Option<Signature>>,
-    /// Likewise, with the most messages that one of them may lose.
-    moves: Vec<Option<(u8, Rc<[Move]>)>>,
+    moves: Vec<Option<Moves>>,
     bursts: Vec<Option<Rc<Bursts>>>,
     actions: IndexSet<Action, FxBuildHasher>,
     /// The actions of silent steps, each with the position of the one before it.
@@ -98,9 +136,12 @@ pub struct Pool<'a> {
 impl<'a> Pool<'a> {
     pub fn new(agents: Agents<'a>) -> Self {
         let (locals, signatures, moves, bursts, actions, trails, timeouts, expected) = Default::default();
+        let (bare, memories) = Default::default();
         Self {
             agents,
             is_described: true,
+            bare,
+            memories,
             locals,
             signatures,
             moves,
@@ -123,27 +164,64 @@ impl<'a> Pool<'a> {
     /// Makes the signature of a local state, if it has none yet.
     fn sign(&mut self, id: LocalId) {
         if self.signatures[id as usize].is_none() {
-            let mut local = self.local(id);
-            local.arrange(&mut self.agents, 0);
-            let description = local.describe(self.agents.rules);
+            let description = self.local(id).describe(self.agents.rules);
             self.is_described &= description.is_some();
             self.signatures[id as usize] = Some(description.map(Signature::from).unwrap_or_default());
         }
     }
 
-    pub fn local(&self, id: LocalId) -> Local {
-        Local::unpack(&self.agents, &self.locals[id as usize])
+    /// A local state in full.
+    pub fn local(&mut self, id: LocalId) -> Local {
+        let (bare, inbox) = &self.locals[id as usize];
+        let mut local = Local::unpack(&self.agents, &self.bare[*bare as usize], inbox);
+        local.arrange(&mut self.agents, 0);
+        local
     }
 
     /// The position of a local state, which is added if it is new.
     pub fn enter(&mut self, local: &Local) -> LocalId {
-        let (id, is_new) = self.locals.insert_full(local.pack());
+        let mut inbox: Inbox = local.inbox().map(|in_flight| in_flight.id as MessageId).collect();
+        inbox.order();
+        let bare = self.bare(local);
+        self.join(bare, inbox)
+    }
+
+    /// The position of a node without its inbox, which is added if it is new.
+    fn bare(&mut self, local: &Local) -> BareId {
+        let (id, _) = self.bare.insert_full(local.pack());
+        self.memories.resize_with(self.bare.len(), Memory::default);
+        id as BareId
+    }
+
+    /// The local state of a bare node with those of these messages that still have an effect.
+    fn join(&mut self, mut bare: BareId, mut inbox: Inbox) -> LocalId {
+        while let Some((position, after)) =
+            inbox.iter().enumerate().find_map(|(position, one)| Some((position, self.absorb(bare, *one)?)))
+        {
+            inbox.remove(position);
+            bare = after;
+        }
+        let (id, is_new) = self.locals.insert_full((bare, inbox));
         if is_new {
             self.signatures.push(None);
             self.moves.push(None);
             self.bursts.push(None);
         }
         id as LocalId
+    }
+
+    /// A bare node after a message that has no effect any more; `None` if it has one.
+    fn absorb(&mut self, bare: BareId, message: MessageId) -> Option<BareId> {
+        let position = match look_up(&self.memories[bare as usize].absorbed, &message) {
+            Ok(known) => return known,
+            Err(position) => position,
+        };
+        let mut local = Local::unpack(&self.agents, &self.bare[bare as usize], &[]);
+        let in_flight = Rc::clone(&self.agents.in_flight[message]);
+        local.expect(&mut self.agents, in_flight);
+        let after = local.inbox().next().is_none().then(|| self.bare(&local));
+        self.memories[bare as usize].absorbed.insert(position, (message, after));
+        after
     }
 
     pub fn action(&self, of: Move) -> &Action {
@@ -182,20 +260,43 @@ impl<'a> Pool<'a> {
         if let Some(after) = self.expected.get(&(id, message)) {
             return *after;
         }
-        let (mut local, in_flight) = (self.local(id), Rc::clone(&self.agents.in_flight[message]));
-        local.expect(&mut self.agents, in_flight);
-        let after = self.enter(&local);
+        let (bare, mut inbox) = self.locals[id as usize].clone();
+        inbox.insert(inbox.partition_point(|other| *other < message), message);
+        let after = self.join(bare, inbox);
         self.expected.insert((id, message), after);
         after
     }
 
     /// An event in which no message is lost; `None` if it cannot happen in this state.
-    pub fn step(&mut self, mut local: Local, kind: StepKind) -> Option<Move> {
+    pub fn step(&mut self, id: LocalId, kind: StepKind) -> Option<Move> {
+        let mut local = self.local(id);
+        let action = self.act(&mut local, kind)?;
+        Some(Move { action, after: self.enter(&local) })
+    }
+
+    /// Lets an event happen, and returns the position of its action.
+    fn act(&mut self, local: &mut Local, kind: StepKind) -> Option<u32> {
         let (sent, _) = local.step(&mut self.agents, kind, 0)?;
         let sent = sent.iter().map(|in_flight| (in_flight.arrival.node, in_flight.id as MessageId)).collect();
-        let after = self.enter(&local);
         let (steps, faults) = (smallvec![Step { node: local.node, kind }], FaultCount::default().after(kind));
-        Some(self.as_move(Action { steps, faults, sent }, after))
+        Some(self.actions.insert_full(Action { steps, faults, sent }).0 as u32)
+    }
+
+    /// A pending event that is no loss and no crash. It takes at most its own message from the inbox.
+    fn react(&mut self, id: LocalId, kind: StepKind) -> Move {
+        let (bare, inbox) = &self.locals[id as usize];
+        let (bare, mut inbox) = (*bare, Inbox::from_slice(inbox));
+        let position = inbox.iter().position(|one| self.agents.in_flight[*one].arrival.kind == kind);
+        let message = position.map(|position| inbox.remove(position));
+        let known = look_up(&self.memories[bare as usize].reactions, &(message, kind));
+        let (action, after) = known.unwrap_or_else(|position| {
+            let mut local = Local::unpack(&self.agents, &self.bare[bare as usize], message.as_slice());
+            let action = self.act(&mut local, kind).expect("the event is pending");
+            let reaction = (action, self.bare(&local));
+            self.memories[bare as usize].reactions.insert(position, ((message, kind), reaction));
+            reaction
+        });
+        Move { action, after: self.join(after, inbox) }
     }
 
     /// What can happen next in a local state, in a run that has had these faults. It may include bursts with too many. Of
@@ -227,14 +328,17 @@ impl<'a> Pool<'a> {
         // Breadth first, so that the shortest way to each outcome comes first.
         let mut open = VecDeque::from([(from, Silent::default())]);
         while let Some((id, silent)) = open.pop_front() {
-            let local = self.local(id);
-            if let Some(reason) = rules.strategy.failure(&local.agent.value) {
-                return Bursts { failure: Some((silent, reason)), ..found };
+            let moves = self.moves(id, rules.budget().losses - spent.losses);
+            if moves.stops {
+                let agent = self.local(id).agent;
+                if let Some(reason) = rules.strategy.failure(&agent.value) {
+                    return Bursts { failure: Some((silent, reason)), ..found };
+                }
+                found
+                    .rests
+                    .extend(views.insert(rules.strategy.fingerprint(&agent.value)).then_some((silent, id)));
             }
-            if local.is_at_rest(rules) && views.insert(rules.strategy.fingerprint(&local.agent.value)) {
-                found.rests.push((silent, id));
-            }
-            for next in self.moves(id, &local, rules.budget().losses - spent.losses).iter() {
+            for next in moves.all.iter() {
                 let Action { steps, sent, .. } = self.action(*next);
                 if !self.agents.pruned || !sent.is_empty() || steps.len() > 1 {
                     found.bursts.push((silent, *next));
@@ -247,7 +351,7 @@ impl<'a> Pool<'a> {
         }
         // A node crashes before any event that would send nothing, because the crash would erase its effect.
         if rules.budget().crashes > spent.crashes {
-            let crash = self.step(self.local(from), StepKind::Crash);
+            let crash = self.step(from, StepKind::Crash);
             found.bursts.extend(crash.map(|crash| (Silent::default(), crash)));
         }
         found
@@ -255,15 +359,17 @@ impl<'a> Pool<'a> {
 
     /// Every single event that can happen next in a local state, except a crash. A message that will be lost is lost when it is sent, because
     /// nobody can tell the difference. They include all that lose up to so many messages.
-    fn moves(&mut self, id: LocalId, local: &Local, losses: u8) -> Rc<[Move]> {
-        if let Some((_, moves)) = self.moves[id as usize].as_ref().filter(|(known, _)| *known >= losses) {
-            return Rc::clone(moves);
+    fn moves(&mut self, id: LocalId, losses: u8) -> Moves {
+        if let Some(known) = self.moves[id as usize].as_ref().filter(|known| known.losses >= losses) {
+            return known.clone();
         }
-        let rules = self.agents.rules;
-        let mut moves = Vec::new();
-        for kind in local.events(rules, rules.order).into_iter().chain(local.suspicions(rules)) {
+        let (rules, local) = (self.agents.rules, self.local(id));
+        let has_failed = rules.strategy.failure(&local.agent.value).is_some();
+        let events = local.events(rules, rules.order);
+        let mut moves = SmallVec::<[Move; 32]>::new();
+        for kind in events.iter().chain(&local.suspicions(rules)).filter(|_| !has_failed) {
             let first = moves.len();
-            moves.push(self.step(local.clone(), kind).expect("the event is pending"));
+            moves.push(self.react(id, *kind));
             for (_, message) in self.action(moves[first]).sent.clone() {
                 for known in first..moves.len() {
                     if self.action(moves[known]).faults.losses < losses {
@@ -272,7 +378,8 @@ impl<'a> Pool<'a> {
                 }
             }
         }
-        Rc::clone(&self.moves[id as usize].insert((losses, moves.into())).1)
+        let stops = has_failed || local.is_at_rest(rules);
+        self.moves[id as usize].insert(Moves { losses, stops, all: moves[..].into() }).clone()
     }
 
     /// A move with the loss of one of its messages, and with the loss of the acknowledgement. `None` if the sender does not wait for one.
