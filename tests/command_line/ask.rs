@@ -809,3 +809,108 @@ fn budgets_that_allow_no_eviction_stop_an_upgrade() {
     assert_eq!(upgrade("minAvailable: 1", false), (false, Some(0)));
     assert_eq!([upgrade("minAvailable: 1", true), upgrade("", false)], [(true, Some(1)); 2]);
 }
+
+/// A budget for the pods of `web`, with these fields.
+fn budget_of_web(fields: &str) -> String {
+    object(
+        "policy/v1",
+        "PodDisruptionBudget",
+        "web",
+        &format!("spec: {{selector: {{matchLabels: {{app: web}}}}, {fields}}}"),
+    )
+}
+
+/// Three pods of `web`, of which one at most is down at a time. They are the items from 4 on.
+fn one_on_each_node() -> Cluster {
+    Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0", "a-1", "a-2"])
+}
+
+/// The answers here and in the next three tests are those of the API for evictions in Kubernetes 1.34.
+#[test]
+fn a_pod_without_a_scale_blocks_a_relative_budget_also_after_its_end() {
+    let code = |owner: &str, phase: &str, bound: &str| {
+        let owner = format!("ownerReferences: [{{kind: {owner}, name: x, controller: true}}]");
+        let pod = made_pod(
+            &format!("name: x-1, labels: {{app: web}}, {owner}"),
+            1,
+            "nodeName: a-0",
+            &format!("phase: {phase}"),
+        );
+        ask_about(one_on_each_node(), &(pod + &budget_of_web(bound)), "upgrade").1
+    };
+    assert_eq!(code("Job", "Succeeded", "maxUnavailable: 1"), Some(1));
+    assert_eq!(code("DaemonSet", "Running", "maxUnavailable: 1"), Some(1));
+    assert_eq!(code("Job", "Succeeded", "minAvailable: 2"), Some(0));
+}
+
+#[test]
+fn a_relative_budget_refers_to_what_controllers_ask_for() {
+    let single = made_pod("name: debug, labels: {app: web}", 1, "nodeName: a-0", "");
+    assert_eq!(
+        ask_about(one_on_each_node(), &(single + &budget_of_web("maxUnavailable: 1")), "upgrade").1,
+        Some(0)
+    );
+
+    let mut cluster = one_on_each_node();
+    cluster.items[5..].iter_mut().for_each(|pod| pod["metadata"]["labels"]["role"] = "replica".into());
+    cluster.items[3]["status"]["updatedReplicas"] = 3.into();
+    let (text, _) = ask_about(
+        cluster,
+        &budget_of_web("maxUnavailable: 1").replace("app: web", "role: replica"),
+        "upgrade",
+    );
+    assert!(text.contains("1 of 2 copies stays up, and it asks for 2"), "{text}");
+}
+
+#[test]
+fn a_budget_covers_pods_by_their_hash_but_no_cron_job_between_its_runs() {
+    let budget = budget_of_web("minAvailable: 3");
+    let by_hash = |hash| {
+        ask_about(
+            one_on_each_node(),
+            &budget.replace("app: web", &format!("pod-template-hash: {hash}")),
+            "upgrade",
+        )
+        .1
+    };
+    assert_eq!([by_hash("5d"), by_hash("6e")], [Some(1), Some(0)]);
+
+    let template = "spec: {jobTemplate: {spec: {template: {metadata: {labels: {app: report}}}}}}";
+    let objects =
+        object("batch/v1", "CronJob", "report", template) + &budget.replace("app: web", "app: report");
+    assert_eq!(ask_about(one_on_each_node(), &objects, "upgrade").1, Some(0));
+}
+
+#[test]
+fn pods_of_which_none_is_ready_stop_an_upgrade_unless_their_budget_lets_them_go() {
+    let upgrade = |policy: &str| {
+        let mut cluster = one_on_each_node();
+        let status =
+            serde_json::json!({"phase": "Running", "conditions": [{"type": "Ready", "status": "False"}]});
+        cluster.items[4..].iter_mut().for_each(|pod| pod["status"] = status.clone());
+        ask_about(
+            cluster,
+            &budget_of_web(&format!("maxUnavailable: 1, unhealthyPodEvictionPolicy: {policy}")),
+            "upgrade",
+        )
+    };
+    let (kept, gone) = (upgrade("IfHealthyBudget"), upgrade("AlwaysAllow"));
+    assert!(kept.0.contains("no copy is ready") && kept.1 == Some(1), "{kept:?}");
+    assert!(gone.0.contains("1 of 1 workload has no copy up") && gone.1 == Some(0), "{gone:?}");
+}
+
+#[test]
+fn rules_that_compare_revisions_tell_stateful_sets_apart() {
+    let term = "{labelSelector: {matchLabels: {app: db}}, topologyKey: pool, matchLabelKeys: [controller-revision-hash]}";
+    let apart = format!(
+        "{{affinity: {{podAntiAffinity: {{requiredDuringSchedulingIgnoredDuringExecution: [{term}]}}}}}}"
+    );
+    let code = |replicas: u32| {
+        let spec = format!(
+            "spec: {{replicas: {replicas}, template: {{metadata: {{labels: {{app: db}}}}, spec: {apart}}}}}"
+        );
+        let sets = ["one", "other"].map(|name| object("apps/v1", "StatefulSet", name, &spec));
+        ask_about(Cluster::with(&["a"], 2), &sets.concat(), "pending").1
+    };
+    assert_eq!([code(1), code(2)], [Some(0), Some(1)]);
+}

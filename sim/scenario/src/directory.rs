@@ -43,13 +43,21 @@ pub struct Owner {
     pub pods: Vec<String>,
     /// The positions of those that run, but are not ready.
     pub not_ready: Vec<usize>,
-    /// The disruption budgets that cover these pods, each with how many of all its pods must stay up. One that covers this object and no
-    /// other has the name of the object.
-    pub budgets: BTreeMap<String, u64>,
+    /// The disruption budgets that cover these pods. One that covers this object and no other has the name of the object.
+    pub budgets: BTreeMap<String, Budget>,
     /// Whether there are no such pods yet: the one job of this kind only says what the next one would be like.
     pub is_planned: bool,
     /// Whether these pods must spread, and count lost nodes as empty places until they are deleted.
     pub counts_lost_nodes: bool,
+}
+
+/// What a disruption budget asks for.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+pub struct Budget {
+    /// How many of all its pods must stay up.
+    pub least: u64,
+    /// Whether some of its pods run but are not ready, and may only be evicted while enough others are.
+    pub keeps_unhealthy: bool,
 }
 
 impl Owner {
@@ -80,7 +88,8 @@ impl Directory {
         };
         let kinds = plan.workload().into_iter().flat_map(|workload| &workload.kinds);
         let owner = |kind: &Kind| {
-            let budget = (kind.available > 0).then(|| (kind.name.to_string(), kind.available.into()));
+            let budget = Budget { least: kind.available.into(), ..Budget::default() };
+            let budget = (kind.available > 0).then(|| (kind.name.to_string(), budget));
             Owner { name: kind.name.to_string(), budgets: BTreeMap::from_iter(budget), ..Owner::default() }
         };
         Self {

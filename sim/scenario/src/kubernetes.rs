@@ -9,6 +9,7 @@
 //! kinds that they match, since all of them are known here. What a scenario cannot express becomes a notice.
 
 mod admission;
+mod budgets;
 mod cluster;
 mod document;
 mod kinds;

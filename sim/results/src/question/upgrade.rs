@@ -8,6 +8,7 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::wording::{counted, list};
 use huddle_problem::workload::outcome::{JobsOutcome, Stay};
+use huddle_scenario::directory::Budget;
 use indexmap::IndexMap;
 use itertools::Itertools;
 
@@ -22,8 +23,7 @@ const MOST_NAMED: usize = 4;
 struct Copies {
     is_owner: bool,
     all: u64,
-    /// So many must stay up by a disruption budget.
-    budget: Option<u64>,
+    budget: Option<Budget>,
     /// The fewest that were up at any time, and how many are at the end.
     least: u64,
     last: u64,
@@ -34,11 +34,16 @@ struct Copies {
 impl Copies {
     /// A budget that was not met before is only broken if more copies stop.
     fn has_broken_budget(&self) -> bool {
-        self.are_too_few(self.least)
+        self.are_too_few(self.least) || self.is_stuck()
+    }
+
+    /// Whether no copy is ready, and a budget keeps them all where they are.
+    fn is_stuck(&self) -> bool {
+        self.all == 0 && self.budget.is_some_and(|budget| budget.keeps_unhealthy)
     }
 
     fn are_too_few(&self, up: u64) -> bool {
-        self.budget.is_some_and(|budget| up < budget.min(self.all))
+        self.budget.is_some_and(|budget| up < budget.least.min(self.all))
     }
 
     /// The nodes with most copies, and how many copies stay up if the upgrade begins with these.
@@ -58,7 +63,13 @@ impl Copies {
 
     /// What its budget asks for if that is broken, and which nodes must not go down together.
     fn why(&self, cluster: &Cluster, at_once: usize) -> String {
-        let Some(budget) = self.budget.filter(|_| self.has_broken_budget()) else { return String::new() };
+        let Some(Budget { least: budget, .. }) = self.budget.filter(|_| self.has_broken_budget()) else {
+            return String::new();
+        };
+        if self.is_stuck() {
+            return "its budget lets no pod go, unless it says `unhealthyPodEvictionPolicy: AlwaysAllow`"
+                .to_owned();
+        }
         let (first, up) = self.worst_start(at_once);
         if !self.are_too_few(up) || first.len() > MOST_NAMED {
             return format!("its budget asks for {budget}");
@@ -135,12 +146,14 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
             let (first, copies) = &all.first().expect("some budget is broken");
             let of = if copies.is_owner { "of " } else { "" };
             let more = if budgets == 1 { String::new() } else { format!(", and {} more", budgets - 1) };
-            let least = copies.budget.unwrap_or(0);
+            let least = copies.budget.unwrap_or_default().least;
             let (up, all) = (copies.least, counted(copies.all, "copy"));
             let verb = if up == 1 || copies.all == 1 { "stays" } else { "stay" };
-            format!(
-                "No: the disruption budget {of}{first} is broken{more}: {up} of {all} {verb} up, and it asks for {least}."
-            )
+            let why = match copies.is_stuck() {
+                true => "no copy is ready, so none may be evicted".to_owned(),
+                false => format!("{up} of {all} {verb} up, and it asks for {least}"),
+            };
+            format!("No: the disruption budget {of}{first} is broken{more}: {why}.")
         }
     };
     sentence += &match cluster.directory.owners.values().map(|owner| owner.not_ready.len()).sum() {
@@ -167,7 +180,7 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
     let groups_of = |kind: usize| {
         let owner = cluster.owner(kind);
         let mut groups = IndexMap::from([(owner.to_string(), None)]);
-        groups.extend(owner.budgets.iter().map(|(about, least)| (about.clone(), Some(*least))));
+        groups.extend(owner.budgets.iter().map(|(about, budget)| (about.clone(), Some(*budget))));
         groups
     };
     let groups = (0..kinds.len()).map(groups_of).collect_vec();
@@ -177,19 +190,20 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
     let mut turns: Vec<(Nanos, i64, u32)> = Vec::new();
     let (_, numbers) = cluster.copies(outcome);
     let is_ready = |job: u32| !cluster.owner(kind_of(job)).not_ready.contains(&numbers[job as usize]);
-    let stays =
-        stays(outcome).filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started && is_ready(stay.job));
+    let stays = stays(outcome).filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started);
     for Stay { job, started, ended, places, .. } in stays.sorted_by_key(|stay| stay.job) {
         for (position, (name, budget)) in groups[kind_of(job)].iter().enumerate().filter(|_| started < CHANGE)
         {
             let copies = all.entry(name.clone()).or_default();
-            copies.all += 1;
-            copies.nodes.push(places.iter().map(|place| place.node).unique().collect());
-            (copies.least, copies.last) = (copies.all, copies.all);
             (copies.is_owner, copies.budget) = (position == 0, *budget);
+            if is_ready(job) {
+                copies.all += 1;
+                copies.nodes.push(places.iter().map(|place| place.node).unique().collect());
+                (copies.least, copies.last) = (copies.all, copies.all);
+            }
         }
-        turns.extend((started >= CHANGE).then_some((started, 1, job)));
-        turns.extend((ended < Nanos::MAX).then_some((ended, -1, job)));
+        turns.extend((started >= CHANGE && is_ready(job)).then_some((started, 1, job)));
+        turns.extend((ended < Nanos::MAX && is_ready(job)).then_some((ended, -1, job)));
     }
     for (_, change, job) in turns.into_iter().sorted_unstable() {
         for name in groups[kind_of(job)].keys() {

@@ -13,6 +13,10 @@ use super::quantity::Amounts;
 /// The label that tells the revisions of a Deployment apart.
 pub(super) const HASH: &str = "pod-template-hash";
 
+/// The kinds of controllers whose pods get a label for their revision, and that label.
+pub(super) const REVISIONS: [(&str, &str); 2] =
+    [("Deployment", HASH), ("StatefulSet", "controller-revision-hash")];
+
 const OS: &str = "kubernetes.io/os";
 
 /// The labels that have the name of a pod's Job.
@@ -30,8 +34,8 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         controller.spec.volume_claim_templates.iter_mut().for_each(|claim| claim.status.phase.clear());
         let template = &mut controller.spec.template;
         (template.metadata.namespace, template.place) = (Some(namespace.clone()), controller.place.clone());
-        if kind == "Deployment" {
-            template.metadata.labels.entry(HASH.to_owned()).or_insert_with(|| format!("template of {name}"));
+        if let Some((_, label)) = REVISIONS.into_iter().find(|(revised, _)| revised == kind) {
+            template.metadata.labels.entry(label.to_owned()).or_insert_with(|| format!("template of {name}"));
         }
         if kind == "Job" {
             template.metadata.labels.extend(JOB_NAMES.map(|label| (label.to_owned(), name.clone())));
@@ -39,12 +43,13 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         pin(&mut template.spec);
         template
     });
-    let is_new = |pod: &&mut Pod| pod.metadata.creation_timestamp.is_none() && !pod.spec.is_bound();
-    for pod in pods.values_mut().filter(is_new).chain(templates) {
-        set_requests(pod, objects);
-        let unknown = chain(set_priority(&mut pod.spec, objects), set_runtime(&mut pod.spec, objects));
-        notices.extend(unknown.map(|notice| format!("{}: {notice}", pod.place)));
+    for pod in pods.values_mut().filter(|pod| pod.metadata.creation_timestamp.is_none()).chain(templates) {
         merge_keys(pod);
+        if !pod.spec.is_bound() {
+            set_requests(pod, objects);
+            let unknown = chain(set_priority(&mut pod.spec, objects), set_runtime(&mut pod.spec, objects));
+            notices.extend(unknown.map(|notice| format!("{}: {notice}", pod.place)));
+        }
     }
     (objects.pods, objects.controllers) = (pods, controllers);
     learn_from_pods(objects);

@@ -6,9 +6,10 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use itertools::{Itertools, chain};
 
 use super::Interest;
-use super::admission::HASH;
+use super::admission::REVISIONS;
+use super::budgets;
 use super::cluster::{Cluster, Node};
-use super::object::{Controller, Object, PORT, Pod, PodSpec, Share, Taint, is_not_ready};
+use super::object::{Controller, Object, PORT, Pod, PodSpec, Taint, is_not_ready};
 use super::objects::{Identity, Objects, identity};
 use super::owners::{Family, families, without_hash};
 use super::quantity::{Amounts, Quantity};
@@ -17,7 +18,7 @@ use crate::directory::Owner;
 
 /// Notices for those who run the scenario. They say nothing about where the pods of the cluster go.
 const DIFFER: &str = "differ in what they need, and become a kind for each";
-const SPLIT: &str = "covers pods of one controller that became several kinds";
+pub(super) const SPLIT: &str = "covers pods of one controller that became several kinds";
 const GOES_ON: &str = "runs on for ever, unless you give it a `lifetime`";
 
 /// The labels that tell the pods of a StatefulSet apart.
@@ -52,6 +53,8 @@ pub(super) struct Kind<'o> {
     pub running: Vec<usize>,
     /// Kinds with the same number are pods of one controller.
     pub family: usize,
+    /// How many pods that controller asks for; 0 for a single pod.
+    pub scale: usize,
     pub reach: Reach,
     /// So many copies should keep running when others need their room.
     pub available: usize,
@@ -121,7 +124,8 @@ pub(super) fn gather<'o>(
             .map_or(wanted, |(least, most)| wanted.clamp(*least, *most));
         let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name));
         let replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
-        let made = kinds_of(&family, owner, number, replicas, &selected);
+        let scale = if family.controller.is_some() || kind == "Pod" { wanted } else { family.pods.len() };
+        let made = kinds_of(&family, owner, (number, scale), replicas, &selected);
         notices.extend(differences(&family, owner, wanted, &made, &selected));
         kinds.extend(made);
     }
@@ -129,13 +133,13 @@ pub(super) fn gather<'o>(
     // Ports that only pods on each node need are taken, and nobody else asks for them.
     let is_asked = |resource: &str| kinds.iter().any(|kind| kind.requests.contains_key(resource));
     cluster.resources.retain(|resource, _| !resource.starts_with(PORT) || is_asked(resource));
-    keep_budgets(objects, &mut kinds, notices);
+    budgets::keep(objects, &mut kinds, notices);
     notices.extend(make_room(&kinds, cluster));
     name_apart(&mut kinds);
     Workload { kinds, fixed }
 }
 
-/// Notices on pods that have a node in the cluster, but not here.
+/// Notices on pods that have a node in the cluster, or are about to get one, but not here.
 fn displaced(objects: &Objects) -> impl Iterator<Item = String> {
     let mut bound = objects.pods.values().filter(|pod| pod.spec.is_bound() && !pod.has_ended());
     let is_away =
@@ -152,7 +156,12 @@ fn displaced(objects: &Objects) -> impl Iterator<Item = String> {
             format!("{place}: pods that are being deleted, such as {}, {consequence}", metadata.name)
         },
     );
-    chain(away, leaving)
+    let is_nominated = |pod: &&Pod| !pod.spec.is_bound() && !pod.status.nominated_node_name.is_empty();
+    let nominated = objects.pods.values().find(is_nominated).map(|Object { place, metadata, .. }| {
+        let consequence = "may go to any node here; in the cluster, their room is kept for them";
+        format!("{place}: pods that are nominated for a node, such as {}, {consequence}", metadata.name)
+    });
+    chain!(away, leaving, nominated)
 }
 
 /// How many pods a controller wants to run at once.
@@ -286,7 +295,7 @@ fn held(spec: &PodSpec) -> Option<String> {
 fn kinds_of<'o>(
     family: &Family<'o>,
     [kind, _, name]: &Identity,
-    number: usize,
+    (number, scale): (usize, usize),
     replicas: Vec<Replica<'o>>,
     selected: &BTreeMap<&String, BTreeSet<&String>>,
 ) -> Vec<Kind<'o>> {
@@ -357,6 +366,7 @@ fn kinds_of<'o>(
             replicas: count,
             running: replicas.iter().filter_map(|replica| replica.node).collect(),
             family: number,
+            scale,
             reach: replicas[0].reach.clone(),
             available: 0,
             place: &family.model().place,
@@ -385,8 +395,9 @@ fn differences(
     };
     let spec = &family.model().spec;
     let terms = spec.pod_terms().flat_map(|term| chain(&term.match_label_keys, &term.mismatch_label_keys));
-    let mut keys = terms.chain(spec.topology_spread_constraints.iter().flat_map(|it| &it.match_label_keys));
-    let tells_revisions = keys.any(|key| key == HASH || key == "controller-revision-hash");
+    let keys = terms.chain(spec.topology_spread_constraints.iter().flat_map(|it| &it.match_label_keys));
+    let keys = keys.map(String::as_str).collect_vec();
+    let tells_revisions = REVISIONS.iter().any(|(_, label)| keys.contains(label));
     let chooses_others = |Object { metadata, spec: own, .. }: &&Pod| {
         metadata.creation_timestamp.is_some()
             && (own.node_selector != spec.node_selector
@@ -411,6 +422,9 @@ fn differences(
         (kind == "StatefulSet" && wanted > pods && names_pods).then(|| {
             format!("pods of {name} that are not made yet have no labels with their names or numbers here, so rules that select by these miss them")
         }),
+        (is_controlled && POD_NAMES.iter().any(|label| keys.contains(label))).then(|| {
+            format!("the rules of {name} compare the names or numbers of pods; here, they hold for pods with any name or number, so other pods may wait")
+        }),
         (family.has_outdated_pods(kind) && tells_revisions).then(|| {
             format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods count as one revision, so too many may wait")
         }),
@@ -430,61 +444,6 @@ fn differences(
         }),
     ];
     notices.into_iter().flatten().map(|notice| format!("{}: {notice}", family.model().place)).collect()
-}
-
-/// What disruption budgets say about each kind.
-fn keep_budgets(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>) {
-    for Object { metadata, spec, place, .. } in objects.budgets.values() {
-        let is_covered = |owner: &Owner| {
-            owner.namespace == metadata.namespace()
-                && spec.selector.as_ref().is_some_and(|it| it.matches(&owner.labels))
-        };
-        let first = kinds.iter().find(|kind| is_covered(&kind.owner)).map(|kind| &kind.owner);
-        let whole =
-            first.filter(|first| kinds.iter().all(|kind| is_covered(&kind.owner) == kind.owner.is(first)));
-        let about = whole
-            .map_or_else(|| format!("pdb/{} -n {}", metadata.name, metadata.namespace()), Owner::to_string);
-        let covered = kinds.iter_mut().filter(|kind| is_covered(&kind.owner)).collect_vec();
-        let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
-        let is_relative = !matches!(spec.min_available, Some(Share::Number(_)));
-        let is_job = |owner: &Owner| owner.kind.ends_with("job") && !owner.pods.is_empty();
-        let has_no_scale = covered.iter().any(|kind| is_job(&kind.owner))
-            || covered.iter().all(|kind| kind.owner.kind == "pod");
-        let blocks = [
-            (
-                spec.min_available.is_none() && spec.max_unavailable.is_none(),
-                "it says neither `minAvailable` nor `maxUnavailable`",
-            ),
-            (is_relative && has_no_scale, "Jobs and single pods need a number in `minAvailable`"),
-            (
-                covered.iter().any(|kind| !kind.owner.budgets.is_empty()),
-                "another budget covers the same pods",
-            ),
-        ];
-        let blocks = blocks.into_iter().find(|(holds, _)| *holds && pods > 0);
-        notices.extend(blocks.map(|(_, why)| {
-            format!("{place}: the budget {} allows no eviction at all: {why}", metadata.name)
-        }));
-        let wanted = match (&spec.min_available, &spec.max_unavailable) {
-            (Some(least), _) => least.of(pods),
-            (None, Some(most)) => pods.saturating_sub(most.of(pods)),
-            (None, None) => pods,
-        };
-        let spare = pods.saturating_sub(wanted);
-        if covered.len() > 1 {
-            let is_split = covered.iter().map(|kind| kind.family).all_equal();
-            let (name, covers) =
-                (&metadata.name, if is_split { SPLIT } else { "covers several kinds of pods" });
-            notices.push(format!(
-                "{place}: the budget {name} {covers}; where pods take the room of others, each kind alone can spare {spare}"
-            ));
-        }
-        for kind in covered {
-            let least = kind.owner.budgets.entry(about.clone()).or_default();
-            *least = (*least).max(wanted.max(blocks.map_or(0, |_| pods)) as u64);
-            kind.available = kind.available.max(kind.replicas.saturating_sub(spare));
-        }
-    }
 }
 
 /// What runs has room: where the amounts say otherwise, the node has shrunk since. Returns a notice about the first such node.

@@ -70,6 +70,7 @@ objects! {
     StatusCondition { r#type: String, status: String, reason: String }
     Phase {
         phase: String,
+        nominated_node_name: String,
         conditions: Vec<StatusCondition>,
         container_statuses: Vec<PodContainer>,
         init_container_statuses: Vec<PodContainer>,
@@ -170,7 +171,12 @@ objects! {
 
     Autoscaler { scale_target_ref: Reference, min_replicas: Option<u16>, max_replicas: Option<usize> }
     Service { selector: Labels }
-    Budget { selector: Option<Selector>, min_available: Option<Share>, max_unavailable: Option<Share> }
+    Budget {
+        selector: Option<Selector>,
+        min_available: Option<Share>,
+        max_unavailable: Option<Share>,
+        unhealthy_pod_eviction_policy: String,
+    }
     PriorityClass { value: i64, global_default: bool, preemption_policy: String }
     LimitRange { limits: Vec<Limit> }
     Limit { r#type: String, default: Amounts, default_request: Amounts, min: Amounts, max: Amounts }

@@ -1,0 +1,96 @@
+//! Disruption budgets: how many pods must stay up when nodes are drained.
+//!
+//! The rules are those of `getExpectedPodCount` in the disruption controller of Kubernetes, and of its API for evictions.
+
+use itertools::Itertools;
+
+use super::admission::HASH;
+use super::kinds::{Kind, SPLIT};
+use super::object::{Budget, Object, Plain, Pod, Selector, Share, is_not_ready};
+use super::objects::{Objects, identity};
+use crate::directory::Owner;
+
+/// The owners of pods that have no number of replicas. Static pods belong to their node.
+const WITHOUT_SCALE: [&str; 3] = ["Job", "DaemonSet", "Node"];
+
+/// Enters what the budgets say about each kind.
+pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>) {
+    let by_namespace = objects.pods.values().into_group_map_by(|pod| pod.metadata.namespace());
+    for budget @ Object { metadata, spec, place, .. } in objects.budgets.values() {
+        let Some(selector) = &spec.selector else { continue };
+        let is_covered = |kind: &Kind| {
+            kind.owner.namespace == metadata.namespace() && covers(selector, &kind.owner, objects)
+        };
+        let first = kinds.iter().find(|kind| is_covered(kind)).map(|kind| &kind.owner);
+        let whole = first.filter(|first| kinds.iter().all(|kind| is_covered(kind) == kind.owner.is(first)));
+        let about = whole
+            .map_or_else(|| format!("pdb/{} -n {}", metadata.name, metadata.namespace()), Owner::to_string);
+        let covered = kinds.iter_mut().filter(|kind| is_covered(kind)).collect_vec();
+        let here = by_namespace.get(metadata.namespace()).into_iter().flatten().copied();
+        let selected = here.filter(|pod| selector.matches(&pod.metadata.labels)).collect_vec();
+        let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
+        // What the controllers ask for counts, also if the budget covers only some of their pods.
+        let scale: usize = covered.iter().unique_by(|kind| kind.family).map(|kind| kind.scale).sum();
+        let wanted = match (&spec.min_available, &spec.max_unavailable) {
+            (Some(least), _) => least.of(scale),
+            (None, Some(most)) => scale.saturating_sub(most.of(scale)),
+            (None, None) => pods,
+        };
+        let blocks = why_blocked(budget, &covered, &selected).filter(|_| pods > 0);
+        notices
+            .extend(blocks.map(|why| {
+                format!("{place}: the budget {} allows no eviction at all: {why}", metadata.name)
+            }));
+        let spare = pods.saturating_sub(wanted);
+        if covered.len() > 1 {
+            let is_split = covered.iter().map(|kind| kind.family).all_equal();
+            let (name, covers) =
+                (&metadata.name, if is_split { SPLIT } else { "covers several kinds of pods" });
+            notices.push(format!(
+                "{place}: the budget {name} {covers}; where pods take the room of others, each kind alone can spare {spare}"
+            ));
+        }
+        let is_unhealthy = |pod: &&Pod| pod.status.phase == "Running" && is_not_ready(&pod.status.conditions);
+        let keeps_unhealthy =
+            spec.unhealthy_pod_eviction_policy != "AlwaysAllow" && selected.iter().any(is_unhealthy);
+        for kind in covered {
+            let known = kind.owner.budgets.entry(about.clone()).or_default();
+            known.least = known.least.max(wanted.max(blocks.map_or(0, |_| pods)) as u64);
+            known.keeps_unhealthy |= keeps_unhealthy;
+            kind.available = kind.available.max(kind.replicas.saturating_sub(spare));
+        }
+    }
+}
+
+/// Whether a selector matches the pods of an owner. Only the pods themselves know the hash of their template.
+fn covers(selector: &Selector, owner: &Owner, objects: &Objects) -> bool {
+    if selector.labels().any(|(label, _)| label == HASH) && !owner.pods.is_empty() {
+        let mut pods = owner.pods.iter().map(|name| &objects.pods[&identity("Pod", &owner.namespace, name)]);
+        return pods.any(|pod| selector.matches(&pod.metadata.labels));
+    }
+    let is_idle = owner.kind == "cronjob" && owner.pods.is_empty();
+    !is_idle && selector.matches(&owner.labels)
+}
+
+/// Why a budget allows no eviction, however many pods are up. Its `selected` pods include those that have ended.
+fn why_blocked(
+    Object { spec, .. }: &Plain<Budget>,
+    covered: &[&mut Kind],
+    selected: &[&Pod],
+) -> Option<&'static str> {
+    let mut owners = selected.iter().filter_map(|pod| pod.metadata.controller());
+    let has_no_scale = owners.any(|owner| WITHOUT_SCALE.contains(&&*owner.kind))
+        || covered.iter().all(|kind| kind.owner.kind == "pod");
+    if spec.min_available.is_none() && spec.max_unavailable.is_none() {
+        Some("it says neither `minAvailable` nor `maxUnavailable`")
+    } else if has_no_scale && !matches!(spec.min_available, Some(Share::Number(_))) {
+        Some(
+            "single pods and those of Jobs and DaemonSets need a number in `minAvailable`, also after they have ended",
+        )
+    } else {
+        covered
+            .iter()
+            .any(|kind| !kind.owner.budgets.is_empty())
+            .then_some("another budget covers the same pods")
+    }
+}
