@@ -85,8 +85,8 @@ pub enum DrawError {
     Overlay(#[from] OverlayError),
     /// No complete valid stitching was found for any conditions of this kind, after this many attempts.
     #[error(
-        "none of {0} stitchings that were tried meets such conditions; try fewer conditions, other compositions, more groups \
-         or more nodes"
+        "none of {0} stitchings that were tried meets such conditions; try fewer conditions, other compositions, more groups, \
+         more nodes or a larger capacity"
     )]
     Infeasible(u32),
     /// The text that was written does not read back as a scenario.
@@ -188,16 +188,16 @@ fn plant(
     container: &Container,
     candidates: &[Vec<ContainerId>],
 ) -> Option<Stitching> {
-    let (mut plant, mut taken) = (Stitching::empty(candidates.len()), Vec::new());
+    let (mut plant, mut taken, mut full) = (Stitching::empty(candidates.len()), Vec::new(), Vec::new());
     for (position, fitting) in candidates.iter().enumerate() {
+        let fitting: Vec<ContainerId> = fitting.iter().copied().filter(|node| !full.contains(node)).collect();
         let shared: Vec<ContainerId> = taken.iter().copied().filter(|node| fitting.contains(node)).collect();
-        let from = if !shared.is_empty() && source.random_bool(0.3) { &shared } else { fitting };
+        let from = if !shared.is_empty() && source.random_bool(0.3) { &shared } else { &fitting };
         let node = (!from.is_empty()).then(|| from[source.random_range(0..from.len() as u32) as usize])?;
         taken.push(node);
         let load = taken.iter().filter(|other| **other == node).count();
-        if container.attribute(node, SLOTS).and_then(Value::number).is_some_and(|slots| slots < load as f64) {
-            return None;
-        }
+        let slots = container.attribute(node, SLOTS).and_then(Value::number);
+        full.extend(slots.is_some_and(|slots| slots <= load as f64).then_some(node));
         plant.set(RequestId::at(position), Some(node));
     }
     Some(plant)

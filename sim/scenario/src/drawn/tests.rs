@@ -107,6 +107,12 @@ fn the_exact_solver_finds_a_complete_stitching_of_feasible_scenarios() {
 }
 
 #[test]
+fn a_feasible_scenario_is_found_although_each_node_takes_one_request_node() {
+    let recipe = Recipe { feasible: true, nodes: 200, requests: 40, capacity: Some(1), ..recipe() };
+    drawn(&Recipe { conditions: 0, compositions: Vec::new(), ..recipe });
+}
+
+#[test]
 fn invalid_recipes_are_refused_with_a_reason() {
     let refused = [
         Recipe { topology: "barabasi".to_owned(), ..recipe() },
