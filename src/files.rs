@@ -52,7 +52,9 @@ pub fn write_new(path: &Path, text: &str, force: bool) -> Result<(), Failure> {
     }
     let created = temporary(path, text.as_bytes(), None).and_then(|file| Ok(file.persist_noclobber(path)?));
     created.map(drop).map_err(|error| match error.kind() {
-        io::ErrorKind::AlreadyExists => Failure::Input(format!("{} already exists", path.display())),
+        io::ErrorKind::AlreadyExists if path.symlink_metadata().is_ok() => {
+            Failure::Input(format!("{} already exists", path.display()))
+        }
         _ => Failure::cannot("write", path, &error),
     })
 }

@@ -197,8 +197,7 @@ fn save(output: &Path, plan: &Plan, checked: &Checked) -> Result<Vec<PathBuf>, F
         return Err(Failure::Input(format!("`{}` cannot name a folder", plan.name.escape_debug())));
     }
     let folder = output.join(&plan.name);
-    fs::create_dir_all(&folder)
-        .map_err(|error| Failure::System(format!("cannot create {}: {error}", folder.display())))?;
+    fs::create_dir_all(&folder).map_err(|error| Failure::cannot("create", &folder, &error))?;
     let mut files = Vec::new();
     for (schedule, number) in checked.schedules.iter().zip(1..) {
         let ending = if checked.schedules.len() > 1 { format!("-{number}") } else { String::new() };
@@ -209,7 +208,7 @@ fn save(output: &Path, plan: &Plan, checked: &Checked) -> Result<Vec<PathBuf>, F
              To replay it, use the options of the check: huddle run SCENARIO --schedule FILE"
         );
         fs::write(&file, schedule.write(&plan.instance.container, &remark))
-            .map_err(|error| Failure::System(format!("cannot write {}: {error}", file.display())))?;
+            .map_err(|error| Failure::cannot("write", &file, &error))?;
         files.push(file);
     }
     Ok(files)

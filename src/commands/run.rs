@@ -125,7 +125,11 @@ pub fn run(mut arguments: Arguments, verbosity: Verbosity, console: &mut Console
     }
     let schedule = arguments.schedule.as_ref().map(|file| read_schedule(file, &plans)).transpose()?;
     let mut pipeline = Pipeline::start(verbosity.shows_progress())?;
-    let recorded = (arguments.record, &arguments.events_of, arguments.events_sample);
+    let recorded = [
+        ("--record", arguments.record.map(|level| format!("{level:?}").to_lowercase())),
+        ("--events-of", Some(arguments.events_of.join(",")).filter(|nodes| !nodes.is_empty())),
+        ("--events-sample", arguments.events_sample.map(|nodes| nodes.to_string())),
+    ];
     let output = arguments.results.output.clone();
     let team = match arguments.division.gather(&plans, &recorded, &output, &mut pipeline.control) {
         Err(_) if pipeline.is_interrupted() => return Ok(Exit::Interrupted),

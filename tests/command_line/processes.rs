@@ -309,7 +309,7 @@ fn processes_that_run_something_else_are_refused_on_both_sides() {
         ("--set network.latency=1ms two-groups.yaml", "the content (checksum) of the scenario two-groups"),
         ("long.yaml", "the scenario: two-groups and long"),
         ("two-groups.yaml long.yaml", "the number of scenarios: 1 and 2"),
-        ("--record summary two-groups.yaml", "the options for what is recorded"),
+        ("--record summary two-groups.yaml", "--record: none and summary"),
     ];
     for (arguments, difference) in cases {
         let other = start(&place, &format!("run --hosts hosts --process 1 {arguments}"));

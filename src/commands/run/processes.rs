@@ -76,7 +76,7 @@ impl Division {
     pub fn gather(
         &self,
         plans: &[(PathBuf, Plan)],
-        options: &impl Debug,
+        options: &[(&str, Option<String>)],
         output: &Path,
         control: &mut Control,
     ) -> Result<Option<Team>, Failure> {
@@ -254,7 +254,7 @@ impl Drop for Started {
 fn facts(
     count: usize,
     plans: &[(PathBuf, Plan)],
-    options: &impl Debug,
+    options: &[(&str, Option<String>)],
     has_hosts: bool,
 ) -> io::Result<Vec<Fact>> {
     let fact = |name: &str, value: String| (name.to_owned(), value);
@@ -267,12 +267,15 @@ fn facts(
     });
     facts.push(fact("the number of processes", count.to_string()));
     facts.push(fact("the number of scenarios", plans.len().to_string()));
-    facts.push(fact("the options for what is recorded", format!("{options:?}")));
+    facts.extend(
+        options.iter().map(|(name, value)| fact(name, value.as_deref().unwrap_or("none").to_owned())),
+    );
     for (_, plan) in plans {
         let of = |what: &str| format!("{what} of the scenario {}", plan.name);
         facts.push(fact("the scenario", plan.name.clone()));
         facts.push((of("the seed"), plan.run.seed.to_string()));
         facts.push((of("the strategy"), plan.bidding.strategy.clone()));
+        facts.push((of("the number of runs"), plan.run.repeat.to_string()));
         // The scenario may be in another folder on each machine.
         facts.push((of("the content (checksum)"), checksum(&Plan { files: Vec::new(), ..plan.clone() })));
     }

@@ -1,6 +1,7 @@
 //! What became of a request, on the screen of a run: stitching, agreement, cost and times.
 
 use huddle_sim::model::{Enforce, Instance, RequestId};
+use huddle_sim::outcome::Verdict;
 use huddle_sim::record::{CycleSummary, RequestSummary, Summary};
 use huddle_sim::recorder::SavedRun;
 use huddle_sim::results::explanation::rule_out;
@@ -25,9 +26,13 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
     let SavedRun { summary, problem, .. } = run;
     rows.add("stitched", stitched(problem, request));
     let component = run.lowest.and_then(|node| problem.container.component_of(node));
-    let is_cut_short = request.decision_budget_exhausted || request.retention_capped;
+    let at_limit = request.decision_budget_exhausted || request.retention_capped;
+    let cut_short = match summary.verdict == Verdict::Converged.name() {
+        true => at_limit.then_some("the search ended at a limit"),
+        false => Some("the nodes had not agreed when the run ended"),
+    };
     let unstitched = request.unstitched.iter().map(|name| {
-        let why = problem.request.find(name).map(|id| why_unstitched(problem, id, component, is_cut_short));
+        let why = problem.request.find(name).map(|id| why_unstitched(problem, id, component, cut_short));
         why.map_or(printable(name), |why| format!("{}: {}", styled_name(STRONG, name), printable(&why)))
     });
     rows.add("unstitched", first_rows(unstitched));
@@ -94,12 +99,12 @@ fn stitched(problem: &Instance, RequestSummary { stitching, .. }: &RequestSummar
 }
 
 /// How many container nodes could hold a request node, and what rules out the others. `component` is that of the container
-/// whose stitching lacks it. If a limit has cut the search short, conditions need not be the reason.
+/// whose stitching lacks it. If something has cut the search short, conditions need not be the reason.
 fn why_unstitched(
     problem: &Instance,
     request: RequestId,
     component: Option<usize>,
-    is_cut_short: bool,
+    cut_short: Option<&str>,
 ) -> String {
     let container = &problem.container;
     let nodes = container.components().iter().flatten().copied();
@@ -125,9 +130,9 @@ fn why_unstitched(
     let limits = [("`capacity`", problem.capacity.is_some()), ("`resources`", has_demand)];
     let limits = limits.into_iter().filter(|(_, applies)| *applies).map(|(key, _)| key.to_owned());
     let why = match binding.dedup().chain(limits).collect_vec().as_slice() {
-        _ if is_cut_short => "; the search ended at a limit".to_owned(),
+        _ if let Some(reason) = cut_short => format!("; {reason}"),
         [] => ", but none took it".to_owned(),
-        conditions => format!(", but not together with others: {}", list(conditions)),
+        conditions => format!(", but none took it together with others under {}", list(conditions)),
     };
     format!("{} could hold it alone{why}", nodes(&bidders))
 }
@@ -190,7 +195,12 @@ conditions:
     fn why(request: &str, is_cut_short: bool) -> String {
         let specs = Registry::default().specs();
         let plan = load_text(TWO_ISLANDS, "a.yaml".as_ref(), &Overrides::default(), &specs).unwrap();
-        why_unstitched(&plan.instance, plan.instance.request.find(request).unwrap(), Some(0), is_cut_short)
+        why_unstitched(
+            &plan.instance,
+            plan.instance.request.find(request).unwrap(),
+            Some(0),
+            is_cut_short.then_some("the search ended at a limit"),
+        )
     }
 
     #[test]
@@ -211,7 +221,7 @@ conditions:
     #[test]
     fn conditions_with_other_request_nodes_are_named() {
         let named =
-            "2 container nodes could hold it alone, but not together with others: `diff` and `share group`";
+            "2 container nodes could hold it alone, but none took it together with others under `diff` and `share group`";
         assert_eq!(why("x", false), named);
         assert_eq!(why("x", true), "2 container nodes could hold it alone; the search ended at a limit");
     }
