@@ -52,9 +52,7 @@ pub fn write_new(path: &Path, text: &str, force: bool) -> Result<(), Failure> {
     }
     let created = temporary(path, text.as_bytes(), None).and_then(|file| Ok(file.persist_noclobber(path)?));
     created.map(drop).map_err(|error| match error.kind() {
-        io::ErrorKind::AlreadyExists if path.symlink_metadata().is_ok() => {
-            Failure::Input(format!("{} already exists", path.display()))
-        }
+        io::ErrorKind::AlreadyExists => Failure::Input(format!("{} already exists", path.display())),
         _ => Failure::cannot("write", path, &error),
     })
 }
@@ -97,6 +95,9 @@ fn swap(path: &Path, contents: &[u8], old: &Metadata) -> io::Result<()> {
 /// allows, the owner of the `old` file; without one, those of any new file.
 fn temporary(path: &Path, contents: &[u8], old: Option<&Metadata>) -> io::Result<NamedTempFile> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    if folder.is_file() {
+        return Err(io::Error::new(io::ErrorKind::NotADirectory, format!("{} is a file", folder.display())));
+    }
     fs::create_dir_all(folder)?;
     let mut builder = Builder::new();
     #[cfg(unix)]

@@ -220,8 +220,7 @@ conditions:
 
     #[test]
     fn conditions_with_other_request_nodes_are_named() {
-        let named =
-            "2 container nodes could hold it alone, but none took it together with others under `diff` and `share group`";
+        let named = "2 container nodes could hold it alone, but none took it together with others under `diff` and `share group`";
         assert_eq!(why("x", false), named);
         assert_eq!(why("x", true), "2 container nodes could hold it alone; the search ended at a limit");
     }
