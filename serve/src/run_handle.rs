@@ -217,6 +217,7 @@ fn describe(id: &str, plan: &Plan) -> Json {
         "requests_total": request.len(),
         "can_be_paused": plan.run.runtime == RuntimeKind::Virtual,
         "has_jobs": plan.workload().is_some(),
+        "has_frameworks": !plan.frameworks().is_empty(),
         "only_moves": only_moves(plan),
         "notices": plan.notices,
     })

@@ -145,6 +145,7 @@ pub fn describe(summary: &Summary) -> Json {
             "lost": jobs.counts.lost,
             "waiting": jobs.counts.waiting,
             "allocated": Vec::from_iter(&jobs.allocated),
+            "has_frameworks": !jobs.frameworks.is_empty(),
         }),
     };
     run["scenario"] = json!(summary.scenario);

@@ -67,6 +67,13 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
         let in_use = (running as f64 / 200.0 * 1e3).round() / 10.0;
         assert_eq!(told[0], (format!("{in_use} %"), "of all cpu in use".to_owned()), "at {share}");
         assert_eq!(told[1].0, refused.to_string(), "at {share}: {told:?}");
+        let (details, arrived) = (tab.text("#inspector"), jobs.iter().filter(|job| job.0 <= at).count());
+        for (name, count) in [("arrived", arrived), ("running", running), ("refused", refused)] {
+            assert!(
+                count == 0 || details.contains(&format!("jobs {name}\n{count}\n")),
+                "at {share}: {details}"
+            );
+        }
         let map = tab.value(TOLD);
         assert!(map.as_str().is_some_and(|map| map.contains(&format!("{in_use} % of cpu in use"))), "{map}");
     }

@@ -53,6 +53,9 @@ fn the_flame_graph_shows_what_is_selected_in_the_heat_map() {
     assert_eq!(told(&mut tab), "late</script>%{x} · 5 samples, 50 %");
     tab.press("Enter");
     assert!(!bars(&mut tab).contains("early"), "the bar fills the width");
+    tab.value("document.querySelector('#profile .flames').dispatchEvent(new MouseEvent('dblclick'))");
+    assert!(bars(&mut tab).contains("early"), "a double-click zooms out");
+    tab.press("Enter");
     tab.press("Escape");
     tab.click("#profile input[type=search]");
     tab.press("l");

@@ -127,13 +127,14 @@ fn are_fit_live(names: &[impl Display]) {
         let run = serving.start(&json!({"scenario": file, "paused": true}));
         let mut tab = browser.watched(&format!("http://{}/live?run={run}", serving.host), WATCH);
         tab.wait_until("document.getElementById('phase')?.textContent !== ''");
+        tab.wait_until("document.getElementById('stop').checkVisibility()");
         for _ in 0..STEPS {
             serving.command(&run, "step");
             sleep(Duration::from_millis(20));
         }
         // If entities only move, the report takes the place of this page.
         tab.wait_until(
-            "document.readyState === 'complete' && !(location.pathname === '/live' && document.getElementById('replay').hidden)",
+            "document.readyState === 'complete' && !(location.pathname === '/live' && document.getElementById('stage').hidden)",
         );
         is_fit(&mut tab, &format!("{name}-live"));
     }

@@ -148,7 +148,7 @@ byId("verdict").id = "description";
 document.querySelector(".skip").href = "#replay";
 for (const part of [byId("result"), ...document.querySelectorAll("#replay-tools > button, #replay-tools label:first-of-type")]) part.hidden = true;
 if (RUN.about.only_moves) {
-  for (const part of [byId("replay"), byId("charts").closest("section")]) part.hidden = true;
+  for (const part of [...["numbers", "choices", "stage"].map(byId), document.querySelector("#replay > details"), byId("charts").closest("section")]) part.hidden = true;
   Object.assign(VIEWER, { begin() {}, band() {}, paint: null, numbers: () => [], told: () => "" });
 }
 if (RUN.about.has_jobs && !RUN.about.only_moves) {

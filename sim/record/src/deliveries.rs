@@ -43,9 +43,10 @@ impl<'a> Deliveries<'a> {
 /// What a message is about.
 fn topic(row: &EventRow, graph: Option<&GraphRecord>) -> String {
     match (row.request, graph.map(|graph| &graph.request[..])) {
+        // A run of jobs has no request.
+        (None, Some([])) => "no single job".to_owned(),
         (None, _) if row.message == Some(MessageKind::Receipt) => "no request node".to_owned(),
         (None, _) => "several request nodes".to_owned(),
-        // A run of jobs has no request.
         (Some(job), Some([])) => format!("job {job}"),
         (Some(node), Some(request)) if (node as usize) < request.len() => request[node as usize].name.clone(),
         (Some(node), _) => format!("request node {node}"),

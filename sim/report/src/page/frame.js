@@ -58,13 +58,15 @@ function inspect(time) {
 function paint() {
   const canvas = byId("map"), place = canvas.getBoundingClientRect(), { time } = CLOCK;
   const isSeen = !CLOCK.playing || isPrinted() || (place.bottom > -50 && place.top < window.innerHeight + 50);
-  if (isSeen && VIEWER.paint) VIEWER.paint(canvas, time, rate() * PULSE_SECONDS);
-  showNumbers(VIEWER.numbers(time));
-  inspect(time);
+  // In a comparison, the other run may go on for longer.
+  const own = PANE.isOne ? Math.min(time, RUN.end) : time;
+  if (isSeen && VIEWER.paint) VIEWER.paint(canvas, own, rate() * PULSE_SECONDS);
+  showNumbers(VIEWER.numbers(own));
+  inspect(own);
   byId("time").value = Math.round((time / AXIS.end) * 1e6);
   byId("time").setAttribute("aria-valuetext", momentText(time));
   byId("clock").textContent = `${momentText(time)} of ${momentText(AXIS.end)}`;
-  if (!CLOCK.playing && VIEWER.told) canvas.setAttribute("aria-label", VIEWER.told(time));
+  if (!CLOCK.playing && VIEWER.told) canvas.setAttribute("aria-label", VIEWER.told(own));
   moveCursors(Math.min(time, RUN.end));
   tellComparison(time);
 }

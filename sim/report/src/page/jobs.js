@@ -1,7 +1,7 @@
 // What the page of a run of jobs shows: its numbers, what became of each job and why, and its charts.
 
 /** In a run with frameworks, the jobs of the cluster are their hosts. */
-const FRAMEWORKS = Object.entries(SUMMARY.frameworks ?? {}), JOB = FRAMEWORKS.length > 0 ? "host" : "job";
+const FRAMEWORKS = Object.entries(SUMMARY.frameworks ?? {}), JOB = FRAMEWORKS.length > 0 || RUN.about?.has_frameworks ? "host" : "job";
 const COURSE = RUN.course;
 const LINES = ["line1", "line2", "line3", "line4", "line5", "line6"];
 const OUTAGES = STAGE.news.filter(({ is_loss: isLoss }) => isLoss);
@@ -9,6 +9,7 @@ const STATES = RUN.states, stateOf = (job) => STATES[JOBS[job][3]];
 const IS_REFUSED = STATES.map((state) => state.startsWith("refused"));
 /** The refused jobs, by time of arrival. */
 const REFUSED = JOBS.flatMap(([, , , state], job) => (IS_REFUSED[state] ? [job] : [])), REFUSED_AT = REFUSED.map((job) => JOBS[job][2]);
+const ARRIVED_AT = JOBS.map(([, , arrives]) => arrives);
 const refusedAt = (job) => RUN.replay.refused_at[job] ?? JOBS[job][2];
 const MOST_LISTED = 12;
 
@@ -30,6 +31,12 @@ function outagesAt(time) {
   if (RUN.isLive) return COURSE.outages?.[sampleAt(time)] ?? 0;
   const { interrupted = 0, events = [] } = SUMMARY.disturbed ?? {};
   return interrupted - sumOf(events.filter((event) => event.at_ms * 1e3 > time).map((event) => event.interrupted));
+}
+
+/** How many jobs have arrived, run, wait and were refused. Where all jobs are listed, only those that wait come from the last sample. */
+function countsAt(time) {
+  const sampled = Object.fromEntries(["arrived", "running", "waiting", "refused"].map((name) => [name, COURSE[name][sampleAt(time)] ?? 0]));
+  return JOBS.length === 0 ? sampled : { ...sampled, arrived: upTo(ARRIVED_AT, time), running: sceneAt(time).running, refused: upTo(REFUSED_AT, time) };
 }
 
 /** The share of a resource that jobs hold. Live, the map only knows it roughly. */
@@ -75,23 +82,22 @@ function frameworkNumbers(time) {
 
 function jobNumbers(time) {
   if (FRAMEWORKS.length > 0) return frameworkNumbers(time);
-  const scene = sceneAt(time), main = RESOURCES[MAP.resource], sample = sampleAt(time), arrived = COURSE.arrived[sample] ?? 0;
-  const running = JOBS.length > 0 ? scene.running : COURSE.running[sample] ?? 0, waiting = COURSE.waiting[sample] ?? 0;
+  const scene = sceneAt(time), main = RESOURCES[MAP.resource], sample = sampleAt(time), { arrived, running, waiting, refused } = countsAt(time);
   const isOver = SUMMARY.jobs.finished > 0 && time >= RUN.end, mean = SUMMARY.allocated[main];
   const inUse = [percent(shareAt(time, MAP.resource)), `of all ${main} in use${isOver ? `; ${percent(mean)} on average over the run` : ""}`];
   if (OUTAGES.length > 0) {
     const lost = outagesAt(time), again = MOVES.filter(({ at }) => at <= time), longest = Math.max(0, ...again.map(({ lost: since, at }) => at - since));
     const how = again.length === 0 || MOVES.length < lost ? "" : `; ${again.length === lost ? "all" : trimmed(again.length)} ran again${longest > 0 ? ` within ${timeText(longest)}` : " at once"}`;
     const twice = COURSE.twice[sample] ?? 0, more = [[twice, "twice"], [waiting, "wait"]].filter(([count]) => count > 0).map(([count, what]) => `, ${trimmed(count)} ${what}`);
-    return [[`${trimmed(running)}`, `of ${counted(arrived, "job")} run${more.join("")}`], [trimmed(lost), `${lost === 1 ? "time" : "times"} a job lost its node${how}`], inUse];
+    return [[`${trimmed(running)}`, `of ${counted(arrived, JOB)} run${more.join("")}`], [trimmed(lost), `${lost === 1 ? "time" : "times"} a ${JOB} lost its node${how}`], inUse];
   }
-  const refused = JOBS.length > 0 ? upTo(REFUSED_AT, time) : COURSE.refused[sample] ?? 0, first = REFUSED_AT[0];
+  const first = REFUSED_AT[0];
   const there = scene.has.map((amounts, tile) => (scene.states[tile] === "d" ? 0 : amounts[MAP.resource]));
   const unused = isDivided() ? wholeUnits(scene) : sumOf(there.filter((_, tile) => scene.used[MAP.resource][tile] < 1e-9));
   const splinters = JOBS.length + LEVELS.length === 0 || !isSeen(time) ? "free" : `free, ${unused < 1e-6 ? "none" : rounded(unused)} of it ${isDivided() ? "as whole units" : "on empty nodes"}`;
   return [
     inUse,
-    [trimmed(refused), `of ${counted(arrived, "job")} refused${refused > 0 && first !== undefined ? `, from ${timeText(first)} on` : ""}${waiting > 0 ? `; ${trimmed(waiting)} wait` : ""}`],
+    [trimmed(refused), `of ${counted(arrived, JOB)} refused${refused > 0 && first !== undefined ? `, from ${timeText(first)} on` : ""}${waiting > 0 ? `; ${trimmed(waiting)} wait` : ""}`],
     [rounded(Number((sumOf(there) - shareAt(time, MAP.resource) * TOTALS[MAP.resource]).toFixed(6))), `${main} ${splinters}`],
   ];
 }
@@ -114,7 +120,7 @@ function jobBand(frame) {
     fillBox(context, [0, bottom - 21, width, 1], COLORS.grid);
     context.fillStyle = RUN.palette[5];
     for (let left = EDGE; left < width - EDGE; left += 3) {
-      const time = (pixel) => ((pixel - EDGE) / (width - 2 * EDGE)) * AXIS.end, [from, to] = [left, left + 3].map((pixel) => upTo(at, time(pixel)) - 1);
+      const time = (pixel) => ((pixel - EDGE) / (width - 2 * EDGE)) * AXIS.end, [from, to] = [left, left + 3].map((pixel) => (pixel === EDGE ? -1 : upTo(at, time(pixel)) - 1));
       const count = (values) => (values[to] ?? 0) - (from < 0 ? 0 : values[from]), share = count(refused) / Math.max(count(arrived), 1);
       if (share > 0) context.fillRect(left, bottom - Math.max(1.5, 19 * Math.min(share, 1)), 2.4, Math.max(1.5, 19 * Math.min(share, 1)));
     }
@@ -230,7 +236,7 @@ const movesTable = (moves, all, time) => table(["#job", "from", "to", "#after"],
 
 function inspectAll(time) {
   const parts = [element("h3", `At ${momentText(time)}`)];
-  const sample = sampleAt(time), counts = ["arrived", "running", "waiting", "refused"].map((name) => [`${JOB}s ${name}`, COURSE[name][sample] ?? 0]);
+  const counts = Object.entries(countsAt(time)).map(([name, count]) => [`${JOB}s ${name}`, count]);
   if (hasJobs && FRAMEWORKS.length === 0) parts.push(facts(counts.filter(([, count]) => count > 0).map(([name, count]) => [name, trimmed(count)])));
   for (const [name] of FRAMEWORKS) {
     const course = RUN.frameworks[name], moment = Math.max(0, upTo(course.at, time) - 1), now = (key) => trimmed(course[key][moment] ?? 0), ratio = course.ratio[moment] ?? null;
@@ -354,7 +360,7 @@ const VIEWER = {
   choices: () => [["Nodes", "n", STAGE.names]],
   change: "Event",
   changes: () => STAGE.news.map(({ at }) => at),
-  moments: () => (VIEWER.all ??= [...new Set([0, ...STAYS.flatMap(({ from, to }) => [from, Math.min(to, AXIS.end)]), ...JOBS.map(([, , arrives]) => arrives), ...COURSE.at, AXIS.end])].sort((one, other) => one - other)),
+  moments: () => (VIEWER.all ??= [...new Set([0, ...STAYS.flatMap(({ from, to }) => [from, Math.min(to, AXIS.end)]), ...ARRIVED_AT, ...COURSE.at, AXIS.end])].sort((one, other) => one - other)),
   link(kind, name) {
     const found = kind === "node" ? STAGE.names.indexOf(name) : kind === "job" && JOBS[Number(name)] ? Number(name) : -1;
     lookAt(found < 0 ? null : { [kind]: found });

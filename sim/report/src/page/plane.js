@@ -209,13 +209,19 @@ if (PLANE && SUMMARY.jobs.arrived === 0) {
 } else if (PLANE) {
   // Jobs and entities have a map each.
   const tiles = { ...VIEWER }, maps = [["tiles", "how full nodes are"], ["plane", `where ${SOME} are`]];
+  const link = (VIEWER.link = (kind, name) => {
+    const choice = byId("map-of"), map = { entity: "plane", job: "tiles" }[kind] ?? choice.value;
+    if (map !== choice.value) Object.assign(choice, { value: map }).dispatchEvent(new Event("change"));
+    return (map === "tiles" ? tiles : PLANE_VIEWER).link(kind, name);
+  });
   VIEWER.begin = () => {
     tiles.begin();
     PLANE_VIEWER.begin();
     addChoice("map-of", "Map:", maps, "tiles", (name) => {
       Object.assign(GROUND, { width: 0 });
       Object.assign(MAP, { key: "" });
-      Object.assign(VIEWER, name === "tiles" ? tiles : PLANE_VIEWER, { begin: tiles.begin });
+      Object.assign(INSPECTED, { key: "" });
+      Object.assign(VIEWER, name === "tiles" ? tiles : PLANE_VIEWER, { begin: tiles.begin, link });
       fillLook();
       lookAt(null);
       repaint();

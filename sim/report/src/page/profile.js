@@ -175,7 +175,9 @@ function selectCells(view, one, other) {
 const selectAll = (view) => selectCells(view, view.columns * CELLS - 1, 0);
 
 function rangeText({ from, until, columns }) {
-  return from === 0 && until === columns * CELLS ? "in all" : `from ${timeText(cellTime(from))} to ${timeText(cellTime(until))}`;
+  // So many digits tell the ends apart.
+  const digits = Math.max(3, Math.ceil(Math.log10(until / (until - from))) + 1), text = (cell) => timeText(cellTime(cell), cellTime(cell), digits);
+  return from === 0 && until === columns * CELLS ? "in all" : `from ${text(from)} to ${text(until)}`;
 }
 
 function bindHeat(view) {
@@ -347,6 +349,7 @@ function bindFlames() {
     const bar = barAt(event);
     if (bar) zoomInto(bar.stack);
   });
+  area.addEventListener("dblclick", () => zoomInto(0));
   const near = (step) => {
     const row = FLAME.bars.filter(({ stack }) => tree.depths[stack] === tree.depths[FLAME.focus]);
     return row[row.findIndex(({ stack }) => stack === FLAME.focus) + step];
