@@ -900,6 +900,13 @@ fn pods_of_which_none_is_ready_stop_an_upgrade_unless_their_budget_lets_them_go(
 }
 
 #[test]
+fn a_manifest_without_replicas_does_not_loosen_a_budget() {
+    let mut cluster = one_on_each_node();
+    cluster.items[3]["spec"]["replicas"] = Value::Null;
+    assert_eq!(ask_about(cluster, &budget_of_web("maxUnavailable: 0"), "upgrade").1, Some(1));
+}
+
+#[test]
 fn rules_that_compare_revisions_tell_stateful_sets_apart() {
     let term = "{labelSelector: {matchLabels: {app: db}}, topologyKey: pool, matchLabelKeys: [controller-revision-hash]}";
     let apart = format!(

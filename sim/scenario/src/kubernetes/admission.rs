@@ -13,9 +13,8 @@ use super::quantity::Amounts;
 /// The label that tells the revisions of a Deployment apart.
 pub(super) const HASH: &str = "pod-template-hash";
 
-/// The kinds of controllers whose pods get a label for their revision, and that label.
-pub(super) const REVISIONS: [(&str, &str); 2] =
-    [("Deployment", HASH), ("StatefulSet", "controller-revision-hash")];
+/// The same for a StatefulSet.
+pub(super) const REVISION: &str = "controller-revision-hash";
 
 const OS: &str = "kubernetes.io/os";
 
@@ -34,8 +33,12 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         controller.spec.volume_claim_templates.iter_mut().for_each(|claim| claim.status.phase.clear());
         let template = &mut controller.spec.template;
         (template.metadata.namespace, template.place) = (Some(namespace.clone()), controller.place.clone());
-        if let Some((_, label)) = REVISIONS.into_iter().find(|(revised, _)| revised == kind) {
-            template.metadata.labels.entry(label.to_owned()).or_insert_with(|| format!("template of {name}"));
+        let revision = || controller.status.update_revision.clone().unwrap_or(format!("template of {name}"));
+        if kind == "Deployment" {
+            template.metadata.labels.entry(HASH.to_owned()).or_insert_with(revision);
+        }
+        if kind == "StatefulSet" && template.spec.label_keys().any(|key| key == REVISION) {
+            template.metadata.labels.insert(REVISION.to_owned(), revision());
         }
         if kind == "Job" {
             template.metadata.labels.extend(JOB_NAMES.map(|label| (label.to_owned(), name.clone())));

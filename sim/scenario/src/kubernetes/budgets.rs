@@ -4,7 +4,7 @@
 
 use itertools::Itertools;
 
-use super::admission::HASH;
+use super::admission::{HASH, REVISION};
 use super::kinds::{Kind, SPLIT};
 use super::object::{Budget, Object, Plain, Pod, Selector, Share, is_not_ready};
 use super::objects::{Objects, identity};
@@ -50,7 +50,11 @@ pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<Stri
                 "{place}: the budget {name} {covers}; where pods take the room of others, each kind alone can spare {spare}"
             ));
         }
-        let is_unhealthy = |pod: &&Pod| pod.status.phase == "Running" && is_not_ready(&pod.status.conditions);
+        let is_unhealthy = |pod: &&Pod| {
+            pod.status.phase == "Running"
+                && pod.metadata.deletion_timestamp.is_none()
+                && is_not_ready(&pod.status.conditions)
+        };
         let keeps_unhealthy =
             spec.unhealthy_pod_eviction_policy != "AlwaysAllow" && selected.iter().any(is_unhealthy);
         for kind in covered {
@@ -64,8 +68,9 @@ pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<Stri
 
 /// Whether a selector matches the pods of an owner. Only the pods themselves know the hash of their template.
 fn covers(selector: &Selector, owner: &Owner, objects: &Objects) -> bool {
-    if selector.labels().any(|(label, _)| label == HASH) && !owner.pods.is_empty() {
-        let mut pods = owner.pods.iter().map(|name| &objects.pods[&identity("Pod", &owner.namespace, name)]);
+    if selector.labels().any(|(label, _)| label == HASH || label == REVISION) && !owner.pods.is_empty() {
+        let mut pods =
+            owner.pods.iter().filter_map(|name| objects.pods.get(&identity("Pod", &owner.namespace, name)));
         return pods.any(|pod| selector.matches(&pod.metadata.labels));
     }
     let is_idle = owner.kind == "cronjob" && owner.pods.is_empty();

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use itertools::{Itertools, chain};
 
 use super::Interest;
-use super::admission::REVISIONS;
+use super::admission::{HASH, REVISION};
 use super::budgets;
 use super::cluster::{Cluster, Node};
 use super::object::{Controller, Object, PORT, Pod, PodSpec, Taint, is_not_ready};
@@ -124,7 +124,9 @@ pub(super) fn gather<'o>(
             .map_or(wanted, |(least, most)| wanted.clamp(*least, *most));
         let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name));
         let replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
-        let scale = if family.controller.is_some() || kind == "Pod" { wanted } else { family.pods.len() };
+        // A manifest without `replicas` leaves the number as it is.
+        let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
+        let scale = if is_given || kind == "Pod" { wanted } else { wanted.max(family.pods.len()) };
         let made = kinds_of(&family, owner, (number, scale), replicas, &selected);
         notices.extend(differences(&family, owner, wanted, &made, &selected));
         kinds.extend(made);
@@ -394,10 +396,7 @@ fn differences(
         requests.iter().any(|(resource, amount)| own.get(resource) < Some(amount))
     };
     let spec = &family.model().spec;
-    let terms = spec.pod_terms().flat_map(|term| chain(&term.match_label_keys, &term.mismatch_label_keys));
-    let keys = terms.chain(spec.topology_spread_constraints.iter().flat_map(|it| &it.match_label_keys));
-    let keys = keys.map(String::as_str).collect_vec();
-    let tells_revisions = REVISIONS.iter().any(|(_, label)| keys.contains(label));
+    let tells_revisions = spec.label_keys().any(|key| key == HASH || key == REVISION);
     let chooses_others = |Object { metadata, spec: own, .. }: &&Pod| {
         metadata.creation_timestamp.is_some()
             && (own.node_selector != spec.node_selector
@@ -422,7 +421,7 @@ fn differences(
         (kind == "StatefulSet" && wanted > pods && names_pods).then(|| {
             format!("pods of {name} that are not made yet have no labels with their names or numbers here, so rules that select by these miss them")
         }),
-        (is_controlled && POD_NAMES.iter().any(|label| keys.contains(label))).then(|| {
+        (is_controlled && spec.label_keys().any(|key| POD_NAMES.contains(&key))).then(|| {
             format!("the rules of {name} compare the names or numbers of pods; here, they hold for pods with any name or number, so other pods may wait")
         }),
         (family.has_outdated_pods(kind) && tells_revisions).then(|| {

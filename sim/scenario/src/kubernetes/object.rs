@@ -164,6 +164,7 @@ objects! {
         conditions: Vec<StatusCondition>,
         succeeded: usize,
         failed: usize,
+        update_revision: Option<String>,
         #[serde(alias = "updatedNumberScheduled")] updated_replicas: usize,
     }
     CronJob { suspend: bool, job_template: Controller }
@@ -406,6 +407,15 @@ impl PodSpec {
         [pod_affinity, pod_anti_affinity].into_iter().flat_map(|Terms { required, preferred }| {
             required.iter().chain(preferred.iter().map(|term| &term.pod_affinity_term))
         })
+    }
+
+    /// The labels that its rules compare with its own.
+    pub fn label_keys(&self) -> impl Iterator<Item = &str> {
+        let terms =
+            self.pod_terms().flat_map(|term| term.match_label_keys.iter().chain(&term.mismatch_label_keys));
+        terms
+            .chain(self.topology_spread_constraints.iter().flat_map(|it| &it.match_label_keys))
+            .map(String::as_str)
     }
 
     /// The labels of nodes that its rules ask for.

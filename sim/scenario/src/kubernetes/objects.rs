@@ -8,7 +8,7 @@ use itertools::{Itertools, chain};
 use serde::de::IgnoredAny;
 
 use super::Source;
-use super::admission::REVISIONS;
+use super::admission::HASH;
 use super::document::{self, Document, Head, Mismatch};
 use super::kinds::wanted;
 use super::object::*;
@@ -183,10 +183,9 @@ impl Objects {
             self.budgets.values().map(|budget| &budget.spec.selector),
         );
         let mut all: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-        for (key, values) in selectors.flatten().flat_map(Selector::labels) {
+        for (key, values) in selectors.flatten().flat_map(Selector::labels).filter(|(key, _)| *key != HASH) {
             all.entry(key).or_default().extend(values);
         }
-        all.retain(|key, _| REVISIONS.iter().all(|(_, label)| key != label));
         all
     }
 
