@@ -33,10 +33,16 @@ function outagesAt(time) {
   return interrupted - sumOf(events.filter((event) => event.at_ms * 1e3 > time).map((event) => event.interrupted));
 }
 
-/** How many jobs have arrived, run, wait and were refused. Where all jobs are listed, only those that wait come from the last sample. */
+/** How many jobs have arrived, run, wait and were refused. Large and live runs only know that of the last sample. */
 function countsAt(time) {
-  const sampled = Object.fromEntries(["arrived", "running", "waiting", "refused"].map((name) => [name, COURSE[name][sampleAt(time)] ?? 0]));
-  return JOBS.length === 0 ? sampled : { ...sampled, arrived: upTo(ARRIVED_AT, time), running: sceneAt(time).running, refused: upTo(REFUSED_AT, time) };
+  if (JOBS.length === 0) return Object.fromEntries(["arrived", "running", "waiting", "refused"].map((name) => [name, COURSE[name][sampleAt(time)] ?? 0]));
+  const counts = { arrived: upTo(ARRIVED_AT, time), running: 0, waiting: 0, refused: upTo(REFUSED_AT, time) };
+  for (let job = 0; job < counts.arrived; job++) {
+    const stays = JOBS[job][4];
+    if (stays.some(([from, to]) => from <= time && (to ?? Infinity) > time)) counts.running++;
+    else if (stays.some(([from]) => from > time) || stateOf(job) === "waiting") counts.waiting++;
+  }
+  return counts;
 }
 
 /** The share of a resource that jobs hold. Live, the map only knows it roughly. */

@@ -47,7 +47,7 @@ function sceneAt(time) {
     if (at > time) break;
     [states[tile], has[tile]] = [state, amounts];
   }
-  const scene = { key, time, states, has, used, running: 0, parts: HAS_KINDS && JOBS.length > 0 ? STAGE.kinds.map(() => new Float64Array(TILES)) : null, units: CAN_BE_DIVIDED ? new Float64Array(FIRST_UNITS[TILES]) : null, unitKinds: CAN_BE_DIVIDED ? new Uint16Array(FIRST_UNITS[TILES]) : null, on: IS_FEW ? STAGE.names.map(() => []) : null };
+  const scene = { key, time, states, has, used, parts: HAS_KINDS && JOBS.length > 0 ? STAGE.kinds.map(() => new Float64Array(TILES)) : null, units: CAN_BE_DIVIDED ? new Float64Array(FIRST_UNITS[TILES]) : null, unitKinds: CAN_BE_DIVIDED ? new Uint16Array(FIRST_UNITS[TILES]) : null, on: IS_FEW ? STAGE.names.map(() => []) : null };
   const moment = JOBS.length > 0 ? -1 : LEVELS.findLastIndex(([at]) => at <= time);
   if (moment >= 0) LEVELS[moment][1].forEach((letters, resource) => {
     for (let tile = 0; tile < TILES; tile++) used[resource][tile] = SHARES.get(letters[tile]) * has[tile][resource];
@@ -55,7 +55,6 @@ function sceneAt(time) {
   for (const { job, kind, from, to, places } of STAYS) {
     if (from > time) break;
     if (to <= time) continue;
-    scene.running++;
     const demands = STAGE.kinds[kind][1];
     for (let part = 0; part < places.length; part++) {
       const [tile, units] = places[part], demand = demands[part];
