@@ -14,7 +14,7 @@ use huddle_problem::mobility::Leaders;
 use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::Verdict;
 use huddle_problem::plan::{Nanos, Plan, SECOND};
-use huddle_problem::wording::counted;
+use huddle_problem::wording::{self, counted};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation};
 use huddle_problem::workload::refusal::{Check, Refusal};
 use huddle_problem::workload::{Demand, Rule, WHOLE, Workload};
@@ -152,7 +152,13 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         )
     });
     let unheard = (verdict == Verdict::Completed).then(|| unheard(plan, outcome)).flatten();
-    chain!(cut_short, kept, late, stuck, unheard, unseen_by_clusters(plan)).collect()
+    let limit = plan.run.until.time;
+    let is_time_up = verdict == Verdict::Exhausted && outcome.ended_at >= limit;
+    let time_up = is_time_up.then(|| {
+        let limit = wording::milliseconds(limit as f64 / 1e6);
+        format!("The run stopped at its limit of {limit}. Raise `run.until.time` to see the rest.")
+    });
+    chain!(time_up, cut_short, kept, late, stuck, unheard, unseen_by_clusters(plan)).collect()
 }
 
 /// Says if events set attributes that clusters only read at the start.

@@ -116,12 +116,13 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
             rows.push(styled(WRONG, format!("  no other node for {kinds}: {}", alike[0].why)));
         }
     }
-    if disturbed.events_total > MOST_EVENTS {
-        let [lost, again] = [disturbed.interrupted, disturbed.resumed].map(count);
-        let more = counted((disturbed.events_total - MOST_EVENTS) as u64, "more event");
-        rows.push(format!(
-            "and {more}; in all, {noun}s lost their node {lost} times and ran again {again} times"
-        ));
+    // Lost messages can stop jobs, too.
+    let by_events: u64 = disturbed.events.iter().map(|event| event.interrupted).sum();
+    let more = disturbed.events_total.saturating_sub(MOST_EVENTS) as u64;
+    if more > 0 || disturbed.interrupted > by_events + disturbed.preempted {
+        let [lost, again] = [disturbed.interrupted, disturbed.resumed].map(|times| counted(times, "time"));
+        let more = only_if(more > 0, format!("and {}; ", counted(more, "more event")));
+        rows.push(format!("{more}in all, {noun}s lost their node {lost} and ran again {again}"));
     }
     if disturbed.preempted > 0 {
         rows.push(format!(
