@@ -50,8 +50,17 @@ struct Faults {
     open: FxHashMap<(u32, ContainerId), usize>,
     /// When each node crashed last.
     crashes: FxHashMap<ContainerId, Nanos>,
+    /// When each node stopped last, with or without its memory.
+    stops: FxHashMap<ContainerId, Nanos>,
     /// The moments at which a node returns, and stops again at once.
     relapses: FxHashSet<(ContainerId, Nanos)>,
+}
+
+impl Faults {
+    /// Whether a stop of a node was entered before what the node did at this time. A live node can report late.
+    fn has_stopped_since(&self, node: ContainerId, at: Nanos) -> bool {
+        self.relapses.contains(&(node, at)) || self.stops.get(&node).is_some_and(|stop| *stop > at)
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -110,6 +119,7 @@ impl JobTracker {
             reservations: Vec::new(),
             open: FxHashMap::default(),
             crashes: FxHashMap::default(),
+            stops: FxHashMap::default(),
         });
     }
 
@@ -132,7 +142,7 @@ impl JobTracker {
         match event {
             // The stop was entered first, so nothing would end this reservation.
             JobEvent::Reserved(_)
-                if self.faults.as_ref().is_some_and(|it| it.relapses.contains(&(node, now))) =>
+                if self.faults.as_ref().is_some_and(|it| it.has_stopped_since(node, now)) =>
             {
                 return;
             }
@@ -142,7 +152,7 @@ impl JobTracker {
             // Nodes tell by themselves which room is gone.
             JobEvent::Arrived | JobEvent::Interrupted => return,
             // A node may act in the moment in which it stops.
-            JobEvent::Waits if self.faults.as_ref().is_some_and(|it| it.crashes.get(&node) == Some(&now)) => {
+            JobEvent::Waits if self.faults.as_ref().is_some_and(|it| it.crashes.get(&node) >= Some(&now)) => {
                 return self.forgotten.push((job as u32, node, now));
             }
             JobEvent::Waits => {
@@ -166,6 +176,8 @@ impl JobTracker {
                     _ => self.load.waiting += 1,
                 }
                 self.started(job, places);
+                // Another live node may have reported a later time, but the job ends by the clock of this one.
+                self.jobs[job].started = Some(now);
                 if !self.is_whole(job, &self.jobs[job].places, Nanos::MAX) {
                     // Its holder does not know yet.
                     self.interrupt(job);
@@ -307,6 +319,7 @@ impl JobTracker {
         }
         let since = held.iter().map(|(job, position)| (*job, faults.reservations[*position].from));
         let held: Vec<(u32, Nanos)> = since.collect();
+        faults.stops.insert(node, at);
         if turn == Turn::Crashes {
             faults.crashes.insert(node, at);
             let waiting = self.waiting.extract_if(.., |(_, holder)| *holder == node);

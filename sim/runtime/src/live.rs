@@ -6,7 +6,7 @@
 //!   ╰─────── what it did ───────▶ Log ── entries ──▶      ╰───────▶ tracker
 //! ```
 //!
-//! Messages, timers, starts and faults all reach a node as an `Arrival` in its mailbox. Before anything that a node sends leaves,
+//! Messages reach a node as an `Arrival` in its mailbox, and so do reminders of its start, faults and timers. Before anything that a node sends leaves,
 //! the `Log` enters what the node did. So the log has an order in which every message is sent before it arrives, and it
 //! knows when nothing is left to do.
 //!
@@ -38,7 +38,7 @@ use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Distribution, Latency, Nanos, Plan};
 
 use self::log::Log;
-use self::node::{Arrival, Node};
+use self::node::{Agenda, Arrival, Node, Task};
 use self::recorder::Recorder;
 use crate::control::Control;
 use crate::environment::Environment;
@@ -114,18 +114,20 @@ impl Run {
             .ok()
     }
 
-    /// The starts and faults of the run, and when they happen.
-    fn agenda(&self) -> Vec<(Nanos, ContainerId, Arrival)> {
+    /// The start and the faults of each node.
+    fn agendas(&self) -> Vec<Agenda> {
         let start = |(node, at)| {
             let key = Key { at, receiver: node, sender: node, number: 0 };
-            (at, node, Arrival::Event(Scheduled { key, event: Pending::Start }))
+            (at, node, Task::Event(Scheduled { key, event: Pending::Start }))
         };
-        let faults = self
-            .environment
-            .node_faults()
-            .iter()
-            .map(|fault| (fault.at, fault.node, Arrival::Fault(fault.step)));
-        self.environment.starts().into_iter().map(start).chain(faults).collect()
+        let faults = self.environment.node_faults().iter().map(|it| (it.at, it.node, Task::Fault(it.step)));
+        let mut agendas = Vec::from_iter(self.environment.container().nodes().map(|_| Agenda::new()));
+        // As in simulated time, faults come first at each moment.
+        for (at, node, task) in faults.chain(self.environment.starts().into_iter().map(start)) {
+            let agenda = &mut agendas[node.index()];
+            agenda.insert(agenda.partition_point(|(other, _)| *other <= at), (at, task));
+        }
+        agendas
     }
 }
 
@@ -168,9 +170,10 @@ impl Actors {
     /// An agent that cannot be created ends the run.
     fn begin(&self, arbiters: &[ArbiterHandle]) {
         let (run, container) = (&self.run, self.run.environment.container());
-        let mut actors = Vec::with_capacity(container.len());
-        for node in container.nodes() {
-            let Some(actor) = run.guard(node, || Node::new(run, node)) else { return };
+        let (mut actors, mut reminders) = (Vec::with_capacity(container.len()), Vec::new());
+        for (node, agenda) in container.nodes().zip(run.agendas()) {
+            reminders.extend(agenda.iter().map(|(at, _)| (node, *at)));
+            let Some(actor) = run.guard(node, || Node::new(run, node, agenda)) else { return };
             // Neighbours often have numbers close to each other, and messages within an arbiter are faster.
             let arbiter = node.index() * arbiters.len() / container.len();
             actors.push(Node::start_in_arbiter(&arbiters[arbiter], move |_| actor));
@@ -184,10 +187,10 @@ impl Actors {
         // This ends when the last arbiter has dropped its sender.
         let _ = started.recv();
         let _ = run.actors.set((Instant::now(), actors));
-        let (run, agenda) = (Arc::clone(run), run.agenda());
-        run.log.expect(agenda.len());
+        let run = Arc::clone(run);
+        run.log.expect(reminders.len());
         arbiters[0].spawn_fn(move || {
-            agenda.into_iter().for_each(|(at, node, arrival)| run.send(node, arrival, at));
+            reminders.into_iter().for_each(|(node, at)| run.send(node, Arrival(None), at));
         });
     }
 }

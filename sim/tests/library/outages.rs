@@ -321,6 +321,24 @@ events: [{{at: 200ms, drain: B}}]\nrun: {{runtime: live, until: {{time: 400ms}}}
     assert_eq!(run(&text, 1).0.jobs().counts.refused, 0);
 }
 
+/// A wake-up is about a millisecond late, and several jobs arrive in that time.
+#[test]
+fn a_live_node_takes_exactly_the_jobs_that_arrive_while_it_is_up() {
+    let text = format!(
+        "{}workload: {{jobs: {{j: {{demand: {{cpu: 0.001}}}}}}, arrivals: {{interval: 0.13ms}}, until: {{jobs: 600}}, lifetime: 5ms}}
+events: [{{at: 0ms, crash: A, lasts: 50ms}}]\n",
+        TRIANGLE
+    );
+    let refused = |runtime: &str| {
+        run(&format!("{text}run: {{runtime: {runtime}, until: {{time: 300ms}}}}\n"), 1)
+            .0
+            .jobs()
+            .counts
+            .refused
+    };
+    assert!(refused("virtual") > 0 && refused("live") == refused("virtual"));
+}
+
 #[test]
 fn faults_in_the_moment_of_a_start_or_an_arrival_break_no_property() {
     for strategy in ["contract_net", "{central: {at: A}}"] {

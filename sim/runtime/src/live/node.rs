@@ -1,21 +1,32 @@
 //! A container node as an actor: it handles whatever arrives as it would in simulated time, and sends what that schedules.
+//!
+//! An actor always wakes up a little late. But jobs arrive, nodes fail and leases end at fixed times, and agents rely on their order. So a
+//! node keeps an *agenda* of its start, its faults and the timers of jobs. It handles what is due there first, at the planned time.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use actix::{Actor, Context, Handler, Message};
 use huddle_agent::{AnyStrategy, AnyValue, Strategy};
 use huddle_problem::model::ContainerId;
+use huddle_problem::plan::Nanos;
 
 use super::Run;
 use crate::failure::AgentFailure;
 use crate::faults::{NodeStep, Step};
 use crate::nodes::{Key, Nodes, Pending, Scheduled};
 
-/// What can arrive at a node.
-pub enum Arrival {
+/// What arrives in the mailbox of a node: an event, or else a reminder that something on its agenda is due.
+pub struct Arrival(pub Option<Scheduled<AnyValue>>);
+
+/// What a node has to handle.
+pub enum Task {
     Event(Scheduled<AnyValue>),
     Fault(Step),
 }
+
+/// Tasks with their times, in ascending order.
+pub type Agenda = VecDeque<(Nanos, Task)>;
 
 impl Message for Arrival {
     type Result = ();
@@ -26,46 +37,35 @@ pub struct Node {
     id: ContainerId,
     /// Only this node.
     nodes: Nodes<AnyStrategy>,
+    agenda: Agenda,
 }
 
 impl Node {
-    pub fn new(run: &Arc<Run>, id: ContainerId) -> Self {
+    pub fn new(run: &Arc<Run>, id: ContainerId, agenda: Agenda) -> Self {
         let nodes = Nodes::new(&run.strategy, &run.environment, id.index()..id.index() + 1);
-        Self { run: Arc::clone(run), id, nodes }
+        Self { run: Arc::clone(run), id, nodes, agenda }
     }
-}
 
-impl Actor for Node {
-    type Context = Context<Self>;
-
-    /// Called when the threads of the run end.
-    fn stopped(&mut self, _: &mut Context<Self>) {
-        let Self { run, id, nodes } = self;
-        if let Some(footprint) = run.guard(*id, || run.strategy.footprint(nodes.agent(*id))) {
-            run.log.leave(&footprint);
+    /// Handles all tasks of the agenda that are due.
+    fn catch_up(&mut self, now: Nanos) {
+        while let Some((at, task)) = self.agenda.pop_front_if(|(at, _)| *at <= now) {
+            self.take(task, at, now);
         }
     }
-}
 
-impl Handler<Arrival> for Node {
-    type Result = ();
-
-    fn handle(&mut self, arrival: Arrival, _: &mut Context<Self>) {
+    /// Handles a task as of the time `at`. It is `now` by the clock.
+    fn take(&mut self, task: Task, at: Nanos, now: Nanos) {
         let (run, node, nodes) = (&self.run, self.id, &mut self.nodes);
         if run.log.is_closed() {
             return;
         }
         let Run { strategy, environment, log, .. } = &**run;
-        // A node that started a little late would take the jobs of time 0 for those that came while it was away.
-        let is_first =
-            matches!(&arrival, Arrival::Event(it) if it.key.at == 0 && matches!(it.event, Pending::Start));
-        let at = if is_first && environment.plan.workload().is_some() { 0 } else { run.now() };
         let act = || {
-            match arrival {
-                Arrival::Event(Scheduled { key, event }) => {
+            match task {
+                Task::Event(Scheduled { key, event }) => {
                     nodes.handle(strategy, environment, Scheduled { key: Key { at, ..key }, event });
                 }
-                Arrival::Fault(step) => nodes.apply(strategy, environment, NodeStep { at, node, step }),
+                Task::Fault(step) => nodes.apply(strategy, environment, NodeStep { at, node, step }),
             }
             (!nodes.report.changes.is_empty()).then(|| strategy.snapshot(nodes.agent(node)))
         };
@@ -77,7 +77,39 @@ impl Handler<Arrival> for Node {
         log.enter(report, snapshot, nodes.scheduled.len());
         for scheduled in std::mem::take(&mut nodes.scheduled) {
             let Key { at: due, receiver, .. } = scheduled.key;
-            run.send(receiver, Arrival::Event(scheduled), due - at);
+            // Timers of gossip wait in the mailbox, so that a busy node tells more news at once.
+            if matches!(scheduled.event, Pending::Timer(..)) && environment.plan.workload().is_some() {
+                let position = self.agenda.partition_point(|(other, _)| *other <= due);
+                self.agenda.insert(position, (due, Task::Event(scheduled)));
+                run.send(node, Arrival(None), due.saturating_sub(now));
+            } else {
+                run.send(receiver, Arrival(Some(scheduled)), due - at);
+            }
+        }
+    }
+}
+
+impl Actor for Node {
+    type Context = Context<Self>;
+
+    /// Called when the threads of the run end.
+    fn stopped(&mut self, _: &mut Context<Self>) {
+        let Self { run, id, nodes, .. } = self;
+        if let Some(footprint) = run.guard(*id, || run.strategy.footprint(nodes.agent(*id))) {
+            run.log.leave(&footprint);
+        }
+    }
+}
+
+impl Handler<Arrival> for Node {
+    type Result = ();
+
+    fn handle(&mut self, Arrival(event): Arrival, _: &mut Context<Self>) {
+        let now = self.run.now();
+        self.catch_up(now);
+        if let Some(event) = event {
+            self.take(Task::Event(event), now, now);
+            self.catch_up(now);
         }
     }
 }
