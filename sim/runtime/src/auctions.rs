@@ -91,6 +91,7 @@ pub fn run(
         instance: Arc::clone(&plan.instance),
         links: LinkCounts::new(&plan.instance.container),
         taken: AtomicU32::new(0),
+        numbering: Mutex::default(),
         journal: control.peers().map(|_| Mutex::default()),
     });
     let below = control.unfollowed();
@@ -160,6 +161,8 @@ struct Auctions {
     links: LinkCounts,
     /// How many hosts frameworks have taken so far.
     taken: AtomicU32,
+    /// Locked while a host gets its number and is entered, so that live frameworks enter hosts in the order of their numbers.
+    numbering: Mutex<()>,
     /// What nodes have reported lately, if other processes must hear of it, too.
     journal: Option<Mutex<Vec<Dated>>>,
 }

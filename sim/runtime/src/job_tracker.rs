@@ -176,9 +176,10 @@ impl JobTracker {
                     _ => self.load.waiting += 1,
                 }
                 self.started(job, places);
-                // Another live node may have reported a later time, but the job ends by the clock of this one.
-                self.jobs[job].started = Some(now);
-                if !self.is_whole(job, &self.jobs[job].places, Nanos::MAX) {
+                if self.is_whole(job, &self.jobs[job].places, Nanos::MAX) {
+                    // Another live node may have reported a later time, but the job ends by the clock of this one.
+                    self.jobs[job].started = Some(now);
+                } else {
                     // Its holder does not know yet.
                     self.interrupt(job);
                 }
@@ -354,7 +355,10 @@ impl JobTracker {
                 faults.reservations[position].to = Some(now);
                 let since = faults.reservations[position].from;
                 self.pass_time(now);
+                let known = self.interrupted.len();
                 self.lost_room(job, node, since);
+                // A live node may report late, and give the room to another job at once.
+                self.interrupted.iter_mut().skip(known).for_each(|stay| stay.ended = now.max(stay.started));
             }
             return;
         }
@@ -568,7 +572,9 @@ impl JobTracker {
     /// The outcome.
     pub fn finish(mut self) -> JobsOutcome {
         let ended_at = self.load.at;
-        let reservations = self.settle();
+        let mut reservations = self.settle();
+        // Live nodes do not report in order.
+        reservations.order_by_key(|reservation| reservation.from);
         let course = self.course.rows(&self.load, JobsOutcome::MOST_LOADS);
         let mut jobs = self.jobs;
         jobs.truncate(self.load.arrived as usize);
