@@ -16,7 +16,7 @@
 //! A check with faults has millions of bursts. So local states, bursts and their steps are all kept as numbers, and of bursts that end
 //! alike only one is followed. For a triangle with a loss and a crash, that saves a quarter of the time and more than half of the memory.
 //! Most local states differ only in their inboxes, so what an event does is remembered for the *bare* node, without its inbox. That saves
-//! another fifth.
+//! another seventh of the time.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
