@@ -155,7 +155,7 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     let limit = plan.run.until.time;
     let is_time_up = verdict == Verdict::Exhausted && outcome.ended_at >= limit;
     let time_up = is_time_up.then(|| {
-        let limit = wording::milliseconds(limit as f64 / 1e6);
+        let limit = wording::milliseconds(milliseconds(limit));
         format!("The run stopped at its limit of {limit}. Raise `run.until.time` to see the rest.")
     });
     chain!(time_up, cut_short, kept, late, stuck, unheard, unseen_by_clusters(plan)).collect()

@@ -20,7 +20,7 @@ pub enum Ending {
 }
 
 impl Ending {
-    /// Says so if the limit of messages has ended the run. The summary tells of the time limit.
+    /// Says so if the limit of messages has ended the run. For jobs, the summary adds a notice about the time limit.
     pub fn notice(self, traffic: &Traffic, limits: Limits) -> Option<String> {
         (self == Self::Limit && traffic.delivered >= limits.messages).then(|| {
             let limit = counted(limits.messages, "message");

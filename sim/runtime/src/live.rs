@@ -6,9 +6,9 @@
 //!   ╰─────── what it did ───────▶ Log ── entries ──▶      ╰───────▶ tracker
 //! ```
 //!
-//! Messages reach a node as an `Arrival` in its mailbox, and so do reminders of its start, faults and timers. Before anything that a node sends leaves,
-//! the `Log` enters what the node did. So the log has an order in which every message is sent before it arrives, and it
-//! knows when nothing is left to do.
+//! Messages reach a node as an `Arrival` in its mailbox, and so do reminders of its start, faults and timers. Before anything
+//! that a node sends leaves, the `Log` enters what the node did. So the log has an order in which every message is sent before it
+//! arrives, and it knows when nothing is left to do.
 //!
 //! Time counts nanoseconds from the moment at which all actors were ready. Delays have a resolution of a millisecond.
 //! Latency and processing times are added only if the plan asks for them ([`huddle_problem::plan::Network::injected`]).
@@ -38,7 +38,7 @@ use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{Distribution, Latency, Nanos, Plan};
 
 use self::log::Log;
-use self::node::{Agenda, Arrival, Node, Task};
+use self::node::{Agenda, Arrival, Node, Task, add_task};
 use self::recorder::Recorder;
 use crate::control::Control;
 use crate::environment::Environment;
@@ -124,8 +124,7 @@ impl Run {
         let mut agendas = Vec::from_iter(self.environment.container().nodes().map(|_| Agenda::new()));
         // As in simulated time, faults come first at each moment.
         for (at, node, task) in faults.chain(self.environment.starts().into_iter().map(start)) {
-            let agenda = &mut agendas[node.index()];
-            agenda.insert(agenda.partition_point(|(other, _)| *other <= at), (at, task));
+            add_task(&mut agendas[node.index()], at, task);
         }
         agendas
     }

@@ -81,7 +81,8 @@ impl Seat {
                     let input = match order {
                         Order::GiveBack(host) => JobInput::GiveBack(host),
                         Order::Take => {
-                            let (number, _alone) = (scheduler.number(), auctions.numbering.lock());
+                            let _numbering = auctions.numbering.lock();
+                            let number = scheduler.number();
                             let host =
                                 auctions.taken.fetch_add(1, Ordering::Relaxed) * numbers + number as u32;
                             outside.report(Entry::Taken(number as u32));

@@ -228,8 +228,9 @@ impl<'a> Pool<'a> {
         &self.actions[of.action as usize]
     }
 
-    fn as_move(&mut self, action: Action, after: LocalId) -> Move {
-        Move { action: self.actions.insert_full(action).0 as u32, after }
+    /// The position of an action, which is added if it is new.
+    fn enter_action(&mut self, action: Action) -> u32 {
+        self.actions.insert_full(action).0 as u32
     }
 
     /// Silent steps one by one, and then those of a move.
@@ -279,7 +280,7 @@ impl<'a> Pool<'a> {
         let (sent, _) = local.step(&mut self.agents, kind, 0)?;
         let sent = sent.iter().map(|in_flight| (in_flight.arrival.node, in_flight.id as MessageId)).collect();
         let (steps, faults) = (smallvec![Step { node: local.node, kind }], FaultCount::default().after(kind));
-        Some(self.actions.insert_full(Action { steps, faults, sent }).0 as u32)
+        Some(self.enter_action(Action { steps, faults, sent }))
     }
 
     /// A pending event that is no loss and no crash. It takes at most its own message from the inbox.
@@ -395,6 +396,6 @@ impl<'a> Pool<'a> {
             action
         });
         lost.sent.retain(|(_, other)| *other != message);
-        Some([lost, unacknowledged].map(|action| self.as_move(action, after)))
+        Some([lost, unacknowledged].map(|action| Move { action: self.enter_action(action), after }))
     }
 }

@@ -28,6 +28,11 @@ pub enum Task {
 /// Tasks with their times, in ascending order.
 pub type Agenda = VecDeque<(Nanos, Task)>;
 
+/// Adds a task to an agenda, after all that are due at the same time.
+pub fn add_task(agenda: &mut Agenda, at: Nanos, task: Task) {
+    agenda.insert(agenda.partition_point(|(other, _)| *other <= at), (at, task));
+}
+
 impl Message for Arrival {
     type Result = ();
 }
@@ -79,8 +84,7 @@ impl Node {
             let Key { at: due, receiver, .. } = scheduled.key;
             // Timers of gossip wait in the mailbox, so that a busy node tells more news at once.
             if matches!(scheduled.event, Pending::Timer(..)) && environment.plan.workload().is_some() {
-                let position = self.agenda.partition_point(|(other, _)| *other <= due);
-                self.agenda.insert(position, (due, Task::Event(scheduled)));
+                add_task(&mut self.agenda, due, Task::Event(scheduled));
                 run.send(node, Arrival(None), due.saturating_sub(now));
             } else {
                 run.send(receiver, Arrival(Some(scheduled)), due - at);
