@@ -63,10 +63,10 @@ pub fn run(
     let mut job_tracker =
         JobTracker::new(workload, &plan.instance.container, if is_listed { &jobs } else { &[] });
     if let Some(schedule) = &schedule {
-        job_tracker.expect_faults(schedule, is_live);
+        job_tracker.expect_faults(schedule);
     } else if workload.has_priorities() {
         // Jobs may have to leave, as if their node were lost.
-        job_tracker.expect_faults(&faults::FaultTimeline::new(plan, seed)?, is_live);
+        job_tracker.expect_faults(&faults::FaultTimeline::new(plan, seed)?);
     }
     job_tracker.begin_with(net.settled().into_iter());
     let traced = control.traced().map(|job| job * frameworks.numbers());
@@ -74,10 +74,6 @@ pub fn run(
     let trace = AuctionTrace::new(&plan.instance, traceable, traced);
     let framework_tracker = Mutex::new(FrameworkTracker::new(&frameworks, schedule.as_ref()));
     let has_faults = schedule.is_some();
-    let place = match plan.run.runtime {
-        RuntimeKind::Virtual => PausePoint::Between,
-        RuntimeKind::Live => PausePoint::Unstoppable,
-    };
     let auctions = Arc::new(Auctions {
         net,
         job_tracker: Mutex::new(job_tracker),
@@ -87,12 +83,11 @@ pub fn run(
         has_faults,
         is_live,
         control: control.clone(),
-        place,
         instance: Arc::clone(&plan.instance),
         links: LinkCounts::new(&plan.instance.container),
         taken: AtomicU32::new(0),
         numbering: Mutex::default(),
-        journal: control.peers().map(|_| Mutex::default()),
+        journal: (is_live || control.peers().is_some()).then(Mutex::default),
     });
     let below = control.unfollowed();
     let mut plan = plan.clone();
@@ -101,7 +96,11 @@ pub fn run(
         RuntimeKind::Virtual => {
             virtual_time::run_event_by_event(&*auctions, &plan, seed, observer, &below, |_| {})
         }
-        RuntimeKind::Live => live::run(Arc::clone(&auctions).into(), &plan, seed, observer, &below),
+        RuntimeKind::Live => {
+            let passed = |moment| auctions.enter_before(moment);
+            live::run_and_tell(Arc::clone(&auctions).into(), &plan, seed, observer, &below, Some(&passed))
+                .inspect(|_| auctions.enter_rest())
+        }
     }?;
     // A framework that waited would have given up after the end of the run. If all is done, no limit was reached.
     let are_over = || {
@@ -155,15 +154,13 @@ struct Auctions {
     has_faults: bool,
     is_live: bool,
     control: Control,
-    /// Where followers are called between two events of jobs.
-    place: PausePoint,
     instance: Arc<Instance>,
     links: LinkCounts,
     /// How many hosts frameworks have taken so far.
     taken: AtomicU32,
     /// Locked while a host gets its number and is entered, so that live frameworks enter hosts in the order of their numbers.
     numbering: Mutex<()>,
-    /// What nodes have reported lately, if other processes must hear of it, too.
+    /// What nodes have reported lately, if it must be put in order first: in live runs, and in those of several processes.
     journal: Option<Mutex<Vec<Dated>>>,
 }
 
@@ -186,6 +183,13 @@ impl Auctions {
         self.job_tracker().follow(now);
         JobsGlimpse { at: now, ..self.glimpse() }
     }
+
+    /// Lets a follower see a run in simulated time, and hold it here.
+    fn pause(&self, place: PausePoint, now: Nanos) {
+        if !self.is_live {
+            self.control.pass_jobs(place, now, |at| self.glimpse_at(at));
+        }
+    }
 }
 
 impl Strategy for Auctions {
@@ -205,7 +209,7 @@ impl Strategy for Auctions {
         world: &mut W,
     ) {
         let id = node.id();
-        self.control.pass_jobs(self.place, now, |at| self.glimpse_at(at));
+        self.pause(PausePoint::Between, now);
         let mut outside = Outside { world, auctions: self, id, now, news: Vec::new() };
         if seat::is_own(&input) {
             return seat.act(node, &mut outside);
@@ -222,12 +226,7 @@ impl Strategy for Auctions {
             Input::Timer(timer) => JobInput::Timer(timer),
             Input::Disturbed(Disturbance::Resumed) => JobInput::Resumed,
             Input::Disturbed(Disturbance::Leaving) => JobInput::Leaving,
-            Input::Disturbed(Disturbance::ProblemChanged(problem)) => {
-                if self.is_live {
-                    self.job_tracker().changed(now, id, problem);
-                }
-                JobInput::ProblemChanged(problem)
-            }
+            Input::Disturbed(Disturbance::ProblemChanged(problem)) => JobInput::ProblemChanged(problem),
         };
         self.net.step(node, input, now, &mut outside);
         if starts {

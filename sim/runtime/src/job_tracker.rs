@@ -50,17 +50,8 @@ struct Faults {
     open: FxHashMap<(u32, ContainerId), usize>,
     /// When each node crashed last.
     crashes: FxHashMap<ContainerId, Nanos>,
-    /// When each node stopped last, with or without its memory.
-    stops: FxHashMap<ContainerId, Nanos>,
     /// The moments at which a node returns, and stops again at once.
     relapses: FxHashSet<(ContainerId, Nanos)>,
-}
-
-impl Faults {
-    /// Whether a stop of a node was entered before what the node did at this time. A live node can report late.
-    fn has_stopped_since(&self, node: ContainerId, at: Nanos) -> bool {
-        self.relapses.contains(&(node, at)) || self.stops.get(&node).is_some_and(|stop| *stop > at)
-    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -96,14 +87,13 @@ impl JobTracker {
         }
     }
 
-    /// Follows these faults, too, and lists all reservations. A live node changes a little later than planned, and [says when](Self::changed).
-    pub fn expect_faults(&mut self, schedule: &FaultTimeline, is_live: bool) {
+    /// Follows these faults, too, and lists all reservations.
+    pub fn expect_faults(&mut self, schedule: &FaultTimeline) {
         let turns = schedule.steps().iter().enumerate().filter_map(|(position, step)| {
             let turn = match step.step {
                 Step::Down { .. } if schedule.loses_memory(position) => Turn::Crashes,
                 Step::Down { .. } => Turn::Pauses,
                 Step::Up { .. } => return None,
-                Step::ProblemChanged(_) if is_live => return None,
                 Step::ProblemChanged(problem) => Turn::Changes(problem),
             };
             Some((step.at, step.node, turn))
@@ -119,7 +109,6 @@ impl JobTracker {
             reservations: Vec::new(),
             open: FxHashMap::default(),
             crashes: FxHashMap::default(),
-            stops: FxHashMap::default(),
         });
     }
 
@@ -136,13 +125,17 @@ impl JobTracker {
         }
     }
 
-    /// Enters what a node reports about a job.
+    /// Enters what a node reports about a job. Reports must come in the order of time.
     pub fn enter(&mut self, now: Nanos, node: ContainerId, job: usize, event: JobEvent) {
         self.follow(now);
+        // A live framework that is late takes a host after others that arrive later.
+        while self.has_hosts && self.load.arrived as usize <= job {
+            self.arrived(self.load.arrived as usize);
+        }
         match event {
             // The stop was entered first, so nothing would end this reservation.
             JobEvent::Reserved(_)
-                if self.faults.as_ref().is_some_and(|it| it.has_stopped_since(node, now)) =>
+                if self.faults.as_ref().is_some_and(|it| it.relapses.contains(&(node, now))) =>
             {
                 return;
             }
@@ -152,7 +145,7 @@ impl JobTracker {
             // Nodes tell by themselves which room is gone.
             JobEvent::Arrived | JobEvent::Interrupted => return,
             // A node may act in the moment in which it stops.
-            JobEvent::Waits if self.faults.as_ref().is_some_and(|it| it.crashes.get(&node) >= Some(&now)) => {
+            JobEvent::Waits if self.faults.as_ref().is_some_and(|it| it.crashes.get(&node) == Some(&now)) => {
                 return self.forgotten.push((job as u32, node, now));
             }
             JobEvent::Waits => {
@@ -176,10 +169,7 @@ impl JobTracker {
                     _ => self.load.waiting += 1,
                 }
                 self.started(job, places);
-                if self.is_whole(job, &self.jobs[job].places, Nanos::MAX) {
-                    // Another live node may have reported a later time, but the job ends by the clock of this one.
-                    self.jobs[job].started = Some(now);
-                } else {
+                if !self.is_whole(job, &self.jobs[job].places, Nanos::MAX) {
                     // Its holder does not know yet.
                     self.interrupt(job);
                 }
@@ -309,7 +299,8 @@ impl JobTracker {
         let Some(faults) = &mut self.faults else { return };
         let Some((at, node, turn)) = faults.turns.pop_front() else { return };
         if let Turn::Changes(problem) = turn {
-            return self.changed(at, node, problem);
+            let room = Room::of(&self.workload.resources, &faults.problems[problem as usize].container, node);
+            return self.resized(at, node, room);
         }
         let mut held: Vec<(u32, usize)> =
             faults.open.iter().filter(|((_, on), _)| *on == node).map(|((job, _), it)| (*job, *it)).collect();
@@ -320,20 +311,12 @@ impl JobTracker {
         }
         let since = held.iter().map(|(job, position)| (*job, faults.reservations[*position].from));
         let held: Vec<(u32, Nanos)> = since.collect();
-        faults.stops.insert(node, at);
         if turn == Turn::Crashes {
             faults.crashes.insert(node, at);
             let waiting = self.waiting.extract_if(.., |(_, holder)| *holder == node);
             self.forgotten.extend(waiting.map(|(job, _)| (job, node, at)));
         }
         held.into_iter().for_each(|(job, since)| self.lost_room(job as usize, node, since));
-    }
-
-    /// From a moment on, a node has the amounts of the problem at this position.
-    pub fn changed(&mut self, at: Nanos, node: ContainerId, problem: u32) {
-        let Some(faults) = &self.faults else { return };
-        let room = Room::of(&self.workload.resources, &faults.problems[problem as usize].container, node);
-        self.resized(at, node, room);
     }
 
     fn reserved(&mut self, now: Nanos, node: ContainerId, job: usize, tasks: Tasks) {
@@ -355,10 +338,7 @@ impl JobTracker {
                 faults.reservations[position].to = Some(now);
                 let since = faults.reservations[position].from;
                 self.pass_time(now);
-                let known = self.interrupted.len();
                 self.lost_room(job, node, since);
-                // A live node may report late, and give the room to another job at once.
-                self.interrupted.iter_mut().skip(known).for_each(|stay| stay.ended = now.max(stay.started));
             }
             return;
         }
@@ -381,9 +361,8 @@ impl JobTracker {
         record.job.runs = record.started.map(|started| now - started);
     }
 
-    /// Lets time pass until `now`.
+    /// Lets time pass until `now`, unless it is later already.
     pub fn pass_time(&mut self, now: Nanos) {
-        // Actors report almost in order.
         self.course.pass(&self.load, now);
         self.load.at = now.max(self.load.at);
     }
@@ -572,9 +551,7 @@ impl JobTracker {
     /// The outcome.
     pub fn finish(mut self) -> JobsOutcome {
         let ended_at = self.load.at;
-        let mut reservations = self.settle();
-        // Live nodes do not report in order.
-        reservations.order_by_key(|reservation| reservation.from);
+        let reservations = self.settle();
         let course = self.course.rows(&self.load, JobsOutcome::MOST_LOADS);
         let mut jobs = self.jobs;
         jobs.truncate(self.load.arrived as usize);

@@ -24,6 +24,7 @@ mod recorder;
 
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::channel;
 use std::sync::{Arc, OnceLock};
 use std::thread::{self, JoinHandle, available_parallelism};
@@ -59,6 +60,18 @@ pub fn run(
     observer: Option<&mut dyn Observer>,
     control: &Control,
 ) -> io::Result<Outcome> {
+    run_and_tell(strategy, plan, seed, observer, control, None)
+}
+
+/// As [`run`]. Every few milliseconds, `passed` gets a moment before which all nodes have taken all their steps.
+pub(crate) fn run_and_tell(
+    strategy: AnyStrategy,
+    plan: &Plan,
+    seed: u64,
+    observer: Option<&mut dyn Observer>,
+    control: &Control,
+    passed: Option<&dyn Fn(Nanos)>,
+) -> io::Result<Outcome> {
     // Shortens the lifetime inside the trait object to that of the borrow.
     let observer = observer.map(|observer| observer as &mut dyn Observer);
     let mut environment = Environment::new(plan.clone(), seed)?;
@@ -71,10 +84,11 @@ pub fn run(
             (Latency::Drawn(Distribution::Constant(0)), Distribution::Constant(0));
         network.impairment.links.values_mut().for_each(|link| link.latency = None);
     }
-    let run = Arc::new(Run { strategy, environment, log: Log::default(), actors: OnceLock::new() });
+    let horizons = passed.map(|_| plan.instance.container.nodes().map(|_| AtomicU64::new(0)).collect());
+    let run = Arc::new(Run { strategy, environment, log: Log::default(), horizons, actors: OnceLock::new() });
     let actors = Actors::start(&run)?;
     let mut recorder = Recorder::new(&run, observer);
-    let ending = recorder.follow(control)?;
+    let ending = recorder.follow(control, || passed.into_iter().for_each(|passed| passed(run.horizon())))?;
     drop(actors);
     recorder.finish(ending)
 }
@@ -84,6 +98,8 @@ struct Run {
     strategy: AnyStrategy,
     environment: Environment,
     log: Log,
+    /// For each node, the time of the earliest step that it has begun or has on its agenda. Only kept if somebody asks.
+    horizons: Option<Vec<AtomicU64>>,
     /// When the clock started, and the actors of all nodes.
     actors: OnceLock<(Instant, Vec<Addr<Node>>)>,
 }
@@ -92,6 +108,13 @@ impl Run {
     /// Time since the clock started.
     fn now(&self) -> Nanos {
         self.actors.get().map_or(0, |(begun, _)| begun.elapsed().as_nanos() as Nanos)
+    }
+
+    /// No node will take a step before this moment any more.
+    fn horizon(&self) -> Nanos {
+        // The clock is read first: a node that begins a step unseen reads a later time.
+        let now = self.now();
+        self.horizons.iter().flatten().map(|horizon| horizon.load(Ordering::SeqCst)).fold(now, Nanos::min)
     }
 
     /// Lets something arrive at a node after a delay. Call this on a thread of the run.

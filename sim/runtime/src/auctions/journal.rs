@@ -1,6 +1,7 @@
 //! What nodes report about jobs, in the order of the run.
 //!
 //! One process enters everything at once. If several simulate a run, each notes down what its own nodes report, and all enter the same.
+//! Live nodes can be late, so what they report waits until no node can report anything earlier.
 
 use std::sync::atomic::Ordering;
 
@@ -8,6 +9,7 @@ use huddle_agent::contract_net::JobEvent;
 use huddle_problem::model::{ContainerId, LinkId};
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 use super::Auctions;
@@ -39,10 +41,12 @@ pub enum Entry {
 pub type Dated = (Nanos, ContainerId, Entry);
 
 impl Auctions {
-    /// Enters something, now or when all processes do.
+    /// Enters something, now or when its turn comes.
     #[inline(always)]
     pub(super) fn report(&self, now: Nanos, node: ContainerId, entry: Entry) {
         match &self.journal {
+            // Hosts must be entered in the order of their numbers.
+            Some(_) if self.is_live && matches!(entry, Entry::Taken(_)) => self.enter(now, node, entry),
             Some(journal) => journal.lock().push((now, node, entry)),
             None => self.enter(now, node, entry),
         }
@@ -54,8 +58,8 @@ impl Auctions {
             Entry::Job(job, event) => {
                 let is_news = matches!(event, JobEvent::Started(_) | JobEvent::Refused | JobEvent::Finished);
                 self.job_tracker().enter(now, node, job as usize, event);
-                if is_news && self.place == PausePoint::Between {
-                    self.control.pass_jobs(PausePoint::Sample, now, |at| self.glimpse_at(at));
+                if is_news {
+                    self.pause(PausePoint::Sample, now);
                 }
             }
             Entry::Sent { link, bytes, about } => {
@@ -76,10 +80,26 @@ impl Auctions {
         }
     }
 
+    /// Takes what was noted down before a moment.
+    fn take_before(&self, moment: Nanos) -> Vec<Dated> {
+        let taken = |journal: &Mutex<Vec<Dated>>| journal.lock().extract_if(.., |it| it.0 < moment).collect();
+        self.journal.as_ref().map(taken).unwrap_or_default()
+    }
+
+    /// Enters what live nodes have reported before a moment, and shows it to a follower.
+    pub(super) fn enter_before(&self, moment: Nanos) {
+        self.enter_in_order(self.take_before(moment));
+        self.control.pass_jobs(PausePoint::Unstoppable, moment.saturating_sub(1), |at| self.glimpse_at(at));
+    }
+
+    /// Enters the last reports of a live run.
+    pub(super) fn enter_rest(&self) {
+        self.enter_in_order(self.take_before(Nanos::MAX));
+    }
+
     /// What was noted down since the last call.
     pub(super) fn noted(&self) -> Vec<u8> {
-        let Some(journal) = &self.journal else { return Vec::new() };
-        write(&std::mem::take(&mut *journal.lock()))
+        write(&self.take_before(Nanos::MAX))
     }
 
     /// Enters what all processes have noted down.
@@ -88,6 +108,10 @@ impl Auctions {
         for noted in noted {
             all.extend(read::<Vec<Dated>>(&mut &noted[..]).expect("all processes run the same program"));
         }
+        self.enter_in_order(all);
+    }
+
+    fn enter_in_order(&self, mut all: Vec<Dated>) {
         all.order_by_key(|(at, node, _)| (*at, *node));
         all.into_iter().for_each(|(at, node, entry)| self.enter(at, node, entry));
     }

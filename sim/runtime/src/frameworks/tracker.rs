@@ -43,8 +43,6 @@ struct FrameworkRecord {
     open: FxHashMap<u32, usize>,
     course: Course<Moment>,
     last: Moment,
-    /// When its entry went down last.
-    down_at: Nanos,
     ratio: Ratio,
 }
 
@@ -79,7 +77,6 @@ impl FrameworkTracker {
             open: FxHashMap::default(),
             course: Course::new(&Moment::default(), FrameworkOutcome::MOST_MOMENTS),
             last: Moment::default(),
-            down_at: 0,
             ratio: Ratio {
                 course: RatioCourse {
                     last_outside: framework.controller.target().map(|_| 0),
@@ -105,8 +102,6 @@ impl FrameworkTracker {
     pub fn enter(&mut self, framework: usize, now: Nanos, note: Note) {
         self.follow(now);
         match note {
-            // A live entry may report late what it did before it went down.
-            _ if now < self.records[framework].down_at => {}
             Note::Arrived { job, fits } => {
                 let state = if fits { JobState::Waiting } else { JobState::TooLarge };
                 self.records[framework].jobs[job as usize].state = state;
@@ -123,7 +118,6 @@ impl FrameworkTracker {
         while let Some((at, framework)) = self.downs.front().copied().filter(|(at, _)| *at <= now) {
             self.downs.pop_front();
             let record = &mut self.records[framework];
-            record.down_at = at;
             for job in &mut record.jobs {
                 job.state = match job.state {
                     JobState::Running => JobState::Lost,

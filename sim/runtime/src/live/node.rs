@@ -5,6 +5,7 @@
 
 use std::collections::VecDeque;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use actix::{Actor, Context, Handler, Message};
 use huddle_agent::{AnyStrategy, AnyValue, Strategy};
@@ -49,6 +50,17 @@ impl Node {
     pub fn new(run: &Arc<Run>, id: ContainerId, agenda: Agenda) -> Self {
         let nodes = Nodes::new(&run.strategy, &run.environment, id.index()..id.index() + 1);
         Self { run: Arc::clone(run), id, nodes, agenda }
+    }
+
+    fn horizon(&self) -> Option<&AtomicU64> {
+        self.run.horizons.as_ref().map(|horizons| &horizons[self.id.index()])
+    }
+
+    /// Until something arrives, the next step is the first on the agenda.
+    fn rest(&self) {
+        if let Some(horizon) = self.horizon() {
+            horizon.store(self.agenda.front().map_or(Nanos::MAX, |(at, _)| *at), Ordering::SeqCst);
+        }
     }
 
     /// Handles all tasks of the agenda that are due.
@@ -96,6 +108,10 @@ impl Node {
 impl Actor for Node {
     type Context = Context<Self>;
 
+    fn started(&mut self, _: &mut Context<Self>) {
+        self.rest();
+    }
+
     /// Called when the threads of the run end.
     fn stopped(&mut self, _: &mut Context<Self>) {
         let Self { run, id, nodes, .. } = self;
@@ -109,11 +125,15 @@ impl Handler<Arrival> for Node {
     type Result = ();
 
     fn handle(&mut self, Arrival(event): Arrival, _: &mut Context<Self>) {
+        if let Some(horizon) = self.horizon() {
+            horizon.fetch_min(self.run.now(), Ordering::SeqCst);
+        }
         let now = self.run.now();
         self.catch_up(now);
         if let Some(event) = event {
             self.take(Task::Event(event), now, now);
             self.catch_up(now);
         }
+        self.rest();
     }
 }

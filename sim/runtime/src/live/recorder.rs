@@ -46,17 +46,18 @@ impl<'a> Recorder<'a> {
         Self { run, observer, tracker: run.environment.tracker(), snapshots, latest: 0, sampling: 0 }
     }
 
-    /// Waits until the run is over.
+    /// Waits until the run is over, and calls `looked` after each look at the log.
     ///
     /// # Errors
     /// Fails if the observer fails or an agent panics.
-    pub fn follow(&mut self, control: &Control) -> io::Result<Ending> {
+    pub fn follow(&mut self, control: &Control, looked: impl Fn()) -> io::Result<Ending> {
         let until = &self.run.environment.plan.run.until;
         let mut next_report = 0;
         loop {
             let patience = PATIENCE.min(until.time.saturating_sub(self.run.now()));
             let (entries, status) = self.run.log.read(Duration::from_nanos(patience))?;
             self.record(entries)?;
+            looked();
             let (now, traffic) = (self.run.now(), status.traffic);
             if now >= next_report {
                 next_report = now + PROGRESS_INTERVAL;
