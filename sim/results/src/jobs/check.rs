@@ -19,12 +19,12 @@ use fixedbitset::FixedBitSet;
 use huddle_agent::contract_net::ContractNet;
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::{Composition, Container, ContainerId, Enforce, LinkId, RequestId, Value};
-use huddle_problem::plan::{Nanos, Plan, SECOND};
+use huddle_problem::plan::{Nanos, Plan, RuntimeKind, SECOND};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation, Stay};
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Job, Kind, Relation, WHOLE, Workload};
 use huddle_record::PropertySummary;
-use huddle_runtime::faults::{FaultTimeline, reliability};
+use huddle_runtime::faults::{FaultTimeline, reliability, round_trip};
 use itertools::Itertools;
 
 use crate::frameworks::jobs_on_own_hosts;
@@ -65,12 +65,7 @@ fn ms(time: Nanos) -> u64 {
 /// What nodes gave to jobs: as they report it, or else where jobs ran.
 pub(super) fn reservations(outcome: &JobsOutcome) -> Cow<'_, [Reservation]> {
     if !outcome.reservations.is_empty() {
-        let mut all = Cow::Borrowed(&outcome.reservations[..]);
-        // Actors report almost in order.
-        if !all.is_sorted_by_key(|it| it.from) {
-            all.to_mut().sort_by_key(|it| it.from);
-        }
-        return all;
+        return Cow::Borrowed(&outcome.reservations);
     }
     let mut all = Vec::new();
     for Stay { job, started, ended, places, .. } in stays(outcome).sorted_by_key(|stay| stay.started) {
@@ -390,6 +385,18 @@ impl Checker<'_> {
         first.filter_map(|(record, job)| nodes[record.job.kind as usize].next().map(|_| job)).collect()
     }
 
+    /// For so long, a job that has ended may still count when another one starts. The news must reach the node that places jobs, and its
+    /// award the chosen node.
+    fn news_delay(&self) -> Nanos {
+        let (plan, network) = (self.plan, &self.network);
+        if plan.bidding.strategy != ContractNet::spec().name {
+            return 0;
+        }
+        let hops = network.reach.unwrap_or(network.container.len()) as u64;
+        let has_no_bound = plan.run.runtime == RuntimeKind::Live || plan.network.impairment.is_unreliable();
+        round_trip(plan).saturating_mul(hops).max(if has_no_bound { START_DELAY } else { 1 })
+    }
+
     fn fits_others(&self) -> Result<(), String> {
         let kinds = &self.workload.kinds;
         if kinds.iter().all(|kind| kind.relations.is_empty()) {
@@ -401,11 +408,12 @@ impl Checker<'_> {
         // If messages are lost, it may not have heard of some nodes yet. It surely knows those that it has given a job.
         let may_miss_nodes = self.has_servers() && self.plan.network.impairment.is_unreliable();
         let mut used = FixedBitSet::with_capacity(self.plan.instance.container.len());
+        let news_delay = self.news_delay();
         let all = stays(self.outcome).sorted_by_key(|stay| (stay.started, stay.turns.start)).collect_vec();
         // For each kind, the earlier stays.
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
         for (position, stay @ Stay { job, started, places, turns, .. }) in all.iter().enumerate() {
-            let (Job { kind: number, entry, .. }, kind) =
+            let (Job { kind: number, entry, arrives, .. }, kind) =
                 (self.outcome.jobs[*job as usize].job, self.kind(*job));
             let is_placed = *started > 0 || !settled.contains(job);
             used.grow_and_insert(places[0].node.index());
@@ -415,22 +423,26 @@ impl Checker<'_> {
             let hard =
                 kind.relations.iter().filter(|relation| relation.enforce == Enforce::Hard).collect_vec();
             if is_placed && knows && !hard.is_empty() {
+                let running = |kinds: &[u32]| {
+                    let stays = kinds.iter().flat_map(|kind| &earlier[*kind as usize]);
+                    let runs = |it: &&&Stay| it.ended > *started || it.turns.contains(&turns.start);
+                    stays.filter(|it| it.job != *job).filter(runs).copied().collect_vec()
+                };
                 let view = Neighbours {
                     container: self.network.container_at(*started),
                     kind,
                     number,
                     node: places[0].node,
-                    others: &|kinds: &[u32]| {
-                        let stays = kinds.iter().flat_map(|kind| &earlier[*kind as usize]);
-                        let stays = stays.filter(|stay| {
-                            stay.job != *job && (stay.ended > *started || stay.turns.contains(&turns.start))
-                        });
-                        stays.map(|stay| stay.places[0].node).collect()
+                    others: &|kinds: &[u32]| running(kinds).iter().map(|it| it.places[0].node).collect(),
+                    overtaking: &|kinds: &[u32]| {
+                        let is_recent = |it: &&Stay| it.started >= arrives && *started - it.started < delay;
+                        running(kinds).into_iter().filter(is_recent).map(|it| it.places[0].node).collect()
                     },
                     uncertain: &|kinds: &[u32]| {
+                        let since = delay.max(news_delay);
                         let before =
-                            kinds.iter().filter(|_| delay > 0).flat_map(|kind| &earlier[*kind as usize]);
-                        let ended = before.filter(|it| it.ended <= *started && *started - it.ended < delay);
+                            kinds.iter().filter(|_| since > 0).flat_map(|kind| &earlier[*kind as usize]);
+                        let ended = before.filter(|it| it.ended <= *started && *started - it.ended < since);
                         let next = all[position..].iter().take_while(|it| it.started - *started < delay);
                         let next =
                             next.filter(|it| kinds.contains(&self.outcome.jobs[it.job as usize].job.kind));
@@ -468,6 +480,8 @@ struct Neighbours<'a> {
     node: ContainerId,
     /// The nodes that run other jobs of some kinds.
     others: &'a dyn Fn(&[u32]) -> Vec<ContainerId>,
+    /// The nodes of those among them that may have got their places after this job, though they started first.
+    overtaking: &'a dyn Fn(&[u32]) -> Vec<ContainerId>,
     /// The nodes of those that may have counted as running, since they have just ended or are about to start.
     uncertain: &'a dyn Fn(&[u32]) -> Vec<ContainerId>,
     /// The nodes that the entry asks; `None` for all.
@@ -490,17 +504,20 @@ impl Neighbours<'_> {
         let elsewhere: Vec<String> = places(relation);
         let beside = elsewhere.iter().filter(|place| Some(*place) == here.as_ref()).count();
         let own = usize::from(relation.kinds.contains(&self.number));
+        let is_here = |node: &ContainerId| self.place(relation, *node) == here;
+        // Jobs of other kinds need not keep this condition, so they can have filled the place since.
+        let later = if own == 0 { (self.overtaking)(&relation.kinds) } else { Vec::new() };
+        let later = later.into_iter().filter(is_here).count();
         let is_near = |it: &&&Relation| matches!(it.composition, Composition::Same | Composition::Share(_));
         match &relation.composition {
             Composition::Same | Composition::Share(_) => {
                 let mut of_like = all.iter().filter(is_near).filter(|other| other.kinds == relation.kinds);
                 let is_first = own == 1 && of_like.all(|other| places(other).is_empty());
-                let is_here = |node: ContainerId| self.place(relation, node) == here;
                 here.is_some()
-                    && (beside > 0 || is_first || (self.uncertain)(&relation.kinds).into_iter().any(is_here))
+                    && (beside > 0 || is_first || (self.uncertain)(&relation.kinds).iter().any(is_here))
             }
             Composition::Diff | Composition::Nshare(_) => beside == 0,
-            Composition::AtMost { count, .. } => here.is_none() || beside + own <= *count as usize,
+            Composition::AtMost { count, .. } => here.is_none() || beside + own <= *count as usize + later,
             Composition::Spread { skew, values, among, .. } if values.is_empty() => {
                 let fits = |node: &ContainerId| match among.nodes.is_empty() {
                     true => {
@@ -510,19 +527,16 @@ impl Neighbours<'_> {
                     }
                     false => among.nodes.contains(node),
                 };
-                let [others, uncertain] = [self.others, self.uncertain].map(|nodes| {
-                    nodes(&relation.kinds)
-                        .into_iter()
-                        .filter(fits)
-                        .counts_by(|node| self.place(relation, node))
-                });
+                let place = |node| self.place(relation, node);
+                let others = (self.others)(&relation.kinds).into_iter().filter(fits).counts_by(place);
+                let uncertain = (self.uncertain)(&relation.kinds).into_iter().counts_by(place);
                 let count = |jobs: &HashMap<_, usize>, place: &Option<String>| *jobs.get(place).unwrap_or(&0);
                 let places =
                     self.container.nodes().filter(fits).filter_map(|node| self.place(relation, node));
                 let counts = places.unique().map(Some).map(|it| count(&others, &it) + count(&uncertain, &it));
                 let counts = counts.collect_vec();
                 let least = counts.iter().min().filter(|_| counts.len() >= among.count);
-                here.is_some() && count(&others, &here) + own <= least.unwrap_or(&0) + *skew as usize
+                here.is_some() && count(&others, &here) + own <= least.unwrap_or(&0) + *skew as usize + later
             }
             _ => true,
         }

@@ -35,6 +35,11 @@ const LONGEST_RETRY: Nanos = 24 * 3_600 * SECOND;
 /// Bytes of one bid on the wire, about.
 const BID_BYTES: u64 = 28;
 
+/// A long time for a short message to reach a neighbour, and for the answer to come back.
+pub fn round_trip(plan: &Plan) -> Nanos {
+    longest_way(plan).saturating_mul(2).saturating_add(sending(plan, HEADER_BYTES.into()))
+}
+
 /// The time-outs of all agents of a run.
 ///
 /// A message is sent again after a long round trip, once everything sent before has left: agents know how long their own links are
@@ -42,8 +47,7 @@ const BID_BYTES: u64 = 28;
 /// the last fault, when all living neighbours have found each other again with near certainty. Then probing ends, so that the run
 /// can fall silent.
 pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
-    let round_trip = longest_way(plan).saturating_mul(2).saturating_add(sending(plan, HEADER_BYTES.into()));
-    let retry = round_trip.saturating_add(MILLISECOND).min(LONGEST_RETRY);
+    let retry = round_trip(plan).saturating_add(MILLISECOND).min(LONGEST_RETRY);
     let loss = plan.network.impairment.worst_loss();
     let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEVER);
     let retry_most = (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MOST_BACKOFF));
