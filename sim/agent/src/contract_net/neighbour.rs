@@ -33,7 +33,8 @@ const DEEPEST: RangeInclusive<u8> = 9..=250;
 /// For how many leases a node remembers that a job is over. No cut may last longer.
 const LEASES_REMEMBERED: u64 = 360;
 
-/// Unconfirmed hellos that a node remembers for each neighbour.
+/// Unconfirmed hellos that a node remembers for each neighbour: the oldest and the newest. If it forgot the oldest, no answer would ever
+/// confirm anything on a link with a long queue, and the repeated hellos would keep the queue long.
 const MOST_UNCONFIRMED: usize = 32;
 
 /// What neighbours tell each other.
@@ -391,11 +392,10 @@ impl Step<'_> {
         if let Some((_, number)) = hello.confirms.filter(|(incarnation, _)| *incarnation == own) {
             neighbour.confirmed_hello = neighbour.confirmed_hello.max(number);
             while neighbour.unconfirmed.front().is_some_and(|(sent, _)| *sent <= number) {
-                let Some((sent, told)) = neighbour.unconfirmed.pop_front() else { break };
-                if sent == number {
-                    neighbour.confirmed.list = neighbour.confirmed.list.max(told.list);
-                    neighbour.confirmed.claims = neighbour.confirmed.claims.max(told.claims);
-                }
+                // A later hello says all that an earlier one did.
+                let Some((_, told)) = neighbour.unconfirmed.pop_front() else { break };
+                neighbour.confirmed.list = neighbour.confirmed.list.max(told.list);
+                neighbour.confirmed.claims = neighbour.confirmed.claims.max(told.claims);
             }
         }
         let held: Option<BTreeMap<u32, Claim>> = hello.held.map(|held| held.into_iter().collect_one_by_one());
@@ -475,7 +475,7 @@ impl Step<'_> {
         let knows_list = neighbour.knows_list();
         neighbour.unconfirmed.push_back((number, present));
         if neighbour.unconfirmed.len() > MOST_UNCONFIRMED {
-            neighbour.unconfirmed.pop_front();
+            neighbour.unconfirmed.remove(MOST_UNCONFIRMED / 2);
         }
         let confirms = neighbour.incarnation.map(|incarnation| (incarnation, neighbour.passed_on));
         let claims: Vec<(u32, Claim)> =
