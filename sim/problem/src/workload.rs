@@ -247,6 +247,16 @@ impl Workload {
     /// What nodes have of the latter, which limits nothing.
     pub(crate) const UNLIMITED: u64 = u64::MAX / 2;
 
+    /// Whether a condition compares the nodes of several jobs or tasks by this attribute.
+    pub fn relates_by(&self, attribute: &str) -> bool {
+        let between_jobs = self.kinds.iter().flat_map(|kind| &kind.relations).map(|it| &it.composition);
+        let between_tasks = self.kinds.iter().flat_map(|kind| &kind.conditions).filter_map(|it| match it {
+            Condition::Composition(condition) => Some(&condition.composition),
+            _ => None,
+        });
+        between_jobs.chain(between_tasks).any(|composition| composition.attribute() == Some(attribute))
+    }
+
     /// Whether jobs may have to leave for more important ones.
     pub fn has_priorities(&self) -> bool {
         self.kinds.iter().any(|kind| kind.priority != self.kinds[0].priority)

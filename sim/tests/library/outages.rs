@@ -312,6 +312,76 @@ run: {until: {time: 10h}}
     }
 }
 
+/// Short jobs that must be spread over two zones.
+const SPREAD: &str = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: 3}, zone: {cycle: [a, b]}}}
+resources: {cpu: {}}
+workload:
+  jobs: {web: {demand: {cpu: 1}, lifetime: 300ms, where: [{spread: {attribute: zone, skew: 1}}]}}
+  arrivals: {rate: 10}
+  until: {jobs: 200}
+network: {latency: {uniform: [1ms, 10ms]}}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+
+#[test]
+fn a_job_that_ends_while_an_award_is_on_its_way_breaks_no_spread() {
+    for seed in 0..5 {
+        assert_eq!(run(SPREAD, seed).0.jobs().counts.finished, 200, "seed {seed}");
+    }
+}
+
+/// Jobs of another kind take the room of a zone while an award is on its way there.
+#[test]
+fn a_zone_whose_node_refuses_an_award_still_counts_for_a_spread() {
+    let text = "container: {generate: {topology: ring, nodes: 4}, attributes: {cpu: {constant: 4}, zone: {cycle: [a, b]}}}
+resources: {cpu: {}}
+workload:
+  jobs:
+    web: {demand: {cpu: 1}, where: [{spread: {attribute: zone, skew: 1}}]}
+    large: {demand: {cpu: 4}, where: {zone: a}}
+  arrivals: {rate: 40}
+  until: {jobs: 12}
+network: {latency: {uniform: [1ms, 10ms]}}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    let refused: u64 = (0..50).map(|seed| run(text, seed).1.awards.refused).sum();
+    assert!(refused > 0);
+}
+
+#[test]
+fn a_node_that_moves_to_another_zone_counts_there_for_a_spread() {
+    let events = "events: [{at: 1s, attributes: {node: n1, values: {zone: c}}}]\n";
+    let text = SPREAD.replace("rate: 10", "rate: 1").replace("300ms", "8s") + events;
+    assert_eq!(run(&text, 1).0.verdict, "completed");
+}
+
+/// Once more hellos were in the queue than a node remembered, none was ever confirmed again.
+#[test]
+fn nodes_fall_silent_again_after_a_slow_link_was_overloaded() {
+    let text = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: 3}}}
+resources: {cpu: {}}
+workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 300ms, where: [{diff: {}}]}}, arrivals: {rate: 100}, until: {jobs: 80}, when_full: wait}
+events: [{at: 300ms, crash: n1, lasts: 200ms}]
+network: {latency: 1ms, bandwidth: 5kB/s}
+bidding: {strategy: contract_net}
+run: {until: {time: 10h, messages: 100000}}
+";
+    for seed in 0..5 {
+        assert_eq!(run(text, seed).0.verdict, "completed", "seed {seed}");
+    }
+}
+
+#[test]
+fn jobs_that_are_not_spread_as_they_should_are_noticed() {
+    let plan = |skew| {
+        plan_of_text("outages", &format!("version: 1\nname: outages\n{}", SPREAD.replace("skew: 1", skew)))
+    };
+    let uneven = Registry::default().run(&plan("skew: 3"), 1, None, &Control::default());
+    let summary = summarise(&plan("skew: 1"), 1, &uneven.expect("the plan can be run"), Measured::default());
+    let broken: Vec<_> = summary.properties.iter().filter(|it| !it.ok).map(|it| &it.name).collect();
+    assert_eq!(broken, ["fits_others"]);
+}
+
 #[test]
 fn live_nodes_take_the_jobs_of_time_0_and_may_be_drained_while_they_run_them() {
     let text = format!(

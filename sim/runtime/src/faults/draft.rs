@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use huddle_agent::contract_net::ContractNet;
 use huddle_problem::model::{Container, ContainerId, Instance, LinkId, Value};
 use huddle_problem::order::Order;
 use huddle_problem::plan::faults::Fault;
@@ -153,6 +154,11 @@ impl<'a> Draft<'a> {
                     }
                 }
                 self.tell(node);
+                // Bids for jobs do not say where a node is. Whoever awards a job looks that up.
+                let relates = |name: &String| self.plan.workload().is_some_and(|it| it.relates_by(name));
+                if self.plan.bidding.strategy == ContractNet::spec().name && values.keys().any(relates) {
+                    self.container.nodes().for_each(|node| self.tell(node));
+                }
             }
             Fault::Request(ref change) => {
                 let problem = self.problem()?;

@@ -347,7 +347,12 @@ impl Step<'_> {
     fn try_next(&mut self, job: u32, refused: ContainerId) {
         let (net, now, others) = (self.net, self.now, self.others(job));
         let Some(holding) = self.node.held.get_mut(&job) else { return };
-        holding.bids.retain(|bid| bid.node != refused);
+        if net.scorer(self.node.problem).affinities().is_plain(net.job(job).kind as usize) {
+            holding.bids.retain(|bid| bid.node != refused);
+        } else {
+            // Its bid may be the only sign of its place, which still counts for a `spread`.
+            holding.bids.iter_mut().filter(|bid| bid.node == refused).for_each(|bid| bid.credits = None);
+        }
         let workers = net.choose(self.node.problem, job, &holding.bids, &others);
         if !workers.is_empty() {
             holding.attempts = holding.attempts.saturating_add(1);
