@@ -339,6 +339,11 @@ pub struct Network {
 }
 
 impl Network {
+    /// Whether messages can have to wait for a link or for a node.
+    pub fn has_queues(&self) -> bool {
+        self.impairment.least_bandwidth().is_some() || self.processing != Distribution::Constant(0)
+    }
+
     /// The longest time that a message takes on a directed link, if it has one.
     pub fn most_latency(&self, link: LinkId) -> Option<Nanos> {
         let differs = self.impairment.links.get(&link).and_then(|differs| differs.latency);

@@ -2,11 +2,14 @@
 
 use huddle_agent::Footprint;
 use huddle_problem::outcome::Cycle;
-use huddle_problem::plan::{Limits, Nanos};
+use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::wording::counted;
 use serde::{Deserialize, Serialize};
 
 use super::traffic::Traffic;
+
+/// With more messages on their way than this for each link, a network counts as overloaded.
+const LONG_QUEUE: u64 = 100;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Ending {
@@ -20,12 +23,22 @@ pub enum Ending {
 }
 
 impl Ending {
-    /// Says so if the limit of messages has ended the run. For jobs, the summary adds a notice about the time limit.
-    pub fn notice(self, traffic: &Traffic, limits: Limits) -> Option<String> {
-        (self == Self::Limit && traffic.delivered >= limits.messages).then(|| {
-            let limit = counted(limits.messages, "message");
+    /// Says so if the limit of messages has ended the run, or if it stopped with long queues. For jobs, the summary adds a notice about
+    /// the time limit.
+    pub fn notices(self, traffic: &Traffic, plan: &Plan) -> impl Iterator<Item = String> {
+        let (Plan { network, run, instance, .. }, is_cut_short) = (plan, self == Self::Limit);
+        let limit = (is_cut_short && traffic.delivered >= run.until.messages).then(|| {
+            let limit = counted(run.until.messages, "message");
             format!("The run stopped at its limit of {limit}. Raise `run.until.messages` to see the rest.")
-        })
+        });
+        let is_long = traffic.in_flight() > LONG_QUEUE * instance.container.directed_links() as u64;
+        let overload = (is_cut_short && network.has_queues() && is_long).then(|| {
+            format!(
+                "At the end, {} still waited for a link or a node. The network is overloaded, so the run may never end.",
+                counted(traffic.in_flight(), "message")
+            )
+        });
+        limit.into_iter().chain(overload)
     }
 }
 

@@ -372,6 +372,18 @@ run: {until: {time: 10h, messages: 100000}}
 }
 
 #[test]
+fn only_a_run_that_stops_with_long_queues_says_that_its_network_is_overloaded() {
+    let is_overloaded = |bandwidth: &str| {
+        let text = format!(
+            "{TRIANGLE}workload: {{jobs: {{web: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{rate: 100}}, until: {{jobs: 1000}}}}
+network: {{bandwidth: {bandwidth}}}\nrun: {{until: {{time: 5s}}}}\n"
+        );
+        run(&text, 1).0.notices.iter().any(|notice| notice.contains("overloaded"))
+    };
+    assert!(is_overloaded("300B/s") && !is_overloaded("1MB/s"));
+}
+
+#[test]
 fn jobs_that_are_not_spread_as_they_should_are_noticed() {
     let plan = |skew| {
         plan_of_text("outages", &format!("version: 1\nname: outages\n{}", SPREAD.replace("skew: 1", skew)))

@@ -385,6 +385,11 @@ impl Checker<'_> {
         first.filter_map(|(record, job)| nodes[record.job.kind as usize].next().map(|_| job)).collect()
     }
 
+    /// Whether messages can take much longer than their latency: they wait in queues, or are lost and repeated.
+    fn may_be_late(&self) -> bool {
+        self.plan.network.has_queues() || self.plan.network.impairment.is_unreliable()
+    }
+
     /// For so long, a job that has ended may still count when another one starts. The news must reach the node that places jobs, and its
     /// award the chosen node.
     fn news_delay(&self) -> Nanos {
@@ -393,7 +398,7 @@ impl Checker<'_> {
             return 0;
         }
         let hops = network.reach.unwrap_or(network.container.len()) as u64;
-        let has_no_bound = plan.run.runtime == RuntimeKind::Live || plan.network.impairment.is_unreliable();
+        let has_no_bound = plan.run.runtime == RuntimeKind::Live || self.may_be_late();
         round_trip(plan).saturating_mul(hops).max(if has_no_bound { START_DELAY } else { 1 })
     }
 
@@ -405,8 +410,8 @@ impl Checker<'_> {
         let settled = self.settled();
         // A scheduler on a node knows nothing of components without it.
         let sees_all = !self.has_servers() || self.plan.instance.container.components().len() == 1;
-        // If messages are lost, it may not have heard of some nodes yet. It surely knows those that it has given a job.
-        let may_miss_nodes = self.has_servers() && self.plan.network.impairment.is_unreliable();
+        // If messages are late, it may not have heard of some nodes yet. It surely knows those that it has given a job.
+        let may_miss_nodes = self.has_servers() && self.may_be_late();
         let mut used = FixedBitSet::with_capacity(self.plan.instance.container.len());
         let news_delay = self.news_delay();
         let all = stays(self.outcome).sorted_by_key(|stay| (stay.started, stay.turns.start)).collect_vec();

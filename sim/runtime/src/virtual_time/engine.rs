@@ -379,7 +379,7 @@ impl Engine<'_> {
                 "The run used one thread instead of {threads}, because {obstacle}. The outcome is the same."
             ));
         }
-        notices.extend(ending.notice(&self.traffic, plan.run.until));
+        notices.extend(ending.notices(&self.traffic, plan));
         let ended =
             Ended { ending, at: self.now, traffic: self.traffic, footprints, cycle: self.cycle, notices };
         self.tracker.finish(ended, &mut decider(self.simulation, &mut self.team))
