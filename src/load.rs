@@ -29,6 +29,11 @@ pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<P
     Ok(plan)
 }
 
+/// The mistake in a file whose strategy cannot place its jobs.
+pub fn refusal(file: &Path, plan: &Plan, overrides: &Overrides) -> Option<Diagnostics> {
+    Registry::refusal(plan).map(|refusal| scenario::refuse(file, overrides, &registry().specs(), refusal))
+}
+
 /// The plan of a file, with this seed and these values in place of its own.
 pub fn load_one(file: &Path, seed: Option<u64>, set: Vec<(String, String)>) -> Result<Plan, Failure> {
     Ok(load(file, &Overrides { seed, set, ..Overrides::default() }, &registry())?)

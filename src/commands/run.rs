@@ -24,7 +24,7 @@ use super::study;
 use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::interrupt;
-use crate::load::{load_all, refuse_clashes};
+use crate::load::{load_all, refusal, refuse_clashes, report_all};
 use crate::options::{ResultOptions, RunChanges, Verbosity, choice, positive};
 use crate::own::registry;
 use crate::pipeline::{Pipeline, last_seed, threads};
@@ -117,7 +117,9 @@ pub fn run(mut arguments: Arguments, verbosity: Verbosity, console: &mut Console
         let has_events = *record.get_or_insert(RecordLevel::Events) == RecordLevel::Events;
         ensure!(has_events, "--events, --events-of and --events-sample only work with --record events");
     }
-    let plans = load_all(&arguments.files, &arguments.changes.clone().into(), &registry())?;
+    let overrides = arguments.changes.clone().into();
+    let plans = load_all(&arguments.files, &overrides, &registry())?;
+    report_all(plans.iter().filter_map(|(file, plan)| refusal(file, plan, &overrides)).map(Failure::from))?;
     refuse_clashes(&plans, share_a_folder, " and have the same seed, strategy and runtime")?;
     for (file, plan) in &plans {
         Scope::named(&plan.instance.container, &arguments.events_of)

@@ -2,15 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use huddle_sim::Registry;
-use huddle_sim::diagnostic::{Diagnostics, Finding};
 use huddle_sim::plan::{Jobs, Plan};
 use itertools::Itertools;
 use serde_json::json;
 
 use crate::console::{Console, GOOD, STRONG, json_line, printable, styled};
 use crate::exit::{Exit, Failure};
-use crate::load::{finding_json, load};
+use crate::load::{finding_json, load, refusal};
 use crate::options::{Format, Printing, RunChanges, Verbosity};
 use crate::own::registry;
 use crate::wording::{counted, only_if};
@@ -44,7 +42,7 @@ pub fn validate(arguments: Arguments, verbosity: Verbosity, console: &mut Consol
     let (printing, mut exit) = (verbosity.printing(arguments.format), Exit::Done);
     for file in &arguments.files {
         let plan = load(file, &overrides, &registry)
-            .and_then(|plan| runnable(file, plan))
+            .and_then(|plan| refusal(file, &plan, &overrides).map_or(Ok(plan), Err))
             .inspect_err(|_| exit = Exit::BadInput);
         console.result(&match (plan, printing) {
             (Ok(_), Printing::Problems) => String::new(),
@@ -56,13 +54,6 @@ pub fn validate(arguments: Arguments, verbosity: Verbosity, console: &mut Consol
         })?;
     }
     Ok(exit)
-}
-
-/// The plan, unless its strategy would refuse it.
-fn runnable(file: &Path, plan: Plan) -> Result<Plan, Diagnostics> {
-    let Some(message) = Registry::refusal(&plan) else { return Ok(plan) };
-    let field = "bidding.strategy".to_owned();
-    Err(Diagnostics::new(vec![Finding { file: file.to_owned(), place: None, field, message, hint: None }]))
 }
 
 /// What is to be placed.

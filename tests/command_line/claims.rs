@@ -194,6 +194,14 @@ fn validate_refuses_what_a_strategy_cannot_run() {
 }
 
 #[test]
+fn run_points_at_the_line_that_a_strategy_cannot_follow() {
+    let text = format!("{UNLINKED}\nrun:\n  runtime: live\n");
+    let refused = Place::with(&[("apart.yaml", &text)]).run("run apart.yaml --strategy central");
+    let place = format!("apart.yaml:{}:12", text.lines().count());
+    assert!(refused.code == Some(2) && refused.error.contains(&place), "{refused:?}");
+}
+
+#[test]
 fn nodes_do_not_bid_on_jobs_of_entities_that_depend_on_each_other() {
     let related = UNLINKED.replace("lifetime: 80s", "where: [{diff: {}}]");
     let refused = Place::with(&[("apart.yaml", &related)]).run("run apart.yaml");

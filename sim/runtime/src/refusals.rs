@@ -55,7 +55,7 @@ pub fn refusals(
         Some(if is_too_large {
             refusal.with_open_nodes("with room for a task, but all nodes together are too small")
         } else if is_late || !is_complete {
-            refusal.with_open_nodes("with room at the end of the run")
+            refusal.with_open_nodes(Refusal::ROOM_AT_THE_END)
         } else {
             refusal
         })

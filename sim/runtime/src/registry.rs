@@ -136,36 +136,43 @@ impl Registry {
         }
     }
 
-    /// Why the strategy of a plan cannot place its jobs, if it has any.
-    pub fn refusal(plan: &Plan) -> Option<String> {
+    /// Why the strategy of a plan cannot place its jobs, if it has any: the field of the scenario to change, and a message.
+    pub fn refusal(plan: &Plan) -> Option<(&'static str, String)> {
         let (workload, name) = (plan.workload()?, &plan.bidding.strategy);
-        let plans_ahead = workload.when_full == WhenFull::Backfill;
-        if workload.kinds.is_empty() && plan.run.runtime == RuntimeKind::Live {
-            Some("entities and their elections only run in virtual time, and there are no jobs to run live; use --runtime virtual".to_owned())
+        let (plans_ahead, is_live) =
+            (workload.when_full == WhenFull::Backfill, plan.run.runtime == RuntimeKind::Live);
+        let [runtime, strategy, when_full] = ["run.runtime", "bidding.strategy", "workload.when_full"];
+        if workload.kinds.is_empty() && is_live {
+            let refused =
+                "entities and their elections only run in virtual time, and there are no jobs to run live";
+            Some((runtime, format!("{refused}; use --runtime virtual")))
         } else if *name == central::spec().name && ControlPlane::is_meant(&plan.bidding.parameters) {
-            let refused = if !plan.frameworks().is_empty() {
-                "frameworks take hosts from a scheduler that sees everything, or from `contract_net`"
+            let (field, refused) = if !plan.frameworks().is_empty() {
+                (
+                    strategy,
+                    "frameworks take hosts from a scheduler that sees everything, or from `contract_net`",
+                )
             } else if workload.kinds.iter().any(|kind| kind.demands.len() > 1) {
-                "a scheduler on a node places jobs of one task, as Kubernetes places pods"
+                (strategy, "a scheduler on a node places jobs of one task, as Kubernetes places pods")
             } else {
-                plans_ahead.then_some("a scheduler on a node does not plan ahead; use `when_full: wait`")?
+                plans_ahead.then_some((
+                    when_full,
+                    "a scheduler on a node does not plan ahead; use `when_full: wait`",
+                ))?
             };
-            Some(format!("{refused}; or leave out `at`"))
+            Some((field, format!("{refused}; or leave out `at`")))
         } else if central::is_meant(plan) {
-            (plan.run.runtime == RuntimeKind::Live).then(|| {
-                format!("`{name}` sends no messages, so there is nothing to run live; use --runtime virtual, or `at: NODE`")
-            })
+            let refused =
+                "sends no messages, so there is nothing to run live; use --runtime virtual, or `at: NODE`";
+            is_live.then(|| (runtime, format!("`{name}` {refused}")))
         } else if *name != ContractNet::spec().name {
-            Some(format!("the strategy `{name}` places no jobs"))
+            Some((strategy, format!("the strategy `{name}` places no jobs")))
         } else if plan.mobility().is_some() && workload.groups().iter().any(Option::is_some) {
-            Some(format!(
-                "under `{name}`, jobs that depend on where others run must enter at one node, but those of entities enter at their leaders; \
-                 use `central`"
-            ))
+            let refused = "jobs that depend on where others run must enter at one node, but those of entities enter at their leaders";
+            Some((strategy, format!("under `{name}`, {refused}; use `central`")))
         } else {
-            plans_ahead.then(|| {
-                format!("`{name}` cannot plan ahead: there is no common queue; use `when_full: wait`")
-            })
+            let refused = "cannot plan ahead: there is no common queue; use `when_full: wait`";
+            plans_ahead.then(|| (when_full, format!("`{name}` {refused}")))
         }
     }
 
@@ -178,7 +185,7 @@ impl Registry {
         observer: Option<&mut dyn Observer>,
         control: &Control,
     ) -> io::Result<Outcome> {
-        if let Some(message) = Self::refusal(plan) {
+        if let Some((_, message)) = Self::refusal(plan) {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         let Jobs { workload, frameworks, mobility } = jobs;

@@ -48,7 +48,7 @@ pub use overrides::Overrides;
 pub use schema::SCENARIO;
 pub use schema::duration::parse as parse_duration;
 
-use findings::Findings;
+use findings::{Findings, Spot};
 use tree::SyntaxError;
 
 /// For reading other YAML files, such as studies, with the same kind of findings.
@@ -90,6 +90,23 @@ pub fn load_text(
     let plan = plan.ok_or_else(|| located(found, file, text))?;
     let source = recorded::write(text, root, &edits, &folder, &plan.instance.container).into();
     Ok(Plan { variant: overrides.variant(), source, files, notices, ..plan })
+}
+
+/// A mistake in a scenario that could be read. It points at a field such as `run.runtime`, in the file or in the override that set it.
+pub fn refuse(
+    file: &Path,
+    overrides: &Overrides,
+    strategies: &[StrategySpec],
+    (field, message): (&str, String),
+) -> Diagnostics {
+    let (text, edits) = (source::read_text(file).unwrap_or_default(), overrides.edits());
+    let findings = Findings::new(file, &text, edits.iter().map(|edit| edit.label.clone()));
+    let mark = tree::parse(&text, 0).ok().and_then(|mut root| {
+        overrides::apply(&mut root, &edits, strategies, &findings);
+        Some(field.split('.').try_fold(&root, |node, key| node.get(key))?.mark)
+    });
+    findings.refuse(&Spot { mark: mark.unwrap_or_default(), field: field.to_owned() }, message, None);
+    located(findings.finish().0, file, &text)
 }
 
 /// The hint for an unknown name: the nearest known one, and all known names unless they are many.

@@ -73,7 +73,10 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     }
     let listed = events.iter().sorted_by_key(|(_, hit)| Reverse(hit.len())).take(Disturbed::MOST_EVENTS);
     let why = |kind, at: Option<Nanos>| {
-        refusal(plan, outcome, &schedule, &reservations, kind, at.unwrap_or(outcome.ended_at))
+        let refusal = refusal(plan, outcome, &schedule, &reservations, kind, at.unwrap_or(outcome.ended_at));
+        // The job might have found this room a moment later.
+        let is_cut_short = at.is_none() && outcome.ended_at >= plan.run.until.time;
+        if is_cut_short { refusal.with_open_nodes(Refusal::ROOM_AT_THE_END) } else { refusal }.to_string()
     };
     let listed = listed.sorted_by_key(|(news, _)| news[0].at).map(|(news, hit)| DisturbanceSummary {
         at_ms: milliseconds(news[0].at),
@@ -186,7 +189,7 @@ fn refusal(
     reservations: &[Reservation],
     kind: usize,
     at: Nanos,
-) -> String {
+) -> Refusal {
     let (workload, instance) = (plan.workload().expect("the plan has a workload"), schedule.problem(at));
     let container = &instance.container;
     let kind_of = |reservation: &Reservation| outcome.jobs[reservation.job as usize].job.kind;
@@ -205,5 +208,5 @@ fn refusal(
     let nodes = Nodes { container, before: &plan.instance.container, rooms: &rooms, is_up: &is_up };
     let scorer = Scorer::new(workload, instance, 0);
     let tally = scorer.affinities().tally(kind, &open.map(|it| (kind_of(it), it.node)).collect_vec());
-    Refusal::new(workload, &scorer, kind, &nodes, &tally).to_string()
+    Refusal::new(workload, &scorer, kind, &nodes, &tally)
 }

@@ -1,0 +1,344 @@
+//! What single objects of Kubernetes mean for the answers: pods, limits, volumes and disruption budgets.
+
+use serde_json::Value;
+
+use super::{Cluster, answer, cores};
+use crate::place::Place;
+
+/// The first line of `ask pending` for a cluster and some more objects, and all that it prints.
+fn pending_with(cluster: Cluster, objects: &str) -> (String, String) {
+    let (all, _) = ask_about(cluster, objects, "pending");
+    (all.lines().next().unwrap_or_default().to_owned(), all)
+}
+
+/// A pod in the namespace `shop` that `kubectl` has printed.
+fn made_pod(metadata: &str, cores: u32, spec: &str, status: &str) -> String {
+    format!(
+        "---\n{{apiVersion: v1, kind: Pod, metadata: {{namespace: shop, creationTimestamp: '2026-01-02T00:00:00Z', {metadata}}}, \
+         spec: {{containers: [{{name: c, resources: {{requests: {{cpu: {cores}}}}}}}], {spec}}}, status: {{{status}}}}}\n"
+    )
+}
+
+#[test]
+fn every_list_of_a_file_is_read_or_refused() {
+    let nodes = Cluster::with(&["a"], 1);
+    let pods = Cluster::default().deploy("web", cores("3"), &["a-0"]);
+    let list = |items| serde_json::json!({"apiVersion": "v1", "items": items, "kind": "List", "metadata": {"resourceVersion": ""}});
+    let [nodes, pods] = [nodes.items, pods.items].map(list);
+    let place = Place::with(&[("cluster.json", &format!("{nodes:#}\n{pods:#}\n"))]);
+    assert_eq!(answer(&place, "lose node/a-0").1, Some(1));
+
+    let place =
+        Place::with(&[("cluster.json", &format!("{nodes:#}\n{}{}", pods["items"][0], pods["items"][1]))]);
+    assert_eq!(answer(&place, "lose node/a-0").1, Some(1));
+
+    let as_yaml = |list: &Value| format!("apiVersion: v1\nitems: {}\nkind: List\n", list["items"]);
+    let refused =
+        Place::with(&[("two.yaml", &(as_yaml(&nodes) + &as_yaml(&pods)))]).run("ask pending -f two.yaml");
+    assert!(refused.code == Some(2) && refused.error.contains("two.yaml:6:1"), "{refused:?}");
+}
+
+#[test]
+fn pods_keep_their_priority_if_its_class_is_not_in_the_files() {
+    let mut cluster = Cluster::with(&["a"], 1).deploy("web", cores("4"), &["a-0"]);
+    cluster.items[1]["status"] = serde_json::json!({"updatedReplicas": 1});
+    cluster.items[2]["spec"]["priority"] = 1000.into();
+    let (_, all) = pending_with(cluster, &made_pod("name: low", 4, "priority: 10", ""));
+    assert!(all.contains("pod/low -n shop: 1 of 1 waiting") && !all.contains("deployment/web"), "{all}");
+}
+
+#[test]
+fn what_a_shrinking_pod_still_has_does_not_move_with_it() {
+    let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
+    cluster.items[3]["status"] = serde_json::json!({"containerStatuses": cores("3")["containers"]});
+    let (text, _) = answer(&cluster.place(), "fit deployment/web -n shop");
+    assert!(text.contains(" 5 more"), "{text}");
+}
+
+#[test]
+fn a_deployment_does_not_adopt_a_pod_without_its_hash() {
+    let cluster = Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0"]);
+    // `kubectl` prints this commit without quotes.
+    let pod =
+        made_pod("name: debug, labels: {app: web, commit: 1234e567}", 1, "nodeSelector: {disk: ssd}", "");
+    let (first, all) = pending_with(cluster, &pod);
+    assert!(first == "1 of 2 pods waits." && !all.contains("container node"), "{all}");
+}
+
+#[test]
+fn a_pod_that_is_resized_counts_with_the_larger_amount_unless_its_node_has_refused() {
+    let waits = |wanted, has, condition| {
+        let status = format!(
+            "containerStatuses: [{{name: c, resources: {{requests: {{cpu: {has}}}}}}}], conditions: [{condition}]"
+        );
+        let pods =
+            made_pod("name: old", wanted, "nodeName: a-0", &status) + &made_pod("name: new", 1, "", "");
+        pending_with(Cluster::with(&["a"], 1), &pods).0.contains("1 of 2 pods waits")
+    };
+    let refused = "{type: PodResizePending, status: 'True', reason: Infeasible}";
+    assert_eq!(
+        [waits(1, 1, ""), waits(1, 4, ""), waits(4, 1, ""), waits(100, 1, refused)],
+        [false, true, true, false]
+    );
+}
+
+#[test]
+fn pods_beyond_the_limits_of_their_namespace_are_not_made() {
+    let with_limit = |limit: &str| {
+        let mut cluster = Cluster::with(&["a"], 1).deploy("web", cores("1"), &[]);
+        cluster.items[1]["spec"]["replicas"] = 1.into();
+        let head = "apiVersion: v1, kind: LimitRange, metadata: {name: l, namespace: shop}";
+        pending_with(cluster, &format!("{{{head}, spec: {{limits: [{{type: Container, {limit}}}]}}}}")).1
+    };
+    let limits =
+        ["default: {cpu: 500m}", "max: {cpu: 500m}", "min: {cpu: 2}", "default: {cpu: 1}, min: {cpu: 1}"];
+    assert_eq!(limits.map(|limit| with_limit(limit).contains("rejects its cpu")), [true, true, true, false]);
+}
+
+#[test]
+fn a_daemon_set_takes_room_on_new_nodes_but_not_where_it_cannot_run() {
+    let daemon_set = |requests: &str| {
+        format!(
+            "{{apiVersion: apps/v1, kind: DaemonSet, metadata: {{name: agent, namespace: shop}}, spec: {{selector: {{matchLabels: {{app: agent}}}}, \
+             template: {{spec: {{containers: [{{name: c, resources: {{requests: {{{requests}}}}}}}]}}}}}}}}\n"
+        )
+    };
+    let cluster = || Cluster::with(&["a"], 2).deploy("web", cores("3"), &[""]);
+    let on_first = made_pod("name: agent-1, labels: {app: agent}", 2, "nodeName: a-0", "");
+    assert_eq!(pending_with(cluster(), &(daemon_set("cpu: 2") + &on_first)).0, "1 of 1 pod waits.");
+    assert!(
+        pending_with(cluster(), &daemon_set("cpu: 2, nvidia.com/gpu: 1")).0.starts_with("No pod has to wait")
+    );
+}
+
+#[test]
+fn resources_of_other_makers_may_be_counted_in_bytes() {
+    let mut spec = cores("1");
+    spec["containers"][0]["resources"]["requests"]["kubernetes.io/batch-memory"] = "400Gi".into();
+    let mut cluster = Cluster::with(&["a"], 2);
+    for node in &mut cluster.items {
+        node["status"]["allocatable"]["kubernetes.io/batch-memory"] = "600Gi".into();
+    }
+    let ended = cluster.deploy("web", spec, &["a-0", "a-1", ""]).place().run("ask pending -f cluster.json");
+    assert!(ended.output.contains("MiB of batch-memory") && ended.code == Some(1), "{ended:?}");
+}
+
+/// An object in the namespace `shop`, with more fields in YAML.
+fn object(version: &str, kind: &str, name: &str, fields: &str) -> String {
+    format!(
+        "---\n{{apiVersion: {version}, kind: {kind}, metadata: {{name: {name}, namespace: shop}}, {fields}}}\n"
+    )
+}
+
+/// All that a question prints about a cluster and some more objects, and its exit code.
+fn ask_about(cluster: Cluster, objects: &str, question: &str) -> (String, Option<i32>) {
+    let place = cluster.place();
+    std::fs::write(place.path("more.yaml"), objects).unwrap();
+    let ended = place.run(&format!("ask {question} -f cluster.json -f more.yaml"));
+    assert!(ended.error.is_empty(), "{ended:?}");
+    (ended.output, ended.code)
+}
+
+#[test]
+fn a_job_without_a_retry_does_not_run_again() {
+    let code = |retries: u32| {
+        let job = object("batch/v1", "Job", "once", &format!("spec: {{backoffLimit: {retries}}}"));
+        let pod = made_pod(
+            "name: once-1, ownerReferences: [{kind: Job, name: once, controller: true}]",
+            1,
+            "nodeName: a-0",
+            "",
+        );
+        ask_about(Cluster::with(&["a"], 2), &(job + &pod), "lose node/a-0").1
+    };
+    assert_eq!([code(0), code(1)], [Some(1), Some(0)]);
+}
+
+#[test]
+fn a_claim_takes_only_a_volume_that_suits_it() {
+    let waits = |claim: &str, volume: &str| {
+        let class =
+            object("storage.k8s.io/v1", "StorageClass", "local", "provisioner: kubernetes.io/no-provisioner");
+        let claim = object(
+            "v1",
+            "PersistentVolumeClaim",
+            "data",
+            &format!("spec: {{storageClassName: local, {claim}}}"),
+        );
+        let volume =
+            object("v1", "PersistentVolume", "disk", &format!("spec: {{storageClassName: local}}, {volume}"));
+        let pod =
+            made_pod("name: db", 1, "volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]", "");
+        ask_about(Cluster::with(&["a"], 2), &[class, claim, volume, pod].concat(), "pending").1 == Some(1)
+    };
+    assert!(!waits("volumeMode: Filesystem", ""));
+    assert!(waits("volumeMode: Block", "") && waits("selector: {matchLabels: {fast: 'yes'}}", ""));
+    assert!(waits("", "status: {phase: Released}"));
+}
+
+#[test]
+fn an_ephemeral_volume_does_not_keep_its_pod_on_a_node_but_a_lost_claim_stops_it() {
+    let code = |volume: &str, phase: &str| {
+        let claim = format!("spec: {{volumeName: disk}}, status: {{phase: {phase}}}");
+        let only_first = "nodeAffinity: {required: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [a-0]}]}]}}";
+        let is_local = phase != "Lost";
+        let disk = object(
+            "v1",
+            "PersistentVolume",
+            "disk",
+            &format!("spec: {{{}}}, status: {{phase: Bound}}", if is_local { only_first } else { "" }),
+        );
+        let pod = made_pod("name: db", 1, &format!("nodeName: a-0, volumes: [{{name: v, {volume}}}]"), "");
+        let objects = [
+            object("v1", "PersistentVolumeClaim", "db-v", &claim),
+            disk.replace(", namespace: shop", ""),
+            pod,
+        ];
+        ask_about(Cluster::with(&["a"], 2), &objects.concat(), "lose node/a-0").1
+    };
+    let (named, ephemeral) = (
+        "persistentVolumeClaim: {claimName: db-v}",
+        "ephemeral: {volumeClaimTemplate: {spec: {storageClassName: fast}}}",
+    );
+    assert_eq!(
+        [code(named, "Bound"), code(ephemeral, "Bound"), code(named, "Lost")],
+        [Some(1), Some(0), Some(1)]
+    );
+}
+
+#[test]
+fn a_stateful_set_can_grow_although_kubectl_prints_its_template_of_claims_as_pending() {
+    let class = object("storage.k8s.io/v1", "StorageClass", "fast", "provisioner: ebs.csi.aws.com");
+    let claim = "{metadata: {name: data}, spec: {storageClassName: fast}, status: {phase: Pending}}";
+    let spec =
+        format!("spec: {{replicas: 0, template: {{spec: {}}}, volumeClaimTemplates: [{claim}]}}", cores("2"));
+    let objects = class + &object("apps/v1", "StatefulSet", "db", &spec);
+    let (text, _) = ask_about(Cluster::with(&["a"], 2), &objects, "fit statefulset/db -n shop");
+    assert!(text.starts_with("Yes: 4 more"), "{text}");
+}
+
+#[test]
+fn budgets_that_allow_no_eviction_stop_an_upgrade() {
+    let upgrade = |bound: &str, has_other| {
+        let cluster = Cluster::with(&["a"], 3).deploy("web", cores("1"), &["a-0", "a-1", "a-2"]);
+        let budget = format!("spec: {{selector: {{matchLabels: {{app: web}}}}, {bound}}}");
+        let cluster = if has_other { cluster.with_budget("web", 1) } else { cluster };
+        let (text, code) =
+            ask_about(cluster, &object("policy/v1", "PodDisruptionBudget", "more", &budget), "upgrade");
+        (text.contains("allows no eviction"), code)
+    };
+    assert_eq!(upgrade("minAvailable: 1", false), (false, Some(0)));
+    assert_eq!([upgrade("minAvailable: 1", true), upgrade("", false)], [(true, Some(1)); 2]);
+}
+
+/// A budget for the pods of `web`, with these fields.
+fn budget_of_web(fields: &str) -> String {
+    object(
+        "policy/v1",
+        "PodDisruptionBudget",
+        "web",
+        &format!("spec: {{selector: {{matchLabels: {{app: web}}}}, {fields}}}"),
+    )
+}
+
+/// Three pods of `web`, of which one at most is down at a time. They are the items from 4 on.
+fn one_on_each_node() -> Cluster {
+    Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0", "a-1", "a-2"])
+}
+
+/// The answers here and in the next three tests are those of the API for evictions in Kubernetes 1.34.
+#[test]
+fn a_pod_without_a_scale_blocks_a_relative_budget_also_after_its_end() {
+    let code = |owner: &str, phase: &str, bound: &str| {
+        let owner = format!("ownerReferences: [{{kind: {owner}, name: x, controller: true}}]");
+        let pod = made_pod(
+            &format!("name: x-1, labels: {{app: web}}, {owner}"),
+            1,
+            "nodeName: a-0",
+            &format!("phase: {phase}"),
+        );
+        ask_about(one_on_each_node(), &(pod + &budget_of_web(bound)), "upgrade").1
+    };
+    assert_eq!(code("Job", "Succeeded", "maxUnavailable: 1"), Some(1));
+    assert_eq!(code("DaemonSet", "Running", "maxUnavailable: 1"), Some(1));
+    assert_eq!(code("Job", "Succeeded", "minAvailable: 2"), Some(0));
+}
+
+#[test]
+fn a_relative_budget_refers_to_what_controllers_ask_for() {
+    let single = made_pod("name: debug, labels: {app: web}", 1, "nodeName: a-0", "");
+    assert_eq!(
+        ask_about(one_on_each_node(), &(single + &budget_of_web("maxUnavailable: 1")), "upgrade").1,
+        Some(0)
+    );
+
+    let mut cluster = one_on_each_node();
+    cluster.items[5..].iter_mut().for_each(|pod| pod["metadata"]["labels"]["role"] = "replica".into());
+    cluster.items[3]["status"]["updatedReplicas"] = 3.into();
+    let (text, _) = ask_about(
+        cluster,
+        &budget_of_web("maxUnavailable: 1").replace("app: web", "role: replica"),
+        "upgrade",
+    );
+    assert!(text.contains("1 of 2 copies stays up, and it asks for 2"), "{text}");
+}
+
+#[test]
+fn a_budget_covers_pods_by_their_hash_but_no_cron_job_between_its_runs() {
+    let budget = budget_of_web("minAvailable: 3");
+    let by_hash = |hash| {
+        ask_about(
+            one_on_each_node(),
+            &budget.replace("app: web", &format!("pod-template-hash: {hash}")),
+            "upgrade",
+        )
+        .1
+    };
+    assert_eq!([by_hash("5d"), by_hash("6e")], [Some(1), Some(0)]);
+
+    let template = "spec: {jobTemplate: {spec: {template: {metadata: {labels: {app: report}}}}}}";
+    let objects =
+        object("batch/v1", "CronJob", "report", template) + &budget.replace("app: web", "app: report");
+    assert_eq!(ask_about(one_on_each_node(), &objects, "upgrade").1, Some(0));
+}
+
+#[test]
+fn pods_of_which_none_is_ready_stop_an_upgrade_unless_their_budget_lets_them_go() {
+    let upgrade = |policy: &str| {
+        let mut cluster = one_on_each_node();
+        let status =
+            serde_json::json!({"phase": "Running", "conditions": [{"type": "Ready", "status": "False"}]});
+        cluster.items[4..].iter_mut().for_each(|pod| pod["status"] = status.clone());
+        ask_about(
+            cluster,
+            &budget_of_web(&format!("maxUnavailable: 1, unhealthyPodEvictionPolicy: {policy}")),
+            "upgrade",
+        )
+    };
+    let (kept, gone) = (upgrade("IfHealthyBudget"), upgrade("AlwaysAllow"));
+    assert!(kept.0.contains("no copy is ready") && kept.1 == Some(1), "{kept:?}");
+    assert!(gone.0.contains("1 of 1 workload has no copy up") && gone.1 == Some(0), "{gone:?}");
+}
+
+#[test]
+fn a_manifest_without_replicas_does_not_loosen_a_budget() {
+    let mut cluster = one_on_each_node();
+    cluster.items[3]["spec"]["replicas"] = Value::Null;
+    assert_eq!(ask_about(cluster, &budget_of_web("maxUnavailable: 0"), "upgrade").1, Some(1));
+}
+
+#[test]
+fn rules_that_compare_revisions_tell_stateful_sets_apart() {
+    let term = "{labelSelector: {matchLabels: {app: db}}, topologyKey: pool, matchLabelKeys: [controller-revision-hash]}";
+    let apart = format!(
+        "{{affinity: {{podAntiAffinity: {{requiredDuringSchedulingIgnoredDuringExecution: [{term}]}}}}}}"
+    );
+    let code = |replicas: u32| {
+        let spec = format!(
+            "spec: {{replicas: {replicas}, template: {{metadata: {{labels: {{app: db}}}}, spec: {apart}}}}}"
+        );
+        let sets = ["one", "other"].map(|name| object("apps/v1", "StatefulSet", name, &spec));
+        ask_about(Cluster::with(&["a"], 2), &sets.concat(), "pending").1
+    };
+    assert_eq!([code(1), code(2)], [Some(0), Some(1)]);
+}
