@@ -719,7 +719,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         for job in others.chain(stop).collect::<Vec<_>>() {
             self.stop(job);
         }
-        for (job, held) in start {
+        // A late copy of the last orders may still list a job whose end the leader has confirmed.
+        for (job, held) in start.into_iter().filter(|_| is_new) {
             let has_ended = self.node.news.iter().any(|news| news.job == job && news.what != What::Arrived);
             if !has_ended && !self.node.running.contains_key(&job) {
                 self.begin(job, held);
@@ -730,8 +731,15 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
     }
 
+    /// Whether the present attributes of this node allow a job. A new leader knows them only from the first report on.
+    fn admits(&self, job: u32) -> bool {
+        let Node { id, problem, .. } = *self.node;
+        self.net.problems[problem as usize].1.may_run(self.net.job(job).kind as usize, 0, id)
+            || self.net.settled.get(&job).is_some_and(|place| place.node == id)
+    }
+
     fn begin(&mut self, job: u32, held: Held) {
-        if !self.node.room.keep(std::iter::once((self.net.demand(job), &held))) {
+        if !self.admits(job) || !self.node.room.keep(std::iter::once((self.net.demand(job), &held))) {
             self.world.tell(job, JobEvent::Denied);
             return self.tell_leader(job, What::Refused);
         }

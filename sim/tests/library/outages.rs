@@ -384,6 +384,59 @@ network: {{bandwidth: {bandwidth}}}\nrun: {{until: {{time: 5s}}}}\n"
 }
 
 #[test]
+fn a_coordinator_with_one_neighbour_still_places_jobs_long_after_the_last_fault() {
+    let text = "container: {nodes: {n0: {cpu: 6}, n1: {cpu: 6}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+workload:
+  jobs: {a: {demand: {cpu: 1}, where: [{diff: {}}], lifetime: 1s}}
+  arrivals: {rate: 0.03}
+  until: {jobs: 20}
+  when_full: wait
+bidding: {strategy: {contract_net: {reach: all}}}
+events: [{at: 182s, lasts: 50s, crash: n0, memory: true}]
+";
+    for seed in 0..10 {
+        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_new_leader_starts_no_job_on_a_node_that_has_ceased_to_fit() {
+    let text = "container:
+  nodes: {n0: {cpu: 1, zone: b}, n1: {cpu: 1, zone: b}, n2: {cpu: 1, zone: b}, n3: {cpu: 9, zone: a}}
+  edges: [[n0, n1], [n1, n2], [n0, n2], [n2, n3]]
+resources: {cpu: {}}
+workload:
+  jobs: {a: {demand: {cpu: 1}, where: {zone: a}, lifetime: 1s}}
+  arrivals: {rate: 0.1}
+  until: {jobs: 6}
+  when_full: wait
+bidding: {strategy: {central: {at: [n0, n1, n2]}}}
+events:
+  - {at: 2s, attributes: {node: n3, values: {zone: b}}}
+  - {at: 200s, crash: n0, lasts: 100s}
+";
+    let (_, outcome) = run(text, 0);
+    assert!(outcome.jobs.iter().any(|record| record.state == JobState::Waiting));
+    assert!(outcome.jobs.iter().all(|record| record.started.is_none_or(|at| at < 2_000_000_000)));
+}
+
+#[test]
+fn a_late_copy_of_its_orders_does_not_make_a_node_run_a_job_again() {
+    let text = "container: {nodes: {n0: {cpu: 0}, n1: {cpu: 4}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+workload:
+  jobs: {a: {demand: {cpu: 1}, lifetime: 3ms, at_most_once: true}}
+  arrivals: {rate: 300}
+  until: {jobs: 200}
+  when_full: wait
+bidding: {strategy: {central: {at: n0}}}
+network: {latency: {exponential: {mean: 5ms}}, duplication: 0.1}
+";
+    assert_eq!(run(text, 0).1.reservations.len(), 200);
+}
+
+#[test]
 fn jobs_that_are_not_spread_as_they_should_are_noticed() {
     let plan = |skew| {
         plan_of_text("outages", &format!("version: 1\nname: outages\n{}", SPREAD.replace("skew: 1", skew)))

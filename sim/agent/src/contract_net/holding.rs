@@ -408,6 +408,10 @@ impl Step<'_> {
                 // This node has lost its memory.
                 self.claim(job, claim);
             }
+            // A coordinator takes over jobs at its beats, and there are no regular ones any more.
+            if self.is_late() && self.coordinator(job) == Some(id) {
+                self.watch_again();
+            }
             return;
         };
         // A waiting job goes to whom it was given, and if it belongs to a group, to the coordinator.
