@@ -326,7 +326,7 @@ pub struct Node {
     /// Room on other nodes that it gives back.
     returns: Vec<Return>,
     returns_at: Nanos,
-    /// The last version with which room was given back here, by job and holder, and whether the job had it until then. A late request for it is void.
+    /// The last version with which room was given back or denied here, by job and holder, and whether the job had it until then. A late request for it is void.
     given_back: Ring<(u32, ContainerId), (u32, bool)>,
     /// Awards that it has answered, by job and version, and whether it took the job.
     answered: Ring<(u32, u32), bool>,
@@ -531,7 +531,14 @@ impl ContractNet {
     /// announcement of it can be on its way. That makes runs with many jobs faster by about a tenth.
     #[must_use]
     pub fn with_longest_latency(self, latency: Nanos) -> Self {
-        Self { memory: self.memory.min(latency.saturating_mul(self.reach.into())), ..self }
+        Self { memory: latency.saturating_mul(self.reach.into()), ..self }
+    }
+
+    /// The same for a network on which a message only rarely takes longer than this time. Nodes remember an auction at least for as long
+    /// as its announcements may then take.
+    #[must_use]
+    pub fn with_long_latency(self, latency: Nanos) -> Self {
+        Self { memory: self.memory.max(latency.saturating_mul(self.reach.into())), ..self }
     }
 
     /// Whether nodes follow a rule. Outside of tests they follow all.

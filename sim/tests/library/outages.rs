@@ -437,6 +437,44 @@ network: {latency: {exponential: {mean: 5ms}}, duplication: 0.1}
 }
 
 #[test]
+fn auctions_end_also_if_messages_are_held_back_for_seconds() {
+    let text = "container: {pools: {n: {count: 6, cpu: 4}}, generate: {topology: ring}}
+resources: {cpu: {}}
+workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {interval: 1s}, until: {jobs: 30}}
+network: {reordering: {share: 0.2, delay: {uniform: [0ms, 6s]}}}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    for seed in 0..20 {
+        assert_eq!(run(text, seed).0.jobs().counts.finished, 30, "seed {seed}");
+    }
+}
+
+#[test]
+fn announcements_that_wait_in_long_queues_do_not_start_their_auctions_again() {
+    let text = "container: {pools: {n: {count: 36, cpu: 4}}, generate: {topology: grid, rows: 6, columns: 6}}
+resources: {cpu: {}}
+workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {interval: 100ms}, until: {jobs: 20}}
+network: {processing: 200ms, duplication: 0.3}
+bidding: {strategy: {contract_net: {reach: all}}}
+run: {until: {messages: 50000}}
+";
+    assert_eq!(run(text, 0).0.verdict, "completed");
+}
+
+#[test]
+fn a_late_refusal_of_a_duplicated_question_stops_no_job() {
+    let text = "container: {pools: {n: {count: 3, cpu: 2}}, generate: {topology: path}}
+resources: {cpu: {}}
+workload: {jobs: {j: {demand: {cpu: 2}, replicas: 2, together: true, lifetime: 500ms}}, arrivals: {rate: 2}, until: {jobs: 60}, when_full: wait}
+network: {duplication: 0.5, reordering: {share: 0.2, delay: {uniform: [0ms, 1s]}}}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    for seed in 0..20 {
+        assert_eq!(run(text, seed).1.interrupted.len(), 0, "seed {seed}");
+    }
+}
+
+#[test]
 fn jobs_that_are_not_spread_as_they_should_are_noticed() {
     let plan = |skew| {
         plan_of_text("outages", &format!("version: 1\nname: outages\n{}", SPREAD.replace("skew: 1", skew)))

@@ -24,8 +24,8 @@ use super::bids::{Bids, keep_best};
 use super::coordinator::keep_best_of_places;
 use super::{Alarm, AuctionId, Bid, Message, Ring, Step, Table};
 
-/// For so long a node remembers an auction, unless it knows that less will do. A message that arrives later makes it ask its neighbours
-/// again, for nothing.
+/// For so long a node remembers an auction, unless it knows more about the network. An announcement that arrives later makes it ask its
+/// neighbours again. That costs messages, and one that still waits for this node may never answer.
 pub const MEMORY: Nanos = 2 * SECOND;
 
 /// The auctions that a node takes part in.

@@ -194,6 +194,10 @@ impl Step<'_> {
         for task in &reserve.tasks {
             if !room.fits(&self.net.workload.kinds[kind].demands[usize::from(*task)]) {
                 self.world.tell(job, JobEvent::Denied);
+                // If a copy of the question got room, this refusal could arrive last and stop the job.
+                if self.net.reliability.is_some() && from != self.node.id {
+                    self.node.given_back.insert(self.now, self.net.lease * 2, (job, from), (version, false));
+                }
                 return None;
             }
             let scorer = self.net.scorer(self.node.problem);

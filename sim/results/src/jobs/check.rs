@@ -313,8 +313,9 @@ impl Checker<'_> {
     }
 
     fn none_is_lost(&self) -> Result<(), String> {
+        let is_untold = self.outcome.reservations.is_empty() && self.network.schedule.is_some();
         // A framework that loses a host asks for another one.
-        if self.outcome.reservations.is_empty() || !self.plan.frameworks().is_empty() {
+        if is_untold || !self.plan.frameworks().is_empty() {
             return Ok(());
         }
         if self.has_lost_disks(Nanos::MAX) {
