@@ -527,18 +527,14 @@ impl ContractNet {
         net
     }
 
-    /// The same for a network on which every message arrives within this time. Nodes do the same, but forget an auction as soon as no
-    /// announcement of it can be on its way. That makes runs with many jobs faster by about a tenth.
+    /// The same for a network on which a message rarely takes longer than `slow`, and never longer than `longest`. Nodes remember an
+    /// auction for as long as its announcements may be on their way. If they forget it right then, runs with many jobs are faster by about a
+    /// tenth.
     #[must_use]
-    pub fn with_longest_latency(self, latency: Nanos) -> Self {
-        Self { memory: latency.saturating_mul(self.reach.into()), ..self }
-    }
-
-    /// The same for a network on which a message only rarely takes longer than this time. Nodes remember an auction at least for as long
-    /// as its announcements may then take.
-    #[must_use]
-    pub fn with_long_latency(self, latency: Nanos) -> Self {
-        Self { memory: self.memory.max(latency.saturating_mul(self.reach.into())), ..self }
+    pub fn with_delays(self, slow: Nanos, longest: Option<Nanos>) -> Self {
+        let [slow, longest] =
+            [slow, longest.unwrap_or(Nanos::MAX)].map(|hop| hop.saturating_mul(self.reach.into()));
+        Self { memory: self.memory.max(slow).min(longest), ..self }
     }
 
     /// Whether nodes follow a rule. Outside of tests they follow all.

@@ -2,14 +2,12 @@
 
 use huddle_agent::Footprint;
 use huddle_problem::outcome::Cycle;
-use huddle_problem::plan::{Nanos, Plan};
-use huddle_problem::wording::counted;
+use huddle_problem::plan::{MILLISECOND, Nanos, Plan, SECOND};
+use huddle_problem::wording::{counted, milliseconds};
 use serde::{Deserialize, Serialize};
 
+use super::faults::slow_hop;
 use super::traffic::Traffic;
-
-/// With more messages on their way than this for each link, a network counts as overloaded.
-const LONG_QUEUE: u64 = 100;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Ending {
@@ -23,26 +21,25 @@ pub enum Ending {
 }
 
 impl Ending {
-    /// Says so if the limit of messages has ended the run, or if it stopped with long queues. For jobs, the summary adds a notice about
-    /// the time limit.
-    pub fn notices(self, traffic: &Traffic, plan: &Plan) -> impl Iterator<Item = String> {
-        let (Plan { network, run, instance, .. }, is_cut_short) = (plan, self == Self::Limit);
-        let limit = (is_cut_short && traffic.delivered >= run.until.messages).then(|| {
-            let limit = counted(run.until.messages, "message");
+    /// Says so if the limit of messages has ended the run, or if a limit has left a long `backlog`. For jobs, the summary adds a notice
+    /// about the time limit.
+    pub fn notices(self, traffic: &Traffic, backlog: Nanos, plan: &Plan) -> impl Iterator<Item = String> {
+        let (limit, is_cut_short) = (plan.run.until.messages, self == Self::Limit);
+        let limit = (is_cut_short && traffic.delivered >= limit).then(|| {
+            let limit = counted(limit, "message");
             format!("The run stopped at its limit of {limit}. Raise `run.until.messages` to see the rest.")
         });
-        let is_long = traffic.in_flight() > LONG_QUEUE * instance.container.directed_links() as u64;
-        let overload = (is_cut_short && network.has_queues() && is_long).then(|| {
+        let overload = (is_cut_short && backlog > SECOND && backlog > slow_hop(plan)).then(|| {
+            let backlog = milliseconds(backlog as f64 / MILLISECOND as f64);
             format!(
-                "At the end, {} still waited for a link or a node. The network is overloaded, so the run may never end.",
-                counted(traffic.in_flight(), "message")
+                "The network is overloaded: at the end, the queue of a link or a node was {backlog} long."
             )
         });
         limit.into_iter().chain(overload)
     }
 }
 
-/// The memory of all agents together.
+/// The memory of all agents together, and their longest queue.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct Footprints {
     pub agents: usize,
@@ -50,12 +47,14 @@ pub struct Footprints {
     pub bytes: usize,
     pub capped: bool,
     pub pruning_incomplete: bool,
+    /// How long a link or a node needs for the messages that wait for it, at most. Live runs do not tell.
+    pub backlog: Nanos,
 }
 
 impl Footprints {
     pub fn add(&mut self, footprint: &Footprint) {
         let Footprint { bids, capped, pruning_incomplete, bytes } = *footprint;
-        *self = self.join(Self { agents: 1, bids_max: bids, bytes, capped, pruning_incomplete });
+        *self = self.join(Self { agents: 1, bids_max: bids, bytes, capped, pruning_incomplete, backlog: 0 });
     }
 
     pub fn join(self, other: Self) -> Self {
@@ -65,6 +64,7 @@ impl Footprints {
             bytes: self.bytes + other.bytes,
             capped: self.capped || other.capped,
             pruning_incomplete: self.pruning_incomplete || other.pruning_incomplete,
+            backlog: self.backlog.max(other.backlog),
         }
     }
 }

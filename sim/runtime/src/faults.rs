@@ -21,4 +21,4 @@ mod timing;
 pub use notices::{FaultNotice, news};
 pub use survivors::Judged;
 pub use timeline::{FaultTimeline, NodeStep, Step};
-pub use timing::{reliability, round_trip, timing};
+pub use timing::{reliability, slow_hop, timing};

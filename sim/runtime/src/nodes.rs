@@ -199,6 +199,13 @@ impl<S: Insight> Nodes<S> {
         self.inboxes.iter().flat_map(Inbox::iter)
     }
 
+    /// How long the busiest link or node needs for the messages that wait for it.
+    pub fn backlog(&self, environment: &Environment, now: Nanos) -> Nanos {
+        let waiting = self.inboxes.iter().map(|inbox| inbox.iter().count()).max().unwrap_or(0);
+        let processing = waiting as f64 * environment.plan.network.processing.mean();
+        self.links.all_free_at().saturating_sub(now).max(processing as Nanos)
+    }
+
     /// Schedules an event that a node causes itself.
     pub fn schedule(&mut self, node: ContainerId, at: Nanos, event: Pending<S::Message>) {
         let key = self.nodes[node.index() - self.first].1.own_key(node, at);

@@ -25,7 +25,7 @@ use super::coordinator::keep_best_of_places;
 use super::{Alarm, AuctionId, Bid, Message, Ring, Step, Table};
 
 /// For so long a node remembers an auction, unless it knows more about the network. An announcement that arrives later makes it ask its
-/// neighbours again. That costs messages, and one that still waits for this node may never answer.
+/// neighbours again. That costs messages, and a neighbour that still waits for this node may never answer it.
 pub const MEMORY: Nanos = 2 * SECOND;
 
 /// The auctions that a node takes part in.

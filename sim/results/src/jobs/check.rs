@@ -24,7 +24,7 @@ use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reserv
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Job, Kind, Relation, WHOLE, Workload};
 use huddle_record::PropertySummary;
-use huddle_runtime::faults::{FaultTimeline, reliability, round_trip};
+use huddle_runtime::faults::{FaultTimeline, reliability, slow_hop};
 use itertools::Itertools;
 
 use crate::frameworks::jobs_on_own_hosts;
@@ -386,21 +386,15 @@ impl Checker<'_> {
         first.filter_map(|(record, job)| nodes[record.job.kind as usize].next().map(|_| job)).collect()
     }
 
-    /// Whether messages can take much longer than their latency: they wait in queues, or are lost and repeated.
-    fn may_be_late(&self) -> bool {
-        self.plan.network.has_queues() || self.plan.network.impairment.is_unreliable()
-    }
-
-    /// For so long, a job that has ended may still count when another one starts. The news must reach the node that places jobs, and its
-    /// award the chosen node.
-    fn news_delay(&self) -> Nanos {
+    /// Under `contract_net`: how long the news of an end can take to the node that places jobs, and how long an award from there.
+    fn delays(&self) -> Option<[Nanos; 2]> {
         let (plan, network) = (self.plan, &self.network);
-        if plan.bidding.strategy != ContractNet::spec().name {
-            return 0;
-        }
         let hops = network.reach.unwrap_or(network.container.len()) as u64;
-        let has_no_bound = plan.run.runtime == RuntimeKind::Live || self.may_be_late();
-        round_trip(plan).saturating_mul(hops).max(if has_no_bound { START_DELAY } else { 1 })
+        let least = if plan.run.runtime == RuntimeKind::Live { PATIENCE } else { 0 };
+        let news = slow_hop(plan).saturating_mul(hops).max(least);
+        // A lost award is repeated.
+        let award = if plan.network.impairment.worst_loss() > 0.0 { news.max(START_DELAY) } else { news };
+        (plan.bidding.strategy == ContractNet::spec().name).then_some([news, award])
     }
 
     fn fits_others(&self) -> Result<(), String> {
@@ -412,9 +406,10 @@ impl Checker<'_> {
         // A scheduler on a node knows nothing of components without it.
         let sees_all = !self.has_servers() || self.plan.instance.container.components().len() == 1;
         // If messages are late, it may not have heard of some nodes yet. It surely knows those that it has given a job.
-        let may_miss_nodes = self.has_servers() && self.may_be_late();
+        let is_late = self.plan.network.has_queues() || self.plan.network.impairment.is_unreliable();
+        let may_miss_nodes = self.has_servers() && is_late;
         let mut used = FixedBitSet::with_capacity(self.plan.instance.container.len());
-        let news_delay = self.news_delay();
+        let delays = self.delays();
         let all = stays(self.outcome).sorted_by_key(|stay| (stay.started, stay.turns.start)).collect_vec();
         // For each kind, the earlier stays.
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
@@ -434,6 +429,9 @@ impl Checker<'_> {
                     let runs = |it: &&&Stay| it.ended > *started || it.turns.contains(&turns.start);
                     stays.filter(|it| it.job != *job).filter(runs).copied().collect_vec()
                 };
+                let unheard_since = delays.map_or(Nanos::MAX, |[news, award]| {
+                    arrives.max(started.saturating_sub(award)).saturating_sub(news)
+                });
                 let view = Neighbours {
                     container: self.network.container_at(*started),
                     kind,
@@ -445,10 +443,11 @@ impl Checker<'_> {
                         running(kinds).into_iter().filter(is_recent).map(|it| it.places[0].node).collect()
                     },
                     uncertain: &|kinds: &[u32]| {
-                        let since = delay.max(news_delay);
-                        let before =
-                            kinds.iter().filter(|_| since > 0).flat_map(|kind| &earlier[*kind as usize]);
-                        let ended = before.filter(|it| it.ended <= *started && *started - it.ended < since);
+                        let may_count =
+                            |it: &&&Stay| *started - it.ended < delay || it.ended >= unheard_since;
+                        let before = kinds.iter().filter(|_| delay > 0 || delays.is_some());
+                        let before = before.flat_map(|kind| &earlier[*kind as usize]);
+                        let ended = before.filter(|it| it.ended <= *started).filter(may_count);
                         let next = all[position..].iter().take_while(|it| it.started - *started < delay);
                         let next =
                             next.filter(|it| kinds.contains(&self.outcome.jobs[it.job as usize].job.kind));

@@ -78,11 +78,7 @@ impl Protocol {
         let mut reliability = schedule.map(|schedule| faults::reliability(plan, schedule));
         if !ControlPlane::is_meant(parameters) {
             let net = ContractNet::new(workload, problems, jobs, parameters, seed, reliability);
-            let queued = if plan.network.has_queues() { ROUND_TRIPS_IN_A_QUEUE } else { 1 };
-            return Self::Bidding(match longest_latency(plan) {
-                Some(latency) => net.with_longest_latency(latency),
-                None => net.with_long_latency(faults::round_trip(plan).saturating_mul(queued)),
-            });
+            return Self::Bidding(net.with_delays(faults::slow_hop(plan), longest_latency(plan)));
         }
         // A control plane needs its heartbeats to make up for lost messages, so they go on as long as jobs arrive.
         if let (Some(reliability), Some(schedule), Some(last)) = (&mut reliability, schedule, jobs.last())
@@ -149,9 +145,6 @@ impl Protocol {
         }
     }
 }
-
-/// A message that waits in a queue rarely takes longer than so many round trips without one.
-const ROUND_TRIPS_IN_A_QUEUE: u64 = 16;
 
 /// The longest time that a message can take, if nothing but its latency delays it.
 fn longest_latency(plan: &Plan) -> Option<Nanos> {

@@ -32,12 +32,16 @@ const RARE: u64 = u64::MAX / 1000 * 999;
 /// The longest pause before a message is first sent again. Leases and other multiples of this time then fit into 64 bits.
 const LONGEST_RETRY: Nanos = 24 * 3_600 * SECOND;
 
+/// A queue is long with so many messages for a link, or from each neighbour of a node.
+const LONG_QUEUE: u64 = 32;
+
 /// Bytes of one bid on the wire, about.
 const BID_BYTES: u64 = 28;
 
-/// A long time for a short message to reach a neighbour, and for the answer to come back.
-pub fn round_trip(plan: &Plan) -> Nanos {
-    longest_way(plan).saturating_mul(2).saturating_add(sending(plan, HEADER_BYTES.into()))
+/// A long time for a short message to reach a neighbour, also if it has to wait in a long queue for the link or the node.
+pub fn slow_hop(plan: &Plan) -> Nanos {
+    let turn = processing(plan).saturating_add(sending(plan, HEADER_BYTES.into()));
+    longest_way(plan).saturating_add(turn.saturating_mul(LONG_QUEUE))
 }
 
 /// The time-outs of all agents of a run.
@@ -47,7 +51,8 @@ pub fn round_trip(plan: &Plan) -> Nanos {
 /// the last fault, when all living neighbours have found each other again with near certainty. Then probing ends, so that the run
 /// can fall silent.
 pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
-    let retry = round_trip(plan).saturating_add(MILLISECOND).min(LONGEST_RETRY);
+    let round_trip = longest_way(plan).saturating_mul(2).saturating_add(sending(plan, HEADER_BYTES.into()));
+    let retry = round_trip.saturating_add(MILLISECOND).min(LONGEST_RETRY);
     let loss = plan.network.impairment.worst_loss();
     let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEVER);
     let retry_most = (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MOST_BACKOFF));
@@ -129,10 +134,15 @@ fn long_message(plan: &Plan) -> u64 {
 /// A long time for one message to arrive: latency, reordering delay, and the time in which a node processes a message from each of
 /// its neighbours. One drawn time in a thousand is longer.
 fn longest_way(plan: &Plan) -> Nanos {
-    let (network, container) = (&plan.network, &plan.instance.container);
+    let network = &plan.network;
     let latency = Durations::new(0, network).latencies(RARE).max().unwrap_or(0);
     let held_back = network.impairment.reordering.map_or(0, |it| sample_distribution(&it.delay, RARE));
+    latency.saturating_add(processing(plan)).saturating_add(held_back)
+}
+
+/// A long time in which a node processes a message from each of its neighbours.
+fn processing(plan: &Plan) -> Nanos {
+    let container = &plan.instance.container;
     let most_links = container.nodes().map(|node| container.neighbours(node).len()).max().unwrap_or(0) as u64;
-    let processing = sample_distribution(&network.processing, RARE).saturating_mul(most_links);
-    latency.saturating_add(processing).saturating_add(held_back)
+    sample_distribution(&plan.network.processing, RARE).saturating_mul(most_links)
 }

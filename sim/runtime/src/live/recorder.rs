@@ -84,7 +84,7 @@ impl<'a> Recorder<'a> {
         let (entries, Status { at, traffic, footprints, .. }) = self.run.log.read(Duration::ZERO)?;
         self.record(entries)?;
         let mut notices = self.run.strategy.notices();
-        notices.extend(ending.notices(&traffic, &self.run.environment.plan));
+        notices.extend(ending.notices(&traffic, footprints.backlog, &self.run.environment.plan));
         let ended = Ended { ending, at, traffic, footprints, cycle: None, notices };
         self.tracker.finish(ended, &mut |states| Ok(decide(self.run, &self.snapshots, states)))
     }

@@ -134,6 +134,11 @@ impl Links {
         self.free_at.get((link - self.first) as usize).copied().unwrap_or(0)
     }
 
+    /// The same for all links.
+    pub fn all_free_at(&self) -> Nanos {
+        self.free_at.iter().copied().max().unwrap_or(0)
+    }
+
     /// Frees links whose sender goes down.
     pub fn free(&mut self, links: Range<LinkId>, at: Nanos) {
         let limited = self.free_at.iter_mut().skip((links.start - self.first) as usize).take(links.len());

@@ -368,8 +368,8 @@ impl Engine<'_> {
 
     fn finish(mut self, ending: Ending) -> io::Result<Outcome> {
         let footprints = match &mut self.team {
-            Some(team) => team.finish(self.observer)?,
-            None => self.simulation.footprints(),
+            Some(team) => team.finish(self.now, self.observer)?,
+            None => self.simulation.footprints(self.now),
         };
         let (plan, mut notices) = (&self.environment.plan, self.simulation.notices());
         if let (threads @ 2.., None, Some(obstacle)) =
@@ -379,7 +379,7 @@ impl Engine<'_> {
                 "The run used one thread instead of {threads}, because {obstacle}. The outcome is the same."
             ));
         }
-        notices.extend(ending.notices(&self.traffic, plan));
+        notices.extend(ending.notices(&self.traffic, footprints.backlog, plan));
         let ended =
             Ended { ending, at: self.now, traffic: self.traffic, footprints, cycle: self.cycle, notices };
         self.tracker.finish(ended, &mut decider(self.simulation, &mut self.team))

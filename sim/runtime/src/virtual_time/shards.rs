@@ -81,7 +81,7 @@ pub trait Simulation: Sync {
     /// before. If several processes simulate the run, the shards of all must be given as `saved`.
     fn state(&self, now: Nanos, saved: Option<Vec<Vec<u8>>>) -> io::Result<Option<(u64, usize)>>;
 
-    fn footprints(&self) -> Footprints;
+    fn footprints(&self, now: Nanos) -> Footprints;
 
     /// See [`Insight::take_reports`](huddle_agent::Insight::take_reports).
     fn take_job_reports(&self) -> Vec<u8>;
@@ -367,10 +367,12 @@ impl<S: Speed> Simulation for Shards<'_, S> {
         Ok(self.state_of(&shards.iter().collect::<Vec<_>>(), now))
     }
 
-    fn footprints(&self) -> Footprints {
+    fn footprints(&self, now: Nanos) -> Footprints {
         let mut footprints = Footprints::default();
         for shard in &self.own {
-            shard.lock().nodes.agents().for_each(|agent| footprints.add(&self.strategy.footprint(agent)));
+            let nodes = &shard.lock().nodes;
+            nodes.agents().for_each(|agent| footprints.add(&self.strategy.footprint(agent)));
+            footprints.backlog = footprints.backlog.max(nodes.backlog(self.environment, now));
         }
         footprints
     }

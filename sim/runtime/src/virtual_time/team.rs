@@ -195,9 +195,13 @@ impl<'a> Team<'a> {
     }
 
     /// Tells the observer all events of the run, which is over. Returns the memory of all agents.
-    pub fn finish(&mut self, observer: Option<&mut (dyn Observer + '_)>) -> io::Result<Footprints> {
+    pub fn finish(
+        &mut self,
+        now: Nanos,
+        observer: Option<&mut (dyn Observer + '_)>,
+    ) -> io::Result<Footprints> {
         self.segment.tell(self.peers, observer)?;
-        let all = gather(self.peers, || self.simulation.footprints())?;
+        let all = gather(self.peers, || self.simulation.footprints(now))?;
         Ok(all.into_iter().fold(Footprints::default(), Footprints::join))
     }
 }
