@@ -60,6 +60,7 @@ use crate::arrivals::Arrivals;
 use crate::strategy::Timer;
 pub use ask_all::AskAll;
 use auction::Auctions;
+pub use auction::Outlook;
 pub use bids::Bid;
 use bids::Bids;
 use claim_log::ClaimLog;
@@ -101,8 +102,8 @@ pub enum Message {
         hops: u8,
         /// The bids worth knowing.
         bids: Box<[Bid]>,
-        /// Whether a node that was asked will have more room, once a job there ends.
-        may_change: bool,
+        /// Whether another auction may find more.
+        outlook: Outlook,
     },
     /// What neighbours tell each other at regular times, if nodes or links can fail.
     Hello(Box<Hello>),
@@ -805,8 +806,8 @@ impl Step<'_> {
         self.node.auctions.is_heard(from);
         match message {
             Message::Announce { auction, hops } => self.announced(from, auction, hops),
-            Message::Answer { auction, hops, bids, may_change } => {
-                self.collect(from, (auction, hops), bids, may_change);
+            Message::Answer { auction, hops, bids, outlook } => {
+                self.collect(from, (auction, hops), bids, outlook);
             }
             Message::Hello(hello) => self.greeted(from, *hello),
             Message::Packet(mut packet) => {

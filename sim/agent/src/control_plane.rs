@@ -123,6 +123,8 @@ pub struct Report {
     node: ContainerId,
     /// How often it restarted without memory.
     incarnation: u16,
+    /// Rises with each report of this incarnation.
+    number: u32,
     /// The position of the problem that says what it has.
     problem: u32,
     /// The last orders that it carried out: the term, and their version.
@@ -205,6 +207,8 @@ pub struct Node {
     news: Vec<JobUpdate>,
     /// The number of the last news.
     told: u32,
+    /// The number of the last report.
+    reported: u32,
     /// For each server, the next neighbour on the way, and the number of the last beacon.
     ways: Vec<(Option<u16>, u32)>,
     /// The highest term that it has heard of, and who leads in it.
@@ -381,6 +385,7 @@ impl ControlPlane {
             running: BTreeMap::new(),
             news: Vec::new(),
             told: 0,
+            reported: 0,
             ways: vec![(None, 0); self.servers.len()],
             term: 0,
             leader: None,
@@ -631,8 +636,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     fn report(&mut self, leaves: bool) {
-        let Node { id, incarnation, problem, orders, ref news, .. } = *self.node;
-        let report = Report { node: id, incarnation, problem, orders, leaves, news: news.clone() };
+        self.node.reported += 1;
+        let Node { id, incarnation, reported: number, problem, orders, ref news, .. } = *self.node;
+        let report = Report { node: id, incarnation, number, problem, orders, leaves, news: news.clone() };
         if let Some(leader) = self.node.leader {
             self.post(leader, Route::new(), Content::Report(report));
         }

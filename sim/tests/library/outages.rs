@@ -475,6 +475,47 @@ bidding: {strategy: {contract_net: {reach: all}}}
 }
 
 #[test]
+fn a_job_is_announced_again_if_lost_messages_have_hidden_a_node() {
+    let text = "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 2, zone: b}, n2: {cpu: 3, zone: b}, n3: {cpu: 2, zone: b}}, edges: [[n0, n1], [n0, n3], [n1, n2], [n2, n3]]}
+resources: {cpu: {}}
+workload: {jobs: {a: {demand: {cpu: 1}, where: [{eq: {attribute: zone, value: a}}], lifetime: 80000ms}}, arrivals: {rate: 3}, until: {jobs: 100}, when_full: wait}
+bidding: {strategy: {contract_net: {reach: all}}}
+network: {loss: 0.05}
+";
+    for seed in 0..8 {
+        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_job_is_announced_again_if_one_that_kept_it_out_ends_during_its_auction() {
+    let text = "container: {nodes: {n0: {cpu: 4, zone: b}, n1: {cpu: 2, zone: a}, n2: {cpu: 3, zone: a}, n3: {cpu: 3, zone: b}}, edges: [[n0, n1], [n1, n2], [n2, n3]]}
+resources: {cpu: {}}
+workload: {jobs: {b: {demand: {cpu: 2}, replicas: 2, where: [{eq: {attribute: zone, value: b}}, {nshare: {attribute: zone}}], lifetime: 30ms}}, arrivals: {rate: 0.003}, until: {jobs: 4}, when_full: wait}
+bidding: {strategy: {contract_net: {reach: all}}}
+events: [{at: 10000ms, crash: n2, lasts: 30000ms}]
+network: {latency: 10ms}
+";
+    for seed in 0..20 {
+        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_late_report_does_not_bring_back_a_node_that_has_left() {
+    let text = "container: {nodes: {n0: {cpu: 1, zone: a}, n1: {cpu: 4, zone: a}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+workload: {jobs: {a: {demand: {cpu: 1}, at_most_once: true, lifetime: 1000ms}}, arrivals: {rate: 0.5}, until: {jobs: 30}, when_full: wait}
+bidding: {strategy: {central: {at: [n0]}}}
+events: [{at: 20200ms, leave: n1}]
+network: {reordering: {share: 0.3, delay: {uniform: [0ms, 500ms]}}}
+";
+    for seed in 0..20 {
+        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
+    }
+}
+
+#[test]
 fn jobs_that_are_not_spread_as_they_should_are_noticed() {
     let plan = |skew| {
         plan_of_text("outages", &format!("version: 1\nname: outages\n{}", SPREAD.replace("skew: 1", skew)))

@@ -22,7 +22,8 @@ use smallvec::SmallVec;
 
 use super::bids::{Bids, keep_best};
 use super::coordinator::keep_best_of_places;
-use super::{Alarm, AuctionId, Bid, Message, Ring, Step, Table};
+use super::neighbour::Neighbour;
+use super::{Alarm, AuctionId, Bid, Message, Node, Ring, Step, Table};
 
 /// For so long a node remembers an auction, unless it knows more about the network. An announcement that arrives later makes it ask its
 /// neighbours again. That costs messages, and a neighbour that still waits for this node may never answer it.
@@ -51,8 +52,7 @@ struct Auction {
     /// How often open questions were repeated.
     tries: u32,
     bids: Bids,
-    /// Whether a node that was asked will have more room, once a job there ends.
-    may_change: bool,
+    outlook: Outlook,
     /// Whether its holder has all answers.
     is_over: bool,
 }
@@ -92,6 +92,24 @@ impl Auctions {
     }
 }
 
+/// Whether another auction may find a place that this one has not.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+pub enum Outlook {
+    /// Nothing will change.
+    Same,
+    /// A node has not answered, but may be there.
+    MoreAnswers,
+    /// A node will have more room once a job there ends.
+    MoreRoom,
+}
+
+impl Outlook {
+    /// If a neighbour does not answer. Where nothing fails, it is not watched, and surely there.
+    fn without(watched: Option<&Neighbour>) -> Self {
+        if watched.is_some_and(Neighbour::is_lost) { Self::Same } else { Self::MoreAnswers }
+    }
+}
+
 impl Step<'_> {
     /// Begins an auction at the entry.
     pub(super) fn open(&mut self, id: AuctionId) {
@@ -112,7 +130,7 @@ impl Step<'_> {
             None => self.net.own_bids(self.node, id.job),
         };
         // Even a node that bids may have too little room for all tasks, or be ruled out by other jobs.
-        let may_change = self.has_jobs_that_end();
+        let outlook = if self.has_jobs_that_end() { Outlook::MoreRoom } else { Outlook::Same };
         let auctions = &mut self.node.auctions;
         let auction = Auction {
             level: 0,
@@ -122,7 +140,7 @@ impl Step<'_> {
             waiting: 0,
             tries: 0,
             bids,
-            may_change,
+            outlook,
             is_over: false,
         };
         auctions.all.push(self.now, id, auction)
@@ -135,7 +153,7 @@ impl Step<'_> {
 
     /// Asks all neighbours that can learn something new.
     fn ask(&mut self, position: usize, parent: Option<u16>, level: u8) {
-        let auctions = &mut self.node.auctions;
+        let Node { auctions, neighbours, .. } = &mut *self.node;
         let (id, auction) = auctions.all.at(position);
         auction.level = level;
         auction.parent = parent;
@@ -148,6 +166,9 @@ impl Step<'_> {
             link.is_asked = level > 0 && is_new && parent != Some(neighbour as u16);
             if link.is_asked {
                 link.is_asked = !auctions.is_gone[neighbour];
+                if !link.is_asked {
+                    auction.outlook = auction.outlook.max(Outlook::without(neighbours.get(neighbour)));
+                }
                 auction.waiting += u32::from(link.is_asked);
                 self.world.send(neighbour as u16, Message::Announce { auction: id, hops: level - 1 });
             }
@@ -169,7 +190,7 @@ impl Step<'_> {
 
     /// Repeats the questions of an auction that are still open, or gives them up.
     pub(super) fn ask_again(&mut self, number: u32) {
-        let auctions = &mut self.node.auctions;
+        let Node { auctions, neighbours, .. } = &mut *self.node;
         let (Some(reliability), Some(id)) = (self.net.reliability, auctions.asking.get(&number).copied())
         else {
             return;
@@ -185,6 +206,7 @@ impl Step<'_> {
             if is_over {
                 link.is_asked = false;
                 auctions.is_gone[neighbour] = true;
+                auction.outlook = auction.outlook.max(Outlook::without(neighbours.get(neighbour)));
             } else {
                 self.world.send(neighbour as u16, Message::Announce { auction: id, hops: level - 1 });
             }
@@ -213,7 +235,7 @@ impl Step<'_> {
                         auction: id,
                         hops: auction.level,
                         bids: Box::default(),
-                        may_change: false,
+                        outlook: Outlook::Same,
                     },
                 );
             }
@@ -224,13 +246,14 @@ impl Step<'_> {
             return;
         }
         if hops == auction.level && auction.answered == Some(from) {
-            let (bids, may_change) = (auction.bids[..].into(), auction.may_change);
-            return self.world.send(from, Message::Answer { auction: id, hops, bids, may_change });
+            let (bids, outlook) = (auction.bids[..].into(), auction.outlook);
+            return self.world.send(from, Message::Answer { auction: id, hops, bids, outlook });
         }
         if !link.is_asked {
-            return self
-                .world
-                .send(from, Message::Answer { auction: id, hops, bids: Box::default(), may_change: false });
+            return self.world.send(
+                from,
+                Message::Answer { auction: id, hops, bids: Box::default(), outlook: Outlook::Same },
+            );
         }
         // Both ask each other. The neighbour has the level hops + 1; it will ask again if this node's question has more hops left.
         if auction.level <= hops + 2 {
@@ -246,7 +269,7 @@ impl Step<'_> {
         from: u16,
         (id, hops): (AuctionId, u8),
         bids: Box<[Bid]>,
-        may_change: bool,
+        outlook: Outlook,
     ) {
         let Some(position) = self.node.auctions.all.position(&id) else { return };
         let (_, auction) = self.node.auctions.all.at(position);
@@ -256,7 +279,7 @@ impl Step<'_> {
         }
         link.is_asked = false;
         auction.waiting -= 1;
-        auction.may_change |= may_change;
+        auction.outlook = auction.outlook.max(outlook);
         if !bids.is_empty() {
             auction.bids.extend(bids.into_iter().map(|bid| bid.through(from)));
             let kind = self.net.job(id.job).kind as usize;
@@ -277,11 +300,11 @@ impl Step<'_> {
         }
         if let Some(parent) = auction.parent.take() {
             auction.answered = Some(parent);
-            let (hops, bids, may_change) = (auction.level, auction.bids[..].into(), auction.may_change);
-            self.world.send(parent, Message::Answer { auction: id, hops, bids, may_change });
+            let (hops, bids, outlook) = (auction.level, auction.bids[..].into(), auction.outlook);
+            self.world.send(parent, Message::Answer { auction: id, hops, bids, outlook });
         } else if id.by == self.node.id && !std::mem::replace(&mut auction.is_over, true) {
-            let (bids, may_change) = (std::mem::take(&mut auction.bids).into_vec(), auction.may_change);
-            self.award(id.job, id.number, bids, may_change);
+            let (bids, outlook) = (std::mem::take(&mut auction.bids).into_vec(), auction.outlook);
+            self.award(id.job, id.number, bids, outlook);
         }
     }
 }

@@ -222,8 +222,15 @@ impl Step<'_> {
         self.try_others_again(job, group);
     }
 
+    /// Whether a job of the same group still counts as running here, but will end.
+    pub(super) fn expects_end_in_group(&self, job: u32) -> bool {
+        let known = self.net.group(job).and_then(|group| self.node.groups.get(&group));
+        known
+            .is_some_and(|known| known.members.values().any(|it| it.ends.is_some_and(|ends| ends > self.now)))
+    }
+
     /// Others that found no place may have one, now that a job of their group has come or gone.
-    fn try_others_again(&mut self, job: u32, group: u32) {
+    pub(super) fn try_others_again(&mut self, job: u32, group: u32) {
         let known = self.node.groups.entry(group).or_default();
         let waits = |(other, held): &(&u32, &mut Holding)| **other != job && held.waits_for_ever();
         for (other, held) in self.node.held.iter_mut().filter(waits) {

@@ -42,6 +42,8 @@ pub struct Holding {
     announced_at: Nanos,
     /// How often it was announced since it last had a place.
     announced: u16,
+    /// How many auctions in a row have found no room, and lacked some answers.
+    incomplete: u16,
     /// How many choices of nodes were tried.
     attempts: u16,
     /// Whether it looks for its first place, and may be refused.
@@ -90,6 +92,7 @@ impl Holding {
             since: now,
             announced_at: now,
             announced: 0,
+            incomplete: 0,
             attempts: 0,
             is_new: false,
             bids: Vec::new(),
@@ -397,6 +400,9 @@ impl Step<'_> {
         }
         if claim.phase == Phase::Done {
             self.end(job);
+            if let Some(group) = self.net.group(job).filter(|_| self.may_place(job)) {
+                self.try_others_again(job, group);
+            }
             return self.let_go(job);
         }
         if self.node.over.contains_key(&job) {

@@ -159,6 +159,11 @@ impl Neighbour {
             || self.waits_for_confirmation()
     }
 
+    /// Whether it has left, or was silent for a lease.
+    pub fn is_lost(&self) -> bool {
+        self.is_lost
+    }
+
     fn is_up(&self) -> bool {
         !self.is_lost && self.incarnation.is_some()
     }

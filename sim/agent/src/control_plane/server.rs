@@ -56,6 +56,8 @@ pub struct Change(u32, Record);
 #[derive(Clone, Serialize, Deserialize)]
 struct View {
     incarnation: u16,
+    /// The number of its last report.
+    reported: u32,
     problem: u32,
     /// When it reported last; `None` if it never has.
     heard: Option<Nanos>,
@@ -224,6 +226,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let container = net.container(0);
         let view = |node: ContainerId| View {
             incarnation: 0,
+            reported: 0,
             problem: 0,
             heard: (now > 0).then_some(now),
             lost: None,
@@ -482,11 +485,13 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     fn hear(&mut self, back: Route, report: Report) {
         let now = self.now;
         let Some(mut server) = self.node.server.as_mut() else { return };
-        let Report { node, incarnation, problem, orders, leaves, news } = report;
+        let Report { node, incarnation, number, problem, orders, leaves, news } = report;
         let view = &mut server.views[node.index()];
-        if incarnation < view.incarnation {
+        // A report that was overtaken could bring back a node that has left.
+        if (incarnation, number) <= (view.incarnation, view.reported) {
             return;
         }
+        view.reported = number;
         // A node that only says that it is still there changes nothing for jobs that wait.
         let is_change = !news.is_empty()
             || leaves

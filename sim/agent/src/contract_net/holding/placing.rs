@@ -17,7 +17,7 @@ use crate::contract_net::claim_log::{Claim, Phase};
 use crate::contract_net::packet::{self, Content, Route};
 use crate::contract_net::permit::Permits;
 use crate::contract_net::worker::Worker;
-use crate::contract_net::{AuctionId, Bid, ContractNet, JobEvent, Step};
+use crate::contract_net::{AuctionId, Bid, ContractNet, JobEvent, Outlook, Step};
 
 impl ContractNet {
     /// The best nodes for a job among those that bid, in ascending order; none if they have no room for all tasks.
@@ -140,14 +140,18 @@ impl Step<'_> {
         self.open(AuctionId { job, by: self.node.id, number });
     }
 
-    /// All nodes in reach have answered. `may_change` says whether any of them will have more room once a job ends.
-    pub fn award(&mut self, job: u32, number: u32, bids: Vec<Bid>, may_change: bool) {
+    /// All nodes in reach have answered.
+    pub fn award(&mut self, job: u32, number: u32, bids: Vec<Bid>, outlook: Outlook) {
         let others = self.others(job);
         let Some(holding) = self.node.held.get_mut(&job).filter(|it| it.state == State::Collects(number))
         else {
             return self.move_misplaced(job, &bids);
         };
         holding.bids = bids;
+        // In a large network that loses many messages, some answer is always missing.
+        holding.incomplete =
+            if outlook == Outlook::MoreAnswers { holding.incomplete.saturating_add(1) } else { 0 };
+        let may_change = outlook != Outlook::Same && holding.incomplete < self.net.attempts;
         let workers = self.net.choose(self.node.problem, job, &holding.bids, &others);
         match workers.is_empty() {
             true => self.has_no_room(job, may_change),
@@ -374,7 +378,8 @@ impl Step<'_> {
     fn has_no_room(&mut self, job: u32, may_change: bool) {
         let (net, now) = (self.net, self.now);
         // Without outages, jobs that end, or jobs that leave for others, nothing will change.
-        let may_change = may_change || now < net.last_eviction || self.is_watched();
+        let may_change =
+            may_change || now < net.last_eviction || self.is_watched() || self.expects_end_in_group(job);
         let Some(holding) = self.node.held.get_mut(&job) else { return };
         if net.is_host(job) || holding.is_new && net.workload.when_full == WhenFull::Refuse {
             // It does not count as over: beyond a cut, it may have found a place.
