@@ -158,7 +158,12 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         let limit = wording::milliseconds(milliseconds(limit));
         format!("The run stopped at its limit of {limit}. Raise `run.until.time` to see the rest.")
     });
-    chain!(time_up, cut_short, kept, late, stuck, unheard, unseen_by_clusters(plan)).collect()
+    let has_unused_priorities =
+        ControlPlane::is_meant(&plan.bidding.parameters) && workload(plan).has_priorities();
+    let no_preemption = has_unused_priorities.then(|| {
+        "A scheduler on a node serves jobs by priority, but lets none take the room of another.".to_owned()
+    });
+    chain!(time_up, cut_short, kept, late, stuck, unheard, no_preemption, unseen_by_clusters(plan)).collect()
 }
 
 /// Says if events set attributes that clusters only read at the start.

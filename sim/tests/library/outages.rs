@@ -516,6 +516,42 @@ network: {reordering: {share: 0.3, delay: {uniform: [0ms, 500ms]}}}
 }
 
 #[test]
+fn a_job_that_was_preempted_keeps_no_other_out_of_its_zone() {
+    let text = "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 1, zone: a}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+bidding: {strategy: {contract_net: {reach: all}}}
+workload: {order: listed, arrivals: {interval: 60s}, when_full: wait, overtaking: true, jobs: {db: {demand: {cpu: 4}}, big: {demand: {cpu: 4}, priority: 1}, web: {demand: {cpu: 1}, where: [{nshare: {jobs: [db], attribute: zone}}]}}}
+";
+    for seed in 0..10 {
+        assert_eq!(run(text, seed).0.jobs().counts.running, 2, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_waiting_job_finds_the_room_that_a_late_preemption_leaves() {
+    let text = "container: {nodes: {n0: {cpu: 4}, n1: {cpu: 0}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+workload: {order: listed, jobs: {x: {demand: {cpu: 0.5}, priority: 2, lifetime: 100s}, v: {demand: {cpu: 3.5}, priority: 0}, w: {demand: {cpu: 1}, priority: 0}, h: {demand: {cpu: 1}, priority: 1, where: [{diff: {jobs: [x]}}]}}, arrivals: {interval: 1s}, when_full: wait}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    for seed in 0..5 {
+        assert_eq!(run(text, seed).0.jobs().counts.running, 2, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_scheduler_on_a_node_places_a_waiting_job_once_its_partner_has_a_place() {
+    let text = "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 4, zone: a}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+workload: {order: listed, arrivals: {interval: 30s}, when_full: wait, overtaking: true, jobs: {cache: {demand: {cpu: 1}, where: [{same: {jobs: [web]}}]}, web: {demand: {cpu: 1}}}}
+bidding: {strategy: {central: {at: n0}}}
+";
+    for seed in 0..1 {
+        assert_eq!(run(text, seed).0.jobs().counts.running, 2, "seed {seed}");
+    }
+}
+
+#[test]
 fn jobs_that_are_not_spread_as_they_should_are_noticed() {
     let plan = |skew| {
         plan_of_text("outages", &format!("version: 1\nname: outages\n{}", SPREAD.replace("skew: 1", skew)))

@@ -27,7 +27,7 @@ use super::neighbour::GUARDS;
 use super::packet::{Content, Route};
 use super::permit::Permits;
 use super::worker::Worker;
-use super::{Alarm, Bid, ContractNet, JobEvent, Rule, Step};
+use super::{Alarm, Bid, ContractNet, JobEvent, Outlook, Rule, Step};
 
 /// A job, as the node sees it that looks after it.
 #[derive(Clone, Hash, Serialize, Deserialize)]
@@ -42,8 +42,8 @@ pub struct Holding {
     announced_at: Nanos,
     /// How often it was announced since it last had a place.
     announced: u16,
-    /// How many auctions in a row have found no room, and lacked some answers.
-    incomplete: u16,
+    /// The outlook of its last auction, and how many in a row had the same.
+    outlook: (Outlook, u16),
     /// How many choices of nodes were tried.
     attempts: u16,
     /// Whether it looks for its first place, and may be refused.
@@ -92,7 +92,7 @@ impl Holding {
             since: now,
             announced_at: now,
             announced: 0,
-            incomplete: 0,
+            outlook: (Outlook::Same, 0),
             attempts: 0,
             is_new: false,
             bids: Vec::new(),
@@ -289,7 +289,10 @@ impl Step<'_> {
                 self.let_go(job);
                 self.post(coordinator, None, job, born, Content::TakeBack);
             }
-            None => self.look_for_place(job),
+            None => {
+                self.forget_member(job);
+                self.look_for_place(job);
+            }
         }
     }
 

@@ -583,9 +583,16 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     fn place_waiting(&mut self) {
+        while self.go_through_queue() {}
+    }
+
+    /// Tries each waiting job once. Returns whether one that found no place depends on a later one that did.
+    fn go_through_queue(&mut self) -> bool {
         let net = self.net;
-        let Some(server) = self.node.server.as_mut().filter(|it| !it.holds_back(self.now)) else { return };
-        let mut is_stuck = vec![false; net.workload.kinds.len()];
+        let Some(server) = self.node.server.as_mut().filter(|it| !it.holds_back(self.now)) else {
+            return false;
+        };
+        let (mut is_stuck, mut may_fit_now) = (vec![false; net.workload.kinds.len()], false);
         for (priority, job) in server.waiting.clone() {
             let kind = net.job(job).kind as usize;
             if is_stuck[kind] {
@@ -607,6 +614,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 }
                 continue;
             };
+            may_fit_now |= net.problems[0].1.affinities().watchers(kind).any(|watcher| is_stuck[watcher]);
             server.waiting.remove(&(priority, job));
             server.last.1 += 1;
             let version = server.last.1;
@@ -617,6 +625,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 .records
                 .insert(job, Record { place: Some((node, held)), has_run: true, is_over: false, version });
         }
+        may_fit_now
     }
 
     /// Tells nodes what to run, as soon as most servers know it.

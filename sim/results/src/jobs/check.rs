@@ -62,7 +62,7 @@ fn ms(time: Nanos) -> u64 {
     time / 1_000_000
 }
 
-/// What nodes gave to jobs: as they report it, or else where jobs ran.
+/// What nodes gave to jobs, in the order of time: as they report it, or else where jobs ran.
 pub(super) fn reservations(outcome: &JobsOutcome) -> Cow<'_, [Reservation]> {
     if !outcome.reservations.is_empty() {
         return Cow::Borrowed(&outcome.reservations);

@@ -19,6 +19,9 @@ use crate::contract_net::permit::Permits;
 use crate::contract_net::worker::Worker;
 use crate::contract_net::{AuctionId, Bid, ContractNet, JobEvent, Outlook, Step};
 
+/// So many auctions of a waiting job take longer than the longest pause between two of them.
+const TRIES_AFTER_LAST_END: u16 = 4;
+
 impl ContractNet {
     /// The best nodes for a job among those that bid, in ascending order; none if they have no room for all tasks.
     pub fn choose(
@@ -148,10 +151,15 @@ impl Step<'_> {
             return self.move_misplaced(job, &bids);
         };
         holding.bids = bids;
-        // In a large network that loses many messages, some answer is always missing.
-        holding.incomplete =
-            if outlook == Outlook::MoreAnswers { holding.incomplete.saturating_add(1) } else { 0 };
-        let may_change = outlook != Outlook::Same && holding.incomplete < self.net.attempts;
+        let (last, times) = holding.outlook;
+        holding.outlook = (outlook, if last == outlook { times.saturating_add(1) } else { 1 });
+        let may_change = match outlook {
+            Outlook::MoreRoom => true,
+            // In a large network that loses many messages, some answer is always missing.
+            Outlook::MoreAnswers => holding.outlook.1 < self.net.attempts,
+            // A job that waits, too, may still evict a larger one, and leave room.
+            Outlook::Same => self.net.last_eviction > 0 && holding.outlook.1 < TRIES_AFTER_LAST_END,
+        };
         let workers = self.net.choose(self.node.problem, job, &holding.bids, &others);
         match workers.is_empty() {
             true => self.has_no_room(job, may_change),
