@@ -820,8 +820,10 @@ impl Step<'_> {
             Message::Search { to, number, mut packet } => {
                 packet.back.push(from);
                 if to == self.node.id {
-                    // Every copy is answered, since answers can get lost.
-                    self.read(*packet);
+                    // Every copy is answered, since answers can get lost. But a job must be placed again only once.
+                    if !matches!(packet.content, Content::TakeBack) || self.remember_search(number) {
+                        self.read(*packet);
+                    }
                 } else if self.remember_search(number) {
                     self.spread(Some(from), &Message::Search { to, number, packet });
                 }

@@ -15,6 +15,7 @@ mod follow;
 mod frameworks;
 mod job_lists;
 mod jobs;
+mod late_news;
 mod learning;
 mod live;
 mod mobility;

@@ -1,0 +1,277 @@
+//! Jobs whose nodes hear of something late, twice or not at all: while other jobs end, are preempted, or fill the queues.
+
+use huddle_sim::Registry;
+use huddle_sim::record::Measured;
+use huddle_sim::results::summarise;
+use huddle_sim::runtime::Control;
+use huddle_sim::workload::outcome::JobState;
+
+use crate::outages::{TRIANGLE, run};
+use crate::support::plan_of_text;
+
+/// Short jobs that must be spread over two zones.
+const SPREAD: &str = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: 3}, zone: {cycle: [a, b]}}}
+resources: {cpu: {}}
+workload:
+  jobs: {web: {demand: {cpu: 1}, lifetime: 300ms, where: [{spread: {attribute: zone, skew: 1}}]}}
+  arrivals: {rate: 10}
+  until: {jobs: 200}
+network: {latency: {uniform: [1ms, 10ms]}}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+
+#[test]
+fn a_job_that_ends_while_an_award_is_on_its_way_breaks_no_spread() {
+    for seed in 0..5 {
+        assert_eq!(run(SPREAD, seed).0.jobs().counts.finished, 200, "seed {seed}");
+    }
+}
+
+/// Jobs of another kind take the room of a zone while an award is on its way there.
+#[test]
+fn a_zone_whose_node_refuses_an_award_still_counts_for_a_spread() {
+    let text = "container: {generate: {topology: ring, nodes: 4}, attributes: {cpu: {constant: 4}, zone: {cycle: [a, b]}}}
+resources: {cpu: {}}
+workload:
+  jobs:
+    web: {demand: {cpu: 1}, where: [{spread: {attribute: zone, skew: 1}}]}
+    large: {demand: {cpu: 4}, where: {zone: a}}
+  arrivals: {rate: 40}
+  until: {jobs: 12}
+network: {latency: {uniform: [1ms, 10ms]}}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    let refused: u64 = (0..50).map(|seed| run(text, seed).1.awards.refused).sum();
+    assert!(refused > 0);
+}
+
+#[test]
+fn a_node_that_moves_to_another_zone_counts_there_for_a_spread() {
+    let events = "events: [{at: 1s, attributes: {node: n1, values: {zone: c}}}]\n";
+    let text = SPREAD.replace("rate: 10", "rate: 1").replace("300ms", "8s") + events;
+    assert_eq!(run(&text, 1).0.verdict, "completed");
+}
+
+/// Once more hellos were in the queue than a node remembered, none was ever confirmed again.
+#[test]
+fn nodes_fall_silent_again_after_a_slow_link_was_overloaded() {
+    let text = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: 3}}}
+resources: {cpu: {}}
+workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 300ms, where: [{diff: {}}]}}, arrivals: {rate: 100}, until: {jobs: 80}, when_full: wait}
+events: [{at: 300ms, crash: n1, lasts: 200ms}]
+network: {latency: 1ms, bandwidth: 5kB/s}
+bidding: {strategy: contract_net}
+run: {until: {time: 10h, messages: 100000}}
+";
+    for seed in 0..5 {
+        assert_eq!(run(text, seed).0.verdict, "completed", "seed {seed}");
+    }
+}
+
+#[test]
+fn only_a_run_that_stops_with_long_queues_says_that_its_network_is_overloaded() {
+    let is_overloaded = |bandwidth: &str| {
+        let text = format!(
+            "{TRIANGLE}workload: {{jobs: {{web: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{rate: 100}}, until: {{jobs: 1000}}}}
+network: {{bandwidth: {bandwidth}}}\nrun: {{until: {{time: 5s}}}}\n"
+        );
+        run(&text, 1).0.notices.iter().any(|notice| notice.contains("overloaded"))
+    };
+    assert!(is_overloaded("300B/s") && !is_overloaded("1MB/s"));
+}
+
+#[test]
+fn a_coordinator_with_one_neighbour_still_places_jobs_long_after_the_last_fault() {
+    let text = "container: {nodes: {n0: {cpu: 6}, n1: {cpu: 6}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+workload:
+  jobs: {a: {demand: {cpu: 1}, where: [{diff: {}}], lifetime: 1s}}
+  arrivals: {rate: 0.03}
+  until: {jobs: 20}
+  when_full: wait
+bidding: {strategy: {contract_net: {reach: all}}}
+events: [{at: 182s, lasts: 50s, crash: n0, memory: true}]
+";
+    for seed in 0..10 {
+        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_new_leader_starts_no_job_on_a_node_that_has_ceased_to_fit() {
+    let text = "container:
+  nodes: {n0: {cpu: 1, zone: b}, n1: {cpu: 1, zone: b}, n2: {cpu: 1, zone: b}, n3: {cpu: 9, zone: a}}
+  edges: [[n0, n1], [n1, n2], [n0, n2], [n2, n3]]
+resources: {cpu: {}}
+workload:
+  jobs: {a: {demand: {cpu: 1}, where: {zone: a}, lifetime: 1s}}
+  arrivals: {rate: 0.1}
+  until: {jobs: 6}
+  when_full: wait
+bidding: {strategy: {central: {at: [n0, n1, n2]}}}
+events:
+  - {at: 2s, attributes: {node: n3, values: {zone: b}}}
+  - {at: 200s, crash: n0, lasts: 100s}
+";
+    let (_, outcome) = run(text, 0);
+    assert!(outcome.jobs.iter().any(|record| record.state == JobState::Waiting));
+    assert!(outcome.jobs.iter().all(|record| record.started.is_none_or(|at| at < 2_000_000_000)));
+}
+
+#[test]
+fn a_late_copy_of_its_orders_does_not_make_a_node_run_a_job_again() {
+    let text = "container: {nodes: {n0: {cpu: 0}, n1: {cpu: 4}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+workload:
+  jobs: {a: {demand: {cpu: 1}, lifetime: 3ms, at_most_once: true}}
+  arrivals: {rate: 300}
+  until: {jobs: 200}
+  when_full: wait
+bidding: {strategy: {central: {at: n0}}}
+network: {latency: {exponential: {mean: 5ms}}, duplication: 0.1}
+";
+    assert_eq!(run(text, 0).1.reservations.len(), 200);
+}
+
+#[test]
+fn auctions_end_also_if_messages_are_held_back_for_seconds() {
+    let text = "container: {pools: {n: {count: 6, cpu: 4}}, generate: {topology: ring}}
+resources: {cpu: {}}
+workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {interval: 1s}, until: {jobs: 30}}
+network: {reordering: {share: 0.2, delay: {uniform: [0ms, 6s]}}}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    for seed in 0..20 {
+        assert_eq!(run(text, seed).0.jobs().counts.finished, 30, "seed {seed}");
+    }
+}
+
+#[test]
+fn announcements_that_wait_in_long_queues_do_not_start_their_auctions_again() {
+    let text = "container: {pools: {n: {count: 36, cpu: 4}}, generate: {topology: grid, rows: 6, columns: 6}}
+resources: {cpu: {}}
+workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {interval: 100ms}, until: {jobs: 20}}
+network: {processing: 200ms, duplication: 0.3}
+bidding: {strategy: {contract_net: {reach: all}}}
+run: {until: {messages: 50000}}
+";
+    assert_eq!(run(text, 0).0.verdict, "completed");
+}
+
+#[test]
+fn a_late_refusal_of_a_duplicated_question_stops_no_job() {
+    let text = "container: {pools: {n: {count: 3, cpu: 2}}, generate: {topology: path}}
+resources: {cpu: {}}
+workload: {jobs: {j: {demand: {cpu: 2}, replicas: 2, together: true, lifetime: 500ms}}, arrivals: {rate: 2}, until: {jobs: 60}, when_full: wait}
+network: {duplication: 0.5, reordering: {share: 0.2, delay: {uniform: [0ms, 1s]}}}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    for seed in 0..20 {
+        assert_eq!(run(text, seed).1.interrupted.len(), 0, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_job_is_announced_again_if_lost_messages_have_hidden_a_node() {
+    let text = "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 2, zone: b}, n2: {cpu: 3, zone: b}, n3: {cpu: 2, zone: b}}, edges: [[n0, n1], [n0, n3], [n1, n2], [n2, n3]]}
+resources: {cpu: {}}
+workload: {jobs: {a: {demand: {cpu: 1}, where: [{eq: {attribute: zone, value: a}}], lifetime: 80000ms}}, arrivals: {rate: 3}, until: {jobs: 100}, when_full: wait}
+bidding: {strategy: {contract_net: {reach: all}}}
+network: {loss: 0.05}
+";
+    for seed in 0..8 {
+        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_job_is_announced_again_if_one_that_kept_it_out_ends_during_its_auction() {
+    let text = "container: {nodes: {n0: {cpu: 4, zone: b}, n1: {cpu: 2, zone: a}, n2: {cpu: 3, zone: a}, n3: {cpu: 3, zone: b}}, edges: [[n0, n1], [n1, n2], [n2, n3]]}
+resources: {cpu: {}}
+workload: {jobs: {b: {demand: {cpu: 2}, replicas: 2, where: [{eq: {attribute: zone, value: b}}, {nshare: {attribute: zone}}], lifetime: 30ms}}, arrivals: {rate: 0.003}, until: {jobs: 4}, when_full: wait}
+bidding: {strategy: {contract_net: {reach: all}}}
+events: [{at: 10000ms, crash: n2, lasts: 30000ms}]
+network: {latency: 10ms}
+";
+    for seed in 0..20 {
+        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_late_report_does_not_bring_back_a_node_that_has_left() {
+    let text = "container: {nodes: {n0: {cpu: 1, zone: a}, n1: {cpu: 4, zone: a}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+workload: {jobs: {a: {demand: {cpu: 1}, at_most_once: true, lifetime: 1000ms}}, arrivals: {rate: 0.5}, until: {jobs: 30}, when_full: wait}
+bidding: {strategy: {central: {at: [n0]}}}
+events: [{at: 20200ms, leave: n1}]
+network: {reordering: {share: 0.3, delay: {uniform: [0ms, 500ms]}}}
+";
+    for seed in 0..20 {
+        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_job_that_was_preempted_keeps_no_other_out_of_its_zone() {
+    let text = "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 1, zone: a}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+bidding: {strategy: {contract_net: {reach: all}}}
+workload: {order: listed, arrivals: {interval: 60s}, when_full: wait, overtaking: true, jobs: {db: {demand: {cpu: 4}}, big: {demand: {cpu: 4}, priority: 1}, web: {demand: {cpu: 1}, where: [{nshare: {jobs: [db], attribute: zone}}]}}}
+";
+    for seed in 0..10 {
+        assert_eq!(run(text, seed).0.jobs().counts.running, 2, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_waiting_job_finds_the_room_that_a_late_preemption_leaves() {
+    let text = "container: {nodes: {n0: {cpu: 4}, n1: {cpu: 0}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+workload: {order: listed, jobs: {x: {demand: {cpu: 0.5}, priority: 2, lifetime: 100s}, v: {demand: {cpu: 3.5}, priority: 0}, w: {demand: {cpu: 1}, priority: 0}, h: {demand: {cpu: 1}, priority: 1, where: [{diff: {jobs: [x]}}]}}, arrivals: {interval: 1s}, when_full: wait}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    for seed in 0..5 {
+        assert_eq!(run(text, seed).0.jobs().counts.running, 2, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_scheduler_on_a_node_places_a_waiting_job_once_its_partner_has_a_place() {
+    let text = "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 4, zone: a}}, edges: [[n0, n1]]}
+resources: {cpu: {}}
+workload: {order: listed, arrivals: {interval: 30s}, when_full: wait, overtaking: true, jobs: {cache: {demand: {cpu: 1}, where: [{same: {jobs: [web]}}]}, web: {demand: {cpu: 1}}}}
+bidding: {strategy: {central: {at: n0}}}
+";
+    for seed in 0..1 {
+        assert_eq!(run(text, seed).0.jobs().counts.running, 2, "seed {seed}");
+    }
+}
+
+/// The news of a preemption takes both ways around the ring.
+#[test]
+fn a_preempted_job_of_a_group_does_not_run_twice() {
+    let text = "container: {generate: {topology: ring, nodes: 9}, attributes: {cpu: {constant: 2}}}
+resources: {cpu: {}}
+workload:
+  jobs: {low: {demand: {cpu: 1}, where: [{at_most: {attribute: cpu, count: 9}}]}, high: {demand: {cpu: 2}, priority: 1}}
+  arrivals: {rate: 1}
+  lifetime: 5s
+  until: {jobs: 100}
+  when_full: wait
+bidding: {strategy: {contract_net: {reach: 1}}}
+";
+    let interrupted: usize = (0..10).map(|seed| run(text, seed).1.interrupted.len()).sum();
+    assert!(interrupted > 0);
+}
+
+#[test]
+fn jobs_that_are_not_spread_as_they_should_are_noticed() {
+    let plan = |skew| {
+        plan_of_text("outages", &format!("version: 1\nname: outages\n{}", SPREAD.replace("skew: 1", skew)))
+    };
+    let uneven = Registry::default().run(&plan("skew: 3"), 1, None, &Control::default());
+    let summary = summarise(&plan("skew: 1"), 1, &uneven.expect("the plan can be run"), Measured::default());
+    let broken: Vec<_> = summary.properties.iter().filter(|it| !it.ok).map(|it| &it.name).collect();
+    assert_eq!(broken, ["fits_others"]);
+}
