@@ -27,7 +27,7 @@ use super::neighbour::GUARDS;
 use super::packet::{Content, Route};
 use super::permit::Permits;
 use super::worker::Worker;
-use super::{Alarm, Bid, ContractNet, JobEvent, Outlook, Rule, Step};
+use super::{Alarm, Bid, ContractNet, JobEvent, Rule, Step};
 
 /// A job, as the node sees it that looks after it.
 #[derive(Clone, Hash, Serialize, Deserialize)]
@@ -42,8 +42,9 @@ pub struct Holding {
     announced_at: Nanos,
     /// How often it was announced since it last had a place.
     announced: u16,
-    /// The outlook of its last auction, and how many in a row had the same.
-    outlook: (Outlook, u16),
+    /// Since an auction last said that a job will end: how many had all answers, and how many had not.
+    complete: u16,
+    incomplete: u16,
     /// How many choices of nodes were tried.
     attempts: u16,
     /// Whether it looks for its first place, and may be refused.
@@ -92,7 +93,8 @@ impl Holding {
             since: now,
             announced_at: now,
             announced: 0,
-            outlook: (Outlook::Same, 0),
+            complete: 0,
+            incomplete: 0,
             attempts: 0,
             is_new: false,
             bids: Vec::new(),

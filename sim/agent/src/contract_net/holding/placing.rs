@@ -151,14 +151,21 @@ impl Step<'_> {
             return self.move_misplaced(job, &bids);
         };
         holding.bids = bids;
-        let (last, times) = holding.outlook;
-        holding.outlook = (outlook, if last == outlook { times.saturating_add(1) } else { 1 });
         let may_change = match outlook {
-            Outlook::MoreRoom => true,
+            Outlook::MoreRoom => {
+                (holding.complete, holding.incomplete) = (0, 0);
+                true
+            }
             // In a large network that loses many messages, some answer is always missing.
-            Outlook::MoreAnswers => holding.outlook.1 < self.net.attempts,
-            // A job that waits, too, may still evict a larger one, and leave room.
-            Outlook::Same => self.net.last_eviction > 0 && holding.outlook.1 < TRIES_AFTER_LAST_END,
+            Outlook::MoreAnswers => {
+                holding.incomplete = holding.incomplete.saturating_add(1);
+                holding.incomplete < self.net.attempts
+            }
+            // Another job that waits may still evict a larger one, and leave room.
+            Outlook::Same => {
+                holding.complete = holding.complete.saturating_add(1);
+                self.net.last_eviction > 0 && holding.complete < TRIES_AFTER_LAST_END
+            }
         };
         let workers = self.net.choose(self.node.problem, job, &holding.bids, &others);
         match workers.is_empty() {
