@@ -339,9 +339,9 @@ pub struct Network {
 }
 
 impl Network {
-    /// Whether messages can have to wait for a link or for a node.
-    pub fn has_queues(&self) -> bool {
-        self.impairment.least_bandwidth().is_some() || self.processing != Distribution::Constant(0)
+    /// Whether nodes take time to process a message.
+    pub fn has_processing(&self) -> bool {
+        self.processing != Distribution::Constant(0)
     }
 
     /// The longest time that a message takes on a directed link, if it has one.

@@ -90,11 +90,6 @@ impl<'a> Durations<'a> {
             && others.all(|it| matches!(it, Distribution::Constant(_)))
     }
 
-    /// Whether processing a message takes time.
-    pub fn has_processing(&self) -> bool {
-        self.network.processing != Distribution::Constant(0)
-    }
-
     /// The shortest possible travel time.
     pub fn least(&self) -> Nanos {
         self.latencies(0).min().unwrap_or(Nanos::MAX)

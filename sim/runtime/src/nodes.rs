@@ -176,7 +176,7 @@ impl<S: Insight> Nodes<S> {
                 (environment.container().links(node).start, environment.is_absent(node));
             (strategy.agent(node, 0), NodeState { first_link, is_down, ..NodeState::default() })
         };
-        let inboxes = if environment.durations().has_processing() { range.len() } else { 0 };
+        let inboxes = if environment.plan.network.has_processing() { range.len() } else { 0 };
         Self {
             first: range.start,
             nodes: range.clone().map(ContainerId::at).map(node).collect(),

@@ -2,12 +2,21 @@
 
 use huddle_sim::Registry;
 use huddle_sim::record::Measured;
+use huddle_sim::record::jobs::JobCounts;
 use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
 use huddle_sim::workload::outcome::JobState;
 
 use crate::outages::{TRIANGLE, run};
 use crate::support::plan_of_text;
+
+/// Checks that so many jobs end in a state, with each of the first `seeds`.
+#[track_caller]
+fn assert_count(text: &str, seeds: u64, state: fn(&JobCounts) -> u64, expected: u64) {
+    for seed in 0..seeds {
+        assert_eq!(state(&run(text, seed).0.jobs().counts), expected, "seed {seed}");
+    }
+}
 
 /// Short jobs that must be spread over two zones.
 const SPREAD: &str = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: 3}, zone: {cycle: [a, b]}}}
@@ -22,9 +31,7 @@ bidding: {strategy: {contract_net: {reach: all}}}
 
 #[test]
 fn a_job_that_ends_while_an_award_is_on_its_way_breaks_no_spread() {
-    for seed in 0..5 {
-        assert_eq!(run(SPREAD, seed).0.jobs().counts.finished, 200, "seed {seed}");
-    }
+    assert_count(SPREAD, 5, |jobs| jobs.finished, 200);
 }
 
 /// Jobs of another kind take the room of a zone while an award is on its way there.
@@ -92,9 +99,7 @@ workload:
 bidding: {strategy: {contract_net: {reach: all}}}
 events: [{at: 182s, lasts: 50s, crash: n0, memory: true}]
 ";
-    for seed in 0..10 {
-        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
-    }
+    assert_count(text, 10, |jobs| jobs.waiting, 0);
 }
 
 #[test]
@@ -141,9 +146,7 @@ workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {interval: 1s}
 network: {reordering: {share: 0.2, delay: {uniform: [0ms, 6s]}}}
 bidding: {strategy: {contract_net: {reach: all}}}
 ";
-    for seed in 0..20 {
-        assert_eq!(run(text, seed).0.jobs().counts.finished, 30, "seed {seed}");
-    }
+    assert_count(text, 20, |jobs| jobs.finished, 30);
 }
 
 #[test]
@@ -179,9 +182,7 @@ workload: {jobs: {a: {demand: {cpu: 1}, where: [{eq: {attribute: zone, value: a}
 bidding: {strategy: {contract_net: {reach: all}}}
 network: {loss: 0.05}
 ";
-    for seed in 0..8 {
-        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
-    }
+    assert_count(text, 8, |jobs| jobs.waiting, 0);
 }
 
 #[test]
@@ -193,9 +194,7 @@ bidding: {strategy: {contract_net: {reach: all}}}
 events: [{at: 10000ms, crash: n2, lasts: 30000ms}]
 network: {latency: 10ms}
 ";
-    for seed in 0..20 {
-        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
-    }
+    assert_count(text, 20, |jobs| jobs.waiting, 0);
 }
 
 #[test]
@@ -207,9 +206,7 @@ bidding: {strategy: {central: {at: [n0]}}}
 events: [{at: 20200ms, leave: n1}]
 network: {reordering: {share: 0.3, delay: {uniform: [0ms, 500ms]}}}
 ";
-    for seed in 0..20 {
-        assert_eq!(run(text, seed).0.jobs().counts.waiting, 0, "seed {seed}");
-    }
+    assert_count(text, 20, |jobs| jobs.waiting, 0);
 }
 
 #[test]
@@ -219,9 +216,7 @@ resources: {cpu: {}}
 bidding: {strategy: {contract_net: {reach: all}}}
 workload: {order: listed, arrivals: {interval: 60s}, when_full: wait, overtaking: true, jobs: {db: {demand: {cpu: 4}}, big: {demand: {cpu: 4}, priority: 1}, web: {demand: {cpu: 1}, where: [{nshare: {jobs: [db], attribute: zone}}]}}}
 ";
-    for seed in 0..10 {
-        assert_eq!(run(text, seed).0.jobs().counts.running, 2, "seed {seed}");
-    }
+    assert_count(text, 10, |jobs| jobs.running, 2);
 }
 
 #[test]
@@ -231,9 +226,7 @@ resources: {cpu: {}}
 workload: {order: listed, jobs: {x: {demand: {cpu: 0.5}, priority: 2, lifetime: 100s}, v: {demand: {cpu: 3.5}, priority: 0}, w: {demand: {cpu: 1}, priority: 0}, h: {demand: {cpu: 1}, priority: 1, where: [{diff: {jobs: [x]}}]}}, arrivals: {interval: 1s}, when_full: wait}
 bidding: {strategy: {contract_net: {reach: all}}}
 ";
-    for seed in 0..5 {
-        assert_eq!(run(text, seed).0.jobs().counts.running, 2, "seed {seed}");
-    }
+    assert_count(text, 5, |jobs| jobs.running, 2);
 }
 
 #[test]
@@ -243,9 +236,7 @@ resources: {cpu: {}}
 workload: {order: listed, arrivals: {interval: 30s}, when_full: wait, overtaking: true, jobs: {cache: {demand: {cpu: 1}, where: [{same: {jobs: [web]}}]}, web: {demand: {cpu: 1}}}}
 bidding: {strategy: {central: {at: n0}}}
 ";
-    for seed in 0..1 {
-        assert_eq!(run(text, seed).0.jobs().counts.running, 2, "seed {seed}");
-    }
+    assert_count(text, 1, |jobs| jobs.running, 2);
 }
 
 /// The news of a preemption takes both ways around the ring.

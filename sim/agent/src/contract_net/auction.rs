@@ -104,9 +104,9 @@ pub enum Outlook {
 }
 
 impl Outlook {
-    /// If a neighbour does not answer. Where nothing fails, it is not watched, and surely there.
-    fn without(watched: Option<&Neighbour>) -> Self {
-        if watched.is_some_and(Neighbour::is_lost) { Self::Same } else { Self::MoreAnswers }
+    /// The outlook without the answer of a neighbour. Where nothing fails, neighbours are not watched, and are surely there.
+    fn without(self, watched: Option<&Neighbour>) -> Self {
+        if watched.is_some_and(Neighbour::is_lost) { self } else { self.max(Self::MoreAnswers) }
     }
 }
 
@@ -167,7 +167,7 @@ impl Step<'_> {
             if link.is_asked {
                 link.is_asked = !auctions.is_gone[neighbour];
                 if !link.is_asked {
-                    auction.outlook = auction.outlook.max(Outlook::without(neighbours.get(neighbour)));
+                    auction.outlook = auction.outlook.without(neighbours.get(neighbour));
                 }
                 auction.waiting += u32::from(link.is_asked);
                 self.world.send(neighbour as u16, Message::Announce { auction: id, hops: level - 1 });
@@ -206,7 +206,7 @@ impl Step<'_> {
             if is_over {
                 link.is_asked = false;
                 auctions.is_gone[neighbour] = true;
-                auction.outlook = auction.outlook.max(Outlook::without(neighbours.get(neighbour)));
+                auction.outlook = auction.outlook.without(neighbours.get(neighbour));
             } else {
                 self.world.send(neighbour as u16, Message::Announce { auction: id, hops: level - 1 });
             }

@@ -42,8 +42,9 @@ pub struct Holding {
     announced_at: Nanos,
     /// How often it was announced since it last had a place.
     announced: u16,
-    /// Since an auction last said that a job will end: how many had all answers, and how many had not.
+    /// How many of its auctions had all answers, since the last one that expected a job to end.
     complete: u16,
+    /// How many in that time lacked an answer.
     incomplete: u16,
     /// How many choices of nodes were tried.
     attempts: u16,

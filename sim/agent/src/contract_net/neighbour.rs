@@ -396,9 +396,8 @@ impl Step<'_> {
         }
         if let Some((_, number)) = hello.confirms.filter(|(incarnation, _)| *incarnation == own) {
             neighbour.confirmed_hello = neighbour.confirmed_hello.max(number);
-            while neighbour.unconfirmed.front().is_some_and(|(sent, _)| *sent <= number) {
-                // A later hello says all that an earlier one did.
-                let Some((_, told)) = neighbour.unconfirmed.pop_front() else { break };
+            // A later hello says all that an earlier one did.
+            while let Some((_, told)) = neighbour.unconfirmed.pop_front_if(|(sent, _)| *sent <= number) {
                 neighbour.confirmed.list = neighbour.confirmed.list.max(told.list);
                 neighbour.confirmed.claims = neighbour.confirmed.claims.max(told.claims);
             }

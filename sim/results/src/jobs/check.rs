@@ -406,7 +406,7 @@ impl Checker<'_> {
         // A scheduler on a node knows nothing of components without it.
         let sees_all = !self.has_servers() || self.plan.instance.container.components().len() == 1;
         // If messages are late, it may not have heard of some nodes yet. It surely knows those that it has given a job.
-        let is_late = self.plan.network.has_queues() || !self.plan.network.impairment.is_absent();
+        let is_late = self.plan.network.has_processing() || !self.plan.network.impairment.is_absent();
         let may_miss_nodes = self.has_servers() && is_late;
         let mut used = FixedBitSet::with_capacity(self.plan.instance.container.len());
         let delays = self.delays();

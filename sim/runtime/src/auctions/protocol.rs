@@ -150,6 +150,6 @@ impl Protocol {
 fn longest_latency(plan: &Plan) -> Option<Nanos> {
     let durations = Durations::new(0, &plan.network);
     let is_known =
-        plan.run.runtime == RuntimeKind::Virtual && plan.runs_smoothly() && !durations.has_processing();
+        plan.run.runtime == RuntimeKind::Virtual && plan.runs_smoothly() && !plan.network.has_processing();
     durations.latencies(u64::MAX).max().filter(|_| is_known)
 }

@@ -26,7 +26,7 @@ pub fn obstacle(plan: &Plan) -> Option<&'static str> {
         Some("the container is too small to share among threads")
     } else if !plan.runs_smoothly() {
         Some("the scenario has faults")
-    } else if Durations::new(0, &plan.network).has_processing() {
+    } else if plan.network.has_processing() {
         Some("nodes take time to process messages")
     } else if Windows::of(plan).width < SHORTEST {
         Some("messages can arrive within a microsecond")

@@ -19,7 +19,7 @@ use crate::contract_net::permit::Permits;
 use crate::contract_net::worker::Worker;
 use crate::contract_net::{AuctionId, Bid, ContractNet, JobEvent, Outlook, Step};
 
-/// So many auctions of a waiting job take longer than the longest pause between two of them.
+/// With priorities, a waiting job is announced so many times after the last job has ended. By then, all other waiting jobs have tried, too.
 const TRIES_AFTER_LAST_END: u16 = 4;
 
 impl ContractNet {
