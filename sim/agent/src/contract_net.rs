@@ -287,6 +287,8 @@ enum Rule {
     ConfirmLater,
     /// A job without permits stops.
     Fence,
+    /// The leases of a job with permits count from a time that the worker has told.
+    Time,
     /// Jobs that nobody has mentioned for long are asked for.
     Ask,
     /// A job of several tasks has ended only when all nodes say that they had them until then.

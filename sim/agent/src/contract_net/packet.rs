@@ -46,6 +46,10 @@ pub enum Content {
     Accepted(Claim, Option<Nanos>),
     /// This node has no room for the job, or not any more.
     Refused(ContainerId),
+    /// The holder of a job that must never run twice asks what the receiver's clock shows, so that it can say until when a lease lasts.
+    AskTime,
+    /// What the sender's clock shows.
+    Time(Nanos),
     /// The holder of the job asks for room for some of its tasks, or renews the lease.
     Reserve(Reserve),
     /// Gives room to the tasks, with the units that each got.
@@ -87,6 +91,8 @@ pub struct Reserve {
     pub incarnation: u16,
     /// For how long, if the lease is not renewed.
     pub lease: Nanos,
+    /// From when the lease counts, by the receiver's clock; `None` if it counts from the arrival of this message.
+    pub since: Option<Nanos>,
     /// Whether the job runs; otherwise its holder still looks for room for other tasks.
     pub is_running: bool,
 }
@@ -99,7 +105,7 @@ impl Content {
             Self::Refused(_) | Self::Move | Self::TakeBack => MessageKind::Refused,
             Self::GiveBack => MessageKind::GiveBack,
             Self::Returned { .. } => MessageKind::Returned,
-            Self::Ask(_) | Self::Permit(_) => MessageKind::Permit,
+            Self::Ask(_) | Self::Permit(_) | Self::AskTime | Self::Time(_) => MessageKind::Permit,
         }
     }
 
@@ -109,6 +115,8 @@ impl Content {
             Self::Award(award) => format!("run it, and look after it; {} nodes", award.workers.len()),
             Self::Accepted(claim, _) => format!("{} looks after it", name(claim.holder)),
             Self::Refused(node) => format!("{} has no room", name(*node)),
+            Self::AskTime => "what time is it?".to_owned(),
+            Self::Time(_) => "tells the time".to_owned(),
             Self::Reserve(reserve) if reserve.is_running => format!("keep tasks {:?}", reserve.tasks),
             Self::Reserve(reserve) => format!("room for tasks {:?}?", reserve.tasks),
             Self::Reserved(_) => "has reserved room".to_owned(),
@@ -127,10 +135,10 @@ impl Content {
             Self::Award(award) => 4 + award.workers.iter().map(Worker::wire_bytes).sum::<usize>(),
             Self::Accepted(..) => CLAIM + 8,
             Self::Refused(_) => 5,
-            Self::Reserve(reserve) => 12 + reserve.tasks.len() * 2,
+            Self::Reserve(reserve) => 12 + reserve.tasks.len() * 2 + reserve.since.map_or(0, |_| 8),
             Self::Reserved(held) => 1 + held.iter().map(|held| 1 + held.len() * 3).sum::<usize>(),
-            Self::Ask(_) | Self::Permit(_) => 9,
-            Self::GiveBack | Self::Returned { .. } | Self::Move | Self::TakeBack => 1,
+            Self::Ask(_) | Self::Permit(_) | Self::Time(_) => 9,
+            Self::AskTime | Self::GiveBack | Self::Returned { .. } | Self::Move | Self::TakeBack => 1,
         }
     }
 }
@@ -184,6 +192,8 @@ impl Step<'_> {
             Content::Award(award) => self.awarded((from, back), job, version, *award),
             Content::Accepted(claim, ends) => self.accepted(job, claim, ends),
             Content::Refused(node) => self.refused(job, version, node),
+            Content::AskTime => self.post(from, Some(back), job, version, Content::Time(self.now)),
+            Content::Time(time) => self.told_time((from, back), job, version, time),
             Content::Reserve(reserve) => self.reserve((from, back), job, version, &reserve),
             Content::Reserved(held) => self.reserved((from, back), job, version, held),
             Content::GiveBack => self.give_back((from, back), job, version),

@@ -66,6 +66,12 @@ impl ContractNet {
 }
 
 impl Step<'_> {
+    /// Until when a job may have room; `None` if it needs no permits for that, or not any more.
+    pub(super) fn permitted_until(&self, job: u32) -> Option<Nanos> {
+        let holding = self.node.held.get(&job).filter(|_| self.net.is_once(job) && !self.is_late())?;
+        Some(holding.permits.valid_until(self.net.voters(job).len()))
+    }
+
     /// When to ask the voters again. Until there are permits, and shortly before they run out, that is often.
     pub(super) fn next_question(&self, job: u32) -> Nanos {
         let (net, now) = (self.net, self.now);

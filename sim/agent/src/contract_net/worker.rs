@@ -165,7 +165,7 @@ impl Step<'_> {
         version: u32,
         reserve: &Reserve,
     ) -> Option<SmallVec<[Held; 1]>> {
-        let until = self.now.saturating_add(reserve.lease);
+        let until = reserve.since.unwrap_or(self.now).saturating_add(reserve.lease);
         if let Some(tenancy) = self.node.tenancies.get_mut(&job) {
             let is_same_holder = tenancy.holder.0 == from;
             if is_same_holder && tenancy.version == version {
@@ -183,7 +183,8 @@ impl Step<'_> {
             self.free(job);
         }
         let is_late = self.node.given_back.get(&(job, from)).is_some_and(|(last, _)| *last >= version);
-        if is_late || reserve.is_running || reserve.incarnation != self.node.incarnation {
+        if is_late || until <= self.now || reserve.is_running || reserve.incarnation != self.node.incarnation
+        {
             return None;
         }
         let kind = self.net.job(job).kind as usize;
@@ -223,9 +224,11 @@ impl Step<'_> {
 
     /// A lease may have ended.
     pub(super) fn check_lease(&mut self, job: u32) {
-        if self.node.tenancies.get(&job).is_some_and(|tenancy| tenancy.until <= self.now) {
-            self.free(job);
-        }
+        let Some(tenancy) = self.node.tenancies.get(&job).filter(|it| it.until <= self.now) else { return };
+        // If a late copy of the first question got the room again, the job would seem never to have lost it.
+        let (holder, version) = (tenancy.holder.0, tenancy.version);
+        self.node.given_back.insert(self.now, self.net.lease * 2, (job, holder), (version, false));
+        self.free(job);
     }
 
     /// The holder of a job gives back its room.

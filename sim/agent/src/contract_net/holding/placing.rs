@@ -316,9 +316,8 @@ impl Step<'_> {
         let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else { return };
         match holding.state {
             State::Awards => self.try_next(job, node),
-            State::Runs | State::Ends if holding.workers.iter().any(|worker| worker.node == node) => {
-                self.place_again(job);
-            }
+            // Once the job ends, a node also refuses a late renewal. It says by itself whether it lasted.
+            State::Runs if holding.workers.iter().any(|worker| worker.node == node) => self.place_again(job),
             State::Reserves(_) => {
                 let workers = std::mem::take(&mut holding.workers);
                 // Some of them may keep their room until the permits end.

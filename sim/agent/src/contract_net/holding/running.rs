@@ -10,6 +10,7 @@ use smallvec::SmallVec;
 use super::{Holding, State};
 use crate::contract_net::claim_log::{Claim, Phase};
 use crate::contract_net::packet::{Content, Reserve, Route};
+use crate::contract_net::worker::Worker;
 use crate::contract_net::{JobEvent, Rule, Step};
 
 impl Step<'_> {
@@ -54,53 +55,61 @@ impl Step<'_> {
 
     /// Asks all workers for room that owe an answer, and gives up those that gave none for long.
     pub(super) fn remind_workers(&mut self, job: u32) {
-        let (net, now, id) = (self.net, self.now, self.node.id);
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
-        let is_running = holding.runs();
+        let (net, now) = (self.net, self.now);
+        let Some(holding) = self.node.held.get(&job) else { return };
+        let (version, is_running) = (holding.reserved, holding.runs());
         let patience = if is_running { net.lease } else { net.lease / 4 };
-        let version = holding.reserved;
-        let lease = match net.reliability {
-            Some(reliability) if net.is_once(job) && now < reliability.until => {
-                holding.permits.valid_until(net.voters(job).len()).saturating_sub(now)
-            }
-            // From some time after the last fault, nobody needs to renew it any more.
-            Some(reliability)
-                if reliability.watches(now + if is_running { reliability.lease } else { 0 }) =>
-            {
-                reliability.lease + reliability.lease / 2
-            }
-            _ => Nanos::MAX,
-        };
-        let mut next = Nanos::MAX;
+        // Tasks that have room already must not keep it without permits.
+        let deadline = self.permitted_until(job).filter(|_| !is_running).unwrap_or(Nanos::MAX);
+        let mut next = if is_running { self.next_duty(job) } else { deadline };
         let mut messages: Vec<(ContainerId, Option<Route>, Content)> = Vec::new();
-        for worker in &mut holding.workers {
+        for worker in &holding.workers {
             let Some(since) = worker.since else { continue };
             let waited = now - since;
-            if net.has_outages() && waited >= patience {
-                let node = worker.node;
-                return self.refused(job, version, node);
+            if net.has_outages() && waited >= patience || now >= deadline {
+                return self.refused(job, version, worker.node);
             }
             let way = worker.way.clone().filter(|_| !net.has_outages() || waited < net.lease / 8);
+            let question = self.ask_for_room(job, worker, is_running, None);
             if let Some(reliability) = net.reliability {
-                next = next.min(
-                    now + reliability.within(way.as_ref()).max(if way.is_none() {
-                        net.lease / 16
-                    } else {
-                        0
-                    }),
-                );
+                let round_trips = if matches!(question, Content::AskTime) { 2 } else { 1 };
+                next = next.min(now + round_trips * reliability.within(way.as_ref()));
             }
-            let (tasks, incarnation) = (worker.tasks.clone(), worker.incarnation);
-            // What the holder runs itself needs no renewal.
-            let lease = if worker.node == id { Nanos::MAX } else { lease };
-            let reserve = Reserve { tasks, incarnation, lease, is_running };
-            messages.push((worker.node, way, Content::Reserve(reserve)));
+            messages.push((worker.node, way, question));
         }
-        let next = if is_running { next.min(self.next_duty(job)) } else { next };
         self.wake(job, next);
         for (node, way, content) in messages {
             self.post(node, way, job, version, content);
         }
+    }
+
+    /// The next question to a worker. `since` is the time that the worker has just told, if it has.
+    fn ask_for_room(&self, job: u32, worker: &Worker, is_running: bool, since: Option<Nanos>) -> Content {
+        let (now, lease) = (self.now, self.net.lease);
+        // From some time after the last fault, nobody needs to renew a lease any more.
+        let is_renewed =
+            self.net.reliability.is_some_and(|it| it.watches(now + if is_running { lease } else { 0 }));
+        let lease = match self.permitted_until(job) {
+            // What the holder runs itself needs no renewal.
+            _ if worker.node == self.node.id => Nanos::MAX,
+            // A lease that counted from the arrival of a late message would outlast the permits.
+            Some(_) if since.is_none() && self.net.follows(Rule::Time) => return Content::AskTime,
+            Some(until) => until.saturating_sub(now),
+            None if is_renewed => lease + lease / 2,
+            None => Nanos::MAX,
+        };
+        let (tasks, incarnation) = (worker.tasks.clone(), worker.incarnation);
+        Content::Reserve(Reserve { tasks, incarnation, lease, since, is_running })
+    }
+
+    /// A worker has told the time. That moment is past, so a lease that counts from it cannot end too late.
+    pub fn told_time(&mut self, (from, back): (ContainerId, Route), job: u32, version: u32, time: Nanos) {
+        let Some(holding) = self.node.held.get(&job).filter(|it| it.reserved == version) else { return };
+        // The answer to an earlier renewal may have come in between, so a running job goes on even if the worker owes none.
+        let is_asked = |worker: &&Worker| worker.since.is_some() || holding.state == State::Runs;
+        let Some(worker) = holding.workers.iter().find(|it| it.node == from).filter(is_asked) else { return };
+        let question = self.ask_for_room(job, worker, holding.runs(), Some(time));
+        self.post(from, Some(back), job, version, question);
     }
 
     /// A worker has reserved room, or renewed the lease.
@@ -115,7 +124,10 @@ impl Step<'_> {
         let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else { return };
         let Some(position) = holding.workers.iter().position(|worker| worker.node == from) else { return };
         let worker = &mut holding.workers[position];
-        worker.since = None;
+        // A late copy must not put off the next renewal.
+        if worker.since.take().is_none() {
+            return;
+        }
         worker.held = held;
         if self.net.reliability.is_some() {
             worker.way = Some(back);
@@ -224,8 +236,8 @@ impl Step<'_> {
     pub fn ended(&mut self, job: u32, version: u32, node: ContainerId, lasted: bool) {
         let ends = |holding: &&mut Holding| holding.state == State::Ends && holding.reserved == version;
         let Some(holding) = self.node.held.get_mut(&job).filter(ends) else { return };
-        if !lasted {
-            return self.refused(job, version, node);
+        if !lasted && holding.workers.iter().any(|worker| worker.node == node) {
+            return self.place_again(job);
         }
         holding.workers.retain(|worker| worker.node != node);
         if holding.workers.is_empty() {

@@ -52,7 +52,7 @@ pub enum Mode {
     Early,
     /// Half of the crashed nodes never return.
     Gone,
-    /// Some messages arrive up to two leases late.
+    /// Some messages arrive up to two leases late. Some jobs have several tasks.
     Late,
     /// Whole zones crash, with few links between them.
     Zones,
@@ -177,7 +177,7 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
             let has_tasks = !is_grouped
                 && dice.chance(match mode {
                     Mode::Tasks => 80,
-                    Mode::Calm => 30,
+                    Mode::Calm | Mode::Late => 30,
                     _ => 0,
                 });
             Spec {

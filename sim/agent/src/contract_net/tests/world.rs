@@ -278,6 +278,9 @@ impl<'a> World<'a> {
                     self.whole.insert((job, actor), (nodes, ends));
                     self.started(job, actor);
                 }
+                JobEvent::Reserved(_) if self.has_task_twice(job, actor) => {
+                    self.breaks(format!("a task of job {job} has room on two nodes although it must not"));
+                }
                 JobEvent::Finished => {
                     self.trace(|| format!("{actor} FINISHES {job}"));
                     if !self.whole.contains_key(&(job, actor)) {
@@ -422,6 +425,17 @@ impl<'a> World<'a> {
         if excluded {
             self.breaks(format!("node {actor} runs two jobs that exclude each other"));
         }
+    }
+
+    /// Whether a job may run at most once, and a task of it has room on this node and on another one.
+    fn has_task_twice(&self, job: u32, node: usize) -> bool {
+        let tasks = |node: usize| {
+            let party = &self.parties[node];
+            let tenancy = party.node.tenancies.get(&job).filter(|_| party.down == 0);
+            tenancy.into_iter().flat_map(|tenancy| &tenancy.tasks).map(|(task, _)| *task)
+        };
+        let mut elsewhere = (0..self.parties.len()).filter(|other| *other != node).flat_map(tasks);
+        self.case.jobs[job as usize].is_once && elsewhere.any(|task| tasks(node).any(|own| own == task))
     }
 
     /// A job is accepted when its holder would let others forget it.
