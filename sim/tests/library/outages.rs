@@ -444,6 +444,26 @@ bidding: {{strategy: {{contract_net: {{reach: all}}}}}}\nevents: [{{at: {at}, cr
 }
 
 #[test]
+fn a_zone_that_is_drained_counts_for_a_spread_and_one_that_is_down_does_not() {
+    for strategy in ["central", "{contract_net: {reach: all}}", "{central: {at: n0}}"] {
+        for (fault, expected) in [("crash", 12), ("leave", 12), ("drain", 2)] {
+            let text = format!(
+                "container: {{generate: {{topology: complete, nodes: 6}}, attributes: {{cpu: {{constant: 9}}, zone: {{cycle: [a, b, c]}}}}}}
+workload:
+  jobs: {{web: {{demand: {{cpu: 1}}, where: [{{spread: {{attribute: zone, skew: 1}}}}]}}}}
+  arrivals: {{interval: 300s}}
+  until: {{jobs: 12}}
+  when_full: wait
+bidding: {{strategy: {strategy}}}
+events: [{{at: 1s, {fault}: {{zone: c}}}}]
+run: {{until: {{time: 10h}}}}"
+            );
+            assert_eq!(running(&text), expected, "{strategy}, {fault}");
+        }
+    }
+}
+
+#[test]
 fn a_job_that_runs_from_the_start_survives_a_crash_at_time_0() {
     for rest in ["", ", lasts: 5s", ", lasts: 5s, memory: true"] {
         let workload = "workload: {jobs: {db: {demand: {cpu: 1}, running: [A]}}, order: listed}";

@@ -459,6 +459,7 @@ impl Checker<'_> {
                             .collect()
                     },
                     in_reach: if may_miss_nodes { Some(used.clone()) } else { self.network.in_reach(entry) },
+                    is_down: &|node| self.network.is_down(node, *started),
                 };
                 if let Some(broken) = hard.iter().find(|relation| !view.allows(relation, &hard)) {
                     let (name, key) = (self.name(view.node), broken.composition.key());
@@ -491,6 +492,7 @@ struct Neighbours<'a> {
     uncertain: &'a dyn Fn(&[u32]) -> Vec<ContainerId>,
     /// The nodes that the entry asks; `None` for all.
     in_reach: Option<FixedBitSet>,
+    is_down: &'a dyn Fn(ContainerId) -> bool,
 }
 
 impl Neighbours<'_> {
@@ -525,6 +527,7 @@ impl Neighbours<'_> {
             Composition::AtMost { count, .. } => here.is_none() || beside + own <= *count as usize + later,
             Composition::Spread { skew, values, among, .. } if values.is_empty() => {
                 let fits = |node: &ContainerId| match among.nodes.is_empty() {
+                    _ if (self.is_down)(*node) => false,
                     true => {
                         let is_known =
                             self.in_reach.as_ref().is_none_or(|known| known.contains(node.index()));
