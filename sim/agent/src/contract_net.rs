@@ -203,6 +203,11 @@ pub trait JobWorld<M = Message> {
     /// Sends a message to a neighbour, given by its position.
     fn send(&mut self, neighbour: u16, message: M);
 
+    /// When everything sent to a neighbour so far has left. A time in the past if the link is free.
+    fn busy_until(&self, _neighbour: u16) -> Nanos {
+        0
+    }
+
     /// Sets a timer.
     fn wake_after(&mut self, delay: Nanos, timer: Timer);
 
@@ -663,6 +668,22 @@ impl ContractNet {
         self.reliability.is_some_and(|reliability| reliability.has_outages)
     }
 
+    /// Sends a message to a neighbour, unless the link has a long queue. Where nodes can fail, what gets lost is repeated anyway. If all
+    /// copies were queued, they would hold up the answer, and the queue would grow for ever.
+    #[inline]
+    fn send_or_drop(&self, world: &mut dyn JobWorld, now: Nanos, neighbour: u16, message: Message) {
+        let longest_wait = match &message {
+            _ if !self.has_outages() => return world.send(neighbour, message),
+            Message::Hello(hello) if hello.leaves => Nanos::MAX,
+            // Other messages must not keep hellos out, or the node would count as lost.
+            Message::Hello(_) => self.lease / 4,
+            _ => self.lease / 8,
+        };
+        if world.busy_until(neighbour).saturating_sub(now) <= longest_wait {
+            world.send(neighbour, message);
+        }
+    }
+
     /// Whether a job may have to wait for room: a new one, or one that has lost its node or was evicted.
     fn has_waiting_jobs(&self) -> bool {
         self.has_outages() || self.workload.when_full == WhenFull::Wait || self.last_eviction > 0
@@ -815,7 +836,7 @@ impl Step<'_> {
             Message::Packet(mut packet) => {
                 packet.back.push(from);
                 match packet.way.pop() {
-                    Some(next) => self.world.send(next, Message::Packet(packet)),
+                    Some(next) => self.net.send_or_drop(self.world, self.now, next, Message::Packet(packet)),
                     None => self.read(*packet),
                 }
             }

@@ -322,6 +322,10 @@ impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
         self.world.send(neighbour, message);
     }
 
+    fn busy_until(&self, neighbour: u16) -> Nanos {
+        self.world.busy_until(neighbour.into())
+    }
+
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {
         self.world.wake_after(delay, timer);
     }

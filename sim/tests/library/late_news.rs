@@ -76,6 +76,47 @@ run: {until: {time: 10h, messages: 100000}}
 }
 
 #[test]
+fn hellos_with_long_lists_do_not_pile_up_on_a_slow_link() {
+    let text = "container: {generate: {topology: star, nodes: 3}, attributes: {cpu: {constant: 2}}}
+resources: {cpu: {}}
+workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 15s, where: [{diff: {}}]}}, arrivals: {rate: 1}, until: {jobs: 80}, when_full: wait}
+events: [{at: 4s, crash: n2, lasts: 5s}]
+network: {latency: {uniform: [1ms, 10ms]}, bandwidth: 300B/s}
+bidding: {strategy: contract_net}
+run: {until: {time: 100h, messages: 8000}}
+";
+    for seed in 0..5 {
+        assert_eq!(run(text, seed).0.verdict, "completed", "seed {seed}");
+    }
+}
+
+/// The links are so slow that some jobs lose their permits on the way, which `stays_put` does not excuse.
+#[test]
+fn repeated_questions_for_permits_do_not_keep_the_answers_from_arriving() {
+    let text = "version: 1
+name: slow
+container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: {constant: 3}}}
+resources: {cpu: {}}
+workload:
+  jobs: {db: {demand: {cpu: 2}, replicas: 2, together: true, at_most_once: true, lifetime: 60s}}
+  arrivals: {rate: 5}
+  until: {jobs: 20}
+  when_full: wait
+events: [{at: 20s, partition: n1, lasts: 30s}]
+network: {latency: {uniform: [1ms, 10ms]}, bandwidth: 300B/s}
+bidding: {strategy: {contract_net: {reach: all}}}
+run: {until: {time: 100h, messages: 100000}}
+";
+    let plan = plan_of_text("slow", text);
+    for seed in 0..3 {
+        let outcome = Registry::default().run(&plan, seed, None, &Control::default()).expect("it can be run");
+        let summary = summarise(&plan, seed, &outcome, Measured::default());
+        assert_eq!(summary.jobs().counts.finished, 20, "seed {seed}");
+        assert!(summary.properties.iter().all(|it| it.ok || it.name == "stays_put"), "seed {seed}");
+    }
+}
+
+#[test]
 fn only_a_run_that_stops_with_long_queues_says_that_its_network_is_overloaded() {
     let is_overloaded = |bandwidth: &str| {
         let text = format!(

@@ -170,7 +170,8 @@ impl Step<'_> {
                     auction.outlook = auction.outlook.without(neighbours.get(neighbour));
                 }
                 auction.waiting += u32::from(link.is_asked);
-                self.world.send(neighbour as u16, Message::Announce { auction: id, hops: level - 1 });
+                let question = Message::Announce { auction: id, hops: level - 1 };
+                self.net.send_or_drop(self.world, self.now, neighbour as u16, question);
             }
         }
         if auction.waiting > 0 && self.net.reliability.is_some() {
@@ -208,7 +209,8 @@ impl Step<'_> {
                 auctions.is_gone[neighbour] = true;
                 auction.outlook = auction.outlook.without(neighbours.get(neighbour));
             } else {
-                self.world.send(neighbour as u16, Message::Announce { auction: id, hops: level - 1 });
+                let question = Message::Announce { auction: id, hops: level - 1 };
+                self.net.send_or_drop(self.world, self.now, neighbour as u16, question);
             }
         }
         if is_over {

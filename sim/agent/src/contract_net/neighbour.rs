@@ -494,7 +494,7 @@ impl Step<'_> {
             held: (!knows_list).then_some(held),
             claims,
         };
-        self.world.send(to as u16, Message::Hello(Box::new(hello)));
+        self.net.send_or_drop(self.world, self.now, to as u16, Message::Hello(Box::new(hello)));
     }
 
     /// This node is about to stop. Its neighbours need not find out by themselves.

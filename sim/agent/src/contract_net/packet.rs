@@ -161,7 +161,12 @@ impl Step<'_> {
         match way {
             Some(mut way) => {
                 let Some(next) = way.pop() else { return };
-                self.world.send(next, Message::Packet(Box::new(Packet { way, ..packet })));
+                self.net.send_or_drop(
+                    self.world,
+                    self.now,
+                    next,
+                    Message::Packet(Box::new(Packet { way, ..packet })),
+                );
             }
             None => {
                 self.node.searched += 1;
@@ -176,7 +181,7 @@ impl Step<'_> {
     pub(super) fn spread(&mut self, from: Option<u16>, message: &Message) {
         let neighbours = self.net.container(0).neighbours(self.node.id).len() as u16;
         for neighbour in (0..neighbours).filter(|neighbour| Some(*neighbour) != from) {
-            self.world.send(neighbour, message.clone());
+            self.net.send_or_drop(self.world, self.now, neighbour, message.clone());
         }
     }
 

@@ -342,8 +342,9 @@ impl Step<'_> {
         let Some(reliability) = self.net.reliability.filter(|_| self.node.returns_at <= self.now) else {
             return;
         };
-        // With outages, leases end by themselves.
-        let since = if reliability.has_outages { self.now.saturating_sub(reliability.lease * 2) } else { 0 };
+        // While nodes watch each other, leases end by themselves. Later, only a node that is gone for good stays silent for long.
+        let patience = reliability.lease * if self.is_watched() { 2 } else { 30 };
+        let since = if reliability.has_outages { self.now.saturating_sub(patience) } else { 0 };
         self.node.returns.retain(|it| it.since >= since);
         for Return { job, version, node, way, .. } in self.node.returns.clone() {
             self.post(node, way, job, version, Content::GiveBack);
