@@ -123,6 +123,7 @@ impl Holding {
             tasks: SmallVec::from_elem(0, 1),
             held: SmallVec::from_elem(place.held.clone(), 1),
             since: None,
+            clock: None,
         };
         Self { ends, workers: SmallVec::from_elem(worker, 1), ..Self::coordinates(place.node, 1, 0) }
     }
@@ -169,7 +170,7 @@ impl Holding {
     fn take_room(&mut self) -> SmallVec<[Worker; 1]> {
         let workers = self.workers.clone();
         for worker in &mut self.workers {
-            (worker.held, worker.since) = (SmallVec::new(), None);
+            (worker.held, worker.since, worker.clock) = (SmallVec::new(), None, None);
         }
         workers
     }

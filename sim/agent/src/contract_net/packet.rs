@@ -52,8 +52,8 @@ pub enum Content {
     Time(Nanos),
     /// The holder of the job asks for room for some of its tasks, or renews the lease.
     Reserve(Reserve),
-    /// Gives room to the tasks, with the units that each got.
-    Reserved(SmallVec<[Held; 1]>),
+    /// Gives room to the tasks, with the units that each got. Also tells the time, if the lease counts from one.
+    Reserved(SmallVec<[Held; 1]>, Option<Nanos>),
     /// Gives back all that the job has on the receiver.
     GiveBack,
     /// Confirms that the job has nothing on the sender any more.
@@ -101,7 +101,7 @@ impl Content {
     pub(super) fn kind(&self) -> MessageKind {
         match self {
             Self::Award(_) | Self::Reserve(_) => MessageKind::Reserve,
-            Self::Accepted(..) | Self::Reserved(_) => MessageKind::Reserved,
+            Self::Accepted(..) | Self::Reserved(..) => MessageKind::Reserved,
             Self::Refused(_) | Self::Move | Self::TakeBack => MessageKind::Refused,
             Self::GiveBack => MessageKind::GiveBack,
             Self::Returned { .. } => MessageKind::Returned,
@@ -119,7 +119,7 @@ impl Content {
             Self::Time(_) => "tells the time".to_owned(),
             Self::Reserve(reserve) if reserve.is_running => format!("keep tasks {:?}", reserve.tasks),
             Self::Reserve(reserve) => format!("room for tasks {:?}?", reserve.tasks),
-            Self::Reserved(_) => "has reserved room".to_owned(),
+            Self::Reserved(..) => "has reserved room".to_owned(),
             Self::GiveBack => "take back the room".to_owned(),
             Self::Returned { .. } => "has its room back".to_owned(),
             Self::Ask(_) => "may it run here?".to_owned(),
@@ -136,7 +136,9 @@ impl Content {
             Self::Accepted(..) => CLAIM + 8,
             Self::Refused(_) => 5,
             Self::Reserve(reserve) => 12 + reserve.tasks.len() * 2 + reserve.since.map_or(0, |_| 8),
-            Self::Reserved(held) => 1 + held.iter().map(|held| 1 + held.len() * 3).sum::<usize>(),
+            Self::Reserved(held, time) => {
+                1 + held.iter().map(|held| 1 + held.len() * 3).sum::<usize>() + time.map_or(0, |_| 8)
+            }
             Self::Ask(_) | Self::Permit(_) | Self::Time(_) => 9,
             Self::AskTime | Self::GiveBack | Self::Returned { .. } | Self::Move | Self::TakeBack => 1,
         }
@@ -198,9 +200,9 @@ impl Step<'_> {
             Content::Accepted(claim, ends) => self.accepted(job, claim, ends),
             Content::Refused(node) => self.refused(job, version, node),
             Content::AskTime => self.post(from, Some(back), job, version, Content::Time(self.now)),
-            Content::Time(time) => self.told_time((from, back), job, version, time),
+            Content::Time(time) => self.told_time(from, job, version, time),
             Content::Reserve(reserve) => self.reserve((from, back), job, version, &reserve),
-            Content::Reserved(held) => self.reserved((from, back), job, version, held),
+            Content::Reserved(held, time) => self.reserved((from, back), job, version, held, time),
             Content::GiveBack => self.give_back((from, back), job, version),
             Content::Returned { lasted } => self.returned(from, job, version, lasted),
             Content::Ask(sent) => self.permit((from, back), job, version, sent),

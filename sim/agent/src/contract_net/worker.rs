@@ -33,6 +33,8 @@ pub struct Worker {
     pub held: SmallVec<[Held; 1]>,
     /// Since when it owes an answer.
     pub since: Option<Nanos>,
+    /// The last time that it told, and when that was heard. Only jobs with permits need it.
+    pub clock: Option<(Nanos, Nanos)>,
 }
 
 impl Worker {
@@ -147,7 +149,7 @@ impl Step<'_> {
         let earlier = self.node.tenancies.get(&job).filter(|tenancy| tenancy.holder.0 != from);
         let earlier = earlier.map(|tenancy| (tenancy.holder.clone(), tenancy.version));
         let answer = match self.room_for((from, &back), job, version, reserve) {
-            Some(held) => Content::Reserved(held),
+            Some(held) => Content::Reserved(held, reserve.since.map(|_| self.now)),
             None => Content::Refused(id),
         };
         self.post(from, Some(back), job, version, answer);

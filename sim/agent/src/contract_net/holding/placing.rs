@@ -40,6 +40,7 @@ impl ContractNet {
             tasks,
             held: SmallVec::new(),
             since: None,
+            clock: None,
         };
         let single = |bid: &Bid| worker(bid, SmallVec::from_elem(0, 1));
         let affinities = self.scorer(problem).affinities();

@@ -16,9 +16,13 @@ use crate::contract_net::{JobEvent, Rule, Step};
 impl Step<'_> {
     /// It has the permits to run a job here.
     pub fn start_permitted(&mut self, job: u32) {
-        if self.node.held.get(&job).is_some_and(|holding| holding.state == State::Asks) {
-            self.reserve_next(job, 0);
-        }
+        let Some(holding) = self.node.held.get(&job).filter(|it| it.state == State::Asks) else { return };
+        // Room is reserved on one node after the other, but all can tell the time at once. The first is this one, and the second is asked anyway.
+        let later = holding.workers.iter().skip(2).filter(|_| !self.is_late());
+        let (later, version): (Vec<_>, _) =
+            (later.map(|it| (it.node, it.way.clone())).collect(), holding.reserved);
+        later.into_iter().for_each(|(node, way)| self.post(node, way, job, version, Content::AskTime));
+        self.reserve_next(job, 0);
     }
 
     /// For how long it has waited for permits, if it does.
@@ -70,12 +74,10 @@ impl Step<'_> {
                 return self.refused(job, version, worker.node);
             }
             let way = worker.way.clone().filter(|_| !net.has_outages() || waited < net.lease / 8);
-            let question = self.ask_for_room(job, worker, is_running, None);
             if let Some(reliability) = net.reliability {
-                let round_trips = if matches!(question, Content::AskTime) { 2 } else { 1 };
-                next = next.min(now + round_trips * reliability.within(way.as_ref()));
+                next = next.min(now + reliability.within(way.as_ref()));
             }
-            messages.push((worker.node, way, question));
+            messages.push((worker.node, way, self.ask_for_room(job, worker, is_running)));
         }
         self.wake(job, next);
         for (node, way, content) in messages {
@@ -83,33 +85,36 @@ impl Step<'_> {
         }
     }
 
-    /// The next question to a worker. `since` is the time that the worker has just told, if it has.
-    fn ask_for_room(&self, job: u32, worker: &Worker, is_running: bool, since: Option<Nanos>) -> Content {
+    /// The next question to a worker.
+    fn ask_for_room(&self, job: u32, worker: &Worker, is_running: bool) -> Content {
         let (now, lease) = (self.now, self.net.lease);
         // From some time after the last fault, nobody needs to renew a lease any more.
         let is_renewed =
             self.net.reliability.is_some_and(|it| it.watches(now + if is_running { lease } else { 0 }));
-        let lease = match self.permitted_until(job) {
+        let (since, lease) = match (self.permitted_until(job), worker.clock) {
             // What the holder runs itself needs no renewal.
-            _ if worker.node == self.node.id => Nanos::MAX,
-            // A lease that counted from the arrival of a late message would outlast the permits.
-            Some(_) if since.is_none() && self.net.follows(Rule::Time) => return Content::AskTime,
-            Some(until) => until.saturating_sub(now),
-            None if is_renewed => lease + lease / 2,
-            None => Nanos::MAX,
+            _ if worker.node == self.node.id => (None, Nanos::MAX),
+            (Some(until), _) if !self.net.follows(Rule::Time) => (None, until.saturating_sub(now)),
+            // The time was told before it was heard. So this lease ends before the permits do, however late the messages are.
+            (Some(until), Some((told, heard))) => (Some(told), until.saturating_sub(heard)),
+            (Some(_), None) => return Content::AskTime,
+            (None, _) if is_renewed => (None, lease + lease / 2),
+            (None, _) => (None, Nanos::MAX),
         };
         let (tasks, incarnation) = (worker.tasks.clone(), worker.incarnation);
         Content::Reserve(Reserve { tasks, incarnation, lease, since, is_running })
     }
 
-    /// A worker has told the time. That moment is past, so a lease that counts from it cannot end too late.
-    pub fn told_time(&mut self, (from, back): (ContainerId, Route), job: u32, version: u32, time: Nanos) {
-        let Some(holding) = self.node.held.get(&job).filter(|it| it.reserved == version) else { return };
-        // The answer to an earlier renewal may have come in between, so a running job goes on even if the worker owes none.
-        let is_asked = |worker: &&Worker| worker.since.is_some() || holding.state == State::Runs;
-        let Some(worker) = holding.workers.iter().find(|it| it.node == from).filter(is_asked) else { return };
-        let question = self.ask_for_room(job, worker, holding.runs(), Some(time));
-        self.post(from, Some(back), job, version, question);
+    /// A worker has told the time. If its turn has come, it is asked for room.
+    pub fn told_time(&mut self, from: ContainerId, job: u32, version: u32, time: Nanos) {
+        let Some(holding) = self.node.held.get_mut(&job).filter(|it| it.reserved == version) else { return };
+        let is_unknown = |worker: &&mut Worker| worker.node == from && worker.clock.is_none();
+        let Some(worker) = holding.workers.iter_mut().find(is_unknown) else { return };
+        worker.clock = Some((time, self.now));
+        if let Some(since) = &mut worker.since {
+            *since = self.now;
+            self.remind_workers(job);
+        }
     }
 
     /// A worker has reserved room, or renewed the lease.
@@ -119,6 +124,7 @@ impl Step<'_> {
         job: u32,
         version: u32,
         held: SmallVec<[Held; 1]>,
+        time: Option<Nanos>,
     ) {
         let is_its = |holding: &&mut Holding| holding.reserved == version;
         let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else { return };
@@ -129,6 +135,9 @@ impl Step<'_> {
             return;
         }
         worker.held = held;
+        if let Some(time) = time.filter(|time| worker.clock.is_none_or(|(told, _)| told < *time)) {
+            worker.clock = Some((time, self.now));
+        }
         if self.net.reliability.is_some() {
             worker.way = Some(back);
         }
