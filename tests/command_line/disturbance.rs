@@ -140,3 +140,38 @@ fn an_independent_program_counts_the_same_jobs() {
         assert!(counted.status.success(), "{name}: {}", String::from_utf8_lossy(&counted.stdout));
     }
 }
+
+#[test]
+fn a_second_copy_on_a_node_that_returns_is_neither_a_new_place_nor_a_preemption() {
+    let text = "version: 1
+name: back
+container: {nodes: {A: {cpu: 1}, B: {cpu: 8}}, edges: [[A, B]]}
+resources: {cpu: {}}
+workload:
+  order: listed
+  jobs: {batch: {demand: {cpu: 1}, running: [B]}, web: {demand: {cpu: 2}, priority: 1}}
+  arrivals: {interval: 500s}
+  when_full: wait
+events: [{at: 20s, crash: B, lasts: 10min, memory: true}]
+bidding: {strategy: {central: {at: A}}}
+";
+    let place = Place::with(&[("back.yaml", text)]);
+    let ended = place.run("run back.yaml --no-charts");
+    assert!(ended.code == Some(0) && !ended.output.contains("preemption"), "{ended:?}");
+    let moves = fs::read_to_string(place.path("output/back/seed0-central-virtual/moves.csv"));
+    assert_eq!(ways(&moves.expect("the moves")), [("B", "A"), ("B", "A")]);
+}
+
+#[test]
+fn jobs_that_are_refused_while_their_zone_is_down_are_not_too_large_or_out_of_reach() {
+    let text = ZONES.replace("{cpu: 1}}", "{cpu: 1}, where: {zone: c}}").replace("10ms}", "20s}");
+    for (strategy, lasts, said) in
+        [("central", "", "no room"), ("contract_net", ", lasts: 60s", "with room at the end of the run")]
+    {
+        let rest =
+            format!("events: [{{at: 10s, crash: {{zone: c}}{lasts}}}]\nbidding: {{strategy: {strategy}}}\n");
+        let place = Place::with(&[("zones.yaml", &(text.replace("jobs: 12", "jobs: 6") + &rest))]);
+        let ended = place.run("run zones.yaml --no-charts");
+        assert!(ended.output.contains(said) && !ended.output.contains("too large"), "{ended:?}");
+    }
+}

@@ -653,12 +653,12 @@ impl Central<'_> {
         Place { node, held }
     }
 
-    /// Whether any node has the attributes that a kind asks for.
+    /// Whether any node that is up, or will come back, has the attributes that a kind asks for.
     fn has_candidates(&self, kind: usize) -> bool {
-        let tasks = 0..self.workload.kinds[kind].demands.len();
-        let mut nodes = tasks
-            .map(|task| self.instance.container.nodes().any(|node| self.scorer.may_run(kind, task, node)));
-        nodes.all(|any| any)
+        let is_up = self.will_be_up();
+        let nodes = || self.instance.container.nodes().filter(|node| is_up[node.index()]);
+        let mut tasks = 0..self.workload.kinds[kind].demands.len();
+        tasks.all(|task| nodes().any(|node| self.scorer.may_run(kind, task, node)))
     }
 
     fn search(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> Best {

@@ -7,7 +7,7 @@ use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::{Scorer, Workload};
 
-use crate::faults::FaultTimeline;
+use crate::faults::{FaultTimeline, NodeStep, Step};
 
 /// For each kind with jobs that have no place, what is wrong with all nodes.
 pub fn refusals(
@@ -43,7 +43,9 @@ pub fn refusals(
         rooms: &outcome.rooms,
         is_up: &|node: ContainerId| schedule.is_none_or(|schedule| !schedule.is_down(node, at)),
     };
-    let has_freed_room = outcome.jobs.iter().any(|record| record.state == JobState::Finished);
+    let returns = |step: &NodeStep| step.at <= at && matches!(step.step, Step::Up { .. });
+    let has_freed_room = outcome.jobs.iter().any(|record| record.state == JobState::Finished)
+        || schedule.is_some_and(|schedule| schedule.steps().iter().any(returns));
     let total = |resource| workload.total(resource, before).max(workload.total(resource, nodes.container));
     let totals: Vec<u64> = (0..workload.resources.len()).map(total).collect();
     let refusal = |(kind, has_no_place): (usize, bool)| {

@@ -9,6 +9,7 @@ use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation, Stay};
+use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::{Room, Scorer};
 use huddle_record::jobs::{DisturbanceSummary, Disturbed, MoveRecord, Unplaced};
@@ -26,19 +27,26 @@ struct Outage<'a> {
     record: &'a JobRecord,
     /// Where it ran until then.
     stay: &'a Stay,
-    /// The next time that this job loses its node.
-    next: Option<&'a Stay>,
+    /// Whether the job never lost its node after that.
+    is_last: bool,
     /// When it ran again; `None` if it never did.
     again: Option<Nanos>,
+    /// Where it ran then.
+    to: &'a [Place],
 }
 
 /// All outages of a run, by time.
 fn outages(outcome: &JobsOutcome) -> Vec<Outage<'_>> {
-    let mut later: HashMap<u32, &Stay> = HashMap::new();
+    let mut later: HashMap<u32, Vec<&Stay>> = HashMap::new();
     let outages = outcome.interrupted.iter().rev().map(|stay| {
-        let (record, next) = (&outcome.jobs[stay.job as usize], later.insert(stay.job, stay));
-        let again = stay.settled.filter(|_| next.is_some() || record.started.is_some());
-        Outage { record, stay, next, again }
+        let (record, later) = (&outcome.jobs[stay.job as usize], later.entry(stay.job).or_default());
+        let is_last = later.is_empty();
+        let again = stay.settled.filter(|_| !is_last || record.started.is_some());
+        // A second copy that stops does not tell where the job went before that copy began.
+        let is_later_copy = |it: &&&Stay| Some(it.started) > again;
+        let next = later.iter().rev().find(|it| !is_later_copy(it)).map_or(&record.places, |it| &it.places);
+        later.push(stay);
+        Outage { record, stay, is_last, again, to: if again.is_some() { next } else { &[] } }
     });
     outages.collect_vec().into_iter().rev().collect()
 }
@@ -64,7 +72,8 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
         let is_hit = |step: &NodeStep| {
             step.at == outage.stay.ended && outage.stay.places.iter().any(|place| place.node == step.node)
         };
-        let is_preempted = is_overruled(workload(plan), outcome, &reservations, outage.stay)
+        let is_preempted = !ControlPlane::is_meant(&plan.bidding.parameters)
+            && is_overruled(workload(plan), outcome, &reservations, outage.stay)
             && !(is_at_once && schedule.steps().iter().any(is_hit));
         preempted += u64::from(is_preempted);
         if let Some(last) = last.filter(|_| is_at_once || !is_preempted) {
@@ -85,8 +94,8 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
         ..statistics(hit)
     });
     let total = statistics(&outages.iter().collect_vec());
-    let ends = counts(outages.iter().filter(|outage| outage.next.is_none()).map(|last| last.record.state));
-    let waiting = outages.iter().filter(|it| it.next.is_none() && it.record.state == JobState::Waiting);
+    let ends = counts(outages.iter().filter(|outage| outage.is_last).map(|last| last.record.state));
+    let waiting = outages.iter().filter(|it| it.is_last && it.record.state == JobState::Waiting);
     let lasting = waiting.map(|outage| outcome.ended_at.saturating_sub(outage.stay.ended)).max();
     let doubled = doubled(&reservations, outcome.ended_at);
     let repeated = reservations.iter().filter(|reservation| {
@@ -152,10 +161,7 @@ pub(super) fn write_moves(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> 
     columns.number("lost_ms", |outage| milliseconds(outage.stay.ended));
     columns.number("again_ms", |outage| outage.again.map(milliseconds));
     columns.text("from", |outage| outage.stay.places.iter().map(|place| name(place.node)).join(" "));
-    columns.text("to", |outage| {
-        let places = outage.next.map_or(&outage.record.places, |next| &next.places);
-        places.iter().filter(|_| outage.again.is_some()).map(|place| name(place.node)).join(" ")
-    });
+    columns.text("to", |outage| outage.to.iter().map(|place| name(place.node)).join(" "));
     columns.csv_and_parquet(folder, MoveRecord::FILE_NAME)?.write(outages(outcome))
 }
 
