@@ -185,6 +185,17 @@ events: [{{at: 19s, leave: [B, C], lasts: 30s}}, {{at: 20s, upgrade: {{nodes: A,
 }
 
 #[test]
+fn on_a_slow_network_a_job_may_be_lost_before_any_neighbour_has_heard_of_it() {
+    let text = format!(
+        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}}}}}, order: listed}}
+network: {{latency: 1ms, reordering: {{share: 0.001, delay: 10s}}}}
+events: [{{at: 2s, crash: NODE, lasts: 10s}}]\nrun: {{until: {{time: 100h}}}}\n"
+    );
+    let running = ["A", "B", "C"].map(|node| run(&text.replace("NODE", node), 0).0.jobs().counts.running);
+    assert_eq!(running.iter().sum::<u64>(), 2, "only the crash of its entry loses it");
+}
+
+#[test]
 fn a_job_that_loses_its_node_waits_for_room_even_where_new_jobs_are_refused() {
     for strategy in ["contract_net", "central", "{central: {at: C}}"] {
         let text = format!(

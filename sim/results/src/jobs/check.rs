@@ -339,7 +339,7 @@ impl Checker<'_> {
             // Neighbours need a moment to hear of a job that has just arrived. Until then, only its entry may know it.
             let is_new = |node, at: Nanos| {
                 (node == entry || self.network.fails_soon(entry, arrives))
-                    && at < arrives.saturating_add(PATIENCE)
+                    && at < arrives.saturating_add(self.network.moment)
             };
             // While no server leads, only its entry knows a new job.
             let is_unconfirmed = |node| {
@@ -472,7 +472,7 @@ impl Checker<'_> {
     }
 }
 
-/// Within this time after a job has left, the one that took its room starts; and neighbours hear of a new job.
+/// Within this time after a job has left, the one that took its room starts.
 const PATIENCE: Nanos = SECOND;
 
 /// Within this time a job starts for which a scheduler on a node has chosen a place, or which must wait for permits.
@@ -559,6 +559,8 @@ struct Network<'a> {
     reach: Option<usize>,
     /// Within this time nodes notice what happened to others.
     patience: Nanos,
+    /// Within this time neighbours hear of a new job: a few round trips.
+    moment: Nanos,
     /// Times in which nothing failed for long, and all nodes that were up could reach each other. By then every job has settled.
     settled: Vec<(Nanos, Nanos)>,
 }
@@ -575,12 +577,14 @@ const GUARDS: usize = 2;
 impl<'a> Network<'a> {
     fn new(plan: &'a Plan, seed: u64) -> Self {
         let schedule = plan.needs_resilience().then(|| FaultTimeline::new(plan, seed).ok()).flatten();
-        let lease = schedule.as_ref().map_or(0, |schedule| reliability(plan, schedule).lease);
+        let times = schedule.as_ref().map(|schedule| reliability(plan, schedule));
+        let (lease, round_trip) = times.map_or((0, 0), |times| (times.lease, times.round_trip));
+        let moment = PATIENCE.max(4 * round_trip);
         let (container, patience) = (&plan.instance.container, 2 * lease);
         let reach = (plan.bidding.strategy == ContractNet::spec().name)
             .then(|| usize::from(ContractNet::reach(&plan.bidding.parameters)))
             .filter(|hops| *hops < container.len() || container.components().len() > 1);
-        let mut network = Self { container, schedule, reach, patience, settled: Vec::new() };
+        let mut network = Self { container, schedule, reach, patience, moment, settled: Vec::new() };
         network.settled = network.find_settled(lease);
         network
     }
