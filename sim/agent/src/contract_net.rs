@@ -292,7 +292,7 @@ enum Rule {
     ConfirmLater,
     /// A job without permits stops.
     Fence,
-    /// The leases of a job with permits count from a time that the worker has told.
+    /// The leases of a job with permits count from a time that the worker has told, and not from the arrival of a message.
     Time,
     /// Jobs that nobody has mentioned for long are asked for.
     Ask,

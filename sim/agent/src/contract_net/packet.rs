@@ -92,7 +92,7 @@ pub struct Reserve {
     /// For how long, if the lease is not renewed.
     pub lease: Nanos,
     /// From when the lease counts, by the receiver's clock; `None` if it counts from the arrival of this message.
-    pub since: Option<Nanos>,
+    pub counts_from: Option<Nanos>,
     /// Whether the job runs; otherwise its holder still looks for room for other tasks.
     pub is_running: bool,
 }
@@ -135,7 +135,7 @@ impl Content {
             Self::Award(award) => 4 + award.workers.iter().map(Worker::wire_bytes).sum::<usize>(),
             Self::Accepted(..) => CLAIM + 8,
             Self::Refused(_) => 5,
-            Self::Reserve(reserve) => 12 + reserve.tasks.len() * 2 + reserve.since.map_or(0, |_| 8),
+            Self::Reserve(reserve) => 12 + reserve.tasks.len() * 2 + reserve.counts_from.map_or(0, |_| 8),
             Self::Reserved(held, time) => {
                 1 + held.iter().map(|held| 1 + held.len() * 3).sum::<usize>() + time.map_or(0, |_| 8)
             }
@@ -163,12 +163,8 @@ impl Step<'_> {
         match way {
             Some(mut way) => {
                 let Some(next) = way.pop() else { return };
-                self.net.send_or_drop(
-                    self.world,
-                    self.now,
-                    next,
-                    Message::Packet(Box::new(Packet { way, ..packet })),
-                );
+                let message = Message::Packet(Box::new(Packet { way, ..packet }));
+                self.net.send_or_drop(self.world, self.now, next, message);
             }
             None => {
                 self.node.searched += 1;

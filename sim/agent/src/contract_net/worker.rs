@@ -149,7 +149,7 @@ impl Step<'_> {
         let earlier = self.node.tenancies.get(&job).filter(|tenancy| tenancy.holder.0 != from);
         let earlier = earlier.map(|tenancy| (tenancy.holder.clone(), tenancy.version));
         let answer = match self.room_for((from, &back), job, version, reserve) {
-            Some(held) => Content::Reserved(held, reserve.since.map(|_| self.now)),
+            Some(held) => Content::Reserved(held, reserve.counts_from.map(|_| self.now)),
             None => Content::Refused(id),
         };
         self.post(from, Some(back), job, version, answer);
@@ -167,7 +167,7 @@ impl Step<'_> {
         version: u32,
         reserve: &Reserve,
     ) -> Option<SmallVec<[Held; 1]>> {
-        let until = reserve.since.unwrap_or(self.now).saturating_add(reserve.lease);
+        let until = reserve.counts_from.unwrap_or(self.now).saturating_add(reserve.lease);
         if let Some(tenancy) = self.node.tenancies.get_mut(&job) {
             let is_same_holder = tenancy.holder.0 == from;
             if is_same_holder && tenancy.version == version {
@@ -184,9 +184,9 @@ impl Step<'_> {
             // The message that gives back the room may still be on its way.
             self.free(job);
         }
-        let is_late = self.node.given_back.get(&(job, from)).is_some_and(|(last, _)| *last >= version);
-        if is_late || until <= self.now || reserve.is_running || reserve.incarnation != self.node.incarnation
-        {
+        let is_given_back = self.node.given_back.get(&(job, from)).is_some_and(|(last, _)| *last >= version);
+        let is_late = is_given_back || until <= self.now;
+        if is_late || reserve.is_running || reserve.incarnation != self.node.incarnation {
             return None;
         }
         let kind = self.net.job(job).kind as usize;

@@ -17,11 +17,13 @@ impl Step<'_> {
     /// It has the permits to run a job here.
     pub fn start_permitted(&mut self, job: u32) {
         let Some(holding) = self.node.held.get(&job).filter(|it| it.state == State::Asks) else { return };
-        // Room is reserved on one node after the other, but all can tell the time at once. The first is this one, and the second is asked anyway.
-        let later = holding.workers.iter().skip(2).filter(|_| !self.is_late());
-        let (later, version): (Vec<_>, _) =
-            (later.map(|it| (it.node, it.way.clone())).collect(), holding.reserved);
-        later.into_iter().for_each(|(node, way)| self.post(node, way, job, version, Content::AskTime));
+        if !self.is_late() {
+            // Room is reserved on one node after the other, but all can tell the time at once. The first is this one, and the second is asked anyway.
+            let version = holding.reserved;
+            for worker in holding.workers.clone().into_iter().skip(2) {
+                self.post(worker.node, worker.way, job, version, Content::AskTime);
+            }
+        }
         self.reserve_next(job, 0);
     }
 
@@ -91,7 +93,7 @@ impl Step<'_> {
         // From some time after the last fault, nobody needs to renew a lease any more.
         let is_renewed =
             self.net.reliability.is_some_and(|it| it.watches(now + if is_running { lease } else { 0 }));
-        let (since, lease) = match (self.permitted_until(job), worker.clock) {
+        let (counts_from, lease) = match (self.permitted_until(job), worker.clock) {
             // What the holder runs itself needs no renewal.
             _ if worker.node == self.node.id => (None, Nanos::MAX),
             (Some(until), _) if !self.net.follows(Rule::Time) => (None, until.saturating_sub(now)),
@@ -102,7 +104,7 @@ impl Step<'_> {
             (None, _) => (None, Nanos::MAX),
         };
         let (tasks, incarnation) = (worker.tasks.clone(), worker.incarnation);
-        Content::Reserve(Reserve { tasks, incarnation, lease, since, is_running })
+        Content::Reserve(Reserve { tasks, incarnation, lease, counts_from, is_running })
     }
 
     /// A worker has told the time. If its turn has come, it is asked for room.
@@ -111,8 +113,8 @@ impl Step<'_> {
         let is_unknown = |worker: &&mut Worker| worker.node == from && worker.clock.is_none();
         let Some(worker) = holding.workers.iter_mut().find(is_unknown) else { return };
         worker.clock = Some((time, self.now));
-        if let Some(since) = &mut worker.since {
-            *since = self.now;
+        if worker.since.is_some() {
+            worker.since = Some(self.now);
             self.remind_workers(job);
         }
     }
