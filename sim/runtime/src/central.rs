@@ -36,6 +36,7 @@ mod queue;
 pub use events::events;
 
 use std::borrow::Cow;
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 use std::io;
@@ -655,8 +656,10 @@ impl Central<'_> {
 
     /// Whether any node that is up, or will come back, has the attributes that a kind asks for.
     fn has_candidates(&self, kind: usize) -> bool {
-        let is_up = self.will_be_up();
-        let nodes = || self.instance.container.nodes().filter(|node| is_up[node.index()]);
+        // This is asked for every job that is too large, and mostly the first node answers it.
+        let will_be_up = LazyCell::new(|| self.will_be_up());
+        let counts = |node: &ContainerId| self.is_up[node.index()] || will_be_up[node.index()];
+        let nodes = || self.instance.container.nodes().filter(counts);
         let mut tasks = 0..self.workload.kinds[kind].demands.len();
         tasks.all(|task| nodes().any(|node| self.scorer.may_run(kind, task, node)))
     }

@@ -44,14 +44,14 @@ pub fn refusals(
         is_up: &|node: ContainerId| schedule.is_none_or(|schedule| !schedule.is_down(node, at)),
     };
     let returns = |step: &NodeStep| step.at <= at && matches!(step.step, Step::Up { .. });
-    let has_freed_room = outcome.jobs.iter().any(|record| record.state == JobState::Finished)
+    let has_gained_room = outcome.jobs.iter().any(|record| record.state == JobState::Finished)
         || schedule.is_some_and(|schedule| schedule.steps().iter().any(returns));
     let total = |resource| workload.total(resource, before).max(workload.total(resource, nodes.container));
     let totals: Vec<u64> = (0..workload.resources.len()).map(total).collect();
     let refusal = |(kind, has_no_place): (usize, bool)| {
         let refusal = has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
         // Nobody has looked for a place since these jobs were lost or given up, so room at the end says nothing against the search.
-        let is_late = !waits[kind] && (has_freed_room || !found_no_room[kind]);
+        let is_late = !waits[kind] && (has_gained_room || !found_no_room[kind]);
         let is_too_large =
             (0..workload.resources.len()).any(|it| workload.kinds[kind].total(it) > totals[it]);
         Some(if is_too_large {
