@@ -7,7 +7,7 @@ use huddle_sim::results::summarise;
 use huddle_sim::runtime::Control;
 use huddle_sim::workload::outcome::JobState;
 
-use crate::outages::{TRIANGLE, run};
+use crate::outages::{TRIANGLE, run, run_unchecked};
 use crate::support::plan_of_text;
 
 /// Checks that so many jobs end in a state, with each of the first `seeds`.
@@ -15,6 +15,14 @@ use crate::support::plan_of_text;
 fn assert_count(text: &str, seeds: u64, state: fn(&JobCounts) -> u64, expected: u64) {
     for seed in 0..seeds {
         assert_eq!(state(&run(text, seed).0.jobs().counts), expected, "seed {seed}");
+    }
+}
+
+/// Checks that a run ends within its limits, with each of the first `seeds`.
+#[track_caller]
+fn assert_completes(text: &str, seeds: u64) {
+    for seed in 0..seeds {
+        assert_eq!(run(text, seed).0.verdict, "completed", "seed {seed}");
     }
 }
 
@@ -70,9 +78,7 @@ network: {latency: 1ms, bandwidth: 5kB/s}
 bidding: {strategy: contract_net}
 run: {until: {time: 10h, messages: 100000}}
 ";
-    for seed in 0..5 {
-        assert_eq!(run(text, seed).0.verdict, "completed", "seed {seed}");
-    }
+    assert_completes(text, 5);
 }
 
 #[test]
@@ -85,17 +91,13 @@ network: {latency: {uniform: [1ms, 10ms]}, bandwidth: 300B/s}
 bidding: {strategy: contract_net}
 run: {until: {time: 100h, messages: 8000}}
 ";
-    for seed in 0..5 {
-        assert_eq!(run(text, seed).0.verdict, "completed", "seed {seed}");
-    }
+    assert_completes(text, 5);
 }
 
 /// The links are so slow that some jobs lose their permits on the way, which `stays_put` does not excuse.
 #[test]
 fn repeated_questions_for_permits_do_not_keep_the_answers_from_arriving() {
-    let text = "version: 1
-name: slow
-container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: {constant: 3}}}
+    let text = "container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: {constant: 3}}}
 resources: {cpu: {}}
 workload:
   jobs: {db: {demand: {cpu: 2}, replicas: 2, together: true, at_most_once: true, lifetime: 60s}}
@@ -107,10 +109,8 @@ network: {latency: {uniform: [1ms, 10ms]}, bandwidth: 300B/s}
 bidding: {strategy: {contract_net: {reach: all}}}
 run: {until: {time: 100h, messages: 100000}}
 ";
-    let plan = plan_of_text("slow", text);
     for seed in 0..3 {
-        let outcome = Registry::default().run(&plan, seed, None, &Control::default()).expect("it can be run");
-        let summary = summarise(&plan, seed, &outcome, Measured::default());
+        let (summary, _) = run_unchecked(text, seed);
         assert_eq!(summary.jobs().counts.finished, 20, "seed {seed}");
         assert!(summary.properties.iter().all(|it| it.ok || it.name == "stays_put"), "seed {seed}");
     }

@@ -17,14 +17,20 @@ resources: {cpu: {}}
 bidding: {strategy: contract_net}
 ";
 
+/// Runs a scenario that must keep all properties.
 pub fn run(text: &str, seed: u64) -> (Summary, JobsOutcome) {
+    let (summary, outcome) = run_unchecked(text, seed);
+    let broken: Vec<_> = summary.properties.iter().filter(|property| !property.ok).collect();
+    assert!(broken.is_empty(), "seed {seed}: {broken:?}\n{text}");
+    (summary, outcome)
+}
+
+/// Runs a scenario, whatever properties it breaks.
+pub fn run_unchecked(text: &str, seed: u64) -> (Summary, JobsOutcome) {
     let plan = plan_of_text("outages", &format!("version: 1\nname: outages\n{text}"));
     let outcome = Registry::default().run(&plan, seed, None, &Control::default());
     let outcome = outcome.expect("the plan can be run");
-    let summary = summarise(&plan, seed, &outcome, Measured::default());
-    let broken: Vec<_> = summary.properties.iter().filter(|property| !property.ok).collect();
-    assert!(broken.is_empty(), "seed {seed}: {broken:?}\n{text}");
-    (summary, outcome.into_jobs())
+    (summarise(&plan, seed, &outcome, Measured::default()), outcome.into_jobs())
 }
 
 #[test]
