@@ -193,6 +193,8 @@ pub enum JobEvent {
     Denied,
     /// This node has the room of these tasks back.
     Returned(Tasks),
+    /// The room that it has just given back here goes to a job of a higher priority.
+    Preempted,
 }
 
 /// Tasks of a job, and the units that each has.

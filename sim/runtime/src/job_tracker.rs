@@ -142,6 +142,7 @@ impl JobTracker {
             JobEvent::Reserved(tasks) => return self.reserved(now, node, job, tasks),
             JobEvent::Returned(tasks) => return self.returned(now, node, job, &tasks),
             JobEvent::Denied => return self.awards.refused += 1,
+            JobEvent::Preempted => return self.preempted(job, node),
             // Nodes tell by themselves which room is gone.
             JobEvent::Arrived | JobEvent::Interrupted => return,
             // A node may act in the moment in which it stops.
@@ -392,8 +393,9 @@ impl JobTracker {
 
     pub fn started(&mut self, job: usize, places: Vec<Place>) {
         let now = self.load.at;
-        if let Some(stay) = self.last_stay(job) {
-            stay.settled = Some(now);
+        let last = self.has_run.get(&(job as u32)).map(|position| &mut self.interrupted[*position]);
+        if let Some(stay) = last.filter(|stay| stay.next.is_empty()) {
+            (stay.settled, stay.next) = (Some(now), places.clone());
         }
         let record = &mut self.jobs[job];
         record.state = JobState::Running;
@@ -433,12 +435,19 @@ impl JobTracker {
                 ended,
                 turns: record.turn..self.starts,
                 places,
-                settled: None,
-                messages: 0,
+                ..Stay::default()
             });
         }
         self.load.waiting += 1;
         self.left(job);
+    }
+
+    /// A job has just left a node for one of a higher priority.
+    pub fn preempted(&mut self, job: usize, node: ContainerId) {
+        let Some(position) = self.has_run.get(&(job as u32)) else { return };
+        let stay = &mut self.interrupted[*position];
+        // After a partition, it may have been an earlier copy.
+        stay.is_preempted |= stay.ended == self.load.at && stay.places[0].node == node;
     }
 
     fn left(&mut self, job: usize) {
@@ -492,24 +501,13 @@ impl JobTracker {
             }
         }
         let first = self.interrupted.len().saturating_sub(JobsGlimpse::MOST_MOVES);
-        let mut next: FxHashMap<u32, &[Place]> = FxHashMap::default();
-        for Stay { job, ended: lost, places, settled, .. } in self.interrupted[first..].iter().rev() {
-            let record = &self.jobs[*job as usize];
-            let now = next.insert(*job, places).unwrap_or(&record.places);
-            let mut tasks = places.iter().zip(now);
-            let moved = tasks.find(|(before, now)| before.node != now.node);
-            let moved = moved.map(|(before, now)| (before.node, Some(now.node)));
-            let (from, to) = moved.unwrap_or((places[0].node, now.first().map(|place| place.node)));
-            let (job, kind, lost, settled) = (*job, record.job.kind, *lost, *settled);
+        for Stay { job, ended: lost, places, settled, next, .. } in &self.interrupted[first..] {
+            let task = places.iter().zip(next).position(|(from, to)| from.node != to.node).unwrap_or(0);
+            let (from, to) = (places[task].node, next.get(task).map(|place| place.node));
+            let (job, kind, lost, settled) = (*job, self.jobs[*job as usize].job.kind, *lost, *settled);
             seen.moves.push(Move { job, kind, lost, settled, from, to });
         }
-        seen.moves.reverse();
-        let outage = |(position, stay): (usize, &Stay)| {
-            let is_last = self.has_run.get(&stay.job) == Some(&position);
-            let runs = !is_last || self.jobs[stay.job as usize].started.is_some();
-            (stay.ended, stay.settled.filter(|_| runs))
-        };
-        seen.outages = self.interrupted.iter().enumerate().map(outage).collect();
+        seen.outages = self.interrupted.iter().map(|stay| (stay.ended, stay.resumed())).collect();
         seen
     }
 

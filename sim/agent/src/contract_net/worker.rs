@@ -287,11 +287,12 @@ impl Step<'_> {
         }
     }
 
-    /// Stops a job, which must then be evicted: returns its holder and its version.
+    /// Stops a job for one of a higher priority. It must then be evicted: returns its holder and its version.
     fn stop(&mut self, job: u32) -> Option<(u32, (ContainerId, Route), u32)> {
         let tenancy = self.node.tenancies.get(&job)?;
         let stopped = (job, tenancy.holder.clone(), tenancy.version);
         self.free(job);
+        self.world.tell(job, JobEvent::Preempted);
         Some(stopped)
     }
 

@@ -78,7 +78,7 @@ pub struct JobRecord {
 }
 
 /// Where a job ran until a node of it was gone.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct Stay {
     /// The position of the job.
     pub job: u32,
@@ -94,6 +94,17 @@ pub struct Stay {
     pub settled: Option<Nanos>,
     /// Messages about it between `ended` and `settled`.
     pub messages: u64,
+    /// Where each task ran next; empty if the job never ran again.
+    pub next: Vec<Place>,
+    /// Whether it had to leave for a job of a higher priority.
+    pub is_preempted: bool,
+}
+
+impl Stay {
+    /// When the job ran again, if it did.
+    pub fn resumed(&self) -> Option<Nanos> {
+        self.settled.filter(|_| !self.next.is_empty())
+    }
 }
 
 /// Room that a node gave to tasks of a job.

@@ -87,20 +87,14 @@ pub fn stays(outcome: &JobsOutcome) -> impl Iterator<Item = Stay> {
             ended,
             turns: record.turn..record.turn + 1,
             places: record.places.clone(),
-            settled: None,
-            messages: 0,
+            ..Stay::default()
         })
     });
     last.chain(outcome.interrupted.iter().cloned())
 }
 
 /// Whether a job of a higher priority got room on a node of a stay when that ended. `all` are the [`reservations`], in time order.
-pub(super) fn is_overruled(
-    workload: &Workload,
-    outcome: &JobsOutcome,
-    all: &[Reservation],
-    stay: &Stay,
-) -> bool {
+fn is_overruled(workload: &Workload, outcome: &JobsOutcome, all: &[Reservation], stay: &Stay) -> bool {
     let priority = |job: u32| workload.kinds[outcome.jobs[job as usize].job.kind as usize].priority;
     let is_higher = |other: &Reservation| {
         priority(other.job) > priority(stay.job) && stay.places.iter().any(|place| place.node == other.node)

@@ -1,55 +1,24 @@
 //! Finds out what events did to jobs: which lost their node, how long it took until each ran again, and why some never did.
 
 use std::cmp::Reverse;
-use std::collections::HashMap;
 use std::io;
 use std::path::Path;
 
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
-use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation, Stay};
-use huddle_problem::workload::placement::Place;
+use huddle_problem::workload::outcome::{JobState, JobsOutcome, Reservation, Stay};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::{Room, Scorer};
 use huddle_record::jobs::{DisturbanceSummary, Disturbed, MoveRecord, Unplaced};
 use huddle_record::table::Columns;
-use huddle_runtime::faults::{FaultTimeline, NodeStep, news};
+use huddle_runtime::faults::{FaultTimeline, news};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
-use super::check::{is_overruled, reservations};
+use super::check::reservations;
 use super::{counts, workload};
 use crate::{milliseconds, percentile};
-
-/// A job loses its node.
-struct Outage<'a> {
-    record: &'a JobRecord,
-    /// Where it ran until then.
-    stay: &'a Stay,
-    /// Whether the job never lost its node after that.
-    is_last: bool,
-    /// When it ran again; `None` if it never did.
-    again: Option<Nanos>,
-    /// Where it ran then.
-    to: &'a [Place],
-}
-
-/// All outages of a run, by time.
-fn outages(outcome: &JobsOutcome) -> Vec<Outage<'_>> {
-    let mut later: HashMap<u32, Vec<&Stay>> = HashMap::new();
-    let outages = outcome.interrupted.iter().rev().map(|stay| {
-        let (record, later) = (&outcome.jobs[stay.job as usize], later.entry(stay.job).or_default());
-        let is_last = later.is_empty();
-        let again = stay.settled.filter(|_| !is_last || record.started.is_some());
-        // A second copy that stops does not tell where the job went before that copy began.
-        let is_later_copy = |it: &&&Stay| Some(it.started) > again;
-        let next = later.iter().rev().find(|it| !is_later_copy(it)).map_or(&record.places, |it| &it.places);
-        later.push(stay);
-        Outage { record, stay, is_last, again, to: if again.is_some() { next } else { &[] } }
-    });
-    outages.collect_vec().into_iter().rev().collect()
-}
 
 /// What events and jobs of a higher priority did to jobs; `None` if nothing could take the node of a job.
 pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option<Disturbed> {
@@ -57,27 +26,17 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
         return None;
     }
     let schedule = FaultTimeline::new(plan, seed).ok()?;
-    let (outages, reservations) = (outages(outcome), reservations(outcome));
+    let (outages, reservations) = (&outcome.interrupted, reservations(outcome));
     let resources = workload(plan).resources.iter().map(|resource| &*resource.name).collect_vec();
     let mut losses = news(&schedule, &plan.instance.container, &resources);
     losses.retain(|news| news.is_loss && news.at <= outcome.ended_at);
     // Each outage belongs to the last events before it, unless the job had to leave later for a more important one.
     let moments = losses.chunk_by(|one, other| one.at == other.at);
     let mut events = moments.map(|news| (news, Vec::new())).collect_vec();
-    let mut preempted = 0;
-    for outage in &outages {
-        let last = events.partition_point(|(news, _)| news[0].at <= outage.stay.ended).checked_sub(1);
-        let is_at_once = last.is_some_and(|last| events[last].0[0].at == outage.stay.ended);
-        // A job of a node that has failed may displace another one at the same moment.
-        let is_hit = |step: &NodeStep| {
-            step.at == outage.stay.ended && outage.stay.places.iter().any(|place| place.node == step.node)
-        };
-        let is_preempted = !ControlPlane::is_meant(&plan.bidding.parameters)
-            && is_overruled(workload(plan), outcome, &reservations, outage.stay)
-            && !(is_at_once && schedule.steps().iter().any(is_hit));
-        preempted += u64::from(is_preempted);
-        if let Some(last) = last.filter(|_| is_at_once || !is_preempted) {
-            events[last].1.push(outage);
+    for stay in outages {
+        let last = events.partition_point(|(news, _)| news[0].at <= stay.ended).checked_sub(1);
+        if let Some(last) = last.filter(|last| !stay.is_preempted || events[*last].0[0].at == stay.ended) {
+            events[last].1.push(stay);
         }
     }
     let listed = events.iter().sorted_by_key(|(_, hit)| Reverse(hit.len())).take(Disturbed::MOST_EVENTS);
@@ -90,13 +49,15 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     let listed = listed.sorted_by_key(|(news, _)| news[0].at).map(|(news, hit)| DisturbanceSummary {
         at_ms: milliseconds(news[0].at),
         what: news.iter().map(|news| &news.text).join("; "),
-        unplaced: unplaced(plan, hit, why),
+        unplaced: unplaced(plan, outcome, hit, why),
         ..statistics(hit)
     });
     let total = statistics(&outages.iter().collect_vec());
-    let ends = counts(outages.iter().filter(|outage| outage.is_last).map(|last| last.record.state));
-    let waiting = outages.iter().filter(|it| it.is_last && it.record.state == JobState::Waiting);
-    let lasting = waiting.map(|outage| outcome.ended_at.saturating_sub(outage.stay.ended)).max();
+    let state = |stay: &Stay| outcome.jobs[stay.job as usize].state;
+    let last = outages.iter().rev().unique_by(|stay| stay.job);
+    let ends = counts(last.clone().map(state));
+    let waiting = last.filter(|stay| state(stay) == JobState::Waiting);
+    let lasting = waiting.map(|stay| outcome.ended_at.saturating_sub(stay.ended)).max();
     let doubled = doubled(&reservations, outcome.ended_at);
     let repeated = reservations.iter().filter(|reservation| {
         let job = &outcome.jobs[reservation.job as usize];
@@ -104,7 +65,7 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     });
     Some(Disturbed {
         interrupted: total.interrupted,
-        preempted,
+        preempted: outages.iter().filter(|stay| stay.is_preempted).count() as u64,
         resumed: total.resumed,
         lost: ends.lost,
         waiting: ends.waiting,
@@ -124,15 +85,15 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
 }
 
 /// How many outages there are, how long they last, and how many messages they cost.
-fn statistics(outages: &[&Outage]) -> DisturbanceSummary {
-    let lengths = outages.iter().filter_map(|outage| Some(outage.again?.saturating_sub(outage.stay.ended)));
+fn statistics(outages: &[&Stay]) -> DisturbanceSummary {
+    let lengths = outages.iter().filter_map(|stay| Some(stay.resumed()?.saturating_sub(stay.ended)));
     let lengths = lengths.sorted_unstable().map(milliseconds).collect_vec();
     DisturbanceSummary {
         interrupted: outages.len() as u64,
         resumed: lengths.len() as u64,
         median_outage_ms: percentile(&lengths, 50),
         longest_outage_ms: lengths.last().copied(),
-        messages: outages.iter().map(|outage| outage.stay.messages).sum(),
+        messages: outages.iter().map(|stay| stay.messages).sum(),
         ..DisturbanceSummary::default()
     }
 }
@@ -155,20 +116,27 @@ pub(super) fn doubled(reservations: &[Reservation], ended_at: Nanos) -> Vec<(u32
 /// Writes a row for each time that a job lost its node.
 pub(super) fn write_moves(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
     let name = |node: ContainerId| plan.instance.container.name(node);
-    let mut columns = Columns::<Outage>::new();
-    columns.whole("job", |outage| u64::from(outage.stay.job));
-    columns.text("kind", |outage| &workload(plan).kinds[outage.record.job.kind as usize].name);
-    columns.number("lost_ms", |outage| milliseconds(outage.stay.ended));
-    columns.number("again_ms", |outage| outage.again.map(milliseconds));
-    columns.text("from", |outage| outage.stay.places.iter().map(|place| name(place.node)).join(" "));
-    columns.text("to", |outage| outage.to.iter().map(|place| name(place.node)).join(" "));
-    columns.csv_and_parquet(folder, MoveRecord::FILE_NAME)?.write(outages(outcome))
+    let kind = |stay: &Stay| outcome.jobs[stay.job as usize].job.kind as usize;
+    let mut columns = Columns::<&Stay>::new();
+    columns.whole("job", |stay| u64::from(stay.job));
+    columns.text("kind", |stay| &workload(plan).kinds[kind(stay)].name);
+    columns.number("lost_ms", |stay| milliseconds(stay.ended));
+    columns.number("again_ms", |stay| stay.resumed().map(milliseconds));
+    columns.text("from", |stay| stay.places.iter().map(|place| name(place.node)).join(" "));
+    columns.text("to", |stay| stay.next.iter().map(|place| name(place.node)).join(" "));
+    columns.csv_and_parquet(folder, MoveRecord::FILE_NAME)?.write(&outcome.interrupted)
 }
 
 /// The jobs of these outages that never ran again, by kind. `why` tells the reason for a kind, at the time when it was given up.
-fn unplaced(plan: &Plan, outages: &[&Outage], why: impl Fn(usize, Option<Nanos>) -> String) -> Vec<Unplaced> {
+fn unplaced(
+    plan: &Plan,
+    outcome: &JobsOutcome,
+    outages: &[&Stay],
+    why: impl Fn(usize, Option<Nanos>) -> String,
+) -> Vec<Unplaced> {
     let mut kinds: IndexMap<(usize, bool), (u64, Option<Nanos>)> = IndexMap::new();
-    for Outage { record, stay, .. } in outages.iter().filter(|outage| outage.again.is_none()) {
+    for stay in outages.iter().filter(|stay| stay.resumed().is_none()) {
+        let record = &outcome.jobs[stay.job as usize];
         let is_forgotten = record.state == JobState::Lost && stay.settled.is_none();
         kinds.entry((record.job.kind as usize, is_forgotten)).or_insert((0, stay.settled)).0 += 1;
     }

@@ -28,6 +28,7 @@ impl Central<'_> {
         for victim in victims.jobs {
             self.give_back(victim as usize);
             self.job_tracker.interrupt(victim as usize);
+            self.job_tracker.preempted(victim as usize, node);
             self.evicted.push(victim as usize);
         }
         Some(vec![self.take(kind, node)])

@@ -54,8 +54,8 @@ pub struct Move {
     pub lost: Nanos,
     /// When it ran again, or was given up.
     pub settled: Option<Nanos>,
-    /// The node of its first part that is somewhere else now, or of its first part.
+    /// The node of its first task that went somewhere else, or of its first task.
     pub from: ContainerId,
-    /// The node of the same part now, if the job runs.
+    /// Where the same task ran next, if the job ran again.
     pub to: Option<ContainerId>,
 }

@@ -77,8 +77,7 @@ fn a_job_may_leave_its_nodes_only_if_one_of_them_fails() {
         central::run(&plan(), 1, &Control::default()).expect("nothing fails").into_jobs().jobs.remove(0);
     let moved = |outcome: &mut JobsOutcome| {
         let places = first.places.clone();
-        let stay =
-            Stay { job: 0, started: 0, ended: 5 * SECOND, turns: 0..1, places, settled: None, messages: 0 };
+        let stay = Stay { job: 0, started: 0, ended: 5 * SECOND, turns: 0..1, places, ..Stay::default() };
         outcome.interrupted.push(stay);
     };
     assert!(broken(&plan(), moved).contains(&"stays_put".to_owned()));

@@ -157,7 +157,11 @@ impl<'a> Promises<'a> {
                 self.keepers.retain(|keeper| *keeper != (job, id));
                 self.stages[job as usize] = self.stages[job as usize].max(Stage::HandedOver);
             }
-            JobEvent::Arrived | JobEvent::Waits | JobEvent::Denied | JobEvent::Interrupted => {}
+            JobEvent::Arrived
+            | JobEvent::Waits
+            | JobEvent::Denied
+            | JobEvent::Interrupted
+            | JobEvent::Preempted => {}
         }
         None
     }
