@@ -307,3 +307,20 @@ fn jobs_that_are_not_spread_as_they_should_are_noticed() {
     let broken: Vec<_> = summary.properties.iter().filter(|it| !it.ok).map(|it| &it.name).collect();
     assert_eq!(broken, ["fits_others"]);
 }
+
+/// Asking the nodes one after the other would take two and a half leases.
+#[test]
+fn a_job_of_many_tasks_starts_although_its_nodes_are_far_apart() {
+    let text = "container: {generate: {topology: ring, nodes: 50}, attributes: {cpu: {constant: 1}}}
+resources: {cpu: {}}
+workload: {jobs: {db: {demand: {cpu: 1}, replicas: 50, together: true, at_most_once: false, lifetime: 20s}}, until: {jobs: 1}}
+events: [{at: 40s, crash: n1, lasts: 1s}]
+network: {latency: 20ms}
+bidding: {strategy: {contract_net: {reach: all}}}
+run: {until: {time: 39s}}
+";
+    for text in [text, &text.replace("false", "true")] {
+        let (summary, outcome) = run(text, 0);
+        assert_eq!((summary.jobs().counts.finished, outcome.interrupted.len()), (1, 0), "{text}");
+    }
+}

@@ -77,8 +77,8 @@ enum State {
     Awards,
     /// Waits for permits to run the job here.
     Asks,
-    /// Waits for room on the worker at this position.
-    Reserves(usize),
+    /// Waits for room on its workers.
+    Reserves,
     /// The job runs.
     Runs,
     /// It has run as long as it should, if all nodes say that they lasted.
@@ -222,7 +222,7 @@ impl Step<'_> {
             State::Listens | State::Pauses => self.look_for_place(job),
             State::Awards => self.repeat_award(job),
             State::Asks => self.ask_for_permits(job),
-            State::Reserves(_) => self.remind_workers(job),
+            State::Reserves => self.remind_workers(job),
             State::Runs if holding.ends.is_some_and(|ends| ends <= now) => self.end_tasks(job),
             State::Runs => {
                 self.ask_for_permits(job);

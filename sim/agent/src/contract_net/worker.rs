@@ -3,7 +3,8 @@
 //! The holder runs the first tasks itself. Nodes that run the others lease their room: the holder renews the lease, and they have their room back
 //! if it falls silent. If one of them is lost, the job has stopped, and its holder looks for new nodes.
 //!
-//! All holders ask nodes in ascending order. In any other order, two jobs could refuse each other until both give up.
+//! All holders ask nodes in ascending order. In any other order, two jobs could refuse each other until both give up. Only if that takes
+//! so long that leases could run out, a holder asks all remaining nodes at once.
 
 use std::cmp::Reverse;
 

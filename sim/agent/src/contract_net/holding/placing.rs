@@ -191,7 +191,7 @@ impl Step<'_> {
             holding.turn(State::Asks, now);
             self.ask_for_permits(job);
         } else {
-            self.reserve_next(job, 0);
+            self.begin_to_reserve(job);
         }
     }
 
@@ -287,7 +287,7 @@ impl Step<'_> {
         let giver = Some((from, back, self.node.list));
         let (state, claim) = match self.net.is_once(job) {
             true => (State::Asks, Claim { phase: Phase::Asks, ..claim }),
-            false => (State::Reserves(0), claim),
+            false => (State::Reserves, claim),
         };
         let is_claimed = award.is_claimed;
         let holding =
@@ -301,7 +301,7 @@ impl Step<'_> {
                 self.world.tell(job, JobEvent::Waits);
                 self.ask_for_permits(job);
             }
-            _ => self.reserve_next(job, 0),
+            _ => self.begin_to_reserve(job),
         }
     }
 
@@ -319,7 +319,7 @@ impl Step<'_> {
             State::Awards => self.try_next(job, node),
             // Once the job ends, a node also refuses a late renewal. It says by itself whether it lasted.
             State::Runs if holding.workers.iter().any(|worker| worker.node == node) => self.place_again(job),
-            State::Reserves(_) => {
+            State::Reserves => {
                 let workers = std::mem::take(&mut holding.workers);
                 // Some of them may keep their room until the permits end.
                 holding.permits = Permits::default();

@@ -24,7 +24,7 @@ impl Step<'_> {
                 self.post(worker.node, worker.way, job, version, Content::AskTime);
             }
         }
-        self.reserve_next(job, 0);
+        self.begin_to_reserve(job);
     }
 
     /// For how long it has waited for permits, if it does.
@@ -50,12 +50,24 @@ impl Step<'_> {
         self.ask_for_permits(job);
     }
 
-    /// Asks the worker at a position for room.
-    pub(super) fn reserve_next(&mut self, job: u32, position: usize) {
+    /// Begins to ask the workers of a job for room.
+    pub(super) fn begin_to_reserve(&mut self, job: u32) {
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        holding.turn(State::Reserves, self.now);
+        self.reserve_next(job);
+    }
+
+    /// Asks the next worker for room, or runs the job if all have given it.
+    fn reserve_next(&mut self, job: u32) {
         let now = self.now;
         let Some(holding) = self.node.held.get_mut(&job) else { return };
-        holding.turn(State::Reserves(position), now);
-        holding.workers[position].since = Some(now);
+        let Some(next) = holding.workers.iter().position(|worker| worker.held.is_empty()) else {
+            return self.run(job);
+        };
+        // Leases and permits run out, and whoever handed over the job loses patience. So if it takes long, all others are asked at once.
+        let is_slow = self.net.has_outages() && now >= holding.since + self.net.lease / 8;
+        let count = if is_slow { usize::MAX } else { 1 };
+        holding.workers[next..].iter_mut().take(count).for_each(|worker| worker.since = Some(now));
         self.remind_workers(job);
     }
 
@@ -130,8 +142,7 @@ impl Step<'_> {
     ) {
         let is_its = |holding: &&mut Holding| holding.reserved == version;
         let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else { return };
-        let Some(position) = holding.workers.iter().position(|worker| worker.node == from) else { return };
-        let worker = &mut holding.workers[position];
+        let Some(worker) = holding.workers.iter_mut().find(|worker| worker.node == from) else { return };
         // A late copy must not put off the next renewal.
         if worker.since.take().is_none() {
             return;
@@ -144,11 +155,9 @@ impl Step<'_> {
             worker.way = Some(back);
         }
         match holding.state {
-            State::Reserves(present) if present == position => match position + 1 < holding.workers.len() {
-                true => self.reserve_next(job, position + 1),
-                false => self.run(job),
-            },
-            State::Runs if holding.workers.iter().all(|worker| worker.since.is_none()) => self.rest(job),
+            _ if holding.workers.iter().any(|worker| worker.since.is_some()) => {}
+            State::Reserves => self.reserve_next(job),
+            State::Runs => self.rest(job),
             _ => {}
         }
     }
