@@ -142,7 +142,7 @@ fn an_independent_program_counts_the_same_jobs() {
 }
 
 #[test]
-fn a_second_copy_on_a_node_that_returns_is_neither_a_new_place_nor_a_preemption() {
+fn a_job_that_was_moved_off_a_node_that_returns_moves_once_and_is_not_preempted() {
     let text = "version: 1
 name: back
 container: {nodes: {A: {cpu: 1}, B: {cpu: 8}}, edges: [[A, B]]}
@@ -155,11 +155,14 @@ workload:
 events: [{at: 20s, crash: B, lasts: 10min, memory: true}]
 bidding: {strategy: {central: {at: A}}}
 ";
-    let place = Place::with(&[("back.yaml", text)]);
-    let ended = place.run("run back.yaml --no-charts");
-    assert!(ended.code == Some(0) && !ended.output.contains("preemption"), "{ended:?}");
-    let moves = fs::read_to_string(place.path("output/back/seed0-central-virtual/moves.csv"));
-    assert_eq!(ways(&moves.expect("the moves")), [("B", "A"), ("B", "A")]);
+    for text in [text, &text.replace("crash: B, lasts: 10min, memory: true", "partition: [B], lasts: 10min")]
+    {
+        let place = Place::with(&[("back.yaml", text)]);
+        let ended = place.run("run back.yaml --no-charts");
+        assert!(ended.code == Some(0) && !ended.output.contains("preemption"), "{ended:?}");
+        let moves = fs::read_to_string(place.path("output/back/seed0-central-virtual/moves.csv"));
+        assert_eq!(ways(&moves.expect("the moves")), [("B", "A")]);
+    }
 }
 
 #[test]

@@ -149,6 +149,8 @@ enum What {
     Ended,
     /// There is too little room for it here.
     Refused,
+    /// It stopped when the node went down, and could start here again.
+    Stopped,
 }
 
 /// What a node must run.
@@ -559,21 +561,16 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
     }
 
-    /// Goes on after a pause. What ran here has stopped. It begins anew, unless this node had left.
+    /// Goes on after a pause. What ran here has stopped, and may run elsewhere. Like a kubelet, the node starts only what the leader then tells it.
     fn resume(&mut self) {
         self.skip_arrivals();
         self.expect_arrival();
-        let has_left = std::mem::take(&mut self.node.has_left);
-        let gone: Vec<u32> = self.node.running.keys().copied().filter(|_| has_left).collect();
-        gone.iter().for_each(|job| self.stop(*job));
-        for (job, (held, _)) in std::mem::take(&mut self.node.running) {
-            self.world.tell(job, JobEvent::Returned(tasks(&held)));
-            self.node.room.give_back(self.net.demand(job), &held);
-            self.begin(job, held);
-        }
-        self.reopen_server();
         // The leader may not have heard that it left.
-        gone.into_iter().for_each(|job| self.tell_leader(job, What::Refused));
+        let what = if std::mem::take(&mut self.node.has_left) { What::Refused } else { What::Stopped };
+        let stopped: Vec<u32> = self.node.running.keys().copied().collect();
+        stopped.iter().for_each(|job| self.stop(*job));
+        self.reopen_server();
+        stopped.into_iter().for_each(|job| self.tell_leader(job, what));
         if self.is_watchful() {
             self.set(self.now, Alarm::Beat);
         }

@@ -108,6 +108,23 @@ fn a_node_that_is_back_in_time_keeps_its_jobs() {
 }
 
 #[test]
+fn a_node_that_returns_with_its_memory_starts_only_what_the_leader_tells_it() {
+    let stays = |down: Nanos, cut: Nanos| {
+        let mut plan = plan(&["n0"], 4);
+        let node = first_place(&plan);
+        happens(&mut plan, 100 * SECOND, Fault::Crash(node), None);
+        happens(&mut plan, 100 * SECOND + down, Fault::Restart { node, memory: true }, None);
+        happens(&mut plan, 99 * SECOND, Fault::Partition(vec![node]), Some(cut));
+        let outcome = run(&plan, 1);
+        let [stay] = &outcome.interrupted[..] else { panic!("{:?}", outcome.interrupted) };
+        (stay.next[0].node == node, stay.resumed().expect("the job runs again") / SECOND)
+    };
+    assert_eq!(stays(20 * SECOND, SECOND), (true, 120));
+    assert!(matches!(stays(20 * SECOND, 101 * SECOND), (true, 200..=220)));
+    assert!(matches!(stays(600 * SECOND, SECOND), (false, 440..=460)));
+}
+
+#[test]
 fn beyond_a_long_partition_a_job_runs_twice_unless_it_must_not() {
     for at_most_once in [false, true] {
         let mut plan = plan(&["n0"], 4);

@@ -563,6 +563,13 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             (Some(record), What::Refused) if record.place.as_ref().is_some_and(|(at, _)| *at == node) => {
                 self.take_back(job);
             }
+            // With a new version, it is part of the next orders.
+            (Some(record), What::Stopped) if record.place.as_ref().is_some_and(|(at, _)| *at == node) => {
+                (server.last.1, record.version) = (next, next);
+                let view = &mut server.views[node.index()];
+                view.jobs.insert(job, next);
+                (view.latest.version, view.latest.needs) = (next, next);
+            }
             _ => {}
         }
     }
