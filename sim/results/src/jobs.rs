@@ -64,8 +64,9 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
         };
         workload.resources.iter().map(|resource| resource.name.to_string()).zip((0..).map(share)).collect()
     };
+    let lasted = outcome.ended_at.max(outcome.quiet_at);
     // Bits per millisecond are kilobits per second.
-    let rate = |bytes: u64| bytes as f64 * 8.0 / milliseconds(outcome.ended_at);
+    let rate = |bytes: u64| bytes as f64 * 8.0 / milliseconds(lasted);
     let kbit_per_s = outcome.busiest_link.map(|LinkTraffic { from, to, bytes: most }| TrafficSummary {
         per_node: rate(bytes) / container.len() as f64,
         busiest_link: rate(most),
@@ -84,7 +85,7 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
         earned: workload.has_worth().then(|| outcome.earned(workload)),
         time_to_place_ms: time_to_place(outcome),
         messages_per_job: messages as f64 / outcome.jobs.len().max(1) as f64,
-        kbit_per_s: kbit_per_s.filter(|_| outcome.ended_at > 0),
+        kbit_per_s: kbit_per_s.filter(|_| lasted > 0),
         awards: ReservationCounts { made: outcome.awards.made, refused: outcome.awards.refused },
         disturbed: disturbed::disturbed(plan, seed, outcome),
         mobility: entities.map(|(mobility, outcome)| mobility::summarise(container, mobility, outcome)),

@@ -141,7 +141,8 @@ pub fn run(
     let verdict = if is_complete { Verdict::Completed } else { Verdict::Exhausted };
     let refusals = refusals(workload, &plan.instance, schedule.as_ref(), &found, is_complete);
     let busiest_link = links.busiest(&plan.instance.container);
-    let found = JobsOutcome { auctions, frameworks: outcomes, refusals, busiest_link, ..found };
+    let quiet_at = outcome.ended_at;
+    let found = JobsOutcome { auctions, frameworks: outcomes, refusals, busiest_link, quiet_at, ..found };
     Ok(Outcome { verdict, ended_at: found.ended_at, placed: Placed::Jobs(Box::new(found)), ..outcome })
 }
 

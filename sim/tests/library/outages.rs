@@ -532,3 +532,20 @@ events: [{{at: 10s, crash: A, lasts: 10s, memory: true}}, {{at: 20s, crash: A, l
         assert_eq!(running(&text), 1);
     }
 }
+
+#[test]
+fn the_traffic_of_a_quiet_network_does_not_depend_on_when_its_last_fault_comes() {
+    let per_node = |at: &str| {
+        let text = format!(
+            "container: {{generate: {{topology: ring, nodes: 6}}, attributes: {{cpu: {{constant: 1}}}}}}
+resources: {{cpu: {{}}}}
+workload: {{jobs: {{web: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 1}}}}
+events: [{{at: {at}, crash: n3, lasts: 1ms}}]
+bidding: {{strategy: contract_net}}
+"
+        );
+        run(&text, 0).0.jobs().kbit_per_s.as_ref().expect("nodes say hello").per_node
+    };
+    let ratio = per_node("1s") / per_node("1000s");
+    assert!((0.8..1.25).contains(&ratio), "{ratio}");
+}

@@ -244,6 +244,8 @@ pub struct JobsOutcome {
     pub refusals: Vec<Option<Refusal>>,
     /// The link with the most traffic, if there was any.
     pub busiest_link: Option<LinkTraffic>,
+    /// When a node did something for the last time. Nodes may still watch each other after the run has ended for jobs.
+    pub quiet_at: Nanos,
 }
 
 /// What was sent on a link in one direction.
