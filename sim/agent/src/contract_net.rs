@@ -421,7 +421,8 @@ impl From<Timer> for Alarm {
 }
 
 const REACH: &str = "reach";
-const MOST_HOPS: u8 = 32;
+/// The greatest `reach`. The nodes of a job can be twice as far apart, and must still answer each other within a quarter of a lease.
+pub const MOST_HOPS: u8 = 32;
 const ATTEMPTS: &str = "attempts";
 const LEASE: &str = "lease";
 

@@ -9,6 +9,7 @@ use std::cmp::Reverse;
 use std::io;
 use std::path::Path;
 
+use huddle_agent::contract_net::{ContractNet, MOST_HOPS};
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::mobility::Leaders;
 use huddle_problem::model::ContainerId;
@@ -164,7 +165,34 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     let no_preemption = has_unused_priorities.then(|| {
         "A scheduler on a node serves jobs by priority, but lets none take the room of another.".to_owned()
     });
-    chain!(time_up, cut_short, kept, late, stuck, unheard, no_preemption, unseen_by_clusters(plan)).collect()
+    chain!(
+        time_up,
+        cut_short,
+        kept,
+        late,
+        stuck,
+        unheard,
+        beyond_reach(plan, outcome),
+        no_preemption,
+        unseen_by_clusters(plan)
+    )
+    .collect()
+}
+
+/// Says if the first job without a place was not announced to all nodes, although the scenario asks for the greatest reach.
+fn beyond_reach(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
+    let reach = Some(ContractNet::reach(&plan.bidding.parameters)).filter(|reach| *reach == MOST_HOPS)?;
+    let job = (0..outcome.jobs.len()).find(|job| outcome.refusal(*job).is_some_and(has_room))?;
+    let nodes = plan.instance.container.by_hops(outcome.jobs[job].job.entry, |_| true);
+    let beyond = nodes.filter(|(_, hops)| *hops > reach.into()).count();
+    let nodes = counted(beyond as u64, "node");
+    (beyond > 0).then(|| {
+        format!("Even `reach: all` ends after {reach} hops, so job {job} was not announced to {nodes}.")
+    })
+}
+
+fn has_room(refusal: &Refusal) -> bool {
+    refusal.obstacles.iter().any(|(obstacle, _)| obstacle.check == Check::Passed)
 }
 
 /// Says if events set attributes that clusters only read at the start.
@@ -183,7 +211,6 @@ fn unheard(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     if !ControlPlane::is_meant(&plan.bidding.parameters) || plan.network.impairment.worst_loss() == 0.0 {
         return None;
     }
-    let has_room = |refusal: &Refusal| refusal.obstacles.iter().any(|(it, _)| it.check == Check::Passed);
     let waiting = outcome.jobs.iter().positions(|job| job.state == JobState::Waiting);
     let jobs = waiting.filter(|job| outcome.refusal(*job).is_some_and(has_room)).count();
     (jobs > 0).then(|| {

@@ -324,3 +324,17 @@ run: {until: {time: 39s}}
         assert_eq!((summary.jobs().counts.finished, outcome.interrupted.len()), (1, 0), "{text}");
     }
 }
+
+#[test]
+fn a_run_says_if_nodes_are_beyond_the_greatest_reach() {
+    let notices = |nodes: u32| {
+        let text = "container: {generate: {topology: ring, nodes: COUNT}, attributes: {cpu: {constant: 1}}}
+resources: {cpu: {}}
+workload: {jobs: {db: {demand: {cpu: 1}, replicas: COUNT, together: true}}, until: {jobs: 1}}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+        run(&text.replace("COUNT", &nodes.to_string()), 0).0.notices
+    };
+    assert_eq!(notices(65), [""; 0]);
+    assert_eq!(notices(67), ["Even `reach: all` ends after 32 hops, so job 0 was not announced to 2 nodes."]);
+}
