@@ -56,6 +56,9 @@ function showPanes() {
     if (data.height) frames[from].style.height = `${data.height + 4}px`;
     if (data.time !== undefined) frames.forEach((frame, other) => other !== from && frame.contentWindow.postMessage({ time: data.time }, "*"));
   });
+  // A page could not tell its new height in time, so on paper it keeps its layout, and is scaled to fit one sheet.
+  window.addEventListener("beforeprint", () => frames.forEach((frame) => Object.assign(frame.style, { width: `${frame.offsetWidth}px`, zoom: Math.min(1, 690 / frame.offsetWidth, 900 / frame.offsetHeight) })));
+  window.addEventListener("afterprint", () => frames.forEach((frame) => Object.assign(frame.style, { width: "", zoom: "" })));
   byId("panes").append(...frames);
 }
 
