@@ -68,7 +68,7 @@ pub fn configure(config: &mut ServiceConfig) {
         .app_data(
             JsonConfig::default().limit(BODY_BYTES_MAX).error_handler(|error, _| invalid_body(&error).into()),
         )
-        .app_data(QueryConfig::default().error_handler(|_, request| no_run_named(request.path()).into()))
+        .app_data(QueryConfig::default().error_handler(|_, request| invalid_query(request).into()))
         .service(resource("/").route(read().to(list)).route(web::post().to(receive)))
         .service(resource("/trace").route(read().to(trace)))
         .service(resource("/trace/text").route(read().to(posted)))
@@ -97,8 +97,10 @@ fn invalid_body(error: &JsonPayloadError) -> Refusal {
     Refusal::new(error.status_code(), reason)
 }
 
-fn no_run_named(path: &str) -> Refusal {
-    let reason = format!("This address must name a run: {path}?run=NAME. The runs are listed at /.");
+fn invalid_query(request: &HttpRequest) -> Refusal {
+    let more = if request.query_string().contains("auction=") { "&auction=NUMBER" } else { "" };
+    let reason =
+        format!("This address must name a run: {}?run=NAME{more}. The runs are listed at /.", request.path());
     Refusal::new(StatusCode::BAD_REQUEST, reason)
 }
 

@@ -351,6 +351,7 @@ fn malformed_requests_are_answered_with_an_explanation() {
             format!("This address must name a run: {path}?run=NAME. The runs are listed at /.\n")
         );
     }
+    assert!(serving.get("/report?run=a&auction=first").body.contains("&auction=NUMBER"));
     let headers = [("Host", &*serving.host), ("Content-Type", "application/json")];
     let answer = serving.request("POST", "/command", &headers, "{");
     assert!(
