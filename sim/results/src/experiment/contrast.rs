@@ -163,6 +163,11 @@ impl Contrast {
     /// What tests have shown, in one sentence: `b instead of a: messages +105 ± 6; no difference shown in time to converge (p = 0.26)`.
     pub fn sentence(&self) -> String {
         let (to, from) = self.names();
+        if self.pairs == 0 {
+            return format!(
+                "{to} and {from} are not compared: there is no seed for which both have a result"
+            );
+        }
         if let (Some(0), Some(valid)) = (self.valid_pairs, self.metrics.get("valid")) {
             let often = |share: f64| match (share * self.pairs as f64).round() as u64 {
                 0 => format!("none of {}", counted(self.pairs, "run")),

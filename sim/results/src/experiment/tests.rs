@@ -456,3 +456,10 @@ fn more_seeds_on_the_same_problems_do_not_narrow_an_interval() {
     assert_eq!(interval(1), interval(50));
     assert_eq!(interval(1).runs, 4);
 }
+
+#[test]
+fn variants_without_a_common_seed_are_not_called_equal() {
+    let found = results(&study_of(&["classic", "coalition"], 1, &["valid"]), |_, _| vec![Some(1.0)]);
+    let contrast = Contrast { pairs: 0, metrics: Default::default(), ..found.summary.contrasts[0].clone() };
+    assert!(contrast.sentence().starts_with("coalition and classic are not compared"));
+}
