@@ -405,3 +405,18 @@ events: [{at: 100s, crash: n-0, lasts: 50s}]\nrun: {until: {time: 1900s}}";
         assert!(outcome.course.iter().all(|load| load.at < 200 * SECOND || load.waiting == 0));
     }
 }
+
+#[test]
+fn a_job_that_arrives_at_the_time_limit_of_a_live_run_is_not_refused() {
+    let text = "version: 1\nname: limit\ncontainer: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: [[a, b]]}\nresources: {cpu: {}}
+frameworks:
+  t:
+    workload: {jobs: {task: {demand: {cpu: 1}, lifetime: 50ms}}, arrivals: {interval: 100ms}, until: {jobs: 30}}
+    host: {cpu: 1}
+    control: greedy
+bidding: {strategy: contract_net}
+run: {runtime: live, until: {time: 200ms}}";
+    let outcome = Registry::default().run(&plan_of_text("limit", text), 0, None, &Control::default());
+    let jobs = &outcome.expect("the plan can be run").into_jobs().frameworks[0].jobs;
+    assert!(!jobs.is_empty() && jobs.iter().all(|job| job.state != JobState::EntryDown), "{jobs:?}");
+}

@@ -61,14 +61,22 @@ struct Ratio {
 impl FrameworkTracker {
     /// The state before the first job has arrived.
     pub fn new(frameworks: &Arc<Frameworks>, schedule: Option<&FaultTimeline>) -> Self {
+        // A node does not receive a job in the moment of its return.
+        let is_missed = |entry, at: Nanos| {
+            schedule.is_some_and(|it| it.is_down(entry, at) || it.is_down(entry, at.saturating_sub(1)))
+        };
         let record = |(number, framework): (usize, &huddle_problem::framework::Framework)| FrameworkRecord {
             jobs: frameworks.queues[number]
                 .iter()
-                // Somebody must be at the entry to receive it.
                 .map(|(job, needs)| QueuedJob {
                     job: *job,
                     needs: *needs,
-                    state: JobState::EntryDown,
+                    // A live run may reach its limit before the framework has seen the last job.
+                    state: if is_missed(framework.entry, job.arrives) {
+                        JobState::EntryDown
+                    } else {
+                        JobState::Waiting
+                    },
                     started: None,
                     ended: None,
                 })
@@ -118,7 +126,7 @@ impl FrameworkTracker {
         while let Some((at, framework)) = self.downs.front().copied().filter(|(at, _)| *at <= now) {
             self.downs.pop_front();
             let record = &mut self.records[framework];
-            for job in &mut record.jobs {
+            for job in record.jobs.iter_mut().take_while(|job| job.job.arrives <= at) {
                 job.state = match job.state {
                     JobState::Running => JobState::Lost,
                     JobState::Waiting => JobState::EntryDown,
