@@ -164,7 +164,9 @@ fn a_job_that_is_displaced_in_the_moment_of_a_crash_is_preempted() {
 workload: {order: listed, when_full: wait, jobs: {high: {demand: {cpu: 1}, priority: 5}, low: {demand: {cpu: 1}}}}
 events: [{at: 10s, crash: A}]";
     let summary = crate::support::run(&crate::support::plan_of_text("two", text));
-    assert_eq!(summary.jobs().disturbed.as_ref().map(|it| (it.interrupted, it.preempted)), Some((2, 1)));
+    let found =
+        summary.jobs().disturbed.as_ref().map(|it| (it.interrupted, it.preempted, it.events[0].interrupted));
+    assert_eq!(found, Some((2, 1, 1)));
 }
 
 #[test]

@@ -125,10 +125,11 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
         rows.push(format!("{more}in all, {noun}s lost their node {lost} and ran again {again}"));
     }
     if disturbed.preempted > 0 {
-        rows.push(format!(
-            "{} to make room for a higher priority",
-            counted(disturbed.preempted, "preemption")
-        ));
+        let preemptions = counted(disturbed.preempted, "preemption");
+        let longest = disturbed.longest_outage_ms.filter(|longest| *longest > 0.0);
+        let longest =
+            longest.map(|longest| format!("; the longest of all outages lasted {}", milliseconds(longest)));
+        rows.push(format!("{preemptions} to make room for a higher priority{}", longest.unwrap_or_default()));
     }
     if disturbed.doubled > 0 {
         let (jobs, time) = (counted(disturbed.doubled, "job"), milliseconds(disturbed.doubled_ms));

@@ -30,12 +30,12 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     let resources = workload(plan).resources.iter().map(|resource| &*resource.name).collect_vec();
     let mut losses = news(&schedule, &plan.instance.container, &resources);
     losses.retain(|news| news.is_loss && news.at <= outcome.ended_at);
-    // Each outage belongs to the last events before it, unless the job had to leave later for a more important one.
+    // Each outage belongs to the last events before it, unless the job had to leave for a more important one.
     let moments = losses.chunk_by(|one, other| one.at == other.at);
     let mut events = moments.map(|news| (news, Vec::new())).collect_vec();
-    for stay in outages {
+    for stay in outages.iter().filter(|stay| !stay.is_preempted) {
         let last = events.partition_point(|(news, _)| news[0].at <= stay.ended).checked_sub(1);
-        if let Some(last) = last.filter(|last| !stay.is_preempted || events[*last].0[0].at == stay.ended) {
+        if let Some(last) = last {
             events[last].1.push(stay);
         }
     }
