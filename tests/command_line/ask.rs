@@ -585,3 +585,11 @@ fn answers_say_what_they_leave_out_about_a_daemon_set() {
     assert!(pending("1", zone).contains("pods of a DaemonSet in the same zone"));
     assert!(pending("5", host).contains("agent has no room on the node a-0"));
 }
+
+#[test]
+fn the_rests_of_several_gpus_do_not_add_up_in_what_a_node_lacks() {
+    let scenario = "version: 1\nname: g\ncontainer: {nodes: {a: {gpu: 2}}}\nresources: {gpu: {units: true}}
+workload: {order: listed, jobs: {part: {replicas: 2, demand: {gpu: 0.6}, running: [a, a]}}}";
+    let ended = Place::with(&[("g.yaml", scenario)]).run("ask fit part -f g.yaml");
+    assert!(ended.output.contains("a lacks 0.2 gpu"), "{ended:?}");
+}

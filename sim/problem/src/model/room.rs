@@ -88,6 +88,15 @@ impl Room {
         })
     }
 
+    /// How much is missing of a resource for one task that wants so much, in millionths. A part of a unit must come from one unit.
+    pub fn shortage(&self, resource: usize, wanted: u64) -> u64 {
+        wanted.saturating_sub(match &self.0[resource] {
+            Free::Amount(amount) => *amount,
+            Free::Units(units) if wanted < WHOLE => units.iter().copied().max().unwrap_or(0).into(),
+            Free::Units(units) => whole_units(units).count() as u64 * WHOLE,
+        })
+    }
+
     /// Forgets all resources after the first ones.
     pub fn truncate(&mut self, resources: usize) {
         self.0.truncate(resources);

@@ -201,7 +201,7 @@ fn obstacle(
     let demand = &kind.demands[task];
     let lacking: Vec<usize> = room.lacking(std::iter::once(demand)).collect();
     if !lacking.is_empty() {
-        let lacks = |resource: &usize| (*resource, demand[*resource].saturating_sub(room.amount(*resource)));
+        let lacks = |resource: &usize| (*resource, room.shortage(*resource, demand[*resource]));
         let names: Vec<&str> = lacking.iter().map(|resource| &*workload.resources[*resource].name).collect();
         let amount = |container, resource: &usize| workload.amount(*resource, container, node);
         let is_drained = |resource| amount(container, resource) == 0 && amount(nodes.before, resource) > 0;
