@@ -251,6 +251,7 @@ fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId
         })?);
         names.push(name.to_owned());
     }
+    let (names, nodes): (Vec<_>, Vec<_>) = names.into_iter().zip(nodes).unique().unzip();
     Ok((format!("{} {}", if names.len() == 1 { "node" } else { "nodes" }, list(&names)), nodes))
 }
 

@@ -593,3 +593,21 @@ workload: {order: listed, jobs: {part: {replicas: 2, demand: {gpu: 0.6}, running
     let ended = Place::with(&[("g.yaml", scenario)]).run("ask fit part -f g.yaml");
     assert!(ended.output.contains("a lacks 0.2 gpu"), "{ended:?}");
 }
+
+#[test]
+fn pods_that_should_avoid_each_other_but_share_a_node_need_only_that_one() {
+    let mut apart = cores("1");
+    let term = serde_json::json!({"labelSelector": {"matchLabels": {"app": "web"}}, "topologyKey": "kubernetes.io/hostname"});
+    apart["affinity"] =
+        serde_json::json!({"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}});
+    let mut cluster = Cluster::with(&["a"], 3).deploy("web", apart, &["a-0", "a-0"]);
+    for node in &mut cluster.items[..3] {
+        node["metadata"]["labels"]["kubernetes.io/hostname"] = node["metadata"]["name"].clone();
+    }
+    let place = cluster.place();
+    assert_eq!(
+        answer(&place, "lose a-1 a-2 a-1").0,
+        "Yes: if nodes a-1 and a-2 are lost, no pod has to move."
+    );
+    assert!(answer(&place, "shrink").0.starts_with("2 of 3 nodes can go"));
+}

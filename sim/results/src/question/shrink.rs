@@ -50,7 +50,10 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     };
     sentence += &match left.saturating_sub(least) {
         0 => " Fewer are not enough.".to_owned(),
-        more => format!(" At least {least} are needed, so at best {more} more could go."),
+        more => {
+            let verb = if least == 1 { "is" } else { "are" };
+            format!(" At least {least} {verb} needed, so at best {more} more could go.")
+        }
     };
     if let nodes @ 1.. = needs.stay.count_ones(..) as u64 {
         sentence += &format!(" The control plane keeps its {}.", counted(nodes, "node"));
@@ -112,7 +115,9 @@ impl Needs {
                 set.extend(kind.running.iter().map(|node| node.index()));
                 let (needed, apart) = sets.entry(set).or_insert_with(|| (vec![0; resources.len()], 0));
                 needed.iter_mut().zip(demand).for_each(|(sum, amount)| *sum += amount * copies as u64);
-                *apart = if is_apart { copies } else { 1 }.max(*apart);
+                // Pods that already share a node may go on doing so.
+                let sharing = kind.running.len() - kind.running.iter().unique().count();
+                *apart = if is_apart { copies.saturating_sub(sharing) } else { 0 }.max(*apart).max(1);
             }
         }
         let stay = (0..container.len()).filter(|node| cluster.directory.is_control_plane(*node)).collect();
