@@ -611,3 +611,11 @@ fn pods_that_should_avoid_each_other_but_share_a_node_need_only_that_one() {
     );
     assert!(answer(&place, "shrink").0.starts_with("2 of 3 nodes can go"));
 }
+
+#[test]
+fn a_pod_that_must_spread_waits_for_its_zone_during_an_upgrade_unless_it_honours_taints() {
+    for (policy, code) in [("Ignore", 0), ("Honor", 1)] {
+        let cluster = Cluster::with(&["a", "b"], 1).deploy("web", spreading(policy), &["a-0", "b-0"]);
+        assert_eq!(answer(&cluster.with_budget("web", 1).place(), "upgrade").1, Some(code), "{policy}");
+    }
+}

@@ -93,6 +93,8 @@ pub struct Cluster<'a> {
 #[derive(Clone, Debug, Default)]
 pub struct Variant {
     events: Vec<FaultEvent>,
+    /// Whether nodes that are down stay in the cluster. Otherwise they count as deleted.
+    keeps_nodes: bool,
     /// More copies of a kind. They take nobody's room.
     more: Option<(usize, u64)>,
     /// Order 0 is that of the plan; the others also draw one of equally good nodes. In all of them, higher priorities come first.
@@ -167,6 +169,9 @@ impl<'a> Cluster<'a> {
         let mut plan = self.plan.clone();
         plan.faults.events.clone_from(&variant.events);
         let workload = plan.workload_mut();
+        for (number, kind) in workload.kinds.iter_mut().enumerate() {
+            kind.counts_down_nodes = variant.keeps_nodes && self.owner(number).counts_lost_nodes;
+        }
         // Those that run already come first, so that others can take their room.
         let mut running = workload.kinds.iter().map(|kind| kind.running.iter()).collect_vec();
         let waits = self.jobs.iter().map(|job| running[job.kind as usize].next().is_none()).collect_vec();

@@ -54,6 +54,8 @@ struct Affinity {
     places: Arc<Places>,
     /// The nodes that count, for `spread`; `None` for all.
     counted: Option<Box<[bool]>>,
+    /// Whether they also count while they are down.
+    counts_down_nodes: bool,
     /// With fewer places than this, the fewest jobs in a place are 0.
     places_min: usize,
     /// Whether nodes without the attribute are passed over by a soft `spread`.
@@ -128,6 +130,7 @@ impl Affinities {
                     enforce: *enforce,
                     places: Arc::clone(places),
                     counted: None,
+                    counts_down_nodes: kind.counts_down_nodes && *enforce == Enforce::Hard,
                     places_min: 0,
                     needs_place: true,
                     counts_itself: others.contains(&(number as u32)),
@@ -362,7 +365,7 @@ impl Affinity {
         let places = self.places.of_nodes.iter().enumerate().filter(|(node, place)| {
             **place != NOWHERE
                 && self.counted.as_ref().is_none_or(|counted| counted[*node])
-                && is_there(ContainerId::at(*node))
+                && (self.counts_down_nodes || is_there(ContainerId::at(*node)))
         });
         let places = places.map(|(_, place)| *place);
         if self.places_min > 1 {

@@ -3,12 +3,11 @@
 use std::io;
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::plan::faults::{Fault, FaultEvent};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::JobsOutcome;
 use itertools::Itertools;
 
-use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, displaced, worst};
+use super::{Answer, Case, Cluster, Group, ORDERS, Variant, displaced, worst};
 
 /// Takes the nodes of one place after the other away, such as those of each zone, and sees which pods do not run again. Pods that waited
 /// before do not count. Lost nodes count as deleted; the answer also says what waits until they are.
@@ -60,11 +59,9 @@ fn without_majority(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -> Opt
 /// The name of the number that [`held_back`] finds.
 const HELD: &str = "held_back";
 
-/// How many more pods wait while the lost nodes are not deleted. Until then, a topology spread constraint counts their places as empty ones,
-/// just as it does those of drained nodes.
+/// How many more pods wait while the lost nodes are not deleted. Until then, a topology spread constraint counts their places as empty ones.
 fn held_back(cluster: &Cluster, nodes: &[ContainerId], order: u64, lost: &[Group]) -> io::Result<usize> {
-    let drain = |node: &ContainerId| FaultEvent { at: CHANGE, fault: Fault::Drain(*node), lasts: None };
-    let outcome = cluster.run(&Variant { events: nodes.iter().map(drain).collect(), more: None, order })?;
+    let outcome = cluster.run(&Variant { keeps_nodes: true, order, ..Variant::without(nodes) })?;
     let owners =
         displaced(&outcome).1.into_iter().map(|job| cluster.owner(outcome.jobs[job].job.kind as usize));
     let waiting = owners.filter(|owner| owner.counts_lost_nodes).map(ToString::to_string).counts();

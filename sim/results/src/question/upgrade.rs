@@ -96,7 +96,7 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
         nodes.sort_by_key(|node| !first.contains(node));
         let groups = nodes.chunks(at_once).zip(0..);
         let events = groups.flat_map(|(group, step)| crash(group, CHANGE * (1 + 2 * step), Some(CHANGE)));
-        Variant { events: events.collect(), more: None, order }
+        Variant { events: events.collect(), keeps_nodes: true, more: None, order }
     };
     let mut variants = (0..ORDERS).map(|order| variant(order, &[])).collect_vec();
     let see = |outcome: &JobsOutcome| Some(copies(cluster, outcome));
