@@ -619,3 +619,15 @@ fn a_pod_that_must_spread_waits_for_its_zone_during_an_upgrade_unless_it_honours
         assert_eq!(answer(&cluster.with_budget("web", 1).place(), "upgrade").1, Some(code), "{policy}");
     }
 }
+
+/// The pod that waits takes the first node that comes back. Which pod then has no node depends on the order.
+#[test]
+fn the_pods_that_an_upgrade_loses_are_those_of_one_order() {
+    let mut large = cores("4");
+    (large["priority"], large["preemptionPolicy"]) = (5.into(), "Never".into());
+    let cluster =
+        Cluster::with(&["a"], 2).deploy("one", cores("4"), &["a-0"]).deploy("two", cores("2"), &["a-1"]);
+    let ended = cluster.deploy("large", large, &[""]).place().run("ask upgrade -f cluster.json");
+    assert!(ended.output.starts_with("No: 1 pod does not run again."), "{ended:?}");
+    assert_eq!(ended.output.matches("1 does not run again").count(), 1, "{ended:?}");
+}

@@ -286,7 +286,7 @@ impl<'a> Cluster<'a> {
 }
 
 /// The first order in which most is wrong, and what was seen in it.
-fn worst<T>(seen: &[T], wrong: impl Fn(&T) -> usize) -> (u64, &T) {
+fn worst<T, W: Ord>(seen: &[T], wrong: impl Fn(&T) -> W) -> (u64, &T) {
     (0..).zip(seen).min_by_key(|(_, seen)| Reverse(wrong(seen))).expect("some order was tried")
 }
 

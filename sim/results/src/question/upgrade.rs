@@ -37,6 +37,11 @@ impl Copies {
         self.are_too_few(self.least) || self.is_stuck()
     }
 
+    /// How many fewer are up after the upgrade.
+    fn gone(&self) -> u64 {
+        self.all.saturating_sub(self.last)
+    }
+
     /// Whether no copy is ready, and a budget keeps them all where they are.
     fn is_stuck(&self) -> bool {
         self.all == 0 && self.budget.is_some_and(|budget| budget.keeps_unhealthy)
@@ -61,10 +66,14 @@ impl Copies {
         (first, up.len() as u64)
     }
 
-    /// What its budget asks for if that is broken, and which nodes must not go down together.
+    /// What its budget asks for if that is broken, and which nodes must not go down together. Or else, how many do not run again.
     fn why(&self, cluster: &Cluster, at_once: usize) -> String {
         let Some(Budget { least: budget, .. }) = self.budget.filter(|_| self.has_broken_budget()) else {
-            return String::new();
+            return match self.gone() {
+                0 => String::new(),
+                1 => "1 does not run again".to_owned(),
+                gone => format!("{gone} do not run again"),
+            };
         };
         if self.is_stuck() {
             return "its budget lets no pod go, unless it says `unhealthyPodEvictionPolicy: AlwaysAllow`"
@@ -114,15 +123,17 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
         variants.push(missed);
     }
     let broken = |copies: &IndexMap<String, Copies>| {
-        copies.values().filter(|copies| copies.has_broken_budget() || copies.last < copies.all).count()
+        copies.values().filter(|copies| copies.has_broken_budget() || copies.gone() > 0).count()
     };
-    let (order, worst) = worst(&seen, broken);
+    let gone = |copies: &IndexMap<String, Copies>| -> u64 {
+        copies.values().filter(|copies| copies.is_owner).map(Copies::gone).sum()
+    };
+    let (order, worst) = worst(&seen, |copies| (gone(copies), broken(copies)));
     // The fewest that are up are those of any order.
     let mut all = worst.clone();
     for (owner, copies) in seen.iter().flatten() {
         if let Some(known) = all.get_mut(owner) {
             known.least = known.least.min(copies.least).min(copies.worst_start(at_once).1);
-            known.last = known.last.min(copies.last);
         }
     }
     all.sort_by_cached_key(|_, copies| (!copies.has_broken_budget(), copies.least, Reverse(copies.all)));
@@ -130,7 +141,7 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     let owners = || all.values().filter(|copies| copies.is_owner);
     let workloads = owners().count();
     let down = owners().filter(|copies| copies.least == 0).count();
-    let gone: u64 = owners().map(|copies| copies.all.saturating_sub(copies.last)).sum();
+    let gone = gone(worst);
     let has_budgets = all.values().any(|copies| copies.budget.is_some());
     let well = if has_budgets { "no disruption budget is broken" } else { "all pods run again" };
     let mut sentence = match (budgets, gone) {
