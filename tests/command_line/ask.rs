@@ -253,9 +253,23 @@ fn a_pod_of_a_higher_priority_takes_its_room_before_any_node_is_lost() {
     high["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "a"});
     let cluster = Cluster::with(&["a"], 1).deploy("low", cores("3"), &["a-0"]).deploy("high", high, &[""]);
     let ended = cluster.place().run("ask pending -f cluster.json");
+    let expected = "1 of 2 pods waits. There is room for 1 more without a node yet. This assumes that waiting pods of a higher \
+                    priority first preempt 1 running pod of deployment/low -n shop.\n";
+    assert!(ended.output.starts_with(expected) && !ended.output.contains("deployment/high"), "{ended:?}");
+}
+
+#[test]
+fn an_answer_says_that_the_pods_of_a_lost_node_preempt_others() {
+    let mut high = cores("3");
+    high["priority"] = 5.into();
+    let cluster =
+        Cluster::with(&["a"], 2).deploy("low", cores("2"), &["a-0", "a-0"]).deploy("high", high, &["a-1"]);
+    let (text, _) = answer(&cluster.place(), "lose a-1");
     assert!(
-        ended.output.contains("deployment/low") && !ended.output.contains("deployment/high"),
-        "{ended:?}"
+        text.ends_with(
+            "2 of 3 pods do not run again. Pods of a higher priority preempt 2 pods on the other nodes."
+        ),
+        "{text}"
     );
 }
 

@@ -55,6 +55,7 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Bidding, Limits, Nanos, Network, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::{Purpose, draw};
+use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::{Job, WhenFull, Workload};
 use huddle_runtime::{Control, Registry};
@@ -201,9 +202,8 @@ impl<'a> Cluster<'a> {
 
     /// In how many orders pods must be placed if no node is lost: if none of those that wait finds a place, their order does not matter.
     fn orders(&self, before: &JobsOutcome) -> u64 {
-        let settled: usize = self.workload().kinds.iter().map(|kind| kind.running.len()).sum();
         let running = before.jobs.iter().filter(|record| record.state == JobState::Running).count();
-        if running == settled && before.interrupted.is_empty() { 1 } else { ORDERS }
+        if running == self.settled() && before.interrupted.is_empty() { 1 } else { ORDERS }
     }
 
     /// Runs a variant in several orders at once, and returns what was seen in each. Nothing more is tried after an order in which `see`
@@ -230,13 +230,15 @@ impl<'a> Cluster<'a> {
     fn answer(
         &self,
         [question, counted]: [&str; 2],
-        answer: String,
+        mut answer: String,
         cases: Vec<Case>,
         alike: &[bool],
-    ) -> Answer {
+    ) -> io::Result<Answer> {
+        let order = cases.iter().find_or_first(|case| !case.yes).map_or(0, |case| case.variant.order);
+        answer.extend(self.preempted_first(order)?);
         // Of the kinds of objects that the cluster has none of, disruption budgets only matter to upgrades.
         let matters = |kind: &&String| question == "upgrade" || *kind != "PodDisruptionBudget";
-        Answer {
+        Ok(Answer {
             question: question.to_owned(),
             yes: cases.iter().all(|case| case.yes),
             answer,
@@ -245,7 +247,30 @@ impl<'a> Cluster<'a> {
             orders: alike.len() as u64,
             alike: alike.iter().filter(|is_alike| **is_alike).count() as u64,
             missing: self.directory.missing.iter().filter(matters).cloned().collect(),
+        })
+    }
+
+    /// Says so if the answer is not about the cluster as it is, since pods that wait first take the room of others.
+    fn preempted_first(&self, order: u64) -> io::Result<Option<String>> {
+        if !self.workload().has_priorities() || self.jobs.len() == self.settled() {
+            return Ok(None);
         }
+        let outcome = self.run(&Variant { order, ..Variant::default() })?;
+        let victims =
+            outcome.interrupted.iter().map(|stay| stay.job as usize).filter(|job| *job < self.settled());
+        let groups = self.groups(&outcome, victims.unique());
+        let Some(first) = groups.first() else { return Ok(None) };
+        let pods = counted(groups.iter().map(|group| group.count).sum(), "running pod");
+        let more = if groups.iter().all(|group| group.of == first.of) { "" } else { " and other workloads" };
+        Ok(Some(format!(
+            " This assumes that waiting pods of a higher priority first preempt {pods} of {}{more}.",
+            first.of
+        )))
+    }
+
+    /// How many pods run already. They are the first jobs of each run.
+    fn settled(&self) -> usize {
+        self.workload().kinds.iter().map(|kind| kind.running.len()).sum()
     }
 
     /// How many copies each kind has, and for each job which copy of its kind it is.

@@ -60,7 +60,7 @@ pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
     let groups = Vec::from_iter((*copies as u64 <= MOST_COPIES).then_some(group));
     let case = Case::new(&of, *copies > 0, &[], groups, Variant { order, ..variant });
     let alike = seen.iter().map(|(fit, _)| fit == copies).collect_vec();
-    Ok(cluster.answer(["fit", "new"], sentence, vec![case], &alike))
+    cluster.answer(["fit", "new"], sentence, vec![case], &alike)
 }
 
 /// What is wrong with most of the nodes that could take a copy otherwise.

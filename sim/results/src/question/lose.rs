@@ -7,7 +7,7 @@ use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::JobsOutcome;
 use itertools::Itertools;
 
-use super::{Answer, Case, Cluster, Group, ORDERS, Variant, displaced, worst};
+use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, displaced, worst};
 
 /// Takes the nodes of one place after the other away, such as those of each zone, and sees which pods do not run again. Pods that waited
 /// before do not count. Lost nodes count as deleted; the answer also says what waits until they are.
@@ -17,14 +17,22 @@ use super::{Answer, Case, Cluster, Group, ORDERS, Variant, displaced, worst};
 pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Result<Answer> {
     // The orders that end alike are those of the place with the fewest.
     let (mut cases, mut alike) = (Vec::new(), vec![true; ORDERS as usize]);
+    let mut most_preempted = 0;
     let see = |outcome: &JobsOutcome| {
         let (displaced, gone) = displaced(outcome);
-        Some((gone.len(), displaced.len(), cluster.groups(outcome, gone)))
+        let preempted = outcome.interrupted.iter().filter(|stay| stay.is_preempted && stay.ended >= CHANGE);
+        Some((
+            gone.len(),
+            displaced.len(),
+            preempted.unique_by(|stay| stay.job).count(),
+            cluster.groups(outcome, gone),
+        ))
     };
     for (name, nodes) in places {
         let variant = Variant::without(nodes);
         let seen = cluster.in_orders(ORDERS, |_| variant.clone(), see)?;
-        let (order, (gone, displaced, groups)) = worst(&seen, |(gone, ..)| *gone);
+        let (order, (gone, displaced, preempted, groups)) = worst(&seen, |(gone, ..)| *gone);
+        most_preempted = most_preempted.max(*preempted as u64);
         let here = seen.iter().map(|(other, ..)| (*other > 0) == (*gone > 0)).collect();
         alike = std::cmp::min_by_key(alike, here, |alike| alike.iter().filter(|is| **is).count());
         let mut numbers = vec![("nodes", nodes.len()), ("pods", *displaced), ("lost", *gone)];
@@ -34,6 +42,13 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
         cases.push(Case::new(name, *gone == 0, &numbers, groups.clone(), Variant { order, ..variant }));
     }
     let mut sentence = sentence(&cases);
+    if most_preempted > 0 {
+        let up_to = if cases.len() > 1 { "up to " } else { "" };
+        sentence += &format!(
+            " Pods of a higher priority preempt {up_to}{} on the other nodes.",
+            counted(most_preempted, "pod")
+        );
+    }
     if let Some(most @ 1..) = cases.iter().filter_map(|case| case.numbers.get(HELD).copied()).max() {
         let pods = counted(most, if cases.iter().all(|case| case.yes) { "pod" } else { "more pod" });
         sentence += &format!(
@@ -41,7 +56,7 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
         );
     }
     sentence.extend(places.iter().find_map(|(name, nodes)| without_majority(cluster, name, nodes)));
-    Ok(cluster.answer(["lose", "lost"], sentence, cases, &alike))
+    cluster.answer(["lose", "lost"], sentence, cases, &alike)
 }
 
 /// Says so if no more than half of the control plane is left without these nodes. Its etcd then stops, unless that runs elsewhere.

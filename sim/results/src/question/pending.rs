@@ -12,18 +12,18 @@ use super::{Answer, Case, Cluster, Variant, worst};
 /// # Errors
 /// When the question was interrupted.
 pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io::Result<Answer> {
-    let kinds = cluster.workload().kinds.iter().enumerate().filter(|(kind, _)| is_meant(*kind));
-    let settled: usize = kinds.map(|(_, kind)| kind.running.len()).sum();
+    let settled = cluster.settled();
     let orders = cluster.orders(&cluster.run(&Variant::default())?);
     let see = |outcome: &JobsOutcome| {
         let meant = outcome.jobs.iter().positions(|record| is_meant(record.job.kind as usize));
         let (running, waiting): (Vec<_>, Vec<_>) =
             meant.partition(|job| outcome.jobs[*job].state == JobState::Running);
-        Some((waiting.len(), running.len(), cluster.groups(outcome, waiting)))
+        let starts = running.iter().filter(|job| **job >= settled).count();
+        Some((waiting.len(), running.len(), starts, cluster.groups(outcome, waiting)))
     };
     let seen = cluster.in_orders(orders, |_| Variant::default(), see)?;
-    let (order, &(waiting, running, ref groups)) = worst(&seen, |(waiting, ..)| *waiting);
-    let (all, starts) = (waiting + running, running.saturating_sub(settled));
+    let (order, &(waiting, running, starts, ref groups)) = worst(&seen, |(waiting, ..)| *waiting);
+    let all = waiting + running;
     let sentence = match (waiting, starts) {
         (0, 0) if all == 0 => "No pod waits: there are none.".to_owned(),
         (0, 0) if all == 1 => "No pod waits: the only one has a node.".to_owned(),
@@ -42,5 +42,5 @@ pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io
     let (numbers, variant) = ([("all", all), ("waiting", waiting)], Variant { order, ..Variant::default() });
     let case = Case::new("pods", waiting == 0, &numbers, groups.clone(), variant);
     let alike = seen.iter().map(|(count, ..)| *count == waiting).collect_vec();
-    Ok(cluster.answer(["pending", "waiting"], sentence, vec![case], &alike))
+    cluster.answer(["pending", "waiting"], sentence, vec![case], &alike)
 }

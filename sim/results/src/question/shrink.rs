@@ -63,7 +63,7 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let group = Group { of: "nodes".to_owned(), count, total, names, ..Group::default() };
     let numbers = [("nodes", all), ("needed", left), ("bound", least)];
     let case = Case::new("cluster", true, &numbers, vec![group], Variant::without(&gone));
-    Ok(cluster.answer(["shrink", "not needed"], sentence, vec![case], &[true; ORDERS as usize]))
+    cluster.answer(["shrink", "not needed"], sentence, vec![case], &[true; ORDERS as usize])
 }
 
 /// The nodes that have no taint and are not cordoned, or all if there are none.

@@ -182,7 +182,7 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     let case =
         Case::new(&format!("{at_once} at once"), yes, &numbers, groups, variants.swap_remove(order as usize));
     let alike = seen.iter().map(|copies| (broken(copies) == 0) == yes).collect_vec();
-    Ok(cluster.answer(["upgrade", "always up"], sentence, vec![case], &alike))
+    cluster.answer(["upgrade", "always up"], sentence, vec![case], &alike)
 }
 
 /// How many copies of each owner, and under each budget, were up.
