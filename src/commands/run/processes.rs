@@ -44,7 +44,7 @@ pub struct Division {
     /// Divide each run among the processes in this file, one HOST:PORT per line; start huddle once for each
     #[arg(long, value_name = "FILE", requires = "process")]
     hosts: Option<PathBuf>,
-    /// The line of --hosts that is this process, counted from 0; process 0 prints and writes the results
+    /// The address in --hosts that is this process, counted from 0; process 0 prints and writes the results
     #[arg(long, value_name = "NUMBER", requires = "hosts")]
     process: Option<usize>,
     /// How long to wait for the other processes of --hosts to start
