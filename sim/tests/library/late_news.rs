@@ -338,3 +338,14 @@ bidding: {strategy: {contract_net: {reach: all}}}
     assert_eq!(notices(65), [""; 0]);
     assert_eq!(notices(67), ["Even `reach: all` ends after 32 hops, so job 0 was not announced to 2 nodes."]);
 }
+
+#[test]
+fn a_job_that_ends_before_its_award_is_confirmed_keeps_no_other_away() {
+    let text = "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: {cycle: [0, 1, 0]}}}
+resources: {cpu: {}}
+workload: {jobs: {short: {demand: {cpu: 1}, lifetime: 1ms, where: [{diff: {}}]}}, arrivals: {interval: 10s}, until: {jobs: 30}, when_full: wait}
+network: {latency: 5ms, loss: 0.3}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    assert_count(text, 10, |jobs| jobs.finished, 30);
+}

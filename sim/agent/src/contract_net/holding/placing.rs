@@ -256,9 +256,10 @@ impl Step<'_> {
         let is_outdated = known.is_some_and(|known| known.is_news_to(&Claim { phase: Phase::Runs, ..claim }));
         let answered = self.node.answered.get(&(job, version)).copied();
         if answered == Some(true) {
-            // It took the job, and has passed it on.
-            let claim = Claim { phase: Phase::Runs, ..claim };
-            return self.post(from, Some(back), job, version, Content::Accepted(claim, None));
+            // It took the job, and has passed it on. Where nothing fails, ends are not remembered, and the job may as well be over.
+            let (claim, still_runs) =
+                (Claim { phase: Phase::Runs, ..claim }, (!self.net.has_outages()).then_some(0));
+            return self.post(from, Some(back), job, version, Content::Accepted(claim, still_runs));
         }
         if award.incarnation != self.node.incarnation {
             // It may have run here before this node lost its memory. The sender will ask everybody.
