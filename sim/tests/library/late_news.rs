@@ -349,3 +349,20 @@ bidding: {strategy: {contract_net: {reach: all}}}
 ";
     assert_count(text, 10, |jobs| jobs.finished, 30);
 }
+
+#[test]
+fn a_job_may_start_beside_one_that_ended_while_its_orders_were_in_a_long_queue() {
+    let text = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: 4}}}
+resources: {cpu: {}}
+credits: random
+workload:
+  jobs: {a: {demand: {cpu: 1}, where: [{same: {jobs: [b]}}]}, b: {demand: {cpu: 1}}}
+  arrivals: {rate: 2}
+  lifetime: {exponential: {mean: 300ms}}
+  until: {jobs: 80}
+  when_full: wait
+network: {latency: 0ms, bandwidth: 100B/s}
+bidding: {strategy: {central: {at: n0}}}
+";
+    assert_completes(text, 5);
+}

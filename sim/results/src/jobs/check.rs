@@ -404,6 +404,8 @@ impl Checker<'_> {
         let may_miss_nodes = self.has_servers() && is_late;
         let mut used = FixedBitSet::with_capacity(self.plan.instance.container.len());
         let delays = self.delays();
+        let has_queues =
+            self.plan.network.has_processing() || self.plan.network.impairment.least_bandwidth().is_some();
         let all = stays(self.outcome).sorted_by_key(|stay| (stay.started, stay.turns.start)).collect_vec();
         // For each kind, the earlier stays.
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
@@ -426,6 +428,8 @@ impl Checker<'_> {
                 let unheard_since = delays.map_or(Nanos::MAX, |[news, award]| {
                     arrives.max(started.saturating_sub(award)).saturating_sub(news)
                 });
+                // Queues have no limit. If a job has waited long, its award may have been as slow, and so may the news before it.
+                let queued = if has_queues { started.saturating_sub(arrives).saturating_mul(2) } else { 0 };
                 let view = Neighbours {
                     container: self.network.container_at(*started),
                     kind,
@@ -437,8 +441,9 @@ impl Checker<'_> {
                         running(kinds).into_iter().filter(is_recent).map(|it| it.places[0].node).collect()
                     },
                     uncertain: &|kinds: &[u32]| {
-                        let may_count =
-                            |it: &&&Stay| *started - it.ended < delay || it.ended >= unheard_since;
+                        let may_count = |it: &&&Stay| {
+                            *started - it.ended < delay.max(queued) || it.ended >= unheard_since
+                        };
                         let before = kinds.iter().filter(|_| delay > 0 || delays.is_some());
                         let before = before.flat_map(|kind| &earlier[*kind as usize]);
                         let ended = before.filter(|it| it.ended <= *started).filter(may_count);
