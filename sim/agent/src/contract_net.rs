@@ -105,6 +105,8 @@ pub enum Message {
         /// Whether another auction may find more.
         outlook: Outlook,
     },
+    /// Answers a repeated announcement: the sender is there, but still waits for others.
+    Wait(AuctionId),
     /// What neighbours tell each other at regular times, if nodes or links can fail.
     Hello(Box<Hello>),
     /// Goes to a node that is not a neighbour.
@@ -126,6 +128,7 @@ impl Message {
         let (kind, job) = match self {
             Self::Announce { auction, .. } => (MessageKind::Announce, Some(auction.job)),
             Self::Answer { auction, .. } => (MessageKind::Answer, Some(auction.job)),
+            Self::Wait(auction) => (MessageKind::Receipt, Some(auction.job)),
             Self::Hello(_) => (MessageKind::Hello, None),
             Self::Packet(packet) | Self::Search { packet, .. } => (packet.content.kind(), Some(packet.job)),
         };
@@ -236,6 +239,11 @@ impl Reliability {
     /// Whether neighbours watch each other at a moment. They stop long after the last fault.
     fn watches(&self, at: Nanos) -> bool {
         self.has_outages && at < self.until
+    }
+
+    /// Whether messages get lost even between neighbours that are up. Otherwise two questions are enough.
+    fn has_losses(&self) -> bool {
+        self.attempts > 2
     }
 
     /// Within this time a packet reaches a node on a way, and its answer returns. Searches take long, as they are costly.
@@ -545,7 +553,11 @@ impl ContractNet {
     pub fn with_delays(self, slow: Nanos, longest: Option<Nanos>) -> Self {
         let [slow, longest] =
             [slow, longest.unwrap_or(Nanos::MAX)].map(|hop| hop.saturating_mul(self.reach.into()));
-        Self { memory: self.memory.max(slow).min(longest), ..self }
+        // A neighbour repeats its question if the answer gets lost.
+        let repeats = self.reliability.filter(Reliability::has_losses);
+        let repeats = repeats
+            .map_or(0, |it| it.round_trip.saturating_mul(2 * u64::from(it.attempts) * u64::from(self.reach)));
+        Self { memory: self.memory.max(slow).max(repeats).min(longest), ..self }
     }
 
     /// Whether nodes follow a rule. Outside of tests they follow all.
@@ -634,6 +646,7 @@ impl ContractNet {
                     + kind.conditions.len() * 16
             }
             Message::Answer { bids, .. } => AUCTION + 1 + bids.iter().map(Bid::wire_bytes).sum::<usize>(),
+            Message::Wait(_) => AUCTION,
             Message::Hello(hello) => hello.wire_bytes(),
             Message::Packet(packet) => AUCTION + packet.wire_bytes(),
             Message::Search { packet, .. } => AUCTION + 12 + packet.wire_bytes(),
@@ -655,6 +668,9 @@ impl ContractNet {
                 let from: Vec<&str> = bids.iter().map(|bid| name(bid.node)).collect();
                 let from = if from.is_empty() { "nobody".to_owned() } else { from.join(", ") };
                 format!("job {} of {}: bids from {from}", auction.job, name(auction.by))
+            }
+            Message::Wait(auction) => {
+                format!("job {} of {}: bids will follow", auction.job, name(auction.by))
             }
             Message::Hello(hello) => hello.summarise(name),
             Message::Packet(packet) => say(packet),
@@ -835,6 +851,7 @@ impl Step<'_> {
             Message::Answer { auction, hops, bids, outlook } => {
                 self.collect(from, (auction, hops), bids, outlook);
             }
+            Message::Wait(auction) => self.wait_longer(from, auction),
             Message::Hello(hello) => self.greeted(from, *hello),
             Message::Packet(mut packet) => {
                 packet.back.push(from);

@@ -366,3 +366,20 @@ bidding: {strategy: {central: {at: n0}}}
 ";
     assert_completes(text, 5);
 }
+
+/// The only node with room is up to 15 hops away.
+#[test]
+fn losses_on_a_long_way_hide_no_node_from_an_auction() {
+    let text = "container: {generate: {topology: ring, nodes: 30}, attributes: {cpu: {constant: 1}, number: {cycle: NUMBERS}}}
+resources: {cpu: {}}
+workload: {jobs: {a: {demand: {cpu: 0.001}, where: {number: 0}}}, arrivals: {interval: 60s}, until: {jobs: 40}}
+network: {latency: {uniform: [1ms, 10ms]}, loss: 0.2}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    assert_count(
+        &text.replace("NUMBERS", &format!("{:?}", Vec::from_iter(0..30))),
+        1,
+        |jobs| jobs.running,
+        40,
+    );
+}

@@ -14,7 +14,7 @@
 //!
 //! On an unreliable network, a node repeats its questions, and answers repeated ones in the same way. A neighbour that answers none of several counts as gone:
 //! nodes still ask it, but do not wait for it until they hear from it again. A node with a higher level waits longer, since the others may have to
-//! wait for their own neighbours.
+//! wait for their own neighbours. If messages get lost, these also say that they are still waiting.
 
 use huddle_problem::plan::{Nanos, SECOND};
 use serde::{Deserialize, Serialize};
@@ -244,7 +244,10 @@ impl Step<'_> {
             return self.ask(position, Some(from), hops);
         }
         if hops == auction.level && auction.parent == Some(from) {
-            // A repeated question. The answer follows when it is complete.
+            // A repeated question. The answer follows when it is complete. Losses on a long way add up, and may take longer than the parent waits.
+            if self.net.reliability.is_some_and(|reliability| reliability.has_losses()) {
+                self.net.send_or_drop(self.world, self.now, from, Message::Wait(id));
+            }
             return;
         }
         if hops == auction.level && auction.answered == Some(from) {
@@ -262,6 +265,15 @@ impl Step<'_> {
             link.is_asked = false;
             auction.waiting -= 1;
             self.answer_if_complete(position);
+        }
+    }
+
+    /// A neighbour will answer later.
+    pub(super) fn wait_longer(&mut self, from: u16, id: AuctionId) {
+        let Some(position) = self.node.auctions.all.position(&id) else { return };
+        let (_, auction) = self.node.auctions.all.at(position);
+        if auction.links[usize::from(from)].is_asked {
+            auction.tries = 0;
         }
     }
 
