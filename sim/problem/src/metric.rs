@@ -211,7 +211,7 @@ static GROUPS: &[Group] = &[
         main("p99", "time to place 99 %", Milliseconds, Less, "of 99 % of the jobs").or_none(NO_JOB),
         metric("mean", "mean time to place", Milliseconds, Less, "the mean").or_none(NO_JOB),
     ]),
-    Group("kbit_per_s", Section::Jobs, "means over the whole run, in kilobits per second", &[
+    Group("kbit_per_s", Section::Jobs, "means up to the last message or the end of the run, in kilobits per second", &[
         main("per_node", "kbit/s per node", Number, Less, "what a node sends").or_none(SILENT),
         main("busiest_link", "kbit/s on the busiest link", Number, Less, "what is sent on the link with the most, in one direction").or_none(SILENT),
     ]),

@@ -70,7 +70,7 @@ pub struct JobsSummary {
     pub frameworks: IndexMap<String, FrameworkSummary>,
 }
 
-/// Means over the whole run, in kilobits per second.
+/// Means up to the last message or the end of the run, in kilobits per second.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct TrafficSummary {
     /// What a node sends.

@@ -65,7 +65,7 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
         };
         workload.resources.iter().map(|resource| resource.name.to_string()).zip((0..).map(share)).collect()
     };
-    let lasted = outcome.ended_at.max(outcome.quiet_at);
+    let lasted = outcome.quiet_at();
     // Bits per millisecond are kilobits per second.
     let rate = |bytes: u64| bytes as f64 * 8.0 / milliseconds(lasted);
     let kbit_per_s = outcome.busiest_link.map(|LinkTraffic { from, to, bytes: most }| TrafficSummary {

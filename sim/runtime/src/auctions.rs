@@ -132,7 +132,7 @@ pub fn run(
     control.end_jobs(|| JobsGlimpse { at: outcome.ended_at, ..auctions.glimpse() });
     let Auctions { job_tracker, trace, framework_tracker, frameworks, links, .. } =
         Arc::into_inner(auctions).expect("the run is over");
-    let found = job_tracker.into_inner().finish();
+    let found = JobsOutcome { last_message_at: links.last_at(), ..job_tracker.into_inner().finish() };
     let mut auctions = trace.close();
     auctions.iter_mut().for_each(|auction| auction.job /= frameworks.numbers());
     let mut outcomes = framework_tracker.into_inner().close(found.ended_at);
@@ -141,8 +141,7 @@ pub fn run(
     let verdict = if is_complete { Verdict::Completed } else { Verdict::Exhausted };
     let refusals = refusals(workload, &plan.instance, schedule.as_ref(), &found, is_complete);
     let busiest_link = links.busiest(&plan.instance.container);
-    let quiet_at = outcome.ended_at;
-    let found = JobsOutcome { auctions, frameworks: outcomes, refusals, busiest_link, quiet_at, ..found };
+    let found = JobsOutcome { auctions, frameworks: outcomes, refusals, busiest_link, ..found };
     Ok(Outcome { verdict, ended_at: found.ended_at, placed: Placed::Jobs(Box::new(found)), ..outcome })
 }
 

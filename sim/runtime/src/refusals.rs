@@ -27,7 +27,7 @@ pub fn refusals(
     if !has_no_place.contains(&true) {
         return Vec::new();
     }
-    let at = outcome.ended_at;
+    let at = outcome.quiet_at();
     let before = &instance.container;
     let instance = schedule.map_or(instance, |schedule| schedule.problem(at));
     let scorer = Scorer::new(workload, instance, 0);

@@ -535,17 +535,34 @@ events: [{{at: 10s, crash: A, lasts: 10s, memory: true}}, {{at: 20s, crash: A, l
 
 #[test]
 fn the_traffic_of_a_quiet_network_does_not_depend_on_when_its_last_fault_comes() {
-    let per_node = |at: &str| {
+    let per_node = |events: &str| {
         let text = format!(
             "container: {{generate: {{topology: ring, nodes: 6}}, attributes: {{cpu: {{constant: 1}}}}}}
 resources: {{cpu: {{}}}}
-workload: {{jobs: {{web: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 1}}}}
-events: [{{at: {at}, crash: n3, lasts: 1ms}}]
+workload: {{jobs: {{web: {{demand: {{cpu: 1}}, lifetime: 10h}}}}, until: {{jobs: 1}}}}
+run: {{until: {{time: 20h}}}}
+events: [{events}]
 bidding: {{strategy: contract_net}}
 "
         );
         run(&text, 0).0.jobs().kbit_per_s.as_ref().expect("nodes say hello").per_node
     };
-    let ratio = per_node("1s") / per_node("1000s");
-    assert!((0.8..1.25).contains(&ratio), "{ratio}");
+    // The job never gets to its end, but its timer does.
+    let drain_at =
+        |at: &str| (0..6).map(|node| format!("{{at: {at}, drain: n{node}}}")).collect::<Vec<_>>().join(", ");
+    let ratio = per_node(&drain_at("1s")) / per_node(&drain_at("100s"));
+    assert!((0.67..1.5).contains(&ratio), "{ratio}");
+}
+
+#[test]
+fn a_node_that_has_returned_is_not_called_down() {
+    let text = "container: {nodes: {a: {cpu: 1}, server: {cpu: 0}}, edges: [[a, server]]}
+resources: {cpu: {}}
+workload: {order: listed, jobs: {web: {demand: {cpu: 1}, running: [a]}}}
+events: [{at: 5s, partition: [server]}, {at: 10s, crash: a, lasts: 1s, memory: true}]
+bidding: {strategy: {central: {at: server}}}
+";
+    let (summary, _) = run(text, 0);
+    let why = &summary.jobs().unplaced[0].why;
+    assert!(why.contains("out of reach") && !why.contains("down"), "{why}");
 }

@@ -244,8 +244,8 @@ pub struct JobsOutcome {
     pub refusals: Vec<Option<Refusal>>,
     /// The link with the most traffic, if there was any.
     pub busiest_link: Option<LinkTraffic>,
-    /// When a node did something for the last time. Nodes may still watch each other after the run has ended for jobs.
-    pub quiet_at: Nanos,
+    /// When the last message was sent.
+    pub last_message_at: Nanos,
 }
 
 /// What was sent on a link in one direction.
@@ -302,5 +302,10 @@ impl JobsOutcome {
         let all: f64 = self.jobs.iter().map(worth).sum();
         let earned: f64 = self.jobs.iter().filter(ran).map(worth).sum();
         if all > 0.0 { earned / all } else { 0.0 }
+    }
+
+    /// When all was over. After the last change of a job, nodes may still return, and watch each other.
+    pub fn quiet_at(&self) -> Nanos {
+        self.ended_at.max(self.last_message_at)
     }
 }

@@ -41,7 +41,8 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     }
     let listed = events.iter().sorted_by_key(|(_, hit)| Reverse(hit.len())).take(Disturbed::MOST_EVENTS);
     let why = |kind, at: Option<Nanos>| {
-        let refusal = refusal(plan, outcome, &schedule, &reservations, kind, at.unwrap_or(outcome.ended_at));
+        let refusal =
+            refusal(plan, outcome, &schedule, &reservations, kind, at.unwrap_or(outcome.quiet_at()));
         // The job might have found this room a moment later.
         let is_cut_short = at.is_none() && outcome.ended_at >= plan.run.until.time;
         if is_cut_short { refusal.with_open_nodes(Refusal::ROOM_AT_THE_END) } else { refusal }.to_string()

@@ -63,7 +63,7 @@ impl Auctions {
                 }
             }
             Entry::Sent { link, bytes, about } => {
-                self.links.add(link, bytes);
+                self.links.add(link, bytes, now);
                 about.into_iter().for_each(|job| self.job_tracker().sent_about(now, job as usize));
             }
             Entry::Taken(framework) => {
