@@ -141,7 +141,7 @@ impl FrameworkTracker {
         }
     }
 
-    /// Whether all jobs that have arrived by a moment have ended.
+    /// Whether all jobs have ended by a moment, or will find their entry down.
     pub fn are_over(&mut self, at: Nanos) -> bool {
         self.follow(at);
         let is_open = |state| matches!(state, JobState::Waiting | JobState::Running);
