@@ -629,7 +629,12 @@ fn pods_that_should_avoid_each_other_but_share_a_node_need_only_that_one() {
 #[test]
 fn a_pod_that_must_spread_waits_for_its_zone_during_an_upgrade_unless_it_honours_taints() {
     for (policy, code) in [("Ignore", 0), ("Honor", 1)] {
-        let cluster = Cluster::with(&["a", "b"], 1).deploy("web", spreading(policy), &["a-0", "b-0"]);
+        let mut spec = spreading(policy);
+        // This one never binds.
+        let mut of_hosts = spreading("Ignore")["topologySpreadConstraints"][0].take();
+        (of_hosts["topologyKey"], of_hosts["maxSkew"]) = ("kubernetes.io/hostname".into(), 5.into());
+        spec["topologySpreadConstraints"].as_array_mut().expect("a list").push(of_hosts);
+        let cluster = Cluster::with(&["a", "b"], 1).deploy("web", spec, &["a-0", "b-0"]);
         assert_eq!(answer(&cluster.with_budget("web", 1).place(), "upgrade").1, Some(code), "{policy}");
     }
 }

@@ -76,8 +76,6 @@ pub struct Kind {
     pub priority: i64,
     /// Whether they may take the room of others.
     pub preempts: bool,
-    /// Whether nodes that are down still count for a hard `spread`, as in Kubernetes until they are deleted. Only questions use this.
-    pub counts_down_nodes: bool,
     /// So many of its jobs should keep running when others need their room.
     pub available: u32,
     /// What a job counts as in scores, if that is not what it needs.
@@ -104,7 +102,6 @@ impl Kind {
             held: None,
             priority: 0,
             preempts: true,
-            counts_down_nodes: false,
             available: 0,
             counts_as: None,
             at_most_once: false,

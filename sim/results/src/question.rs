@@ -51,7 +51,7 @@ use std::collections::BTreeSet;
 use std::io;
 use std::ops::ControlFlow;
 
-use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Bidding, Limits, Nanos, Network, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::{Purpose, draw};
@@ -170,8 +170,12 @@ impl<'a> Cluster<'a> {
         let mut plan = self.plan.clone();
         plan.faults.events.clone_from(&variant.events);
         let workload = plan.workload_mut();
-        for (number, kind) in workload.kinds.iter_mut().enumerate() {
-            kind.counts_down_nodes = variant.keeps_nodes && self.owner(number).counts_lost_nodes;
+        for (number, kind) in workload.kinds.iter_mut().enumerate().filter(|_| variant.keeps_nodes) {
+            for relation in kind.relations.iter_mut().filter(|relation| relation.enforce == Enforce::Hard) {
+                if let Composition::Spread { attribute, among, .. } = &mut relation.composition {
+                    among.while_down = !self.owner(number).honours_taints.contains(attribute);
+                }
+            }
         }
         // Those that run already come first, so that others can take their room.
         let mut running = workload.kinds.iter().map(|kind| kind.running.iter()).collect_vec();

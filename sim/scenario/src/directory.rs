@@ -49,6 +49,8 @@ pub struct Owner {
     pub is_planned: bool,
     /// Whether these pods must spread, and count lost nodes as empty places until they are deleted.
     pub counts_lost_nodes: bool,
+    /// The attributes of those topology spread constraints that do not count such nodes; `None` stands for the node itself.
+    pub honours_taints: Vec<Option<String>>,
 }
 
 /// What a disruption budget asks for.

@@ -228,6 +228,8 @@ pub struct Places {
     pub count: usize,
     /// Whether a node without the attribute is as good as one with an empty value. Only for a soft condition of jobs.
     pub anywhere: bool,
+    /// Whether nodes also count while they are down, as in Kubernetes until they are deleted. Only questions use this.
+    pub while_down: bool,
 }
 
 /// Where something runs, as a composition sees it.
@@ -448,7 +450,7 @@ impl Condition {
             if let Self::Composition(condition) = &mut conditions[position]
                 && let Composition::Spread { among, .. } = &mut condition.composition
             {
-                *among = Places { nodes, count, anywhere: false };
+                *among = Places { nodes, count, ..Places::default() };
             }
         }
     }

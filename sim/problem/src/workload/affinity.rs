@@ -130,7 +130,7 @@ impl Affinities {
                     enforce: *enforce,
                     places: Arc::clone(places),
                     counted: None,
-                    counts_down_nodes: kind.counts_down_nodes && *enforce == Enforce::Hard,
+                    counts_down_nodes: false,
                     places_min: 0,
                     needs_place: true,
                     counts_itself: others.contains(&(number as u32)),
@@ -147,6 +147,7 @@ impl Affinities {
                     let counted: Box<[bool]> = container.nodes().map(counts).collect();
                     affinity.counted = counted.contains(&false).then_some(counted);
                     affinity.places_min = among.count.max(values.len());
+                    affinity.counts_down_nodes = among.while_down;
                     affinity.needs_place = !among.anywhere;
                 }
                 near.push(asks);

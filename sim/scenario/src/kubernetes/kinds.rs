@@ -127,7 +127,7 @@ pub(super) fn gather<'o>(
         // A manifest without `replicas` leaves the number as it is.
         let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
         let scale = if is_given || kind == "Pod" { wanted } else { wanted.max(family.pods.len()) };
-        let made = kinds_of(&family, owner, (number, scale), replicas, &selected);
+        let made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
         notices.extend(differences(&family, owner, wanted, &made, &selected));
         kinds.extend(made);
     }
@@ -300,6 +300,7 @@ fn kinds_of<'o>(
     (number, scale): (usize, usize),
     replicas: Vec<Replica<'o>>,
     selected: &BTreeMap<&String, BTreeSet<&String>>,
+    cluster: &Cluster,
 ) -> Vec<Kind<'o>> {
     let template = family.controller.map(|controller| &controller.spec.template);
     // Pods of an earlier revision count as those of the present one, so they only add labels to the template.
@@ -345,7 +346,9 @@ fn kinds_of<'o>(
         let made = replicas.iter().filter(|replica| replica.state == State::Made);
         let count = replicas.iter().filter(|replica| replica.state != State::Next).count();
         let labels = labels(replicas[0].pod).into_iter();
-        let mut spreads = pod.spec.topology_spread_constraints.iter();
+        let spreads = pod.spec.topology_spread_constraints.iter().filter(|spread| spread.is_hard());
+        let (counting, honouring): (Vec<_>, Vec<_>) =
+            spreads.partition(|spread| spread.counts_tainted_nodes());
         let owner = Owner {
             kind: kind.to_lowercase(),
             namespace: family.model().metadata.namespace().to_owned(),
@@ -358,7 +361,11 @@ fn kinds_of<'o>(
                 .collect(),
             budgets: BTreeMap::new(),
             is_planned: count == 0,
-            counts_lost_nodes: spreads.any(|spread| spread.is_hard() && spread.counts_tainted_nodes()),
+            counts_lost_nodes: !counting.is_empty(),
+            honours_taints: honouring
+                .iter()
+                .map(|it| cluster.attribute(&it.topology_key).map(str::to_owned))
+                .collect(),
         };
         Kind {
             name: if position == 1 { name.to_owned() } else { format!("{name}-{position}") },

@@ -106,7 +106,12 @@ fn read_places(at: &At) -> Option<Places> {
         .flat_map(|(attribute, container)| container.values(attribute))
         .map(|(node, _)| node)
         .collect();
-    Some(Places { nodes, count: at.field::<u32>("places")? as usize, anywhere: at.field("anywhere")? })
+    Some(Places {
+        nodes,
+        count: at.field::<u32>("places")? as usize,
+        anywhere: at.field("anywhere")?,
+        while_down: false,
+    })
 }
 
 fn read_members(at: &At) -> Option<Vec<RequestId>> {
