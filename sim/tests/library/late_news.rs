@@ -383,3 +383,17 @@ bidding: {strategy: {contract_net: {reach: all}}}
         40,
     );
 }
+
+#[test]
+fn a_job_that_runs_out_of_reach_counts_for_its_zone() {
+    let text = "container:
+  nodes: {a: {cpu: 9, zone: one}, b: {cpu: 1, zone: two}, c: {cpu: 0, zone: two}, far: {cpu: 1, zone: two}}
+  edges: [[a, b], [b, c], [c, far]]
+resources: {cpu: {}}
+credits: spread
+workload: {order: listed, jobs: {web: {demand: {cpu: 1}, replicas: 3, running: [far], where: [{spread: {attribute: zone, skew: 1}}]}}}
+bidding: {strategy: {contract_net: {reach: 1}}}
+";
+    let placed: u64 = (0..10).map(|seed| run(text, seed).0.jobs().counts.running).max().unwrap_or(0);
+    assert_eq!(placed, 3);
+}

@@ -527,19 +527,24 @@ impl Neighbours<'_> {
             Composition::Spread { skew, values, among, .. } if values.is_empty() => {
                 let fits = |node: &ContainerId| match among.nodes.is_empty() {
                     _ if (self.is_down)(*node) => false,
-                    true => {
-                        let is_known =
-                            self.in_reach.as_ref().is_none_or(|known| known.contains(node.index()));
-                        is_known && self.kind.base(self.container, *node, RequestId(0)).is_some()
-                    }
+                    true => self.kind.base(self.container, *node, RequestId(0)).is_some(),
                     false => among.nodes.contains(node),
                 };
                 let place = |node| self.place(relation, node);
                 let others = (self.others)(&relation.kinds).into_iter().filter(fits).counts_by(place);
                 let uncertain = (self.uncertain)(&relation.kinds).into_iter().counts_by(place);
                 let count = |jobs: &HashMap<_, usize>, place: &Option<String>| *jobs.get(place).unwrap_or(&0);
-                let places =
-                    self.container.nodes().filter(fits).filter_map(|node| self.place(relation, node));
+                // A job that runs from the start may be out of reach. It counts, but its place only if nodes in reach are there, too.
+                let is_known = |node: &ContainerId| {
+                    !among.nodes.is_empty()
+                        || self.in_reach.as_ref().is_none_or(|known| known.contains(node.index()))
+                };
+                let places = self
+                    .container
+                    .nodes()
+                    .filter(fits)
+                    .filter(is_known)
+                    .filter_map(|node| self.place(relation, node));
                 let counts = places.unique().map(Some).map(|it| count(&others, &it) + count(&uncertain, &it));
                 let counts = counts.collect_vec();
                 let least = counts.iter().min().filter(|_| counts.len() >= among.count);
