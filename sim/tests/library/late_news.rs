@@ -397,3 +397,16 @@ bidding: {strategy: {contract_net: {reach: 1}}}
     let placed: u64 = (0..10).map(|seed| run(text, seed).0.jobs().counts.running).max().unwrap_or(0);
     assert_eq!(placed, 3);
 }
+
+#[test]
+fn lost_renewals_of_a_large_job_are_repeated_only_where_they_are_missing() {
+    let text = "container: {pools: {n: {count: 54, cpu: 1}}, generate: {topology: random_regular, degree: 4}}
+resources: {cpu: {}}
+workload: {order: listed, jobs: {db: {replicas: 32, together: true, demand: {cpu: 1}}}}
+bidding: {strategy: {contract_net: {reach: all}}}
+network: {latency: 10ms, loss: 0.05}
+events: [{at: 30s, crash: n-53, lasts: 5s}]
+run: {until: {messages: 300000}}
+";
+    assert_completes(text, 1);
+}

@@ -36,7 +36,7 @@ pub struct Holding {
     state: State,
     /// When something must happen. Earlier timers have no meaning.
     due: Nanos,
-    /// When the present state began.
+    /// When the present state began; while the job runs, when its leases were renewed last.
     since: Nanos,
     /// When it was announced last.
     announced_at: Nanos,
@@ -226,7 +226,7 @@ impl Step<'_> {
             State::Runs if holding.ends.is_some_and(|ends| ends <= now) => self.end_tasks(job),
             State::Runs => {
                 self.ask_for_permits(job);
-                self.renew_leases(job);
+                self.renew_if_due(job);
             }
             State::Ends => self.ask_if_lasted(job),
         }

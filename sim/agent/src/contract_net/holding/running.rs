@@ -213,6 +213,18 @@ impl Step<'_> {
         ends.min(self.next_question(job))
     }
 
+    /// Begins another round of renewals, unless the last one is young and lacks answers. If all workers were asked again for each lost
+    /// message, a round of a large job would never end.
+    pub(super) fn renew_if_due(&mut self, job: u32) {
+        let Some(holding) = self.node.held.get(&job).filter(|holding| holding.runs()) else { return };
+        let is_open = holding.workers.iter().any(|worker| worker.since.is_some());
+        match is_open && self.now < holding.since + self.net.lease / 4 {
+            true => self.remind_workers(job),
+            false => self.renew_leases(job),
+        }
+    }
+
+    /// Asks all other workers to keep their room.
     pub fn renew_leases(&mut self, job: u32) {
         let (now, id) = (self.now, self.node.id);
         let Some(holding) = self.node.held.get_mut(&job).filter(|holding| holding.runs()) else { return };
@@ -221,6 +233,9 @@ impl Step<'_> {
             return self.rest(job);
         }
         others.for_each(|worker| _ = worker.since.get_or_insert(now));
+        if holding.state == State::Runs {
+            holding.since = now;
+        }
         self.remind_workers(job);
     }
 
