@@ -411,7 +411,7 @@ fn a_run_says_if_jobs_wait_although_nodes_have_room() {
     let waits_and_says_so = |cores: u32, servers: &str, seed| {
         let text = format!(
             "version: 1\nname: lossy\ncontainer: {{pools: {{n: {{count: 12, cpu: 4}}}}, generate: {{topology: ring}}}}
-resources: {{cpu: {{}}}}\nbidding: {{strategy: {{central: {{at: {servers}}}}}}}\nnetwork: {{loss: 0.3}}
+resources: {{cpu: {{}}}}\nbidding: {{strategy: {{central: {{at: {servers}}}}}}}\nnetwork: {{loss: 0.4}}
 workload: {{jobs: {{j: {{demand: {{cpu: {cores}}}}}}}, arrivals: {{interval: 60s}}, until: {{jobs: 20}}, when_full: wait}}"
         );
         let plan = crate::support::plan_of_text("lossy", &text);

@@ -410,3 +410,18 @@ run: {until: {messages: 300000}}
 ";
     assert_completes(text, 1);
 }
+
+/// The leader leaves together with its neighbours, so nobody hears it resign. All three servers are up for only 20 s before the last one goes.
+#[test]
+fn servers_that_are_upgraded_one_at_a_time_keep_their_jobs() {
+    let text = "container:
+  pools: {a: {count: 18, zone: a, cpu: 8}, b: {count: 18, zone: b, cpu: 8}, c: {count: 18, zone: c, cpu: 8}}
+  generate: {topology: random_regular, degree: 4}
+resources: {cpu: {}}
+network: {latency: 2ms}
+bidding: {strategy: {central: {at: [a-0, b-0, c-0]}}}
+workload: {order: listed, jobs: {web: {replicas: 10, demand: {cpu: 1}}}}
+events: [{at: 60s, upgrade: {nodes: {zone: [a, b, c]}, at_once: 10, takes: 10s}}]
+";
+    assert_count(text, 1, |jobs| jobs.running, 10);
+}

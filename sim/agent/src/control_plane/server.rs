@@ -284,6 +284,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 server.wanted = round * TERMS_PER_ROUND + u32::from(own);
                 (server.votes, server.informed_votes) = (1 << own, u8::from(server.is_informed()) << own);
                 server.waits_until = now + self.net.times.takeover;
+            }
+            // It asks until it is elected or hears of another one, since messages get lost, and servers return.
+            if is_watchful && server.wanted > server.term && now >= server.trusts_until {
                 let (term, last) = (server.wanted, server.last);
                 self.tell_servers(&Content::Vote { server: own, term, last });
             }
@@ -410,9 +413,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 }
             }
             Content::Vote { server: other, term, last } => {
-                let has_no_leader = !server.leads && now >= server.trusts_until;
-                if term > server.term && last >= server.last && has_no_leader {
-                    (server.term, server.waits_until) = (term, now + self.net.times.takeover);
+                // A server without a list of jobs has not heard of any leader.
+                let has_no_leader = !server.leads && (now >= server.trusts_until || !server.is_informed());
+                if term >= server.term && last >= server.last && has_no_leader {
+                    if std::mem::replace(&mut server.term, term) < term {
+                        server.waits_until = now + self.net.times.takeover;
+                    }
                     let (own, is_informed) = (server.own, server.is_informed());
                     self.post(other, Route::new(), Content::Granted { server: own, term, is_informed });
                 }
