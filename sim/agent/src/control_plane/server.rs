@@ -29,6 +29,9 @@ const WATCH: Nanos = 2 * SECOND;
 /// A leader that most servers have not answered for this long steps down (`leader-elect-renew-deadline`).
 const RENEW: Nanos = 10 * SECOND;
 
+/// A server that lacks more changes than this gets no further message with them before it has answered the last one.
+const MOST_UNCONFIRMED: u32 = 64;
+
 /// Each server has terms of its own, so that no two ask for the same one: a multiple of this, plus its position.
 const TERMS_PER_ROUND: u32 = 8;
 
@@ -102,6 +105,8 @@ struct Peer {
     heard: Nanos,
     /// When the first message went to it that it has not answered.
     asked: Option<Nanos>,
+    /// When the last one did.
+    sent: Nanos,
 }
 
 impl Peer {
@@ -403,7 +408,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 let peer = &mut server.peers[usize::from(peer)];
                 // Answers can be late, but one without any version means that the disk is lost.
                 let version = if version == 0 { 0 } else { version.max(peer.version) };
-                let before = std::mem::replace(peer, Peer { version, heard: now, asked: None });
+                let before =
+                    std::mem::replace(peer, Peer { version, heard: now, asked: None, sent: peer.sent });
                 if before.is_silent(now) && version < server.last.1 {
                     self.append(false);
                 }
@@ -470,6 +476,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let spares_silent = !resigns && answering > server.peers.len() / 2;
         let mut letters = Vec::new();
         for (number, peer) in (0..).zip(&mut server.peers).filter(|(number, _)| *number != own) {
+            let is_busy = peer.asked.is_some()
+                && now < peer.sent + REPEAT
+                && server.last.1 > peer.version + MOST_UNCONFIRMED;
+            if is_busy && !resigns {
+                continue;
+            }
             let (version, is_complete, changes) = if spares_silent && peer.is_silent(now) {
                 (0, false, Vec::new())
             } else {
@@ -478,6 +490,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 (server.last.1, peer.version == 0, changes)
             };
             peer.asked.get_or_insert(now);
+            peer.sent = now;
             let lost = lost.clone();
             letters.push((
                 number,
