@@ -186,6 +186,8 @@ pub enum JobEvent {
     Interrupted,
     /// No node in reach had room, and it does not wait.
     Refused,
+    /// It is about to be refused only because other jobs were faster in all its attempts.
+    Outbid,
     /// It waits for room, and this node looks after it.
     Waits,
     /// This node does not look after it any more.

@@ -165,6 +165,13 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     let no_preemption = has_unused_priorities.then(|| {
         "A scheduler on a node serves jobs by priority, but lets none take the room of another.".to_owned()
     });
+    let outbid = (outcome.awards.outbid > 0).then(|| {
+        format!(
+            "{} found room in each attempt, but others took it first. Jobs that arrive together choose the same nodes. With more \
+             `attempts`, `when_full: wait` or `credits: random`, fewer are refused.",
+            counted(outcome.awards.outbid, "refused job")
+        )
+    });
     chain!(
         time_up,
         cut_short,
@@ -172,6 +179,7 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         late,
         stuck,
         unheard,
+        outbid,
         beyond_reach(plan, outcome),
         no_preemption,
         unseen_by_clusters(plan)

@@ -142,6 +142,7 @@ impl JobTracker {
             JobEvent::Reserved(tasks) => return self.reserved(now, node, job, tasks),
             JobEvent::Returned(tasks) => return self.returned(now, node, job, &tasks),
             JobEvent::Denied => return self.awards.refused += 1,
+            JobEvent::Outbid => return self.awards.outbid += 1,
             JobEvent::Preempted => return self.preempted(job, node),
             // Nodes tell by themselves which room is gone.
             JobEvent::Arrived | JobEvent::Interrupted => return,

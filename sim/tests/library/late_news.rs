@@ -425,3 +425,17 @@ events: [{at: 60s, upgrade: {nodes: {zone: [a, b, c]}, at_once: 10, takes: 10s}}
 ";
     assert_count(text, 1, |jobs| jobs.running, 10);
 }
+
+#[test]
+fn a_run_says_if_jobs_are_refused_because_others_were_faster() {
+    let text = "container: {generate: {topology: ring, nodes: 30}, attributes: {cpu: {constant: 1}}}
+resources: {cpu: {}}
+workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 30}}
+bidding: {strategy: {contract_net: {reach: all, attempts: 1}}}
+";
+    let (summary, _) = run(text, 0);
+    let said = format!("{} refused jobs found room in each attempt", summary.jobs().counts.refused);
+    assert!(summary.notices[0].starts_with(&said), "{:?}", summary.notices);
+    let (summary, _) = run(&text.replace("attempts: 1", "attempts: 100"), 0);
+    assert_eq!((summary.jobs().counts.refused, summary.notices.len()), (0, 0));
+}

@@ -152,6 +152,8 @@ pub struct ReservationCounts {
     pub made: u64,
     /// Refused, since the room had been given to another job.
     pub refused: u64,
+    /// Jobs that were refused after this had happened in all their attempts.
+    pub outbid: u64,
 }
 
 /// What nodes told each other to place one job, from its arrival until it started or was refused.

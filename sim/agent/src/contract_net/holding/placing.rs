@@ -379,6 +379,9 @@ impl Step<'_> {
             return self.offer(job, workers);
         }
         if holding.announced >= net.attempts {
+            if holding.is_new && net.workload.when_full == WhenFull::Refuse && !net.is_host(job) {
+                self.world.tell(job, JobEvent::Outbid);
+            }
             return self.has_no_room(job, true);
         }
         // Whoever lost waits for a random time, up to that of the last attempt, so that the same jobs do not meet again. A job that has run since

@@ -161,6 +161,7 @@ impl<'a> Promises<'a> {
             | JobEvent::Waits
             | JobEvent::Denied
             | JobEvent::Interrupted
+            | JobEvent::Outbid
             | JobEvent::Preempted => {}
         }
         None
