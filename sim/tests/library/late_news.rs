@@ -439,3 +439,17 @@ bidding: {strategy: {contract_net: {reach: all, attempts: 1}}}
     let (summary, _) = run(&text.replace("attempts: 1", "attempts: 100"), 0);
     assert_eq!((summary.jobs().counts.refused, summary.notices.len()), (0, 0));
 }
+
+#[test]
+fn three_servers_send_bytes_in_proportion_to_a_burst_of_jobs() {
+    let bytes = |count: u32| {
+        let text = "container: {generate: {topology: random_regular, degree: 4, nodes: COUNT}, attributes: {cpu: {constant: 8}}}
+resources: {cpu: {}}
+workload: {jobs: {web: {demand: {cpu: 0.1}}}, until: {jobs: COUNT0}}
+bidding: {strategy: {central: {at: [n0, n1, n2]}}}
+";
+        run(&text.replace("COUNT", &count.to_string()), 0).0.bytes
+    };
+    let [small, large] = [50, 200].map(bytes);
+    assert!(large < 8 * small, "{small} and {large}");
+}
