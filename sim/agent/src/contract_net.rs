@@ -128,7 +128,7 @@ impl Message {
         let (kind, job) = match self {
             Self::Announce { auction, .. } => (MessageKind::Announce, Some(auction.job)),
             Self::Answer { auction, .. } => (MessageKind::Answer, Some(auction.job)),
-            Self::Wait(auction) => (MessageKind::Receipt, Some(auction.job)),
+            Self::Wait(_) => (MessageKind::Receipt, None),
             Self::Hello(_) => (MessageKind::Hello, None),
             Self::Packet(packet) | Self::Search { packet, .. } => (packet.content.kind(), Some(packet.job)),
         };

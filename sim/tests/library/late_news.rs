@@ -453,3 +453,21 @@ bidding: {strategy: {central: {at: [n0, n1, n2]}}}
     let [small, large] = [50, 200].map(bytes);
     assert!(large < 8 * small, "{small} and {large}");
 }
+
+#[test]
+fn a_few_losses_do_not_make_auctions_wait_for_one_crashed_node_after_the_other() {
+    let outage = |loss: &str| {
+        let text = "container: {pools: {a: {count: 60, zone: a, cpu: 8}, b: {count: 30, zone: b, cpu: 8}}, generate: {topology: random_regular, degree: 4}}
+resources: {cpu: {}}
+credits: random
+workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {rate: 10}, until: {jobs: 30}}
+events: [{at: 30s, crash: {zone: b}, lasts: 60s}]
+network: {latency: 20ms, loss: LOSS}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+        let (summary, _) = run(&text.replace("LOSS", loss), 0);
+        summary.jobs().disturbed.as_ref().and_then(|it| it.median_outage_ms).expect("jobs lose their nodes")
+    };
+    let [without, with] = ["0", "0.0001"].map(outage);
+    assert!(with < 1.3 * without, "{without} and {with}");
+}

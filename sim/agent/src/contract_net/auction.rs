@@ -14,7 +14,7 @@
 //!
 //! On an unreliable network, a node repeats its questions, and answers repeated ones in the same way. A neighbour that answers none of several counts as gone:
 //! nodes still ask it, but do not wait for it until they hear from it again. A node with a higher level waits longer, since the others may have to
-//! wait for their own neighbours. If messages get lost, these also say that they are still waiting.
+//! wait for their own neighbours. If messages get lost, a node that still waits says so when it is asked again.
 
 use huddle_problem::plan::{Nanos, SECOND};
 use serde::{Deserialize, Serialize};
@@ -64,6 +64,8 @@ struct Link {
     level: u8,
     /// Whether an answer is expected.
     is_asked: bool,
+    /// Whether it has said during the present tries that its answer will follow.
+    is_waiting: bool,
 }
 
 impl Auctions {
@@ -204,8 +206,9 @@ impl Step<'_> {
         auction.tries += 1;
         let (level, is_over) = (auction.level, auction.tries >= reliability.attempts);
         for (neighbour, link) in auction.links.iter_mut().enumerate().filter(|(_, link)| link.is_asked) {
-            if is_over {
+            if is_over && !std::mem::take(&mut link.is_waiting) {
                 link.is_asked = false;
+                auction.waiting -= 1;
                 auctions.is_gone[neighbour] = true;
                 auction.outlook = auction.outlook.without(neighbours.get(neighbour));
             } else {
@@ -213,11 +216,11 @@ impl Step<'_> {
                 self.net.send_or_drop(self.world, self.now, neighbour as u16, question);
             }
         }
-        if is_over {
-            auction.waiting = 0;
+        if auction.waiting == 0 {
             auctions.asking.remove(&number);
             return self.answer_if_complete(position);
         }
+        auction.tries %= reliability.attempts;
         self.set_question(number, level);
     }
 
@@ -272,9 +275,8 @@ impl Step<'_> {
     pub(super) fn wait_longer(&mut self, from: u16, id: AuctionId) {
         let Some(position) = self.node.auctions.all.position(&id) else { return };
         let (_, auction) = self.node.auctions.all.at(position);
-        if auction.links[usize::from(from)].is_asked {
-            auction.tries = 0;
-        }
+        let link = &mut auction.links[usize::from(from)];
+        link.is_waiting = link.is_asked;
     }
 
     /// A neighbour answers.

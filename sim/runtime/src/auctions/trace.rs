@@ -90,7 +90,7 @@ impl AuctionTrace {
         let other = self.instance.container.neighbours(node)[neighbour];
         let (from, to) = if is_heard { (other, node) } else { (node, other) };
         let step = match message {
-            contract_net::Message::Announce { .. } | contract_net::Message::Wait(_) => AuctionStep::Announce,
+            contract_net::Message::Announce { .. } => AuctionStep::Announce,
             contract_net::Message::Answer { bids, .. } if bids.is_empty() => AuctionStep::Decline,
             contract_net::Message::Answer { .. } => AuctionStep::Bid,
             _ => AuctionStep::Award,
