@@ -471,3 +471,16 @@ bidding: {strategy: {contract_net: {reach: all}}}
     let [without, with] = ["0", "0.0001"].map(outage);
     assert!(with < 1.3 * without, "{without} and {with}");
 }
+
+#[test]
+fn losses_alone_do_not_stop_a_job_of_several_tasks_that_may_run_at_most_once() {
+    let text = "container: {generate: {topology: ring, nodes: 8}, attributes: {cpu: {constant: 1}}}
+resources: {cpu: {}}
+workload: {order: listed, jobs: {db: {replicas: 6, together: true, at_most_once: true, demand: {cpu: 1}}}}
+events: [{at: 300s, link_down: [n0, n1], lasts: 1ms}]
+network: {latency: 10ms, loss: 0.2}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    let stops: usize = (0..10).map(|seed| run(text, seed).1.interrupted.len()).sum();
+    assert_eq!(stops, 0);
+}

@@ -203,8 +203,14 @@ impl Step<'_> {
             reliability.has_outages && now < reliability.until.saturating_add(reliability.lease)
         });
         let has_leases = may_have && holding.workers.iter().any(|worker| worker.node != id);
-        let renewal = if has_leases { now + net.lease / 4 } else { Nanos::MAX };
+        let renewal = if has_leases { self.next_round(job, holding) } else { Nanos::MAX };
         self.wake(job, renewal.min(self.next_duty(job)));
+    }
+
+    /// When the leases of a running job must be renewed. Those that end with permits are shorter, and leave less time to repeat what gets lost.
+    fn next_round(&self, job: u32, holding: &Holding) -> Nanos {
+        let is_short = self.net.is_once(job) && self.net.reliability.is_some_and(|it| it.has_losses());
+        holding.since + self.net.lease / if is_short { 8 } else { 4 }
     }
 
     /// When a running job ends, or must ask for permits.
@@ -218,7 +224,7 @@ impl Step<'_> {
     pub(super) fn renew_if_due(&mut self, job: u32) {
         let Some(holding) = self.node.held.get(&job).filter(|holding| holding.runs()) else { return };
         let is_open = holding.workers.iter().any(|worker| worker.since.is_some());
-        match is_open && self.now < holding.since + self.net.lease / 4 {
+        match is_open && self.now < self.next_round(job, holding) {
             true => self.remind_workers(job),
             false => self.renew_leases(job),
         }
