@@ -186,7 +186,7 @@ pub enum JobEvent {
     Interrupted,
     /// No node in reach had room, and it does not wait.
     Refused,
-    /// It is about to be refused only because other jobs were faster in all its attempts.
+    /// It is about to be refused, since the nodes that bid in its last attempt have no room any more.
     Outbid,
     /// It waits for room, and this node looks after it.
     Waits,

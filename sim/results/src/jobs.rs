@@ -167,8 +167,8 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     });
     let outbid = (outcome.awards.outbid > 0).then(|| {
         format!(
-            "{} found room in each attempt, but others took it first. Jobs that arrive together choose the same nodes. With more \
-             `attempts`, `when_full: wait` or `credits: random`, fewer are refused.",
+            "{} still had bids in the last attempt, but the room was gone before the award. Jobs that arrive together choose \
+             the same nodes. If other nodes have room, more `attempts` or `credits: random` can help.",
             counted(outcome.awards.outbid, "refused job")
         )
     });

@@ -434,7 +434,7 @@ workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 30}}
 bidding: {strategy: {contract_net: {reach: all, attempts: 1}}}
 ";
     let (summary, _) = run(text, 0);
-    let said = format!("{} refused jobs found room in each attempt", summary.jobs().counts.refused);
+    let said = format!("{} refused jobs still had bids", summary.jobs().counts.refused);
     assert!(summary.notices[0].starts_with(&said), "{:?}", summary.notices);
     let (summary, _) = run(&text.replace("attempts: 1", "attempts: 100"), 0);
     assert_eq!((summary.jobs().counts.refused, summary.notices.len()), (0, 0));

@@ -29,7 +29,7 @@ const WATCH: Nanos = 2 * SECOND;
 /// A leader that most servers have not answered for this long steps down (`leader-elect-renew-deadline`).
 const RENEW: Nanos = 10 * SECOND;
 
-/// A server that lacks more changes than this gets no further message with them before it has answered the last one.
+/// A server that lacks more changes than this gets them again only when it has answered, or after [`REPEAT`].
 const MOST_UNCONFIRMED: u32 = 64;
 
 /// Each server has terms of its own, so that no two ask for the same one: a multiple of this, plus its position.
@@ -105,7 +105,7 @@ struct Peer {
     heard: Nanos,
     /// When the first message went to it that it has not answered.
     asked: Option<Nanos>,
-    /// When the last one did.
+    /// When the last message went to it.
     sent: Nanos,
 }
 
@@ -419,7 +419,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 }
             }
             Content::Vote { server: other, term, last } => {
-                // A server without a list of jobs has not heard of any leader.
+                // A server without a list of jobs need not wait for a leader: its vote counts only if all servers agree.
                 let has_no_leader = !server.leads && (now >= server.trusts_until || !server.is_informed());
                 if term >= server.term && last >= server.last && has_no_leader {
                     if std::mem::replace(&mut server.term, term) < term {

@@ -152,7 +152,7 @@ pub struct ReservationCounts {
     pub made: u64,
     /// Refused, since the room had been given to another job.
     pub refused: u64,
-    /// Jobs that were refused after this had happened in all their attempts.
+    /// Jobs that were refused after this had happened in their last attempt.
     pub outbid: u64,
 }
 
