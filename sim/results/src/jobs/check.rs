@@ -257,7 +257,7 @@ impl Checker<'_> {
         // Only what nodes have reported can overlap.
         let lasting = self.outcome.reservations.iter().filter(|it| it.to != Some(it.from));
         let tasks = lasting.flat_map(|it| it.tasks.iter().map(move |(task, _)| ((it.job, *task), it)));
-        for ((job, task), mut all) in tasks.into_group_map() {
+        for ((job, task), mut all) in tasks.into_group_map().into_iter().sorted_by_key(|(task, _)| *task) {
             all.sort_by_key(|reservation| reservation.from);
             let is_strict = self.kind(job).at_most_once;
             for (position, one) in all.iter().enumerate() {
