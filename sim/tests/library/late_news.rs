@@ -484,3 +484,17 @@ bidding: {strategy: {contract_net: {reach: all}}}
     let stops: usize = (0..10).map(|seed| run(text, seed).1.interrupted.len()).sum();
     assert_eq!(stops, 0);
 }
+
+#[test]
+fn a_run_says_if_few_awards_get_through_to_far_nodes() {
+    let says = |reach: &str| {
+        let text = "container: {generate: {topology: ring, nodes: 30}, attributes: {cpu: {constant: 1}}}
+resources: {cpu: {}}
+workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 1}}
+network: {loss: 0.2}
+bidding: {strategy: {contract_net: {reach: REACH}}}
+";
+        run(&text.replace("REACH", reach), 0).0.notices.iter().any(|it| it.contains("hops away and back"))
+    };
+    assert_eq!(["10", "11", "all"].map(says), [false, true, true]);
+}
