@@ -57,8 +57,11 @@ function showPanes() {
     if (data.time !== undefined) frames.forEach((frame, other) => other !== from && frame.contentWindow.postMessage({ time: data.time }, "*"));
   });
   // A page could not tell its new height in time, so on paper it keeps its layout, and is scaled to fit one sheet.
-  window.addEventListener("beforeprint", () => frames.forEach((frame) => Object.assign(frame.style, { width: `${frame.offsetWidth}px`, zoom: Math.min(1, 690 / frame.offsetWidth, 900 / frame.offsetHeight) })));
-  window.addEventListener("afterprint", () => frames.forEach((frame) => Object.assign(frame.style, { width: "", zoom: "" })));
+  window.addEventListener("beforeprint", () => frames.forEach(({ style, offsetWidth: width, offsetHeight: height }) => {
+    const scale = Math.min(1, 690 / width, 700 / height);
+    Object.assign(style, { width: `${width}px`, transform: `scale(${scale})`, marginBottom: `${(scale - 1) * height}px` });
+  }));
+  window.addEventListener("afterprint", () => frames.forEach(({ style }) => Object.assign(style, { width: "", transform: "", marginBottom: "" })));
   byId("panes").append(...frames);
 }
 
