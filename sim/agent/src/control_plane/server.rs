@@ -585,9 +585,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             // With a new version, it is part of the next orders.
             (Some(record), What::Stopped) if record.place.as_ref().is_some_and(|(at, _)| *at == node) => {
                 (server.last.1, record.version) = (next, next);
-                let view = &mut server.views[node.index()];
-                view.jobs.insert(job, next);
-                (view.latest.version, view.latest.needs) = (next, next);
+                server.views[node.index()].order_start(job, next);
             }
             _ => {}
         }
@@ -644,9 +642,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             server.waiting.remove(&(priority, job));
             server.last.1 += 1;
             let version = server.last.1;
-            let view = &mut server.views[node.index()];
-            view.jobs.insert(job, version);
-            (view.latest.version, view.latest.needs) = (version, version);
+            server.views[node.index()].order_start(job, version);
             server
                 .records
                 .insert(job, Record { place: Some((node, held)), has_run: true, is_over: false, version });
@@ -701,6 +697,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 }
 
 impl View {
+    /// The node must start a job once most servers know this version.
+    fn order_start(&mut self, job: u32, version: u32) {
+        self.jobs.insert(job, version);
+        (self.latest.version, self.latest.needs) = (version, version);
+    }
+
     /// Most servers now know everything up to this version. Returns what the node may be told.
     fn advance(&mut self, version: u32) -> Option<Mark> {
         let earlier = self.next.take_if(|next| next.needs <= version);
