@@ -206,8 +206,9 @@ fn lossy_ways(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     let loss = plan.network.impairment.loss;
     let first =
         outcome.jobs.first().filter(|_| loss > 0.0 && plan.bidding.strategy == ContractNet::spec().name)?;
-    let (_, furthest) = plan.instance.container.by_hops(first.job.entry, |_| true).last()?;
-    let hops = furthest.min(ContractNet::reach(&plan.bidding.parameters).into());
+    let reach = ContractNet::reach(&plan.bidding.parameters).into();
+    let nodes = plan.instance.container.by_hops(first.job.entry, |_| true);
+    let (_, hops) = nodes.take_while(|(_, hops)| *hops <= reach).last()?;
     let tries = (0..2 * hops).fold(1.0, |tries, _| tries / (1.0 - loss));
     (tries > MOST_TRIES).then(|| {
         format!(
