@@ -55,7 +55,7 @@ struct Affinity {
     /// The nodes that count, for `spread`; `None` for all.
     counted: Option<Box<[bool]>>,
     /// Whether they also count while they are down.
-    counts_down_nodes: bool,
+    while_down: bool,
     /// With fewer places than this, the fewest jobs in a place are 0.
     places_min: usize,
     /// Whether nodes without the attribute are passed over by a soft `spread`.
@@ -130,7 +130,7 @@ impl Affinities {
                     enforce: *enforce,
                     places: Arc::clone(places),
                     counted: None,
-                    counts_down_nodes: false,
+                    while_down: false,
                     places_min: 0,
                     needs_place: true,
                     counts_itself: others.contains(&(number as u32)),
@@ -147,7 +147,7 @@ impl Affinities {
                     let counted: Box<[bool]> = container.nodes().map(counts).collect();
                     affinity.counted = counted.contains(&false).then_some(counted);
                     affinity.places_min = among.count.max(values.len());
-                    affinity.counts_down_nodes = among.while_down;
+                    affinity.while_down = among.while_down;
                     affinity.needs_place = !among.anywhere;
                 }
                 near.push(asks);
@@ -366,7 +366,7 @@ impl Affinity {
         let places = self.places.of_nodes.iter().enumerate().filter(|(node, place)| {
             **place != NOWHERE
                 && self.counted.as_ref().is_none_or(|counted| counted[*node])
-                && (self.counts_down_nodes || is_there(ContainerId::at(*node)))
+                && (self.while_down || is_there(ContainerId::at(*node)))
         });
         let places = places.map(|(_, place)| *place);
         if self.places_min > 1 {
