@@ -69,7 +69,7 @@ use coordinator::Group;
 use holding::Holding;
 pub use neighbour::Hello;
 use neighbour::Neighbour;
-pub use packet::{Content, Packet, Route};
+pub use packet::{Content, Packet, Route, Serial};
 use table::{Ring, Table};
 use worker::{Return, Tenancy};
 
@@ -111,12 +111,19 @@ pub enum Message {
     Hello(Box<Hello>),
     /// Goes to a node that is not a neighbour.
     Packet(Box<Packet>),
+    /// One of several copies of a packet, on a link that loses many messages.
+    Copy {
+        /// Tells it from copies of other packets.
+        serial: Serial,
+        /// What it says.
+        packet: Box<Packet>,
+    },
     /// Looks for a node on all ways at once, since no way to it is known.
     Search {
         /// The node.
         to: ContainerId,
-        /// Tells searches apart: the sender, and a number.
-        number: (ContainerId, u32),
+        /// Tells searches apart.
+        serial: Serial,
         /// What it says.
         packet: Box<Packet>,
     },
@@ -130,7 +137,9 @@ impl Message {
             Self::Answer { auction, .. } => (MessageKind::Answer, Some(auction.job)),
             Self::Wait(_) => (MessageKind::Receipt, None),
             Self::Hello(_) => (MessageKind::Hello, None),
-            Self::Packet(packet) | Self::Search { packet, .. } => (packet.content.kind(), Some(packet.job)),
+            Self::Packet(packet) | Self::Copy { packet, .. } | Self::Search { packet, .. } => {
+                (packet.content.kind(), Some(packet.job))
+            }
         };
         Topic { kind, about: job }
     }
@@ -215,6 +224,11 @@ pub trait JobWorld<M = Message> {
         0
     }
 
+    /// The share of the messages to a neighbour that get lost. Nodes know it of their own links, as those of a radio mesh do.
+    fn loss(&self, _neighbour: u16) -> f64 {
+        0.0
+    }
+
     /// Sets a timer.
     fn wake_after(&mut self, delay: Nanos, timer: Timer);
 
@@ -250,7 +264,11 @@ impl Reliability {
 
     /// Within this time a packet reaches a node on a way, and its answer returns. Searches take long, as they are costly.
     fn within(&self, way: Option<&Route>) -> Nanos {
-        way.map_or(self.lease / 16, |way| self.round_trip.saturating_mul(way.len() as u64 + 1))
+        way.map_or(self.lease / 16, |way| self.within_hops(way.len()))
+    }
+
+    fn within_hops(&self, hops: usize) -> Nanos {
+        self.round_trip.saturating_mul(hops as u64 + 1)
     }
 }
 
@@ -366,9 +384,9 @@ pub struct Node {
     groups: BTreeMap<u32, Group>,
     /// Nodes that may run a job that must never run twice, in which attempt, and until when.
     permits: BTreeMap<u32, ((ContainerId, u32), Nanos)>,
-    /// Searches that it has passed on.
-    searches: Ring<(ContainerId, u32), ()>,
-    searched: u32,
+    /// Messages of which more copies may arrive.
+    seen: Ring<Serial, ()>,
+    last_serial: u32,
 }
 
 impl Node {
@@ -602,8 +620,9 @@ impl ContractNet {
             beats_at: 0,
             groups: BTreeMap::new(),
             permits: BTreeMap::new(),
-            searches: Ring::default(),
-            searched: 0,
+            seen: Ring::default(),
+            // Others remember the numbers that it gave before it lost its memory.
+            last_serial: u32::from(incarnation) << 24,
         };
         if incarnation == 0 {
             self.settle(&mut node);
@@ -651,6 +670,7 @@ impl ContractNet {
             Message::Wait(_) => AUCTION,
             Message::Hello(hello) => hello.wire_bytes(),
             Message::Packet(packet) => AUCTION + packet.wire_bytes(),
+            Message::Copy { packet, .. } => AUCTION + 8 + packet.wire_bytes(),
             Message::Search { packet, .. } => AUCTION + 12 + packet.wire_bytes(),
         };
         bytes as u32
@@ -675,7 +695,7 @@ impl ContractNet {
                 format!("job {} of {}: bids will follow", auction.job, name(auction.by))
             }
             Message::Hello(hello) => hello.summarise(name),
-            Message::Packet(packet) => say(packet),
+            Message::Packet(packet) | Message::Copy { packet, .. } => say(packet),
             Message::Search { to, packet, .. } => format!("for {}: {}", name(*to), say(packet)),
         }
     }
@@ -855,24 +875,13 @@ impl Step<'_> {
             }
             Message::Wait(auction) => self.wait_longer(from, auction),
             Message::Hello(hello) => self.greeted(from, *hello),
-            Message::Packet(mut packet) => {
-                packet.back.push(from);
-                match packet.way.pop() {
-                    Some(next) => self.net.send_or_drop(self.world, self.now, next, Message::Packet(packet)),
-                    None => self.read(*packet),
+            Message::Packet(packet) => self.carry(from, packet),
+            Message::Copy { serial, packet } => {
+                if self.is_new(serial) {
+                    self.carry(from, packet);
                 }
             }
-            Message::Search { to, number, mut packet } => {
-                packet.back.push(from);
-                if to == self.node.id {
-                    // Every copy is answered, since answers can get lost. But a job must be placed again only once.
-                    if !matches!(packet.content, Content::TakeBack) || self.remember_search(number) {
-                        self.read(*packet);
-                    }
-                } else if self.remember_search(number) {
-                    self.spread(Some(from), &Message::Search { to, number, packet });
-                }
-            }
+            Message::Search { to, serial, packet } => self.search(from, to, serial, packet),
         }
     }
 }

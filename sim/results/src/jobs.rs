@@ -181,7 +181,6 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         unheard,
         outbid,
         beyond_reach(plan, outcome),
-        lossy_ways(plan, outcome),
         no_preemption,
         unseen_by_clusters(plan)
     )
@@ -197,24 +196,6 @@ fn beyond_reach(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     let nodes = counted(beyond as u64, "node");
     (beyond > 0).then(|| {
         format!("Even `reach: all` ends after {reach} hops, so job {job} was not announced to {nodes}.")
-    })
-}
-
-/// Says if most awards to far nodes, or their answers, get lost. Ways are measured from where the first job arrives.
-fn lossy_ways(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
-    const MOST_TRIES: f64 = 100.0;
-    let loss = plan.network.impairment.loss;
-    let first =
-        outcome.jobs.first().filter(|_| loss > 0.0 && plan.bidding.strategy == ContractNet::spec().name)?;
-    let reach = ContractNet::reach(&plan.bidding.parameters).into();
-    let nodes = plan.instance.container.by_hops(first.job.entry, |_| true);
-    let (_, hops) = nodes.take_while(|(_, hops)| *hops <= reach).last()?;
-    let tries = (0..2 * hops).fold(1.0, |tries, _| tries / (1.0 - loss));
-    (tries > MOST_TRIES).then(|| {
-        format!(
-            "With this loss, fewer than one in {MOST_TRIES} messages get to a node {hops} hops away and back. Only the sender repeats an \
-             award, so jobs may start very late, and room may stay taken. A smaller `reach` avoids that."
-        )
     })
 }
 

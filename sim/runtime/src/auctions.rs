@@ -18,8 +18,9 @@ use huddle_agent::contract_net::{ContractNet, JobEvent, JobInput, JobWorld};
 use huddle_agent::strategy::Coming;
 use huddle_agent::{Decision, Disturbance, Footprint, Input, Insight, Speed, Strategy, Timer, World};
 use huddle_problem::event::{EventKind, JobChange, Observer, Topic};
-use huddle_problem::model::{ContainerId, Instance, Stitching};
+use huddle_problem::model::{ContainerId, Instance, LinkId, Stitching};
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
+use huddle_problem::plan::faults::Impairment;
 use huddle_problem::plan::{Distribution, Nanos, Plan, RuntimeKind, Start};
 use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::JobsOutcome;
@@ -84,6 +85,7 @@ pub fn run(
         is_live,
         control: control.clone(),
         instance: Arc::clone(&plan.instance),
+        impairment: plan.network.impairment.clone(),
         links: LinkCounts::new(&plan.instance.container),
         taken: AtomicU32::new(0),
         numbering: Mutex::default(),
@@ -155,6 +157,7 @@ struct Auctions {
     is_live: bool,
     control: Control,
     instance: Arc<Instance>,
+    impairment: Impairment,
     links: LinkCounts,
     /// How many hosts frameworks have taken so far.
     taken: AtomicU32,
@@ -306,6 +309,10 @@ impl<W> Outside<'_, W> {
     fn report(&self, entry: Entry) {
         self.auctions.report(self.now, self.id, entry);
     }
+
+    fn link(&self, neighbour: usize) -> LinkId {
+        self.auctions.instance.container.links(self.id).start + neighbour as LinkId
+    }
 }
 
 impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
@@ -317,13 +324,16 @@ impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
         let about = self.auctions.has_faults.then(|| message.topic().about).flatten();
         let about = about.map(|job| self.auctions.position(job));
         let bytes = self.auctions.net.wire_bytes(&message);
-        let link = self.auctions.instance.container.links(self.id).start + neighbour as u32;
-        self.report(Entry::Sent { link, bytes, about });
+        self.report(Entry::Sent { link: self.link(neighbour), bytes, about });
         self.world.send(neighbour, message);
     }
 
     fn busy_until(&self, neighbour: u16) -> Nanos {
         self.world.busy_until(neighbour.into())
+    }
+
+    fn loss(&self, neighbour: u16) -> f64 {
+        self.auctions.impairment.loss_on(self.link(neighbour.into()))
     }
 
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {

@@ -485,16 +485,29 @@ bidding: {strategy: {contract_net: {reach: all}}}
     assert_eq!(stops, 0);
 }
 
-#[test]
-fn a_run_says_if_few_awards_get_through_to_far_nodes() {
-    let says = |reach: &str| {
-        let text = "container: {generate: {topology: ring, nodes: 30}, attributes: {cpu: {constant: 1}}}
+/// Only the last of 30 nodes in a row has room, and a fifth of the messages get lost on each link.
+const FAR: &str =
+    "container: {pools: {n: {count: 29, cpu: 0}, far: {count: 1, cpu: 1}}, generate: {topology: path}}
 resources: {cpu: {}}
-workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 1}}
-network: {loss: 0.2}
-bidding: {strategy: {contract_net: {reach: REACH}}}
+workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 60s}}, until: {jobs: 1}}
+network: {latency: 5ms, loss: 0.2}
+bidding: {strategy: {contract_net: {reach: all}}}
 ";
-        run(&text.replace("REACH", reach), 0).0.notices.iter().any(|it| it.contains("hops away and back"))
-    };
-    assert_eq!(["10", "11", "all"].map(says), [false, true, true]);
+
+#[test]
+fn an_award_gets_over_many_links_that_lose_messages_within_a_lease() {
+    for seed in 0..10 {
+        let waited = run(FAR, seed).0.jobs().time_to_place_ms.as_ref().map(|it| it.p99);
+        assert!(waited.is_some_and(|ms| ms < 10_000.0), "seed {seed}: {waited:?}");
+    }
+}
+
+#[test]
+fn a_job_finds_its_voters_over_many_links_that_lose_messages() {
+    let text = FAR.replace("lifetime:", "at_most_once: true, lifetime:")
+        + "events: [{at: 90s, link_down: [n-0, n-1], lasts: 1ms}]";
+    for seed in 0..5 {
+        let (summary, outcome) = run(&text, seed);
+        assert_eq!((summary.jobs().counts.finished, outcome.interrupted.len()), (1, 0), "seed {seed}");
+    }
 }

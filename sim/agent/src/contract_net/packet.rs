@@ -1,4 +1,7 @@
 //! Messages between nodes that are not neighbours. They go the way on which a bid came, and their answers go back.
+//!
+//! Only the sender repeats a packet. So the chance that it gets through falls exponentially with the hops. Where it would get too small, each node
+//! on the way sends several copies, and the next one passes on the first that arrives.
 
 use huddle_problem::event::MessageKind;
 use huddle_problem::model::ContainerId;
@@ -9,10 +12,30 @@ use smallvec::SmallVec;
 
 use super::claim_log::Claim;
 use super::worker::Worker;
-use super::{Message, Step};
+use super::{Message, Reliability, Step};
 
 /// The way to a node: at each node on it, the position of the next one among its neighbours. The first step is last.
 pub type Route = SmallVec<[u16; 6]>;
+
+/// What all copies of a message have in common: the node that made them, and a number.
+pub type Serial = (ContainerId, u32);
+
+/// The chance that all tries of a packet fail within an eighth of a lease. After that time, its sender believes that the way is broken.
+const ALL_TRIES_FAIL: f64 = 1e-3;
+
+/// The most copies of a packet that go over one link. With more, a link that loses nearly all would carry little else.
+const MOST_COPIES: usize = 8;
+
+impl Reliability {
+    /// How many copies must cross a link that loses this share of all messages, on a way of so many hops.
+    fn copies(&self, loss: f64, hops: usize) -> usize {
+        let tries = (self.lease / 8 / self.within_hops(hops)).max(1);
+        let try_works = 1.0 - libm::pow(ALL_TRIES_FAIL, 1.0 / tries as f64);
+        // The answer crosses as many links.
+        let link_fails = 1.0 - libm::pow(try_works, 0.5 / hops as f64);
+        ((libm::log(link_fails) / libm::log(loss)).ceil() as usize).clamp(1, MOST_COPIES)
+    }
+}
 
 /// What one node tells another about a job.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
@@ -161,35 +184,81 @@ impl Step<'_> {
             return self.read(packet);
         }
         match way {
-            Some(mut way) => {
-                let Some(next) = way.pop() else { return };
-                let message = Message::Packet(Box::new(Packet { way, ..packet }));
-                self.net.send_or_drop(self.world, self.now, next, message);
-            }
+            Some(way) if way.is_empty() => {}
+            Some(way) => self.pass_on(Box::new(Packet { way, ..packet })),
             None => {
-                self.node.searched += 1;
-                let number = (self.node.id, self.node.searched);
-                self.remember_search(number);
-                self.spread(None, &Message::Search { to, number, packet: Box::new(packet) });
+                let serial = self.next_serial();
+                self.is_new(serial);
+                self.spread(to, serial, Box::new(packet));
             }
         }
     }
 
-    /// Sends a message to all neighbours but the one that it came from.
-    pub(super) fn spread(&mut self, from: Option<u16>, message: &Message) {
-        let neighbours = self.net.container(0).neighbours(self.node.id).len() as u16;
-        for neighbour in (0..neighbours).filter(|neighbour| Some(*neighbour) != from) {
-            self.net.send_or_drop(self.world, self.now, neighbour, message.clone());
+    /// A neighbour has sent a packet.
+    pub(super) fn carry(&mut self, from: u16, mut packet: Box<Packet>) {
+        packet.back.push(from);
+        self.pass_on(packet);
+    }
+
+    /// Sends a packet to the next node on its way, or reads it if the way ends here.
+    fn pass_on(&mut self, mut packet: Box<Packet>) {
+        let hops = packet.way.len() + packet.back.len();
+        let Some(next) = packet.way.pop() else { return self.read(*packet) };
+        match self.copies(next, hops) {
+            1 => self.net.send_or_drop(self.world, self.now, next, Message::Packet(packet)),
+            copies => {
+                let serial = self.next_serial();
+                self.send_copies(next, copies, &Message::Copy { serial, packet });
+            }
         }
     }
 
-    /// Returns whether a search is new to this node.
-    pub(super) fn remember_search(&mut self, number: (ContainerId, u32)) -> bool {
-        self.node.searches.insert(self.now, self.net.lease, number, ())
+    /// A neighbour has passed on a search for a node.
+    pub(super) fn search(&mut self, from: u16, to: ContainerId, serial: Serial, mut packet: Box<Packet>) {
+        packet.back.push(from);
+        if to == self.node.id {
+            // Every copy is answered, since answers can get lost. But a job must be placed again only once.
+            if !matches!(packet.content, Content::TakeBack) || self.is_new(serial) {
+                self.read(*packet);
+            }
+        } else if self.is_new(serial) {
+            self.spread(to, serial, packet);
+        }
+    }
+
+    /// Sends a search to all neighbours but the one that it came from. They share the copies, since each may know a way.
+    fn spread(&mut self, to: ContainerId, serial: Serial, packet: Box<Packet>) {
+        let (from, hops) = (packet.back.last().copied(), packet.back.len() + 1);
+        let neighbours = self.net.container(0).neighbours(self.node.id).len();
+        let others = neighbours - usize::from(from.is_some());
+        let message = Message::Search { to, serial, packet };
+        for neighbour in (0..neighbours as u16).filter(|neighbour| Some(*neighbour) != from) {
+            self.send_copies(neighbour, self.copies(neighbour, hops).div_ceil(others), &message);
+        }
+    }
+
+    /// How many copies of a packet a neighbour must get, on a way of so many hops.
+    fn copies(&self, neighbour: u16, hops: usize) -> usize {
+        let lossy = self.net.reliability.filter(Reliability::has_losses);
+        lossy.map_or(1, |reliability| reliability.copies(self.world.loss(neighbour), hops))
+    }
+
+    fn send_copies(&mut self, neighbour: u16, copies: usize, message: &Message) {
+        (0..copies).for_each(|_| self.net.send_or_drop(self.world, self.now, neighbour, message.clone()));
+    }
+
+    fn next_serial(&mut self) -> Serial {
+        self.node.last_serial = self.node.last_serial.wrapping_add(1);
+        (self.node.id, self.node.last_serial)
+    }
+
+    /// Whether this is the first message with its number that arrives here.
+    pub(super) fn is_new(&mut self, serial: Serial) -> bool {
+        self.node.seen.insert(self.now, self.net.lease, serial, ())
     }
 
     /// A packet has arrived.
-    pub(super) fn read(&mut self, packet: Packet) {
+    fn read(&mut self, packet: Packet) {
         let Packet { from, job, version, content, back, .. } = packet;
         match content {
             Content::Award(award) => self.awarded((from, back), job, version, *award),

@@ -66,9 +66,14 @@ struct Outbox {
     sent: Vec<(u16, Message)>,
     timers: Vec<(Nanos, Timer)>,
     told: Vec<(u32, JobEvent)>,
+    loss: f64,
 }
 
 impl JobWorld for Outbox {
+    fn loss(&self, _neighbour: u16) -> f64 {
+        self.loss
+    }
+
     fn send(&mut self, neighbour: u16, message: Message) {
         self.sent.push((neighbour, message));
     }
@@ -245,14 +250,14 @@ impl<'a> World<'a> {
                 format!("  {from} -> {actor} {}", self.net.summarise(message))
             });
         }
-        let is_move = matches!(&input, JobInput::Message(_, Message::Packet(packet) | Message::Search { packet, .. })
+        let is_move = matches!(&input, JobInput::Message(_, Message::Packet(packet) | Message::Copy { packet, .. } | Message::Search { packet, .. })
             if matches!(packet.content, super::super::Content::Move));
         let party = &mut self.parties[actor];
         let (before, tenants) = (running(&party.node), tenants(&party.node));
         if before.iter().any(|job| *job < FIRST && self.case.jobs[*job as usize].is_grouped) {
             party.had_member = self.now;
         }
-        let mut outbox = Outbox::default();
+        let mut outbox = Outbox { loss: self.case.loss as f64 / 100.0, ..Outbox::default() };
         let clock = self.case.clock(actor, self.now);
         self.net.step(&mut party.node, input, clock, &mut outbox);
         let (epoch, drift) = (party.epoch, self.case.drift(actor));
