@@ -181,7 +181,7 @@ def seed_options(seeds: int | Iterable[int]) -> list[str]:
         raise ValueError(
             f"seeds must be a number of runs, or follow each other as in range(30), not {seeds!r}"
         )
-    return [f"--seeds={len(listed)}", f"--set=run.seed={listed[0]}"]
+    return [f"--seeds={len(listed)}", f"--seed={listed[0]}"]
 
 
 def _is_watched() -> bool:

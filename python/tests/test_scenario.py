@@ -187,3 +187,11 @@ def test_comparisons_and_sweeps_take_a_range_of_seeds(triangle):
     compared = huddle.compare(["coalition"], scenario, seeds=range(5, 7))
     swept = huddle.sweep(scenario, {"network.loss": [0]}, seeds=range(5, 7))
     assert compared.runs["seed"].to_pylist() == swept.runs["seed"].to_pylist() == [5, 6]
+
+
+def test_a_range_of_seeds_runs_on_the_same_random_container():
+    city = huddle.Scenario.load(ROOT / "scenarios" / "edge-city.yaml")
+    compared = huddle.compare(["coalition"], city, seeds=range(43, 44))
+    swept = huddle.sweep(city, {"network.loss": [0]}, seeds=range(43, 44))
+    expected = [city.run(seed=43).summary["messages"]]
+    assert compared.runs["messages"].to_pylist() == swept.runs["messages"].to_pylist() == expected

@@ -24,6 +24,7 @@ use crate::load::{load_all, refuse_clashes, report_all};
 use crate::options::{ResultOptions, Verbosity, assignment, duration, positive, refuse_given};
 use crate::own::registry;
 use crate::pipeline::{Pipeline, last_seed, threads};
+use crate::wording::only_if;
 use crate::{files, interrupt};
 
 pub const HELP: &str = "\
@@ -252,10 +253,12 @@ impl Arguments {
         }
         runs.sort_by_key(|run| run.run);
         let _saving = interrupt::saving();
-        let names = (0..variants.min(1_000)).map(|variant| study.values(variant).join("+")).join("-");
+        let fields = self.vary.iter().map(|factor| format!("{}=", factor.field)).join("");
+        let values = (0..variants.min(1_000)).map(|variant| study.values(variant).join("+")).join("-");
+        let changes = only_if(!plan.variant.is_empty(), format!("-{}", plan.variant));
         let what = if study.all_problems() > 1 { "problem" } else { "seed" };
-        let name =
-            format!("compare-{what}{first}to{last}-{}-{}", for_a_folder(&names), plan.run.runtime.name());
+        let compared = for_a_folder(&format!("{fields}{values}-{}{changes}", plan.run.runtime.name()));
+        let name = format!("compare-{what}{first}to{last}-{compared}");
         let folder = RunFolder::create(&self.results.output, &study.name, &name)?;
         let candidates = self.candidates.unwrap_or(12).into();
         let conflict_limit = limit(self.conflict_limit, 10).until(pipeline.control.cancel_flag());

@@ -74,9 +74,12 @@ pub struct Arguments {
     /// A field of the scenario and its values; can be given several times, to run every combination
     #[arg(long, value_name = "FIELD=VALUES", value_parser = factor)]
     vary: Vec<Factor>,
-    /// The number of runs of each combination, with the scenario's seed and the following ones [default: 1, or the study's]
+    /// The number of runs of each combination, with the first seed and the following ones [default: 1, or the study's]
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     seeds: Option<u64>,
+    /// The first seed [default: the scenario's]
+    #[arg(long, value_name = "NUMBER")]
+    seed: Option<u64>,
     /// Draw this many random problems from the scenario, and run each combination on each
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     problems: Option<u64>,
@@ -128,6 +131,7 @@ impl Arguments {
         let mut study = if self.vary.is_empty() { read_study(&self.file)? } else { self.study_of_options() };
         study.set.extend(self.assignments.iter().cloned());
         study.seeds = self.seeds.unwrap_or(study.seeds);
+        study.seed = self.seed;
         study.name = self.name.clone().unwrap_or(study.name);
         study.problems = self.problems.or(study.problems);
         study.check().map_err(Failure::input)?;
@@ -170,7 +174,7 @@ pub fn sweep(arguments: &Arguments, verbosity: Verbosity, console: &mut Console)
         Journal::clear(&folder)?;
     }
     let limit_ms = exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
-    let checksum = runner.checksum()? ^ own::checksum(&registry);
+    let checksum = runner.checksum() ^ own::checksum(&registry);
     let heading = Heading::new(study, runner.texts(), checksum, limit_ms, shard, runner.about());
     let (journal, todo) = Journal::open(&folder, &heading)?;
     let done = run(&runner, journal, &todo, arguments.parallel, verbosity);

@@ -231,6 +231,79 @@ fn a_sweep_does_not_resume_after_a_file_has_changed_that_only_one_variant_reads(
 }
 
 #[test]
+fn parts_of_a_sweep_are_not_merged_if_a_file_has_changed_that_only_one_variant_of_a_later_scenario_reads() {
+    let scenario =
+        "{version: 1, name: it, container: {file: one.edgelist, attributes: {type: {cycle: [host]}}},
+        request: {nodes: {r: {type: job}}}, mapping: {job: host}}";
+    let study = "{version: 1, scenario: [a/it.yaml, b/it.yaml], vary: {container.file: [one.edgelist, two.edgelist]}}";
+    let place = Place::with(&[("study.yaml", study)]);
+    for folder in ["a", "b"].map(|folder| place.path(folder)) {
+        fs::create_dir(&folder).unwrap();
+        for (name, text) in [("it.yaml", scenario), ("one.edgelist", "a b\n"), ("two.edgelist", "a b\nb c\n")]
+        {
+            fs::write(folder.join(name), text).unwrap();
+        }
+    }
+    assert_eq!(place.run("sweep study.yaml --shard 1/2").code, Some(0));
+    fs::write(place.path("b/two.edgelist"), "a b\na c\n").unwrap();
+    assert_eq!(place.run("sweep study.yaml --shard 2/2").code, Some(0));
+    let refused = place.run("merge output/study/journal-1of2 output/study/journal-2of2");
+    assert!(refused.code == Some(2) && refused.error.contains("different studies"), "{refused:?}");
+}
+
+/// The number of messages of each run of a sweep of a job on a ring, which grows with `reach`.
+fn messages_by_variant(options: &str) -> Vec<String> {
+    let scenario = "{version: 1, name: it, container: {generate: {topology: ring, nodes: 9}, attributes: {cpu: {constant: 1}}},
+        resources: {cpu: {}}, workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 1}}, bidding: {strategy: contract_net}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let ended = place.run(&format!("sweep it.yaml --no-charts --name it {options}"));
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    column(&place, "messages")
+}
+
+/// A column of the runs of the sweep `it`.
+fn column(place: &Place, name: &str) -> Vec<String> {
+    let mut table = csv::Reader::from_path(place.path("output/it/sweep/runs.csv")).unwrap();
+    let at = table.headers().unwrap().iter().position(|header| header == name).unwrap();
+    table.records().map(|row| row.unwrap()[at].to_owned()).collect()
+}
+
+#[test]
+fn each_variant_runs_with_the_parameter_that_its_row_names() {
+    let expected = messages_by_variant("--vary bidding.reach=2,3");
+    assert_ne!(expected[0], expected[1]);
+    assert_eq!(messages_by_variant("--vary contender=contract_net:reach=2..3"), expected);
+    let whole = r#"--set bidding.reach=1 --vary bidding.strategy={"contract_net":{"reach":2}},{"contract_net":{"reach":3}}"#;
+    assert_eq!(messages_by_variant(whole), expected);
+}
+
+#[test]
+fn a_parameter_that_varies_reaches_all_contenders_that_have_it() {
+    let place = Place::with(&[("it.yaml", include_str!("../../scenarios/triangle.yaml"))]);
+    let messages = |vary: &str| {
+        let sweep = "sweep it.yaml --no-charts --fresh --name it --set bidding.strategy=classic";
+        assert_eq!(place.run(&format!("{sweep} --vary {vary} --vary bidding.bid_boost=1,5")).code, Some(0));
+        column(&place, "messages")
+    };
+    let expected = messages("bidding.strategy=classic,classic_sync");
+    assert_ne!(expected[2], expected[3]);
+    assert_eq!(messages("contender=classic,classic_sync"), expected);
+}
+
+#[test]
+fn comparisons_with_other_settings_have_folders_of_their_own() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let options =
+        ["network.loss=0,0.1", "network.duplication=0,0.1", "network.loss=0,0.1 --set network.latency=2ms"];
+    for options in options {
+        let compare = format!("compare two.yaml --no-charts --seeds 1 --set name=it --vary {options}");
+        assert_eq!(place.run(&compare).code, Some(0));
+    }
+    let names = fs::read_dir(place.path("output/it")).unwrap().map(|entry| entry.unwrap().file_name());
+    assert_eq!(names.filter(|name| name.to_string_lossy().starts_with("compare")).count(), options.len());
+}
+
+#[test]
 fn entities_may_lose_all_nodes_for_good() {
     let scenario = "version: 1
 name: dark

@@ -416,6 +416,7 @@ fn options_of_sweep_and_merge() {
     let rows = [
         ("+--vary network.loss=0,0.1", Changes),
         ("+--seeds 2", Changes),
+        ("+--seed 77", Changes),
         ("+--problems 2", Changes),
         ("+--random 3", Changes),
         ("+--latin-hypercube 3", Changes),

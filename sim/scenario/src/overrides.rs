@@ -109,14 +109,6 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
     let numbered =
         edits.iter().enumerate().map(|(position, edit)| (position, edit, parameter(&edit.path, strategies)));
     for (position, edit, parameter) in numbered.sorted_by_key(|(.., parameter)| parameter.is_some()) {
-        // A later edit with the whole path of the parameter has been applied already, and stays.
-        let is_replaced = |later: &Edit| {
-            let inner = later.path.strip_prefix("bidding.strategy.").and_then(|inner| inner.split_once('.'));
-            inner.is_some_and(|(_, name)| parameter == Some(name))
-        };
-        if edits[position + 1..].iter().any(is_replaced) {
-            continue;
-        }
         let mark = Mark { origin: position as u16 + 1, ..Mark::default() };
         if let Err((message, hint)) = apply_one(root, edit, parameter, mark) {
             findings.refuse(&Spot { mark, field: edit.path.clone() }, message, hint);
@@ -147,6 +139,10 @@ fn apply_one(root: &mut Node, edit: &Edit, parameter: Option<&str>, mark: Mark) 
     let mut target = root;
     for (position, segment) in path.iter().enumerate() {
         target = descend(target, *segment, mark).map_err(|message| (message, bracketed(&path, position)))?;
+    }
+    // Parameters are set last, but what a later edit has set stays.
+    if target.mark.origin > mark.origin {
+        return Ok(());
     }
     *target = if edit.value.trim_start().starts_with('+') { sum(target, value, &path)? } else { value };
     Ok(())

@@ -1,12 +1,14 @@
 //! A contender: a strategy or a solver, with its settings.
 
 use huddle_problem::diagnostic::{Diagnostics, Finding};
+use huddle_problem::model::Value;
 use huddle_problem::parameter::Parameters;
 use huddle_problem::plan::{Bidding, Plan};
 use huddle_runtime::Registry;
 use huddle_scenario::{hint, settings};
 use huddle_solver::{self as solver, Solver};
 use itertools::Itertools;
+use serde_json::json;
 
 use super::factor::{StudyError, refuse, split};
 
@@ -75,6 +77,25 @@ impl Contender {
         &self.name
     }
 
+    /// The same with the values that these parameters have in `bidding`, if it is a strategy that has them and does not set them itself.
+    #[must_use]
+    pub fn with_parameters_of<'n>(
+        mut self,
+        bidding: &Bidding,
+        names: impl Iterator<Item = &'n str>,
+        registry: &Registry,
+    ) -> Self {
+        let Some(spec) = registry.spec(&self.base) else { return self };
+        for (name, value) in names.filter_map(|name| bidding.parameters.get_key_value(name)) {
+            if spec.parameter(name).is_some() && self.settings.iter().all(|(key, _)| key != name) {
+                let yaml =
+                    if let Value::Text(text) = value { json!(**text).to_string() } else { value.to_string() };
+                self.settings.push((name.clone(), yaml));
+            }
+        }
+        self
+    }
+
     /// Checks its settings against the parameters of the strategy or solver, and against the container of a plan. Returns the bidding
     /// section with which the plan is run, and the solver if it is one.
     ///
@@ -138,7 +159,6 @@ fn example(name: &str, registry: &Registry) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use huddle_problem::model::Value;
     use huddle_problem::plan::{Auction, MILLISECOND, SECOND};
     use huddle_samples::instances::{self, Mix};
 

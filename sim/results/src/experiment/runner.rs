@@ -1,7 +1,7 @@
 //! Runs a study: from the number of a run to its row.
 
 use std::collections::{BTreeSet, VecDeque};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 use std::{fs, io};
@@ -24,7 +24,7 @@ use serde_json::{Value as Json, json};
 
 use super::results::{About, ConflictSummary, OptimumSummary, ProblemSummary, gist};
 use super::study::{RunIndex, Study, metrics_of};
-use super::{CandidatesSummary, Contender, Design, Run};
+use super::{CandidatesSummary, Contender, Design, Levels, Run};
 use crate::summarise::{by_name, summarise};
 
 /// The field that varies if strategies and solvers are compared.
@@ -56,8 +56,8 @@ pub struct Runner<'a> {
     study: Study,
     varied_by: &'static str,
     texts: Vec<String>,
-    /// The files that the scenarios name.
-    files: Vec<PathBuf>,
+    /// The files that the scenarios name, with their checksums when they were first read.
+    files: Mutex<Vec<(PathBuf, u32)>>,
     registry: &'a Registry,
     specs: Vec<StrategySpec>,
     exact: Option<Limits>,
@@ -98,7 +98,7 @@ impl<'a> Runner<'a> {
             study,
             varied_by,
             texts,
-            files: Vec::new(),
+            files: Mutex::default(),
             registry,
             specs: registry.specs(),
             exact,
@@ -109,6 +109,7 @@ impl<'a> Runner<'a> {
             about: About::default(),
             notices: Mutex::default(),
         };
+        runner.list_contenders()?;
         runner.first = runner.task(0, 0)?.plan;
         runner.first_seed = (runner.study.all_problems() > 1).then_some(runner.first.run.seed);
         runner.about = About::of(&runner.first);
@@ -136,28 +137,33 @@ impl<'a> Runner<'a> {
         self.about.clone()
     }
 
-    /// A checksum of the files that the scenarios name, in all variants that were checked.
-    ///
-    /// # Errors
-    /// When one of them cannot be read any more.
-    pub fn checksum(&self) -> io::Result<u64> {
-        let of_file = |path: &PathBuf| {
-            fs::read(path).map(|bytes| crc32fast::hash(&bytes)).map_err(|error| located("read", path, error))
-        };
-        let each: Vec<u32> = self.files.iter().unique().map(of_file).try_collect()?;
-        Ok(fingerprint(&each))
+    /// A checksum of the files that the scenarios name, in all variants that were checked. Ask for it before the first run.
+    pub fn checksum(&self) -> u64 {
+        fingerprint(&self.files.lock().iter().map(|(_, checksum)| *checksum).collect_vec())
+    }
+
+    /// Refuses a file that has changed since it was first read. Some runs would have other data than the rest.
+    fn refuse_changed(&self, path: &Path) -> Result<(), Diagnostics> {
+        let refusal =
+            |message: &str| self.refusal("", message, "files must stay as they are until the last run");
+        let bytes = fs::read(path).map_err(|error| refusal(&located("read", path, error).to_string()))?;
+        let (checksum, mut files) = (crc32fast::hash(&bytes), self.files.lock());
+        match files.iter().find(|(known, _)| known == path) {
+            None => files.push((path.to_owned(), checksum)),
+            Some((_, first)) if *first == checksum => {}
+            Some(_) => return Err(refusal(&format!("{} has changed since the first run", path.display()))),
+        }
+        Ok(())
     }
 
     /// Checks every scenario and the values of every field, and enters the keys of all metrics into the study.
     fn check(&mut self) -> Result<(), Diagnostics> {
-        let (study, mut metrics, mut files, mut is_mixed) = (&self.study, Vec::new(), Vec::new(), false);
+        let (study, mut metrics, mut is_mixed) = (&self.study, Vec::new(), false);
         for (variant, problem) in self.checked_tasks() {
             let plan = self.task(variant, problem)?.plan;
             metrics.extend(metrics_of(&plan, self.exact.is_some()));
             is_mixed |= plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience();
-            files.extend(plan.files);
         }
-        self.files = files;
         let has_seeds = study.runs_each() > 1 || study.design != Design::Grid;
         if has_seeds && study.factors.iter().any(|it| it.field == "run.seed" && it.levels.len() != Some(1)) {
             let message =
@@ -172,11 +178,14 @@ impl<'a> Runner<'a> {
         Ok(())
     }
 
-    /// The variants and problems that are checked: the first variant in each scenario, and others in the first one.
+    /// The variants and problems that are checked: the first variant in each scenario, and others in the first one of each folder,
+    /// since they may name files beside the scenario.
     fn checked_tasks(&self) -> impl Iterator<Item = (u64, u64)> {
         let each = self.study.problems.unwrap_or(1);
         let scenarios = (0..self.study.scenarios.len() as u64).map(move |scenario| (0, scenario * each));
-        scenarios.chain(self.checked_variants().into_iter().map(|variant| (variant, 0)))
+        let first_of_folders = self.study.scenarios.iter().zip(0..).unique_by(|(path, _)| path.parent());
+        let others = first_of_folders.cartesian_product(self.checked_variants());
+        scenarios.chain(others.map(move |((_, scenario), variant)| (variant, scenario * each)))
     }
 
     /// The other variants that are checked. Of a grid, those that differ from the first in a single field.
@@ -232,13 +241,31 @@ impl<'a> Runner<'a> {
         let (set, varied_by) = (study.set.clone(), self.varied_by);
         let overrides = Overrides { set, varied, varied_by, seed, ..Overrides::default() };
         let mut plan = load_text(&self.texts[scenario], &study.scenarios[scenario], &overrides, &self.specs)?;
+        plan.files.iter().try_for_each(|path| self.refuse_changed(path))?;
         let mut solver = None;
         if let Some(contender) = contender {
-            let contender = Contender::parse_list(&contender, self.registry)
-                .map_err(|error| self.refusal(CONTENDER, &error.0, "see `huddle compare --help`"))?;
-            (plan.bidding, solver) = contender[0].check(&plan, self.registry)?;
+            let contender = self.contenders(&contender)?.swap_remove(0);
+            // A parameter that the study changes is meant for all strategies that have it.
+            let changed = overrides.set.iter().chain(&overrides.varied);
+            let changed = changed.filter_map(|(field, _)| field.strip_prefix("bidding."));
+            let contender = contender.with_parameters_of(&plan.bidding, changed, self.registry);
+            (plan.bidding, solver) = contender.check(&plan, self.registry)?;
         }
         Ok(Task { plan, solver, fingerprint: OnceLock::new() })
+    }
+
+    fn contenders(&self, list: &str) -> Result<Vec<Contender>, Diagnostics> {
+        Contender::parse_list(list, self.registry)
+            .map_err(|error| self.refusal(CONTENDER, &error.0, "see `huddle compare --help`"))
+    }
+
+    /// Gives each contender a variant of its own. One value can stand for several, as `contract_net:reach=1..3` does.
+    fn list_contenders(&mut self) -> Result<(), Diagnostics> {
+        let Some(at) = self.study.factors.iter().position(|it| it.field == CONTENDER) else { return Ok(()) };
+        let Some(lists) = self.study.factors[at].levels.listed() else { return Ok(()) };
+        let names = self.contenders(&lists.join(","))?.iter().map(|it| it.name().to_owned()).collect();
+        self.study.factors[at].levels = Levels::List(names);
+        Ok(())
     }
 
     /// The plan of a variant on the first problem.

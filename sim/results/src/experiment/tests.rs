@@ -463,3 +463,24 @@ fn variants_without_a_common_seed_are_not_called_equal() {
     let contrast = Contrast { pairs: 0, metrics: Default::default(), ..found.summary.contrasts[0].clone() };
     assert!(contrast.sentence().starts_with("coalition and classic are not compared"));
 }
+
+#[test]
+fn a_study_stops_if_a_file_changes_between_its_runs() {
+    let folder = tempfile::tempdir().unwrap();
+    let scenario =
+        "{version: 1, name: it, container: {file: it.edgelist, attributes: {type: {cycle: [host]}}},
+        request: {nodes: {r: {type: job}}}, mapping: {job: host}}";
+    let write = |name: &str, text: &str| std::fs::write(folder.path().join(name), text).unwrap();
+    write("it.yaml", scenario);
+    write("it.edgelist", "a b\n");
+    let levels = Levels::List(vec!["1ms".to_owned(), "2ms".to_owned()]);
+    let factors = vec![Factor { field: "network.latency".to_owned(), levels }];
+    let study =
+        Study { scenarios: vec![folder.path().join("it.yaml")], factors, seeds: 1, ..Study::default() };
+    let (registry, control) = (huddle_runtime::Registry::default(), huddle_runtime::Control::default());
+    let runner = Runner::new(study, "vary", &registry, None).unwrap();
+    assert!(runner.run(0, &control).is_ok());
+    write("it.edgelist", "a b\nb c\n");
+    let refusal = runner.run(1, &control).unwrap_err().to_string();
+    assert!(refusal.contains("it.edgelist has changed"), "{refusal}");
+}
