@@ -13,7 +13,7 @@ use huddle_sim::scenario::learned::{self, TrainedOn};
 use huddle_sim::workload::{Learned, Rule, Source, Workload};
 use itertools::{Itertools, chain, izip};
 
-use crate::console::Console;
+use crate::console::{self, Console};
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::files;
 use crate::load::load_one;
@@ -142,9 +142,16 @@ pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
     let mut text =
         format!("{name}: {} episodes in {seconds:.0} s\n  reward      {reward}\n", count(episodes));
     let trained_on = TrainedOn { scenario, episodes: before + episodes, seed, reward, nodes };
+    // As with runs, a partial result replaces no earlier one.
+    let output = match pipeline.is_interrupted() && output.exists() {
+        true => output.with_extension("interrupted.json"),
+        false => output,
+    };
     files::write_new(&output, &learned::write(&table, workload, trained_on), true)?;
     let pictures = picture::draw(&plan, &table, &rounds, &output)?;
-    if !pipeline.is_interrupted() && !verbosity.quiet {
+    if pipeline.is_interrupted() {
+        console::message(&format!("what was learned so far is in {}\n", output.display()));
+    } else if !verbosity.quiet {
         let shown = |file: PathBuf| file.strip_prefix(".").unwrap_or(&file).display().to_string();
         text += &format!("  output      {}\n\n", list(&chain([output], pictures).map(shown).collect_vec()));
         console.result(&(text + &trainer.compare(workload, &settings, start)?))?;
@@ -193,7 +200,9 @@ impl Trainer<'_> {
             }
         }
         self.pipeline.progress.end();
-        Ok((best.1, rounds))
+        // An interrupt can come before anything that was learned has been tried.
+        let is_untried = rounds.len() as u64 <= all_rounds.div_ceil(CHECKS) && self.pipeline.is_interrupted();
+        Ok((if is_untried { learner.settings().to_vec() } else { best.1 }, rounds))
     }
 
     fn rule(&self, settings: &[f64]) -> Rule {

@@ -70,3 +70,24 @@ fn an_option_that_replaces_a_file_does_not_replace_the_scenario() {
     }
     assert_eq!(std::fs::read_to_string(place.path("slot.yaml")).unwrap(), ONE_SLOT);
 }
+
+#[cfg(unix)]
+#[test]
+fn an_interrupt_keeps_the_table_that_was_there() {
+    let place = Place::with(&[("slot.yaml", ONE_SLOT)]);
+    assert_eq!(place.run("learn slot.yaml --episodes 16 -o room.json").code, Some(0));
+    let before = std::fs::read(place.path("room.json")).unwrap();
+    // An interrupt before the end of the first round saves nothing.
+    for seconds in [1, 4, 16] {
+        let mut command = place.huddle_process("learn slot.yaml --episodes 1000000 -o room.json");
+        let mut running = crate::place::Running(command.stderr(std::process::Stdio::null()).spawn().unwrap());
+        std::thread::sleep(std::time::Duration::from_secs(seconds));
+        running.interrupt();
+        running.wait();
+        assert!(std::fs::read(place.path("room.json")).unwrap() == before);
+        if place.path("room.interrupted.json").exists() {
+            return;
+        }
+    }
+    panic!("nothing was saved");
+}
