@@ -95,14 +95,14 @@ fn solve_program(program: &Program, start: &Stitching, meter: &mut Meter) -> (Ch
 
     let known = program.choice_of(start).unwrap_or_else(|| program.nothing());
     let (count, choice, unexplored) =
-        improve(&mut Relaxation::new(program, program.counts()), known, -1, meter);
+        improve(&mut Relaxation::new(program, program.counts(), meter), known, -1, meter);
     if let Some(most) = unexplored {
         let all: usize = program.items.iter().map(|item| item.members.len()).sum();
         return (choice, bound(most.min(all as i64), i64::MAX), Proof::Bound);
     }
 
     let counted = program.with_count(count);
-    let mut relaxation = Relaxation::new(&counted, program.credits());
+    let mut relaxation = Relaxation::new(&counted, program.credits(), meter);
     let (welfare, mut choice, unexplored) = improve(&mut relaxation, choice, i64::MIN, meter);
     let proof =
         if unexplored.is_some() { Proof::Bound } else { lower(&mut relaxation, welfare, &mut choice, meter) };
@@ -184,7 +184,8 @@ fn complete_part(instance: &Instance, nodes: &[ContainerId], meter: &mut Meter) 
         let all: i64 =
             program.items.iter().filter(|it| is_wanted(it)).map(|item| item.members.len() as i64).sum();
         let start = Subproblem { may_rest, ..Subproblem::everything(program) };
-        match search(&mut Relaxation::new(program, program.counts()), start, None, all - 1..all, meter) {
+        match search(&mut Relaxation::new(program, program.counts(), meter), start, None, all - 1..all, meter)
+        {
             Found { best: Some((_, choice)), .. } => program.stitch(&choice, &mut stitching),
             Found { unexplored: Some(_), .. } => known = false,
             Found { .. } => return Completion::Impossible,

@@ -60,11 +60,17 @@ impl Meter {
 
     /// Counts a step, unless a limit is reached. Returns whether the solver may go on.
     pub fn step(&mut self) -> bool {
-        let may_go_on = self.steps < self.most
-            && self.deadline.is_none_or(|deadline| Instant::now() < deadline)
-            && !self.is_cancelled();
+        let may_go_on = self.steps < self.most && self.time_left() != Some(Duration::ZERO);
         self.steps += u64::from(may_go_on);
         may_go_on
+    }
+
+    /// The time until the deadline; none is left once the work is cancelled. `None` if there is no limit.
+    pub fn time_left(&self) -> Option<Duration> {
+        match self.is_cancelled() {
+            true => Some(Duration::ZERO),
+            false => Some(self.deadline?.saturating_duration_since(Instant::now())),
+        }
     }
 
     /// Whether another thread has ended the work.

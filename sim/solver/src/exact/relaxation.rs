@@ -17,9 +17,10 @@
 use std::cmp::Reverse;
 
 use itertools::Itertools;
-use microlp::{ComparisonOp, OptimizationDirection, Problem, Variable};
+use microlp::{ComparisonOp, OptimizationDirection, Problem, Solution, Variable};
 
 use super::program::{Program, Row};
+use crate::limits::Meter;
 
 /// Multipliers are multiples of 1/840 of the objective's unit, so that halves to eighths are exact.
 const UNIT: i128 = 840;
@@ -74,6 +75,8 @@ pub struct Relaxation<'a> {
     scale: f64,
     /// For each column, whether it is in the floating-point program.
     pool: Vec<bool>,
+    /// Tells how much time is left. One floating-point program can take seconds.
+    meter: Meter,
 }
 
 /// An upper bound with the multipliers that prove it.
@@ -91,9 +94,9 @@ pub struct DualBound {
 
 impl<'a> Relaxation<'a> {
     /// The relaxation of a program. `objective` is the value of each column.
-    pub fn new(program: &'a Program, objective: Vec<i64>) -> Self {
+    pub fn new(program: &'a Program, objective: Vec<i64>, meter: &Meter) -> Self {
         let scale = objective.iter().map(|value| value.unsigned_abs()).max().unwrap_or(0).max(1) as f64;
-        Self { program, pool: vec![false; objective.len()], objective, scale }
+        Self { program, pool: vec![false; objective.len()], objective, scale, meter: meter.clone() }
     }
 
     /// The value of a choice.
@@ -163,10 +166,16 @@ impl<'a> Relaxation<'a> {
                 problem.add_constraint(terms, operator(row.equal), row.bound as f64);
             }
         }
-        let solution = problem.solve().ok()?.into_solution().ok()?;
+        let solution = self.solve(problem)?;
         Some(
             variables.into_iter().map(|variable| variable.map_or(0.0, |it| solution.var_value(it))).collect(),
         )
+    }
+
+    /// The optimum of a floating-point program; `None` if it has none, or the time is up.
+    fn solve(&self, mut problem: Problem) -> Option<Solution> {
+        self.meter.time_left().into_iter().for_each(|time| problem.set_time_limit(time));
+        problem.solve().ok()?.into_solution().ok()
     }
 
     fn pooled(&self, subproblem: &Subproblem) -> impl Iterator<Item = usize> {
@@ -225,7 +234,7 @@ impl<'a> Relaxation<'a> {
             );
             problem.add_constraint(terms, ComparisonOp::Ge, self.objective[position] as f64 / self.scale);
         }
-        let solution = problem.solve().ok()?.into_solution().ok()?;
+        let solution = self.solve(problem)?;
         let value = |variable| (solution.var_value(variable) * self.scale * UNIT as f64).round() as i128;
         let multiplier = |(row, variable): (&Row, Option<Variable>)| {
             variable.map(value).filter(|multiplier| row.equal || *multiplier > 0).unwrap_or(0)

@@ -35,7 +35,7 @@ fn no_multipliers_give_a_bound_below_the_best_choice() {
         let instance = random(seed, &small);
         for program in compile(&instance, &instance.container.components()[0]) {
             let credits = program.credits();
-            let mut relaxation = Relaxation::new(&program, credits.clone());
+            let mut relaxation = Relaxation::new(&program, credits.clone(), &Meter::new(crate::Limits::NONE));
             let everything = Subproblem {
                 open: vec![true; program.columns.len()],
                 may_rest: vec![true; program.items.len()],
