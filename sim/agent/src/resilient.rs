@@ -47,6 +47,8 @@ pub struct Timing {
     /// A neighbour that answers none of so many attempts is lost, even if it sent something after its time: a message may have been
     /// on its way for long.
     pub attempts_most: u32,
+    /// The most messages that are sent again at once on one link.
+    pub resent_most: usize,
     /// Time between two probes.
     pub probe_interval: Nanos,
     /// A neighbour is lost if for this long none of its packets has said that it hears this node.

@@ -15,7 +15,7 @@ use huddle_sim::results::property::Properties;
 use huddle_sim::solver::exhaustive;
 
 use crate::support::faulty::{Case, case};
-use crate::support::{from_environment, outcome_of_seed};
+use crate::support::{from_environment, outcome_of_seed, plan_of_text};
 
 /// Runs a plan and checks all properties that the strategy promises.
 fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
@@ -135,4 +135,21 @@ events: [{at: 1s, crash: A, lasts: 3s}]
     assert!(
         outcome.request().course.samples.iter().any(|sample| sample.at > SECOND && sample.agreement < 1.0)
     );
+}
+
+#[test]
+fn copies_of_messages_that_wait_for_a_slow_node_do_not_swamp_it() {
+    let text = "version: 1
+name: slow
+container: {generate: {topology: random_regular, degree: 8, nodes: 200}, attributes: {type: {constant: host}, cpu: {uniform: [1, 900]}}}
+request: {nodes: {a: {type: job}, b: {type: job}, c: {type: job}}}
+mapping: {job: host}
+capacity: 1
+conditions: [{gte: {node: a, attribute: cpu, value: 1}}, {gte: {node: b, attribute: cpu, value: 1}}, {gte: {node: c, attribute: cpu, value: 1}}]
+network: {latency: 1ms, processing: 5ms, loss: LOSS}
+";
+    let messages =
+        |loss| outcome_of_seed(&plan_of_text("slow", &text.replace("LOSS", loss)), 0, None).messages;
+    let [plain, acknowledged] = ["0", "0.000000001"].map(messages);
+    assert!(acknowledged < 4 * plain, "{plain} and {acknowledged}");
 }

@@ -22,6 +22,7 @@ pub const TIMELESS: Timing = Timing {
     retry: 1,
     retry_most: 1,
     attempts_most: u32::MAX,
+    resent_most: usize::MAX,
     probe_interval: 1,
     lost_after: 1,
     declare_until: 0,

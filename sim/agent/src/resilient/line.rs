@@ -158,11 +158,8 @@ impl<M: Clone> ReliableLine<M> {
         self.attempts += 1;
         self.retry_after = (self.retry_after * 2).min(timing.retry_most);
         self.due = Some(now + self.retry_after);
-        let bodies = self.waiting.iter().take(MOST_AT_ONCE).cloned().map(Some);
+        let bodies = self.waiting.iter().take(timing.resent_most).cloned().map(Some);
         // Without a message, the packet only tells the tag.
         bodies.chain(self.waiting.is_empty().then_some(None)).collect()
     }
 }
-
-/// Most messages sent again at once on one link.
-const MOST_AT_ONCE: usize = 16;
