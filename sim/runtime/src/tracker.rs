@@ -43,7 +43,7 @@ pub const MOST_DECISIONS: usize = 200_000;
 /// Search steps for the decisions of one sample. Only the last decision may exceed them.
 pub const SAMPLE_STEPS: u64 = 2_000_000;
 
-/// The same for the sample at the end of a run.
+/// The same for the sample at the end of a run, for each component.
 const FINAL_STEPS: u64 = 20_000_000;
 
 /// If more nodes are judged, only some are watched.
@@ -294,7 +294,7 @@ impl Tracker {
         Ok(())
     }
 
-    /// Decides the views of changed nodes until `steps` search steps are spent. The other nodes keep their old view
+    /// Decides the views of changed nodes until `steps` search steps are spent. Nodes that need more keep their old view
     /// until the next sample. The interval then doubles, so that expensive decisions do not dominate a run.
     fn look(&mut self, steps: u64, decide: Decide<'_>) -> io::Result<()> {
         let state =
@@ -303,11 +303,11 @@ impl Tracker {
             self.changed.drain(..).chain(self.changed_unwatched.drain(..)).map(state).collect();
         let mut spent = 0;
         for (position, &ChangedState { node, fingerprint }) in states.iter().enumerate() {
-            if spent > steps {
-                self.list(node);
-                continue;
-            }
             if !self.decisions.contains_key(&fingerprint) {
+                if spent > steps {
+                    self.list(node);
+                    continue;
+                }
                 if self.decisions.len() >= MOST_DECISIONS {
                     self.decisions.clear();
                 }
@@ -323,7 +323,7 @@ impl Tracker {
                 self.view_changes += 1;
             }
         }
-        if self.has_changes() {
+        if spent >= steps {
             self.samples.interval = (self.samples.interval * 2).max(GRID);
         }
         Ok(())
@@ -347,9 +347,10 @@ impl Tracker {
     /// Those of `decide`.
     pub fn finish(mut self, ended: Ended, decide: Decide<'_>) -> io::Result<Outcome> {
         let Ended { ending, at, traffic, footprints, cycle, notices } = ended;
-        self.look_at_all(FINAL_STEPS, decide)?;
+        let steps = FINAL_STEPS.saturating_mul(self.judged.components().len().max(1) as u64);
+        self.look_at_all(steps, decide)?;
         if self.has_changes() || self.samples.last_at() != Some(at) {
-            self.look(FINAL_STEPS, decide)?;
+            self.look(steps, decide)?;
             // If even this budget is too small, some nodes are left with an outdated view.
             for node in self.changed.iter().chain(&self.changed_unwatched) {
                 self.nodes[node.index()].is_unsure = true;

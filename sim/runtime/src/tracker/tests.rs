@@ -67,3 +67,27 @@ fn dropping_a_sample_keeps_its_peak_of_messages_in_flight() {
         assert_eq!(samples.iter().filter(|sample| sample.in_flight == 500).count(), 1, "sample {peak}");
     }
 }
+
+#[test]
+fn many_components_with_costly_decisions_agree() {
+    let mut container = ContainerBuilder::default();
+    for pair in 0..30 {
+        let [one, other] = ["a", "b"].map(|name| container.node(format!("{name}{pair}")));
+        container.undirected(one, other);
+    }
+    let request = instances::random(1, &Mix::small()).request;
+    let instance = Arc::new(Instance { container: container.build(), request, ..Instance::default() });
+    let mut tracker = Tracker::new(&instance, Judged::all(&instance.container));
+    instance
+        .container
+        .nodes()
+        .for_each(|node| tracker.enter(1, node, ViewChange::State((node.0 / 2).into())));
+    let mut decide = |states: &[ChangedState]| {
+        let mut decision = Decision { steps: SAMPLE_STEPS, ..nothing(&instance)? };
+        decision.stitching.set(huddle_problem::model::RequestId(0), Some(states[0].node));
+        Ok(decision)
+    };
+    let outcome = tracker.finish(silent(2), &mut decide).unwrap();
+    assert_eq!(outcome.verdict, Verdict::Converged);
+    assert!(outcome.request().components.iter().all(|component| component.stitching.stitched() == 1));
+}
