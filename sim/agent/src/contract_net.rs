@@ -474,7 +474,7 @@ impl ContractNet {
             summary:
                 "one auction for each job, among the nodes around the one where it arrives, or for a request, among all nodes; no scheduler"
                     .to_owned(),
-            parameters: vec![
+            parameters: [
                 parameter(
                     REACH,
                     "how many hops a job is announced; `all` for 32. One request is always announced to all nodes",
@@ -493,7 +493,7 @@ impl ContractNet {
                     ParameterKind::Seconds,
                     10,
                 ),
-            ],
+            ].into_iter().chain(AskAll::limits()).collect(),
             one_outcome: true,
             takes: Takes::Both,
         }

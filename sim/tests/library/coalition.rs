@@ -16,7 +16,7 @@ use huddle_sim::runtime::{Control, virtual_time};
 use huddle_sim::solver::{Limits, SolvedComponent, Status, exact, exhaustive};
 
 use crate::support::sketch::{Sketch, nshare, over, share, soft};
-use crate::support::{from_environment, varied_latency};
+use crate::support::{from_environment, plan_of_text, varied_latency};
 
 /// A plan in which every `order` gives another message order, with different gossip intervals, auctions and starts.
 fn plan(instance: Instance, order: u64) -> Plan {
@@ -437,4 +437,46 @@ fn run_without_ceilings(plan: &Plan, order: u64, case: &str) -> Outcome {
         }
     });
     outcome.expect("the run is possible")
+}
+
+/// `count` request nodes that all prefer the same of 100 hosts, which have room for one each. `ALL` in a condition lists them.
+fn crowd(count: usize, condition: &str, strategy: &str) -> Plan {
+    let names = (0..count).map(|number| format!("t{number}")).collect::<Vec<_>>();
+    let nodes = names.iter().map(|name| format!("{name}: {{type: job}}")).collect::<Vec<_>>().join(", ");
+    let prefer: String =
+        names.iter().map(|name| format!("{{gte: {{node: {name}, attribute: cpu, value: 1}}}}, ")).collect();
+    let text = format!(
+        "version: 1
+name: crowd
+container: {{generate: {{topology: random_regular, degree: 4, nodes: 100}},
+  attributes: {{type: {{constant: host}}, cpu: {{uniform: [1, 90]}}, rack: {{cycle: [a, b, c, d, e]}}}}}}
+request: {{nodes: {{{nodes}}}}}
+mapping: {{job: host}}
+capacity: 1
+conditions: [{prefer}{}]
+bidding: {{strategy: {strategy}}}
+",
+        condition.replace("ALL", &names.join(", "))
+    );
+    plan_of_text("crowd", &text)
+}
+
+#[test]
+fn a_decision_whose_budget_runs_out_still_stitches_an_easy_request() {
+    for condition in [
+        "{share: {nodes: [t0, t1, t2], attribute: rack}}, {share: {nodes: [t3, t4], attribute: rack}}",
+        "{nshare: {nodes: [t0, t1, t2], attribute: rack}}",
+        "{spread: {nodes: [ALL], attribute: rack, skew: 2}}",
+    ] {
+        let summary = crate::support::run(&crowd(20, condition, "{contract_net: {decision_budget: 1}}"));
+        let request = summary.request();
+        assert!(request.decision_budget_exhausted && request.complete && request.valid, "{condition}");
+    }
+}
+
+#[test]
+fn a_run_says_if_its_strategy_has_no_dutch_clock() {
+    let mut plan = crowd(2, "", "contract_net");
+    plan.bidding.auction = Auction::Dutch { duration: MILLISECOND, start: None };
+    assert!(crate::support::run(&plan).notices.iter().any(|notice| notice.contains("no Dutch clock")));
 }

@@ -17,7 +17,8 @@ use std::sync::Arc;
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::order::Order;
-use huddle_problem::plan::{Bidding, Nanos, Start};
+use huddle_problem::parameter::ParameterSpec;
+use huddle_problem::plan::{Auction, Bidding, Nanos, Start};
 use huddle_problem::prefetch::prefetch;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -32,6 +33,8 @@ pub struct AskAll {
     rules: Coalition,
     /// The node of each connected component at which the request arrives, ascending.
     entries: Vec<ContainerId>,
+    /// Whether the scenario asks for a Dutch auction.
+    is_dutch: bool,
 }
 
 /// What nodes send each other.
@@ -74,7 +77,17 @@ impl AskAll {
         };
         let mut entries: Vec<ContainerId> = container.components().iter().enumerate().map(entry).collect();
         entries.order();
-        Self { rules: Coalition::without_ceilings(instance, bidding), entries }
+        Self {
+            rules: Coalition::without_ceilings(instance, bidding),
+            entries,
+            is_dutch: bidding.auction != Auction::English,
+        }
+    }
+
+    /// The parameters that limit its memory and its search. They are those of `coalition`.
+    pub(super) fn limits() -> impl Iterator<Item = ParameterSpec> {
+        let all = Coalition::spec().parameters.into_iter();
+        all.filter(|parameter| ["retention_cap", "decision_budget"].contains(&parameter.name))
     }
 
     fn is_entry(&self, node: ContainerId) -> bool {
@@ -256,7 +269,8 @@ impl Insight for AskAll {
     }
 
     fn notices(&self) -> Vec<String> {
-        self.rules.notices()
+        let dutch = "`contract_net` has no Dutch clock: all nodes bid at once, as in an English auction.";
+        self.rules.notices().into_iter().chain(self.is_dutch.then(|| dutch.to_owned())).collect()
     }
 }
 

@@ -89,7 +89,13 @@ impl Coalition {
                 integer("retention_cap", cap, 1, 1_000_000, 4096),
                 integer("ceiling_budget", ceiling, 1, i64::MAX, 100_000),
                 integer("hold_back", hold_back, 0, 1_000_000, 0),
-                integer("decision_budget", "most search steps of one decision", 1, i64::MAX, 2_000_000),
+                integer(
+                    "decision_budget",
+                    "most search steps of one decision on a request",
+                    1,
+                    i64::MAX,
+                    2_000_000,
+                ),
             ],
         }
     }

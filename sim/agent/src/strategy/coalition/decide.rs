@@ -3,15 +3,17 @@
 //! A bundle is stitched as a whole or not at all. Bundles that no tie connects are decided separately. The best
 //! stitching has the most request nodes, then the most credits, then the lowest nodes in request order.
 
+use std::cmp::max_by_key;
+
 use huddle_problem::model::Stitching;
 use itertools::Itertools;
 
 use super::ceiling::CeilingRule;
-use super::choice::{Contest, Steps};
+use super::choice::{Contest, Steps, merit};
 use super::further;
 use super::problem::{Bid, Bundle, Problem};
 use super::retain::Retained;
-use super::totals::{Lists, Totals};
+use super::totals::{Cells, Lists, Totals};
 use crate::strategy::Decision;
 
 /// A decision that has found nothing yet may take this many times its budget in addition: the first stitching found is
@@ -22,7 +24,7 @@ const RESERVE: u64 = 4;
 /// scarce, cannot prove it in any time.
 const FURTHER: u64 = 10;
 
-/// The best stitching of a retained set within `budget` search steps. If the steps run out, it is the best one found.
+/// The best stitching of a retained set within `budget` search steps. If the steps run out, it is the best one found, or a greedy one.
 pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
     let budget = if problem.has_further_conditions { budget.div_ceil(FURTHER) } else { budget };
     let mut steps = Steps { reserve: budget.saturating_mul(RESERVE), ..Steps::new(budget) };
@@ -30,8 +32,15 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
     let chosen = if problem.has_further_conditions {
         further::decide(problem, &by_item, &mut steps)
     } else {
-        let decide =
-            |component: &Vec<usize>| decide_component(problem, retained, &by_item, component, &mut steps);
+        let decide = |component: &Vec<usize>| {
+            let found = decide_component(problem, retained, &by_item, component, &mut steps);
+            match steps.ran_out {
+                true => {
+                    max_by_key(greedy(problem, &by_item, component), found, |bids| total_merit(problem, bids))
+                }
+                false => found,
+            }
+        };
         problem.components.iter().flat_map(decide).collect()
     };
     let mut stitching = Stitching::empty(problem.instance().request.len());
@@ -67,6 +76,35 @@ fn decide_component(
         _ => Totals::new(problem, alone, bids).best(&[], None, steps),
     };
     best.unwrap_or_default().into_vec()
+}
+
+/// A choice without a search, for when that has found little or nothing. Bundle after bundle, each item takes its best bid that goes with those
+/// before it. A bundle whose items share a value tries each value.
+fn greedy(problem: &Problem, by_item: &[Vec<Bid>], component: &[usize]) -> Vec<Bid> {
+    let mut chosen = Vec::new();
+    for bundle in component.iter().map(|bundle| &problem.bundles[*bundle]).filter(|bundle| !bundle.impossible)
+    {
+        let fill = |lists: Lists<'_>| {
+            lists.iter().try_fold(chosen.clone(), |mut with, bids| {
+                with.push(*bids.iter().find(|bid| problem.may_join(&with, bid))?);
+                Some(with)
+            })
+        };
+        let bids: Lists = bundle.items.iter().map(|item| &*by_item[*item]).collect();
+        let filled = match bundle.classes.first() {
+            Some(class) => {
+                let cells = Cells::new(problem, bundle, class, &bids);
+                cells.iter().filter_map(fill).max_by_key(|with| total_merit(problem, with))
+            }
+            None => fill(bids),
+        };
+        chosen = filled.unwrap_or(chosen);
+    }
+    chosen
+}
+
+fn total_merit(problem: &Problem, bids: &[Bid]) -> i128 {
+    bids.iter().map(|bid| merit(problem, bid)).sum()
 }
 
 /// The best bid of each item, if every bundle has one item and these bids are compatible. Then no search is needed:

@@ -105,9 +105,12 @@ impl<'a> ItemSearch<'a> {
     fn run(&mut self, steps: &mut Steps) {
         // By depth, the branches that are left.
         let mut open = Vec::from_iter((!self.bids.is_empty()).then(|| self.branches(self.bound(), steps)));
-        while let Some(branches) = open.last_mut().filter(|_| !steps.end(self.best.is_some())) {
+        // The first way down is a greedy choice. It is followed to its end, whatever the budget.
+        let mut is_first = true;
+        while let Some(branches) = open.last_mut().filter(|_| is_first || !steps.end(self.best.is_some())) {
             let next = branches.next();
             if self.picks.len() == open.len() {
+                is_first = false;
                 self.undo();
             }
             let Some((bound, pick)) = next else {
