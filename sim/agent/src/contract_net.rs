@@ -80,8 +80,13 @@ pub struct AuctionId {
     pub job: u32,
     /// The node that holds it.
     pub by: ContainerId,
-    /// Tells the auctions of that node apart.
+    /// Tells the auctions of that node apart. It may include [`Self::BY_LOT`].
     pub number: u32,
+}
+
+impl AuctionId {
+    /// Says that a few bids are drawn by lot, and the best of them wins. As a field of its own, it would make all messages larger.
+    pub const BY_LOT: u32 = 1 << 31;
 }
 
 /// What nodes send each other. Nearly all messages are announcements and answers, so the rest is boxed to keep these small.
@@ -483,7 +488,7 @@ impl ContractNet {
                 ),
                 parameter(
                     ATTEMPTS,
-                    "how often a job is announced before it is refused, if others take the room that was offered",
+                    "how often a job is announced before it is refused, if others take the room that was offered; after as many refusals, bids are drawn by lot",
                     ParameterKind::Integer(1, 1_000),
                     8,
                 ),
@@ -602,7 +607,7 @@ impl ContractNet {
             problem: 0,
             room: Room::of(&self.workload.resources, self.container(0), id),
             auctions: Auctions::new(neighbours),
-            next_auction: u32::from(incarnation) << 20,
+            next_auction: u32::from(incarnation) << 20 & !AuctionId::BY_LOT,
             held: BTreeMap::new(),
             list: 1,
             tenancies: Table::default(),

@@ -80,6 +80,8 @@ pub enum Purpose {
     Learning,
     /// Which of equally good nodes gets a job.
     Ties,
+    /// The bids that count for a job that was often too late.
+    Lot,
 }
 
 /// A hash of a seed, a purpose and two coordinates, uniform over 64 bits.

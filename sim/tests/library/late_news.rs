@@ -511,3 +511,14 @@ fn a_job_finds_its_voters_over_many_links_that_lose_messages() {
         assert_eq!((summary.jobs().counts.finished, outcome.interrupted.len()), (1, 0), "seed {seed}");
     }
 }
+
+#[test]
+fn jobs_that_arrive_together_find_room_although_all_prefer_the_same_nodes() {
+    let text = "container: {generate: {topology: random_regular, degree: 4, nodes: 60}, attributes: {cpu: {constant: 4}}}
+resources: {cpu: {}}
+credits: spread
+workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 200}}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    assert_count(text, 2, |jobs| jobs.running, 200);
+}

@@ -17,6 +17,7 @@
 //! wait for their own neighbours. If messages get lost, a node that still waits says so when it is asked again.
 
 use huddle_problem::plan::{Nanos, SECOND};
+use huddle_problem::random::{Purpose, draw};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -301,8 +302,10 @@ impl Step<'_> {
             let kind = self.net.job(id.job).kind as usize;
             let (shape, container) = (&self.net.shapes[kind], self.net.container(self.node.problem));
             let affinities = self.net.scorer(self.node.problem).affinities();
+            let lot = (id.number & AuctionId::BY_LOT != 0)
+                .then(|| draw(self.net.seed, Purpose::Lot, id.job.into(), id.number.into()));
             match affinities.is_plain(kind) {
-                true => keep_best(&mut auction.bids, &self.net.workload.kinds[kind], shape, container),
+                true => keep_best(&mut auction.bids, &self.net.workload.kinds[kind], shape, container, lot),
                 false => keep_best_of_places(&mut auction.bids, kind, affinities),
             }
         }

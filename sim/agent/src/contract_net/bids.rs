@@ -5,12 +5,14 @@ use std::sync::Arc;
 
 use huddle_problem::model::{Composition, Condition, Container, ContainerId, Credits, Enforce, Value};
 use huddle_problem::order::Order;
+use huddle_problem::random::mix;
 use huddle_problem::workload::placement::Shape;
 use huddle_problem::workload::{Kind, Room};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::Route;
+use super::worker::BEST_LAST_RESORT;
 
 /// A bid of a node on an item of a job.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
@@ -48,11 +50,26 @@ impl Bid {
 /// Keeps the bids that the best placement may need. Let R be the number of items: others can take at most R − 1 nodes away, so the R best bids
 /// on an item are enough; of items that a condition relates by an attribute the R best in each of its values, and of those with `nshare` alone the R
 /// best in each of the R best values. One more is kept, for the case that a node refuses. Where the node itself counts, all are kept.
-pub(super) fn keep_best(bids: &mut Bids, kind: &Kind, shape: &Shape, container: &Container) {
+///
+/// With a `lot`, the seed of a draw, chance decides which bids are kept, as in K. Ousterhout et al., "Sparrow: distributed, low latency
+/// scheduling", SOSP 2013. Those for which other jobs would have to leave still come last.
+pub(super) fn keep_best(
+    bids: &mut Bids,
+    kind: &Kind,
+    shape: &Shape,
+    container: &Container,
+    lot: Option<u64>,
+) {
     let most = shape.items.len() + 1;
     bids.order_by_key(|bid| (bid.item, bid.node));
     bids.dedup_by_key(|bid| (bid.item, bid.node));
     bids.order_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node));
+    if let Some(lot) = lot {
+        let drawn = |bid: &Bid| {
+            if bid.credits > Some(BEST_LAST_RESORT) { mix(lot ^ u64::from(bid.node.0)) } else { u64::MAX }
+        };
+        bids.order_by_key(|bid| (bid.item, drawn(bid), Reverse(bid.credits), bid.node));
+    }
     // Most jobs are a single task.
     if shape.items.len() == 1 && kind.conditions.is_empty() {
         return bids.truncate(most);

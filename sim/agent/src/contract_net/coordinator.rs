@@ -330,7 +330,7 @@ impl Step<'_> {
         {
             *at = now + self.net.lease;
             let job = *job;
-            self.open_auction(job);
+            self.open_auction(job, self.node.next_auction);
         }
     }
 

@@ -19,6 +19,14 @@ use smallvec::SmallVec;
 use super::packet::{Content, Reserve, Route};
 use super::{Alarm, ContractNet, JobEvent, Node, Step, Tasks};
 
+/// How many priorities, and numbers of jobs, a bid tells apart for which jobs must leave.
+const PRIORITIES: i64 = 1 << 32;
+const JOBS: i64 = 1 << 8;
+
+/// No such bid is higher.
+pub(super) const BEST_LAST_RESORT: Credits =
+    Credits::from_micros(8 * PRIORITIES * JOBS - Credits::LIMIT.micros());
+
 /// A node that runs tasks of a job.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
 pub struct Worker {
@@ -101,14 +109,12 @@ impl ContractNet {
     /// A bid for which jobs must leave. It is lower than all others, and the lower the more is lost: one step for each of their number, more for
     /// their highest priority, and most for those that their kind would miss.
     pub(super) fn last_resort(&self, victims: &Victims) -> Credits {
-        const PRIORITIES: i64 = 1 << 32;
-        const JOBS: i64 = 1 << 8;
         let (missed, highest, _, jobs) = victims.cost(|job| self.kind(job).priority);
         let highest =
             highest.unwrap_or_default().clamp(i32::MIN.into(), i32::MAX.into()) - i64::from(i32::MIN);
         let (missed, jobs) = (missed.min(7) as i64, jobs.min(JOBS as usize - 1) as i64);
         let loss = (missed * PRIORITIES + highest) * JOBS + jobs;
-        Credits::from_micros(8 * PRIORITIES * JOBS - loss - Credits::LIMIT.micros())
+        Credits::from_micros(BEST_LAST_RESORT.micros() - loss)
     }
 }
 

@@ -131,15 +131,17 @@ impl Step<'_> {
             return;
         }
         let Some(holding) = self.node.held.get_mut(&job) else { return };
-        holding.turn(State::Collects(self.node.next_auction), now);
+        // Jobs that arrive together all want the best nodes, and only a few get them in each round.
+        let by_lot = if holding.attempts >= self.net.attempts { AuctionId::BY_LOT } else { 0 };
+        let number = self.node.next_auction | by_lot;
+        holding.turn(State::Collects(number), now);
         holding.announced += 1;
         holding.announced_at = now;
-        self.open_auction(job);
+        self.open_auction(job, number);
     }
 
     /// Asks all nodes in reach for bids.
-    pub fn open_auction(&mut self, job: u32) {
-        let number = self.node.next_auction;
+    pub fn open_auction(&mut self, job: u32, number: u32) {
         self.node.next_auction += 1;
         self.open(AuctionId { job, by: self.node.id, number });
     }
