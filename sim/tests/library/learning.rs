@@ -107,3 +107,20 @@ fn a_node_that_has_learned_refuses_small_jobs_and_earns_1_a_tick_where_taking_al
     let learned = rate(&one_slot(30_000), Rule::Learned(Arc::new(training.table(learner.settings()))));
     assert!((learned - 1.0).abs() < 0.01, "{learned}");
 }
+
+#[test]
+fn q_routing_finds_the_shorter_way_around_a_long_ring() {
+    let steps: String = (0..30).map(|node| format!("n{node}: {{type: room}}, ")).collect();
+    // With this discount, a reward is worth less than a millionth of a credit after seven steps.
+    let text = format!(
+        "version: 1
+name: ring
+container: {{generate: {{topology: ring, nodes: 30}}, attributes: {{type: {{constant: room}}}}}}
+request: {{nodes: {{{steps}}}}}
+mapping: {{room: room}}
+bidding: {{strategy: {{q_routing: {{start: n15, goal: n27, discount: 0.1}}}}}}
+"
+    );
+    let summary = crate::support::run(&crate::support::plan_of_text("ring", &text));
+    assert_eq!(summary.request().stitching.len(), 12);
+}

@@ -9,7 +9,6 @@
 //! recorded bids are the rows as they settle. The stitching is the way from the start that follows the best entries; of several, the
 //! lowest node.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -22,8 +21,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{Decision, Footprint, Input, Insight, Strategy, World};
 
-/// What a node expects of each next step, in the order of its neighbours.
-type Row = Vec<Credits>;
+/// What a node expects of each next step, in the order of its neighbours. Credits would be too coarse: 60 steps from the goal, all would be equal.
+type Row = Vec<f64>;
 
 /// The rows that a node knows, each with its version.
 pub type Rows = BTreeMap<ContainerId, (u32, Row)>;
@@ -120,8 +119,7 @@ impl QRouting {
             let is_goal = next == self.goal;
             let after = rows.get(&next).filter(|_| !is_goal).map_or(&[][..], |(_, row)| row);
             let reward = if is_goal { 1.0 } else { 0.0 };
-            let value = learned(reward, self.discount, after.iter().map(|credits| credits.to_f64()));
-            Credits::from_f64(value).unwrap_or_default()
+            learned(reward, self.discount, after.iter().copied())
         };
         if node == self.goal { Row::new() } else { self.neighbours(node).map(expected).collect() }
     }
@@ -134,10 +132,11 @@ impl QRouting {
             return false;
         }
         let version = before.map_or(1, |(version, _)| version + 1);
-        for (position, (next, credits)) in self.neighbours(agent.node).zip(&row).enumerate() {
-            let is_new = before.is_none_or(|(_, known)| known[position] != *credits);
+        for (position, (next, value)) in self.neighbours(agent.node).zip(&row).enumerate() {
+            let is_new = before.is_none_or(|(_, known)| known[position] != *value);
             if let Some(request) = self.steps[next.index()].filter(|_| is_new) {
-                world.note(EventKind::Bid { request, credits: *credits, version });
+                let credits = Credits::from_f64(*value).unwrap_or_default();
+                world.note(EventKind::Bid { request, credits, version });
             }
         }
         Arc::make_mut(&mut agent.rows).insert(agent.node, (version, row));
@@ -179,8 +178,7 @@ impl Strategy for QRouting {
     fn fingerprint(&self, agent: &RoutingAgent) -> u64 {
         let rows = agent.rows.iter();
         rows.fold(0, |hash, (node, (_, row))| {
-            row.iter()
-                .fold(combine(hash, node.0.into()), |hash, credits| combine(hash, credits.micros() as u64))
+            row.iter().fold(combine(hash, node.0.into()), |hash, value| combine(hash, value.to_bits()))
         })
     }
 
@@ -193,9 +191,9 @@ impl Strategy for QRouting {
         let mut node = self.start;
         for _ in 0..self.instance.container.len() {
             let Some((_, row)) = rows.get(&node) else { break };
-            let next =
-                self.neighbours(node).zip(row).max_by_key(|(next, credits)| (**credits, Reverse(*next)));
-            let Some((next, _)) = next.filter(|(_, credits)| **credits > Credits::ZERO) else { break };
+            let next = self.neighbours(node).zip(row).filter(|(_, value)| **value > 0.0);
+            let next = next.max_by(|one, other| one.1.total_cmp(other.1).then(other.0.cmp(&one.0)));
+            let Some((next, _)) = next else { break };
             if let Some(step) = self.steps[next.index()] {
                 stitching.set(step, Some(node));
             }
