@@ -50,7 +50,8 @@ class Scenario:
         `container` is a networkx graph, or what a scenario has under that key. Nodes need the attribute
         `type`. Attributes that are neither numbers, texts nor truth values are left out, with a warning.
         So are attributes of edges that are called `from` or `to`.
-        `request` has the attributes of each request node, or is a networkx graph.
+        `request` has the attributes of each request node, or is a networkx graph. Of its edges, only a
+        `latency` counts.
         `mapping` says which types of container nodes can take which types of request nodes; by default, each
         takes its own type.
         `sections` are the other keys of a scenario, such as `network={"loss": 0.1}`: see
@@ -60,10 +61,14 @@ class Scenario:
         """
         self._nodes: dict[str, Hashable] = {}
         wanted = _graph(request, False)[0] if _is_graph(request) else {"nodes": {**request}}
+        wanted["nodes"] = {name: _with_texts_as_keys(node) for name, node in wanted["nodes"].items()}
         if _is_graph(container):
             offered, self._nodes = _graph(container, True)
         else:
             offered = dict(container)
+            if isinstance(offered.get("file"), (str, Path)):
+                # The scenario is written to a folder of its own.
+                offered["file"] = str(Path(offered["file"]).absolute())
         types = dict.fromkeys(node.get("type") for node in wanted["nodes"].values())
         text = {
             "version": 1,
@@ -222,12 +227,14 @@ def _graph(graph: Any, is_container: bool) -> tuple[dict[str, Any], dict[str, Ha
     if len(names) < len(graph):
         raise ValueError("two nodes of the graph have the same name when they are written as text")
     dropped: set[str] = set()
-    nodes = {str(node): _attributes(values, dropped) for node, values in graph.nodes(data=True)}
+    nodes = {str(node): _attributes(values, dropped, is_container) for node, values in graph.nodes(data=True)}
     edges: list[Any] = []
     for start, end, values in graph.edges(data=True):
-        more = _attributes(values, dropped)
-        # These keys name the ends of an edge.
-        dropped |= {key for key in ("from", "to") if more.pop(key, None) is not None}
+        more = _attributes(values, dropped, is_container)
+        # `from` and `to` name the ends of an edge.
+        unfit = more.keys() & {"from", "to"} if is_container else more.keys() - {"latency"}
+        dropped |= unfit
+        more = {key: value for key, value in more.items() if key not in unfit}
         if graph.is_directed() and is_container:
             more["directed"] = True
         edges.append({"from": str(start), "to": str(end), **more} if more else [str(start), str(end)])
@@ -238,7 +245,7 @@ def _graph(graph: Any, is_container: bool) -> tuple[dict[str, Any], dict[str, Ha
     return {"nodes": nodes, "edges": edges}, names
 
 
-def _attributes(values: Mapping[Any, Any], dropped: set[str]) -> dict[str, Any]:
+def _attributes(values: Mapping[Any, Any], dropped: set[str], is_container: bool) -> dict[str, Any]:
     kept = {}
     for key, value in values.items():
         value = value.item() if getattr(value, "ndim", None) == 0 else value
@@ -246,11 +253,19 @@ def _attributes(values: Mapping[Any, Any], dropped: set[str]) -> dict[str, Any]:
             continue
         if isinstance(value, float) and math.isinf(value):
             raise ValueError(f"the attribute `{key}` is {value}, but numbers must be finite")
-        if isinstance(value, (str, int, float, bool)):
+        is_section = not is_container and key in ("demand", "scores", "latency")
+        if is_section or isinstance(value, (str, int, float, bool)):
             kept[str(key)] = value
         else:
             dropped.add(str(key))
     return kept
+
+
+def _with_texts_as_keys(value: Any) -> Any:
+    """The same value with texts as the keys of its mappings: `scores` may name nodes such as `(0, 1)`."""
+    if not isinstance(value, Mapping):
+        return value
+    return {str(key): _with_texts_as_keys(one) for key, one in value.items()}
 
 
 def _yaml(value: Any, indent: str = "") -> str:

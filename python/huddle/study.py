@@ -93,7 +93,7 @@ def compare(
     strategies: Mapping[str, Strategy] | Sequence[Strategy],
     scenario: Scenario,
     *,
-    seeds: int | range = 20,
+    seeds: int | range | None = None,
     problems: int | None = None,
     output: str | Path | None = None,
     progress: bool | None = None,
@@ -102,7 +102,8 @@ def compare(
 
     `strategies` gives each a name: `{"mine": Loudest(), "cbba": "cbba"}`; a list names them after their
     classes.
-    `seeds` is a number of runs, or a range. With `problems`, so many containers are drawn from the scenario.
+    With `problems`, so many containers are drawn from the scenario.
+    `seeds` is a number of runs, or a range. The default is 20, or 1 on each of several problems.
 
     Raises `StrategyError` if a strategy of your own raises an exception.
     """
@@ -110,7 +111,7 @@ def compare(
     labels = _labels(strategies, known)
     arguments = options(format="json", output=folder.path, problems=problems) + scenario._arguments()
     # A comma in the settings of a contender stands in brackets, so this list can be split again.
-    arguments += [f"--with={','.join(labels)}", *seed_options(seeds)]
+    arguments += [f"--with={','.join(labels)}", *([] if seeds is None else seed_options(seeds))]
     return Study(call("compare", *arguments, strategies=known, progress=progress)[1], folder, labels)
 
 

@@ -195,3 +195,23 @@ def test_a_range_of_seeds_runs_on_the_same_random_container():
     swept = huddle.sweep(city, {"network.loss": [0]}, seeds=range(43, 44))
     expected = [city.run(seed=43).summary["messages"]]
     assert compared.runs["messages"].to_pylist() == swept.runs["messages"].to_pylist() == expected
+
+
+def test_a_request_graph_keeps_demands_scores_and_latencies():
+    grid = nx.grid_2d_graph(1, 3)
+    nx.set_node_attributes(grid, "host", "type")
+    nx.set_node_attributes(grid, {(0, 0): 0, (0, 1): 1, (0, 2): 1}, "cpu")
+    request = nx.Graph()
+    request.add_node("a", type="host", demand={"cpu": 1}, scores={(0, 0): 9, (0, 2): 5})
+    request.add_node("b", type="host", scores={(0, 0): 8, (0, 1): 5})
+    request.add_edge("a", "b", latency={"at_most": "1ms"}, weight=2)
+    with pytest.warns(UserWarning, match="hold: weight$"):
+        scenario = huddle.Scenario(grid, request, resources={"cpu": {}}, network={"latency": "1ms"})
+    assert scenario.run().stitching == {"a": (0, 2), "b": (0, 1)}
+
+
+def test_the_file_of_a_container_is_found_from_the_working_directory(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "it.edgelist").write_text("a b\n")
+    container = {"file": "it.edgelist", "attributes": {"type": {"constant": "host"}}}
+    assert huddle.Scenario(container, {"web": {"type": "host"}}).run().stitching == {"web": "a"}
