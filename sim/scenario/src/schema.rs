@@ -197,6 +197,7 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
         .unwrap_or_default();
     let credits = at.optional("credits", condition::read_credits);
     if let (Some(events), Some(Bidding { strategy, .. })) = (at.get("events"), &bidding)
+        && !faults.is_empty()
         && at.strategies.iter().any(|spec| spec.name == *strategy && spec.takes == Takes::Both)
     {
         let message = format!("under {}, a request has no `events`: all nodes must answer", quoted(strategy));

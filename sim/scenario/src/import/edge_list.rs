@@ -77,7 +77,8 @@ fn read_line(
     let Some((to_at, to)) = words.next().filter(|(_, to)| !to.starts_with('{')) else {
         return Err(Mistake::new(at, format!("{} is alone on its line", quoted(from))).with_hint(HINT));
     };
-    if from.ends_with([',', ';']) || to.starts_with([',', ';']) {
+    if from.ends_with([',', ';']) || from.contains(",{") || from.contains(";{") || to.starts_with([',', ';'])
+    {
         let message = format!(
             "found {}, but only blanks or a tab separate two nodes",
             quoted(&text[at..to_at + to.len()])

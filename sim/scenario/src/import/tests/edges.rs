@@ -116,7 +116,7 @@ fn names_between_tabs_may_have_blanks_and_a_comma_separates_nothing() {
     );
     assert_eq!(read("1 2\t5\na\tb {'delay': 5}\nc d\t# a comment\na b\t2\nc\td 2\n"), "1|2|a|b|c|d");
     assert!(reported("1\t2 NA\n", Format::EdgeList).contains("found `NA`"));
-    for line in ["1, 2", "1 ,2", "1 , 2"] {
+    for line in ["1, 2", "1 ,2", "1 , 2", "1,2,{'delay': 2.5}"] {
         assert!(reported(line, Format::EdgeList).contains("only blanks or a tab"), "{line}");
     }
 }
