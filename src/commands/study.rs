@@ -104,7 +104,9 @@ fn candidates(&CandidatesSummary { all, judged, valid, passing, .. }: &Candidate
     let first = only_if(judged != all, format!("the first {} of ", count(judged)));
     let passing = only_if(passing != valid, format!(", {} of them pass every validator", count(passing)));
     let verb = if valid == 1 { "is" } else { "are" };
-    format!("{} of {first}{} {verb} valid{passing}", count(valid), counted(all, "candidate"))
+    let all =
+        if all == u64::MAX { "more than 10^19 candidates".to_owned() } else { counted(all, "candidate") };
+    format!("{} of {first}{all} {verb} valid{passing}", count(valid))
 }
 
 /// Why no stitching is complete.

@@ -11,12 +11,15 @@ use crate::summarise::{by_name, validators, violations};
 /// The most candidates to judge.
 const JUDGED_MAX: usize = 100_000;
 
+/// The most stitches that they may have together. Those of a large request would take too long otherwise.
+const STITCHES_MAX: usize = 1_000_000;
+
 /// The candidates of a problem: all ways to stitch every request node to container nodes of fitting types in one part.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CandidatesSummary {
     /// Number of candidates (2⁶⁴ − 1 if there are more).
     pub all: u64,
-    /// Number of candidates judged: all, or the first 100,000.
+    /// Number of candidates judged: all, or the first ones, at most 100,000.
     pub judged: u64,
     /// Number of judged candidates that break no condition and no hard limit.
     pub valid: u64,
@@ -60,7 +63,9 @@ impl CandidatesSummary {
         let (mut judged, mut valid, mut passing) = (0, 0, 0);
         // The failing and the passing ones with most welfare, the best first; of equal ones, the earlier first.
         let mut best = [Vec::new(), Vec::new()];
-        for candidate in candidates(instance).take(JUDGED_MAX) {
+        for candidate in
+            candidates(instance).take(JUDGED_MAX.min(STITCHES_MAX / instance.request.len().max(1)))
+        {
             judged += 1;
             valid += u64::from(candidate.is_valid);
             passing += u64::from(candidate.passes);

@@ -311,6 +311,9 @@ impl<'a> Runner<'a> {
         optimum.inspect(|optimum| optimum.judge(&mut summary));
         let notices = summary["notices"].as_array().into_iter().flatten().filter_map(Json::as_str);
         let notices = notices.chain(optimum.filter(|optimum| !optimum.proven).map(|_| BOUND_ONLY));
+        let has_given_up =
+            solver.is_some_and(|it| it.name() == "exhaustive") && summary["verdict"] == "bounded";
+        let notices = notices.chain(has_given_up.then_some(NOT_TRIED));
         let new = notices.filter(|notice| self.notices.lock().insert(gist(notice)));
         let notices = new.map(|notice| notice.replace(char::is_control, " ")).join("\t");
         // Random faults decide which problem a solver gets.
@@ -442,6 +445,8 @@ const ACKNOWLEDGED: &str = "Part of the differences in messages and bytes is no 
 
 const BOUND_ONLY: &str = "the exact solver reached its limit: the optimum is an upper bound, gaps may be smaller, and the bound depends on \
                           the machine";
+
+const NOT_TRIED: &str = "`exhaustive` did not search, because there are too many stitchings; it counts as having stitched nothing";
 
 fn timed(solve: impl FnOnce() -> Solved) -> (Solved, f64) {
     let started = Instant::now();

@@ -18,7 +18,7 @@ pub const MOST_RUNS: u64 = 1_000_000_000;
 pub const CONTAINER_SEED: &str = "container.seed";
 
 /// Fields that an experiment does not read. Their values would give the same runs again.
-const UNREAD: [&str; 5] = ["name", "description", "solvers", "run.repeat", "expect.runs"];
+const UNREAD: [&str; 4] = ["name", "description", "run.repeat", "expect.runs"];
 
 /// The fields of scenarios that vary, and how often each variant runs. Run number `(variant × problems + problem) × seeds + k` is the k-th
 /// run of a variant on a problem.
@@ -131,7 +131,10 @@ impl Study {
             let later = self.factors[position + 1..].iter().map(|other| other.field.as_str());
             let contenders = self.factors.iter().find(|other| other.field == super::CONTENDER);
             let mut settings = contenders.and_then(|it| it.levels.listed()).into_iter().flatten();
-            let parameter = field.strip_prefix("bidding.").and_then(|path| path.rsplit('.').next());
+            let parameter = field
+                .strip_prefix("bidding.")
+                .or(field.strip_prefix("solvers."))
+                .and_then(|path| path.rsplit('.').next());
             let sets =
                 |contender: &&String| parameter.is_some_and(|name| contender.contains(&format!(":{name}=")));
             let drawn = self.draw.iter().filter(|_| self.problems.is_some_and(|problems| problems > 1));
@@ -146,7 +149,7 @@ impl Study {
             } else if drawn.map(String::as_str).any(is_within) {
                 return refuse(format!("`{field}` varies, but it is also drawn anew for each problem"));
             }
-            if UNREAD.iter().any(|unread| is_within(unread)) {
+            if UNREAD.iter().any(|unread| is_within(unread)) || is_within("solvers") && contenders.is_none() {
                 return refuse(format!(
                     "`{field}` changes nothing in an experiment, so every value would give the same runs; `seeds` is the number of runs \
                      of each combination"
