@@ -401,3 +401,22 @@ bidding: {strategy: contract_net}
         assert_eq!(ended.code, Some(0), "{ended:?}");
     }
 }
+
+#[test]
+fn a_comparison_says_if_exhaustive_did_not_search_and_can_vary_the_settings_of_a_solver() {
+    let scenario = "{version: 1, name: it, container: {generate: {topology: ring, nodes: 100}, attributes: {type: {constant: host}}},
+        request: {nodes: {r: {type: job, replicas: 12}}}, mapping: {job: host}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let screen = place.run("compare it.yaml --no-charts --seeds 1 --with exhaustive").output;
+    assert!(screen.contains("did not search") && screen.contains("more than 10^19"), "{screen}");
+    let vary = "compare it.yaml --no-charts --seeds 1 --vary solvers.evolutionary.population=2,3";
+    assert_eq!(place.run(vary).code, Some(2));
+    assert_eq!(place.run(&format!("{vary} --with evolutionary")).code, Some(0));
+}
+
+#[test]
+fn a_request_that_runs_out_of_time_names_the_limit() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let screen = place.run("run two.yaml --no-charts --set run.until.time=1ms").output;
+    assert!(screen.contains("`run.until.time`"), "{screen}");
+}

@@ -15,7 +15,7 @@ use huddle_problem::mobility::Leaders;
 use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::Verdict;
 use huddle_problem::plan::{Nanos, Plan, SECOND};
-use huddle_problem::wording::{self, counted};
+use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation};
 use huddle_problem::workload::refusal::{Check, Refusal};
 use huddle_problem::workload::{Demand, Rule, WHOLE, Workload};
@@ -139,7 +139,8 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     let stuck = plan.frameworks().iter().zip(&outcome.frameworks).filter_map(|(framework, found)| {
         let (name, waiting) = (&framework.name, counts(found.jobs.iter().map(|job| job.state)).waiting);
         (waiting > 0 && verdict == Verdict::Completed).then(|| {
-            format!("{waiting} jobs of {name} would wait for ever: it has given up, after at least a day without the hosts to start one.")
+            let waiting = counted(waiting, "job");
+            format!("{waiting} of {name} would wait for ever: it has given up, after at least a day without the hosts to start one.")
         })
     });
     let is_late =
@@ -154,12 +155,6 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         )
     });
     let unheard = (verdict == Verdict::Completed).then(|| unheard(plan, outcome)).flatten();
-    let limit = plan.run.until.time;
-    let is_time_up = verdict == Verdict::Exhausted && outcome.ended_at >= limit;
-    let time_up = is_time_up.then(|| {
-        let limit = wording::milliseconds(milliseconds(limit));
-        format!("The run stopped at its limit of {limit}. Raise `run.until.time` to see the rest.")
-    });
     let has_unused_priorities =
         ControlPlane::is_meant(&plan.bidding.parameters) && workload(plan).has_priorities();
     let no_preemption = has_unused_priorities.then(|| {
@@ -167,13 +162,12 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     });
     let outbid = (outcome.awards.outbid > 0).then(|| {
         format!(
-            "{} still had bids in the last attempt, but the room was gone before the award. Jobs that arrive together choose \
-             the same nodes. If other nodes have room, more `attempts` or `credits: random` can help.",
+            "{} still had bids in the last attempt, but the room was gone before the award. If other nodes have room, \
+             more `attempts` can help.",
             counted(outcome.awards.outbid, "refused job")
         )
     });
     chain!(
-        time_up,
         cut_short,
         kept,
         late,

@@ -21,7 +21,7 @@ pub enum Ending {
 }
 
 impl Ending {
-    /// Says so if the limit of messages has ended the run, or if a limit has left a long `backlog`. For jobs, the summary adds a notice
+    /// Says so if the limit of messages has ended the run, or if a limit has left a long `backlog`. The summary adds a notice
     /// about the time limit.
     pub fn notices(self, traffic: &Traffic, backlog: Nanos, plan: &Plan) -> impl Iterator<Item = String> {
         let (limit, is_cut_short) = (plan.run.until.messages, self == Self::Limit);
