@@ -420,3 +420,13 @@ fn a_request_that_runs_out_of_time_names_the_limit() {
     let screen = place.run("run two.yaml --no-charts --set run.until.time=1ms").output;
     assert!(screen.contains("`run.until.time`"), "{screen}");
 }
+
+#[test]
+fn the_limit_of_messages_holds_for_the_first_election() {
+    let scenario = "{version: 1, name: it, container: {generate: {topology: random_geometric, nodes: 30, radius: 0.4, connected: true}},
+        entities: {car: {type: car, count: 2, walk: {speed: [5, 15], time: 10s}}}, clusters: {hops: 2, scale: 3000}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    assert_eq!(place.run("run it.yaml --no-charts").code, Some(0));
+    let refused = place.run("run it.yaml --no-charts --set run.until.messages=50");
+    assert!(refused.code == Some(2) && refused.error.contains("`run.until.messages`"), "{refused:?}");
+}

@@ -20,7 +20,7 @@ use huddle_agent::obey::{Listener, relay};
 use huddle_agent::{AnyStrategy, Timing};
 use huddle_problem::mobility::{Leaders, Mobility, MobilityOutcome, Term};
 use huddle_problem::order::Order;
-use huddle_problem::plan::{Distribution, Limits, Nanos, Plan, RuntimeKind, Start, Work};
+use huddle_problem::plan::{Distribution, Nanos, Plan, RuntimeKind, Start, Work};
 
 use crate::Control;
 use crate::faults::{FaultTimeline, timing};
@@ -32,7 +32,7 @@ pub use entries::enter;
 /// Lets the entities of a plan go their ways.
 ///
 /// # Errors
-/// Fails if the plan's faults are impossible.
+/// Fails if the plan's faults are impossible, or the first election takes more messages than the plan allows.
 pub fn run(plan: &Plan, mobility: &Mobility, seed: u64, control: &Control) -> io::Result<MobilityOutcome> {
     let ends = mobility.ends();
     let schedule = FaultTimeline::new(plan, seed)?;
@@ -113,7 +113,7 @@ fn election_plan(plan: &Plan, ends: Nanos) -> Plan {
     let mut plan = Plan { work: Work::Election, ..plan.clone() };
     plan.bidding.start = Start::All(Distribution::Constant(0));
     plan.run.runtime = RuntimeKind::Virtual;
-    plan.run.until = Limits { time: ends, messages: u64::MAX };
+    plan.run.until.time = ends;
     plan
 }
 

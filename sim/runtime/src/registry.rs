@@ -201,7 +201,7 @@ impl Registry {
             let jobs = Jobs { workload: workload.into(), frameworks: Arc::clone(frameworks), mobility: None };
             let plan = Plan { work: Work::Jobs(jobs), ..plan.clone() };
             let mut found = self.run(&plan, seed, observer, control)?;
-            if mobility.is_cut {
+            if mobility.is_cut || found.partial {
                 found.verdict = Verdict::Exhausted;
             }
             found.ended_at = found.ended_at.max(mobility.ends());

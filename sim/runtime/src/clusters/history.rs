@@ -11,6 +11,7 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::order::Order;
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::wording::counted;
 
 use crate::faults::FaultTimeline;
 use crate::{Control, virtual_time};
@@ -54,7 +55,7 @@ impl History {
     }
 
     /// Whom the nodes elect. The first election is over before entities set out, however long it takes. It is held among the nodes and links that
-    /// work at time 0, and loses no message.
+    /// work at time 0, and loses no message. It fails if it reaches the plan's limit of messages.
     pub fn elected(
         (plan, seed): (&Plan, u64),
         preference: &Preference,
@@ -66,6 +67,13 @@ impl History {
             let (election, mut log) = (AnyStrategy::new(election), Log::default());
             let outcome =
                 virtual_time::run_event_by_event(&election, plan, seed, Some(&mut log), control, |_| {})?;
+            if outcome.delivered >= plan.run.until.messages {
+                let messages = counted(outcome.delivered, "message");
+                let message = format!(
+                    "the first election had not ended after {messages}; raise `run.until.messages`, or lower `clusters.hops`"
+                );
+                return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+            }
             history.messages += outcome.messages;
             history.bytes += outcome.bytes;
             io::Result::Ok(log.0)
@@ -91,9 +99,12 @@ impl History {
             at_start[node.index()] = leader.filter(|_| !schedule.is_down(node, 0));
         }
         let leaders = container.nodes().filter(|node| at_start[node.index()] == Some(*node));
+        // Nodes may watch each other for as long as entities move.
+        let mut later = plan.clone();
+        later.run.until.messages = u64::MAX;
         let changes = match beat.spans.is_empty() {
             true => Vec::new(),
-            false => run(Election::new(container, preference).after(leaders, is_open, beat), plan)?,
+            false => run(Election::new(container, preference).after(leaders, is_open, beat), &later)?,
         };
         Ok(Self { at_start, changes, ..history })
     }
