@@ -46,6 +46,9 @@ pub const SAMPLE_STEPS: u64 = 2_000_000;
 /// The same for the sample at the end of a run, for each component.
 const FINAL_STEPS: u64 = 20_000_000;
 
+/// So many decisions may take all steps of a sample before samples become rarer. Together they take some seconds.
+const MOST_COSTLY: u32 = 100;
+
 /// If more nodes are judged, only some are watched.
 const MOST_WATCHED: usize = 16_384;
 
@@ -121,6 +124,8 @@ pub struct Tracker {
     /// Whether a watched node went down since the last sample.
     lost_views: bool,
     decisions: FxHashMap<u64, Arc<Decision>>,
+    /// How many decisions took all steps of a sample.
+    costly: u32,
     holders: Holders,
     samples: Samples,
     last_view_change: Nanos,
@@ -159,6 +164,7 @@ impl Tracker {
             changed_unwatched: Vec::new(),
             lost_views: false,
             decisions: FxHashMap::default(),
+            costly: 0,
             holders: Holders::new(&instance.request),
             last_view_change: 0,
             view_changes: 0,
@@ -294,14 +300,14 @@ impl Tracker {
         Ok(())
     }
 
-    /// Decides the views of changed nodes until `steps` search steps are spent. Nodes that need more keep their old view
-    /// until the next sample. The interval then doubles, so that expensive decisions do not dominate a run.
+    /// Decides the views of changed nodes until `steps` search steps are spent. Nodes whose state is still undecided keep their old view
+    /// until the next sample. The interval then doubles, as it does after many costly decisions, so that they do not dominate a run.
     fn look(&mut self, steps: u64, decide: Decide<'_>) -> io::Result<()> {
         let state =
             |node: ContainerId| ChangedState { node, fingerprint: self.nodes[node.index()].fingerprint };
         let states: Vec<_> =
             self.changed.drain(..).chain(self.changed_unwatched.drain(..)).map(state).collect();
-        let mut spent = 0;
+        let (mut spent, costly_before) = (0, self.costly);
         for (position, &ChangedState { node, fingerprint }) in states.iter().enumerate() {
             if !self.decisions.contains_key(&fingerprint) {
                 if spent > steps {
@@ -313,6 +319,7 @@ impl Tracker {
                 }
                 let decision = decide(&states[position..])?;
                 spent += decision.steps;
+                self.costly += u32::from(decision.steps >= SAMPLE_STEPS);
                 self.decisions.insert(fingerprint, Arc::new(decision));
             }
             let (decision, tracked) =
@@ -323,7 +330,7 @@ impl Tracker {
                 self.view_changes += 1;
             }
         }
-        if spent >= steps {
+        if self.has_changes() || self.costly > costly_before.max(MOST_COSTLY) {
             self.samples.interval = (self.samples.interval * 2).max(GRID);
         }
         Ok(())
