@@ -80,7 +80,7 @@ pub struct AuctionId {
     pub job: u32,
     /// The node that holds it.
     pub by: ContainerId,
-    /// Tells the auctions of that node apart. It may include [`Self::BY_LOT`].
+    /// Tells the auctions of that node apart. Its highest bit is [`Self::BY_LOT`].
     pub number: u32,
 }
 
@@ -269,11 +269,7 @@ impl Reliability {
 
     /// Within this time a packet reaches a node on a way, and its answer returns. Searches take long, as they are costly.
     fn within(&self, way: Option<&Route>) -> Nanos {
-        way.map_or(self.lease / 16, |way| self.within_hops(way.len()))
-    }
-
-    fn within_hops(&self, hops: usize) -> Nanos {
-        self.round_trip.saturating_mul(hops as u64 + 1)
+        way.map_or(self.lease / 16, |way| self.round_trip.saturating_mul(way.len() as u64 + 1))
     }
 }
 
@@ -488,7 +484,7 @@ impl ContractNet {
                 ),
                 parameter(
                     ATTEMPTS,
-                    "how often a job is announced before it is refused, if others take the room that was offered; after as many refusals, bids are drawn by lot",
+                    "how often a job is announced before it is refused, if others take the room that was offered; in the later attempts, bids are drawn by lot",
                     ParameterKind::Integer(1, 1_000),
                     8,
                 ),
@@ -733,6 +729,11 @@ impl ContractNet {
     /// Whether a job may have to wait for room: a new one, or one that has lost its node or was evicted.
     fn has_waiting_jobs(&self) -> bool {
         self.has_outages() || self.workload.when_full == WhenFull::Wait || self.last_eviction > 0
+    }
+
+    /// Whether a job that has never had a place is refused if it finds none.
+    fn refuses_when_full(&self, job: u32) -> bool {
+        self.workload.when_full == WhenFull::Refuse && !self.is_host(job)
     }
 
     /// Whether a job is the host of a framework. Its entry holds it until the framework gives it back. If the entry is lost, so is the framework, and

@@ -80,7 +80,7 @@ pub enum Purpose {
     Learning,
     /// Which of equally good nodes gets a job.
     Ties,
-    /// The bids that count for a job that was often too late.
+    /// The bids that count when many nodes have turned a job down.
     Lot,
 }
 

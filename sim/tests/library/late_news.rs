@@ -522,3 +522,32 @@ bidding: {strategy: {contract_net: {reach: all}}}
 ";
     assert_count(text, 2, |jobs| jobs.running, 200);
 }
+
+#[test]
+fn jobs_that_may_wait_get_the_nodes_that_they_prefer_although_they_arrive_together() {
+    let text = "container: {pools: {fast: {count: 20, ssd: true, cpu: 2}, slow: {count: 20, ssd: false, cpu: 2}}, generate: {topology: random_regular, degree: 4}}
+resources: {cpu: {}}
+workload:
+  jobs: {web: {demand: {cpu: 1}, where: [{eq: {attribute: ssd, value: true, enforce: soft, weight: 1000}}]}}
+  until: {jobs: 40}
+  when_full: wait
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    let outcome = run(text, 0).1;
+    let nodes = outcome.jobs.iter().map(|job| job.places[0].node);
+    assert_eq!(nodes.collect::<std::collections::BTreeSet<_>>().len(), 20);
+}
+
+#[test]
+fn copies_of_packets_do_not_fill_slow_links() {
+    let text = "container: {generate: {topology: ring, nodes: 12}, attributes: {cpu: {constant: 4}}}
+resources: {cpu: {}}
+credits: spread
+workload: {jobs: {db: {demand: {cpu: 1}, at_most_once: true}}, arrivals: {rate: 1}, lifetime: 60s, until: {jobs: 30}}
+network: {latency: 20ms, loss: 0.1, bandwidth: 1kB/s}
+events: [{at: 100s, link_down: [n0, n1], lasts: 1ms}]
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    let stops: usize = (0..3).map(|seed| run(text, seed).1.interrupted.len()).sum();
+    assert!(stops < 10, "{stops}");
+}

@@ -1,7 +1,7 @@
 //! Messages between nodes that are not neighbours. They go the way on which a bid came, and their answers go back.
 //!
-//! Only the sender repeats a packet. So the chance that it gets through falls exponentially with the hops. Where it would get too small, each node
-//! on the way sends several copies, and the next one passes on the first that arrives.
+//! Only the sender repeats a packet. So the chance that it gets through falls exponentially with the hops. On a long way, each node
+//! therefore sends several copies, and the next one passes on the first that arrives.
 
 use huddle_problem::event::MessageKind;
 use huddle_problem::model::ContainerId;
@@ -12,7 +12,7 @@ use smallvec::SmallVec;
 
 use super::claim_log::Claim;
 use super::worker::Worker;
-use super::{Message, Reliability, Step};
+use super::{Message, Step};
 
 /// The way to a node: at each node on it, the position of the next one among its neighbours. The first step is last.
 pub type Route = SmallVec<[u16; 6]>;
@@ -20,21 +20,17 @@ pub type Route = SmallVec<[u16; 6]>;
 /// What all copies of a message have in common: the node that made them, and a number.
 pub type Serial = (ContainerId, u32);
 
-/// The chance that all tries of a packet fail within an eighth of a lease. After that time, its sender believes that the way is broken.
-const ALL_TRIES_FAIL: f64 = 1e-3;
-
 /// The most copies of a packet that go over one link. With more, a link that loses nearly all would carry little else.
 const MOST_COPIES: usize = 8;
 
-impl Reliability {
-    /// How many copies must cross a link that loses this share of all messages, on a way of so many hops.
-    fn copies(&self, loss: f64, hops: usize) -> usize {
-        let tries = (self.lease / 8 / self.within_hops(hops)).max(1);
-        let try_works = 1.0 - libm::pow(ALL_TRIES_FAIL, 1.0 / tries as f64);
-        // The answer crosses as many links.
-        let link_fails = 1.0 - libm::pow(try_works, 0.5 / hops as f64);
-        ((libm::log(link_fails) / libm::log(loss)).ceil() as usize).clamp(1, MOST_COPIES)
-    }
+/// How many copies should cross a link that loses this share of all messages, on a way of so many hops. It is the number with which an answer
+/// costs the fewest messages, if all links are like this one.
+fn copies(loss: f64, hops: usize) -> usize {
+    let cost = |copies: usize| {
+        let gets_there_and_back = libm::pow(1.0 - libm::pow(loss, copies as f64), 2.0 * hops as f64);
+        copies as f64 / gets_there_and_back
+    };
+    (1..=MOST_COPIES).min_by(|one, other| cost(*one).total_cmp(&cost(*other))).unwrap_or(1)
 }
 
 /// What one node tells another about a job.
@@ -226,7 +222,7 @@ impl Step<'_> {
         }
     }
 
-    /// Sends a search to all neighbours but the one that it came from. They share the copies, since each may know a way.
+    /// Sends a search to all neighbours but the one that it came from. They share the copies, since the node may lie behind any of them.
     fn spread(&mut self, to: ContainerId, serial: Serial, packet: Box<Packet>) {
         let (from, hops) = (packet.back.last().copied(), packet.back.len() + 1);
         let neighbours = self.net.container(0).neighbours(self.node.id).len();
@@ -237,10 +233,10 @@ impl Step<'_> {
         }
     }
 
-    /// How many copies of a packet a neighbour must get, on a way of so many hops.
+    /// How many copies of a packet a neighbour must get, on a way of so many hops. A link that is busy has no time for more than one.
     fn copies(&self, neighbour: u16, hops: usize) -> usize {
-        let lossy = self.net.reliability.filter(Reliability::has_losses);
-        lossy.map_or(1, |reliability| reliability.copies(self.world.loss(neighbour), hops))
+        let loss = self.world.loss(neighbour);
+        if loss > 0.0 && self.world.busy_until(neighbour) <= self.now { copies(loss, hops) } else { 1 }
     }
 
     fn send_copies(&mut self, neighbour: u16, copies: usize, message: &Message) {
@@ -252,7 +248,7 @@ impl Step<'_> {
         (self.node.id, self.node.last_serial)
     }
 
-    /// Whether this is the first message with its number that arrives here.
+    /// Whether this is the first message with this serial that arrives here.
     pub(super) fn is_new(&mut self, serial: Serial) -> bool {
         self.node.seen.insert(self.now, self.net.lease, serial, ())
     }

@@ -19,11 +19,11 @@ use smallvec::SmallVec;
 use super::packet::{Content, Reserve, Route};
 use super::{Alarm, ContractNet, JobEvent, Node, Step, Tasks};
 
-/// How many priorities, and numbers of jobs, a bid tells apart for which jobs must leave.
+/// The ranges of priorities and of numbers of jobs in [`ContractNet::last_resort`].
 const PRIORITIES: i64 = 1 << 32;
 const JOBS: i64 = 1 << 8;
 
-/// No such bid is higher.
+/// The highest bid of a node that other jobs would have to leave.
 pub(super) const BEST_LAST_RESORT: Credits =
     Credits::from_micros(8 * PRIORITIES * JOBS - Credits::LIMIT.micros());
 

@@ -172,7 +172,7 @@ impl<'a> Relaxation<'a> {
         )
     }
 
-    /// The optimum of a floating-point program; `None` if it has none, or the time is up.
+    /// The optimum of a floating-point program; `None` if there is no optimum, or the time is up.
     fn solve(&self, mut problem: Problem) -> Option<Solution> {
         self.meter.time_left().into_iter().for_each(|time| problem.set_time_limit(time));
         problem.solve().ok()?.into_solution().ok()

@@ -6,9 +6,9 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
+use huddle_problem::workload::Room;
 use huddle_problem::workload::affinity::Ties;
 use huddle_problem::workload::placement::{Candidate, best};
-use huddle_problem::workload::{Room, WhenFull};
 use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
 
@@ -131,9 +131,10 @@ impl Step<'_> {
             return;
         }
         let Some(holding) = self.node.held.get_mut(&job) else { return };
-        // Jobs that arrive together all want the best nodes, and only a few get them in each round.
-        let by_lot = if holding.attempts >= self.net.attempts { AuctionId::BY_LOT } else { 0 };
-        let number = self.node.next_auction | by_lot;
+        // Jobs that arrive together all want the best nodes, and only a few get them in each round. Any node is better than being refused.
+        let is_urgent =
+            holding.is_new && self.net.refuses_when_full(job) && holding.attempts >= self.net.attempts;
+        let number = self.node.next_auction | if is_urgent { AuctionId::BY_LOT } else { 0 };
         holding.turn(State::Collects(number), now);
         holding.announced += 1;
         holding.announced_at = now;
@@ -381,7 +382,7 @@ impl Step<'_> {
             return self.offer(job, workers);
         }
         if holding.announced >= net.attempts {
-            if holding.is_new && net.workload.when_full == WhenFull::Refuse && !net.is_host(job) {
+            if holding.is_new && net.refuses_when_full(job) {
                 self.world.tell(job, JobEvent::Outbid);
             }
             return self.has_no_room(job, true);
@@ -402,7 +403,7 @@ impl Step<'_> {
         let may_change =
             may_change || now < net.last_eviction || self.is_watched() || self.expects_end_in_group(job);
         let Some(holding) = self.node.held.get_mut(&job) else { return };
-        if net.is_host(job) || holding.is_new && net.workload.when_full == WhenFull::Refuse {
+        if net.is_host(job) || holding.is_new && net.refuses_when_full(job) {
             // It does not count as over: beyond a cut, it may have found a place.
             self.node.held.remove(&job);
             self.node.list += 1;

@@ -78,7 +78,7 @@ fn decide_component(
     best.unwrap_or_default().into_vec()
 }
 
-/// A choice without a search, for when that has found little or nothing. Bundle after bundle, each item takes its best bid that goes with those
+/// A choice that needs no search, in case the budget runs out. Bundle after bundle, each item takes its best bid that goes with those
 /// before it. A bundle whose items share a value tries each value.
 fn greedy(problem: &Problem, by_item: &[Vec<Bid>], component: &[usize]) -> Vec<Bid> {
     let mut chosen = Vec::new();
