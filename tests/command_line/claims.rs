@@ -410,7 +410,7 @@ fn a_comparison_says_if_exhaustive_did_not_search_and_can_vary_the_settings_of_a
     let screen = place.run("compare it.yaml --no-charts --seeds 1 --with exhaustive").output;
     assert!(screen.contains("did not search") && screen.contains("more than 10^19"), "{screen}");
     let vary = "compare it.yaml --no-charts --seeds 1 --vary solvers.evolutionary.population=2,3";
-    assert_eq!(place.run(vary).code, Some(2));
+    assert_eq!(place.run(&format!("{vary} --with greedy")).code, Some(2));
     assert_eq!(place.run(&format!("{vary} --with evolutionary")).code, Some(0));
 }
 

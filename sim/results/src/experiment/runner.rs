@@ -171,6 +171,13 @@ impl<'a> Runner<'a> {
             let hint = "leave out `run.seed`, and say with `seeds` how many seeds to run";
             return Err(self.refusal("run.seed", message, hint));
         }
+        if study.seed.is_some() && study.factors.iter().any(|it| it.field == "run.seed") {
+            return Err(self.refusal(
+                "run.seed",
+                "varies, but --seed would replace its values",
+                "leave out --seed",
+            ));
+        }
         self.refuse_copies()?;
         let position = |key: &String| METRICS.iter().position(|metric| metric.path(key).is_some());
         self.study.metrics = metrics.into_iter().unique().sorted_by_key(position).collect();

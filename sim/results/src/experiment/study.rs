@@ -149,7 +149,10 @@ impl Study {
             } else if drawn.map(String::as_str).any(is_within) {
                 return refuse(format!("`{field}` varies, but it is also drawn anew for each problem"));
             }
-            if UNREAD.iter().any(|unread| is_within(unread)) || is_within("solvers") && contenders.is_none() {
+            let mut names = contenders.and_then(|it| it.levels.listed()).into_iter().flatten();
+            let is_used =
+                names.any(|name| field.split('.').nth(1).is_none_or(|solver| name.contains(solver)));
+            if UNREAD.iter().any(|unread| is_within(unread)) || is_within("solvers") && !is_used {
                 return refuse(format!(
                     "`{field}` changes nothing in an experiment, so every value would give the same runs; `seeds` is the number of runs \
                      of each combination"
