@@ -155,6 +155,8 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         )
     });
     let unheard = (verdict == Verdict::Completed).then(|| unheard(plan, outcome)).flatten();
+    let is_time_up = verdict == Verdict::Exhausted && outcome.ended_at >= plan.run.until.time;
+    let time_up = is_time_up.then(|| huddle_runtime::time_is_up(plan));
     let has_unused_priorities =
         ControlPlane::is_meant(&plan.bidding.parameters) && workload(plan).has_priorities();
     let no_preemption = has_unused_priorities.then(|| {
@@ -168,6 +170,7 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         )
     });
     chain!(
+        time_up,
         cut_short,
         kept,
         late,

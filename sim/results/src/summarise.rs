@@ -8,7 +8,6 @@ use huddle_agent::strategy::QRouting;
 use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Violation};
 use huddle_problem::outcome::{ComponentOutcome, Cycle, Outcome, Placed, RequestOutcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
-use huddle_problem::wording;
 use huddle_record::*;
 use huddle_runtime::faults::Step;
 use huddle_scenario::out_of_range;
@@ -46,13 +45,6 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
             (PlacedSummary::Jobs(Box::new(section)), properties, notices)
         }
     };
-    let until = &plan.run.until;
-    let is_time_up =
-        outcome.verdict == Verdict::Exhausted && !outcome.partial && outcome.delivered < until.messages;
-    let time_up = is_time_up.then(|| {
-        let limit = wording::milliseconds(milliseconds(until.time));
-        format!("The run stopped at its limit of {limit}. Raise `run.until.time` to see the rest.")
-    });
     let mut summary = Summary {
         verdict: outcome.verdict.name().to_owned(),
         partial: outcome.partial,
@@ -63,7 +55,7 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
         bytes: outcome.bytes,
         ended_at_ms: milliseconds(outcome.ended_at),
         properties,
-        notices: chain!(&plan.notices, &outcome.notices, &time_up, &notices).unique().cloned().collect(),
+        notices: chain!(&plan.notices, &outcome.notices, &notices).unique().cloned().collect(),
         measured,
         ..planned(plan, seed, outcome.ended_at)
     };

@@ -21,14 +21,15 @@ pub enum Ending {
 }
 
 impl Ending {
-    /// Says so if the limit of messages has ended the run, or if a limit has left a long `backlog`. The summary adds a notice
-    /// about the time limit.
+    /// Says which limit has ended the run, and if it has left a long `backlog`. Jobs may all be done at the time limit, so their summary says
+    /// if it counts.
     pub fn notices(self, traffic: &Traffic, backlog: Nanos, plan: &Plan) -> impl Iterator<Item = String> {
-        let (limit, is_cut_short) = (plan.run.until.messages, self == Self::Limit);
-        let limit = (is_cut_short && traffic.delivered >= limit).then(|| {
-            let limit = counted(limit, "message");
-            format!("The run stopped at its limit of {limit}. Raise `run.until.messages` to see the rest.")
-        });
+        let (most, is_cut_short) = (plan.run.until.messages, self == Self::Limit);
+        let limit = match traffic.delivered >= most {
+            true => Some(stopped_at(&counted(most, "message"), "messages")),
+            false => plan.jobs().is_none().then(|| time_is_up(plan)),
+        };
+        let limit = limit.filter(|_| is_cut_short);
         let overload = (is_cut_short && backlog > SECOND && backlog > slow_hop(plan)).then(|| {
             let backlog = milliseconds(backlog as f64 / MILLISECOND as f64);
             format!(
@@ -37,6 +38,15 @@ impl Ending {
         });
         limit.into_iter().chain(overload)
     }
+}
+
+/// Says that a run has reached its time limit.
+pub fn time_is_up(plan: &Plan) -> String {
+    stopped_at(&milliseconds(plan.run.until.time as f64 / MILLISECOND as f64), "time")
+}
+
+fn stopped_at(limit: &str, key: &str) -> String {
+    format!("The run stopped at its limit of {limit}. Raise `run.until.{key}` to see the rest.")
 }
 
 /// The memory of all agents together, and their longest queue.

@@ -38,6 +38,7 @@ pub mod virtual_time;
 
 pub use checkpoints::Checkpoints;
 pub use control::{Control, Progress, Watcher};
+pub use ending::time_is_up;
 pub use failure::AgentFailure;
 pub use peers::{Peers, Saved, Threads};
 pub use registry::Registry;
