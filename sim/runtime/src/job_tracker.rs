@@ -52,6 +52,8 @@ struct Faults {
     crashes: FxHashMap<ContainerId, Nanos>,
     /// The moments at which a node returns, and stops again at once.
     relapses: FxHashSet<(ContainerId, Nanos)>,
+    /// The jobs whose entry is down when they arrive. No node will ever hear of them.
+    unheard: FxHashSet<usize>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -102,7 +104,14 @@ impl JobTracker {
         let relapses = returns
             .map(|it| (it.node, it.at))
             .filter(|(node, at)| schedule.is_down(*node, at.saturating_add(1)));
+        // In the very moment in which a node stops or returns, it may still take a job.
+        let is_unheard = |Job { entry, arrives, .. }: Job| {
+            [arrives.saturating_sub(1), arrives.saturating_add(1)]
+                .iter()
+                .all(|at| schedule.is_down(entry, *at))
+        };
         self.faults = Some(Faults {
+            unheard: (0..self.jobs.len()).filter(|job| is_unheard(self.jobs[*job].job)).collect(),
             relapses: relapses.collect(),
             turns: turns.collect(),
             problems: schedule.problems().to_vec(),
@@ -291,6 +300,9 @@ impl JobTracker {
                 self.turn();
             } else {
                 self.arrived(next);
+                if self.faults.as_ref().is_some_and(|faults| faults.unheard.contains(&next)) {
+                    self.refused(next, JobState::EntryDown);
+                }
             }
             self.sample();
         }

@@ -551,3 +551,19 @@ bidding: {strategy: {contract_net: {reach: all}}}
     let stops: usize = (0..3).map(|seed| run(text, seed).1.interrupted.len()).sum();
     assert!(stops < 10, "{stops}");
 }
+
+#[test]
+fn a_job_whose_entry_is_down_never_waits() {
+    let text = "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: {constant: 100}}}
+resources: {cpu: {}}
+workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, until: {jobs: 30}}
+events: [{at: 1500ms, crash: n0, lasts: 20s}]
+bidding: {strategy: STRATEGY}
+";
+    for strategy in ["contract_net", "{central: {at: n1}}"] {
+        let (summary, outcome) = run(&text.replace("STRATEGY", strategy), 0);
+        assert!(summary.jobs().counts.refused > 3 && summary.jobs().unplaced.is_empty(), "{strategy}");
+        let late = outcome.course.iter().filter(|load| load.at > 25_000_000_000);
+        assert!(late.map(|load| load.waiting).max() <= Some(2), "{strategy}");
+    }
+}

@@ -289,11 +289,13 @@ impl JobsOutcome {
     /// How many auctions are recorded.
     pub const AUCTIONS: usize = 5;
 
-    /// Why a job did not run; `None` if it did, or if that is not known.
+    /// Why a job did not run; `None` if it did, if its entry was down, or if that is not known.
     pub fn refusal(&self, job: usize) -> Option<&Refusal> {
         let record = &self.jobs[job];
-        let has_no_place =
-            matches!(record.state, JobState::Waiting | JobState::Lost) || record.state.is_refused();
+        let has_no_place = matches!(
+            record.state,
+            JobState::Waiting | JobState::Lost | JobState::NoRoom | JobState::TooLarge
+        );
         self.refusals.get(record.job.kind as usize)?.as_ref().filter(|_| has_no_place)
     }
 
