@@ -249,3 +249,17 @@ fn a_node_that_grows_is_never_more_than_full() {
     let mut tab = browser.open(&Run::of(scenario, "").page());
     assert_eq!(numbers(&mut tab)[0].0, "100 %");
 }
+
+#[test]
+fn after_a_partition_no_job_runs_again_before_it_has_lost_its_node() {
+    let Some(browser) = Browser::start() else { return };
+    let scenario = "{version: 1, name: cut, resources: {cpu: {}}, bidding: {strategy: contract_net},
+        container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: {constant: 4}, zone: {cycle: [a, b]}}},
+        workload: {order: listed, jobs: {web: {replicas: 6, demand: {cpu: 1}}}}, credits: spread,
+        events: [{at: 10s, partition: {zone: b}, lasts: 40s}]}";
+    let run = Run::of(scenario, "");
+    let mut tab = browser.open(&run.page());
+    let rows = tab.rows("#happened details");
+    assert_eq!(Some(rows.len() as u64), run.summary()["disturbed"]["interrupted"].as_u64());
+    assert!(!rows.is_empty() && rows.iter().all(|row| row[3] == "at once"), "{rows:?}");
+}

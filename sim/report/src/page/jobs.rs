@@ -49,11 +49,10 @@ impl<'r> Data<'r> {
         let fullest = |resource: usize| {
             jobs.course
                 .iter()
-                .rev()
-                .take_while(|load| load.at_ms >= last_hit_ms)
+                .filter(|load| load.at_ms >= last_hit_ms)
                 .max_by(|one, other| one.allocated[resource].total_cmp(&other.allocated[resource]))
         };
-        // A run is best seen at the end if jobs run on or wait. Otherwise it is when nodes are fullest, but not before jobs lost their nodes.
+        // A run is best seen at the end if jobs run on or wait. Otherwise it is the last moment at which nodes are fullest, but not before jobs lost their nodes.
         let shown_ms = match (&jobs.mobility, scarcest.and_then(fullest)) {
             (Some(moved), _) if !summary.has_jobs() => moved.map.at_ms,
             (_, Some(load)) if summary.counts.running + summary.counts.waiting == 0 => load.at_ms,

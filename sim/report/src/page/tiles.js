@@ -16,12 +16,15 @@ const MAP = { resource: RUN.scarcest, by: null, laid: null, key: "" };
 
 /** What each job held where, by time. */
 const STAYS = JOBS.flatMap(([kind, , , , stays], job) => stays.map(([from, to, places]) => ({ job, kind, from, to: to ?? Infinity, places }))).sort((one, other) => one.from - other.from);
+/** Orders the stays of a job by their ends. Of two copies that end together, the older one counts. */
+const byEnd = ([from, to], [otherFrom, otherTo]) => (to ?? Number.MAX_VALUE) - (otherTo ?? Number.MAX_VALUE) || otherFrom - from;
 /** Every time that a job lost a node: from where, when, and where and when it ran again. `at` is infinite if it never did. */
-const MOVES = JOBS.flatMap(([, , , state, stays], job) => stays.flatMap(([, lost, places], stay) => {
-  const next = stays[stay + 1], isLost = ["lost", "waiting"].includes(RUN.states[state]);
+const MOVES = JOBS.flatMap(([, , , state, stays], job) => stays.toSorted(byEnd).flatMap(([, lost, places], stay, all) => {
+  // After a partition, a job goes on where it has run all the time.
+  const [next] = all.slice(stay + 1).sort(([one], [other]) => one - other), isLost = ["lost", "waiting"].includes(RUN.states[state]);
   if (!next && !isLost) return [];
   const part = next ? Math.max(places.findIndex(([tile], position) => next[2][position]?.[0] !== tile), 0) : 0;
-  return [{ job, lost, at: next ? next[0] : Infinity, from: places[part]?.[0], to: next?.[2][part]?.[0] }];
+  return [{ job, lost, at: next ? Math.max(next[0], lost) : Infinity, from: places[part]?.[0], to: next?.[2][part]?.[0] }];
 })).sort((one, other) => one.lost - other.lost);
 
 const kindColor = (kind) => (HAS_KINDS ? RUN.palette[kind] : RUN.palette[0]);
@@ -205,11 +208,12 @@ function paintUnits(context, { units, unitKinds, states }) {
   }
 }
 
-/** Each node is a square, filled from below by what its jobs hold. */
+/** Each node is a square, filled from below by what its jobs hold. One without the resource on show is only an outline. */
 function paintFillings(context, { used, has, states, parts }) {
   const boxes = STAGE.names.map((_, tile) => boxOf(tile)), amount = (tile) => has[tile][MAP.resource];
   context.fillStyle = COLORS.free;
   boxes.forEach((box, tile) => amount(tile) > 0 && states[tile] !== "d" && context.fillRect(...box));
+  boxes.forEach(([x, y, wide, high], tile) => amount(tile) === 0 && states[tile] !== "d" && strokeBox(context, [x + 0.5, y + 0.5, wide - 1, high - 1], COLORS.free, 1));
   const filled = new Float64Array(TILES);
   (parts ?? [used[MAP.resource]]).forEach((held, kind) => {
     context.fillStyle = kindColor(kind);
