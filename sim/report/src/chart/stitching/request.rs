@@ -41,10 +41,12 @@ pub struct Rows<'a> {
 }
 
 impl<'a> Rows<'a> {
-    /// Adds room for the request nodes; if there are too many, stitched ones are preferred.
+    /// Adds room for the request nodes; if there are too many, for the same share of those that are stitched and of those that are not.
     pub fn reserve(scene: &mut Scene, graph: &'a GraphRecord, stitches: &Stitches) -> Self {
-        let order = stitches.0.iter().copied().enumerate().sorted_by_key(|(_, holder)| holder.is_none());
-        let order: Vec<_> = order.take(MOST).collect();
+        let (stitched, others): (Vec<_>, Vec<_>) =
+            stitches.0.iter().copied().enumerate().partition(|(_, holder)| holder.is_some());
+        let share = (others.len() * MOST).div_ceil(stitches.0.len().max(MOST)).min(others.len());
+        let order: Vec<_> = stitched.into_iter().take(MOST - share).chain(others).take(MOST).collect();
         let rows = order.len().div_ceil(PER_ROW);
         let arcs = if rows == 1 && order.len() > 2 && !graph.request_edges.is_empty() { ARCS } else { 0.0 };
         let area = scene.row(if rows == 0 { 0.0 } else { arcs + rows as f64 * ROW + 40.0 });
