@@ -430,3 +430,22 @@ fn the_limit_of_messages_holds_for_the_first_election() {
     let refused = place.run("run it.yaml --no-charts --set run.until.messages=50");
     assert!(refused.code == Some(2) && refused.error.contains("`run.until.messages`"), "{refused:?}");
 }
+
+#[test]
+fn a_comparison_says_if_a_variant_only_stopped_earlier() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let screen = place.run("compare two.yaml --no-charts --seeds 2 --vary run.until.time=60s,1ms").output;
+    let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(screen.contains("in 2 of 2 runs, one of the two stopped at a limit"), "{screen}");
+}
+
+#[test]
+fn the_screen_lists_the_events_that_stopped_most_jobs() {
+    let harmless: String = (1..9).map(|at| format!("{{at: {at}s, crash: idle, lasts: 1ms}}, ")).collect();
+    let scenario = format!(
+        "{{version: 1, name: it, container: {{nodes: {{busy: {{cpu: 1}}, idle: {{cpu: 0}}}}}}, resources: {{cpu: {{}}}}, bidding: {{strategy: central}},
+        workload: {{order: listed, jobs: {{web: {{demand: {{cpu: 1}}}}}}}}, events: [{harmless}{{at: 9s, crash: busy, lasts: 1s}}]}}"
+    );
+    let screen = Place::with(&[("it.yaml", &scenario)]).run("run it.yaml --no-charts").output;
+    assert!(screen.contains("busy crashes"), "{screen}");
+}

@@ -1,5 +1,7 @@
 //! What became of jobs, frameworks and entities, on the screen of a run.
 
+use std::cmp::Reverse;
+
 use huddle_sim::record::frameworks::FrameworkSummary;
 use huddle_sim::record::jobs::{DisturbanceSummary, JobsSummary, Unplaced};
 use huddle_sim::record::mobility::MobilitySummary;
@@ -12,7 +14,7 @@ use crate::wording::{at_most, count, counted, decimal, figure, milliseconds, onl
 /// The most kinds without a place on the screen.
 const MOST_KINDS: usize = 6;
 
-/// The most events on the screen.
+/// The most events on the screen: those that stopped most jobs.
 const MOST_EVENTS: usize = 6;
 
 /// The most reasons why jobs found no other node, for each event.
@@ -102,7 +104,8 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
         return Vec::new();
     };
     let mut rows = Vec::new();
-    for event in disturbed.events.iter().take(MOST_EVENTS) {
+    let worst = disturbed.events.iter().enumerate().sorted_by_key(|(_, event)| Reverse(event.interrupted));
+    for (_, event) in worst.take(MOST_EVENTS).sorted_by_key(|(position, _)| *position) {
         rows.push(format!(
             "{}  {}: {}",
             milliseconds(event.at_ms),

@@ -8,6 +8,7 @@
 //! other, except for how often they are valid. A sentence states what a test has shown, or that there is no difference.
 
 use huddle_problem::metric::{self, Metric, Unit};
+use huddle_problem::outcome::Verdict;
 use huddle_problem::wording::{count, counted, decimal, list};
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -17,9 +18,12 @@ use super::results::{StudySummary, by_unit, do_seeds_matter};
 use super::statistics::{Difference, Estimate, Spread, Test, hedges, holm};
 use super::{CONTENDER, Design, Run, Study};
 
+/// What runs spend. One that stops early spends less.
+const SPENT: [&str; 2] = ["messages", "bytes"];
+
 /// Whether a metric is only compared because runs spend it whether their result is valid or not. To spend less on invalid results is no merit.
 fn is_only_spent(key: &str, valid_pairs: Option<u64>) -> bool {
-    valid_pairs == Some(0) && ["messages", "bytes"].contains(&key)
+    valid_pairs == Some(0) && SPENT.contains(&key)
 }
 
 /// What a value of a field changes.
@@ -35,6 +39,8 @@ pub struct Contrast {
     pub pairs: u64,
     /// Number of pairs in which both stitchings are valid; `null` for jobs.
     pub valid_pairs: Option<u64>,
+    /// Number of pairs in which just one of the two runs stopped at a limit.
+    pub cut_pairs: u64,
     /// Each metric that at least one pair has.
     pub metrics: IndexMap<String, MetricContrast>,
 }
@@ -112,7 +118,17 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
         Some((key.clone(), difference(study, metric, &found.collect_vec(), is_sample)?))
     });
     let [field, from, to] = names.map(String::clone);
-    Contrast { field, from, to, pairs: pairs.len() as u64, valid_pairs, metrics: metrics.collect() }
+    let is_cut = |run: &Run| run.verdict == Verdict::Exhausted.name();
+    let cut_pairs = pairs.iter().filter(|(one, other)| is_cut(one) != is_cut(other)).count() as u64;
+    Contrast {
+        field,
+        from,
+        to,
+        pairs: pairs.len() as u64,
+        valid_pairs,
+        cut_pairs,
+        metrics: metrics.collect(),
+    }
 }
 
 /// The number of the first run of a pair, and the values of both runs.
@@ -211,7 +227,10 @@ impl Contrast {
         let valid =
             self.valid_pairs.filter(|valid| *valid < self.pairs).map(|valid| of_runs(valid, self.pairs));
         let valid = valid.map(|runs| format!("; compared in the {runs} in which both are valid"));
-        format!("{to} instead of {from}: {shown}{}", valid.unwrap_or_default())
+        let cut = (self.cut_pairs > 0).then(|| of_runs(self.cut_pairs, self.pairs));
+        let cut =
+            cut.map(|runs| format!("; in {runs}, one of the two stopped at a limit before it was done"));
+        format!("{to} instead of {from}: {shown}{}{}", valid.unwrap_or_default(), cut.unwrap_or_default())
     }
 }
 
@@ -257,7 +276,8 @@ impl StudySummary {
                 .enumerate()
                 .map(move |(rank, (key, found))| (rank, key, found, contrast));
             metrics.filter(|(_, key, found, contrast)| {
-                is_asked(key) && found.is_certain() && !is_only_spent(key, contrast.valid_pairs)
+                let is_cut = contrast.cut_pairs > 0 && SPENT.contains(&key.as_str());
+                is_asked(key) && found.is_certain() && !is_only_spent(key, contrast.valid_pairs) && !is_cut
             })
         });
         // The largest difference in the first metric.
