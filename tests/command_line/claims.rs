@@ -449,3 +449,27 @@ fn the_screen_lists_the_events_that_stopped_most_jobs() {
     let screen = Place::with(&[("it.yaml", &scenario)]).run("run it.yaml --no-charts").output;
     assert!(screen.contains("busy crashes"), "{screen}");
 }
+
+/// `x` goes to `B`, and then to `A` when `B` has fewer cores.
+const CHANGING: &str = "{version: 1, name: it, container: {nodes: {A: {type: host, cores: 2}, B: {type: host, cores: 9}}, edges: [[A, B]]},
+    request: {nodes: {x: {type: job}}}, mapping: {job: host}, conditions: [{gte: {node: x, attribute: cores, value: 1}}],
+    events: [{at: 1s, attributes: {node: B, values: {cores: 0}}}MORE]}";
+
+fn summary_of_changing(more: &str, options: &str) -> serde_json::Value {
+    let place = Place::with(&[("it.yaml", &CHANGING.replace("MORE", more))]);
+    let ended = place.run(&format!("run it.yaml --no-charts --format json {options}"));
+    serde_json::from_str(&ended.output).unwrap_or_else(|_| panic!("{ended:?}"))
+}
+
+#[test]
+fn a_request_is_not_judged_by_changes_after_its_time_limit() {
+    let summary = summary_of_changing("", "--set run.until.time=500ms");
+    assert_eq!((&summary["stitching"]["x"], &summary["valid"]), (&"B".into(), &true.into()));
+    assert_eq!(summary["verdict"], "exhausted");
+}
+
+#[test]
+fn flips_count_before_the_last_request_node_is_added() {
+    let summary = summary_of_changing(", {at: 3s, request: {nodes: {x: {type: job}, z: {type: job}}}}", "");
+    assert!(summary["flips"].as_u64() > Some(0), "{summary}");
+}

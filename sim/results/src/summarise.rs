@@ -106,7 +106,9 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> Re
     let (instance, links) = (&*outcome.problem, outcome.problem.container.link_pairs());
     let headline = outcome.headline_component().map(|part| part.stitching.clone());
     let stitching = headline.unwrap_or_else(|| Stitching::empty(instance.request.len()));
-    let violations = violations(instance, &stitching);
+    let mut violations = violations(instance, &stitching);
+    // A run that was cut short may not have come to the crash.
+    violations.extend(outcome.quiescent_at.iter().flat_map(|_| on_lost_nodes(instance, &stitching)));
     let is_needed = |request: &RequestId| {
         plan.bidding.strategy != QRouting::NAME || QRouting::needs(instance, &plan.bidding, *request)
     };
@@ -222,6 +224,18 @@ fn parts(instance: &Instance, parts: &[ComponentOutcome]) -> Vec<ComponentSummar
         agreement: part.agreement,
     };
     order.take(RequestSummary::MOST_PARTS).map(summary).collect()
+}
+
+/// The stitches to nodes that are down for good. Only a strategy that names holders without their bids makes any.
+fn on_lost_nodes(instance: &Instance, stitching: &Stitching) -> Vec<ViolationSummary> {
+    let Instance { container, request, .. } = instance;
+    let lost = stitching.stitches().filter(|(_, node)| container.component_of(*node).is_none());
+    let violation = |(stitched, node)| ViolationSummary {
+        condition: "availability".to_owned(),
+        nodes: vec![request.name(stitched).to_owned()],
+        message: format!("{} is down", container.name(node)),
+    };
+    lost.map(violation).collect()
 }
 
 /// What the user should know about the result of a request.

@@ -21,8 +21,8 @@ pub enum Ending {
 }
 
 impl Ending {
-    /// Says which limit has ended the run, and if it has left a long `backlog`. Jobs may all be done at the time limit, so their summary says
-    /// if it counts.
+    /// Says which limit has ended the run, and whether a long `backlog` is left. For jobs, the summary tells of the time limit, since they
+    /// may all be done by then.
     pub fn notices(self, traffic: &Traffic, backlog: Nanos, plan: &Plan) -> impl Iterator<Item = String> {
         let (most, is_cut_short) = (plan.run.until.messages, self == Self::Limit);
         let limit = match traffic.delivered >= most {

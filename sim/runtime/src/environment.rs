@@ -63,7 +63,8 @@ impl Environment {
     pub fn tracker(&self) -> Tracker {
         let mut tracker = match &self.faults {
             None => Tracker::new(&self.plan.instance, Judged::all(self.container())),
-            Some(faults) => Tracker::new(faults.final_problem(), faults.judged().clone()),
+            Some(faults) => Tracker::new(faults.final_problem(), faults.judged().clone())
+                .starting_with(&self.plan.instance.request),
         };
         for node in self.container().nodes().filter(|node| self.is_absent(*node)) {
             tracker.enter(0, node, ViewChange::Gone);

@@ -21,7 +21,7 @@ use std::io;
 use std::sync::Arc;
 
 use huddle_agent::Decision;
-use huddle_problem::model::{ContainerId, Credits, Instance, Stitching};
+use huddle_problem::model::{ContainerId, Credits, Instance, Request, Stitching};
 use huddle_problem::outcome::{ComponentOutcome, Outcome, Placed, RequestOutcome, Sample, Verdict};
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::mix;
@@ -46,7 +46,7 @@ pub const SAMPLE_STEPS: u64 = 2_000_000;
 /// The same for the sample at the end of a run, for each component.
 const FINAL_STEPS: u64 = 20_000_000;
 
-/// So many decisions may take all steps of a sample before samples become rarer. Together they take some seconds.
+/// This many decisions may take all steps of a sample before samples become rarer. Together they take some seconds.
 const MOST_COSTLY: u32 = 100;
 
 /// If more nodes are judged, only some are watched.
@@ -165,10 +165,16 @@ impl Tracker {
             lost_views: false,
             decisions: FxHashMap::default(),
             costly: 0,
-            holders: Holders::new(&instance.request),
+            holders: Holders::new(&instance.request, &instance.request),
             last_view_change: 0,
             view_changes: 0,
         }
+    }
+
+    /// The same for a run that begins with another request.
+    #[must_use]
+    pub fn starting_with(self, first: &Request) -> Self {
+        Self { holders: Holders::new(first, &self.instance.request), ..self }
     }
 
     /// Records a change.

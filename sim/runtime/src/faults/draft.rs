@@ -318,7 +318,11 @@ impl<'a> Draft<'a> {
             );
         }
         timeline.problems.iter_mut().skip(1).for_each(|problem| Arc::make_mut(problem).find_places());
-        let mut left = Arc::clone(&timeline.problems[timeline.problems.len() - 1]);
+        // No node hears of a change after the time limit, so a request is not judged by it.
+        let mut left = Arc::clone(match plan.run.until.time {
+            limit if limit < timeline.last && matches!(plan.work, Work::Request) => timeline.problem(limit),
+            _ => &timeline.problems[timeline.problems.len() - 1],
+        });
         if judged.components() != container.components() {
             let problem = Arc::make_mut(&mut left);
             problem.container = std::mem::take(&mut problem.container).reduced_to(judged.components());

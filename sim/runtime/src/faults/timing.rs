@@ -59,7 +59,7 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
     let loss = plan.network.impairment.worst_loss();
     let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEVER);
     let retry_most = (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MOST_BACKOFF));
-    // Nobody sees the queue of a busy neighbour. If what is sent again in vain took all of its time, the queue would grow for ever.
+    // Nobody sees the queue of a busy neighbour. It would grow for ever if the neighbour spent all its time on needless repeats.
     let processed = retry / 2 / processing(plan).max(1);
     let detector = plan.faults.detector;
     // A probe may have to wait behind a long message.

@@ -15,20 +15,26 @@ pub struct Holders {
     pub flips: Vec<u64>,
     /// Whether a request node is removed before the end of the run.
     leaves: Vec<bool>,
-    /// Whether such a node has had a holder, so that a full placement does not wait for it.
-    is_done: Vec<bool>,
-    /// Whether flips are counted: all request nodes that are not done have had a holder at the same time.
+    /// Whether a request node is added after the start of the run.
+    comes: Vec<bool>,
+    /// Whether a request node has had a holder.
+    was_held: Vec<bool>,
+    /// Whether flips are counted: all request nodes have had a holder at the same time, except for those that come or have left.
     pub are_counted: bool,
 }
 
 impl Holders {
-    /// `request` is that at the end of the run.
-    pub fn new(request: &Request) -> Self {
-        let requests = request.len();
-        let (named, mut leaves) = (vec![FxHashMap::default(); requests], vec![true; requests]);
-        request.requested().for_each(|stays| leaves[stays.index()] = false);
-        let (present, is_done) = (vec![None; requests], vec![false; requests]);
-        Self { named, present, flips: vec![0; requests], leaves, is_done, are_counted: false }
+    /// For a run with these requests at its start and at its end.
+    pub fn new(first: &Request, last: &Request) -> Self {
+        let requests = last.len();
+        let [comes, leaves] = [first, last].map(|request| {
+            let mut is_absent = vec![true; requests];
+            request.requested().for_each(|there| is_absent[there.index()] = false);
+            is_absent
+        });
+        let (named, present) = (vec![FxHashMap::default(); requests], vec![None; requests]);
+        let was_held = vec![false; requests];
+        Self { named, present, flips: vec![0; requests], leaves, comes, was_held, are_counted: false }
     }
 
     /// Updates the counts when the view of a node changes. A node that is down has none.
@@ -53,16 +59,14 @@ impl Holders {
 
     /// Updates the holders: the container nodes that most views name; ties go to the lowest node. Each change counts as a flip.
     pub fn settle(&mut self) {
-        for ((named, holder), flips) in self.named.iter().zip(&mut self.present).zip(&mut self.flips) {
+        let mut is_full = true;
+        for (request, named) in self.named.iter().enumerate() {
             let most =
                 named.iter().max_by_key(|(node, count)| (**count, Reverse(**node))).map(|(node, _)| *node);
-            *flips += u64::from(self.are_counted && most != *holder);
-            *holder = most;
-        }
-        let mut is_full = true;
-        for ((holder, leaves), is_done) in self.present.iter().zip(&self.leaves).zip(&mut self.is_done) {
-            *is_done |= *leaves && holder.is_some();
-            is_full &= *is_done || holder.is_some();
+            let was_held = self.was_held[request];
+            self.flips[request] += u64::from(self.are_counted && was_held && most != self.present[request]);
+            (self.present[request], self.was_held[request]) = (most, was_held || most.is_some());
+            is_full &= most.is_some() || self.comes[request] || self.leaves[request] && was_held;
         }
         self.are_counted |= is_full;
     }
