@@ -73,7 +73,7 @@ Clusters:
 Exit codes of a check:
   0 proven; 1 a counterexample, or no result because there are too many
   states. With --random, a search that finds no counterexample also ends
-  with 0, although it proves nothing";
+  with 0, although it proves nothing. If there are cycles, it ends with 1";
 
 /// With fewer states, most of the memory of a check is the program itself.
 const MEASURED_STATES_MIN: u64 = 10_000;

@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use huddle_agent::{AnyStrategy, Insight};
 use huddle_problem::plan::Plan;
+use huddle_problem::wording::counted;
 use rand_chacha::ChaCha8Rng;
 use smallvec::SmallVec;
 
@@ -17,7 +18,7 @@ use super::endings::{Ending, Endings, Views};
 use super::faults::{FaultCount, Faults};
 use super::graph::{Graph, Reached, StateId};
 use super::local::Local;
-use super::pool::{Action, Bursts, LocalId, Move, Pool, Silent};
+use super::pool::{Action, Bursts, LocalId, MOST_SILENT, Move, Pool, Silent};
 use super::run::{Run, all_happen};
 use super::sampling::{Sampled, sample};
 use super::search::{Model, search};
@@ -296,11 +297,15 @@ impl Model for Convergence<'_> {
     fn conclude(&mut self, graph: &Graph<State>, is_last: bool, checked: &mut Checked) -> bool {
         checked.explored.local_states = self.pool.locals.len() as u64;
         let Explored { expanded, whole, .. } = checked.explored;
-        if !self.pool.is_described {
-            let name = &self.rules.plan.bidding.strategy;
-            let notice =
-                format!("`{name}` cannot describe its states here, so only random schedules are tried");
-            checked.notices.push(notice);
+        if !self.pool.is_described || self.pool.is_too_large {
+            let why = match self.pool.is_described {
+                true => format!(
+                    "one node can reach more than {} without a message",
+                    counted(MOST_SILENT as u64, "state")
+                ),
+                false => format!("`{}` cannot describe its states here", self.rules.plan.bidding.strategy),
+            };
+            checked.notices.push(format!("{why}, so only random schedules are tried"));
             checked.explored = Explored::default();
             return true;
         }

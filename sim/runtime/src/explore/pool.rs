@@ -34,6 +34,9 @@ use super::key::{Key, Signature, key};
 use super::local::{Local, Packed};
 use crate::schedule::{Step, StepKind};
 
+/// The most states that one node may reach without sending anything. A node that counts the ticks of a timer reaches ever more.
+pub const MOST_SILENT: usize = 100_000;
+
 /// Position of a local state in the pool.
 pub type LocalId = u32;
 
@@ -117,6 +120,8 @@ pub struct Pool<'a> {
     pub agents: Agents<'a>,
     /// Whether the strategy could describe every state so far.
     pub is_described: bool,
+    /// Whether a node could do so much without sending anything that its bursts are incomplete.
+    pub is_too_large: bool,
     bare: IndexSet<Packed, FxBuildHasher>,
     /// By bare node.
     memories: Vec<Memory>,
@@ -140,6 +145,7 @@ impl<'a> Pool<'a> {
         Self {
             agents,
             is_described: true,
+            is_too_large: false,
             bare,
             memories,
             locals,
@@ -329,6 +335,10 @@ impl<'a> Pool<'a> {
         // Breadth first, so that the shortest way to each outcome comes first.
         let mut open = VecDeque::from([(from, Silent::default())]);
         while let Some((id, silent)) = open.pop_front() {
+            self.is_too_large |= seen.len() > MOST_SILENT;
+            if self.is_too_large {
+                break;
+            }
             let moves = self.moves(id, rules.budget().losses - spent.losses);
             if moves.stops {
                 let agent = self.local(id).agent;
