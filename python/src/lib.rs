@@ -172,7 +172,12 @@ fn registration(
         let (raised, prototype) = (Arc::clone(&raised), Arc::clone(&prototype));
         registry.register(spec.clone(), move |instance, bidding| {
             Python::attach(|py| {
-                PythonStrategy::new(py, instance, prototype(py, &bidding.parameters), raised.clone())
+                PythonStrategy::new(
+                    py,
+                    (instance, bidding),
+                    prototype(py, &bidding.parameters),
+                    raised.clone(),
+                )
             })
         });
     })

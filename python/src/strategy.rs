@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use huddle_sim::agent::{Decision, Description, Footprint, Input, Insight, Strategy, Timer, World};
 use huddle_sim::event::EventKind;
 use huddle_sim::model::{ContainerId, Credits, Instance, RequestId, Stitching};
-use huddle_sim::plan::{Nanos, SECOND};
+use huddle_sim::plan::{Bidding, Nanos, SECOND};
 use pyo3::exceptions::{PyTypeError, PyValueError};
 use pyo3::intern;
 use pyo3::prelude::*;
@@ -35,6 +35,8 @@ pub struct PythonStrategy {
     raised: Raised,
     /// Whether any node has looked at the time.
     has_read_clock: AtomicBool,
+    /// Whether the scenario has settings that only built-in strategies read.
+    has_unused_settings: bool,
 }
 
 /// The names of nodes as Python knows them.
@@ -87,11 +89,11 @@ impl PythonStrategy {
     /// Makes the strategy for a problem from the object that every node gets a copy of.
     pub fn new(
         py: Python<'_>,
-        instance: &Arc<Instance>,
+        (instance, bidding): (&Arc<Instance>, &Bidding),
         prototype: PyResult<Py<PyAny>>,
         raised: Raised,
     ) -> Self {
-        let Instance { container, request, .. } = &**instance;
+        let (Instance { container, request, .. }, default) = (&**instance, Bidding::default());
         Self {
             instance: Arc::clone(instance),
             prototype,
@@ -99,6 +101,8 @@ impl PythonStrategy {
             requests: Names::new(py, request.ids().map(|wanted| request.name(wanted))),
             raised,
             has_read_clock: AtomicBool::new(false),
+            has_unused_settings: (bidding.auction, bidding.gossip_interval)
+                != (default.auction, default.gossip_interval),
         }
     }
 
@@ -303,6 +307,11 @@ impl Insight for PythonStrategy {
             Some((end, _)) => format!("{}...", &told[..end]),
             None => told,
         }
+    }
+
+    fn notices(&self) -> Vec<String> {
+        let unused = "`bidding.auction` and `bidding.gossip_interval` do not reach a class of your own; give it arguments with other names.";
+        Vec::from_iter(self.has_unused_settings.then(|| unused.to_owned()))
     }
 
     fn can_fail(&self) -> bool {

@@ -193,7 +193,7 @@ def test_a_range_of_seeds_runs_on_the_same_random_container():
     city = huddle.Scenario.load(ROOT / "scenarios" / "edge-city.yaml")
     compared = huddle.compare(["coalition"], city, seeds=range(43, 44))
     swept = huddle.sweep(city, {"network.loss": [0]}, seeds=range(43, 44))
-    expected = [city.run(seed=43).summary["messages"]]
+    expected = [city.run(seed=43).metrics["messages"]]
     assert compared.runs["messages"].to_pylist() == swept.runs["messages"].to_pylist() == expected
 
 

@@ -498,3 +498,32 @@ except KeyboardInterrupt:
     raise SystemExit(1 if is_stuck else 7)
 """
     assert subprocess.run([sys.executable, "-c", program], cwd=ROOT, timeout=60, check=False).returncode == 7
+
+
+class Neighbourly(huddle.Node):
+    """Gives everything to the node C, whether it is there or not."""
+
+    def start(self):
+        pass
+
+    def receive(self, sender, message):
+        pass
+
+    def holders(self):
+        return {"web": "C"}
+
+
+def three_hosts(**sections):
+    nodes = {name: {"type": "host"} for name in "ABC"}
+    container = {"nodes": nodes, "edges": [["A", "B"], ["B", "C"]]}
+    return huddle.Scenario(container, {"web": {"type": "host"}}, **sections)
+
+
+def test_a_stitch_to_a_node_that_is_down_is_not_valid():
+    assert three_hosts().run(strategy=Neighbourly()).metrics["valid"]
+    assert not three_hosts(events=[{"at": "1s", "crash": "C"}]).run(strategy=Neighbourly()).metrics["valid"]
+
+
+def test_a_run_says_that_a_class_does_not_get_the_gossip_interval():
+    run = three_hosts(bidding={"gossip_interval": "1s"}).run(strategy=Neighbourly())
+    assert "do not reach" in " ".join(run.metrics["notices"])
