@@ -259,6 +259,7 @@ fn after_a_partition_no_job_runs_again_before_it_has_lost_its_node() {
         events: [{at: 10s, partition: {zone: b}, lasts: 40s}]}";
     let run = Run::of(scenario, "");
     let mut tab = browser.open(&run.page());
+    tab.click("#happened details summary");
     let rows = tab.rows("#happened details");
     assert_eq!(Some(rows.len() as u64), run.summary()["disturbed"]["interrupted"].as_u64());
     assert!(!rows.is_empty() && rows.iter().all(|row| row[3] == "at once"), "{rows:?}");

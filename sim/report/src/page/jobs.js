@@ -381,7 +381,10 @@ const VIEWER = {
   },
   begin() {
     addChoice("by", "Group nodes by", GROUPINGS.map(([name]) => [name, name]), MAP.by, (name) => (MAP.by = name));
-    addChoice("resource", "Show use of", RESOURCES.map((name, position) => [position, name]), MAP.resource, (position) => (MAP.resource = Number(position)));
+    addChoice("resource", "Show use of", RESOURCES.map((name, position) => [position, name]), MAP.resource, (position) => {
+      MAP.resource = Number(position);
+      VIEWER.legend();
+    });
     const notes = [STAGE.each > 1 && `Each tile stands for ${STAGE.each} neighbouring nodes of ${trimmed(SUMMARY.nodes)}.`, RUN.replay.levels.length > 0 && !RUN.isLive && `With ${trimmed(SUMMARY.jobs.arrived)} jobs, the map shows how full nodes were at ${RUN.replay.levels.length} moments, without single jobs.`, isDivided() && `Each small square is one ${RESOURCES[MAP.resource]}; those of a node stand together.`];
     byId("replay-notes").textContent = notes.filter(Boolean).join(" ");
     showDisturbed();

@@ -47,12 +47,13 @@ impl<'r> Data<'r> {
         let hits = summary.disturbed.iter().flat_map(|it| &it.events).filter(|event| event.interrupted > 0);
         let last_hit_ms = hits.map(|event| event.at_ms).fold(0.0, f64::max);
         let fullest = |resource: usize| {
-            jobs.course
-                .iter()
-                .filter(|load| load.at_ms >= last_hit_ms)
-                .max_by(|one, other| one.allocated[resource].total_cmp(&other.allocated[resource]))
+            jobs.course.iter().filter(|load| load.at_ms >= last_hit_ms).max_by(|one, other| {
+                one.allocated[resource]
+                    .total_cmp(&other.allocated[resource])
+                    .then(one.waiting.total_cmp(&other.waiting))
+            })
         };
-        // A run is best seen at the end if jobs run on or wait. Otherwise it is the last moment at which nodes are fullest, but not before jobs lost their nodes.
+        // A run is best seen at the end if jobs run on or wait. Otherwise it is the last moment at which nodes are fullest and the queue is longest, but not before jobs lost their nodes.
         let shown_ms = match (&jobs.mobility, scarcest.and_then(fullest)) {
             (Some(moved), _) if !summary.has_jobs() => moved.map.at_ms,
             (_, Some(load)) if summary.counts.running + summary.counts.waiting == 0 => load.at_ms,
