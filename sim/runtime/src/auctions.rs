@@ -122,8 +122,9 @@ pub fn run(
         auctions.job_tracker().pass_time(last_arrival);
     } else {
         let is_gone = |job: &Job, is_forgotten| {
+            // Jobs that run from the start need no entry.
             is_forgotten && auctions.net.has_no_jobs_in_transit()
-                || schedule.as_ref().is_some_and(|it| it.is_down(job.entry, job.arrives))
+                || job.arrives > 0 && schedule.as_ref().is_some_and(|it| it.is_down(job.entry, job.arrives))
         };
         // Jobs run and wait until the time limit, however long ago the last message came.
         let is_time_up = !outcome.partial && outcome.delivered < plan.run.until.messages;

@@ -567,3 +567,15 @@ bidding: {strategy: STRATEGY}
         assert!(late.map(|load| load.waiting).min() == Some(0), "{strategy}");
     }
 }
+
+#[test]
+fn a_job_that_ran_from_the_start_is_not_lost_only_because_the_run_ends_early() {
+    let text = "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: {constant: 2}}}
+resources: {cpu: {}}
+workload: {order: listed, jobs: {web: {demand: {cpu: 1}, replicas: 3, running: [n0, n1, n2]}}}
+events: [{at: 0s, crash: n0}]
+bidding: {strategy: contract_net}
+run: {until: {time: 3s}}
+";
+    assert_count(text, 5, |jobs| jobs.lost, 0);
+}
