@@ -563,8 +563,8 @@ bidding: {strategy: STRATEGY}
     for strategy in ["contract_net", "{central: {at: n1}}"] {
         let (summary, outcome) = run(&text.replace("STRATEGY", strategy), 0);
         assert!(summary.jobs().counts.refused > 3 && summary.jobs().unplaced.is_empty(), "{strategy}");
-        let late = outcome.course.iter().filter(|load| load.arrived == 20);
-        assert!(late.map(|load| load.waiting).min() == Some(0), "{strategy}");
+        let load = outcome.course.iter().rfind(|load| load.arrived == 25).expect("jobs arrive one by one");
+        assert_eq!(load.running + load.waiting + summary.jobs().counts.refused, 25, "{strategy}");
     }
 }
 
