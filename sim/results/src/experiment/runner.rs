@@ -165,13 +165,14 @@ impl<'a> Runner<'a> {
             is_mixed |= plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience();
         }
         let has_seeds = study.runs_each() > 1 || study.design != Design::Grid;
-        if has_seeds && study.factors.iter().any(|it| it.field == "run.seed" && it.levels.len() != Some(1)) {
+        let varied_seed = study.factors.iter().find(|it| it.field == "run.seed");
+        if has_seeds && varied_seed.is_some_and(|it| it.levels.len() != Some(1)) {
             let message =
                 "varies, but each combination already runs with several seeds: some runs would count twice";
             let hint = "leave out `run.seed`, and say with `seeds` how many seeds to run";
             return Err(self.refusal("run.seed", message, hint));
         }
-        if study.seed.is_some() && study.factors.iter().any(|it| it.field == "run.seed") {
+        if study.seed.is_some() && varied_seed.is_some() {
             return Err(self.refusal(
                 "run.seed",
                 "varies, but --seed would replace its values",

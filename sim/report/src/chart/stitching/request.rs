@@ -41,12 +41,12 @@ pub struct Rows<'a> {
 }
 
 impl<'a> Rows<'a> {
-    /// Adds room for the request nodes; if there are too many, for the same share of those that are stitched and of those that are not.
+    /// Adds room for the request nodes. If there are too many, those that are not stitched get their share of it.
     pub fn reserve(scene: &mut Scene, graph: &'a GraphRecord, stitches: &Stitches) -> Self {
         let (stitched, others): (Vec<_>, Vec<_>) =
             stitches.0.iter().copied().enumerate().partition(|(_, holder)| holder.is_some());
-        let share = (others.len() * MOST).div_ceil(stitches.0.len().max(MOST)).min(others.len());
-        let order: Vec<_> = stitched.into_iter().take(MOST - share).chain(others).take(MOST).collect();
+        let others_drawn = (others.len() * MOST).div_ceil(stitches.0.len().max(MOST));
+        let order: Vec<_> = stitched.into_iter().take(MOST - others_drawn).chain(others).take(MOST).collect();
         let rows = order.len().div_ceil(PER_ROW);
         let arcs = if rows == 1 && order.len() > 2 && !graph.request_edges.is_empty() { ARCS } else { 0.0 };
         let area = scene.row(if rows == 0 { 0.0 } else { arcs + rows as f64 * ROW + 40.0 });
