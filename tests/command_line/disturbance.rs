@@ -168,9 +168,7 @@ bidding: {strategy: {central: {at: A}}}
 #[test]
 fn jobs_that_are_refused_while_their_zone_is_down_are_not_too_large_or_out_of_reach() {
     let text = ZONES.replace("{cpu: 1}}", "{cpu: 1}, where: {zone: c}}").replace("10ms}", "20s}");
-    for (strategy, lasts, said) in
-        [("central", "", "no room"), ("contract_net", ", lasts: 60s", "with room at the end of the run")]
-    {
+    for (strategy, lasts, said) in [("central", "", "no room"), ("contract_net", ", lasts: 60s", "2 down")] {
         let rest =
             format!("events: [{{at: 10s, crash: {{zone: c}}{lasts}}}]\nbidding: {{strategy: {strategy}}}\n");
         let place = Place::with(&[("zones.yaml", &(text.replace("jobs: 12", "jobs: 6") + &rest))]);

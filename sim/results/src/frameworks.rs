@@ -12,7 +12,7 @@ use huddle_record::frameworks::*;
 use indexmap::IndexMap;
 use itertools::{Itertools, izip};
 
-use crate::jobs::{counts, stays};
+use crate::jobs::counts;
 use crate::{milliseconds, percentile};
 
 const DAY: f64 = 86_400.0;
@@ -48,7 +48,7 @@ fn waits(found: &FrameworkOutcome, now: Nanos) -> Option<Waits> {
 /// The figures of hosts, as the cluster reports them: each is a job whose kind is the position of its framework.
 fn hosts(frameworks: usize, outcome: &JobsOutcome) -> Vec<HostFigures> {
     let mut all = vec![HostFigures::default(); frameworks];
-    for stay in stays(outcome) {
+    for stay in outcome.stays() {
         let hosts = &mut all[outcome.jobs[stay.job as usize].job.kind as usize];
         hosts.taken += 1;
         hosts.returned += u64::from(stay.ended < Nanos::MAX);
@@ -120,7 +120,7 @@ pub fn jobs_on_own_hosts(
     outcome: &JobsOutcome,
     patience: Nanos,
 ) -> Result<(), String> {
-    let held = stays(outcome).map(|stay| (stay.job, (stay.started, stay.ended))).into_group_map();
+    let held = outcome.stays().map(|stay| (stay.job, (stay.started, stay.ended))).into_group_map();
     let mut used: HashMap<u32, Vec<(Nanos, Nanos)>> = HashMap::new();
     for (number, (framework, found)) in frameworks.iter().zip(&outcome.frameworks).enumerate() {
         let name = &framework.name;

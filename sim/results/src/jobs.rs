@@ -29,7 +29,6 @@ use itertools::{Itertools, chain};
 use crate::{frameworks, milliseconds, mobility, percentile};
 
 pub(crate) use check::properties;
-pub use check::stays;
 pub(crate) use replay::stage;
 
 /// The workload of a plan that has one, as all plans in this module do.
@@ -130,7 +129,10 @@ pub fn counts(states: impl Iterator<Item = JobState>) -> JobCounts {
 /// What the user should know about a run of jobs.
 pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<String> {
     let cut_short = Some(outcome.searches_cut_short).filter(|jobs| *jobs > 0).map(|jobs| {
-        format!("For {jobs} jobs the search for the best nodes was too long; they run on the best that were found.")
+        format!(
+            "A job had too many placements to try them all ({}), so there may be better nodes for it.",
+            counted(jobs, "time")
+        )
     });
     let kept = outcome.mobility.as_ref().map(|outcome| outcome.jobs_kept).filter(|kept| *kept > 0);
     let kept = kept.map(|kept| {
@@ -312,7 +314,7 @@ fn write_reservations(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::
     columns.text("node", |reservation| plan.instance.container.name(reservation.node));
     columns.number("from_ms", |reservation| milliseconds(reservation.from));
     columns.number("to_ms", |reservation| reservation.to.filter(|to| *to < Nanos::MAX).map(milliseconds));
-    columns.csv_and_parquet(folder, RESERVATIONS)?.write(check::reservations(outcome).iter())
+    columns.csv_and_parquet(folder, RESERVATIONS)?.write(outcome.all_reservations().iter())
 }
 
 fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {

@@ -38,7 +38,7 @@ mod writer;
 use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
 use huddle_runtime::faults::FaultTimeline;
 
-pub use jobs::{auctions, stays};
+pub use jobs::auctions;
 pub use scope::{Scope, UnknownNode};
 pub use summarise::{begun, summarise, summarise_by};
 pub use writer::RunWriter;

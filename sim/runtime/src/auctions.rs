@@ -142,7 +142,7 @@ pub fn run(
     let stints = outcomes.iter_mut().flat_map(|framework| &mut framework.stints);
     stints.flat_map(|stint| &mut stint.hosts).for_each(|host| *host /= frameworks.numbers());
     let verdict = if is_complete { Verdict::Completed } else { Verdict::Exhausted };
-    let refusals = refusals(workload, &plan.instance, schedule.as_ref(), &found, is_complete);
+    let refusals = refusals(&plan, schedule.as_ref(), &found, is_complete);
     let busiest_link = links.busiest(&plan.instance.container);
     let found = JobsOutcome { auctions, frameworks: outcomes, refusals, busiest_link, ..found };
     Ok(Outcome { verdict, ended_at: found.ended_at, placed: Placed::Jobs(Box::new(found)), ..outcome })

@@ -41,5 +41,6 @@ pub use control::{Control, Progress, Watcher};
 pub use ending::time_is_up;
 pub use failure::AgentFailure;
 pub use peers::{Peers, Saved, Threads};
+pub use refusals::refusal_at;
 pub use registry::Registry;
 pub use traffic::Traffic;

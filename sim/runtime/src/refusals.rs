@@ -1,22 +1,29 @@
-//! Why jobs of a run that nodes reported have no place at its end.
+//! Why jobs of a run that nodes reported have no place.
 
-use std::sync::Arc;
+use std::borrow::Cow;
+use std::cmp::Reverse;
+use std::collections::HashMap;
 
-use huddle_problem::model::{ContainerId, Instance};
-use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
+use huddle_problem::model::ContainerId;
+use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
-use huddle_problem::workload::{Scorer, Workload};
+use huddle_problem::workload::{Room, Scorer};
+use itertools::Itertools;
 
 use crate::faults::{FaultTimeline, NodeStep, Step};
 
-/// For each kind with jobs that have no place, what is wrong with all nodes.
+/// For so many kinds, the nodes are looked at as they were earlier in the run. Each takes a pass over all reservations.
+const MOST_KINDS: usize = 20;
+
+/// For each kind with jobs that have no place, what is wrong with all nodes: at the end or, if they have gained room, when the last was refused.
 pub fn refusals(
-    workload: &Arc<Workload>,
-    instance: &Arc<Instance>,
+    plan: &Plan,
     schedule: Option<&FaultTimeline>,
     outcome: &JobsOutcome,
     is_complete: bool,
 ) -> Vec<Option<Refusal>> {
+    let workload = plan.workload().expect("the plan has a workload");
     let mut has_no_place = vec![false; workload.kinds.len()];
     let (mut waits, mut found_no_room) = (has_no_place.clone(), has_no_place.clone());
     for JobRecord { job, state, .. } in &outcome.jobs {
@@ -28,8 +35,8 @@ pub fn refusals(
         return Vec::new();
     }
     let at = outcome.quiet_at();
-    let before = &instance.container;
-    let instance = schedule.map_or(instance, |schedule| schedule.problem(at));
+    let before = &plan.instance.container;
+    let instance = schedule.map_or(&plan.instance, |schedule| schedule.problem(at));
     let scorer = Scorer::new(workload, instance, 0);
     let mut tallies = scorer.affinities().tallies();
     for record in outcome.jobs.iter().filter(|record| record.state == JobState::Running) {
@@ -48,6 +55,8 @@ pub fn refusals(
         || schedule.is_some_and(|schedule| schedule.steps().iter().any(returns));
     let total = |resource| workload.total(resource, before).max(workload.total(resource, nodes.container));
     let totals: Vec<u64> = (0..workload.resources.len()).map(total).collect();
+    let last_refused = if has_gained_room { last_refused(outcome) } else { HashMap::new() };
+    let reservations = if last_refused.is_empty() { Cow::default() } else { outcome.all_reservations() };
     let refusal = |(kind, has_no_place): (usize, bool)| {
         let refusal = has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
         // Nobody has looked for a place since these jobs were lost or given up, so room at the end says nothing against the search.
@@ -56,6 +65,9 @@ pub fn refusals(
             (0..workload.resources.len()).any(|it| workload.kinds[kind].total(it) > totals[it]);
         Some(if is_too_large {
             refusal.with_open_nodes("with room for a task, but all nodes together are too small")
+        } else if let Some(at) = last_refused.get(&kind).filter(|_| !waits[kind]) {
+            let refusal = refusal_at(plan, outcome, schedule, &reservations, kind, *at);
+            refusal.with_open_nodes("with room when the last was refused")
         } else if is_late || !is_complete {
             refusal.with_open_nodes(Refusal::ROOM_AT_THE_END)
         } else {
@@ -63,4 +75,48 @@ pub fn refusals(
         })
     };
     has_no_place.into_iter().enumerate().map(refusal).collect()
+}
+
+/// When the last job of a kind was refused, for the kinds of which most were.
+fn last_refused(outcome: &JobsOutcome) -> HashMap<usize, Nanos> {
+    let refused = outcome.jobs.iter().filter(|record| record.state == JobState::NoRoom);
+    let times = refused.filter_map(|record| Some((record.job.kind as usize, record.ended?))).into_group_map();
+    let most =
+        times.into_iter().sorted_by_key(|(kind, times)| (Reverse(times.len()), *kind)).take(MOST_KINDS);
+    most.filter_map(|(kind, times)| Some((kind, times.into_iter().max()?))).collect()
+}
+
+/// What was wrong with the nodes at a moment, for jobs of a kind. `reservations` are those of the whole run.
+///
+/// # Panics
+/// When the plan has no jobs.
+pub fn refusal_at(
+    plan: &Plan,
+    outcome: &JobsOutcome,
+    schedule: Option<&FaultTimeline>,
+    reservations: &[Reservation],
+    kind: usize,
+    at: Nanos,
+) -> Refusal {
+    let workload = plan.workload().expect("the plan has a workload");
+    let instance = schedule.map_or(&plan.instance, |schedule| schedule.problem(at));
+    let container = &instance.container;
+    let kind_of = |reservation: &Reservation| outcome.jobs[reservation.job as usize].job.kind;
+    let open = reservations.iter().filter(|it| it.from <= at && it.to.is_none_or(|to| to > at));
+    let by_node = open.clone().into_group_map_by(|reservation| reservation.node);
+    let room = |node: ContainerId| {
+        let mut room = Room::of(&workload.resources, container, node);
+        let tasks = by_node.get(&node).into_iter().flatten().flat_map(|reservation| {
+            let demands = &workload.kinds[kind_of(reservation) as usize].demands;
+            reservation.tasks.iter().map(|(task, held)| (&demands[usize::from(*task)], held))
+        });
+        room.keep(tasks);
+        room
+    };
+    let rooms = container.nodes().map(room).collect_vec();
+    let is_up = |node| schedule.is_none_or(|schedule| !schedule.is_down(node, at));
+    let nodes = Nodes { container, before: &plan.instance.container, rooms: &rooms, is_up: &is_up };
+    let scorer = Scorer::new(workload, instance, 0);
+    let tally = scorer.affinities().tally(kind, &open.map(|it| (kind_of(it), it.node)).collect_vec());
+    Refusal::new(workload, &scorer, kind, &nodes, &tally)
 }

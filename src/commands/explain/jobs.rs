@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, HashSet};
 use huddle_sim::agent::contract_net::ContractNet;
 use huddle_sim::model::ContainerId;
 use huddle_sim::plan::{Nanos, Plan, SECOND};
-use huddle_sim::results::stays;
 use huddle_sim::runtime::Control;
 use huddle_sim::workload::outcome::{JobRecord, JobsOutcome, Stay};
 use huddle_sim::workload::{Room, Rule, Scorer, Workload};
@@ -94,7 +93,7 @@ impl<'a> Moment<'a> {
                 (other.started, other.job as usize) < (moment, position) && other.ended > moment
             }
         };
-        for other in stays(outcome).filter(|other| other.job as usize != job && was_running(other)) {
+        for other in outcome.stays().filter(|other| other.job as usize != job && was_running(other)) {
             let kind = outcome.jobs[other.job as usize].job.kind;
             for (place, demand) in other.places.iter().zip(&workload.kinds[kind as usize].demands) {
                 rooms[place.node.index()].take_held(demand, &place.held);
@@ -108,7 +107,7 @@ impl<'a> Moment<'a> {
     fn reached(&self) -> Option<HashSet<ContainerId>> {
         let Self { plan, workload, record, .. } = self;
         let has_group = workload.groups()[record.job.kind as usize].is_some();
-        if plan.bidding.strategy != ContractNet::spec().name || has_group || workload.has_priorities() {
+        if plan.bidding.strategy != ContractNet::spec().name || has_group || self.evicted.is_some() {
             return None;
         }
         let reach = ContractNet::reach(&plan.bidding.parameters).into();
@@ -187,7 +186,8 @@ impl<'a> Moment<'a> {
             table.iter_mut().for_each(|row| row.truncate(2));
         }
         let nodes = counted(bids.len() as u64, "node");
-        let verb = if node.is_some() { "bid" } else { "had room" };
+        let is_known = reached.is_some() || plan.bidding.strategy != ContractNet::spec().name;
+        let verb = if node.is_some() && is_known { "bid" } else { "had room" };
         let own =
             bids.iter().find(|(node, _)| record.places.first().is_some_and(|place| place.node == *node));
         let is_outbid = node.is_some() && own.is_none_or(|(_, credits)| *credits < bids[0].1);

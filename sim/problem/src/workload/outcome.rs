@@ -1,5 +1,7 @@
 //! What became of the jobs of a run.
 
+use std::borrow::Cow;
+
 use serde::{Deserialize, Serialize};
 
 use super::placement::Place;
@@ -8,6 +10,7 @@ use super::{Demand, Held, Job, Room, Workload};
 use crate::framework::FrameworkOutcome;
 use crate::mobility::MobilityOutcome;
 use crate::model::ContainerId;
+use crate::order::Ordered;
 use crate::plan::Nanos;
 
 /// The state in which a job ended.
@@ -231,7 +234,7 @@ pub struct JobsOutcome {
     pub mean_allocated: Vec<f64>,
     /// When the run ended.
     pub ended_at: Nanos,
-    /// How many searches for a placement ended early.
+    /// How many searches for a placement ended early, and found one.
     pub searches_cut_short: u64,
     /// Reservations that jobs asked for.
     pub awards: ReservationCounts,
@@ -241,8 +244,8 @@ pub struct JobsOutcome {
     pub frameworks: Vec<FrameworkOutcome>,
     /// The auctions of up to [`JobsOutcome::AUCTIONS`] jobs, evenly over all that arrive, if nodes hold auctions.
     pub auctions: Vec<Auction>,
-    /// For each kind, why no node took its jobs; `None` if all of them ran. It is what is wrong at the end, except that `central` without `at`
-    /// says what was wrong when it refused the first one.
+    /// For each kind, why no node took its jobs; `None` if all of them ran. It is what is wrong at the end, or what was wrong when one
+    /// of them was refused.
     pub refusals: Vec<Option<Refusal>>,
     /// The link with the most traffic, if there was any.
     pub busiest_link: Option<LinkTraffic>,
@@ -288,6 +291,37 @@ impl JobsOutcome {
 
     /// How many auctions are recorded.
     pub const AUCTIONS: usize = 5;
+
+    /// What nodes gave to jobs, in the order of time: as they report it, or else where jobs ran.
+    pub fn all_reservations(&self) -> Cow<'_, [Reservation]> {
+        if !self.reservations.is_empty() {
+            return Cow::Borrowed(&self.reservations);
+        }
+        let mut all = Vec::new();
+        for Stay { job, started, ended, places, .. } in self.stays().ordered_by_key(|stay| stay.started) {
+            for (place, task) in places.into_iter().zip(0..) {
+                let tasks = vec![(task, place.held)];
+                all.push(Reservation { job, node: place.node, tasks, from: started, to: Some(ended) });
+            }
+        }
+        Cow::Owned(all)
+    }
+
+    /// Where jobs ran, and when. Those that run at the end have no end yet: [`Nanos::MAX`].
+    pub fn stays(&self) -> impl Iterator<Item = Stay> {
+        let last = self.jobs.iter().enumerate().filter_map(|(job, record)| {
+            let (started, ended) = (record.started?, record.ended.unwrap_or(Nanos::MAX));
+            Some(Stay {
+                job: job as u32,
+                started,
+                ended,
+                turns: record.turn..record.turn + 1,
+                places: record.places.clone(),
+                ..Stay::default()
+            })
+        });
+        last.chain(self.interrupted.iter().cloned())
+    }
 
     /// Why a job did not run; `None` if it did, if its entry was down, or if that is not known.
     pub fn refusal(&self, job: usize) -> Option<&Refusal> {

@@ -7,7 +7,7 @@ use huddle_record::jobs::{AuctionRecord, SaidRecord};
 use indexmap::IndexSet;
 use itertools::Itertools;
 
-use super::{stays, workload};
+use super::workload;
 use crate::milliseconds;
 
 /// The auctions that were traced, for the page of the run.
@@ -17,7 +17,7 @@ use crate::milliseconds;
 pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
     let record = |auction: &Auction| {
         let job = outcome.jobs.get(auction.job as usize)?.job;
-        let first = stays(outcome).filter(|stay| stay.job == auction.job).min_by_key(|stay| stay.started);
+        let first = outcome.stays().filter(|stay| stay.job == auction.job).min_by_key(|stay| stay.started);
         let mut nodes = IndexSet::from([job.entry]);
         let mut position = |node: ContainerId| nodes.insert_full(node).0 as u32;
         let said = |Said { from, to, sent, heard, step }: &Said| SaidRecord {

@@ -35,7 +35,7 @@ type Supply = (ContainerId, usize, Option<u16>);
 /// What must hold in every run of jobs, and whether it does. Leaks can only be judged if the run is at rest.
 pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome, is_at_rest: bool) -> Vec<PropertySummary> {
     let (workload, network) = (super::workload(plan), Network::new(plan, seed));
-    let checker = Checker { plan, workload, outcome, reservations: reservations(outcome), network };
+    let checker = Checker { plan, workload, outcome, reservations: outcome.all_reservations(), network };
     let mut verdicts = vec![
         ("not_oversubscribed", checker.not_oversubscribed()),
         ("one_state", outcome.jobs.iter().enumerate().try_for_each(one_state)),
@@ -62,38 +62,7 @@ fn ms(time: Nanos) -> u64 {
     time / 1_000_000
 }
 
-/// What nodes gave to jobs, in the order of time: as they report it, or else where jobs ran.
-pub(super) fn reservations(outcome: &JobsOutcome) -> Cow<'_, [Reservation]> {
-    if !outcome.reservations.is_empty() {
-        return Cow::Borrowed(&outcome.reservations);
-    }
-    let mut all = Vec::new();
-    for Stay { job, started, ended, places, .. } in stays(outcome).sorted_by_key(|stay| stay.started) {
-        for (place, task) in places.into_iter().zip(0..) {
-            let tasks = vec![(task, place.held)];
-            all.push(Reservation { job, node: place.node, tasks, from: started, to: Some(ended) });
-        }
-    }
-    Cow::Owned(all)
-}
-
-/// Where jobs ran, and when. Those that run at the end have no end yet: [`Nanos::MAX`].
-pub fn stays(outcome: &JobsOutcome) -> impl Iterator<Item = Stay> {
-    let last = outcome.jobs.iter().enumerate().filter_map(|(job, record)| {
-        let (started, ended) = (record.started?, record.ended.unwrap_or(Nanos::MAX));
-        Some(Stay {
-            job: job as u32,
-            started,
-            ended,
-            turns: record.turn..record.turn + 1,
-            places: record.places.clone(),
-            ..Stay::default()
-        })
-    });
-    last.chain(outcome.interrupted.iter().cloned())
-}
-
-/// Whether a job of a higher priority got room on a node of a stay when that ended. `all` are the [`reservations`], in time order.
+/// Whether a job of a higher priority got room on a node of a stay when that ended. `all` are the reservations, in time order.
 fn is_overruled(workload: &Workload, outcome: &JobsOutcome, all: &[Reservation], stay: &Stay) -> bool {
     let priority = |job: u32| workload.kinds[outcome.jobs[job as usize].job.kind as usize].priority;
     let is_higher = |other: &Reservation| {
@@ -231,7 +200,7 @@ impl Checker<'_> {
             return Ok(());
         }
         let by_job = self.reservations.iter().into_group_map_by(|reservation| reservation.job);
-        let have_run = stays(self.outcome).filter(|stay| stay.ended > stay.started);
+        let have_run = self.outcome.stays().filter(|stay| stay.ended > stay.started);
         for Stay { job, started, places, .. } in have_run {
             let all = by_job.get(&job).map_or(&[][..], Vec::as_slice);
             for (task, place) in places.iter().enumerate() {
@@ -406,7 +375,7 @@ impl Checker<'_> {
         let delays = self.delays();
         let has_queues =
             self.plan.network.has_processing() || self.plan.network.impairment.least_bandwidth().is_some();
-        let all = stays(self.outcome).sorted_by_key(|stay| (stay.started, stay.turns.start)).collect_vec();
+        let all = self.outcome.stays().sorted_by_key(|stay| (stay.started, stay.turns.start)).collect_vec();
         // For each kind, the earlier stays.
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
         for (position, stay @ Stay { job, started, places, turns, .. }) in all.iter().enumerate() {

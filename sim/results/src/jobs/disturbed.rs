@@ -8,15 +8,14 @@ use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome, Reservation, Stay};
-use huddle_problem::workload::refusal::{Nodes, Refusal};
-use huddle_problem::workload::{Room, Scorer};
+use huddle_problem::workload::refusal::Refusal;
 use huddle_record::jobs::{DisturbanceSummary, Disturbed, MoveRecord, Unplaced};
 use huddle_record::table::Columns;
 use huddle_runtime::faults::{FaultTimeline, news};
+use huddle_runtime::refusal_at;
 use indexmap::IndexMap;
 use itertools::Itertools;
 
-use super::check::reservations;
 use super::{counts, workload};
 use crate::{milliseconds, percentile};
 
@@ -26,7 +25,7 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
         return None;
     }
     let schedule = FaultTimeline::new(plan, seed).ok()?;
-    let (outages, reservations) = (&outcome.interrupted, reservations(outcome));
+    let (outages, reservations) = (&outcome.interrupted, outcome.all_reservations());
     let resources = workload(plan).resources.iter().map(|resource| &*resource.name).collect_vec();
     let mut losses = news(&schedule, &plan.instance.container, &resources);
     losses.retain(|news| news.is_loss && news.at <= outcome.ended_at);
@@ -42,7 +41,7 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     let listed = events.iter().sorted_by_key(|(_, hit)| Reverse(hit.len())).take(Disturbed::MOST_EVENTS);
     let why = |kind, at: Option<Nanos>| {
         let refusal =
-            refusal(plan, outcome, &schedule, &reservations, kind, at.unwrap_or(outcome.quiet_at()));
+            refusal_at(plan, outcome, Some(&schedule), &reservations, kind, at.unwrap_or(outcome.quiet_at()));
         // The job might have found this room a moment later.
         let is_cut_short = at.is_none() && outcome.ended_at >= plan.run.until.time;
         if is_cut_short { refusal.with_open_nodes(Refusal::ROOM_AT_THE_END) } else { refusal }.to_string()
@@ -154,34 +153,4 @@ fn unplaced(
         Unplaced { kind: workload(plan).kinds[kind].name.to_string(), jobs, why }
     });
     unplaced.collect()
-}
-
-/// What was wrong with the nodes at a moment, for jobs of a kind.
-fn refusal(
-    plan: &Plan,
-    outcome: &JobsOutcome,
-    schedule: &FaultTimeline,
-    reservations: &[Reservation],
-    kind: usize,
-    at: Nanos,
-) -> Refusal {
-    let (workload, instance) = (plan.workload().expect("the plan has a workload"), schedule.problem(at));
-    let container = &instance.container;
-    let kind_of = |reservation: &Reservation| outcome.jobs[reservation.job as usize].job.kind;
-    let open = reservations.iter().filter(|it| it.from <= at && it.to.is_none_or(|to| to > at));
-    let by_node = open.clone().into_group_map_by(|reservation| reservation.node);
-    let room = |node: ContainerId| {
-        let mut room = Room::of(&workload.resources, container, node);
-        let tasks = by_node.get(&node).into_iter().flatten().flat_map(|reservation| {
-            let demands = &workload.kinds[kind_of(reservation) as usize].demands;
-            reservation.tasks.iter().map(|(task, held)| (&demands[usize::from(*task)], held))
-        });
-        room.keep(tasks);
-        room
-    };
-    let (rooms, is_up) = (container.nodes().map(room).collect_vec(), |node| !schedule.is_down(node, at));
-    let nodes = Nodes { container, before: &plan.instance.container, rooms: &rooms, is_up: &is_up };
-    let scorer = Scorer::new(workload, instance, 0);
-    let tally = scorer.affinities().tally(kind, &open.map(|it| (kind_of(it), it.node)).collect_vec());
-    Refusal::new(workload, &scorer, kind, &nodes, &tally)
 }

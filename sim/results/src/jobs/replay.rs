@@ -11,7 +11,7 @@ use huddle_runtime::faults::{FaultTimeline, Step, news};
 use itertools::Itertools;
 
 use super::disturbed::doubled;
-use super::{in_units, stays, workload};
+use super::{in_units, workload};
 use crate::fault_timeline;
 
 /// The most links that are drawn.
@@ -133,7 +133,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
         return Replay { levels: levels(&stage, outcome), stage, refused, twice, ..Replay::default() };
     }
     let mut ran: Vec<Vec<StayLine>> = vec![Vec::new(); outcome.jobs.len()];
-    for Stay { job, started, ended, places, .. } in stays(outcome) {
+    for Stay { job, started, ended, places, .. } in outcome.stays() {
         let places = places.iter().map(|place| {
             let units = place.held.iter().filter(|(resource, _)| Some(*resource as usize) == stage.divided);
             (tile(&stage, place.node), units.map(|(_, unit)| *unit).collect())
@@ -171,7 +171,7 @@ fn tile(stage: &Stage, node: ContainerId) -> u32 {
 fn levels(stage: &Stage, outcome: &JobsOutcome) -> Vec<(u64, Vec<String>)> {
     let (tiles, resources) = (stage.names.len(), stage.resources.len());
     let mut changes: Vec<(Nanos, u32, usize, f64)> = Vec::new();
-    for stay in stays(outcome) {
+    for stay in outcome.stays() {
         let demands = &stage.kinds[outcome.jobs[stay.job as usize].job.kind as usize].1;
         for (place, demand) in stay.places.iter().zip(demands) {
             for (resource, amount) in demand.iter().enumerate().filter(|(_, amount)| **amount > 0.0) {

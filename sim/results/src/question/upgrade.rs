@@ -13,7 +13,6 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, crash, worst};
-use crate::jobs::stays;
 
 /// The most nodes that are named in a reason.
 const MOST_NAMED: usize = 4;
@@ -201,7 +200,7 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
     let mut turns: Vec<(Nanos, i64, u32)> = Vec::new();
     let (_, numbers) = cluster.copies(outcome);
     let is_ready = |job: u32| !cluster.owner(kind_of(job)).not_ready.contains(&numbers[job as usize]);
-    let stays = stays(outcome).filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started);
+    let stays = outcome.stays().filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started);
     for Stay { job, started, ended, places, .. } in stays.sorted_by_key(|stay| stay.job) {
         for (position, (name, budget)) in groups[kind_of(job)].iter().enumerate().filter(|_| started < CHANGE)
         {
