@@ -3,11 +3,12 @@
 //! Runs look for the signal between their steps. A step that takes longer than [`PATIENCE`], such as that of the solver `exhaustive`, is
 //! cut short: the program then ends without it. Only results that are being saved are waited for ([`saving`]).
 //!
-//! Termination (SIGTERM) and, on Unix, a closed terminal (SIGHUP) count as Ctrl-C. The crate `ctrlc` handles both together, even if
-//! SIGHUP was ignored. So `nohup` does not protect a run from a closed terminal; `setsid` and terminal multiplexers do.
+//! On Unix, termination (SIGTERM) counts as Ctrl-C. On Linux, so does a closed terminal (SIGHUP), unless `nohup` has started the program.
 
+use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::Poll;
 use std::time::Duration;
 
 use parking_lot::{RwLock, RwLockReadGuard};
@@ -44,7 +45,38 @@ pub fn watch(flag: Arc<AtomicBool>) -> Result<(), Failure> {
         console::message(text);
         std::thread::spawn(end_long_steps);
     };
-    ctrlc::set_handler(handler).map_err(|error| Failure::System(format!("cannot handle Ctrl-C: {error}")))
+    on_signals(handler).map_err(|error| Failure::System(format!("cannot handle Ctrl-C: {error}")))
+}
+
+/// Calls a function at each signal, on a thread of its own.
+fn on_signals(handler: impl Fn() + Send + 'static) -> io::Result<()> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
+    let mut signals = runtime.block_on(async { signals() })?;
+    let wait = std::future::poll_fn(move |context| {
+        for signal in &mut signals {
+            while signal.poll_recv(context) == Poll::Ready(Some(())) {
+                handler();
+            }
+        }
+        Poll::<()>::Pending
+    });
+    std::thread::Builder::new().name("signals".to_owned()).spawn(move || runtime.block_on(wait)).map(drop)
+}
+
+#[cfg(unix)]
+fn signals() -> io::Result<Vec<tokio::signal::unix::Signal>> {
+    use tokio::signal::unix::{SignalKind, signal};
+    // The lowest bit of this mask stands for SIGHUP. Where it cannot be read, that signal is left alone.
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let ignored =
+        status.lines().find_map(|line| u128::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
+    let hangup = ignored.is_some_and(|mask| mask & 1 == 0).then(SignalKind::hangup);
+    [SignalKind::interrupt(), SignalKind::terminate()].into_iter().chain(hangup).map(signal).collect()
+}
+
+#[cfg(windows)]
+fn signals() -> io::Result<Vec<tokio::signal::windows::CtrlC>> {
+    Ok(vec![tokio::signal::windows::ctrl_c()?])
 }
 
 fn end_long_steps() {
