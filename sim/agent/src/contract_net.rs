@@ -80,13 +80,16 @@ pub struct AuctionId {
     pub job: u32,
     /// The node that holds it.
     pub by: ContainerId,
-    /// Tells the auctions of that node apart. Its highest bit is [`Self::BY_LOT`].
+    /// Tells the auctions of that node apart. Its highest bits are [`Self::BY_LOT`] and [`Self::TIES_BY_LOT`].
     pub number: u32,
 }
 
 impl AuctionId {
     /// Says that a few bids are drawn by lot, and the best of them wins. As a field of its own, it would make all messages larger.
     pub const BY_LOT: u32 = 1 << 31;
+    /// Says that a lot decides which of equal bids are kept.
+    pub const TIES_BY_LOT: u32 = 1 << 30;
+    const LOTS: u32 = Self::BY_LOT | Self::TIES_BY_LOT;
 }
 
 /// What nodes send each other. Nearly all messages are announcements and answers, so the rest is boxed to keep these small.
@@ -484,7 +487,7 @@ impl ContractNet {
                 ),
                 parameter(
                     ATTEMPTS,
-                    "how often a job is announced before it is refused, if others take the room that was offered; in the later attempts, bids are drawn by lot",
+                    "how often a job is announced before it is refused, if others take the room that was offered; in the later attempts, bids are drawn by lot; for a job that may wait, only equal ones",
                     ParameterKind::Integer(1, 1_000),
                     8,
                 ),
@@ -603,7 +606,7 @@ impl ContractNet {
             problem: 0,
             room: Room::of(&self.workload.resources, self.container(0), id),
             auctions: Auctions::new(neighbours),
-            next_auction: u32::from(incarnation) << 20 & !AuctionId::BY_LOT,
+            next_auction: u32::from(incarnation) << 20 & !AuctionId::LOTS,
             held: BTreeMap::new(),
             list: 1,
             tenancies: Table::default(),

@@ -579,3 +579,28 @@ run: {until: {time: 3s}}
 ";
     assert_count(text, 5, |jobs| jobs.lost, 0);
 }
+
+#[test]
+fn a_burst_of_jobs_that_may_wait_spreads_over_equal_nodes_without_long_pauses() {
+    let text = "container: {pools: {n: {count: 60, cpu: 8}}, generate: {topology: random_regular, degree: 4}}
+resources: {cpu: {}}
+credits: spread
+workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 400}, when_full: wait}
+network: {latency: 10ms}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    let (_, outcome) = run(text, 0);
+    let last = outcome.jobs.iter().map(|job| job.started.expect("there is room for all")).max();
+    assert!(last < Some(10_000_000_000), "{last:?}");
+}
+
+#[test]
+fn a_refusal_is_explained_by_the_nodes_of_its_time() {
+    let text = "container: {pools: {n: {count: 3, cpu: 1}}, generate: {topology: ring}}
+resources: {cpu: {}}
+workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 60s}}, arrivals: {interval: 1s}, until: {jobs: 4}}
+bidding: {strategy: contract_net}
+";
+    let (_, outcome) = run(text, 0);
+    assert_eq!(outcome.refusal(3).unwrap().to_string(), "0 of 3 nodes: 3 with too little cpu");
+}

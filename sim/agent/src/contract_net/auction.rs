@@ -21,7 +21,7 @@ use huddle_problem::random::{Purpose, draw};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::bids::{Bids, keep_best};
+use super::bids::{Bids, Lot, keep_best};
 use super::coordinator::keep_best_of_places;
 use super::neighbour::Neighbour;
 use super::{Alarm, AuctionId, Bid, Message, Node, Ring, Step, Table};
@@ -302,8 +302,10 @@ impl Step<'_> {
             let kind = self.net.job(id.job).kind as usize;
             let (shape, container) = (&self.net.shapes[kind], self.net.container(self.node.problem));
             let affinities = self.net.scorer(self.node.problem).affinities();
-            let lot = (id.number & AuctionId::BY_LOT != 0)
-                .then(|| draw(self.net.seed, Purpose::Lot, id.job.into(), id.number.into()));
+            let lot = (id.number & AuctionId::LOTS != 0).then(|| Lot {
+                seed: draw(self.net.seed, Purpose::Lot, id.job.into(), id.number.into()),
+                is_for_ties: id.number & AuctionId::TIES_BY_LOT != 0,
+            });
             match affinities.is_plain(kind) {
                 true => keep_best(&mut auction.bids, &self.net.workload.kinds[kind], shape, container, lot),
                 false => keep_best_of_places(&mut auction.bids, kind, affinities),

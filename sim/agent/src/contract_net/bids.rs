@@ -47,28 +47,36 @@ impl Bid {
     }
 }
 
+/// A draw that decides which bids are kept.
+#[derive(Clone, Copy)]
+pub(super) struct Lot {
+    pub seed: u64,
+    /// Whether it only decides between equal bids.
+    pub is_for_ties: bool,
+}
+
 /// Keeps the bids that the best placement may need. Let R be the number of items: others can take at most R − 1 nodes away, so the R best bids
 /// on an item are enough; of items that a condition relates by an attribute the R best in each of its values, and of those with `nshare` alone the R
 /// best in each of the R best values. One more is kept, for the case that a node refuses. Where the node itself counts, all are kept.
 ///
-/// With a `lot`, the seed of a draw, chance decides which bids are kept, as in K. Ousterhout et al., "Sparrow: distributed, low latency
+/// With a `lot`, chance decides which bids are kept, as in K. Ousterhout et al., "Sparrow: distributed, low latency
 /// scheduling", SOSP 2013. Those for which other jobs would have to leave still come last.
 pub(super) fn keep_best(
     bids: &mut Bids,
     kind: &Kind,
     shape: &Shape,
     container: &Container,
-    lot: Option<u64>,
+    lot: Option<Lot>,
 ) {
     let most = shape.items.len() + 1;
     bids.order_by_key(|bid| (bid.item, bid.node));
     bids.dedup_by_key(|bid| (bid.item, bid.node));
     bids.order_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node));
-    if let Some(lot) = lot {
-        let drawn = |bid: &Bid| {
-            if bid.credits > Some(BEST_LAST_RESORT) { mix(lot ^ u64::from(bid.node.0)) } else { u64::MAX }
-        };
-        bids.order_by_key(|bid| (bid.item, drawn(bid), Reverse(bid.credits), bid.node));
+    if let Some(Lot { seed, is_for_ties }) = lot {
+        bids.order_by_key(|bid| {
+            let do_credits_count = is_for_ties || bid.credits <= Some(BEST_LAST_RESORT);
+            (bid.item, do_credits_count.then_some(Reverse(bid.credits)), mix(seed ^ u64::from(bid.node.0)))
+        });
     }
     // Most jobs are a single task.
     if shape.items.len() == 1 && kind.conditions.is_empty() {

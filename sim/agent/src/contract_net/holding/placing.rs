@@ -132,9 +132,12 @@ impl Step<'_> {
         }
         let Some(holding) = self.node.held.get_mut(&job) else { return };
         // Jobs that arrive together all want the best nodes, and only a few get them in each round. Any node is better than being refused.
-        let is_urgent =
-            holding.is_new && self.net.refuses_when_full(job) && holding.attempts >= self.net.attempts;
-        let number = self.node.next_auction | if is_urgent { AuctionId::BY_LOT } else { 0 };
+        let lot = match holding.is_new && self.net.refuses_when_full(job) {
+            _ if holding.attempts < self.net.attempts => 0,
+            true => AuctionId::BY_LOT,
+            false => AuctionId::TIES_BY_LOT,
+        };
+        let number = self.node.next_auction | lot;
         holding.turn(State::Collects(number), now);
         holding.announced += 1;
         holding.announced_at = now;
