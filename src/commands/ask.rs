@@ -147,12 +147,17 @@ pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
         Format::Text if verbosity.quiet => format!("{}\n", screen::sentence(&answer)),
         Format::Text => screen::whole(&answer, changes.as_deref(), &notices),
     })?;
-    if let Some(file) = page {
+    let is_interrupted = pipeline.control.is_cancelled();
+    if let Some(file) = page.filter(|_| !is_interrupted) {
         let maps = answer.cases.iter().take(MOST_MAPS).map(|case| cluster.before_and_after(&case.variant));
         let maps = maps.collect::<io::Result<Vec<_>>>()?;
         files::write(&file, html(&answer, &maps, &screen::sure(&answer, &notices)))?;
     }
-    Ok(if answer.yes { Exit::Done } else { Exit::Unmet })
+    Ok(match answer.yes {
+        _ if is_interrupted => Exit::Interrupted,
+        true => Exit::Done,
+        false => Exit::Unmet,
+    })
 }
 
 impl Question {
@@ -204,6 +209,7 @@ impl Question {
         let ids = |nodes: Vec<usize>| nodes.into_iter().map(ContainerId::at).collect_vec();
         Ok(match self {
             Self::Pending { namespace, selector } => {
+                namespace.iter().try_for_each(|name| directory.check_namespace(name))?;
                 let selected =
                     selector.as_ref().map(|selector| directory.kinds_with(selector)).transpose()?;
                 question::pending(cluster, |kind| {

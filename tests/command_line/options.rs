@@ -497,7 +497,7 @@ fn options_of_ask() {
         try_all(command, &*KINDS, &common.chain(own.iter().copied()).collect::<Vec<_>>());
     };
     let pods = [
-        ("-f s.yaml +--namespace other", ChangesSome),
+        ("-f s.yaml +--namespace default", ChangesSome),
         ("-f s.yaml +--selector app=other", Refused),
         ("-f objects.yaml +--selector app=web", Changes),
     ];

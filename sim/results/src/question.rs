@@ -256,7 +256,10 @@ impl<'a> Cluster<'a> {
 
     /// Says so if the answer is not about the cluster as it is, since pods that wait first take the room of others.
     fn preempted_first(&self, order: u64) -> io::Result<Option<String>> {
-        if !self.workload().has_priorities() || self.jobs.len() == self.settled() {
+        if !self.workload().has_priorities()
+            || self.jobs.len() == self.settled()
+            || self.control.is_cancelled()
+        {
             return Ok(None);
         }
         let outcome = self.run(&Variant { order, ..Variant::default() })?;
@@ -288,6 +291,22 @@ impl<'a> Cluster<'a> {
         (copies, numbers)
     }
 
+    /// The jobs that lost their place after the change, and those of them that do not run again: they have no place at the end, or their Job
+    /// has lost too many pods.
+    fn displaced(&self, outcome: &JobsOutcome) -> (BTreeSet<usize>, Vec<usize>) {
+        let stays = outcome.interrupted.iter().filter(|stay| stay.ended >= CHANGE);
+        let displaced: BTreeSet<usize> = stays.map(|stay| stay.job as usize).collect();
+        let owner = |job: &usize| self.owner(outcome.jobs[*job].job.kind as usize);
+        let losses =
+            displaced.iter().map(owner).filter(|it| it.retries.is_some()).counts_by(Owner::to_string);
+        let is_gone = |job: &usize| {
+            outcome.jobs[*job].state != JobState::Running
+                || owner(job).retries.is_some_and(|retries| losses[&owner(job).to_string()] > retries)
+        };
+        let gone = displaced.iter().copied().filter(is_gone).collect();
+        (displaced, gone)
+    }
+
     /// Puts jobs into groups that belong together and have the same trouble, the largest first.
     fn groups(&self, outcome: &JobsOutcome, jobs: impl IntoIterator<Item = usize>) -> Vec<Group> {
         let kinds = self.workload().kinds.len();
@@ -297,7 +316,16 @@ impl<'a> Cluster<'a> {
         for (kind, jobs) in by_kind.into_iter().sorted() {
             // All jobs of a kind have the same trouble.
             let (owner, refusal) = (self.owner(kind), outcome.refusal(jobs[0]));
-            let why = refusal.map_or_else(String::new, ToString::to_string);
+            let why = match (refusal, owner.retries) {
+                (Some(refusal), _) => refusal.to_string(),
+                (None, Some(retries)) if outcome.jobs[jobs[0]].state == JobState::Running => {
+                    format!(
+                        "is not made again: its Job fails if it loses more than {} (backoffLimit)",
+                        counted(retries as u64, "pod")
+                    )
+                }
+                (None, _) => String::new(),
+            };
             let of_owner = (0..kinds).filter(|other| self.owner(*other).is(owner));
             let group = groups.entry((owner.to_string(), why)).or_insert_with_key(|(of, why)| Group {
                 of: of.clone(),
@@ -322,13 +350,4 @@ fn worst<T, W: Ord>(seen: &[T], wrong: impl Fn(&T) -> W) -> (u64, &T) {
 /// These nodes stop, and come back after a while if they do.
 fn crash(nodes: &[ContainerId], at: Nanos, lasts: Option<Nanos>) -> impl Iterator<Item = FaultEvent> {
     nodes.iter().map(move |node| FaultEvent { at, fault: Fault::Crash(*node), lasts })
-}
-
-/// The jobs that lost their place after the change, and those of them that run no more at the end.
-fn displaced(outcome: &JobsOutcome) -> (BTreeSet<usize>, Vec<usize>) {
-    let stays = outcome.interrupted.iter().filter(|stay| stay.ended >= CHANGE);
-    let displaced: BTreeSet<usize> = stays.map(|stay| stay.job as usize).collect();
-    let is_gone = |job: &usize| outcome.jobs[*job].state != JobState::Running;
-    let gone = displaced.iter().copied().filter(is_gone).collect();
-    (displaced, gone)
 }

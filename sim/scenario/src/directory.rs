@@ -22,6 +22,8 @@ pub struct Directory {
     pub nodes: Vec<Labels>,
     /// What the jobs of each kind belong to, by the name of the kind.
     pub owners: BTreeMap<String, Owner>,
+    /// The namespaces that are declared, or have pods or controllers.
+    pub namespaces: BTreeSet<String>,
     /// Kinds of objects that could change answers, but of which there are none.
     pub missing: Vec<String>,
     /// The resources that are known to be counted in MiB.
@@ -45,6 +47,8 @@ pub struct Owner {
     pub not_ready: Vec<usize>,
     /// The disruption budgets that cover these pods. One that covers this object and no other has the name of the object.
     pub budgets: BTreeMap<String, Budget>,
+    /// How many more pods it can lose, if it is a Job that fails with the next one.
+    pub retries: Option<usize>,
     /// Whether there are no such pods yet: the one job of this kind only says what the next one would be like.
     pub is_planned: bool,
     /// Whether these pods must spread, and count lost nodes as empty places until they are deleted.
@@ -133,6 +137,19 @@ impl Directory {
     pub fn kinds_with(&self, selector: &str) -> Result<BTreeSet<&str>, String> {
         let kinds = self.owners.iter().map(|(kind, owner)| (kind.as_str(), &owner.labels));
         selected(selector, kinds, "pod").map(BTreeSet::from_iter)
+    }
+
+    /// Checks the name of a namespace.
+    ///
+    /// # Errors
+    /// When there is none of this name.
+    pub fn check_namespace(&self, name: &str) -> Result<(), String> {
+        if name == "default" || self.namespaces.contains(name) {
+            return Ok(());
+        }
+        let (hint, empty) =
+            (advice(name, self.namespaces.iter()), "if it is empty, add `namespaces` to `kubectl get`");
+        Err(format!("nothing is in the namespace {}{hint}; {empty}", quoted(name)))
     }
 
     /// The kinds of jobs of one object, given as `deployment/checkout` or by its name alone.

@@ -122,7 +122,9 @@ fn convert(sources: &[Source], name: &str, interest: Interest) -> Result<(Adopte
     let rules = rules::of_all(&workload, &mut cluster, &objects, &mut notices);
     let text = page::write(name, sources, &cluster, &workload.kinds, &rules, &mut notices);
     let bytes = cluster.resources.into_iter().filter(|(resource, _)| cluster.in_bytes.contains(resource));
+    let used = objects.pods.keys().chain(objects.controllers.keys()).map(|[_, namespace, _]| namespace);
     let mut directory = Directory {
+        namespaces: used.chain(objects.namespaces.keys()).cloned().collect(),
         in_mebibytes: bytes.map(|(_, name)| name).collect(),
         nodes: cluster.nodes.into_iter().map(|node| node.labels).collect(),
         owners: workload.kinds.into_iter().map(|kind| (kind.name, kind.owner)).collect(),

@@ -342,3 +342,62 @@ fn rules_that_compare_revisions_tell_stateful_sets_apart() {
     };
     assert_eq!([code(1), code(2)], [Some(0), Some(1)]);
 }
+
+#[test]
+fn a_job_fails_if_it_loses_more_pods_than_it_has_retries() {
+    let lose = |spec: &str| {
+        let pod = |number| {
+            let owner = "ownerReferences: [{kind: Job, name: sum, controller: true}]";
+            made_pod(&format!("name: sum-{number}, {owner}"), 1, "nodeName: a-0", "")
+        };
+        let objects = object("batch/v1", "Job", "sum", &format!("spec: {{parallelism: 3, {spec}}}"));
+        ask_about(Cluster::with(&["a"], 2), &(objects + &[0, 1, 2].map(pod).concat()), "lose node/a-0")
+    };
+    let (text, code) = lose("backoffLimit: 2");
+    assert!(code == Some(1) && text.contains("3 of 3 pods") && text.contains("more than 2 pods"), "{text}");
+    let codes =
+        ["backoffLimit: 3", "backoffLimitPerIndex: 0", "backoffLimitPerIndex: 1"].map(|it| lose(it).1);
+    assert_eq!(codes, [Some(0), Some(1), Some(0)]);
+}
+
+#[test]
+fn pods_that_the_cluster_refuses_to_create_wait_and_shrink_says_that_it_leaves_them_out() {
+    let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
+    cluster.items[2]["spec"]["replicas"] = 3.into();
+    cluster.items[2]["status"] = serde_json::json!({"conditions": [{"type": "ReplicaFailure", "status": "True", "reason": "FailedCreate"}]});
+    let place = cluster.place();
+    assert_eq!(answer(&place, "pending"), ("2 of 3 pods wait.".to_owned(), Some(1)));
+    let ended = place.run("ask shrink -q -f cluster.json");
+    assert!(ended.output.contains("leaves out 2 waiting pods"), "{ended:?}");
+}
+
+#[test]
+fn a_mistyped_namespace_is_an_error() {
+    let place = Cluster::with(&["a"], 1).deploy("web", cores("9"), &[""]).place();
+    let ended = place.run("ask pending -n shpo -f cluster.json");
+    assert!(ended.code == Some(2) && ended.error.contains("shop"), "{ended:?}");
+}
+
+#[test]
+fn pods_of_an_older_cluster_spread_only_among_those_with_the_same_label_keys() {
+    let pod = |name: &str, revision: &str, spec: &str| {
+        let spread = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: topology.kubernetes.io/zone, \
+            whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: web}}, matchLabelKeys: [revision]}]";
+        let cores = if spec.contains("b-0") { 4 } else { 1 };
+        made_pod(
+            &format!("name: {name}, labels: {{app: web, revision: {revision}}}"),
+            cores,
+            &format!("{spread}, {spec}"),
+            "",
+        )
+    };
+    let old = [
+        pod("one", "old", "nodeName: a-0"),
+        pod("two", "old", "nodeName: a-0"),
+        pod("big", "old", "nodeName: b-0"),
+    ];
+    let code = |revision| {
+        ask_about(Cluster::with(&["a", "b"], 1), &(old.concat() + &pod("next", revision, "")), "pending").1
+    };
+    assert_eq!([code("old"), code("new")], [Some(1), Some(0)]);
+}

@@ -2,12 +2,13 @@
 
 use std::io;
 
+use huddle_problem::model::Enforce;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::refusal::{Check, Refusal};
-use huddle_problem::workload::{Demand, Room};
+use huddle_problem::workload::{Demand, Kind, Room};
 use itertools::Itertools;
 
-use super::{Answer, Case, Cluster, Group, Variant, answer, worst};
+use super::{Answer, Case, Cluster, Group, ORDERS, Variant, answer, worst};
 
 /// The most copies that are tried.
 const MOST_COPIES: u64 = 1_000_000;
@@ -17,7 +18,7 @@ const MOST_COPIES: u64 = 1_000_000;
 /// # Errors
 /// When the question was interrupted.
 pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
-    let demands = &cluster.workload().kinds[kind].demands;
+    let Kind { demands, relations, .. } = &cluster.workload().kinds[kind];
     let before = cluster.run(&Variant::default())?;
     // No more than this fit if each node is filled by itself; the next one says what is missing.
     let resources = 0..cluster.workload().resources.len();
@@ -36,7 +37,10 @@ pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
             outcome.jobs[cluster.jobs.len()..].iter().filter(|record| record.state == JobState::Running);
         Some((fit.count(), outcome.refusals[kind].clone()))
     };
-    let seen = cluster.in_orders(cluster.orders(&before), |_| variant.clone(), see)?;
+    // Where one copy goes then decides where the next may go.
+    let is_entangled = demands.len() > 1 || relations.iter().any(|it| it.enforce == Enforce::Hard);
+    let orders = if is_entangled { ORDERS } else { cluster.orders(&before) };
+    let seen = cluster.in_orders(orders, |_| variant.clone(), see)?;
     let (order, (copies, refusal)) = worst(&seen, |(fit, _)| usize::MAX - fit);
     let (of, refusal) = (cluster.owner(kind).to_string(), refusal.clone().unwrap_or_default());
     let scarce = scarce(&refusal);
@@ -66,7 +70,12 @@ pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
 /// What is wrong with most of the nodes that could take a copy otherwise.
 fn scarce(refusal: &Refusal) -> String {
     let found = refusal.obstacles.iter().find_or_first(|(obstacle, _)| obstacle.check > Check::Attributes);
-    let Some((obstacle, count)) = found else { return refusal.to_string() };
+    let Some((obstacle, count)) = found else {
+        return refusal
+            .held
+            .as_ref()
+            .map_or_else(|| refusal.to_string(), |why| format!("the next one is held back ({why})"));
+    };
     match obstacle.what.strip_prefix("with ").filter(|_| obstacle.check == Check::Room) {
         Some(too_little) => format!("there is {too_little}"),
         None => format!("no node is left: {count} {}", obstacle.what),

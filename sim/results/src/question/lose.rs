@@ -7,7 +7,7 @@ use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::JobsOutcome;
 use itertools::Itertools;
 
-use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, displaced, worst};
+use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, worst};
 
 /// Takes the nodes of one place after the other away, such as those of each zone, and sees which pods do not run again. Pods that waited
 /// before do not count. Lost nodes count as deleted; the answer also says what waits until they are.
@@ -19,7 +19,7 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
     let (mut cases, mut alike) = (Vec::new(), vec![true; ORDERS as usize]);
     let mut most_preempted = 0;
     let see = |outcome: &JobsOutcome| {
-        let (displaced, gone) = displaced(outcome);
+        let (displaced, gone) = cluster.displaced(outcome);
         let preempted = outcome.interrupted.iter().filter(|stay| stay.is_preempted && stay.ended >= CHANGE);
         Some((
             gone.len(),
@@ -77,8 +77,11 @@ const HELD: &str = "held_back";
 /// How many more pods wait while the lost nodes are not deleted. Until then, a topology spread constraint counts their places as empty ones.
 fn held_back(cluster: &Cluster, nodes: &[ContainerId], order: u64, lost: &[Group]) -> io::Result<usize> {
     let outcome = cluster.run(&Variant { keeps_nodes: true, order, ..Variant::without(nodes) })?;
-    let owners =
-        displaced(&outcome).1.into_iter().map(|job| cluster.owner(outcome.jobs[job].job.kind as usize));
+    let owners = cluster
+        .displaced(&outcome)
+        .1
+        .into_iter()
+        .map(|job| cluster.owner(outcome.jobs[job].job.kind as usize));
     let waiting = owners.filter(|owner| owner.counts_lost_nodes).map(ToString::to_string).counts();
     let lost = |of: &String| lost.iter().filter(|it| it.of == *of).map(|it| it.count as usize).sum();
     Ok(waiting.iter().map(|(of, count)| count.saturating_sub(lost(of))).sum())

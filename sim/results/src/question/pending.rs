@@ -25,7 +25,7 @@ pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io
     let (order, &(waiting, running, starts, ref groups)) = worst(&seen, |(waiting, ..)| *waiting);
     let all = waiting + running;
     let sentence = match (waiting, starts) {
-        (0, 0) if all == 0 => "No pod waits: there are none.".to_owned(),
+        (0, 0) if all == 0 => "No pod waits: none needs a node.".to_owned(),
         (0, 0) if all == 1 => "No pod waits: the only one has a node.".to_owned(),
         (0, 0) => format!("No pod waits: all {all} have a node."),
         (0, _) => {

@@ -14,13 +14,13 @@ use huddle_problem::workload::refusal::TAINT;
 use indexmap::IndexMap;
 use itertools::Itertools;
 
-use super::{Answer, Case, Cluster, Group, ORDERS, Variant, displaced};
+use super::{Answer, Case, Cluster, Group, ORDERS, Variant};
 
 /// Finds nodes that can go together. One node of each of the places in `keep` stays, if possible one without a taint. So does the
-/// control plane.
+/// control plane. If the search is interrupted, the answer has the nodes that were found until then.
 ///
 /// # Errors
-/// When the question was interrupted.
+/// When the question was interrupted before or after the search.
 pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer> {
     let before = cluster.run(&Variant::default())?;
     let keep = &keep.iter().map(|place| without_taints(cluster, place)).collect_vec();
@@ -34,11 +34,16 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let (mut gone, mut blocks) = (Vec::new(), vec![nodes.as_slice()]);
     while let Some(block) = blocks.pop() {
         let tried = [&gone, block].concat();
-        if tried.len() < all && needs.fit_without(&tried, keep) && runs_without(cluster, &tried)? {
-            gone = tried;
-        } else if block.len() > 1 {
-            let (first, second) = block.split_at(block.len().div_ceil(2));
-            blocks.extend([second, first]);
+        let may_run = tried.len() < all && needs.fit_without(&tried, keep);
+        match if may_run { runs_without(cluster, &tried) } else { Ok(false) } {
+            Ok(true) => gone = tried,
+            Ok(false) if block.len() == 1 => {}
+            Ok(false) => {
+                let (first, second) = block.split_at(block.len().div_ceil(2));
+                blocks.extend([second, first]);
+            }
+            Err(_) if cluster.control.is_cancelled() && !gone.is_empty() => break,
+            Err(error) => return Err(error),
         }
     }
     let left = all - gone.len();
@@ -55,6 +60,14 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
             format!(" At least {least} {verb} needed, so at best {more} more could go.")
         }
     };
+    if cluster.control.is_cancelled() {
+        sentence += " The search was interrupted.";
+    }
+    let waiting = before.jobs.iter().filter(|record| record.state != JobState::Running).count();
+    if waiting > 0 && !gone.is_empty() {
+        let pods = counted(waiting as u64, "waiting pod");
+        sentence += &format!(" This leaves out {pods}, which may need some of these nodes.");
+    }
     if let nodes @ 1.. = needs.stay.count_ones(..) as u64 {
         sentence += &format!(" The control plane keeps its {}.", counted(nodes, "node"));
     }
@@ -77,7 +90,7 @@ fn without_taints(cluster: &Cluster, nodes: &[ContainerId]) -> Vec<ContainerId> 
 
 /// Whether everything runs without these nodes, in whatever order pods are placed.
 fn runs_without(cluster: &Cluster, gone: &[ContainerId]) -> io::Result<bool> {
-    let all_run = |outcome: &JobsOutcome| displaced(outcome).1.is_empty().then_some(());
+    let all_run = |outcome: &JobsOutcome| cluster.displaced(outcome).1.is_empty().then_some(());
     Ok(cluster.in_orders(ORDERS, |_| Variant::without(gone), all_run)?.len() == ORDERS as usize)
 }
 

@@ -46,8 +46,12 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         pin(&mut template.spec);
         template
     });
-    for pod in pods.values_mut().filter(|pod| pod.metadata.creation_timestamp.is_none()).chain(templates) {
-        merge_keys(pod);
+    let (made, written): (Vec<_>, Vec<_>) =
+        pods.values_mut().partition(|pod| pod.metadata.creation_timestamp.is_some());
+    made.into_iter().for_each(merge_spread_keys);
+    for pod in chain(written, templates) {
+        merge_affinity_keys(pod);
+        merge_spread_keys(pod);
         if !pod.spec.is_bound() {
             set_requests(pod, objects);
             let unknown = chain(set_priority(&mut pod.spec, objects), set_runtime(&mut pod.spec, objects));
@@ -219,21 +223,26 @@ fn set_runtime(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
 }
 
 /// `matchLabelKeys` and `mismatchLabelKeys` become part of the selectors.
-fn merge_keys(Object { metadata, spec, .. }: &mut Pod) {
-    let merge = |selector: &mut Option<Selector>, keys: &[String], operator| {
-        let Some(selector) = selector else { return };
-        let expression = |key: &String| Some(Expression::new(key, operator, [metadata.labels.get(key)?]));
-        selector.match_expressions.extend(keys.iter().filter_map(expression));
-    };
+fn merge_affinity_keys(Object { metadata, spec, .. }: &mut Pod) {
     for Terms { required, preferred } in
         [&mut spec.affinity.pod_affinity, &mut spec.affinity.pod_anti_affinity]
     {
         for term in chain(required, preferred.iter_mut().map(|term| &mut term.pod_affinity_term)) {
-            merge(&mut term.label_selector, &term.match_label_keys, "In");
-            merge(&mut term.label_selector, &term.mismatch_label_keys, "NotIn");
+            merge(&mut term.label_selector, &term.match_label_keys, "In", &metadata.labels);
+            merge(&mut term.label_selector, &term.mismatch_label_keys, "NotIn", &metadata.labels);
         }
     }
+}
+
+/// The same for topology spread constraints. Before version 1.34, the cluster leaves this to the scheduler, so pods that exist need it too.
+fn merge_spread_keys(Object { metadata, spec, .. }: &mut Pod) {
     for spread in &mut spec.topology_spread_constraints {
-        merge(&mut spread.label_selector, &spread.match_label_keys, "In");
+        merge(&mut spread.label_selector, &spread.match_label_keys, "In", &metadata.labels);
     }
+}
+
+fn merge(selector: &mut Option<Selector>, keys: &[String], operator: &str, labels: &Labels) {
+    let Some(selector) = selector else { return };
+    let expression = |key: &String| Some(Expression::new(key, operator, [labels.get(key)?]));
+    selector.match_expressions.extend(keys.iter().filter_map(expression));
 }

@@ -258,7 +258,11 @@ fn replicas<'o>(
             is_planned: state == State::Next,
         };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
-        let rejected = if node.is_some() { family.no_replacement(kind) } else { pod.spec.rejected.clone() };
+        let rejected = match state {
+            State::Made if node.is_some() => family.no_replacement(kind),
+            State::Made => pod.spec.rejected.clone(),
+            State::Wanted | State::Next => pod.spec.rejected.clone().or_else(|| family.no_more()),
+        };
         reach.held = held(&pod.spec).or(rejected).or(reach.held);
         let mut requests = demand(pod);
         reach.takes.iter().for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
@@ -360,6 +364,7 @@ fn kinds_of<'o>(
                 .positions(|it| it.node.is_some() && is_not_ready(&it.pod.status.conditions))
                 .collect(),
             budgets: BTreeMap::new(),
+            retries: family.retries(kind),
             is_planned: count == 0,
             counts_lost_nodes: !counting.is_empty(),
             honours_taints: honouring

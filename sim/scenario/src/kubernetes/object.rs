@@ -151,6 +151,7 @@ objects! {
         parallelism: Option<usize>,
         completions: Option<usize>,
         backoff_limit: Option<usize>,
+        backoff_limit_per_index: Option<usize>,
         pod_failure_policy: Option<IgnoredAny>,
         pod_management_policy: String,
         suspend: bool,

@@ -22,15 +22,37 @@ impl<'o> Family<'o> {
         self.controller.map_or_else(|| self.pods[0], |controller| &controller.spec.template)
     }
 
+    /// How many more pods it can lose before it fails; `None` if there is no limit.
+    pub fn retries(&self, kind: &str) -> Option<usize> {
+        let Object { spec, status, .. } = self.controller?;
+        // Each Job of a CronJob has retries of its own. One that has no pods yet cannot lose any.
+        let jobs = self.pods.iter().map(|pod| pod.metadata.controller().map(|owner| &owner.name));
+        let is_job = kind.ends_with("Job") && jobs.unique().count() == 1;
+        let limit = match spec.backoff_limit_per_index {
+            // A policy may say that such a loss does not count.
+            _ if !is_job || spec.pod_failure_policy.is_some() => return None,
+            Some(0) => 0,
+            Some(_) => spec.backoff_limit?,
+            None => spec.backoff_limit.unwrap_or(6),
+        };
+        Some(limit.saturating_sub(status.failed))
+    }
+
     /// Why no pod would be made in place of one that is lost.
     pub fn no_replacement(&self, kind: &str) -> Option<String> {
-        let Object { spec, status, .. } = self.controller?;
-        // A policy may say that such a loss does not count.
-        let fails = kind == "Job"
-            && spec.pod_failure_policy.is_none()
-            && status.failed >= spec.backoff_limit.unwrap_or(6);
+        let fails = self.retries(kind) == Some(0);
         let no_retry = fails.then_some("is not made again: its Job has no retry left (backoffLimit)");
-        no_retry.or(spec.template.spec.rejected.as_deref()).map(str::to_owned)
+        no_retry.or(self.controller?.spec.template.spec.rejected.as_deref()).map(str::to_owned)
+    }
+
+    /// Why the pods that it lacks are not made: the cluster has refused them, as it does when a quota is used up.
+    pub fn no_more(&self) -> Option<String> {
+        let has_failed = |state: &StatusCondition| {
+            state.r#type == "ReplicaFailure" && state.status == "True" && state.reason == "FailedCreate"
+        };
+        let why =
+            "is not made: the cluster refuses to create it (ReplicaFailure; `kubectl describe` says why)";
+        self.controller?.status.conditions.iter().any(has_failed).then(|| why.to_owned())
     }
 
     /// Whether some pods may be of an earlier revision than the template. The template of a Job never changes.

@@ -58,7 +58,7 @@ impl Writer<'_, '_> {
         self.marked("apart", &nodes.iter().map(|is_near| !is_near).collect::<Vec<_>>(), None);
     }
 
-    fn notice(&mut self, sentence: &str) {
+    pub(super) fn notice(&mut self, sentence: &str) {
         let notice = format!("{}: {}: {sentence}", self.kind.place, self.kind.name);
         if self.notices.last() != Some(&notice) {
             self.notices.push(notice);

@@ -34,6 +34,10 @@ impl Writer<'_, '_> {
                 let kinds = self.kinds_where(|kind| {
                     kind.owner.namespace == owner.namespace && selects(&kind.owner.labels)
                 });
+                let mut fixed = self.workload.fixed.iter().map(|(pod, _)| &pod.metadata);
+                if fixed.any(|pod| pod.namespace() == owner.namespace && selects(&pod.labels)) {
+                    self.notice("its topology spread constraint also counts pods of a DaemonSet; here, they are left out");
+                }
                 self.spread(constraint, &kinds, &labels, false);
             }
         }
