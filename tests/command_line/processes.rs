@@ -201,6 +201,32 @@ fn a_run_that_is_killed_again_and_again_leaves_the_same_files() {
     assert!(alone.len() >= 4 && alone == killed, "the files differ");
 }
 
+/// The folder of a process that has saved its nodes, among the checkpoints of a run.
+fn saved_in(all: &Path) -> Option<PathBuf> {
+    let is_state = |file: fs::DirEntry| file.file_name().to_string_lossy().starts_with("state-");
+    let mut folders = fs::read_dir(all).ok()?.flatten().map(|entry| entry.path());
+    folders.find(|folder| fs::read_dir(folder).is_ok_and(|files| files.flatten().any(is_state)))
+}
+
+#[test]
+fn a_run_that_saves_checkpoints_cannot_be_started_twice() {
+    let (place, _) = place(0);
+    let mut first = start(&place, "run -v --no-charts --processes 2 long.yaml");
+    wait_for_run(&mut first);
+    let second = place.run("run --no-charts --processes 2 long.yaml");
+    assert!(second.code == Some(3) && second.error.contains("another huddle"), "{second:?}");
+    first.interrupt();
+    assert_eq!(first.ended().code, Some(130));
+}
+
+#[test]
+fn every_process_refuses_a_list_of_hosts_with_a_wrong_line() {
+    let (place, addresses) = place(2);
+    fs::write(place.path("hosts"), format!("{}\nnode2\n", addresses[0])).unwrap();
+    let ended = place.run("run --hosts hosts --process 0 long.yaml");
+    assert!(ended.code == Some(2) && ended.error.contains("`node2` is no address"), "{ended:?}");
+}
+
 #[test]
 fn a_run_with_elected_leaders_resumes_among_its_jobs() {
     let scenario = "version: 1
@@ -217,10 +243,9 @@ bidding: {strategy: contract_net}
     let command = "run led.yaml --no-charts --processes 1 --checkpoint 1ms";
     let (mut running, begun) = (start(&place, command), Instant::now());
     // The election takes a few turns, so a long log is that of the jobs.
-    let folder = place.path("output/led/seed0-contract_net-virtual.checkpoint/0-of-1");
-    while !(folder.join("key").exists()
-        && fs::metadata(folder.join("log")).is_ok_and(|log| log.len() > 20_000))
-    {
+    let all = place.path("output/led/seed0-contract_net-virtual.checkpoint");
+    let is_long = |folder: PathBuf| fs::metadata(folder.join("log")).is_ok_and(|log| log.len() > 20_000);
+    while !saved_in(&all).is_some_and(is_long) {
         assert!(begun.elapsed() < 4 * SECONDS, "nothing was saved");
         thread::sleep(Duration::from_millis(1));
     }
@@ -239,9 +264,8 @@ fn only_the_build_that_saved_a_run_resumes_it_and_only_from_undamaged_files() {
     // One process leaves no children that could change its files while they are copied.
     let command = format!("run {scenario} --record summary --no-charts --processes 1 --checkpoint 10ms");
     let (mut running, begun) = (start(&place, &command), Instant::now());
-    let folder = place.path("output/ten-thousand/seed1-coalition-virtual.checkpoint/0-of-1");
-    let is_state = |file: fs::DirEntry| file.file_name().to_string_lossy().starts_with("state-");
-    while !fs::read_dir(&folder).is_ok_and(|files| files.flatten().any(is_state)) {
+    let all = |output: &str| place.path(output).join("ten-thousand/seed1-coalition-virtual.checkpoint");
+    while saved_in(&all("output")).is_none() {
         assert!(begun.elapsed() < 4 * SECONDS, "nothing was saved");
         thread::sleep(Duration::from_millis(5));
     }
@@ -254,7 +278,7 @@ fn only_the_build_that_saved_a_run_resumes_it_and_only_from_undamaged_files() {
     };
     execute("cp".as_ref(), &["-R", "output", "killed"]);
     execute("cp".as_ref(), &["-R", "output", "damaged"]);
-    let log = place.path("damaged/ten-thousand/seed1-coalition-virtual.checkpoint/0-of-1/log");
+    let log = saved_in(&all("damaged")).unwrap().join("log");
     let mut bytes = fs::read(&log).unwrap();
     bytes[14] ^= 1;
     fs::write(log, bytes).unwrap();
@@ -262,7 +286,8 @@ fn only_the_build_that_saved_a_run_resumes_it_and_only_from_undamaged_files() {
     assert!(refused.code == Some(3) && refused.error.contains("log is missing or damaged"), "{refused:?}");
     execute("cp".as_ref(), &[env!("CARGO_BIN_EXE_huddle"), "rebuilt"]);
     let said = execute(&place.path("rebuilt"), &Vec::from_iter(command.split(' ')));
-    assert!(!said.contains("resumed from"), "another build may have saved its nodes differently");
+    assert!(said.contains("starts over"), "another build may have saved its nodes differently");
+    assert!(!all("output").exists());
     let resumed = place.run(&format!("{command} -o killed"));
     assert!(resumed.error.contains("resumed from"), "{resumed:?}");
 }

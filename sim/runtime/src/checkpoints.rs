@@ -22,15 +22,13 @@ use crate::peers::{Peers, gather, read, write};
 /// Writing checkpoints takes at most one part in this many of the run's time.
 const SHARE_OF_TIME: u32 = 20;
 
-/// The file with the log, the one with the recording, and the one that says what is simulated.
+/// The file with the log, and the one with the recording.
 const LOG: &str = "log";
 const EVENTS: &str = "events";
-const KEY: &str = "key";
 
 /// The checkpoints of one process.
 pub struct Checkpoints {
     folder: PathBuf,
-    key: String,
     interval: Duration,
     progress: Mutex<SavedSoFar>,
 }
@@ -46,20 +44,18 @@ struct SavedSoFar {
 }
 
 impl Checkpoints {
-    /// Resumes from the last checkpoint in a folder that all processes have, each in a folder of its own. Without one, or if the `key` was
-    /// another one, the run begins anew. A state is saved after every `interval`, or less often if that takes long.
+    /// Resumes from the last checkpoint in a folder that all processes have, each in a folder of its own. Without one, the run begins
+    /// anew. The folder must belong to this run alone. A state is saved after every `interval`, or less often if that takes long.
     ///
     /// # Errors
     /// If the folder cannot be used, or the connection to another process is lost.
-    pub fn open(folder: &Path, key: &str, interval: Duration, peers: &dyn Peers) -> io::Result<Self> {
-        let own = match fs::read_to_string(folder.join(KEY)) {
-            Ok(saved) if saved == key => states_in(folder)?,
-            _ => {
-                forget(folder)?;
-                Vec::new()
-            }
-        };
+    pub fn open(folder: &Path, interval: Duration, peers: &dyn Peers) -> io::Result<Self> {
+        let own = if folder.exists() { states_in(folder)? } else { Vec::new() };
+        // Nothing is removed before this. If the folder belongs to a run under way, another process may be about to say so.
         let told = gather(peers, || own.clone())?;
+        if own.is_empty() && folder.exists() {
+            fs::remove_dir_all(folder).map_err(|error| located("remove", folder, error))?;
+        }
         let all_have = |number: &u64| told.iter().all(|states| states.contains(number));
         let number = own.iter().copied().filter(all_have).max();
         for other in own.iter().filter(|other| Some(**other) != number) {
@@ -77,7 +73,12 @@ impl Checkpoints {
             saved: Instant::now(),
             took: Duration::ZERO,
         };
-        Ok(Self { folder: folder.to_owned(), key: key.to_owned(), interval, progress: Mutex::new(progress) })
+        Ok(Self { folder: folder.to_owned(), interval, progress: Mutex::new(progress) })
+    }
+
+    /// Whether a process has saved its nodes in this folder.
+    pub fn are_in(folder: &Path) -> bool {
+        states_in(folder).is_ok_and(|states| !states.is_empty())
     }
 
     /// Whether the run goes through the log, so that nothing must be simulated.
@@ -130,10 +131,6 @@ impl Checkpoints {
         state.add(&write(&progress.log.save()?))?;
         entries.try_for_each(|entry| state.add(&entry))?;
         state.save()?;
-        if number == 1 {
-            let path = self.folder.join(KEY);
-            fs::write(&path, &self.key).map_err(|error| located("write", &path, error))?;
-        }
         fs::rename(unfinished, state_file(&self.folder, number))?;
         // All processes have the last state, since they have gone on from it.
         if let Some(former) = number.checked_sub(2).filter(|former| *former > 0) {
@@ -143,20 +140,6 @@ impl Checkpoints {
         (progress.saved, progress.took) = (Instant::now(), started.elapsed());
         Ok(())
     }
-
-    /// Removes all checkpoints: the run is over.
-    ///
-    /// # Errors
-    /// What the system refuses.
-    pub fn clear(&self) -> io::Result<()> {
-        forget(&self.folder)
-    }
-}
-
-fn forget(folder: &Path) -> io::Result<()> {
-    // Without its key, a folder that is only half removed is not resumed from.
-    let _ = fs::remove_file(folder.join(KEY));
-    if folder.exists() { fs::remove_dir_all(folder) } else { Ok(()) }
 }
 
 /// The numbers of the states in a folder.

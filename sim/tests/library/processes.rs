@@ -126,7 +126,7 @@ fn a_run_that_is_stopped_again_and_again_ends_as_if_it_never_was() {
                 // The second process is lost first.
                 let peers = Arc::new(Mortal { process, left: AtomicU64::new(exchanges + 1 - own as u64) });
                 let checkpoints =
-                    Checkpoints::open(&folder.path().join(own.to_string()), name, Duration::ZERO, &*peers)?;
+                    Checkpoints::open(&folder.path().join(own.to_string()), Duration::ZERO, &*peers)?;
                 let control = Control::default().among(Arc::new(Saved { peers, checkpoints }));
                 run(&plan, 1, &control, own == 0)
             })
@@ -149,7 +149,7 @@ fn a_run_that_is_cancelled_when_a_checkpoint_is_due_can_be_resumed() {
     let folder = tempfile::tempdir().expect("there is room");
     let attempt = |is_cancelled: bool| {
         let mut ends = Threads::run(1, |peers| {
-            let checkpoints = Checkpoints::open(folder.path(), "triangle", Duration::ZERO, &peers)?;
+            let checkpoints = Checkpoints::open(folder.path(), Duration::ZERO, &peers)?;
             let control = Control::default().among(Arc::new(Saved { peers: Arc::new(peers), checkpoints }));
             if is_cancelled {
                 control.cancel();

@@ -4,7 +4,7 @@
 //! theirs. Each saves its state now and then, so that the same command resumes a run that was stopped.
 
 use std::fmt::Debug;
-use std::fs::{self, File};
+use std::fs::{self, File, TryLockError};
 use std::hash::{DefaultHasher, Hasher};
 use std::io::{self, BufRead, BufReader, Seek};
 use std::path::{Path, PathBuf};
@@ -130,6 +130,11 @@ impl Division {
             let addresses: Vec<String> = lines.map(str::to_owned).collect();
             let (own, count, file) = (self.process.unwrap_or(0), addresses.len(), file.display());
             ensure!(own < count, "--process {own}: {file} names {count} processes, which are counted from 0");
+            let has_port =
+                |it: &&String| it.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+            if let Some(wrong) = addresses.iter().find(|address| !has_port(address)) {
+                bail!("{file}: `{wrong}` is no address: expected a host and a port, such as node1:7400");
+            }
             return Ok((own, addresses));
         }
         // Each process listens where it likes, and the others are told where the first one does.
@@ -154,19 +159,29 @@ impl Team {
     ) -> Result<SavedRun, Failure> {
         let peers: Arc<dyn Peers> = self.connection.clone();
         let all = self.output.join(&plan.name).join(format!("{}.checkpoint", run_name(plan, seed)));
-        let folder = all.join(format!("{}-of-{}", peers.own(), peers.count()));
-        let checkpoints = Checkpoints::open(&folder, &self.key, self.checkpoint, &*peers)?;
-        if checkpoints.is_replaying() && peers.own() == 0 {
-            console::message(&format!("{} seed {seed}: resumed from {}\n", plan.name, all.display()));
+        let folder = all.join(format!("{}-of-{}-{}", peers.own(), peers.count(), self.key));
+        let _lock = (peers.own() == 0).then(|| CheckpointLock::take(&all)).transpose()?;
+        let is_of_others = |entry: fs::DirEntry| {
+            Checkpoints::are_in(&entry.path()) && !entry.file_name().to_string_lossy().ends_with(&self.key)
+        };
+        let has_others = fs::read_dir(&all).is_ok_and(|entries| entries.flatten().any(is_of_others));
+        let checkpoints = Checkpoints::open(&folder, self.checkpoint, &*peers)?;
+        let (name, place) = (&plan.name, all.display());
+        if peers.own() == 0 && checkpoints.is_replaying() {
+            console::message(&format!("{name} seed {seed}: resumed from {place}\n"));
+        } else if peers.own() == 0 && has_others {
+            console::message(&format!(
+                "{name} seed {seed} starts over: the checkpoints in {place} were saved with other options, another scenario or another \
+                 build of huddle. They are kept until this run is over.\n"
+            ));
         }
         let saved = Arc::new(Saved { peers, checkpoints });
         let result = run(&control.clone().among(saved.clone()))?;
         // Process 0 writes the results. Until it is done, all must be able to resume.
         let have_all_ended = || saved.peers.exchange(vec![Vec::new(); saved.peers.count()]).is_ok();
         if !result.summary.partial && have_all_ended() {
-            saved.checkpoints.clear()?;
-            // Other processes may still have theirs.
-            let _ = fs::remove_dir(all);
+            // All processes on a machine try at the same time.
+            let _ = fs::remove_dir_all(&all);
         }
         Ok(result)
     }
@@ -189,6 +204,36 @@ impl Team {
         let started = lost.checked_sub(1).and_then(|position| self.started.get(position));
         let end = started.and_then(|process| process.lock().wait());
         Err(Failure::System(end.map_or(why.to_owned(), |end| format!("{why} ({end})"))))
+    }
+}
+
+/// Keeps a second command away from the checkpoints of a run while it goes on.
+struct CheckpointLock {
+    path: PathBuf,
+    _file: File,
+}
+
+impl CheckpointLock {
+    fn take(folder: &Path) -> Result<Self, Failure> {
+        let path = folder.join("lock");
+        let file = fs::create_dir_all(folder).and_then(|()| File::create(&path));
+        let file = file.map_err(|error| Failure::cannot("create", &path, &error))?;
+        // Where the file system has no locks, the run goes on without one.
+        if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
+            return Err(Failure::System(format!(
+                "another huddle is saving this run in {}",
+                folder.display()
+            )));
+        }
+        Ok(Self { path, _file: file })
+    }
+}
+
+impl Drop for CheckpointLock {
+    /// The folder stays only if it has checkpoints.
+    fn drop(&mut self) {
+        let _ = fs::remove_file(&self.path);
+        let _ = self.path.parent().map(fs::remove_dir);
     }
 }
 
@@ -275,6 +320,7 @@ fn facts(
         facts.push(fact("the scenario", plan.name.clone()));
         facts.push((of("the seed"), plan.run.seed.to_string()));
         facts.push((of("the strategy"), plan.bidding.strategy.clone()));
+        facts.push((of("the number of threads"), plan.run.threads.to_string()));
         facts.push((of("the number of runs"), plan.run.repeat.to_string()));
         // The scenario may be in another folder on each machine.
         facts.push((of("the content (checksum)"), checksum(&Plan { files: Vec::new(), ..plan.clone() })));
