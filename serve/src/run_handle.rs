@@ -1,6 +1,6 @@
 //! A run that was started from the page: the thread that runs and records it, and the status that browsers follow.
 
-use std::io;
+use std::io::{self, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -95,6 +95,8 @@ impl RunHandle {
             let bug = |_| Err(io::Error::other("This is a bug in huddle; see the terminal of huddle serve."));
             let ended = catch_unwind(AssertUnwindSafe(|| running.run(&plan, level, &output)));
             if let Err(error) = ended.unwrap_or_else(bug) {
+                // There may be no browser that shows it, as when the server stops.
+                let _ = writeln!(io::stderr(), "error: a run of {} has failed: {error}", plan.name);
                 running.update(|status| {
                     (status.phase, status.failure) = (Phase::Failed, Some(error.to_string()))
                 });

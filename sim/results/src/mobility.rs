@@ -21,9 +21,11 @@ const FEW: usize = 10;
 /// Summarises what became of entities.
 pub fn summarise(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) -> MobilitySummary {
     let hand_offs = outcome.hand_offs(&mobility.entities);
-    let km = mobility.entities.iter().map(|entity| entity.metres()).sum::<f64>() / 1e3;
+    // An interrupted run has not followed all of them.
+    let entities = &mobility.entities[..outcome.terms.len()];
+    let km = entities.iter().map(|entity| entity.metres()).sum::<f64>() / 1e3;
     let obeyed: Nanos = outcome.terms.iter().flatten().map(|term| term.to - term.from).sum();
-    let on_the_way: Nanos = mobility.entities.iter().map(|entity| entity.takes()).sum();
+    let on_the_way: Nanos = entities.iter().map(|entity| entity.takes()).sum();
     let undone = hand_offs.windows(2).filter(|pair| is_undone(&pair[0], &pair[1])).count();
     let leader_of = container.nodes().zip(outcome.clusters[0].leader_of.iter());
     let record = |hand_off: &HandOff| HandOffRecord {
@@ -35,7 +37,7 @@ pub fn summarise(container: &Container, mobility: &Mobility, outcome: &MobilityO
         y: hand_off.place.y,
     };
     MobilitySummary {
-        entities: mobility.entities.len(),
+        entities: entities.len(),
         leaders: leader_of.filter(|(node, leader)| **leader == Some(*node)).count(),
         km,
         hand_offs_per_km: (km > 0.0).then_some(hand_offs.len() as f64 / km),

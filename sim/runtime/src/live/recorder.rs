@@ -83,6 +83,7 @@ impl<'a> Recorder<'a> {
     pub fn finish(mut self, ending: Ending) -> io::Result<Outcome> {
         let (entries, Status { at, traffic, footprints, .. }) = self.run.log.read(Duration::ZERO)?;
         self.record(entries)?;
+        let at = if ending == Ending::Cancelled { at.max(self.run.now()) } else { at };
         let mut notices = self.run.strategy.notices();
         notices.extend(ending.notices(&traffic, footprints.backlog, &self.run.environment.plan));
         let ended = Ended { ending, at, traffic, footprints, cycle: None, notices };
