@@ -51,7 +51,7 @@ pub struct Arguments {
     /// Leave out the title and the lines below it
     #[arg(long)]
     no_title: bool,
-    /// Of a study: the metric to draw, or the columns of a table; such as messages,valid
+    /// Of a study: the metric to draw, or the columns of a table; such as messages,valid [default: messages if they differ, or else what does]
     #[arg(long, value_name = "METRICS", value_delimiter = ',')]
     metric: Vec<String>,
     /// Of a study: the size of letters in points
@@ -146,7 +146,7 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, Pa
         let content = paper.table(&arguments.metric, markup)?.into_bytes();
         Ok(Output { file: file.with_extension(extension), content, about: String::new() })
     };
-    let metric = arguments.metric.first().map_or("messages", String::as_str);
+    let metric = arguments.metric.first().map_or_else(|| paper.usual_metric(), String::as_str);
     let named = |extension: &str| file.with_file_name(format!("{metric}.{extension}"));
     let panel = || {
         let svg = paper.svg(metric, width, letters)?;

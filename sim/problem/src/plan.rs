@@ -129,7 +129,8 @@ impl Plan {
                 .all(|it| it.is_constant())
             && self.faults.churn.is_empty();
         // Even with the same jobs, bids and the pauses between auctions can be random.
-        !is_fixed || self.workload().is_some() || self.run.runtime == RuntimeKind::Live
+        let has_jobs = self.workload().is_some_and(|workload| !workload.kinds.is_empty());
+        !is_fixed || has_jobs || self.run.runtime == RuntimeKind::Live
     }
 
     /// Whether messages can be lost or duplicated, or neighbours disappear, so that gossip needs acknowledgements.

@@ -76,13 +76,15 @@ function bandSeries() {
 function frameworkNumbers(time) {
   const numbers = FRAMEWORKS.map(([name, { wait_s: waits }]) => {
     const course = RUN.frameworks[name], moment = Math.max(0, upTo(course.at, time) - 1), now = (key) => trimmed(course[key][moment] ?? 0);
-    return { name, now, mean: waits ? timeText(waits.mean * 1e6) : "–" };
+    return { name, now, waiting: course.waiting[moment] ?? 0, waits: waits?.mean ?? 0, mean: waits ? timeText(waits.mean * 1e6) : "–" };
   });
   if (numbers.length === 1) {
     const [{ now, mean }] = numbers;
     return [[now("waiting"), `jobs wait, ${now("running")} run`], [now("held"), `hosts held, ${now("wanted")} wanted`], [mean, "mean wait over the whole run"]];
   }
-  const queues = numbers.slice(0, 2).map(({ name, now, mean }) => [now("waiting"), `waiting in ${name}; the mean wait is ${mean}`]);
+  const slowest = numbers.reduce((one, other) => (other.waits > one.waits ? other : one));
+  const queues = numbers.length === 2 ? numbers.map(({ name, now, mean }) => [now("waiting"), `waiting in ${name}; the mean wait is ${mean}`])
+    : [[trimmed(numbers.reduce((sum, { waiting }) => sum + waiting, 0)), `waiting in ${numbers.length} frameworks`], [slowest.mean, `the longest mean wait, in ${slowest.name}`]];
   return [...queues, [percent(shareAt(time, MAP.resource)), `of all ${RESOURCES[MAP.resource]} in use`]];
 }
 
@@ -301,19 +303,23 @@ function addJobCharts() {
   const stroke = (position) => ({ color: COLORS[LINES[position]] }), shown = RESOURCES.slice(0, LINES.length);
   const named = (plot, names) => names.length > 1 && addNames(plot, names.map((name, position) => [name, COLORS[LINES[position]]]));
   for (const [name, { ratio: { target } }] of FRAMEWORKS) {
-    const { at, means: course } = RUN.frameworks[name], line = (plot, key, position, what) => addLine(plot, at, course[key], stroke(position), (value) => `${rounded(value)} ${what}`);
-    const over = (caption, keys, height) => addChart(`${name}: ${caption}`, "", height, (plot) => {
-      named(plot, keys.map(([, what]) => what));
-      axisUpwards(plot, 0, Math.max(1, ...keys.flatMap(([key]) => (key === "wanted" ? [] : course[key]))));
-      keys.forEach(([key, what], position) => line(plot, key, position, what));
-    });
+    const { at, means: course } = RUN.frameworks[name];
+    const over = (caption, keys, most = Infinity) => {
+      const highest = Math.max(1, ...keys.flatMap((key) => course[key]));
+      addChart(`${name}: ${caption}`, highest > most ? `more than ${trimmed(most)} are drawn at the top` : "", 150, (plot) => {
+        named(plot, keys);
+        axisUpwards(plot, 0, Math.min(highest, most));
+        keys.forEach((key, position) => addLine(plot, at, course[key].map((value) => value && Math.min(value, most)), stroke(position), (_, sample) => `${rounded(course[key][sample])} ${key}`));
+      });
+    };
     if (target !== null && course.ratio.some((value) => value !== null)) addChart(`${name}: ratio`, `the controller tries to reach ${trimmed(target)}, the dashed line`, 130, (plot) => {
       axisUpwards(plot, 0, Math.min(4 * target, Math.max(target * 1.2, ...course.ratio)));
       draw(plot.inner, "line", { x1: 0, x2: plot.width, y1: plot.y(target), y2: plot.y(target), stroke: COLORS.line2, "stroke-dasharray": "5 4", "stroke-width": 1.5 });
-      line(plot, "ratio", 0, "running by pending jobs");
+      addLine(plot, at, course.ratio, stroke(0), (value) => `${rounded(value)} running by pending jobs`);
     });
-    over("hosts", [["held", "held"], ["wanted", "wanted"]], 150);
-    over("jobs", [["running", "running"], ["waiting", "waiting"]], 150);
+    // A framework can want far more than there is, which would flatten what it holds.
+    over("hosts", ["held", "wanted"], Math.ceil(2 * Math.max(1, ...course.held)));
+    over("jobs", ["running", "waiting"]);
   }
   if ((COURSE.at.length === 0 && !RUN.isLive) || !hasJobs || RESOURCES.length === 0) return;
   addChart("Resources in use", "share of what all nodes have", 190, (plot) => {

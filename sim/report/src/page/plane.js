@@ -10,7 +10,7 @@ const GROUND = { width: 0, at: [], areas: [] };
 const TERMS = PLANE ? PLANE.ways.map(() => []) : [];
 for (const [entity, leader, from, to] of PLANE?.terms ?? []) TERMS[entity].push({ leader, from, to });
 const HAND_OFFS = PLANE ? SUMMARY.hand_offs.map(({ at_ms: at, ...rest }) => ({ ...rest, at: Math.floor(at * 1e3) })).sort((one, other) => one.at - other.at) : [], HAND_OFFS_AT = HAND_OFFS.map(({ at }) => at);
-const KIND = PLANE?.ways[0]?.kind || "entity", SOME = KIND === "entity" ? "entities" : `${KIND}s`;
+const KIND = (PLANE?.ways.every(({ kind }) => kind === PLANE.ways[0].kind) && PLANE.ways[0]?.kind) || "entity", SOME = KIND === "entity" ? "entities" : `${KIND}s`;
 const leaderColor = (leader) => (leader === null || leader === undefined ? COLORS.frame : PLANE.colors[leader]);
 
 /** Fits the plane into the canvas, with the same scale in both directions. */

@@ -103,6 +103,16 @@ impl Paper {
         })
     }
 
+    /// The main metrics that differ between variants.
+    fn telling(&self) -> impl Iterator<Item = Column<'_>> {
+        self.columns().filter(|it| it.metric.is_main && it.is_telling(&self.results.summary.variants))
+    }
+
+    /// What a panel shows if no metric is asked for: the messages, unless only other main metrics differ between variants.
+    pub fn usual_metric(&self) -> &str {
+        self.telling().map(|column| column.key).find_or_first(|key| *key == "messages").unwrap_or("messages")
+    }
+
     fn column(&self, key: &str) -> Result<Column<'_>, PaperError> {
         self.columns().find(|column| column.key == key).ok_or_else(|| {
             let mut main = self.columns().filter(|column| column.metric.is_main).map(|column| column.key);
@@ -150,8 +160,7 @@ impl Paper {
         let (fields, variants) = (&self.results.study.factors, &self.results.summary.variants);
         let mut columns: Vec<Column<'_>> = metrics.iter().map(|key| self.column(key)).try_collect()?;
         if columns.is_empty() {
-            columns
-                .extend(self.columns().filter(|column| column.metric.is_main && column.is_telling(variants)));
+            columns.extend(self.telling());
         }
         let heads = columns.iter().map(|column| match (column.metric.unit, column.unit) {
             (Unit::Truth, _) => format!("{} (%)", column.name),

@@ -186,6 +186,12 @@ impl<'a> Column<'a> {
         variants.len() < 2 || !variants.iter().map(|variant| mean(variant, self.key)).all_equal()
     }
 
+    /// How far the means of variants are apart, as a share of the largest.
+    fn spread(&self, variants: &[VariantSummary]) -> f64 {
+        let ends = variants.iter().filter_map(|variant| mean(variant, self.key)).minmax().into_option();
+        ends.map_or(0.0, |(low, high)| (high - low) / high.abs().max(low.abs()).max(f64::MIN_POSITIVE))
+    }
+
     /// Says which means leave out runs that do not have this metric.
     pub fn caveat(&self, summary: &StudySummary) -> Option<String> {
         let part = |it: &VariantSummary| {
@@ -217,10 +223,13 @@ fn with_unit(name: &str, unit: &str) -> String {
     if unit.is_empty() { name.to_owned() } else { format!("{name}, {unit}") }
 }
 
+/// The most panels of a chart. Each framework adds several.
+const MOST_PANELS: usize = 18;
+
 /// The metrics that differ between variants, and the texts of their chart, with a note for each of the others.
 fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words) {
     let (summary, variants) = (&results.summary, &results.summary.variants);
-    let (differing, same): (Vec<_>, Vec<_>) = (results.study.main_metrics())
+    let (mut differing, same): (Vec<_>, Vec<_>) = (results.study.main_metrics())
         .filter(|(_, key, _)| variants.iter().any(|variant| variant.metrics.contains_key(*key)))
         .map(|(_, key, metric)| Column::of(key, metric, variants))
         .partition(|column| column.is_telling(variants));
@@ -228,6 +237,21 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
         let value = metric.unit.text(mean(variants.first()?, key)?);
         Some(format!("{}: {value} with every variant, so it has no panel.", metric.label(key)))
     });
+    let mut same = same.collect_vec();
+    if same.len() > MOST_PANELS / 2 {
+        same =
+            vec![format!("{} figures are the same with every variant, so they have no panels.", same.len())];
+    }
+    if differing.len() > MOST_PANELS {
+        let more = counted((differing.len() - MOST_PANELS) as u64, "more figure");
+        same.push(format!(
+            "These {MOST_PANELS} figures differ most between variants; study.json has {more}."
+        ));
+        let most =
+            differing.iter().sorted_by(|one, other| other.spread(variants).total_cmp(&one.spread(variants)));
+        let most = most.take(MOST_PANELS).map(|column| column.key).collect_vec();
+        differing.retain(|column| most.contains(&column.key));
+    }
     let waits = |variant: &&VariantSummary| differing.iter().any(|column| variant.has_waiting(column.key));
     let waiting = variants.iter().filter(waits).map(|variant| &*variant.name).collect_vec();
     let waiting = match waiting.len() {

@@ -218,9 +218,19 @@ impl Contrast {
                 None => open.push(name),
             }
         }
+        if certain.len() > MOST_NAMED {
+            let more = certain.split_off(MOST_NAMED - 1).len();
+            certain.push(format!("and differences in {more} more figures"));
+        }
+        if open.len() > MOST_NAMED {
+            open = vec![format!("{} figures", open.len())];
+        }
         let shown = match (certain.join(", "), list(&open)) {
             (certain, open) if certain.is_empty() && open.is_empty() => "no difference".to_owned(),
             (certain, open) if open.is_empty() => certain,
+            (certain, open) if certain.is_empty() && self.pairs == 1 => {
+                format!("one run of each is too few to test {open}")
+            }
             (certain, open) if certain.is_empty() => format!("no difference shown in {open}"),
             (certain, open) => format!("{certain}; no difference shown in {open}"),
         };
@@ -233,6 +243,9 @@ impl Contrast {
         format!("{to} instead of {from}: {shown}{}{}", valid.unwrap_or_default(), cut.unwrap_or_default())
     }
 }
+
+/// So many figures are named in a sentence. Each framework adds several.
+const MOST_NAMED: usize = 12;
 
 /// `3 of 20 runs`.
 fn of_runs(some: u64, all: u64) -> String {
@@ -299,7 +312,13 @@ impl StudySummary {
             });
             return main.take(2).join("; ");
         }
-        let tests = if self.contrasts.is_empty() { "" } else { ": no test shows a difference" };
+        let tests = match &self.contrasts[..] {
+            [] => "",
+            all if self.drawn && all.iter().all(|contrast| contrast.pairs == 1) => {
+                ": one run of each is too few for a test"
+            }
+            _ => ": no test shows a difference",
+        };
         format!("{}{tests}", counted(self.variants_total, "variant"))
     }
 
