@@ -4,16 +4,17 @@ mod jobs;
 mod screen;
 
 use std::path::PathBuf;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use huddle_sim::record::Recording;
 use huddle_sim::results::RunWriter;
 use huddle_sim::results::explanation::{Explainer, Settings};
 
-use crate::console::{Console, json_line};
+use crate::console::{self, Console, json_line};
 use crate::exit::{Exit, Failure, ensure};
 use crate::load::{load_one, run_folder};
 use crate::options::{Format, assignment, duration};
+use crate::wording::milliseconds;
 
 pub const HELP: &str = "\
 Examples:
@@ -60,6 +61,9 @@ pub struct Arguments {
     format: Format,
 }
 
+/// If explanations will take longer than this, a notice says how to get them sooner.
+const PATIENCE: Duration = Duration::from_secs(60);
+
 /// Reads the run and explains it.
 pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { run, assignments, rivals, format, .. } = arguments;
@@ -89,8 +93,16 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
         console.result(&screen::heading(&recording.summary, recording.bids.is_some()))?;
     }
     let write = if *format == Format::Json { json_line } else { screen::whole };
-    for request in if named.is_empty() { explainer.requests().collect() } else { named } {
-        console.result(&write(&explainer.explain(request)))?;
+    let requests = if named.is_empty() { explainer.requests().collect() } else { named };
+    let (begun, mut has_warned) = (Instant::now(), false);
+    for (done, request) in (1..).zip(&requests) {
+        console.result(&write(&explainer.explain(*request)))?;
+        let left = begun.elapsed() / done * (requests.len() as u32 - done);
+        if left > PATIENCE && !std::mem::replace(&mut has_warned, true) {
+            let time = milliseconds(left.as_secs() as f64 * 1e3);
+            let advice = "name those that you need, or give --alternatives 0";
+            console::message(&format!("notice: the other request nodes may take {time}; {advice}\n"));
+        }
     }
     Ok(Exit::Done)
 }
