@@ -116,10 +116,17 @@ impl Kind {
     /// The base credits of a node for a task (1 and the terms of conditions), or `None` if its type or its attributes do not fit. Looks
     /// at no resource.
     pub fn base(&self, container: &Container, node: ContainerId, task: RequestId) -> Option<f64> {
-        if !self.request.fits_task(container, node, task) {
-            return None;
-        }
-        Condition::base_credits(&self.conditions, container, task)(node, 1.0).ok()
+        self.bases(container, task)(node)
+    }
+
+    /// [`base`](Self::base) as a function of the node. It looks for the conditions of the task only once.
+    fn bases<'a>(
+        &'a self,
+        container: &'a Container,
+        task: RequestId,
+    ) -> impl Fn(ContainerId) -> Option<f64> + 'a {
+        let base = Condition::base_credits(&self.conditions, container, task);
+        move |node| self.request.fits_task(container, node, task).then(|| base(node, 1.0).ok())?
     }
 }
 

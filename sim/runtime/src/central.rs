@@ -325,6 +325,9 @@ impl Central<'_> {
         match self.workload.kinds[kind].demands.len() {
             _ if is_behind => refusal.with_open_nodes("with room, but an earlier job comes first"),
             1 => refusal,
+            _ if self.search(0, kind, &self.rooms, &self.is_up).is_cut_short => refusal.with_open_nodes(
+                "with room for a task; the search for all tasks took too long, and found nothing",
+            ),
             _ => refusal.with_open_nodes("with room for a task, but the tasks do not all fit"),
         }
     }
@@ -637,13 +640,19 @@ impl Central<'_> {
             return Some(vec![self.take(kind, node)]);
         }
         let Best { places, is_cut_short } = self.search(job, kind, &self.rooms, &self.is_up);
-        self.searches_cut_short += u64::from(is_cut_short);
-        let places = places?;
-        for (task, place) in places.iter().enumerate() {
-            self.rooms[place.node.index()].take_held(&self.workload.kinds[kind].demands[task], &place.held);
+        self.searches_cut_short += u64::from(is_cut_short && places.is_some());
+        places.inspect(|places| self.take_places(kind, places))
+    }
+
+    /// Takes the places that a search has found.
+    fn take_places(&mut self, kind: usize, places: &[Place]) {
+        for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
+            self.rooms[place.node.index()].take_held(demand, &place.held);
             self.bids.changed(place.node, &self.rooms[place.node.index()]);
         }
-        Some(places)
+        if let [place] = places {
+            self.scorer.affinities().count(&mut self.tallies, kind, place.node, true);
+        }
     }
 
     /// Takes what a job of one task needs from a node that has it.

@@ -1,6 +1,8 @@
 //! The scheduler that sees everything, where priorities, faults and jobs that run from the start meet. Each scenario is small enough to
 //! know its right result.
 
+use std::collections::BTreeSet;
+
 use huddle_sim::record::Summary;
 use huddle_sim::scenario::{Overrides, load_text};
 use huddle_sim::workload::outcome::JobState;
@@ -171,4 +173,58 @@ workload: {{jobs: {{{}}}, arrivals: {{interval: 1ms}}, lifetime: 2s, until: {{jo
         Vec::from_iter(jobs.iter().map(|job| job.places[0].node))
     };
     assert!(places(0) == places(1));
+}
+
+#[test]
+fn a_job_is_backfilled_on_a_worse_node_if_the_first_one_waits_for_the_best() {
+    let jobs = "early: {demand: {cpu: 4}, lifetime: 100s, running: [a]}, first: {demand: {cpu: 8}}, long: {demand: {cpu: 4}, lifetime: 500s}";
+    assert_eq!(run(&scenario([8, 5], "backfill", jobs, "")).1, ["a at 0 s", "a at 100 s", "b at 2 s"]);
+}
+
+#[test]
+fn a_kind_that_runs_already_is_there_however_seldom_it_is_drawn() {
+    let jobs = "web: {demand: {cpu: 1}, weight: 1000}, db: {demand: {cpu: 1}, running: [b]}";
+    let text = scenario([9, 1], "refuse", jobs, "").replace("order: listed", "until: {jobs: 2}");
+    assert_eq!(run(&text).1, ["b at 0 s", "a at 1 s"]);
+}
+
+/// The nodes of a job with this description, on 12 large nodes with a GPU in the zones a and b, and 40 small ones in b and c.
+fn nodes_of(job: &str) -> Vec<String> {
+    let pools = "a: {count: 5, zone: a, cpu: 16, gpu: 1}, b: {count: 7, zone: b, cpu: 16, gpu: 1}, \
+        d: {count: 20, zone: b, cpu: 4}, c: {count: 20, zone: c, cpu: 4}";
+    let text = format!(
+        "{{version: 1, name: gang, container: {{pools: {{{pools}}}}}, resources: {{cpu: {{}}, gpu: {{}}}}, credits: spread, \
+         workload: {{jobs: {{gang: {job}}}, until: {{jobs: 1}}}}}}"
+    );
+    let plan = plan_of_text("gang", &text);
+    let places = outcome(&plan, None).into_jobs().jobs.remove(0).places;
+    places.iter().map(|place| plan.instance.container.name(place.node).to_owned()).collect()
+}
+
+#[test]
+fn jobs_with_too_many_placements_to_try_still_find_the_plain_one() {
+    let gang = |tasks: u32, cores: u32, condition: &str| {
+        nodes_of(&format!(
+            "{{replicas: {tasks}, together: true, demand: {{cpu: {cores}}}, where: [{condition}]}}"
+        ))
+    };
+    let count =
+        |nodes: &[String], pools: &[char]| nodes.iter().filter(|node| node.starts_with(pools)).count();
+    let spread = gang(12, 1, "{spread: {attribute: zone, skew: 1}}");
+    assert_eq!([&['a'][..], &['b', 'd'], &['c']].map(|zone| count(&spread, zone)), [4; 3], "{spread:?}");
+    // Zone a comes first, and has room for only 20.
+    assert_eq!(count(&gang(24, 4, "{share: {attribute: zone}}"), &['b', 'd']), 24);
+    let soft = gang(16, 1, "{diff: {enforce: soft, weight: 100}}");
+    assert_eq!(BTreeSet::from_iter(&soft).len(), 16, "{soft:?}");
+    // The driver would like a large node, but the workers need them all.
+    let workers =
+        (0..12).map(|number| format!(", w{number}: {{demand: {{cpu: 16, gpu: 1}}}}")).collect::<String>();
+    let mixed = nodes_of(&format!("{{request: {{nodes: {{driver: {{demand: {{cpu: 1}}}}{workers}}}}}}}"));
+    assert_eq!((mixed.len(), count(&mixed, &['a', 'b'])), (13, 12));
+}
+
+#[test]
+fn a_job_of_thousands_of_tasks_needs_no_deep_stack() {
+    let text = scenario([6_000, 0], "refuse", "big: {replicas: 6000, together: true, demand: {cpu: 1}}", "");
+    assert_eq!(outcome(&plan_of_text("small", &text), None).into_jobs().jobs[0].places.len(), 6_000);
 }

@@ -76,7 +76,7 @@ struct Kinds<'w> {
     seed: u64,
     /// For kinds drawn by weight: the sum of weights up to each kind.
     sums: Vec<f64>,
-    /// Kinds that are never drawn. They come once, before all others.
+    /// Kinds that run already, or are never drawn. They come once before any is drawn.
     once: Vec<u32>,
     /// For a shuffled list: its jobs in the present order.
     order: Vec<u32>,
@@ -89,7 +89,9 @@ impl<'w> Kinds<'w> {
             Some(*sum)
         });
         let kinds = workload.kinds.iter().enumerate();
-        let once = kinds.filter(|(_, kind)| kind.weight == 0.0).map(|(number, _)| number as u32);
+        let once = kinds
+            .filter(|(_, kind)| kind.weight == 0.0 || !kind.running.is_empty())
+            .map(|(number, _)| number as u32);
         Self { source: &workload.source, seed, sums: sums.collect(), once: once.collect(), order: Vec::new() }
     }
 

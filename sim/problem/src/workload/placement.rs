@@ -2,15 +2,31 @@
 //!
 //! Tasks that must run on one node (`same`) are one *item*. The credit of an item on a node is that of taking it alone; the best placement
 //! has the largest sum of credits, meets all conditions, and has room for every task.
+//!
+//! Equal items without conditions, or with one hard `diff` over all of them, take the best nodes in turn. For other jobs, a search tries all
+//! placements that may be better than the best so far. With many tasks or many nodes, it gives up. Then the items also choose one by one,
+//! those with the fewest nodes first. That may miss the best placement, or the only one.
+
+use std::cmp::Reverse;
 
 use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
 
 use super::{Held, Kind, Room, Scorer};
-use crate::model::{Composition, CompositionCondition, Condition, Container, ContainerId, Credits, Enforce};
-use crate::order::Order;
+use crate::model::{
+    AttributeCondition, Composition, CompositionCondition, Condition, Container, ContainerId, Credits,
+    Enforce, RequestId, Value,
+};
+use crate::order::{Order, Ordered};
 
-/// How many nodes a search tries. A longer search keeps the best placement found so far.
-const MOST_TRIES: u32 = 50_000;
+/// How many nodes a search tries before it gives up.
+const MOST_TRIES: usize = 50_000;
+
+/// Each try takes longer with more items. So beyond this number, the search of all placements gets fewer tries, unless nothing else finds one.
+const FEW_ITEMS: usize = 16;
+
+/// The search of all placements calls itself for each item. It gives up at this depth, so that the stack is enough.
+const MOST_ITEMS: usize = 1_000;
 
 /// Tasks that must run on one node.
 pub type Item = Vec<u16>;
@@ -22,7 +38,7 @@ pub struct Shape {
     pub items: Vec<Item>,
     /// For each item, the first one that needs the same and is bound by the same conditions.
     pub alike: Vec<usize>,
-    /// Whether all items are alike, and no condition relates them.
+    /// Whether all items are alike, and no condition relates them but `diff`. The best candidates are then the best placement.
     is_plain: bool,
 }
 
@@ -78,10 +94,13 @@ impl Shape {
         let relates = |condition: &CompositionCondition, task: u16| {
             condition.nodes.iter().any(|node| node.0 == u32::from(task))
         };
-        let is_restricted = |task: u16| {
-            let on_it = |condition: &Condition| matches!(condition, Condition::Attribute(condition) if condition.node.0 == u32::from(task));
-            kind.conditions.iter().any(on_it)
-        };
+        // Tests are compared as text, since regular expressions have no equality.
+        let mut tests = vec![Vec::new(); count];
+        for condition in &kind.conditions {
+            if let Condition::Attribute(AttributeCondition { node, attribute, test, enforce }) = condition {
+                tests[node.index()].push((attribute, format!("{test:?}"), enforce));
+            }
+        }
         let alike = |item: &Item, other: &Item| {
             let [one, another] = [item, other].map(|item| item.as_slice());
             let ([one], [another]) = (one, another) else { return false };
@@ -89,15 +108,19 @@ impl Shape {
             kind.demands[usize::from(*one)] == kind.demands[usize::from(*another)]
                 && fits(*one) == fits(*another)
                 && compositions().all(|condition| relates(condition, *one) == relates(condition, *another))
-                && ![*one, *another].into_iter().any(is_restricted)
+                && tests[usize::from(*one)] == tests[usize::from(*another)]
         };
         let first_alike = |(position, item): (usize, &Item)| {
             items[..position].iter().position(|other| alike(item, other)).unwrap_or(position)
         };
         let alike: Vec<usize> = items.iter().enumerate().map(first_alike).collect();
-        let is_plain = alike.iter().all(|first| *first == 0) && compositions().next().is_none();
+        let is_plain = alike.iter().all(|first| *first == 0) && compositions().all(is_diff);
         Self { items, alike, is_plain }
     }
+}
+
+fn is_diff(condition: &CompositionCondition) -> bool {
+    condition.composition == Composition::Diff && condition.enforce == Enforce::Hard
 }
 
 /// Finds the best placement of a job of a kind. `candidates` has the nodes that can take each item, best first. `room` says what a node has
@@ -112,62 +135,109 @@ pub fn best<'r>(
     if candidates.iter().any(|candidates| candidates.is_empty()) {
         return Best::default();
     }
-    // The most credits that items from each position on can have.
-    let mut most = vec![Credits::ZERO; shape.items.len() + 1];
-    for item in (0..shape.items.len()).rev() {
-        most[item] = most[item + 1] + candidates[item][0].credits;
-    }
-    let mut search = PlacementSearch {
-        kind_number,
-        kind,
-        shape,
-        scorer,
-        container,
-        candidates,
-        room,
-        most,
-        chosen: Vec::new(),
-        rooms: Vec::new(),
-        found: None,
-        tries: 0,
+    let in_order = |order: Vec<usize>| {
+        let mut step_of = vec![0; kind.demands.len()];
+        let mut most = vec![Credits::ZERO; order.len() + 1];
+        for (step, item) in order.iter().enumerate().rev() {
+            shape.items[*item].iter().for_each(|task| step_of[usize::from(*task)] = step);
+            most[step] = most[step + 1] + candidates[*item][0].credits;
+        }
+        PlacementSearch {
+            kind_number,
+            kind,
+            scorer,
+            container,
+            items: order.iter().map(|item| &shape.items[*item]).collect(),
+            alike: order.iter().map(|item| shape.alike[*item]).collect(),
+            candidates: order.iter().map(|item| candidates[*item]).collect(),
+            step_of,
+            room: &room,
+            most,
+            chosen: Vec::new(),
+            rooms: Vec::new(),
+            found: None,
+            tries: 0,
+        }
     };
-    search.place(Credits::ZERO);
-    let is_cut_short = search.tries > MOST_TRIES;
-    let places = search.found.map(|(_, places)| places);
-    Best { places, is_cut_short }
+    let items = 0..shape.items.len();
+    // Each set of equal items must fit by itself. This is quick to see, and spares most searches that would find nothing.
+    for first in items.clone().filter(|item| shape.alike[*item] == *item) {
+        let equal = items.clone().filter(|item| shape.alike[*item] == first).collect();
+        let places = in_order(equal).in_turn();
+        if places.is_none() || shape.is_plain {
+            return Best { places, is_cut_short: false };
+        }
+    }
+    let all_placements = |tries| {
+        let mut search = in_order(items.clone().collect());
+        (search.place(Credits::ZERO, tries), search.found)
+    };
+    let (has_given_up, found) = all_placements(MOST_TRIES * FEW_ITEMS / items.len().max(FEW_ITEMS));
+    if !has_given_up {
+        return Best { places: found.map(|(_, places)| places), is_cut_short: false };
+    }
+    let need = |item: &usize| &kind.demands[usize::from(shape.items[*item][0])];
+    let scarce_first = items
+        .clone()
+        .ordered_by_key(|item| (candidates[*item].len(), Reverse(need(item)), shape.alike[*item]));
+    let mut greedy = PlacementSearch { found, ..in_order(scarce_first.collect()) };
+    greedy.one_by_one();
+    let (is_cut_short, found) = match greedy.found {
+        None if items.len() > FEW_ITEMS => all_placements(MOST_TRIES),
+        found => (found.as_ref().is_none_or(|(worth, _)| *worth < greedy.most[0]), found),
+    };
+    Best { places: found.map(|(_, places)| places), is_cut_short }
 }
 
+/// Places items in some order, one in each step. Lists of items are in this order.
 struct PlacementSearch<'a, F> {
     kind_number: usize,
     kind: &'a Kind,
-    shape: &'a Shape,
     scorer: &'a Scorer,
     container: &'a Container,
-    candidates: &'a [&'a [Candidate]],
+    items: Vec<&'a Item>,
+    /// Items that are alike have the same number.
+    alike: Vec<usize>,
+    candidates: Vec<&'a [Candidate]>,
+    /// For each task, the step in which it is placed.
+    step_of: Vec<usize>,
     room: F,
+    /// The most credits that items from each step on can have.
     most: Vec<Credits>,
     /// For each item placed so far, the position of its candidate and what its tasks hold.
     chosen: Vec<(usize, Vec<Held>)>,
     /// What is left on the nodes in use.
     rooms: Vec<(ContainerId, Room)>,
     found: Option<(Credits, Vec<Place>)>,
-    tries: u32,
+    tries: usize,
 }
 
-impl<'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'_, F> {
-    /// Places all further items. Returns whether the search is over.
-    fn place(&mut self, sum: Credits) -> bool {
+/// What conditions see of a node: its attributes, and which node it is, if that matters.
+type Looks<'a> = (SmallVec<[Option<&'a Value>; 2]>, Option<ContainerId>);
+
+impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
+    /// Gives each of some equal items the best node that is left. Of their conditions, only `diff` counts.
+    fn in_turn(&mut self) -> Option<Vec<Place>> {
+        let is_apart = self.kind.conditions.iter().any(|condition| {
+            matches!(condition, Condition::Composition(it) if is_diff(it) && it.nodes.contains(&RequestId(self.items[0][0].into())))
+        });
+        let mut start = 0;
+        for item in 0..self.items.len() {
+            let position = (start..self.candidates[item].len()).find(|position| self.choose(*position))?;
+            start = position + usize::from(is_apart);
+        }
+        Some(self.places())
+    }
+
+    /// Tries all places for all further items. Returns whether it has given up.
+    fn place(&mut self, sum: Credits, most_tries: usize) -> bool {
         let item = self.chosen.len();
-        if item == self.shape.items.len() {
-            let worth = sum - self.costs();
-            if self.found.as_ref().is_none_or(|(best, _)| worth > *best) {
-                self.found = Some((worth, self.places()));
-            }
-            return self.shape.is_plain;
+        if item == self.items.len() {
+            self.keep_if_best(sum);
+            return false;
         }
         // Of two items that are alike, the later one takes no better candidate: the other order was tried.
-        let first = self.shape.alike[item];
-        let earlier = (first..item).rev().find(|other| self.shape.alike[*other] == first);
+        let earlier = (0..item).rev().find(|other| self.alike[*other] == self.alike[item]);
         let start = earlier.map_or(0, |other| self.chosen[other].0);
         for (position, candidate) in self.candidates[item].iter().enumerate().skip(start) {
             let could_be = sum + candidate.credits + self.most[item + 1];
@@ -175,20 +245,134 @@ impl<'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'_, F> {
                 break;
             }
             self.tries += 1;
-            if self.tries > MOST_TRIES {
+            if self.tries > most_tries || item == MOST_ITEMS {
                 return true;
             }
-            let Some(held) = self.take(item, candidate.node) else { continue };
-            self.chosen.push((position, held));
-            let is_over = self.keeps_conditions() && self.place(sum + candidate.credits);
-            let (_, held) = self.chosen.pop().expect("it was chosen above");
-            self.give_back(item, candidate.node, &held);
-            if is_over {
-                return true;
+            if self.choose(position) {
+                let has_given_up = self.keeps_conditions() && self.place(sum + candidate.credits, most_tries);
+                self.undo();
+                if has_given_up {
+                    return true;
+                }
             }
         }
-        // What did not fit in this order fits in no other.
-        self.shape.is_plain
+        false
+    }
+
+    /// Lets each item take the node that suits it best at its turn. Where that fails or breaks soft conditions, the first one begins again on a node that looks different,
+    /// such as one in another rack.
+    fn one_by_one(&mut self) {
+        let mut begun = Vec::new();
+        for (first, candidate) in self.candidates[0].iter().enumerate() {
+            let looks = self.looks(candidate.node);
+            if begun.contains(&looks) || !self.choose(first) {
+                continue;
+            }
+            begun.push(looks);
+            let (mut sum, mut is_closed) = (candidate.credits, Vec::new());
+            for item in 1..self.items.len() {
+                if item == 1 || self.alike[item] != self.alike[item - 1] {
+                    is_closed = vec![false; self.candidates[item].len()];
+                }
+                let Some(position) = self.best_next(&mut is_closed) else { break };
+                self.choose(position);
+                sum = sum + self.candidates[item][position].credits;
+            }
+            if self.chosen.len() == self.items.len() && self.keeps_conditions() {
+                self.keep_if_best(sum);
+                if self.costs() == Credits::ZERO {
+                    return;
+                }
+            }
+            if self.tries > MOST_TRIES {
+                return;
+            }
+            self.chosen.clear();
+            self.rooms.clear();
+        }
+    }
+
+    /// The candidate with which the next item breaks hard conditions least, and then gains most. Those that no item like it can take any more
+    /// are noted in `is_closed`.
+    fn best_next(&mut self, is_closed: &mut [bool]) -> Option<usize> {
+        let (mut best, mut seen, costs) = (None, Vec::new(), self.costs());
+        for (position, candidate) in self.candidates[self.chosen.len()].iter().enumerate() {
+            if best.is_some_and(|(breaches, Reverse(gain), _)| breaches == 0 && gain >= candidate.credits) {
+                break;
+            }
+            if is_closed[position] {
+                continue;
+            }
+            let looks = self.looks(candidate.node);
+            if seen.contains(&looks) {
+                continue;
+            }
+            self.tries += 1;
+            if !self.choose(position) {
+                is_closed[position] = true;
+                continue;
+            }
+            is_closed[position] = !self.keeps_conditions();
+            if !is_closed[position] {
+                let hard = self.compositions().filter(|(condition, _)| condition.enforce == Enforce::Hard);
+                let breaches: usize =
+                    hard.map(|(it, held)| it.composition.breaches(&held, self.container)).sum();
+                let own = (breaches, Reverse(candidate.credits + costs - self.costs()), position);
+                best = best.into_iter().chain([own]).min();
+            }
+            self.undo();
+            seen.push(looks);
+        }
+        best.map(|(.., position)| position)
+    }
+
+    fn looks(&self, node: ContainerId) -> Looks<'a> {
+        let (mut values, mut is_itself) = (SmallVec::new(), false);
+        for condition in &self.kind.conditions {
+            let Condition::Composition(CompositionCondition { composition, .. }) = condition else {
+                continue;
+            };
+            is_itself |= match (composition, composition.attribute()) {
+                (Composition::Near(_), _) => true,
+                (_, Some(attribute)) => {
+                    values.push(self.container.attribute(node, attribute));
+                    false
+                }
+                (_, None) => self.nodes().any(|used| used == node),
+            };
+        }
+        (values, is_itself.then_some(node))
+    }
+
+    /// The nodes of the items placed so far.
+    fn nodes(&self) -> impl Iterator<Item = ContainerId> {
+        self.chosen.iter().zip(&self.candidates).map(|((position, _), all)| all[*position].node)
+    }
+
+    fn keep_if_best(&mut self, sum: Credits) {
+        let worth = sum - self.costs();
+        if self.found.as_ref().is_none_or(|(best, _)| worth > *best) {
+            self.found = Some((worth, self.places()));
+        }
+    }
+
+    /// Places the next item on one of its candidates. Returns whether there is room.
+    fn choose(&mut self, position: usize) -> bool {
+        let item = self.chosen.len();
+        let held = self.take(item, self.candidates[item][position].node);
+        held.map(|held| self.chosen.push((position, held))).is_some()
+    }
+
+    /// Takes back the last choice.
+    fn undo(&mut self) {
+        let (position, held) = self.chosen.pop().expect("an item was placed");
+        let item = self.chosen.len();
+        let node = self.candidates[item][position].node;
+        let (_, room) =
+            self.rooms.iter_mut().find(|(used, _)| *used == node).expect("it was taken from there");
+        for (task, held) in self.items[item].iter().zip(&held) {
+            room.give_back(&self.kind.demands[usize::from(*task)], held);
+        }
     }
 
     fn take(&mut self, item: usize, node: ContainerId) -> Option<Vec<Held>> {
@@ -196,7 +380,7 @@ impl<'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'_, F> {
             self.rooms.push((node, (self.room)(node).clone()));
             self.rooms.len() - 1
         });
-        let tasks = &self.shape.items[item];
+        let tasks = self.items[item];
         let room = &mut self.rooms[position].1;
         if let Some(held) = self.scorer.take_all(self.kind_number, tasks, node, room) {
             return Some(held);
@@ -209,29 +393,20 @@ impl<'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'_, F> {
         if here.is_empty() {
             return None;
         }
-        let all: Vec<u16> =
-            here.iter().chain([&item]).flat_map(|one| &self.shape.items[*one]).copied().collect();
+        let all: Vec<u16> = here.iter().chain([&item]).flat_map(|one| self.items[*one]).copied().collect();
         let mut whole = (self.room)(node).clone();
         let mut held = self.scorer.take_all(self.kind_number, &all, node, &mut whole)?.into_iter();
         for earlier in here {
-            let count = self.shape.items[earlier].len();
+            let count = self.items[earlier].len();
             self.chosen[earlier].1 = held.by_ref().take(count).collect();
         }
         self.rooms[position].1 = whole;
         Some(held.collect())
     }
 
-    fn give_back(&mut self, item: usize, node: ContainerId, held: &[Held]) {
-        let (_, room) =
-            self.rooms.iter_mut().find(|(used, _)| *used == node).expect("it was taken from there");
-        for (task, held) in self.shape.items[item].iter().zip(held) {
-            room.give_back(&self.kind.demands[usize::from(*task)], held);
-        }
-    }
-
     /// Whether the items placed so far meet the conditions that relate them, as far as further items cannot mend that.
     fn keeps_conditions(&self) -> bool {
-        let is_complete = self.chosen.len() == self.shape.items.len();
+        let is_complete = self.chosen.len() == self.items.len();
         self.compositions().all(|(condition, held)| {
             condition.enforce != Enforce::Hard
                 || !(is_complete || condition.composition.stays_broken())
@@ -247,8 +422,7 @@ impl<'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'_, F> {
     /// The conditions that relate tasks, each with the nodes of those placed so far.
     fn compositions(&self) -> impl Iterator<Item = (&CompositionCondition, Vec<ContainerId>)> {
         let node = |task: u32| {
-            let holds = |item: &Item| item.iter().any(|member| u32::from(*member) == task);
-            let item = self.shape.items.iter().position(holds)?;
+            let item = self.step_of[task as usize];
             let (position, _) = self.chosen.get(item)?;
             Some(self.candidates[item][*position].node)
         };
@@ -264,7 +438,7 @@ impl<'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'_, F> {
         let mut places: Vec<(u16, Place)> = Vec::with_capacity(self.kind.demands.len());
         for (item, (position, held)) in self.chosen.iter().enumerate() {
             let node = self.candidates[item][*position].node;
-            for (task, held) in self.shape.items[item].iter().zip(held) {
+            for (task, held) in self.items[item].iter().zip(held) {
                 places.push((*task, Place { node, held: held.clone() }));
             }
         }

@@ -10,6 +10,7 @@ use indexmap::IndexMap;
 use rustc_hash::FxBuildHasher;
 
 use super::affinity::Tally;
+use super::placement::Shape;
 use super::{Kind, Relation, Room, Rule, Scorer, WHOLE, Workload};
 use crate::model::{Composition, Condition, Container, ContainerId, Enforce, RequestId, Test, Value};
 use crate::order::{Order, Ordered};
@@ -119,7 +120,10 @@ impl Refusal {
             nodes.container.nodes().map(obstacle).collect()
         };
         let open = |misses: &Vec<Miss>| misses.iter().filter(|it| it.obstacle.check == Check::Passed).count();
-        let misses = (0..kind.demands.len()).map(of_task).min_by_key(open).unwrap_or_default();
+        let Shape { items, alike, .. } = Shape::of(kind);
+        let unlike = items.iter().enumerate().filter(|(item, _)| alike[*item] == *item);
+        let tasks = unlike.flat_map(|(_, tasks)| tasks).map(|task| usize::from(*task));
+        let misses = tasks.map(of_task).min_by_key(open).unwrap_or_default();
         let mut obstacles: IndexMap<&Obstacle, u64, FxBuildHasher> = IndexMap::default();
         misses.iter().for_each(|miss| *obstacles.entry(&miss.obstacle).or_default() += 1);
         let obstacles =

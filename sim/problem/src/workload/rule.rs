@@ -361,12 +361,14 @@ impl Scorer {
 
 /// For each task of a kind, which nodes it may run on; `None` for all.
 fn may_run(kind: &super::Kind, container: &Container) -> Vec<Option<Box<[bool]>>> {
+    let has_tests = kind.conditions.iter().any(|condition| matches!(condition, Condition::Attribute(_)));
     let of_task = |task: RequestId| {
         if kind.held.is_some() {
             return Some(vec![false; container.len()].into());
         }
-        let is_free = kind.request.nodes[task.index()].fits.is_empty() && kind.conditions.is_empty();
-        (!is_free).then(|| container.nodes().map(|node| kind.base(container, node, task).is_some()).collect())
+        let (is_free, base) =
+            (kind.request.nodes[task.index()].fits.is_empty() && !has_tests, kind.bases(container, task));
+        (!is_free).then(|| container.nodes().map(|node| base(node).is_some()).collect())
     };
     kind.request.ids().map(of_task).collect()
 }

@@ -15,6 +15,7 @@ use std::cmp::Reverse;
 
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
+use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Job, Room, WhenFull};
 use rustc_hash::FxHashSet;
 
@@ -42,24 +43,29 @@ impl Central<'_> {
         let is_up = if has_time { self.is_up.clone() } else { self.will_be_up() };
         let can_start = has_time || self.has_room(first, self.kind_of(first), &reservation.rooms, &is_up);
         let (mut without_room, mut is_watched) = (FxHashSet::default(), false);
+        let mut without_spare = FxHashSet::default();
         let mut starts = |central: &mut Self, job: usize| {
             let kind = central.kind_of(job);
             if job == first || without_room.contains(&kind) {
                 return false;
             }
-            let Some(places) = central.find(job, kind) else {
+            let Some(mut places) = central.find(job, kind) else {
                 without_room.insert(kind);
                 return false;
             };
             let ends = expected_end(&central.job_tracker.jobs[job].job, now);
             if can_start && (ends > reservation.at || ends == Nanos::MAX) {
-                let mut rest = reservation.rooms.clone();
-                for (place, demand) in places.iter().zip(&central.workload.kinds[kind].demands) {
-                    rest[place.node.index()].take_held(demand, &place.held);
-                }
+                let mut rest = central.without(&reservation.rooms, kind, &places);
                 if !central.has_room(first, central.kind_of(first), &rest, &is_up) {
                     central.return_places(kind, &places);
-                    return false;
+                    let is_untried = !without_spare.contains(&kind);
+                    let spare = is_untried.then(|| central.beside(job, first, &reservation.rooms, &is_up));
+                    let Some(spare) = spare.flatten() else {
+                        without_spare.insert(kind);
+                        return false;
+                    };
+                    central.take_places(kind, &spare);
+                    (rest, places) = (central.without(&reservation.rooms, kind, &spare), spare);
                 }
                 reservation.rooms = rest;
             }
@@ -74,6 +80,25 @@ impl Central<'_> {
         if is_watched {
             self.admit_waiting();
         }
+    }
+
+    /// What is left of these rooms if a job of a kind has these places.
+    fn without(&self, rooms: &[Room], kind: usize, places: &[Place]) -> Vec<Room> {
+        let mut rest = rooms.to_vec();
+        for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
+            rest[place.node.index()].take_held(demand, &place.held);
+        }
+        rest
+    }
+
+    /// The best places for a job on other nodes than those that the first one will take of `rooms`. Jobs that depend on others get none.
+    fn beside(&self, job: usize, first: usize, rooms: &[Room], will_be_up: &[bool]) -> Option<Vec<Place>> {
+        let kind = Some(self.kind_of(job)).filter(|kind| self.scorer.affinities().is_plain(*kind))?;
+        let mut is_spare = self.is_up.clone();
+        for place in self.search(first, self.kind_of(first), rooms, will_be_up).places? {
+            is_spare[place.node.index()] = false;
+        }
+        self.search(job, kind, &self.rooms, &is_spare).places
     }
 
     fn reservation(&self, job: usize) -> Reservation {
