@@ -337,6 +337,16 @@ impl Metric {
         Self { computed: Some(from), ..self }
     }
 
+    /// The greatest value that it can have.
+    pub fn most(&self) -> f64 {
+        self.bounds.1
+    }
+
+    /// Whether a run without this number had nothing to measure, so that it keeps every upper bound.
+    pub fn is_absent_at_best(&self) -> bool {
+        self.key.ends_with("_outage_ms")
+    }
+
     /// Whether it can be below 0.
     pub fn can_be_negative(&self) -> bool {
         self.bounds.0 < 0.0

@@ -17,6 +17,8 @@ fn broken(line: &str, nodes: &[String]) -> Option<(String, bool)> {
         ("verdict", "converged") => "disagreement".to_owned(),
         ("verdict", _) => "converged".to_owned(),
         ("stitching", _) => moved(value, nodes)?,
+        // No share is above 1.
+        ("agreement" | "optimality", _) => if is_exact { "0.1" } else { "{at_most: 0.1}" }.to_owned(),
         _ => {
             let digits = value.trim_matches(|character: char| !character.is_ascii_digit());
             let far = if value.contains("at_most") { "0.5" } else { "987654" };

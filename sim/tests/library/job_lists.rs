@@ -1,5 +1,6 @@
 //! Lists of jobs from files, and jobs that wait until there is room for them.
 
+use std::collections::BTreeSet;
 use std::fs;
 
 use huddle_sim::Registry;
@@ -597,5 +598,40 @@ fn times_as_pandas_writes_them_keep_their_fractions_and_zones() {
             [(0, 1_000), (100, 200), (3_000, 86_400_000)]
                 .map(|(at, runs)| (at * 1_000_000, runs * 1_000_000))
         );
+    }
+}
+
+#[test]
+fn all_parts_of_a_large_job_get_fitting_nodes_of_their_own_or_it_is_refused() {
+    let nodes = "{pools: {old: {count: 200, cpu: 4, model: old}, new: {count: 200, cpu: 8, model: new}}}";
+    let columns = "{demand: {cpu: '1'}, parts: nodes, apart: true, where: {model: model}, arrival: at}";
+    let table = "at,nodes,model\n0,201,new\n1,200,new\n";
+    let plan =
+        plan_of(nodes, &format!("{{file: jobs.csv, columns: {columns}}}"), ("jobs.csv", table)).unwrap();
+    let outcome = support::outcome(&plan, None).into_jobs();
+    let container = &plan.instance.container;
+    let taken: BTreeSet<_> = outcome.jobs[1].places.iter().map(|place| container.name(place.node)).collect();
+    assert!(taken.len() == 200 && taken.iter().all(|name| name.starts_with("new")), "{taken:?}");
+    assert_eq!((outcome.jobs[0].state, outcome.searches_cut_short), (JobState::TooLarge, 0));
+}
+
+#[test]
+fn settings_that_would_do_nothing_or_never_end_are_refused() {
+    let kinds = "jobs: {a: {demand: {cpu: 1}}}";
+    for (workload, said) in [
+        (format!("{{{kinds}, until: {{time: 9s}}}}"), "never reached"),
+        (format!("{{{kinds}, until: {{jobs: 9}}, when_full: backfill, overtaking: true}}"), "may overtake"),
+        (
+            format!("{{{kinds}, until: {{jobs: 9}}}}\nexpect: {{refused_share: {{at_most: 5}}}}"),
+            "from 0 to 1",
+        ),
+        (
+            "{file: jobs.csv, columns: {demand: {cpu: n}, weight: n, lifetime: n}, until: {jobs: 9}}"
+                .to_owned(),
+            "`weight`",
+        ),
+    ] {
+        let findings = plan_of(FOUR, &workload, ("jobs.csv", "n\n1\n")).unwrap_err();
+        assert!(findings.contains(said), "{findings}");
     }
 }

@@ -48,6 +48,7 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
     let own = [
         "jobs",
         "jobs-of-a-table",
+        "parts-apart",
         "frameworks",
         "related-jobs",
         "soft",

@@ -215,6 +215,9 @@ fn read_metric(at: &At, metric: &Metric) -> Option<Expected> {
         }
         _ => [Some(at.number()?); 2],
     };
+    if let Some(bound) = at_least.into_iter().chain(at_most).find(|bound| *bound > metric.most()) {
+        return at.fail(format!("found {bound}, but this is a share from 0 to 1"), "5 % is written as 0.05");
+    }
     match at_least.zip(at_most) {
         Some((least, most)) if least > most => {
             at.fail(format!("nothing is at least {least} and at most {most}"), None)

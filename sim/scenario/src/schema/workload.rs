@@ -123,6 +123,10 @@ fn read_jobs(at: &At) -> Option<Workload> {
         let once = |kind| Listed { kind, arrives: 0, runs: None, estimate: None };
         workload.source = ordered((0..workload.kinds.len() as u32).map(once).collect());
     }
+    if workload.overtaking && workload.when_full == WhenFull::Backfill {
+        at.get("overtaking")?
+            .refuse("`backfill` already says which jobs may overtake", "leave out `overtaking`");
+    }
     if !has_times && workload.arrivals.is_none() && !matches!(workload.source, Source::Kinds) {
         at.refuse("nothing says when jobs arrive", "arrivals: {rate: 100}");
     }
@@ -165,9 +169,13 @@ fn check_requested(until: &At, workload: &Workload) -> Option<()> {
 fn check_time(until: &At, workload: &Workload) -> Option<()> {
     let Until { time: Some(time), jobs: None, requested: None } = workload.until else { return None };
     let endless = "no time passes between two arrivals, so the limit on the time is never reached";
-    match workload.arrivals?.mean() {
-        0.0 => until.sibling("arrivals")?.fail(endless, None),
-        interval => check_count(&until.get("time")?, time as f64 / interval),
+    let is_drawn =
+        matches!(workload.source, Source::Kinds) && workload.kinds.iter().any(|kind| kind.weight > 0.0);
+    match workload.arrivals.map(|interval| interval.mean()) {
+        None if is_drawn => until.fail(endless, "arrivals: {rate: 100}"),
+        None => None,
+        Some(0.0) => until.sibling("arrivals")?.fail(endless, None),
+        Some(interval) => check_count(&until.get("time")?, time as f64 / interval),
     }
 }
 

@@ -5,7 +5,7 @@ container: {pools: {a: {count: 3, cpu: 4, zone: n}}}
 resources: {cpu: {units: false}}
 workload:
   file: jobs.csv
-  columns: {demand: {cpu: cores}, where: {zone: zones}, arrival: start, lifetime: end - start, worth: cores + 1}
+  columns: {demand: {cpu: cores}, where: {zone: zones}, arrival: start, lifetime: end - start, worth: cores + 1, parts: '1'}
   order: shuffled
   until: {jobs: 20}
 credits: spread

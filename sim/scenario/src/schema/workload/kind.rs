@@ -167,13 +167,6 @@ fn read(at: &At, names: &IndexSet<&str>, tasks: &mut usize) -> Option<Kind> {
 fn join(at: &At, position: u32, kind: &mut Kind) -> Option<()> {
     let tasks = (0..std::mem::replace(&mut kind.replicas, 1)).map(RequestId).collect_vec();
     repeat(kind, tasks.len(), &format!("{}-", kind.name));
-    let on_each = |(condition, &node): (Condition, &RequestId)| match condition {
-        Condition::Attribute(condition) => {
-            Some(Condition::Attribute(AttributeCondition { node, ..condition }))
-        }
-        Condition::Composition(_) => None,
-    };
-    kind.conditions = kind.conditions.drain(..).cartesian_product(&tasks).filter_map(on_each).collect();
     for Relation { kinds, composition, enforce } in kind.relations.drain(..) {
         if kinds != [position] {
             return at.fail("the tasks of one job cannot depend on other jobs", "leave out `together`");
@@ -187,12 +180,20 @@ fn join(at: &At, position: u32, kind: &mut Kind) -> Option<()> {
     Some(())
 }
 
-/// Gives a kind so many tasks like its first one, whose names are numbers behind a prefix.
+/// Gives a kind so many tasks like its first one, also in their conditions. Their names are numbers behind a prefix.
 pub fn repeat(kind: &mut Kind, tasks: usize, prefix: &str) {
     let task =
         |number| RequestNode { name: format!("{prefix}{number}").into(), ..kind.request.nodes[0].clone() };
     kind.request = Request { nodes: (1..=tasks).map(task).collect(), edges: Vec::new() };
     kind.demands = vec![kind.demands[0].clone(); tasks];
+    let on_each = |condition| match condition {
+        Condition::Attribute(it) => {
+            let on = |task| Condition::Attribute(AttributeCondition { node: RequestId(task), ..it.clone() });
+            (0..tasks as u32).map(on).collect()
+        }
+        between_tasks => vec![between_tasks],
+    };
+    kind.conditions = kind.conditions.drain(..).flat_map(on_each).collect();
 }
 
 /// Reads the only task of a kind, and where it may run.

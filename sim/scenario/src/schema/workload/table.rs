@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime};
 use csv::{ReaderBuilder, StringRecord, Trim};
-use huddle_problem::model::Expression;
+use huddle_problem::model::{Composition, CompositionCondition, Condition, Enforce, Expression, RequestId};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
 
@@ -38,7 +38,11 @@ section! {
         estimate: Option<Expression> = Text.such_as(&["Timelimit"]) => read_formula,
         /// a formula: the number of equal tasks of a job, each with this demand
         parts: Option<Expression> = Text.such_as(&["NNodes"]) => read_formula,
+        /// whether each of these tasks needs a node of its own
+        apart: bool = Boolean.or("false"),
     }
+    With("apart", &["parts"]);
+    Without("weight", &["arrival", "lifetime", "estimate"]);
 }
 
 /// The largest list that is read, in bytes; for compressed ones after decompression.
@@ -346,6 +350,10 @@ impl Table<'_> {
         let conditions = given.map(|((attribute, _), cell)| {
             kind::fits(attribute, cell.split('|').flat_map(cell_values).collect())
         });
+        let (composition, enforce) = (Composition::Diff, Enforce::Hard);
+        let nodes = (0..*tasks as u32).map(RequestId).collect();
+        let apart = Condition::Composition(CompositionCondition { nodes, composition, enforce });
+        let conditions = conditions.chain((self.columns.apart && *tasks > 1).then_some(apart));
         let (weight, worth) = (if self.columns.weight.is_some() { 0.0 } else { 1.0 }, worth.unwrap_or(1.0));
         Kind { weight, worth, conditions: conditions.collect(), ..Kind::single(&name, needs.clone()) }
     }
