@@ -5,7 +5,7 @@
 //! job the greater one stays, so it does not matter in which order they come, or how often: copies that have heard the same are equal.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Ordered;
@@ -59,6 +59,10 @@ pub struct ClaimLog {
     /// The jobs, by the number of their entry.
     order: BTreeMap<u32, u32>,
     last: u32,
+    /// The jobs for which this node has asked if the holder still is there.
+    questioned: BTreeSet<u32>,
+    /// The jobs that wait. Each beat looks at these two sets. To find them among all entries took a fifth of the time of an imported cluster.
+    waiting: BTreeSet<u32>,
 }
 
 #[derive(Clone, Hash, Serialize, Deserialize)]
@@ -69,8 +73,6 @@ struct Entry {
     /// The neighbour that told it.
     from: Option<u16>,
     changed: Nanos,
-    /// Whether this node has asked if the holder still is there.
-    is_questioned: bool,
 }
 
 impl ClaimLog {
@@ -80,6 +82,11 @@ impl ClaimLog {
 
     pub fn iter(&self) -> impl Iterator<Item = (u32, &Claim)> {
         self.entries.iter().map(|(job, entry)| (*job, &entry.claim))
+    }
+
+    /// The claims of jobs that wait for room.
+    pub fn waiting(&self) -> impl Iterator<Item = (u32, &Claim)> {
+        self.waiting.iter().map(|job| (*job, &self.entries[job].claim))
     }
 
     /// The numbers of all changes. If they are replaced, the log must be sorted again.
@@ -109,8 +116,8 @@ impl ClaimLog {
             self.forget(job);
             self.last += 1;
             self.order.insert(self.last, job);
-            let entry = Entry { claim, number: self.last, from, changed: now, is_questioned: false };
-            self.entries.insert(job, entry);
+            self.entries.insert(job, Entry { claim, number: self.last, from, changed: now });
+            self.waiting.extend((claim.phase == Phase::Waits).then_some(job));
         }
         is_news
     }
@@ -130,6 +137,8 @@ impl ClaimLog {
     pub fn forget(&mut self, job: u32) {
         if let Some(entry) = self.entries.remove(&job) {
             self.order.remove(&entry.number);
+            self.questioned.remove(&job);
+            self.waiting.remove(&job);
         }
     }
 
@@ -138,20 +147,19 @@ impl ClaimLog {
         let is_silent = |entry: &Entry| {
             entry.changed < moment && entry.claim.phase != Phase::Done && entry.claim.holder != own
         };
-        let silent = self.entries.iter().filter(|(_, entry)| !entry.is_questioned && is_silent(entry));
+        let silent =
+            self.entries.iter().filter(|(job, entry)| is_silent(entry) && !self.questioned.contains(job));
         silent.map(|(job, entry)| (*job, entry.claim)).collect()
     }
 
     /// Marks a claim as a question: if it does not change, its holder is gone.
     pub fn question(&mut self, job: u32) {
-        if let Some(entry) = self.entries.get_mut(&job) {
-            entry.is_questioned = true;
-        }
+        self.questioned.extend(self.entries.contains_key(&job).then_some(job));
     }
 
     /// Questions that nobody has answered since a moment.
     pub fn unanswered_since(&self, moment: Nanos) -> Vec<(u32, Claim)> {
-        let open = self.entries.iter().filter(|(_, entry)| entry.is_questioned && entry.changed < moment);
-        open.map(|(job, entry)| (*job, entry.claim)).collect()
+        let open = self.questioned.iter().map(|job| (*job, &self.entries[job]));
+        open.filter(|(_, entry)| entry.changed < moment).map(|(job, entry)| (job, entry.claim)).collect()
     }
 }

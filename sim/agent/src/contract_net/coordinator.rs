@@ -349,9 +349,8 @@ impl Step<'_> {
     /// Takes over jobs of its groups that wait elsewhere, and separates those that exclude each other.
     pub(super) fn coordinate(&mut self) {
         let id = self.node.id;
-        let waiting = self.node.claims.iter().filter(|(job, claim)| {
-            claim.phase == Phase::Waits
-                && claim.holder != id
+        let waiting = self.node.claims.waiting().filter(|(job, claim)| {
+            claim.holder != id
                 && self.net.group(*job).is_some()
                 && !self.node.held.contains_key(job)
                 && self.may_place(*job)
