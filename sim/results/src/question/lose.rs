@@ -33,7 +33,7 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
         let seen = cluster.in_orders(ORDERS, |_| variant.clone(), see)?;
         let (order, (gone, displaced, preempted, groups)) = worst(&seen, |(gone, ..)| *gone);
         most_preempted = most_preempted.max(*preempted as u64);
-        let here = seen.iter().map(|(other, ..)| (*other > 0) == (*gone > 0)).collect();
+        let here = seen.iter().map(|(other, ..)| other == gone).collect();
         alike = std::cmp::min_by_key(alike, here, |alike| alike.iter().filter(|is| **is).count());
         let mut numbers = vec![("nodes", nodes.len()), ("pods", *displaced), ("lost", *gone)];
         if cluster.directory().owners.values().any(|owner| owner.counts_lost_nodes) {
