@@ -259,8 +259,8 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
         false
     }
 
-    /// Lets each item take the node that suits it best at its turn. Where that fails or breaks soft conditions, the first one begins again on a node that looks different,
-    /// such as one in another rack.
+    /// Lets each item take the node that suits it best at its turn. Where that fails or breaks soft conditions, the first one begins again
+    /// on a node that looks different, such as one in another rack.
     fn one_by_one(&mut self) {
         let mut begun = Vec::new();
         for (first, candidate) in self.candidates[0].iter().enumerate() {
@@ -274,8 +274,9 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
                 if item == 1 || self.alike[item] != self.alike[item - 1] {
                     is_closed = vec![false; self.candidates[item].len()];
                 }
-                let Some(position) = self.best_next(&mut is_closed) else { break };
-                self.choose(position);
+                let Some(position) = self.best_next(&mut is_closed).filter(|it| self.choose(*it)) else {
+                    break;
+                };
                 sum = sum + self.candidates[item][position].credits;
             }
             if self.chosen.len() == self.items.len() && self.keeps_conditions() {
