@@ -61,7 +61,7 @@ pub struct ClaimLog {
     last: u32,
     /// The jobs for which this node has asked if the holder still is there.
     questioned: BTreeSet<u32>,
-    /// The jobs that wait. Each beat looks at these two sets. To find them among all entries took a fifth of the time of an imported cluster.
+    /// The jobs that wait. Each beat looks at these two sets. With them, an imported cluster is simulated a tenth faster.
     waiting: BTreeSet<u32>,
 }
 
