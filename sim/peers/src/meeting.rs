@@ -89,6 +89,17 @@ impl Meeting<'_> {
         TcpListener::bind((Ipv4Addr::LOCALHOST, 0))
     }
 
+    /// The port of an address such as `node1:7400`.
+    ///
+    /// # Errors
+    /// `InvalidInput` if it is no address.
+    pub fn port(address: &str) -> io::Result<u16> {
+        address.rsplit_once(':').and_then(|(_, port)| port.parse().ok()).ok_or_else(|| {
+            let why = format!("`{address}` is no address: expected a host and a port, such as node1:7400");
+            io::Error::new(io::ErrorKind::InvalidInput, why)
+        })
+    }
+
     /// Waits for the other processes, and connects to them.
     ///
     /// # Errors
@@ -301,18 +312,11 @@ fn ended_early(name: &str) -> io::Error {
 /// Listens on an address: on this address alone if it is a number, otherwise on all, since the own name of a machine often stands for
 /// an address that others cannot reach.
 fn listen(address: &str) -> io::Result<TcpListener> {
-    let numeric = address.parse::<SocketAddr>();
-    let port = address.rsplit_once(':').and_then(|(_, port)| port.parse().ok());
-    let own = match (numeric, port) {
-        (Ok(address), _) => vec![address],
+    let port = Meeting::port(address)?;
+    let own = match address.parse::<SocketAddr>() {
+        Ok(address) => vec![address],
         // The first one takes IPv4 as well, where the system has both.
-        (Err(_), Some(port)) => {
-            vec![(Ipv6Addr::UNSPECIFIED, port).into(), (Ipv4Addr::UNSPECIFIED, port).into()]
-        }
-        (Err(_), None) => {
-            let why = format!("`{address}` is no address: expected a host and a port, such as node1:7400");
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, why));
-        }
+        Err(_) => vec![(Ipv6Addr::UNSPECIFIED, port).into(), (Ipv4Addr::UNSPECIFIED, port).into()],
     };
     TcpListener::bind(&own[..])
         .map_err(|error| io::Error::new(error.kind(), format!("cannot listen on {address}: {error}")))

@@ -130,10 +130,8 @@ impl Division {
             let addresses: Vec<String> = lines.map(str::to_owned).collect();
             let (own, count, file) = (self.process.unwrap_or(0), addresses.len(), file.display());
             ensure!(own < count, "--process {own}: {file} names {count} processes, which are counted from 0");
-            let has_port =
-                |it: &&String| it.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
-            if let Some(wrong) = addresses.iter().find(|address| !has_port(address)) {
-                bail!("{file}: `{wrong}` is no address: expected a host and a port, such as node1:7400");
+            if let Some(error) = addresses.iter().find_map(|address| Meeting::port(address).err()) {
+                bail!("{file}: {error}");
             }
             return Ok((own, addresses));
         }
