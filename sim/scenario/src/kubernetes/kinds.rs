@@ -247,6 +247,7 @@ fn replicas<'o>(
     let (pods, model) = (&family.pods, family.model());
     let claims = family.controller.map_or(&[][..], |controller| &controller.spec.volume_claim_templates);
     let some_run = pods.iter().any(|pod| pod.spec.is_bound());
+    let no_replacement = family.no_replacement(kind);
     let mut replica = |pod: &'o Pod, name: &str, state| {
         let node = cluster.node_of(&pod.spec);
         let claimant = Claimant {
@@ -259,7 +260,7 @@ fn replicas<'o>(
         };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
         let rejected = match state {
-            State::Made if node.is_some() => family.no_replacement(kind),
+            State::Made if node.is_some() => no_replacement.clone(),
             State::Made => pod.spec.rejected.clone(),
             State::Wanted | State::Next => pod.spec.rejected.clone().or_else(|| family.no_more()),
         };

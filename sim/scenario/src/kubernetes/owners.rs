@@ -26,8 +26,8 @@ impl<'o> Family<'o> {
     pub fn retries(&self, kind: &str) -> Option<usize> {
         let Object { spec, status, .. } = self.controller?;
         // Each Job of a CronJob has retries of its own. One that has no pods yet cannot lose any.
-        let jobs = self.pods.iter().map(|pod| pod.metadata.controller().map(|owner| &owner.name));
-        let is_job = kind.ends_with("Job") && jobs.unique().count() == 1;
+        let mut jobs = self.pods.iter().map(|pod| pod.metadata.controller().map(|owner| &owner.name));
+        let is_job = kind.ends_with("Job") && jobs.all_equal_value().is_ok();
         let limit = match spec.backoff_limit_per_index {
             // A policy may say that such a loss does not count.
             _ if !is_job || spec.pod_failure_policy.is_some() => return None,
