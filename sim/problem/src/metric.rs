@@ -342,7 +342,7 @@ impl Metric {
         self.bounds.1
     }
 
-    /// Whether a run without this number had nothing to measure, so that it keeps every upper bound.
+    /// Whether a run without this number had nothing to measure, so that it meets every upper bound.
     pub fn is_absent_at_best(&self) -> bool {
         self.key.ends_with("_outage_ms")
     }

@@ -10,7 +10,7 @@ use itertools::Itertools;
 use super::{Grid, HeatMap, HeatMaps, Lines, Panel, Places, Point, Series, StudyChart, Words};
 use crate::chart::{candidates, ecdf};
 use crate::charts::{self, ChartError};
-use crate::geometry::greatest;
+use crate::geometry::{greatest, range};
 use crate::scene::Scene;
 use crate::style::MOST_SERIES;
 use crate::wording::{counted, time_unit};
@@ -188,7 +188,7 @@ impl<'a> Column<'a> {
 
     /// How far the means of variants are apart, as a share of the largest.
     fn spread(&self, variants: &[VariantSummary]) -> f64 {
-        let ends = variants.iter().filter_map(|variant| mean(variant, self.key)).minmax().into_option();
+        let ends = range(variants.iter().filter_map(|variant| mean(variant, self.key)));
         ends.map_or(0.0, |(low, high)| (high - low) / high.abs().max(low.abs()).max(f64::MIN_POSITIVE))
     }
 
