@@ -31,9 +31,9 @@ Examples:
       for a scenario or a run with jobs: the highest bids for job 5,000 (its
       number in jobs.csv), and what the nodes would then have no room for
 
-Explanations refer to the problem at the end of the run, after the events of
-the scenario. Bids and reassignments are shown if the run has recorded them
-(--record events).";
+A request is explained as it is at the end of the run, after the events of the
+scenario, and a job at the time of its last start. Bids and reassignments are
+shown if the run has recorded them (--record events).";
 
 /// Arguments of `huddle explain`.
 #[derive(Debug, clap::Args)]

@@ -176,13 +176,17 @@ workload:
   when_full: wait
   until: {jobs: 100}
 ";
-    let place = Place::with(&[("busy.yaml", scenario)]);
+    let faulty =
+        format!("{scenario}events: [{{at: 20s, crash: c, lasts: 17s}}, {{at: 61s, drain: b, lasts: 15s}}]");
+    let place = Place::with(&[("busy.yaml", scenario), ("faulty.yaml", &faulty)]);
     let jobs = Vec::from_iter((0..100).map(|job| job.to_string())).join(" ");
-    assert!(place.run(&format!("explain busy.yaml {jobs}")).output.contains("was evicted"));
-    for job in place.run(&format!("explain --format json busy.yaml {jobs}")).json_lines() {
-        let bids = job["bids"].as_array().expect("it is a list");
-        let own = bids.iter().find(|bid| bid["node"] == job["node"]);
-        assert!(own.is_some_and(|own| own["credits"] == bids[0]["credits"]), "{job}");
+    for (file, what) in [("busy.yaml", "was evicted from"), ("faulty.yaml", "lost c after 20 s")] {
+        assert!(place.run(&format!("explain {file} {jobs}")).output.contains(what));
+        for job in place.run(&format!("explain --format json {file} {jobs}")).json_lines() {
+            let bids = job["bids"].as_array().expect("it is a list");
+            let own = bids.iter().find(|bid| bid["node"] == job["node"]);
+            assert!(own.is_some_and(|own| own["credits"] == bids[0]["credits"]), "{job}");
+        }
     }
 }
 

@@ -1,12 +1,14 @@
 //! Why a job runs where it does: what each node would have bid when it arrived, and for which other jobs it would have had no room any more.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::sync::Arc;
 
 use huddle_sim::agent::contract_net::ContractNet;
-use huddle_sim::model::ContainerId;
+use huddle_sim::model::{ContainerId, Instance};
 use huddle_sim::plan::{Nanos, Plan, SECOND};
 use huddle_sim::runtime::Control;
+use huddle_sim::runtime::faults::FaultTimeline;
 use huddle_sim::workload::outcome::{JobRecord, JobsOutcome, Stay};
 use huddle_sim::workload::{Room, Rule, Scorer, Workload};
 use itertools::{Either, Itertools};
@@ -35,9 +37,8 @@ pub fn explain(plan: &Plan, arguments: &Arguments, console: &mut Console) -> Res
     let of_requests = [("--alternatives", alternatives.is_some()), ("--limit", limit.is_some())];
     refuse_given(true, &of_requests, "other stitchings are searched for requests, and this run has jobs")?;
     ensure!(!workload.kinds.is_empty(), "this run has no jobs, so there is nothing to explain");
-    ensure!(!plan.needs_resilience(), "jobs of a scenario with faults cannot be explained");
     let outcome = registry().run(plan, plan.run.seed, None, &Control::default())?;
-    let (jobs, scorer) = (&outcome.jobs().jobs, Scorer::new(workload, &plan.instance, plan.run.seed));
+    let (jobs, schedule) = (&outcome.jobs().jobs, FaultTimeline::new(plan, plan.run.seed)?);
     ensure!(!jobs.is_empty(), "this run has no jobs, so there is nothing to explain");
     let numbers = format!("their numbers from 0 to {}", count(jobs.len() as u64 - 1));
     ensure!(!names.is_empty(), "name the jobs to explain, by {numbers}");
@@ -51,23 +52,31 @@ pub fn explain(plan: &Plan, arguments: &Arguments, console: &mut Console) -> Res
         ensure!(!found.is_empty(), "there is no job `{name}`; name jobs by {numbers}, or by their kind");
         wanted.extend(found);
     }
+    // A scorer takes long to make, and most runs have one problem throughout.
+    let mut scorers = HashMap::new();
     for job in wanted {
         let is_single = kind(&jobs[job]).demands.len() == 1;
         ensure!(is_single, "job {job} has several tasks; only jobs of one task can be explained");
-        let moment = Moment::before(job, outcome.jobs(), plan, workload);
-        console.result(&moment.explain(&scorer, arguments.rivals, arguments.format))?;
+        let moment = Moment::before(job, outcome.jobs(), plan, workload, &schedule);
+        let scorer = || Scorer::new(workload, moment.problem, plan.run.seed);
+        let scorer = scorers.entry(Arc::as_ptr(moment.problem)).or_insert_with(scorer);
+        console.result(&moment.explain(scorer, arguments.rivals, arguments.format))?;
     }
     Ok(Exit::Done)
 }
 
-/// The container just before a job started, or, if it never did, when it was refused, evicted, or else arrived.
+/// The container just before a job started, or, if it never did, when it was refused, interrupted, or else arrived.
 struct Moment<'a> {
     plan: &'a Plan,
     workload: &'a Workload,
     job: usize,
     record: &'a JobRecord,
-    /// When it last had to leave its node for a higher priority.
-    evicted: Option<Nanos>,
+    /// Where it last had to leave, for a higher priority or because of an event.
+    left: Option<&'a Stay>,
+    /// The nodes as events had left them.
+    problem: &'a Arc<Instance>,
+    /// The nodes that were down.
+    down: HashSet<ContainerId>,
     /// What each node had free.
     rooms: Vec<Room>,
     /// The kind and the node of each task that ran.
@@ -75,21 +84,30 @@ struct Moment<'a> {
 }
 
 impl<'a> Moment<'a> {
-    fn before(job: usize, outcome: &'a JobsOutcome, plan: &'a Plan, workload: &'a Workload) -> Self {
-        let (record, container, mut tasks) = (&outcome.jobs[job], &plan.instance.container, Vec::new());
+    fn before(
+        job: usize,
+        outcome: &'a JobsOutcome,
+        plan: &'a Plan,
+        workload: &'a Workload,
+        schedule: &'a FaultTimeline,
+    ) -> Self {
+        let (record, mut tasks) = (&outcome.jobs[job], Vec::new());
+        let left = outcome.interrupted.iter().rfind(|stay| stay.job as usize == job);
+        let moment =
+            record.started.or(record.ended).or(left.map(|stay| stay.ended)).unwrap_or(record.job.arrives);
+        let problem = schedule.problem(moment);
+        let container = &problem.container;
         let mut rooms =
             container.nodes().map(|node| Room::of(&workload.resources, container, node)).collect_vec();
-        let evicted =
-            outcome.interrupted.iter().filter(|stay| stay.job as usize == job).map(|stay| stay.ended).max();
-        let moment = record.started.or(record.ended).or(evicted).unwrap_or(record.job.arrives);
+        let down = container.nodes().filter(|node| schedule.is_down(*node, moment)).collect();
         // Within a moment, turns tell which job came first. One that did not start has no turn: it comes after the jobs that arrived before
-        // it, or after all if it was evicted.
+        // it, or after all if it was interrupted.
         let was_running = |other: &Stay| match record.started {
             Some(_) => {
                 other.turns.contains(&record.turn) || other.turns.start < record.turn && other.ended > moment
             }
             None => {
-                let position = if evicted.is_some() { usize::MAX } else { job };
+                let position = if left.is_some() { usize::MAX } else { job };
                 (other.started, other.job as usize) < (moment, position) && other.ended > moment
             }
         };
@@ -100,14 +118,16 @@ impl<'a> Moment<'a> {
                 tasks.push((kind, place.node));
             }
         }
-        Self { plan, workload, job, record, evicted, rooms, tasks }
+        Self { plan, workload, job, record, left, problem, down, rooms, tasks }
     }
 
-    /// The nodes that heard of the job, if not all did. It is not known for jobs that were announced by another node than their entry.
+    /// The nodes that heard of the job, if not all did. It is not known for jobs that were announced by another node than their entry, or
+    /// if there are faults.
     fn reached(&self) -> Option<HashSet<ContainerId>> {
         let Self { plan, workload, record, .. } = self;
         let has_group = workload.groups()[record.job.kind as usize].is_some();
-        if plan.bidding.strategy != ContractNet::spec().name || has_group || self.evicted.is_some() {
+        let is_plain = !has_group && self.left.is_none() && !plan.needs_resilience();
+        if plan.bidding.strategy != ContractNet::spec().name || !is_plain {
             return None;
         }
         let reach = ContractNet::reach(&plan.bidding.parameters).into();
@@ -117,10 +137,11 @@ impl<'a> Moment<'a> {
 
     /// The best bids, and the nodes that a condition on other jobs ruled out.
     fn explain(&self, scorer: &Scorer, rivals: usize, format: Format) -> String {
-        let Self { plan, workload, job, record, evicted, rooms, tasks } = self;
-        let (kind, kinds, container) = (record.job.kind as usize, &workload.kinds, &plan.instance.container);
-        let view = scorer.affinities().view(kind, &scorer.affinities().tally(kind, tasks), |_| true);
-        let nodes = container.nodes().filter(|node| scorer.may_run(kind, 0, *node));
+        let Self { plan, workload, job, record, left, problem, down, rooms, tasks } = self;
+        let (kind, kinds, container) = (record.job.kind as usize, &workload.kinds, &problem.container);
+        let is_up = |node: ContainerId| !down.contains(&node);
+        let view = scorer.affinities().view(kind, &scorer.affinities().tally(kind, tasks), is_up);
+        let nodes = container.nodes().filter(|node| is_up(*node) && scorer.may_run(kind, 0, *node));
         let bids =
             nodes.filter_map(|node| Some((scorer.bid(*job, kind, &[0], node, &rooms[node.index()])?, node)));
         let (mut bids, ruled_out): (Vec<_>, Vec<_>) = bids.partition_map(|(credits, node)| {
@@ -133,7 +154,7 @@ impl<'a> Moment<'a> {
         bids.retain(|(node, _)| reached.as_ref().is_none_or(|reached| reached.contains(node)));
         let out_of_reach = with_room - bids.len();
         if !scorer.affinities().is_plain(kind) {
-            scorer.affinities().add_wishes(kind, &view, |_| true, &mut bids);
+            scorer.affinities().add_wishes(kind, &view, is_up, &mut bids);
         }
         bids.sort_by_key(|(node, credits)| (Reverse(*credits), *node));
         let best = bids.iter().take(rivals).map(|&(node, credits)| {
@@ -154,25 +175,30 @@ impl<'a> Moment<'a> {
             let (bids, ruled_out) = (bids.collect_vec(), BTreeMap::from_iter(ruled_out));
             return json_line(&json!({
                 "job": job, "kind": name, "state": state, "node": node, "bids": bids, "ruled_out": ruled_out,
-                "out_of_reach": out_of_reach,
+                "out_of_reach": out_of_reach, "down": down.len(),
             }));
         }
         let seconds = |at: Nanos| decimal(at as f64 / SECOND as f64, 3);
         let at = seconds(record.job.arrives);
         let on = node.map_or(String::new(), |node| format!(" on {node}"));
-        let waited =
-            record.started.map(|started| started.saturating_sub(evicted.unwrap_or(record.job.arrives)));
+        let waited = record
+            .started
+            .map(|started| started.saturating_sub(left.map_or(record.job.arrives, |stay| stay.ended)));
         let waited = waited.filter(|waited| *waited >= SECOND);
         let waited =
             waited.map_or(String::new(), |it| format!(" and waited {}", milliseconds(it as f64 / 1e6)));
-        let left = evicted.map_or(String::new(), |at| format!(", was evicted after {} s", seconds(at)));
+        let left = left.map_or(String::new(), |stay| {
+            let what = if stay.is_preempted { "was evicted from" } else { "lost" };
+            format!(", {what} {} after {} s", container.name(stay.places[0].node), seconds(stay.ended))
+        });
         let head = printable(&format!("job {job} ({name}) arrived after {at} s{left}{waited}: {state}{on}"));
         let named = ruled_out.iter().map(|(node, condition)| format!("{} (`{condition}`)", printable(node)));
         let named = at_most(rivals, named, |_| "...".to_owned()).join(", ");
         let ruled_out =
             only_if(!ruled_out.is_empty(), format!("  ruled out by where other jobs run: {named}\n"));
         let far = format!("  with room, but out of reach: {}\n", counted(out_of_reach as u64, "node"));
-        let ruled_out = ruled_out + &only_if(out_of_reach > 0, far);
+        let gone = format!("  down at that time: {}\n", counted(down.len() as u64, "node"));
+        let ruled_out = ruled_out + &only_if(out_of_reach > 0, far) + &only_if(!down.is_empty(), gone);
         if bids.is_empty() {
             return format!("{head}\n  no node bid\n{ruled_out}");
         }
@@ -186,7 +212,8 @@ impl<'a> Moment<'a> {
             table.iter_mut().for_each(|row| row.truncate(2));
         }
         let nodes = counted(bids.len() as u64, "node");
-        let is_known = reached.is_some() || plan.bidding.strategy != ContractNet::spec().name;
+        let is_known = reached.is_some()
+            || plan.bidding.strategy != ContractNet::spec().name && !plan.needs_resilience();
         let verb = if node.is_some() && is_known { "bid" } else { "had room" };
         let own =
             bids.iter().find(|(node, _)| record.places.first().is_some_and(|place| place.node == *node));
