@@ -147,8 +147,19 @@ impl Axis {
         };
         let fitting = ((length / pitch) as usize).max(1);
         let step = match &self.scale {
-            Scale::Names(names) if is_vertical => return name_ticks(names, length, NOTE.size * 1.5),
-            Scale::Names(names) => return name_ticks(names, length * self.rows(length) as f64, width(names)),
+            Scale::Names(names) if is_vertical => {
+                return name_ticks(names, length, NOTE.size * 1.5, NAME_WIDTH);
+            }
+            Scale::Names(names) => {
+                // A name may take all the room up to its neighbours.
+                let each = length / names.len() as f64 - 10.0;
+                return name_ticks(
+                    names,
+                    length * self.rows(length) as f64,
+                    width(names),
+                    each.max(NAME_WIDTH),
+                );
+            }
             Scale::Logarithmic => ((self.high - self.low) / fitting as f64).ceil(),
             Scale::Counts => self.step(fitting.min(most)).max(1.0),
             _ => self.step(fitting.min(most)),
@@ -195,11 +206,11 @@ fn width(names: &[String]) -> f64 {
 }
 
 /// Labels for all names if there is as much room as each needs, else for every second, fourth, sixth, ...
-fn name_ticks(names: &[String], length: f64, need: f64) -> Vec<(f64, String)> {
+fn name_ticks(names: &[String], length: f64, need: f64, widest: f64) -> Vec<(f64, String)> {
     let every = (need * names.len() as f64 / length).ceil().clamp(1.0, 1e6) as usize;
     let every = if every == 1 { 1 } else { every.next_multiple_of(2) };
     let tick =
-        |(position, name): (usize, &String)| (position as f64, NOTE.shorten_among(name, names, NAME_WIDTH));
+        |(position, name): (usize, &String)| (position as f64, NOTE.shorten_among(name, names, widest));
     names.iter().enumerate().step_by(every).map(tick).collect()
 }
 

@@ -27,6 +27,9 @@ pub struct Stage {
     pub attributes: Vec<Attribute>,
     /// Links between tiles, if there are few.
     pub links: Vec<(u32, u32)>,
+    /// When they are down: the position of a link, from when, and until when (`None` if it stays down).
+    #[serde(default)]
+    pub cuts: Vec<(usize, u64, Option<u64>)>,
     /// What jobs need: the name of each kind, and the amounts for each of its parts.
     pub kinds: Vec<(String, Vec<Vec<f64>>)>,
     /// What happens to nodes and links, by time.
@@ -81,6 +84,9 @@ pub struct Replay {
     /// When those of them were refused that were not refused at once, by their position.
     #[serde(default)]
     pub refused_at: BTreeMap<usize, u64>,
+    /// Copies that ran on after their job had started again elsewhere, each with the position of that job.
+    #[serde(default)]
+    pub copies: Vec<(u32, StayLine)>,
     /// If there are no jobs above: moments from the start to the end, and for each resource a letter for each tile, which says how much of it
     /// is in use.
     pub levels: Vec<(u64, Vec<String>)>,

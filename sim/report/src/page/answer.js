@@ -4,6 +4,9 @@ const { answer: ANSWER, maps: MAPS, notes: NOTES, colors: SCALE } = JSON.parse(b
 /** The width of tiles for up to so many nodes. */
 const SIZES = [[300, 18], [1500, 10], [Infinity, 5]];
 
+/** Of several cases, each shows so many groups of pods at first. */
+const OPEN_ROWS = 8;
+
 /** The share in use of the resource of which a node has the least left. */
 const fullness = ({ amounts }) => Math.max(0, ...amounts.map(([used, has]) => (has > 0 ? used / has : 0)));
 
@@ -61,12 +64,24 @@ function podTable(groups) {
     if (names.length) reason.append(built("details", {}, element("summary", counted(names.length, "name")), element("div", names.join(" "), "small")));
     return [of, `${trimmed(count)} of ${trimmed(total)} ${ANSWER.counted}`, reason];
   });
-  return built("div", { class: "pods" }, table(["~workload", "~pods", "~reason"], rows.slice(0, MOST_ROWS), rows.length));
+  const headings = ["~workload", "~pods", "~reason"], open = ANSWER.cases.length > 1 ? OPEN_ROWS : 4 * OPEN_ROWS, rest = rows.slice(open);
+  const more = () => built("details", {}, element("summary", `${trimmed(rest.length)} more`), table(headings, rest.slice(0, MOST_ROWS), rest.length));
+  return built("div", { class: "pods" }, table(headings, rows.slice(0, open)), ...(rest.length > 0 ? [more()] : []));
 }
 
-function showCase(one, [before, after]) {
-  const section = element("section"), maps = element("div", undefined, "maps");
-  const numbers = Object.entries(one.numbers).map(([name, number]) => `${trimmed(number)} ${name}`).join(", ");
+/** A row for each case, with a link to it if it has a map. */
+function overview() {
+  const name = ({ yes, about }, position) => {
+    const text = `${yes ? "✓" : "✗"} ${about}`;
+    return built("td", { class: yes ? "good" : "bad" }, position < MAPS.length ? built("a", { href: `#case-${position}` }, text) : text);
+  };
+  const rows = ANSWER.cases.slice(0, MOST_ROWS).map((one, position) => [name(one, position), ...Object.values(one.numbers).map((number) => trimmed(number))]);
+  return framed("All cases", table(["~case", ...Object.keys(ANSWER.cases[0].numbers).map((key) => `#${worded(key)}`)], rows, ANSWER.cases.length));
+}
+
+function showCase(one, [before, after], position) {
+  const section = built("section", { id: `case-${position}` }), maps = element("div", undefined, "maps");
+  const numbers = Object.entries(one.numbers).map(([name, number]) => `${trimmed(number)} ${worded(name)}`).join(", ");
   if (ANSWER.cases.length > 1) section.append(element("h2", `${one.yes ? "✓" : "✗"} ${one.about}: ${numbers}`, one.yes ? "good" : "bad"));
   const isSame = JSON.stringify(before) === JSON.stringify(after), resource = scarcest(before);
   maps.append(drawMap(before, isSame ? "Now" : "Before", resource), ...(isSame ? [] : [drawMap(after, "After", resource)]));
@@ -87,5 +102,6 @@ byId("answer").textContent = ANSWER.answer;
 byId("answer").className = ANSWER.yes ? "good" : "bad";
 byId("question").textContent = `huddle ask ${ANSWER.question}`;
 showLegend();
-byId("cases").append(...MAPS.map((maps, position) => showCase(ANSWER.cases[position], maps)));
+if (ANSWER.cases.length > 1) byId("legend").before(built("div", { id: "overview" }, overview()));
+byId("cases").append(...MAPS.map((maps, position) => showCase(ANSWER.cases[position], maps, position)));
 byId("notes").append(...NOTES.map((note) => element("li", note)));

@@ -48,7 +48,10 @@ function timeStep(length, most) {
 function timeTicks(from, to, most) {
   if (AXIS.isStill) return [[0, timeText(0, 1)]];
   const step = timeStep(to - from, most), ticks = [];
-  for (let number = Math.ceil(from / step - 1e-9); number * step <= to; number++) ticks.push([number * step, timeText(number * step, to, 6)]);
+  // Steps of ten minutes are no round numbers of hours, so they stay minutes.
+  const units = TIMES.slice(0, TIMES.findIndex(([, , limit]) => to < limit) + 1);
+  const [name, unit] = units.findLast(([, unit]) => unit <= 1e6 || (step * 100) % unit === 0);
+  for (let number = Math.ceil(from / step - 1e-9); number * step <= to; number++) ticks.push([number * step, number ? `${trimmed((number * step) / unit)} ${name}` : "0"]);
   return ticks;
 }
 

@@ -46,12 +46,13 @@ function showPanes() {
   const frames = DATA.panes.map((srcdoc, position) => built("iframe", { title: `${LETTERS[position]}: ${RUNS[position].name}`, name: "pane", srcdoc }));
   /** When each page would begin by itself. Both begin where the first one does. */
   const begins = [];
+  let most = 1;
   window.addEventListener("message", ({ source, data }) => {
     const from = frames.findIndex((frame) => frame.contentWindow === source);
     if (from < 0) return;
     if (data.begins !== undefined) {
-      begins[from] = data.begins;
-      if (frames.every((_, other) => begins[other] !== undefined)) frames.forEach((frame) => frame.contentWindow.postMessage({ end, time: begins[0] }, "*"));
+      [begins[from], most] = [data.begins, Math.max(most, data.peak)];
+      if (frames.every((_, other) => begins[other] !== undefined)) frames.forEach((frame) => frame.contentWindow.postMessage({ end, time: begins[0], most, name: frame.title }, "*"));
     }
     if (data.height) frames[from].style.height = `${data.height + 4}px`;
     if (data.time !== undefined) frames.forEach((frame, other) => other !== from && frame.contentWindow.postMessage({ time: data.time }, "*"));

@@ -191,8 +191,8 @@ function repaint() {
   drawProfile();
 }
 
-/** In a comparison, a page shows only its map and its band, and shares time with the page of the other run. */
-const PANE = { isOne: window.name === "pane", told: null };
+/** In a comparison, a page shows only its map and its band, and shares time and the scale of the band with the page of the other run. */
+const PANE = { isOne: window.name === "pane", told: null, most: 1 };
 
 function joinComparison() {
   if (!PANE.isOne) return;
@@ -200,12 +200,14 @@ function joinComparison() {
   window.addEventListener("message", ({ source, data }) => {
     if (source !== window.parent) return;
     if (data.end) Object.assign(AXIS, { end: data.end, from: 0, to: data.end });
+    if (data.most) PANE.most = data.most;
+    if (data.name) document.querySelector("h1").textContent = data.name;
     PANE.told = Math.min(data.time ?? CLOCK.time, AXIS.end);
     go(PANE.told);
     if (data.end) repaint();
   });
   new ResizeObserver(() => window.parent.postMessage({ height: document.body.scrollHeight }, "*")).observe(document.body);
-  window.parent.postMessage({ begins: CLOCK.time }, "*");
+  window.parent.postMessage({ begins: CLOCK.time, peak: VIEWER.peak?.() ?? 1 }, "*");
 }
 
 /** Tells the comparison that the time has changed here, once it has said at what time both runs begin. */

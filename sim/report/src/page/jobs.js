@@ -12,6 +12,7 @@ const REFUSED = JOBS.flatMap(([, , , state], job) => (IS_REFUSED[state] ? [job] 
 const ARRIVED_AT = JOBS.map(([, , arrives]) => arrives);
 const refusedAt = (job) => RUN.replay.refused_at[job] ?? JOBS[job][2];
 const MOST_LISTED = 12;
+const UNPLACED = SUMMARY.unplaced ?? [];
 
 /** A live page has no sample of the time before the first job. */
 const sampleAt = (time) => Math.max(RUN.isLive ? -1 : 0, upTo(COURSE.at, time) - 1);
@@ -73,6 +74,9 @@ function bandSeries() {
   return { at: Array.from({ length: BAND_STEPS }, (_, place) => place * step), running: meansOf("running"), waiting: meansOf("waiting") };
 }
 
+/** The most jobs that ran or waited at a step of the band. */
+const peakOf = ({ running, waiting }) => Math.max(1, ...running.map((count, sample) => count + waiting[sample]));
+
 function frameworkNumbers(time) {
   const numbers = FRAMEWORKS.map(([name, { wait_s: waits }]) => {
     const course = RUN.frameworks[name], moment = Math.max(0, upTo(course.at, time) - 1), now = (key) => trimmed(course[key][moment] ?? 0);
@@ -114,7 +118,7 @@ function jobNumbers(time) {
 function jobBand(frame) {
   const { context, x, bottom, width } = frame, { at: steps, running, waiting } = bandSeries();
   const { at, refused, arrived, twice } = FRAMEWORKS.length > 0 ? {} : COURSE, hasRefused = refused?.at(-1) > 0;
-  const above = { ...frame, bottom: hasRefused ? bottom - 22 : bottom }, most = Math.max(1, ...running.map((count, sample) => count + waiting[sample]));
+  const above = { ...frame, bottom: hasRefused ? bottom - 22 : bottom }, most = Math.max(PANE.most, peakOf({ running, waiting }));
   const [runs, waits, runsTwice] = [RUN.palette[4], RUN.palette[1], RUN.palette[5]], isTwice = twice?.length > 0;
   if (steps.length > 0) {
     paintArea(above, steps, (sample) => running[sample], () => 0, most, runs);
@@ -202,6 +206,8 @@ function inspectJob(job) {
     const rows = stays.map(([from, to, places]) => [where(places).length === 1 ? nodeCell(places[0][0]) : where(places).map((tile) => STAGE.names[tile]).join(", "), linkedCell(timeText(from, AXIS.end, 4), () => go(from)), to === null ? "the end" : timeText(to, AXIS.end, 4)]);
     parts.push(element("h3", "Where it ran"), table(["node", "from", "until"], rows));
   }
+  const why = ["waiting", "lost"].includes(STATES[state]) && UNPLACED.find((one) => one.kind === STAGE.kinds[kind][0])?.why;
+  if (why) parts.push(element("h3", "Why it has no place"), element("p", why, "small"));
   if (IS_REFUSED[state]) {
     const { fitting, near } = missesOf(job);
     parts.push(element("h3", "The nearest misses"));
@@ -251,7 +257,7 @@ function inspectAll(time) {
     parts.push(element("h3", name), facts([["hosts held", now("held")], ["hosts wanted", now("wanted")], ["jobs running", now("running")], ["jobs waiting", now("waiting")], ["running by pending", ratio === null ? "nothing pending" : rounded(ratio)]]));
   }
   const news = STAGE.news.filter(({ at }) => at <= time).slice(-MOST_LISTED).reverse();
-  if (news.length > 0) parts.push(element("h3", "What happened"), table(["at", "event"], news.map(({ at, what }) => [linkedCell(timeText(at, AXIS.end, 4), () => go(at)), what]), STAGE.news.filter(({ at }) => at <= time).length));
+  if (news.length > 0) parts.push(element("h3", "What happened"), table(["at", "event"], news.map(({ at, what }) => [linkedCell(timeText(at, at, 4), () => go(at)), what]), STAGE.news.filter(({ at }) => at <= time).length));
   const lost = MOVES.filter((move) => move.lost <= time), refused = upTo(REFUSED_AT, time);
   if (lost.length > 0) parts.push(element("h3", "Jobs that lost their node"), movesTable(lost.slice(-MOST_LISTED).reverse(), lost.length, time));
   if (refused > 0 && FRAMEWORKS.length === 0) {
@@ -279,6 +285,8 @@ function showDisturbed() {
   const rows = events.map((event) => {
     const what = element("td", event.what);
     for (const { kind, jobs, why } of event.unplaced) what.append(element("div", `No other node for ${trimmed(jobs)} ${kind}: ${why}`, "bad small"));
+    const others = event.interrupted - event.resumed - sumOf(event.unplaced.map(({ jobs }) => jobs));
+    if (others > 0) what.append(element("div", `and for ${counted(others, `other ${JOB}`)}`, "bad small"));
     return [linkedCell(timeText(event.at_ms * 1e3), () => go(event.at_ms * 1e3), "Show the nodes at this time"), what, trimmed(event.interrupted), trimmed(event.resumed), outage(event.median_outage_ms), outage(event.longest_outage_ms), ...(SUMMARY.messages > 0 ? [trimmed(event.messages)] : [])];
   });
   byId("happened").append(framed("What events did to jobs", table(["at", "event", "#lost their node", "#ran again", "#half of these within", "#all of these within", ...(SUMMARY.messages > 0 ? ["#messages"] : [])], rows, disturbed.events_total)));
@@ -286,6 +294,15 @@ function showDisturbed() {
   const more = element("details", undefined, "small");
   more.append(element("summary", `The jobs that lost their node (${trimmed(MOVES.length)})`), framed("Jobs that lost their node", movesTable(MOVES.slice(0, MOST_ROWS), MOVES.length, AXIS.end)));
   byId("happened").append(more);
+}
+
+/** The kinds of which most jobs have no place at the end, and why. */
+function showUnplaced() {
+  if (UNPLACED.length === 0) return;
+  const { waiting, refused, lost } = SUMMARY.jobs, others = waiting + refused + lost - sumOf(UNPLACED.map(({ jobs }) => jobs));
+  byId("unplaced").hidden = false;
+  byId("unplaced").append(framed("What found no place", table(["kind", `#${JOB}s`, "why"], UNPLACED.map(({ kind, jobs, why }) => [kind, trimmed(jobs), why]))));
+  if (others > 0) byId("unplaced").append(element("p", `${counted(others, `other ${JOB}`)} had no place either; see jobs.csv.`, "muted small"));
 }
 
 function showFrameworks() {
@@ -353,6 +370,7 @@ const VIEWER = {
   numbers: jobNumbers,
   paint: paintTiles,
   band: jobBand,
+  peak: () => peakOf(bandSeries()),
   hit: tileAt,
   hint: tileHint,
   /** The nodes to frame: those that came nearest to taking the selected job, or those where it runs. */
@@ -391,9 +409,10 @@ const VIEWER = {
       MAP.resource = Number(position);
       VIEWER.legend();
     });
-    const notes = [STAGE.each > 1 && `Each tile stands for ${STAGE.each} neighbouring nodes of ${trimmed(SUMMARY.nodes)}.`, RUN.replay.levels.length > 0 && !RUN.isLive && `With ${trimmed(SUMMARY.jobs.arrived)} jobs, the map shows how full nodes were at ${RUN.replay.levels.length} moments, without single jobs.`, isDivided() && `Each small square is one ${RESOURCES[MAP.resource]}; those of a node stand together.`];
+    const notes = [STAGE.each > 1 && `Each tile stands for ${STAGE.each} neighbouring nodes of ${trimmed(SUMMARY.nodes)}.`, RUN.replay.levels.length > 0 && !RUN.isLive && `With ${trimmed(SUMMARY.jobs.arrived)} jobs, the map shows how full nodes were at ${RUN.replay.levels.length} moments, without single jobs.`, isDivided() && `Each small square is one ${RESOURCES[MAP.resource]}; those of a node stand together.`, COPIES.length > 0 && "The map and the share in use above it include second copies of jobs; the charts and figures below count each job once.", IS_FEW && STAGE.cuts.length > 0 && "Links that are down are red and dashed."];
     byId("replay-notes").textContent = notes.filter(Boolean).join(" ");
     showDisturbed();
+    showUnplaced();
     showJudged(byId("conditions"));
     showFrameworks();
     addJobCharts();
@@ -407,12 +426,14 @@ if (RUN.isStill) Object.assign(VIEWER, {
   numbers: () => [],
   paint: null,
   band() {},
+  peak: null,
   told: null,
   inspect: () => [],
   begin() {
     for (const part of byId("replay").children) part.hidden = part.id !== "replay-notes";
     byId("replay-notes").textContent = "Jobs and nodes were not recorded (--record metrics records them), so only the figures of the whole run are shown.";
     showDisturbed();
+    showUnplaced();
     showJudged(byId("conditions"));
     showFrameworks();
   },

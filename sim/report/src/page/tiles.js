@@ -1,6 +1,6 @@
 // The map of a run of jobs: each node is a tile, in groups by an attribute, filled as far as jobs use it, and divided into its GPUs.
 
-const { stage: STAGE, jobs: JOBS, levels: LEVELS } = RUN.replay;
+const { stage: STAGE, jobs: JOBS, levels: LEVELS, copies: COPIES = [] } = RUN.replay;
 const RESOURCES = STAGE.resources, TILES = STAGE.names.length;
 /** Few nodes have large tiles, with names, links and the jobs that run there. */
 const IS_FEW = TILES <= 60;
@@ -12,10 +12,13 @@ const MOST_HEIGHTS = [430, 640], NARROW = 700;
 /** How much wider than high a group may be; that with the largest tiles is chosen. */
 const RATIOS = [1e9, 60, 20, 8, 4, 2, 1];
 const MOST_UNITS = 32;
+/** More lines of moving jobs would hide the map. */
+const MOST_MOVES = 24;
 const MAP = { resource: RUN.scarcest, by: null, laid: null, key: "" };
 
 /** What each job held where, by time. */
-const STAYS = JOBS.flatMap(([kind, , , , stays], job) => stays.map(([from, to, places]) => ({ job, kind, from, to: to ?? Infinity, places }))).sort((one, other) => one.from - other.from);
+const STAYS = JOBS.flatMap(([, , , , stays], job) => stays.map((stay) => [job, stay])).concat(COPIES)
+  .map(([job, [from, to, places]]) => ({ job, kind: JOBS[job][0], from, to: to ?? Infinity, places })).sort((one, other) => one.from - other.from);
 /** Orders the stays of a job by their ends. Of two copies that end together, the older one counts. */
 const byEnd = ([from, to], [otherFrom, otherTo]) => (to ?? Number.MAX_VALUE) - (otherTo ?? Number.MAX_VALUE) || otherFrom - from;
 /** Every time that a job lost a node: from where, when, and where and when it ran again. `at` is infinite if it never did. */
@@ -110,7 +113,7 @@ function groupsOf() {
     byName.get(name).push(tile);
   }
   const size = (tile) => STAGE.amounts[tile][MAP.resource];
-  const groups = [...byName].map(([name, tiles]) => ({ name, tiles: IS_FEW ? tiles : tiles.sort((one, other) => size(other) - size(one) || BUSY[other] - BUSY[one] || one - other), wide: nameWidth(`${name}  100 %, 999 down`) }));
+  const groups = [...byName].map(([name, tiles]) => ({ name, tiles: IS_FEW ? tiles : tiles.sort((one, other) => size(other) - size(one) || BUSY[other] - BUSY[one] || one - other), wide: nameWidth(`${name}  100 %, 99 drained`) }));
   return groups.sort((one, other) => (IS_FEW ? one.name.localeCompare(other.name, "en", { numeric: true }) : other.tiles.length - one.tiles.length));
 }
 
@@ -228,9 +231,12 @@ function paintFillings(context, { used, has, states, parts }) {
 
 /** A large tile shows each job, the links of its node, and its name. */
 function paintLarge(context, scene) {
-  context.beginPath();
-  for (const [from, to] of STAGE.links) if (scene.states[from] !== "d" && scene.states[to] !== "d") curve(context, middleOf(from), middleOf(to));
-  strokePath(context, COLORS.edge, 1.2);
+  const cut = new Set(STAGE.cuts.filter(([, from, to]) => from <= scene.time && (to ?? Infinity) > scene.time).map(([link]) => link));
+  for (const isCut of [false, true]) {
+    context.beginPath();
+    STAGE.links.forEach(([from, to], link) => cut.has(link) === isCut && scene.states[from] !== "d" && scene.states[to] !== "d" && curve(context, middleOf(from), middleOf(to)));
+    strokePath(context, isCut ? COLORS.bad : COLORS.edge, 1.2, isCut ? [4, 3] : []);
+  }
   STAGE.names.forEach((name, tile) => {
     const [x, y, wide, high] = boxOf(tile), state = scene.states[tile], has = scene.has[tile][MAP.resource];
     useFont(context, 400, 12, "center");
@@ -271,9 +277,11 @@ function curve(context, [ax, ay], [bx, by], share = 1) {
 
 /** Jobs on their way to a new node. */
 function paintMoves(context, time, span) {
-  for (const { from, to, at } of MOVES) {
+  const moves = MOVES.filter(({ from, to, at }) => at <= time && time - at < span && from !== to && from !== undefined && to !== undefined);
+  // The end of a run stays on show, and should show where jobs are.
+  if (moves.length > MOST_MOVES && time >= RUN.end && !RUN.isLive) return;
+  for (const { from, to, at } of moves.slice(-MOST_MOVES)) {
     const age = (time - at) / span;
-    if (age < 0 || age >= 1 || from === to || from === undefined || to === undefined) continue;
     context.globalAlpha = 1 - age * 0.6;
     context.beginPath();
     const end = curve(context, middleOf(from), middleOf(to), CALM.matches || (!CLOCK.playing && !RUN.isLive) ? 1 : Math.min(1, age * 1.6));
@@ -286,12 +294,13 @@ function paintMoves(context, time, span) {
 /** What is in use on the nodes of a group: the share of the most that they have, and how many are down. */
 function groupUse({ tiles }, { used, states }) {
   const has = sumOf(tiles.map((tile) => MOST[tile][MAP.resource])), share = has > 0 ? sumOf(tiles.map((tile) => used[MAP.resource][tile])) / has : null;
-  return { share: share === null ? null : Number(share.toFixed(9)), down: tiles.filter((tile) => states[tile] === "d").length };
+  const [down, drained] = ["d", "c"].map((state) => tiles.filter((tile) => states[tile] === state).length);
+  return { share: share === null ? null : Number(share.toFixed(9)), down, drained };
 }
 
 const groupText = (group, scene) => {
-  const { share, down } = groupUse(group, scene);
-  return down === group.tiles.length ? "down" : [share === null ? null : percent(share), down > 0 ? `${down} down` : null].filter(Boolean).join(", ");
+  const { share, down, drained } = groupUse(group, scene), closed = down > 0 ? `${down} down` : drained > 0 ? `${drained} drained` : null;
+  return down === group.tiles.length ? "down" : [share === null ? null : percent(share), closed].filter(Boolean).join(", ");
 };
 
 function paintTiles(canvas, time, span) {
@@ -304,6 +313,7 @@ function paintTiles(canvas, time, span) {
   scene.states.forEach((state, tile) => {
     if (state === "d") paintCross(context, middleOf(tile), boxOf(tile)[2] * 0.28, boxOf(tile)[3] * 0.28, IS_FEW ? 2.5 : 1);
   });
+  paintMoves(context, time, span);
   for (const { group, x, y, room } of MAP.laid.heads) {
     useFont(context, 600, 13, "left", "top");
     const name = shortened(context, group.name, Math.max(room - 60, 60)), wide = context.measureText(name).width;
@@ -311,7 +321,6 @@ function paintTiles(canvas, time, span) {
     useFont(context, 400, 13, "left", "top");
     writeText(context, groupText(group, scene), x + wide + 8, y + 3, COLORS.ink);
   }
-  paintMoves(context, time, span);
   for (const [tile, color] of [...(VIEWER.near?.() ?? []).map((tile) => [tile, COLORS.dot]), ...(VIEW.node === null ? [] : [[VIEW.node, COLORS.ink]])]) {
     const [x, y, wide, high] = boxOf(tile);
     strokeBox(context, [x - 2, y - 2, wide + 4, high + 4], color, 2.5);

@@ -16,6 +16,8 @@ use crate::fault_timeline;
 
 /// The most links that are drawn.
 const MOST_LINKS: usize = 400;
+/// The most failures of links that are drawn.
+const MOST_CUTS: usize = 20_000;
 /// An attribute with more values does not divide the nodes into groups.
 const MOST_VALUES: usize = 40;
 /// The most news of a run.
@@ -23,6 +25,11 @@ const MOST_NEWS: usize = 1_000;
 
 fn micros(nanos: Nanos) -> u64 {
     nanos / 1_000
+}
+
+/// `None` for what has no end.
+fn end(nanos: Nanos) -> Option<u64> {
+    (nanos < Nanos::MAX).then(|| micros(nanos))
 }
 
 /// The nodes of a plan with a workload, and what events will do to them.
@@ -43,7 +50,12 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
     let demand = |demand: &Demand| demand.iter().copied().map(in_units).collect();
     let kind = |kind: &Kind| (kind.name.to_string(), kind.demands.iter().map(demand).collect());
     let edges = if container.edges().len() <= MOST_LINKS { container.edges() } else { &[] };
+    let cuts = edges.iter().enumerate().filter_map(|(position, edge)| {
+        let spans = schedule.as_ref()?.cuts(container, container.link(edge.from, edge.to)?);
+        Some(spans.iter().map(move |(from, to)| (position, micros(*from), end(*to))))
+    });
     Stage {
+        cuts: cuts.flatten().sorted_by_key(|(_, from, _)| *from).take(MOST_CUTS).collect(),
         divided: workload.resources.iter().position(|resource| resource.in_units),
         each,
         names: firsts.iter().map(|node| container.name(*node).to_owned()).collect(),
@@ -129,21 +141,25 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     let doubled = doubled(&outcome.reservations, outcome.ended_at);
     let run_twice = |at| doubled.iter().filter(|(_, from, to)| (*from..*to).contains(&at)).count() as u64;
     let twice = if doubled.is_empty() { Vec::new() } else { moments.map(run_twice).collect() };
+    let copies = copies(outcome, doubled.iter().map(|(job, ..)| *job).collect());
     if outcome.jobs.len() > Replay::MOST_JOBS {
-        return Replay { levels: levels(&stage, outcome), stage, refused, twice, ..Replay::default() };
+        return Replay {
+            levels: levels(&stage, outcome, copies),
+            stage,
+            refused,
+            twice,
+            ..Replay::default()
+        };
     }
     let mut ran: Vec<Vec<StayLine>> = vec![Vec::new(); outcome.jobs.len()];
-    for Stay { job, started, ended, places, .. } in outcome.stays() {
-        let places = places.iter().map(|place| {
+    let line = |stay: &Stay| {
+        let places = stay.places.iter().map(|place| {
             let units = place.held.iter().filter(|(resource, _)| Some(*resource as usize) == stage.divided);
             (tile(&stage, place.node), units.map(|(_, unit)| *unit).collect())
         });
-        ran[job as usize].push((
-            micros(started),
-            (ended < Nanos::MAX).then(|| micros(ended)),
-            places.collect(),
-        ));
-    }
+        (micros(stay.started), end(stay.ended), places.collect())
+    };
+    outcome.stays().for_each(|stay| ran[stay.job as usize].push(line(&stay)));
     let jobs = outcome.jobs.iter().zip(ran).map(|(record, mut ran)| {
         ran.sort();
         let state = JobState::ALL.iter().position(|state| *state == record.state).unwrap_or_default();
@@ -156,6 +172,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     Replay {
         jobs: jobs.collect(),
         refused_at: refused_at.collect(),
+        copies: copies.iter().map(|copy| (copy.job, line(copy))).collect(),
         levels: Vec::new(),
         refused,
         twice,
@@ -163,15 +180,35 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     }
 }
 
+/// The times for which these jobs ran on where their stay had ended, since they had started again beyond a cut.
+fn copies(outcome: &JobsOutcome, doubled: BTreeSet<u32>) -> Vec<Stay> {
+    let reservations = outcome.reservations.iter().filter(|it| doubled.contains(&it.job));
+    let reservations = reservations.into_group_map_by(|it| (it.job, it.node));
+    let stays = outcome.stays().filter(|stay| doubled.contains(&stay.job)).into_group_map_by(|stay| stay.job);
+    let copy = |stay: &Stay| {
+        // A job can go on with its earlier copy, which then is a stay again.
+        let again =
+            stays.get(&stay.job)?.iter().filter(|it| it.places == stay.places && it.ended > stay.ended);
+        let mut ended = again.map(|it| it.started).min().unwrap_or(Nanos::MAX);
+        for place in &stay.places {
+            let held =
+                reservations.get(&(stay.job, place.node))?.iter().rfind(|it| it.from <= stay.started)?;
+            ended = ended.min(held.to.unwrap_or(Nanos::MAX));
+        }
+        (ended > stay.ended).then(|| Stay { started: stay.ended, ended, ..stay.clone() })
+    };
+    outcome.interrupted.iter().filter_map(copy).collect()
+}
+
 fn tile(stage: &Stage, node: ContainerId) -> u32 {
     (node.index() / stage.each) as u32
 }
 
 /// How full tiles were at some moments. The size does not depend on the number of jobs.
-fn levels(stage: &Stage, outcome: &JobsOutcome) -> Vec<(u64, Vec<String>)> {
+fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Stay>) -> Vec<(u64, Vec<String>)> {
     let (tiles, resources) = (stage.names.len(), stage.resources.len());
     let mut changes: Vec<(Nanos, u32, usize, f64)> = Vec::new();
-    for stay in outcome.stays() {
+    for stay in outcome.stays().chain(copies) {
         let demands = &stage.kinds[outcome.jobs[stay.job as usize].job.kind as usize].1;
         for (place, demand) in stay.places.iter().zip(demands) {
             for (resource, amount) in demand.iter().enumerate().filter(|(_, amount)| **amount > 0.0) {
@@ -181,7 +218,21 @@ fn levels(stage: &Stage, outcome: &JobsOutcome) -> Vec<(u64, Vec<String>)> {
             }
         }
     }
-    let steps = (Replay::MOST_LETTERS / (tiles * resources).max(1)).clamp(12, 240) as u128;
+    let steps = (Replay::MOST_LETTERS / (tiles * resources).max(1)).clamp(12, 240);
+    // Most changes right after an event, so up to half of the moments lie there.
+    let step = outcome.ended_at / steps as Nanos;
+    let events = stage
+        .news
+        .iter()
+        .map(|news| (news.at + 1) * 1_000)
+        .dedup()
+        .filter(|at| *at < outcome.ended_at)
+        .take(steps / 6);
+    let after = events
+        .flat_map(|at| [at, at + step / 64, at + step / 8])
+        .filter(|at| *at < outcome.ended_at)
+        .collect_vec();
+    let steps = (steps - after.len()) as u128;
     let mut used = vec![vec![0.0; tiles]; resources];
     let mut changes = changes.into_iter().sorted_by_key(|(at, ..)| *at).peekable();
     let moments = (0..=steps).map(|step| (u128::from(outcome.ended_at) * step / steps) as Nanos);
@@ -198,7 +249,7 @@ fn levels(stage: &Stage, outcome: &JobsOutcome) -> Vec<(u64, Vec<String>)> {
         };
         (micros(moment), (0..resources).map(of).collect())
     };
-    moments.map(moment).collect()
+    moments.chain(after).sorted().map(moment).collect()
 }
 
 #[cfg(test)]
@@ -256,7 +307,7 @@ mod tests {
     fn every_tile_is_as_full_as_the_jobs_that_run_there_at_that_moment() {
         let (plan, outcome) = run(500);
         let (exact, stage) = (replay(&plan, 7, &outcome), stage(&plan, 7));
-        let rough = Replay { levels: levels(&stage, &outcome), stage, ..Replay::default() };
+        let rough = Replay { levels: levels(&stage, &outcome, Vec::new()), stage, ..Replay::default() };
         let kinds = &plan.workload().expect("there is one").kinds;
         let (mut empty, mut full) = (0, 0);
         for (at, _) in &rough.levels {
@@ -282,7 +333,9 @@ mod tests {
     fn the_levels_of_ten_times_as_many_jobs_take_as_much_room() {
         let size = |jobs| {
             let (plan, outcome) = run(jobs);
-            serde_json::to_string(&levels(&stage(&plan, 7), &outcome)).expect("it is plain JSON").len() as f64
+            serde_json::to_string(&levels(&stage(&plan, 7), &outcome, Vec::new()))
+                .expect("it is plain JSON")
+                .len() as f64
         };
         let (few, many) = (size(500), size(5_000));
         assert!((many / few - 1.0).abs() < 0.1, "{few} and {many} bytes");

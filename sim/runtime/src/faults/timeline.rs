@@ -92,6 +92,11 @@ impl FaultTimeline {
         self.links.get(&pair).is_some_and(|outages| outages.overlap(from, to))
     }
 
+    /// When a link is down.
+    pub fn cuts(&self, container: &Container, link: LinkId) -> &[(Nanos, Nanos)] {
+        self.links.get(&link.min(container.reverse(link))).map_or(&[], Outages::spans)
+    }
+
     /// When links fail and when they work again, with the numbers of both.
     pub fn link_changes(&self) -> BTreeMap<Nanos, (usize, usize)> {
         let mut changes: BTreeMap<Nanos, (usize, usize)> = BTreeMap::new();
