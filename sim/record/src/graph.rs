@@ -75,13 +75,14 @@ pub fn write_graph(folder: &Path, instance: &Instance) -> io::Result<()> {
 
 fn container_node(instance: &Instance, node: ContainerId) -> GraphNode {
     let container = &instance.container;
+    let rank = container.attribute(node, "rank").and_then(Value::number).filter(|rank| rank.is_finite());
     GraphNode {
         name: container.name(node).to_owned(),
         kind: container.kind(node).map(Value::to_string).unwrap_or_default(),
-        rank: container.attribute(node, "rank").and_then(Value::number).filter(|rank| rank.is_finite()),
+        rank,
         attributes: container
             .attributes()
-            .filter(|name| ![TYPE_ATTRIBUTE, "rank"].contains(name))
+            .filter(|name| *name != TYPE_ATTRIBUTE && (*name != "rank" || rank.is_none()))
             .filter_map(|name| Some((name.to_owned(), json(container.attribute(node, name)?))))
             .collect(),
     }

@@ -51,6 +51,12 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     elements::add_all(draft, &nodes, &edges, false)
 }
 
+/// Integers of GML have 32 bits, so networkx writes larger ones, such as bytes of memory, in quotes.
+fn is_quoted_integer(token: &str) -> bool {
+    let number = token.trim_matches('"').parse::<i64>();
+    number.is_ok_and(|number| i32::try_from(number).is_err() && token == format!("\"{number}\""))
+}
+
 /// Reads keys, each followed by a number, a text in quotes or a list in brackets.
 struct Parser<'t>(Scanner<'t>);
 
@@ -102,6 +108,7 @@ impl<'t> Parser<'t> {
             "" => return refuse(format!("the text ends where the value of `{key}` is expected")),
             "]" => return refuse(format!("found `]`, expected the value of `{key}`")),
             "[" => RawValue::Nested("a list"),
+            _ if key != "label" && is_quoted_integer(token) => RawValue::Number(token.trim_matches('"')),
             _ if token.starts_with('"') => RawValue::Text(entities::decoded(token.trim_matches('"'))),
             _ => {
                 // Some tools write names without quotes: up to the next blank or bracket.

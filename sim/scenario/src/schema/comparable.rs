@@ -1,11 +1,11 @@
-//! Notices about conditions that compare with a kind of value that no container node has.
+//! Notices about conditions that compare with a kind of value that no container node has, and about values that look like something else.
 //!
 //! A string never equals a number or a boolean, and only numbers have an order. Such a condition is valid, but its answer is
 //! the same for every node, which is hardly what its author meant.
 
 use std::collections::BTreeSet;
 
-use huddle_problem::model::{Enforce, Test};
+use huddle_problem::model::{Container, Enforce, Test};
 
 use super::prelude::*;
 
@@ -45,6 +45,33 @@ pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<
         "{path}: `{key}` compares {name} with {wanted}, but container nodes have only {found} there, so that {result}{misread}"
     ));
     Some(())
+}
+
+/// Adds a notice for each attribute that has a number in quotes among numbers, and one if the labels of nodes are the names of others.
+pub fn notice_lookalikes(container: &Container, at: &At) {
+    let is_quoted =
+        |value: &Value| value.as_text().is_some_and(|text| text.parse().is_ok_and(f64::is_finite));
+    for attribute in container.attributes() {
+        let values = || container.values(attribute);
+        let found = values()
+            .any(|(_, value)| value.number().is_some())
+            .then(|| values().find(|(_, it)| is_quoted(it)));
+        if let Some((node, value)) = found.flatten() {
+            let (path, attribute, node) = (at.path(), quoted(attribute), quoted(container.name(node)));
+            at.findings.notice(format!(
+                "{path}: {attribute} of {node} is the string \"{value}\", while other nodes have numbers; conditions and `credits` do not take it for a number"
+            ));
+        }
+    }
+    // networkx writes GML like this, if its nodes are numbers.
+    let labels = || container.values("label").map(|(node, label)| (node, label.to_string()));
+    let other = labels().find(|(node, label)| container.find(label).is_some_and(|other| other != *node));
+    if let Some((node, label)) = other.filter(|_| labels().map(|(_, label)| label).all_unique()) {
+        let (path, name, label) = (at.path(), quoted(container.name(node)), quoted(&label));
+        at.findings.notice(format!(
+            "{path}: node {name} has the label {label}, which is the name of another node; scenarios and results name nodes by their id, not by their label"
+        ));
+    }
 }
 
 /// Kinds as far as they can be equal.

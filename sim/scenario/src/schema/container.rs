@@ -127,7 +127,9 @@ pub fn read(at: &At, run_seed: u64) -> Option<Built> {
             doubtful.insert(attribute.key().to_owned());
         }
     }
-    Some(Built { doubtful, seed, ..builder?.build().into() })
+    let container = builder?.build();
+    super::comparable::notice_lookalikes(&container, at);
+    Some(Built { doubtful, seed, ..container.into() })
 }
 
 fn read_graph(at: &At, source: Source, seed: u64) -> Option<ContainerBuilder> {

@@ -149,6 +149,15 @@ fn from_distance(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
         return at.get("per_km")?.fail(message, "light in a fibre takes about `5us`");
     }
     let container = at.container()?;
+    let is_beyond_pole = |value: &Value| number(value).is_some_and(|degrees| degrees.abs() > 90.0);
+    if let Some((node, value)) = container.values(&latitude).find(|(_, value)| is_beyond_pole(value)) {
+        let message = format!("node {} has the latitude {value}", quoted(container.name(node)));
+        return at
+            .get("latitude")
+            .as_ref()
+            .unwrap_or(at)
+            .fail(message, "a latitude is in degrees, from -90 to 90");
+    }
     let position = |link: LinkId| {
         let degrees = |name: &str| number(container.attribute(container.target(link), name)?);
         degrees(&latitude).zip(degrees(&longitude))

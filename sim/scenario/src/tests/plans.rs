@@ -699,3 +699,23 @@ fn an_event_that_adds_copies_keeps_what_the_request_demands_of_all() {
         .collect();
     assert_eq!(sizes, [("diff", 3), ("together", 4)]);
 }
+
+#[test]
+fn values_that_look_like_something_else_get_a_notice() {
+    let notices = |nodes: &str| {
+        let text = format!("container: {{nodes: {{A: {{type: a}}, B: {{type: b}}, {nodes}}}}}");
+        load(&with(&text)).unwrap().notices.concat()
+    };
+    assert!(notices("c: {cpu: 4}, d: {cpu: '500'}").contains("`cpu` of `d` is the string \"500\""));
+    assert!(notices("0: {label: '1'}, 1: {label: '2'}").contains("node `0` has the label `1`"));
+    for nodes in ["c: {cpu: 4}, d: {cpu: many}", "0: {label: '0'}", "0: {label: '1'}, 1: {label: '1'}"] {
+        assert!(!notices(nodes).contains("container:"), "{nodes}");
+    }
+}
+
+#[test]
+fn a_latitude_beyond_a_pole_is_refused() {
+    let text = "container: {nodes: {A: {type: a, y: 4000, x: 1}, B: {type: b, y: 1, x: 1}}, edges: [[A, B]]}
+network: {latency: {geographic: {latitude: y, longitude: x, per_km: 5us}}}";
+    assert!(reported(&with(text)).contains("node `A` has the latitude 4000"));
+}
