@@ -60,13 +60,16 @@ class File:
     def __init__(self, folder: Folder, path: Path):
         self._folder, self._name, self._digest = folder, path.relative_to(folder.path), _digest(path)
 
+    def check(self) -> None:
+        """Raises `ValueError` if it is not the same any more."""
+        if _digest(path := self._folder.path / self._name) != self._digest:
+            raise ValueError(f"{path} has changed since this object was made from it")
+
     @property
     def path(self) -> Path:
         """Where it is. Raises `ValueError` if it is not the same any more."""
-        path = self._folder.path / self._name
-        if _digest(path) != self._digest:
-            raise ValueError(f"{path} has changed since this object was made from it")
-        return path
+        self.check()
+        return self._folder.path / self._name
 
 
 def _digest(file: Path) -> bytes | None:

@@ -69,9 +69,13 @@ class Run:
         return f'<iframe srcdoc="{page}" style="width: 100%; height: {_PAGE_HEIGHT}px; border: 0"></iframe>'
 
     def __repr__(self) -> str:
-        """Its verdict, what it cost, and who holds what."""
+        """Its verdict, what it cost, and who holds what, or what became of the jobs."""
+        start = f"<Run {self.verdict}, {self.metrics['messages']:,} messages"
+        if "jobs" in self.metrics:
+            states = (f"{count:,} {state}" for state, count in self.metrics["jobs"].items() if count)
+            return f"{start}; jobs: {', '.join(states) or 'none'}>"
         holders = ", ".join(f"{request} → {node}" for request, node in self.stitching.items())
-        return f"<Run {self.verdict}, {self.metrics['messages']:,} messages: {holders or 'nothing stitched'}>"
+        return f"{start}: {holders or 'nothing stitched'}>"
 
 
 def read_table(folder: Path, name: str) -> pa.Table:

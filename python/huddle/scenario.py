@@ -38,7 +38,7 @@ class Scenario:
     def __init__(
         self,
         container: nx.Graph | Mapping[str, Any],
-        request: nx.Graph | Mapping[str, Mapping[str, Any]],
+        request: nx.Graph | Mapping[str, Mapping[str, Any]] | None = None,
         mapping: Mapping[str, Any] | None = None,
         conditions: Iterable[Condition] = (),
         *,
@@ -51,7 +51,7 @@ class Scenario:
         `type`. Attributes that are neither numbers, texts nor truth values are left out, with a warning.
         So are attributes of edges that are called `from` or `to`.
         `request` has the attributes of each request node, or is a networkx graph. Of its edges, only a
-        `latency` counts.
+        `latency` counts. A scenario with a `workload` has none.
         `mapping` says which types of container nodes can take which types of request nodes; by default, each
         takes its own type.
         `sections` are the other keys of a scenario, such as `network={"loss": 0.1}`: see
@@ -60,25 +60,25 @@ class Scenario:
         Raises `ScenarioError` with everything that is wrong.
         """
         self._nodes: dict[str, Hashable] = {}
-        wanted = _graph(request, False)[0] if _is_graph(request) else {"nodes": {**request}}
-        wanted["nodes"] = {name: _with_texts_as_keys(node) for name, node in wanted["nodes"].items()}
+        self._graph_file: File | None = None
         if _is_graph(container):
             offered, self._nodes = _graph(container, True)
         else:
             offered = dict(container)
             if isinstance(offered.get("file"), (str, Path)):
                 # The scenario is written to a folder of its own.
-                offered["file"] = str(Path(offered["file"]).absolute())
-        types = dict.fromkeys(node.get("type") for node in wanted["nodes"].values())
-        text = {
-            "version": 1,
-            "name": name,
-            "container": offered,
-            "request": wanted,
-            "mapping": {kind: kind for kind in types if kind is not None} if mapping is None else {**mapping},
-            **({"conditions": list(conditions)} if conditions else {}),
-            **sections,
-        }
+                path = Path(offered["file"]).absolute()
+                offered["file"], self._graph_file = str(path), File(Folder(path.parent), path)
+        rest: dict[str, Any] = {}
+        if request is not None:
+            wanted = _graph(request, False)[0] if _is_graph(request) else {"nodes": {**request}}
+            types = (node.get("type") for node in wanted["nodes"].values())
+            rest.update(request=wanted, mapping={kind: kind for kind in types if kind is not None})
+        if mapping is not None:
+            rest["mapping"] = mapping
+        if conditions:
+            rest["conditions"] = list(conditions)
+        text = {"version": 1, "name": name, "container": offered, **self._named(rest | sections)}
         folder = Folder()
         file = folder.path / "scenario.yaml"
         file.write_text("".join(f"{key}: {_yaml(value)}" for key, value in text.items()), encoding="utf-8")
@@ -95,16 +95,31 @@ class Scenario:
         self = cls.__new__(cls)
         file = Path(file).absolute()
         self._nodes, self._file, self._set = {}, File(Folder(file.parent), file), {}
+        self._graph_file = None
         self._read()
         return self
 
+    def _named(self, value: Any) -> Any:
+        """The same value with texts as keys, and with their names for nodes such as `(0, 1)`."""
+        if isinstance(value, Mapping):
+            return {str(key): self._named(one) for key, one in value.items()}
+        if isinstance(value, tuple) and self._nodes.get(str(value)) == value:
+            return str(value)
+        return [self._named(one) for one in value] if isinstance(value, (list, tuple)) else value
+
+    def _path(self) -> Path:
+        """Where the scenario file is. Raises `ValueError` if it or the file of its graph has changed."""
+        if self._graph_file is not None:
+            self._graph_file.check()
+        return self._file.path
+
     def _read(self) -> None:
-        self.name, self._text, graphs = _huddle.read(self._file.path, [*self._set.items()])
+        self.name, self._text, graphs = _huddle.read(self._path(), [*self._set.items()])
         self._graphs = json.loads(graphs)
 
     def _arguments(self) -> list[str]:
         """What tells a command of this scenario."""
-        return [*settings(self._set), str(self._file.path)]
+        return [*settings(self._set), str(self._path())]
 
     def replace(self, values: Mapping[str, Any]) -> Scenario:
         """The same scenario with other values of some fields: `{"network.latency": "3ms"}`.
@@ -114,10 +129,10 @@ class Scenario:
         Raises `ScenarioError` if a field does not exist or a value does not fit.
         """
         other = type(self).__new__(type(self))
-        other._nodes, other._file = self._nodes, self._file
+        other._nodes, other._file, other._graph_file = self._nodes, self._file, self._graph_file
         # Values are set in order, and one can be a part of another. So the newest come last.
         other._set = {field: text for field, text in self._set.items() if field not in values}
-        other._set.update((field, yaml(value)) for field, value in values.items())
+        other._set.update((field, yaml(self._named(value))) for field, value in values.items())
         other._read()
         return other
 
@@ -182,7 +197,8 @@ class Scenario:
         if self._graphs is None:
             return f"<Scenario {self.name}>"
         nodes, requests = len(self._graphs["container"]), len(self._graphs["request"])
-        return f"<Scenario {self.name}: {nodes} container nodes, {requests} request nodes>"
+        wanted = f", {requests} request nodes" if requests else ""
+        return f"<Scenario {self.name}: {nodes} container nodes{wanted}>"
 
 
 def same(*nodes: str) -> Condition:
@@ -259,13 +275,6 @@ def _attributes(values: Mapping[Any, Any], dropped: set[str], is_container: bool
         else:
             dropped.add(str(key))
     return kept
-
-
-def _with_texts_as_keys(value: Any) -> Any:
-    """The same value with texts as the keys of its mappings: `scores` may name nodes such as `(0, 1)`."""
-    if not isinstance(value, Mapping):
-        return value
-    return {str(key): _with_texts_as_keys(one) for key, one in value.items()}
 
 
 def _yaml(value: Any, indent: str = "") -> str:

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from huddle.command import File, Folder, Strategies, Strategy, call, options, seed_options, settings, yaml
+from huddle.command import File, Folder, Strategies, Strategy, call, line, options, seed_options, settings, yaml
 from huddle.run import read_table
 from huddle.scenario import Scenario
 
@@ -146,11 +146,17 @@ def sweep(
             labels = _labels(values, known)
             values = ",".join(labels)
         elif not isinstance(values, str):
-            values = ",".join(map(yaml, values))
+            values = ",".join(_level(scenario._named(value)) for value in values)
         arguments.append(f"--vary={field}={values}")
     arguments += options(fresh=bool(known.own) if resume is None else not resume)
     _, printed = call("sweep", *arguments, strategies=known, progress=progress)
     return Study(printed, folder, labels)
+
+
+def _level(value: object) -> str:
+    """A value in a list with commas. A name that has a comma gets quotes."""
+    is_name = isinstance(value, str) and "," in value and not value.lstrip().startswith(tuple("{[\"'"))
+    return line(value) if is_name else yaml(value)
 
 
 def _labels(strategies: Iterable[Any], known: Strategies) -> dict[str, str]:

@@ -215,3 +215,34 @@ def test_the_file_of_a_container_is_found_from_the_working_directory(tmp_path, m
     (tmp_path / "it.edgelist").write_text("a b\n")
     container = {"file": "it.edgelist", "attributes": {"type": {"constant": "host"}}}
     assert huddle.Scenario(container, {"web": {"type": "host"}}).run().stitching == {"web": "a"}
+
+
+def test_jobs_run_on_a_networkx_graph_whose_nodes_events_can_name():
+    graph = nx.grid_2d_graph(2, 2)
+    nx.set_node_attributes(graph, 2, "cpu")
+    scenario = huddle.Scenario(
+        graph,
+        resources={"cpu": {}},
+        workload={"jobs": {"web": {"replicas": 4, "demand": {"cpu": 2}}}, "order": "listed"},
+        events=[{"at": "1s", "crash": (0, 1)}],
+    )
+    run = scenario.run()
+    assert run.table("moves")["from"].to_pylist() == ["(0, 1)"]
+    assert repr(run).endswith("jobs: 4 arrived, 3 running, 1 waiting>")
+
+
+def test_a_scenario_notices_that_the_file_of_its_graph_has_changed(tmp_path):
+    file = tmp_path / "graph.edges"
+    file.write_text("a b\n")
+    container = {"file": file, "attributes": {"type": {"constant": "arm"}}}
+    scenario = huddle.Scenario(container, {"lift": {"type": "arm"}})
+    file.write_text("a b\nb c\n")
+    with pytest.raises(ValueError, match="has changed"):
+        scenario.run()
+
+
+def test_a_sweep_takes_a_name_with_a_comma_as_one_value():
+    graph = nx.path_graph(["Paris, TX", "Paris", "TX"])
+    nx.set_node_attributes(graph, "arm", "type")
+    scenario = huddle.Scenario(graph, {"lift": {"type": "arm"}})
+    assert len(huddle.sweep(scenario, {"bidding.start": ["Paris, TX"]}, seeds=1).to_pandas()) == 1
