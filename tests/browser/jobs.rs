@@ -264,3 +264,40 @@ fn after_a_partition_no_job_runs_again_before_it_has_lost_its_node() {
     assert_eq!(Some(rows.len() as u64), run.summary()["disturbed"]["interrupted"].as_u64());
     assert!(!rows.is_empty() && rows.iter().all(|row| row[3] == "at once"), "{rows:?}");
 }
+
+#[test]
+fn the_map_shows_all_room_that_nodes_have_given_also_to_second_copies() {
+    let Some(browser) = Browser::start() else { return };
+    for strategy in ["{contract_net: {reach: all}}", "{central: {at: b-0, evict_after: 10s}}"] {
+        let scenario = format!(
+            "version: 1
+name: cut
+container: {{pools: {{a: {{count: 5, zone: a, cpu: 10}}, b: {{count: 5, zone: b, cpu: 10}}}}, generate: {{topology: complete}}}}
+resources: {{cpu: {{}}}}
+workload: {{order: listed, jobs: {{web: {{replicas: 30, demand: {{cpu: 1}}}}, huge: {{demand: {{cpu: 11}}}}}}}}
+credits: spread
+bidding: {{strategy: {strategy}}}
+events: [{{at: 20s, partition: {{zone: a}}, lasts: 200s}}]
+"
+        );
+        let run = Run::of(&scenario, "");
+        let mut tab = browser.open(&run.page());
+        let end = run.summary()["ended_at_ms"].as_f64().expect("a number");
+        let table = fs::read_to_string(run.folder.join("reservations.csv")).expect("it is written");
+        let mut rows = table.lines().map(|row| Vec::from_iter(row.split(',')));
+        let head = rows.next().expect("it has a head");
+        let time = |row: &[&str], name| row[head.iter().position(|it| *it == name).expect(name)].parse();
+        let times: Vec<(f64, f64)> = rows
+            .map(|row| (time(&row, "from_ms").expect("a time"), time(&row, "to_ms").unwrap_or(f64::MAX)))
+            .collect();
+        let held = [0.03, 0.6, 1.0].map(|share| {
+            go(&mut tab, share);
+            let held = times.iter().filter(|(from, to)| (*from..*to).contains(&(share * end))).count();
+            assert_eq!(numbers(&mut tab)[2].0, format!("{held} %"), "{strategy} at {share}");
+            held
+        });
+        assert!(held[1] > 30, "{strategy}: {held:?}");
+        assert!(tab.text("#unplaced").contains("10 with too little cpu"), "{}", tab.text("#unplaced"));
+        tab.complains_of_nothing();
+    }
+}

@@ -43,7 +43,7 @@ use std::io;
 use std::sync::Arc;
 
 use huddle_agent::control_plane::ControlPlane;
-use huddle_problem::model::{ContainerId, Instance};
+use huddle_problem::model::{Container, ContainerId, Instance, RequestId};
 use huddle_problem::order::Order as _;
 use huddle_problem::order::Ordered;
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
@@ -141,6 +141,7 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
         refusals: vec![None; workload.kinds.len()],
         ends: BinaryHeap::new(),
         waiting: BTreeMap::new(),
+        aside: Vec::new(),
         queue: Queue::new(workload.kinds.len()),
         next_in_queue: None,
         evicted: Vec::new(),
@@ -206,6 +207,8 @@ struct Central<'p> {
     ends: BinaryHeap<Reverse<(Nanos, u32)>>,
     /// Jobs that wait, by priority and then first come first; with `overtaking`, or if new jobs are refused, they are in the queue.
     waiting: BTreeMap<Reverse<i64>, VecDeque<u32>>,
+    /// Jobs that wait although no node is left for them. They hold up no others.
+    aside: Vec<u32>,
     queue: Queue,
     /// With `overtaking`: when the next job that waits is looked at.
     next_in_queue: Option<Nanos>,
@@ -334,7 +337,8 @@ impl Central<'_> {
 
     /// Notes why jobs still wait at the end.
     fn explain_waiting(&mut self) {
-        let waiting = self.waiting.values().flatten().map(|job| self.kind_of(*job as usize));
+        let waiting =
+            self.waiting.values().flatten().chain(&self.aside).map(|job| self.kind_of(*job as usize));
         let waiting: BTreeSet<usize> = waiting.chain(self.queue.kinds()).collect_one_by_one();
         for kind in waiting {
             self.refusals[kind] = Some(self.refusal(kind));
@@ -347,6 +351,9 @@ impl Central<'_> {
         let priority = self.priority(job as u32);
         if self.workload.overtaking {
             return self.queue.push(job as u32, (self.kind_of(job), priority));
+        }
+        if !self.fits_empty(self.kind_of(job)) {
+            return self.aside.push(job as u32);
         }
         let equals = self.waiting.entry(Reverse(priority)).or_default();
         equals.insert(equals.partition_point(|other| *other < job as u32), job as u32);
@@ -503,8 +510,23 @@ impl Central<'_> {
             leaving.extend(here);
         }
         leaving.order();
+        self.sort_out_waiting();
         self.place_again(&leaving);
         leaving
+    }
+
+    /// Sets aside the waiting jobs for which no node is left, and lets those wait in line again that have one.
+    fn sort_out_waiting(&mut self) {
+        let (mut waiting, mut others) = (std::mem::take(&mut self.waiting), std::mem::take(&mut self.aside));
+        for jobs in waiting.values_mut() {
+            jobs.retain(|job| {
+                let fits = self.fits_empty(self.kind_of(*job as usize));
+                others.extend((!fits).then_some(job));
+                fits
+            });
+        }
+        self.waiting = waiting;
+        others.into_iter().for_each(|job| self.wait(job as usize));
     }
 
     /// Looks for other places for jobs that have lost theirs.
@@ -723,21 +745,44 @@ impl Central<'_> {
         is_up
     }
 
-    fn fits_empty(&mut self, kind: usize) -> bool {
-        if let Some(known) = self.fits_empty[kind] {
-            return known;
-        }
-        // A drain can end, so each node counts with the largest room that it will have.
+    /// The nodes that events will change, each with the container from then on.
+    fn changes(&self) -> impl Iterator<Item = (ContainerId, &Container)> {
+        self.steps.iter().filter_map(|NodeStep { node, step, .. }| match step {
+            Step::ProblemChanged(problem) => Some((*node, &self.problems[*problem as usize].container)),
+            _ => None,
+        })
+    }
+
+    /// For each node, the largest room that it has or will have. A drain can end, for example.
+    fn largest_rooms(&self) -> Cow<'_, [Room]> {
         let size = |room: &Room| Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)));
         let mut rooms = Cow::Borrowed(&self.empty[..]);
-        for NodeStep { node, step, .. } in &self.steps {
-            let Step::ProblemChanged(problem) = step else { continue };
-            let room = self.workload.room(&self.problems[*problem as usize].container, *node);
+        for (node, container) in self.changes() {
+            let room = self.workload.room(container, node);
             if size(&room) > size(&rooms[node.index()]) {
                 rooms.to_mut()[node.index()] = room;
             }
         }
-        let fits = self.has_room(0, kind, &rooms, &self.will_be_up());
+        rooms
+    }
+
+    /// Whether a job of a kind has room if nothing else runs, now or after events.
+    fn fits_empty(&mut self, kind: usize) -> bool {
+        if let Some(known) = self.fits_empty[kind] {
+            return known;
+        }
+        let (rooms, is_up, of_kind) = (self.largest_rooms(), self.will_be_up(), &self.workload.kinds[kind]);
+        // A node can also get a label, or more of one resource and less of another.
+        let opens = |(node, container): (ContainerId, &Container)| {
+            is_up[node.index()]
+                && of_kind.demands.iter().enumerate().any(|(task, demand)| {
+                    let is_open = self.scorer.may_run(kind, task, node) && rooms[node.index()].fits(demand);
+                    !is_open
+                        && of_kind.base(container, node, RequestId::at(task)).is_some()
+                        && self.workload.room(container, node).fits(demand)
+                })
+        };
+        let fits = self.has_room(0, kind, &rooms, &is_up) || self.changes().any(opens);
         self.fits_empty[kind] = Some(fits);
         fits
     }

@@ -228,3 +228,26 @@ fn a_job_of_thousands_of_tasks_needs_no_deep_stack() {
     let text = scenario([6_000, 0], "refuse", "big: {replicas: 6000, together: true, demand: {cpu: 1}}", "");
     assert_eq!(outcome(&plan_of_text("small", &text), None).into_jobs().jobs[0].places.len(), 6_000);
 }
+
+#[test]
+fn a_job_for_which_no_node_is_left_holds_up_no_others() {
+    let jobs = "big: {demand: {cpu: 4}}, next: {demand: {cpu: 4}}, small: {demand: {cpu: 1}}";
+    let (_, jobs) = run(&scenario([4, 1], "wait", jobs, "{at: 5s, crash: a}"));
+    assert_eq!(jobs, ["waiting", "waiting", "b at 5 s"]);
+}
+
+#[test]
+fn a_job_waits_for_a_node_that_will_get_its_label() {
+    let label = "{at: 5s, attributes: {node: b, values: {disk: ssd}}}";
+    let text = scenario([4, 4], "wait", "db: {demand: {cpu: 1}, where: {disk: ssd}}", label);
+    let (_, jobs) = run(&text.replace("cpu: 4", "cpu: 4, disk: hdd"));
+    assert_eq!(jobs, ["b at 5 s"]);
+}
+
+#[test]
+fn backfill_keeps_room_for_a_job_that_waits_for_the_end_of_a_drain() {
+    let jobs =
+        "big: {demand: {cpu: 4}, replicas: 2, together: true, lifetime: 10s}, endless: {demand: {cpu: 1}}";
+    let (_, jobs) = run(&scenario([4, 4], "backfill", jobs, "{at: 0s, drain: b, lasts: 30s}"));
+    assert_eq!(jobs, ["a at 30 s", "a at 40 s"]);
+}

@@ -566,3 +566,24 @@ bidding: {strategy: {central: {at: server}}}
     let why = &summary.jobs().unplaced[0].why;
     assert!(why.contains("out of reach") && !why.contains("down"), "{why}");
 }
+
+#[test]
+fn a_scheduler_on_a_node_refuses_new_jobs_while_one_waits_that_has_lost_its_node() {
+    let text = TRIANGLE.replace("contract_net", "{central: {at: A}}")
+        + "workload: {jobs: {web: {demand: {cpu: 4}}}, arrivals: {interval: 1s}, until: {jobs: 20}}
+events: [{at: 5s, drain: B}]";
+    let (summary, _) = run(&text, 0);
+    let counts = &summary.jobs().counts;
+    assert_eq!((counts.running, counts.waiting, counts.refused), (2, 1, 17));
+}
+
+#[test]
+fn a_node_that_has_lost_a_label_since_its_bid_does_not_take_the_job() {
+    let text = TRIANGLE.replace("cpu: 4", "cpu: 40, disk: hdd")
+        + "workload: {jobs: {db: {demand: {cpu: 1}, where: {disk: hdd}}}, arrivals: {interval: 50ms}, until: {jobs: 60}}
+network: {latency: 50ms}
+events: [{at: 2s, attributes: {node: {disk: hdd}, values: {disk: ssd}}}]";
+    let (_, outcome) = run(&text, 0);
+    let last = outcome.reservations.iter().map(|reservation| reservation.from).max();
+    assert!(last.is_some_and(|last| (1_500_000_000..=2_000_000_000).contains(&last)), "{last:?}");
+}

@@ -197,12 +197,16 @@ impl Step<'_> {
             return None;
         }
         let kind = self.net.job(job).kind as usize;
-        let victims = self.net.victims(self.node, job).into_iter().flat_map(|victims| victims.jobs);
+        // The attributes of the node may have changed since its bid.
+        let scorer = self.net.scorer(self.node.problem);
+        let may_run = reserve.tasks.iter().all(|task| scorer.may_run(kind, usize::from(*task), self.node.id));
+        let victims =
+            self.net.victims(self.node, job).filter(|_| may_run).into_iter().flat_map(|victims| victims.jobs);
         let victims: Vec<_> = victims.filter_map(|victim| self.stop(victim)).collect();
         let mut room = self.node.room.clone();
         let mut tasks = Tasks::new();
         for task in &reserve.tasks {
-            if !room.fits(&self.net.workload.kinds[kind].demands[usize::from(*task)]) {
+            if !may_run || !room.fits(&self.net.workload.kinds[kind].demands[usize::from(*task)]) {
                 self.world.tell(job, JobEvent::Denied);
                 // If a copy of the question got room, this refusal could arrive last and stop the job.
                 if self.net.reliability.is_some() && from != self.node.id {
@@ -210,7 +214,6 @@ impl Step<'_> {
                 }
                 return None;
             }
-            let scorer = self.net.scorer(self.node.problem);
             tasks.push((*task, scorer.take(kind, *task, self.node.id, &mut room)));
         }
         self.node.room = room;

@@ -619,13 +619,13 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let (mut is_stuck, mut may_fit_now) = (vec![false; net.workload.kinds.len()], false);
         for (priority, job) in server.waiting.clone() {
             let kind = net.job(job).kind as usize;
-            if is_stuck[kind] {
+            let may_wait = net.workload.when_full != WhenFull::Refuse
+                || server.records.get(&job).is_some_and(|it| it.has_run);
+            if is_stuck[kind] && may_wait || !server.records.contains_key(&job) {
                 continue;
             }
-            let Some(record) = server.records.get_mut(&job) else { continue };
-            let may_wait = record.has_run || net.workload.when_full != WhenFull::Refuse;
             let Some((node, held)) = server.find(net, job) else {
-                is_stuck[kind] = may_wait;
+                is_stuck[kind] |= may_wait;
                 if !may_wait {
                     server.waiting.remove(&(priority, job));
                     server.last.1 += 1;

@@ -330,6 +330,14 @@ mod tests {
     }
 
     #[test]
+    fn levels_are_taken_right_after_an_event() {
+        let (plan, outcome) = run(500);
+        let news = vec![Incident { at: 123_456, ..Incident::default() }];
+        let levels = levels(&Stage { news, ..stage(&plan, 7) }, &outcome, Vec::new());
+        assert!(levels.is_sorted_by_key(|(at, _)| *at) && levels.iter().any(|(at, _)| *at == 123_457));
+    }
+
+    #[test]
     fn the_levels_of_ten_times_as_many_jobs_take_as_much_room() {
         let size = |jobs| {
             let (plan, outcome) = run(jobs);

@@ -12,6 +12,7 @@
 //! Conditions on where other jobs run are not foreseen: the reservation only looks at room.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
@@ -41,6 +42,9 @@ impl Central<'_> {
         // If no end of a job helps the first one, a node that returns may. A job without end must not take its room until then.
         let has_time = reservation.at < Nanos::MAX;
         let is_up = if has_time { self.is_up.clone() } else { self.will_be_up() };
+        if !has_time {
+            self.add_coming_room(&mut reservation.rooms);
+        }
         let can_start = has_time || self.has_room(first, self.kind_of(first), &reservation.rooms, &is_up);
         let (mut without_room, mut is_watched) = (FxHashSet::default(), false);
         let mut without_spare = FxHashSet::default();
@@ -79,6 +83,20 @@ impl Central<'_> {
         // Jobs that wait for others like these may have a place now.
         if is_watched {
             self.admit_waiting();
+        }
+    }
+
+    /// Gives the nodes that will grow their largest room, without what jobs hold for ever.
+    fn add_coming_room(&self, rooms: &mut [Room]) {
+        let largest = self.largest_rooms();
+        for (node, _) in self.changes().filter(|(node, _)| largest[node.index()] != self.empty[node.index()])
+        {
+            let mut room = largest[node.index()].clone();
+            let jobs: BTreeSet<usize> = self.tenants[node.index()].iter().map(|job| *job as usize).collect();
+            for job in jobs.into_iter().filter(|job| self.job_tracker.jobs[*job].job.runs.is_none()) {
+                self.keep(job, node, &mut room);
+            }
+            rooms[node.index()] = room;
         }
     }
 
