@@ -203,7 +203,7 @@ static GROUPS: &[Group] = &[
     ]),
     Group("refused", Section::Jobs, "how many jobs were refused for each reason", &[
         metric("no_room", "jobs without room", Count, Less, "no node had room"),
-        metric("too_large", "jobs too large", Count, Less, "they would not fit even if nothing else ran"),
+        metric("too_large", "jobs too large", Count, Less, "they would not fit even if nothing else ran; only `central` without `at` knows this, and others count them in `no_room`"),
         metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down"),
     ]),
     Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs do not count", &[
@@ -239,7 +239,7 @@ static GROUPS: &[Group] = &[
         main("*", "allocated", Share, More, "of this resource").with_gap("not allocated"),
     ]),
     Group("", Section::Jobs, "", &[
-        main("earned", "earned", Share, More, "the share of the worth of all jobs that those had which ran").with_gap("not earned"),
+        main("earned", "earned", Share, More, "the share of the worth of all jobs that those had which ran, if kinds have a `worth`").with_gap("not earned"),
         main("refused_share", "refused", Share, Less, "refused jobs as a share of all").computed(refused_share),
         main("messages_per_job", "messages per job", Number, Less, "all messages by all jobs"),
         main("bytes", "bytes", Bytes, Less, "bytes sent").of_every_run(),
@@ -340,11 +340,6 @@ impl Metric {
     /// The greatest value that it can have.
     pub fn most(&self) -> f64 {
         self.bounds.1
-    }
-
-    /// Whether a run without this number had nothing to measure, so that it meets every upper bound.
-    pub fn is_absent_at_best(&self) -> bool {
-        self.key.ends_with("_outage_ms")
     }
 
     /// Whether it can be below 0.

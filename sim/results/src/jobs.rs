@@ -18,7 +18,7 @@ use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation};
 use huddle_problem::workload::refusal::{Check, Refusal};
-use huddle_problem::workload::{Demand, Rule, WHOLE, Workload};
+use huddle_problem::workload::{Demand, Rule, WHOLE, WhenFull, Workload};
 use huddle_record::Summary;
 use huddle_record::file::write_file;
 use huddle_record::jobs::*;
@@ -164,6 +164,12 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     let no_preemption = has_unused_priorities.then(|| {
         "A scheduler on a node serves jobs by priority, but lets none take the room of another.".to_owned()
     });
+    let is_in_line = workload(plan).when_full == WhenFull::Wait && !workload(plan).overtaking;
+    let overtakes =
+        ControlPlane::is_meant(&plan.bidding.parameters) && is_in_line && workload(plan).kinds.len() > 1;
+    let overtakes = overtakes.then(|| {
+        "A scheduler on a node starts any job that fits, as with `overtaking: true`, even if an earlier one waits.".to_owned()
+    });
     let outbid = (outcome.awards.outbid > 0).then(|| {
         format!(
             "{} still had bids in the last attempt, but the room was gone before the award. If other nodes have room, \
@@ -181,6 +187,7 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         outbid,
         beyond_reach(plan, outcome),
         no_preemption,
+        overtakes,
         unseen_by_clusters(plan)
     )
     .collect()

@@ -80,8 +80,7 @@ pub(crate) fn run_and_tell(
     }
     let network = &mut environment.plan.network;
     if !network.injected {
-        (network.latency, network.processing) =
-            (Latency::Drawn(Distribution::Constant(0)), Distribution::Constant(0));
+        network.latency = Latency::Drawn(Distribution::Constant(0));
         network.impairment.links.values_mut().for_each(|link| link.latency = None);
     }
     let horizons = passed.map(|_| plan.instance.container.nodes().map(|_| AtomicU64::new(0)).collect());

@@ -265,6 +265,18 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
     if let Some((events, workload)) = at.get("events").zip(workload.as_ref()) {
         event::check_running(&events, &faults, &workload.kinds);
     }
+    resources::check(at, &faults);
+    for kind in workload.iter().flat_map(|workload| &workload.kinds) {
+        at.optional("network", |at| network::check_latencies(at, &plan.network, &kind.conditions));
+    }
+    if let Some(network) = at.get("network").filter(|_| !at.has("entities"))
+        && let Some(detector) = network.get("detector")
+    {
+        let hint = "set `lease` of `contract_net`, or `not_ready_after` of `central`";
+        detector
+            .on_key()
+            .refuse("strategies for jobs have their own way to notice that a node is gone", hint);
+    }
     let expect = at.optional("expect", |at| expect::read(at, Subject::Jobs(&frameworks))).unwrap_or_default();
     if mobility.is_some() {
         Arc::make_mut(&mut plan.instance).request = Mobility::role();

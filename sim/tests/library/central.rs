@@ -251,3 +251,47 @@ fn backfill_keeps_room_for_a_job_that_waits_for_the_end_of_a_drain() {
     let (_, jobs) = run(&scenario([4, 4], "backfill", jobs, "{at: 0s, drain: b, lasts: 30s}"));
     assert_eq!(jobs, ["a at 30 s", "a at 40 s"]);
 }
+
+#[test]
+fn jobs_that_run_from_the_start_are_there_once_whatever_the_order_and_the_limit() {
+    let jobs =
+        "a: {demand: {cpu: 1}}, b: {demand: {cpu: 1}}, db: {demand: {cpu: 4}, weight: 0, running: [a]}";
+    for (order, until) in
+        [("listed", "time: 500ms"), ("listed", "requested: {cpu: 20 %}"), ("shuffled", "jobs: 9")]
+    {
+        let text =
+            scenario([4, 4], "refuse", jobs, "").replace("listed", &format!("{order}, until: {{{until}}}"));
+        let outcome = outcome(&plan_of_text("small", &text), None).into_jobs();
+        assert_eq!(outcome.jobs.iter().filter(|record| record.job.kind == 2).count(), 1, "{order}, {until}");
+    }
+}
+
+#[test]
+fn a_run_without_events_has_lost_no_job() {
+    let text = scenario([4, 4], "wait", "a: {demand: {cpu: 1}}", "")
+        + "\nexpect: {disturbed: {lost: 0, resumed: 1}}";
+    let (summary, _) = run(&text);
+    let unmet = summary.expectations.iter().filter(|one| !one.ok).map(|one| &*one.name);
+    assert_eq!((summary.expectations.len(), Vec::from_iter(unmet)), (2, vec!["disturbed.resumed"]));
+}
+
+#[test]
+fn settings_for_jobs_that_cannot_work_are_refused() {
+    let near = "a: {request: {nodes: {w: {demand: {cpu: 3}}, d: {demand: {cpu: 3}}}, edges: [{from: w, to: d, latency: {at_most: 1s}}]}}";
+    let small = |events| scenario([4, 4], "wait", "a: {demand: {cpu: 1}}", events);
+    let linked = scenario([4, 4], "wait", near, "").replace("container: {", "container: {edges: [[a, b]], ");
+    for (text, why) in [
+        (small("{at: 5s, attributes: {node: b, values: {cpu: 8Gi}}}"), "an event changes `cpu`"),
+        (small("") + "\nnetwork: {detector: {interval: 100ms, lost_after: 1s}}", "their own way"),
+        (small("").replace("{cpu: 1}", "{cpu: 1}, running: [a, b]"), "`replicas` is 1"),
+        (linked + "\nnetwork: {latency: {exponential: {mean: 1ms}}}", "no largest value"),
+    ] {
+        let specs = huddle_sim::Registry::default().specs();
+        let found = load_text(&text, &shipped_file("small"), &Overrides::default(), &specs);
+        assert!(
+            found.as_ref().is_err_and(|found| found.to_string().contains(why)),
+            "{why}: {:?}",
+            found.err()
+        );
+    }
+}

@@ -29,10 +29,19 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
     // Kinds of which some jobs run already arrive with these.
     let mut run_already: Vec<bool> = workload.kinds.iter().map(|kind| !kind.running.is_empty()).collect();
     let limit = until.jobs.unwrap_or(Workload::MOST_JOBS).min(Workload::MOST_JOBS);
+    let (is_drawn, mut is_over) = (workload.kinds.iter().any(|kind| kind.weight > 0.0), false);
     'all: for number in 0.. {
+        // What runs already is there whatever the limits on time and requests are.
+        if is_over && !run_already.contains(&true) {
+            break;
+        }
         let Some(listed) = kinds.next(number, random(number, Of::Kind)) else { break };
         let kind = &workload.kinds[listed.kind as usize];
         let runs_already = std::mem::take(&mut run_already[listed.kind as usize]);
+        if kind.weight == 0.0 && !kind.running.is_empty() && !runs_already {
+            is_over |= !is_drawn;
+            continue;
+        }
         let arrives = match &workload.arrivals {
             Some(_) if number == 0 || runs_already => 0,
             // No run lasts until the bound, which is almost 300 years.
@@ -42,12 +51,14 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
         for copy in 0..u64::from(kind.replicas) {
             if let Some((resource, most)) = most {
                 requested += u128::from(kind.total(resource));
-                if requested > most {
-                    break 'all;
-                }
+                is_over |= requested > most;
             }
-            if jobs.len() as u64 == limit || until.time.is_some_and(|last| arrives > last) {
+            is_over |= until.time.is_some_and(|last| arrives > last);
+            let runs_there = runs_already && (copy as usize) < kind.running.len();
+            if jobs.len() as u64 == limit {
                 break 'all;
+            } else if is_over && !runs_there {
+                break;
             }
             now = now.max(arrives);
             let number = copy << 32 | number;
@@ -60,7 +71,6 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
                 None => random(number & u64::from(u32::MAX), Of::Entry),
             };
             let entry = ContainerId(below(container.len() as u64, bits) as u32);
-            let runs_there = runs_already && (copy as usize) < kind.running.len();
             let Listed { kind, runs, estimate, .. } = listed;
             jobs.push((runs_there, Job { arrives, runs: runs.or_else(drawn), estimate, entry, kind }));
         }

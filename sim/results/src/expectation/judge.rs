@@ -132,9 +132,9 @@ fn validators(expected: &ExpectedValidators, found: &[ValidatorSummary]) -> Expe
 }
 
 fn is_met(name: &str, expected: Expected, found: Option<f64>) -> ExpectationSummary {
-    let is_upper_bound = matches!(expected, Expected::Within(range) if range.at_least.is_none());
-    let has_nothing_to_bound = found.is_none() && metric::find(name).is_some_and(|it| it.is_absent_at_best());
-    let ok = expected.is_met(found) || (is_upper_bound && has_nothing_to_bound);
+    // Where nothing has disturbed a job, none was lost, and no outage took any time.
+    let is_undisturbed = found.is_none() && name.starts_with("disturbed.");
+    let ok = expected.is_met(found) || (is_undisturbed && expected.is_met(Some(0.0)));
     let (expected, found) = match expected {
         Expected::Is(truth) => (json!(truth), found.map_or(Json::Null, |found| json!(found == 1.0))),
         Expected::Absent => (Json::Null, found.map_or(Json::Null, number)),

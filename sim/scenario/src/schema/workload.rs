@@ -111,10 +111,13 @@ fn read_jobs(at: &At) -> Option<Workload> {
     workload.guarded_over = over.map(Arc::from);
     let order = at.optional("order", At::word);
     let ordered = if order == Some("shuffled") { Source::Shuffled } else { Source::Listed };
-    let mut has_times = order == Some("listed");
+    let mut has_times = order.is_some();
     if let Some(file) = at.optional("file", At::text) {
         let list = table::read(at, file)?;
         (workload.kinds, has_times) = (list.kinds, list.has_times);
+        if list.is_weighted && order.is_some() {
+            at.get("order")?.refuse("rows with a `weight` are drawn by it, in no order", "leave out `order`");
+        }
         workload.source = if list.is_weighted { Source::Kinds } else { ordered(list.jobs) };
         if matches!(workload.source, Source::Listed(_)) {
             workload.ids = list.ids.into();
@@ -127,6 +130,8 @@ fn read_jobs(at: &At) -> Option<Workload> {
         at.get("overtaking")?
             .refuse("`backfill` already says which jobs may overtake", "leave out `overtaking`");
     }
+    // A list is shuffled again and again, so its own times say nothing.
+    let has_times = has_times && matches!(workload.source, Source::Listed(_));
     if !has_times && workload.arrivals.is_none() && !matches!(workload.source, Source::Kinds) {
         at.refuse("nothing says when jobs arrive", "arrivals: {rate: 100}");
     }

@@ -146,6 +146,13 @@ fn read(at: &At, names: &IndexSet<&str>, tasks: &mut usize) -> Option<Kind> {
         let hint = "give it a `weight` above 0, or say where its jobs are `running` when the run starts";
         at.refuse("no job of this kind would ever arrive", hint);
     }
+    if let Some(running) = at.get("running").filter(|_| kind.running.len() > kind.replicas as usize) {
+        let (nodes, jobs) = (kind.running.len(), kind.replicas);
+        running.refuse(
+            format!("this names {nodes} nodes, but `replicas` is {jobs}"),
+            &*format!("replicas: {nodes}"),
+        );
+    }
     let (mapping, together) = (at.field_by("mapping", read_mapping)?, at.field("together")?);
     match at.optional("demand", Demand::read) {
         Some(demand) => read_single(at, demand, names, &mut kind),
