@@ -26,8 +26,8 @@ use crate::wording::list;
 
 pub const HELP: &str = "\
 Examples:
-  kubectl get no,ns,po,deploy,sts,ds,jobs,pdb,pvc,pv,sc,pc -A -o json \\
-      > cluster.json
+  kubectl get no,ns,po,deploy,sts,ds,jobs,pdb,pvc,pv,sc,pc,quota,limits \\
+      -A -o json > cluster.json
   huddle ask lose --each zone -f cluster.json
       does everything run again if a zone is lost? Which pods do not, and why?
   huddle ask lose node/a node/b -f cluster.json
@@ -253,7 +253,10 @@ fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId
                 name,
                 container.nodes().map(|node| container.name(node)).collect_vec().into_iter(),
             );
-            format!("there is no node `{name}`{}", hint.map_or(String::new(), |hint| format!("; {hint}")))
+            format!(
+                "there is no node `{name}` that is ready{}",
+                hint.map_or(String::new(), |hint| format!("; {hint}"))
+            )
         })?);
         names.push(name.to_owned());
     }

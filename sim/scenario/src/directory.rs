@@ -45,6 +45,8 @@ pub struct Owner {
     pub pods: Vec<String>,
     /// The positions of those that run, but are not ready.
     pub not_ready: Vec<usize>,
+    /// The positions of those for which the scheduler of the cluster has found no node.
+    pub unschedulable: Vec<usize>,
     /// The disruption budgets that cover these pods. One that covers this object and no other has the name of the object.
     pub budgets: BTreeMap<String, Budget>,
     /// How many more pods it can lose, if it is a Job that fails with the next one.
@@ -158,7 +160,12 @@ impl Directory {
     /// When there is none, or several objects have this name.
     pub fn kinds_of(&self, object: &str, namespace: Option<&str>) -> Result<BTreeSet<&str>, String> {
         let (word, name) = object.split_once('/').map_or((None, object), |(word, name)| (Some(word), name));
-        let unknown = |word| format!("{} is no kind of object that has pods", quoted(word));
+        let unknown = |word: &str| match word.to_lowercase().split('.').next() {
+            Some("ds" | "daemonset" | "daemonsets") => {
+                "a DaemonSet has one pod on each of its nodes, and no more".to_owned()
+            }
+            _ => format!("{} is no kind of object that has pods", quoted(word)),
+        };
         let wanted = word.map(|word| kind(word).ok_or_else(|| unknown(word))).transpose()?;
         let is_meant = |owner: &Owner| match wanted {
             _ if namespace.is_some_and(|namespace| owner.namespace != namespace) => false,
@@ -169,7 +176,12 @@ impl Directory {
         let Some((_, first)) = found.clone().next() else {
             let place = namespace.map_or(String::new(), |namespace| format!(" in the namespace {namespace}"));
             let hint = advice(name, self.owners.values().map(|owner| &owner.name));
-            return Err(format!("there is no {}{place}{hint}", quoted(object)));
+            let ended = if matches!(wanted, Some("job" | "cronjob")) {
+                ", or it is suspended or has ended"
+            } else {
+                ""
+            };
+            return Err(format!("there is no {}{place}{ended}{hint}", quoted(object)));
         };
         match found.clone().find(|(_, owner)| !owner.is(first)) {
             Some((_, other)) => Err(format!("{} can be {first} or {other}", quoted(object))),

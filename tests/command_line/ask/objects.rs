@@ -401,3 +401,58 @@ fn pods_of_an_older_cluster_spread_only_among_those_with_the_same_label_keys() {
     };
     assert_eq!([code("old"), code("new")], [Some(1), Some(0)]);
 }
+
+#[test]
+fn the_next_pod_has_the_requests_of_its_template_and_what_was_added_to_the_newest_pod() {
+    let fits = |template: &str, has_sidecar: bool| {
+        let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("2"), &["a-0", "a-1"]);
+        cluster.items[2]["spec"]["template"]["spec"] = cores(template);
+        cluster.items[3]["metadata"]["creationTimestamp"] = "2026-02-01T00:00:00Z".into();
+        let sidecar = serde_json::json!({"name": "proxy", "resources": {"requests": {"cpu": "1"}}});
+        cluster.items[3]["spec"]["containers"].as_array_mut().unwrap().extend(has_sidecar.then_some(sidecar));
+        answer(&cluster.place(), "fit deployment/web -n shop").0
+    };
+    // The nodes have 2 cores free, or 1 beside the sidecar.
+    for (template, has_sidecar, copies) in
+        [("500m", false, "Yes: 8 "), ("500m", true, "Yes: 1 "), ("2", true, "No")]
+    {
+        let answer = fits(template, has_sidecar);
+        assert!(answer.starts_with(copies), "{template}, {has_sidecar}: {answer}");
+    }
+}
+
+#[test]
+fn what_the_cluster_says_of_a_budget_or_of_a_pod_is_not_passed_over() {
+    let failed = budget_of_web("maxUnavailable: 1}, status: {conditions: [{reason: SyncFailed}]");
+    assert_eq!(ask_about(one_on_each_node(), &budget_of_web("maxUnavailable: 1"), "upgrade").1, Some(0));
+    assert_eq!(ask_about(one_on_each_node(), &failed, "upgrade").1, Some(1));
+    let status = "conditions: [{type: PodScheduled, status: 'False', reason: Unschedulable}]";
+    let (line, _) = pending_with(one_on_each_node(), &made_pod("name: stuck", 1, "", status));
+    assert!(line.ends_with("see `kubectl describe pod stuck -n shop`."), "{line}");
+}
+
+#[test]
+fn a_new_daemon_set_has_no_room_where_other_pods_hold_it() {
+    let fields = format!("spec: {{template: {{spec: {}}}}}", cores("2"));
+    let (_, all) = pending_with(one_on_each_node(), &object("apps/v1", "DaemonSet", "agent", &fields));
+    assert!(all.contains("agent has no room on the node a-0 and 2 more"), "{all}");
+}
+
+#[test]
+fn of_a_key_that_a_manifest_repeats_the_last_one_counts() {
+    let pod =
+        made_pod("name: twice", 9, "", "").replace("cpu: 9}}", "cpu: 9}}, resources: {requests: {cpu: 1}}");
+    assert!(pending_with(one_on_each_node(), &pod).0.starts_with("No pod has to wait"));
+}
+
+#[test]
+fn fit_says_that_more_copies_could_preempt_others() {
+    let mut cluster = one_on_each_node().deploy("pause", cores("1"), &["a-0"]);
+    assert!(
+        !answer(&Cluster { items: cluster.items.clone() }.place(), "fit deploy/web").0.contains("preempting")
+    );
+    cluster.items[7]["spec"]["template"]["spec"]["priority"] = (-10).into();
+    assert!(
+        answer(&cluster.place(), "fit deploy/web").0.ends_with("by preempting pods of a lower priority.")
+    );
+}

@@ -3,7 +3,7 @@
 use std::io;
 
 use huddle_problem::model::Enforce;
-use huddle_problem::workload::outcome::{JobState, JobsOutcome};
+use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::refusal::{Check, Refusal};
 use huddle_problem::workload::{Demand, Kind, Room};
 use itertools::Itertools;
@@ -18,7 +18,7 @@ const MOST_COPIES: u64 = 1_000_000;
 /// # Errors
 /// When the question was interrupted.
 pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
-    let Kind { demands, relations, .. } = &cluster.workload().kinds[kind];
+    let Kind { demands, relations, priority, preempts, .. } = &cluster.workload().kinds[kind];
     let before = cluster.run(&Variant::default())?;
     // No more than this fit if each node is filled by itself; the next one says what is missing.
     let resources = 0..cluster.workload().resources.len();
@@ -44,12 +44,22 @@ pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
     let (order, (copies, refusal)) = worst(&seen, |(fit, _)| usize::MAX - fit);
     let (of, refusal) = (cluster.owner(kind).to_string(), refusal.clone().unwrap_or_default());
     let scarce = scarce(&refusal);
-    let sentence = match copies {
+    let mut sentence = match copies {
         0 => format!("No: not one more copy of {of} fits: {scarce}."),
         copies if *copies as u64 > MOST_COPIES => format!("Yes: more than {MOST_COPIES} copies of {of} fit."),
         1 => format!("Yes: 1 more copy of {of} fits. Then {scarce}."),
         copies => format!("Yes: {copies} more copies of {of} fit. Then {scarce}."),
     };
+    let is_lower = |record: &JobRecord| {
+        record.state == JobState::Running
+            && cluster.workload().kinds[record.job.kind as usize].priority < *priority
+    };
+    if *preempts
+        && refusal.obstacles.iter().any(|(it, _)| it.check > Check::Attributes)
+        && before.jobs.iter().any(is_lower)
+    {
+        sentence += " More may fit by preempting pods of a lower priority.";
+    }
     let total =
         cluster.jobs.iter().filter(|job| cluster.owner(job.kind as usize).is(cluster.owner(kind))).count()
             + copies;

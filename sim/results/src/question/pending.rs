@@ -18,13 +18,20 @@ pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io
         let meant = outcome.jobs.iter().positions(|record| is_meant(record.job.kind as usize));
         let (running, waiting): (Vec<_>, Vec<_>) =
             meant.partition(|job| outcome.jobs[*job].state == JobState::Running);
-        let starts = running.iter().filter(|job| **job >= settled).count();
-        Some((waiting.len(), running.len(), starts, cluster.groups(outcome, waiting)))
+        let starts = running.iter().filter(|job| **job >= settled);
+        let numbers = cluster.copies(outcome).1;
+        let refused = starts.clone().find_map(|job| {
+            let (owner, number) = (cluster.owner(outcome.jobs[*job].job.kind as usize), numbers[*job]);
+            let name = owner.pods.get(number).filter(|_| owner.unschedulable.contains(&number))?;
+            Some(format!("{name} -n {}", owner.namespace))
+        });
+        Some((waiting.len(), running.len(), starts.count(), cluster.groups(outcome, waiting), refused))
     };
     let seen = cluster.in_orders(orders, |_| Variant::default(), see)?;
-    let (order, &(waiting, running, starts, ref groups)) = worst(&seen, |(waiting, ..)| *waiting);
+    let (order, &(waiting, running, starts, ref groups, ref refused)) =
+        worst(&seen, |(waiting, ..)| *waiting);
     let all = waiting + running;
-    let sentence = match (waiting, starts) {
+    let mut sentence = match (waiting, starts) {
         (0, 0) if all == 0 => "No pod waits: none needs a node.".to_owned(),
         (0, 0) if all == 1 => "No pod waits: the only one has a node.".to_owned(),
         (0, 0) => format!("No pod waits: all {all} have a node."),
@@ -39,6 +46,10 @@ pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io
             format!("{waiting} of {all} {pods} {verb}.{}", if starts == 0 { "" } else { &others })
         }
     };
+    // The files may have more nodes than the cluster, but it may also know a reason that is not simulated.
+    sentence.extend(refused.iter().map(|pod| {
+        format!(" In the cluster, the scheduler found no node for a pod that has room here: see `kubectl describe pod {pod}`.")
+    }));
     let (numbers, variant) = ([("all", all), ("waiting", waiting)], Variant { order, ..Variant::default() });
     let case = Case::new("pods", waiting == 0, &numbers, groups.clone(), variant);
     let alike = seen.iter().map(|(count, ..)| *count == waiting).collect_vec();

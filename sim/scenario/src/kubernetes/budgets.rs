@@ -6,7 +6,7 @@ use itertools::Itertools;
 
 use super::admission::{HASH, REVISION};
 use super::kinds::{Kind, SPLIT};
-use super::object::{Budget, Object, Plain, Pod, Selector, Share, is_not_ready};
+use super::object::{Budget, BudgetStatus, Object, Pod, Selector, Share, is_not_ready};
 use super::objects::{Objects, identity};
 use crate::directory::Owner;
 
@@ -16,7 +16,7 @@ const WITHOUT_SCALE: [&str; 3] = ["Job", "DaemonSet", "Node"];
 /// Enters what the budgets say about each kind.
 pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>) {
     let by_namespace = objects.pods.values().into_group_map_by(|pod| pod.metadata.namespace());
-    for budget @ Object { metadata, spec, place, .. } in objects.budgets.values() {
+    for budget @ Object { metadata, spec, status, place, .. } in objects.budgets.values() {
         let Some(selector) = &spec.selector else { continue };
         let is_covered = |kind: &Kind| {
             kind.owner.namespace == metadata.namespace() && covers(selector, &kind.owner, objects)
@@ -42,6 +42,16 @@ pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<Stri
                 format!("{place}: the budget {} allows no eviction at all: {why}", metadata.name)
             }));
         let spare = pods.saturating_sub(wanted);
+        if metadata.creation_timestamp.is_some()
+            && status.disruptions_allowed == Some(0)
+            && spare > 0
+            && blocks.is_none()
+        {
+            notices.push(format!(
+                "{place}: the budget {} allowed no eviction when it was saved; here, it can spare {spare} once all its pods are ready",
+                metadata.name
+            ));
+        }
         if covered.len() > 1 {
             let is_split = covered.iter().map(|kind| kind.family).all_equal();
             let (name, covers) =
@@ -79,7 +89,7 @@ fn covers(selector: &Selector, owner: &Owner, objects: &Objects) -> bool {
 
 /// Why a budget allows no eviction, however many pods are up. Its `selected` pods include those that have ended.
 fn why_blocked(
-    Object { spec, .. }: &Plain<Budget>,
+    Object { spec, status, .. }: &Object<Budget, BudgetStatus>,
     covered: &[&mut Kind],
     selected: &[&Pod],
 ) -> Option<&'static str> {
@@ -92,6 +102,8 @@ fn why_blocked(
         Some(
             "single pods and those of Jobs and DaemonSets need a number in `minAvailable`, also after they have ended",
         )
+    } else if status.conditions.iter().any(|condition| condition.reason == "SyncFailed") {
+        Some("the cluster cannot count its pods (SyncFailed; `kubectl describe` says why)")
     } else {
         covered
             .iter()

@@ -191,6 +191,9 @@ impl<'n> IntoDeserializer<'n, Mismatch> for Located<'n> {
     }
 }
 
+/// A mapping with more keys has labels or the like, of which the last one counts anyway.
+const MOST_FIELDS: usize = 64;
+
 impl<'n> Deserializer<'n> for Located<'n> {
     type Error = Mismatch;
 
@@ -207,7 +210,19 @@ impl<'n> Deserializer<'n> for Located<'n> {
                 visitor.visit_seq(SeqDeserializer::new(items.iter().enumerate().map(item)))
             }
             Content::Map(entries) => {
-                let given = entries.iter().filter(|(_, value)| value.content != Content::Null);
+                // Charts often repeat a key, and for `kubectl` the last one counts. At the top, it is a sign of two objects without `---`.
+                let is_last = |position: usize| {
+                    let later = || {
+                        entries[position + 1..].iter().any(|(key, _)| key.text == entries[position].0.text)
+                    };
+                    self.step.is_empty() || entries.len() > MOST_FIELDS || !later()
+                };
+                let given = entries
+                    .iter()
+                    .enumerate()
+                    .filter(|(position, _)| is_last(*position))
+                    .map(|(_, entry)| entry);
+                let given = given.filter(|(_, value)| value.content != Content::Null);
                 let given =
                     given.map(|(key, node)| (&*key.text, Located { node, step: format!(".{}", key.text) }));
                 visitor.visit_map(MapDeserializer::new(given))

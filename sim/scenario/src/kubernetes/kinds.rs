@@ -96,7 +96,8 @@ pub(super) fn gather<'o>(
     let (families, selected) = (families(objects), objects.selected_labels());
     let running = families.values().flat_map(|family| &family.pods).copied();
     let mut volumes = Volumes::new(running.filter(|pod| cluster.node_of(&pod.spec).is_some()));
-    let used = objects.pods.values().filter_map(|pod| cluster.node_of(&pod.spec)).collect();
+    let used =
+        objects.pods.values().filter_map(|pod| Some((cluster.node_of(&pod.spec)?, pod))).into_group_map();
     let (mut kinds, mut fixed) = (Vec::new(), Vec::new());
     notices.extend(displaced(objects));
     let is_single =
@@ -184,11 +185,11 @@ fn demand(pod: &Pod) -> Amounts {
     requests
 }
 
-/// Takes what pods need off the nodes that they never leave. Returns those nodes, for each run of pods that are alike. `used` are the nodes
-/// on which any pod runs.
+/// Takes what pods need off the nodes that they never leave. Returns those nodes, for each run of pods that are alike. `used` has the pods of
+/// each node that has any.
 fn place_fixed<'o>(
     (name, family): (&str, &Family<'o>),
-    used: &BTreeSet<usize>,
+    used: &HashMap<usize, Vec<&Pod>>,
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
 ) -> Vec<(&'o Pod, Vec<usize>)> {
@@ -201,24 +202,41 @@ fn place_fixed<'o>(
             || template.spec.tolerates(taint)
     };
     let needs = demand(template);
-    let has_room = |node: &Node| {
-        needs.iter().all(|(name, amount)| node.amounts.get(name).map_or(0, |has| has.0) >= amount.0)
+    // It can take the room of lower priorities only. That of pods like its own is taken off the node.
+    let stays = |pod: &&&Pod| {
+        pod.metadata.controller().is_none_or(|owner| !["DaemonSet", "Node"].contains(&&*owner.kind))
+            && pod.spec.priority.unwrap_or(0) >= template.spec.priority.unwrap_or(0)
+            && !pod.has_ended()
+            && pod.metadata.deletion_timestamp.is_none()
+    };
+    let has_room = |node: &usize| {
+        let others = used.get(node).into_iter().flatten().filter(stays).map(|pod| demand(pod)).collect_vec();
+        needs.iter().all(|(name, amount)| {
+            let of = |amounts: &Amounts| amounts.get(name).map_or(0, |has| has.0);
+            (of(&cluster.nodes[*node].amounts) - others.iter().map(of).sum::<i128>()).max(0) >= amount.0
+        })
     };
     let gets_one = |node: &Node| node.is_selected_by(&template.spec) && node.taints.iter().all(bears);
     let lacks_one = |node: &usize| {
         let is_for_it = |pod: &&Pod| !pod.spec.is_bound() && cluster.nodes[*node].is_selected_by(&pod.spec);
         // A node without any pod was added to the files by hand.
         let is_new =
-            family.controller.is_some() && !used.contains(node) && !family.pods.iter().any(is_for_it);
+            family.controller.is_some() && !used.contains_key(node) && !family.pods.iter().any(is_for_it);
         template.spec.rejected.is_none() && (family.pods.is_empty() || is_new)
     };
     let nodes = cluster.nodes.iter().positions(gets_one).filter(lacks_one);
-    let (open, full): (Vec<_>, Vec<_>) = nodes.partition(|node| has_room(&cluster.nodes[*node]));
+    let (open, full): (Vec<_>, Vec<_>) = nodes.partition(has_room);
     notices.extend(full.first().map(|first| {
         let (place, first) = (&template.place, cluster.nodes[*first].name);
         let more = if full.len() == 1 { String::new() } else { format!(" and {} more", full.len() - 1) };
         format!(
             "{place}: {name} has no room on the node {first}{more}: its pod would wait there, and is left out"
+        )
+    }));
+    notices.extend(family.asks_for_more().then(|| {
+        format!(
+            "{}: pods of {name} request less than its template; here, they keep what they have",
+            template.place
         )
     }));
     let made = family.pods.iter().filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?)));
@@ -235,8 +253,8 @@ fn place_fixed<'o>(
     runs.map(|run| (run[0].0, run.iter().map(|(_, node)| *node).collect())).collect()
 }
 
-/// All pods: those that there are, and as many more as are wanted. These request what the template says; if no pod does, since the cluster
-/// adds defaults, what most of them do, if that is more.
+/// All pods: those that there are, and as many more as are wanted. These request what [`next_requests`] says, if that is more than the
+/// template does.
 fn replicas<'o>(
     ([kind, _, name], family): (&Identity, &Family<'o>),
     (wanted, with_next): (usize, bool),
@@ -271,21 +289,32 @@ fn replicas<'o>(
     };
     let mut replicas = pods.iter().map(|pod| replica(pod, &pod.metadata.name, State::Made)).collect_vec();
     let Some(controller) = family.controller else { return replicas };
-    let counts = pods.iter().map(|pod| pod.spec.requests()).counts();
-    let is_changed = !counts.contains_key(&model.spec.requests());
-    let usual = counts.into_iter().map(|(requests, count)| (count, requests)).max().filter(|_| is_changed);
+    let next = next_requests(family, kind);
     let names = (u64::from(controller.spec.ordinals.start)..).map(|number| format!("{name}-{number}"));
     let free = names.filter(|name| pods.iter().all(|pod| pod.metadata.name != *name));
     let states = std::iter::repeat_n(State::Wanted, wanted.saturating_sub(pods.len()));
     for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
         let mut missing = replica(model, &name, state);
-        for (resource, amount) in usual.iter().flat_map(|(_, requests)| requests) {
+        for (resource, amount) in next.iter().flatten() {
             let own = missing.requests.entry(resource.clone()).or_default();
             *own = *amount.max(own);
         }
         replicas.push(missing);
     }
     replicas
+}
+
+/// What the cluster will make of the requests of a template, as far as its pods tell. It adds what it added to the newest one. If all are
+/// up to date and none is like that or like the template, it changes amounts too, and most of them show how.
+fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
+    let newest = family.pods.iter().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
+    let template = &family.model().spec;
+    let counts = family.pods.iter().map(|pod| pod.spec.requests()).counts();
+    let is_known = |requests: &Amounts| family.has_outdated_pods(kind) || counts.contains_key(requests);
+    let like = template.requests_like(&newest.spec).filter(is_known);
+    let is_changed = !counts.contains_key(&template.requests());
+    let usual = counts.into_iter().map(|(requests, count)| (count, requests)).max().filter(|_| is_changed);
+    like.or(usual.map(|(_, requests)| requests))
 }
 
 /// Why the scheduler does not look at a pod.
@@ -364,6 +393,10 @@ fn kinds_of<'o>(
                 .iter()
                 .positions(|it| it.node.is_some() && is_not_ready(&it.pod.status.conditions))
                 .collect(),
+            unschedulable: replicas
+                .iter()
+                .positions(|it| it.node.is_none() && it.pod.is_unschedulable())
+                .collect(),
             budgets: BTreeMap::new(),
             retries: family.retries(kind),
             is_planned: count == 0,
@@ -403,11 +436,6 @@ fn differences(
         kinds.iter().flat_map(|kind| &kind.spec.containers).flat_map(|container| &container.ports);
     let needs_address = ports.any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str()));
     let claims_devices = kinds.iter().any(|kind| !kind.spec.resource_claims.is_empty());
-    let requests = family.model().spec.requests();
-    let asks_less = |pod: &&Pod| {
-        let own = pod.spec.requests();
-        requests.iter().any(|(resource, amount)| own.get(resource) < Some(amount))
-    };
     let spec = &family.model().spec;
     let tells_revisions = spec.label_keys().any(|key| key == HASH || key == REVISION);
     let chooses_others = |Object { metadata, spec: own, .. }: &&Pod| {
@@ -415,6 +443,13 @@ fn differences(
             && (own.node_selector != spec.node_selector
                 || own.affinity.node_affinity != spec.affinity.node_affinity)
     };
+    let rules = |spec: &PodSpec| {
+        let of_nodes = usize::from(spec.affinity.node_affinity.required.is_some());
+        spec.pod_terms().count() + spec.topology_spread_constraints.len() + of_nodes
+    };
+    let has_more_rules = is_controlled
+        && !family.has_outdated_pods(kind)
+        && family.pods.iter().any(|pod| rules(&pod.spec) > rules(spec));
     let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
     let ordered =
         family.controller.filter(|it| kind == "StatefulSet" && it.spec.pod_management_policy != "Parallel");
@@ -431,6 +466,9 @@ fn differences(
         (family.has_outdated_pods(kind) && family.pods.iter().any(chooses_others)).then(|| {
             format!("{name} is being rolled out, and its template selects other nodes than some of its pods; here, all follow the template if they start again")
         }),
+        has_more_rules.then(|| {
+            format!("pods of {name} have more affinities or spread constraints than its template, as if a webhook adds them; here, only those of the template hold")
+        }),
         (kind == "StatefulSet" && wanted > pods && names_pods).then(|| {
             format!("pods of {name} that are not made yet have no labels with their names or numbers here, so rules that select by these miss them")
         }),
@@ -440,7 +478,7 @@ fn differences(
         (family.has_outdated_pods(kind) && tells_revisions).then(|| {
             format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods count as one revision, so too many may wait")
         }),
-        (is_controlled && family.pods.iter().any(asks_less)).then(|| {
+        family.asks_for_more().then(|| {
             format!("pods of {name} request less than its template; here, they still do if they start again")
         }),
         (kind == "CronJob" && pods == 0)

@@ -179,6 +179,7 @@ objects! {
         max_unavailable: Option<Share>,
         unhealthy_pod_eviction_policy: String,
     }
+    BudgetStatus { disruptions_allowed: Option<usize>, conditions: Vec<StatusCondition> }
     PriorityClass { value: i64, global_default: bool, preemption_policy: String }
     LimitRange { limits: Vec<Limit> }
     Limit { r#type: String, default: Amounts, default_request: Amounts, min: Amounts, max: Amounts }
@@ -313,6 +314,11 @@ impl Taint {
 }
 
 impl Pod {
+    /// Whether the scheduler has looked at it, and found no node.
+    pub fn is_unschedulable(&self) -> bool {
+        self.status.conditions.iter().any(|it| it.r#type == "PodScheduled" && it.reason == "Unschedulable")
+    }
+
     pub fn has_ended(&self) -> bool {
         ["Succeeded", "Failed"].contains(&self.status.phase.as_str())
     }
@@ -324,6 +330,27 @@ impl PodSpec {
         let mut requests = self.requests_with(&[]);
         requests.extend(self.host_ports().map(|port| (port, Quantity::ONE)));
         requests
+    }
+
+    /// What it requests once the cluster has added what it added to a pod: containers, overhead, and amounts that are not set. `None` if
+    /// that pod lacks one of its containers.
+    pub fn requests_like(&self, pod: &Self) -> Option<Amounts> {
+        let mut like = self.clone();
+        like.overhead.extend(pod.overhead.clone());
+        for (own, made) in
+            [(&mut like.containers, &pod.containers), (&mut like.init_containers, &pod.init_containers)]
+        {
+            let mut all = made.clone();
+            for PodContainer { name, resources, .. } in own.iter() {
+                let known = all.iter_mut().find(|container| container.name == *name)?;
+                known
+                    .resources
+                    .requests
+                    .extend(resources.limits.clone().into_iter().chain(resources.requests.clone()));
+            }
+            *own = all;
+        }
+        Some(like.requests())
     }
 
     /// What the scheduler counts in scores: containers without a request as 100m of a core, or 200 MiB. (`GetNonzeroRequests`.)

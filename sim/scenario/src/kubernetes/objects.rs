@@ -33,7 +33,7 @@ pub(super) struct Objects {
     pub namespaces: BTreeMap<String, Labels>,
     pub autoscalers: IndexMap<Identity, Plain<Autoscaler>>,
     pub services: IndexMap<Identity, Plain<Service>>,
-    pub budgets: IndexMap<Identity, Plain<Budget>>,
+    pub budgets: IndexMap<Identity, Object<Budget, BudgetStatus>>,
     pub priorities: IndexMap<Identity, Plain<PriorityClass>>,
     pub limits: IndexMap<Identity, Plain<LimitRange>>,
     pub runtimes: IndexMap<Identity, Plain<RuntimeClass>>,

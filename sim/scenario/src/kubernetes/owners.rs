@@ -22,6 +22,15 @@ impl<'o> Family<'o> {
         self.controller.map_or_else(|| self.pods[0], |controller| &controller.spec.template)
     }
 
+    /// Whether its template requests more of something than one of its pods does.
+    pub fn asks_for_more(&self) -> bool {
+        let Some(requests) = self.controller.map(|it| it.spec.template.spec.requests()) else { return false };
+        self.pods.iter().any(|pod| {
+            let own = pod.spec.requests();
+            requests.iter().any(|(resource, amount)| own.get(resource) < Some(amount))
+        })
+    }
+
     /// How many more pods it can lose before it fails; `None` if there is no limit.
     pub fn retries(&self, kind: &str) -> Option<usize> {
         let Object { spec, status, .. } = self.controller?;
@@ -55,9 +64,10 @@ impl<'o> Family<'o> {
         self.controller?.status.conditions.iter().any(has_failed).then(|| why.to_owned())
     }
 
-    /// Whether some pods may be of an earlier revision than the template. The template of a Job never changes.
+    /// Whether some pods may be of an earlier revision than the template. Jobs and ReplicaSets have no revisions.
     pub fn has_outdated_pods(&self, kind: &str) -> bool {
-        kind != "Job" && self.controller.is_some_and(|it| it.status.updated_replicas < self.pods.len())
+        !["Job", "ReplicaSet"].contains(&kind)
+            && self.controller.is_some_and(|it| it.status.updated_replicas < self.pods.len())
     }
 }
 
