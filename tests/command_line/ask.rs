@@ -346,7 +346,7 @@ fn names_that_mean_nothing_are_refused_with_those_that_fit() {
     let place = Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0"]).place();
     for (question, message) in [
         ("fit deployment/wbe", "there is no `deployment/wbe`; did you mean `web`?"),
-        ("lose a-1", "there is no node `a-1`; did you mean `a-0`?"),
+        ("lose a-1", "there is no node `a-1` that is ready; did you mean `a-0`?"),
         ("lose --each zones", "there is no label `zones`"),
         ("lose -l zone==", "no node has these labels"),
         ("pending -l app=(web", "is no selector"),

@@ -766,23 +766,25 @@ impl Central<'_> {
         rooms
     }
 
+    /// Whether an event will leave a node fit for a job of one task, by a label, or by more of one resource and less of another.
+    fn will_be_opened(&self, kind: usize) -> bool {
+        let (kind, is_up) = (&self.workload.kinds[kind], self.will_be_up());
+        let [demand] = &kind.demands[..] else { return false };
+        self.changes().any(|(node, container)| {
+            is_up[node.index()]
+                && kind.base(container, node, RequestId(0)).is_some()
+                && self.workload.room(container, node).fits(demand)
+        })
+    }
+
     /// Whether a job of a kind has room if nothing else runs, now or after events.
     fn fits_empty(&mut self, kind: usize) -> bool {
         if let Some(known) = self.fits_empty[kind] {
             return known;
         }
-        let (rooms, is_up, of_kind) = (self.largest_rooms(), self.will_be_up(), &self.workload.kinds[kind]);
-        // A node can also get a label, or more of one resource and less of another.
-        let opens = |(node, container): (ContainerId, &Container)| {
-            is_up[node.index()]
-                && of_kind.demands.iter().enumerate().any(|(task, demand)| {
-                    let is_open = self.scorer.may_run(kind, task, node) && rooms[node.index()].fits(demand);
-                    !is_open
-                        && of_kind.base(container, node, RequestId::at(task)).is_some()
-                        && self.workload.room(container, node).fits(demand)
-                })
-        };
-        let fits = self.has_room(0, kind, &rooms, &is_up) || self.changes().any(opens);
+        let fits_later =
+            || self.has_room(0, kind, &self.largest_rooms(), &self.will_be_up()) || self.will_be_opened(kind);
+        let fits = self.has_room(0, kind, &self.empty, &self.is_up) || !self.steps.is_empty() && fits_later();
         self.fits_empty[kind] = Some(fits);
         fits
     }

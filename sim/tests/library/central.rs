@@ -242,6 +242,10 @@ fn a_job_waits_for_a_node_that_will_get_its_label() {
     let text = scenario([4, 4], "wait", "db: {demand: {cpu: 1}, where: {disk: ssd}}", label);
     let (_, jobs) = run(&text.replace("cpu: 4", "cpu: 4, disk: hdd"));
     assert_eq!(jobs, ["b at 5 s"]);
+    let endless = "db: {demand: {cpu: 4}, where: {disk: ssd}}, endless: {demand: {cpu: 1}, replicas: 5}";
+    let (_, jobs) =
+        run(&scenario([4, 4], "backfill", endless, label).replace("{a: {cpu: 4", "{a: {disk: hdd, cpu: 4"));
+    assert_eq!(jobs[0], "b at 5 s");
 }
 
 #[test]

@@ -92,7 +92,9 @@ impl<'a> Moment<'a> {
         schedule: &'a FaultTimeline,
     ) -> Self {
         let (record, mut tasks) = (&outcome.jobs[job], Vec::new());
-        let left = outcome.interrupted.iter().rfind(|stay| stay.job as usize == job);
+        // After a cut, a job may go on with its first copy. The end of the second one then is no part of its story.
+        let is_earlier = |stay: &Stay| record.started.is_none_or(|started| stay.ended <= started);
+        let left = outcome.interrupted.iter().rfind(|stay| stay.job as usize == job && is_earlier(stay));
         let moment =
             record.started.or(record.ended).or(left.map(|stay| stay.ended)).unwrap_or(record.job.arrives);
         let problem = schedule.problem(moment);
@@ -104,7 +106,8 @@ impl<'a> Moment<'a> {
         // it, or after all if it was interrupted.
         let was_running = |other: &Stay| match record.started {
             Some(_) => {
-                other.turns.contains(&record.turn) || other.turns.start < record.turn && other.ended > moment
+                (other.started, other.turns.start) < (moment, record.turn)
+                    && (other.ended, other.turns.end) > (moment, record.turn)
             }
             None => {
                 let position = if left.is_some() { usize::MAX } else { job };
@@ -114,7 +117,7 @@ impl<'a> Moment<'a> {
         for other in outcome.stays().filter(|other| other.job as usize != job && was_running(other)) {
             let kind = outcome.jobs[other.job as usize].job.kind;
             for (place, demand) in other.places.iter().zip(&workload.kinds[kind as usize].demands) {
-                rooms[place.node.index()].take_held(demand, &place.held);
+                rooms[place.node.index()].keep([(demand, &place.held)].into_iter());
                 tasks.push((kind, place.node));
             }
         }

@@ -46,18 +46,21 @@ impl Central<'_> {
             self.add_coming_room(&mut reservation.rooms);
         }
         let can_start = has_time || self.has_room(first, self.kind_of(first), &reservation.rooms, &is_up);
+        // Which node it will get is not known if it waits for a label.
+        let needs_label =
+            !can_start && !self.has_room(first, self.kind_of(first), &self.largest_rooms(), &is_up);
         let (mut without_room, mut is_watched) = (FxHashSet::default(), false);
         let mut without_spare = FxHashSet::default();
         let mut starts = |central: &mut Self, job: usize| {
             let kind = central.kind_of(job);
-            if job == first || without_room.contains(&kind) {
+            let ends = expected_end(&central.job_tracker.jobs[job].job, now);
+            if job == first || without_room.contains(&kind) || needs_label && ends == Nanos::MAX {
                 return false;
             }
             let Some(mut places) = central.find(job, kind) else {
                 without_room.insert(kind);
                 return false;
             };
-            let ends = expected_end(&central.job_tracker.jobs[job].job, now);
             if can_start && (ends > reservation.at || ends == Nanos::MAX) {
                 let mut rest = central.without(&reservation.rooms, kind, &places);
                 if !central.has_room(first, central.kind_of(first), &rest, &is_up) {

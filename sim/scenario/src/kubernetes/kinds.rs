@@ -310,7 +310,8 @@ fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
     let newest = family.pods.iter().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
     let template = &family.model().spec;
     let counts = family.pods.iter().map(|pod| pod.spec.requests()).counts();
-    let is_known = |requests: &Amounts| family.has_outdated_pods(kind) || counts.contains_key(requests);
+    let is_new = family.has_outdated_pods(kind) && !family.controller?.status.keeps_requests;
+    let is_known = |requests: &Amounts| is_new || counts.contains_key(requests);
     let like = template.requests_like(&newest.spec).filter(is_known);
     let is_changed = !counts.contains_key(&template.requests());
     let usual = counts.into_iter().map(|(requests, count)| (count, requests)).max().filter(|_| is_changed);
@@ -450,6 +451,13 @@ fn differences(
     let has_more_rules = is_controlled
         && !family.has_outdated_pods(kind)
         && family.pods.iter().any(|pod| rules(&pod.spec) > rules(spec));
+    let makes_pods = wanted > pods || kinds.iter().any(|kind| kind.owner.is_planned);
+    let is_lowered = makes_pods
+        && next_requests(family, kind).is_some_and(|next| {
+            family.pods.iter().all(|pod| {
+                pod.spec.requests().iter().any(|(resource, amount)| next.get(resource) < Some(amount))
+            })
+        });
     let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
     let ordered =
         family.controller.filter(|it| kind == "StatefulSet" && it.spec.pod_management_policy != "Parallel");
@@ -463,8 +471,11 @@ fn differences(
         family.pods.iter().any(holds_up).then(|| {
             format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
         }),
-        (family.has_outdated_pods(kind) && family.pods.iter().any(chooses_others)).then(|| {
+        ((family.has_outdated_pods(kind) || kind == "ReplicaSet") && family.pods.iter().any(chooses_others)).then(|| {
             format!("{name} is being rolled out, and its template selects other nodes than some of its pods; here, all follow the template if they start again")
+        }),
+        is_lowered.then(|| {
+            format!("the template of {name} requests less than its pods, and so do new pods here; if a VPA raises their requests, fewer fit")
         }),
         has_more_rules.then(|| {
             format!("pods of {name} have more affinities or spread constraints than its template, as if a webhook adds them; here, only those of the template hold")

@@ -167,6 +167,8 @@ objects! {
         failed: usize,
         update_revision: Option<String>,
         #[serde(alias = "updatedNumberScheduled")] updated_replicas: usize,
+        /// Whether it takes the place of a controller whose template requests the same.
+        #[serde(skip)] keeps_requests: bool,
     }
     CronJob { suspend: bool, job_template: Controller }
     ReplicationController { replicas: Option<u16>, selector: Labels, template: Pod }
@@ -179,7 +181,7 @@ objects! {
         max_unavailable: Option<Share>,
         unhealthy_pod_eviction_policy: String,
     }
-    BudgetStatus { disruptions_allowed: Option<usize>, conditions: Vec<StatusCondition> }
+    BudgetStatus { disruptions_allowed: Option<i64>, conditions: Vec<StatusCondition> }
     PriorityClass { value: i64, global_default: bool, preemption_policy: String }
     LimitRange { limits: Vec<Limit> }
     Limit { r#type: String, default: Amounts, default_request: Amounts, min: Amounts, max: Amounts }

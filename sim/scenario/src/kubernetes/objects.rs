@@ -76,7 +76,7 @@ impl Incoming<'_> {
     }
 
     /// The same for a controller. The type of `replicas` limits its pods, but a Job may have any `parallelism` if it has few `completions`.
-    fn keep_controller(self, controller: Controller, objects: &mut Objects) -> Result<(), Mismatch> {
+    fn keep_controller(self, mut controller: Controller, objects: &mut Objects) -> Result<(), Mismatch> {
         let Document { head: Head { kind, .. }, place, .. } = *self.document;
         let (pods, most) = (wanted(kind, &controller), u16::MAX);
         if pods > most.into() {
@@ -84,6 +84,10 @@ impl Incoming<'_> {
                 format!("the `parallelism` of this {kind} asks for {pods} pods at once, at most {most} fit");
             return Err(Mismatch::new(Some(place), message));
         }
+        let Object { metadata, spec, status, .. } = &mut controller;
+        let earlier = objects.controllers.get(&identity(kind, metadata.namespace(), &metadata.name));
+        status.keeps_requests =
+            earlier.is_some_and(|it| it.spec.template.spec.requests() == spec.template.spec.requests());
         self.keep(controller, &mut objects.controllers)
     }
 }

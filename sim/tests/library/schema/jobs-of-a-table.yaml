@@ -7,6 +7,7 @@ workload:
   file: jobs.csv
   columns: {demand: {cpu: cores}, where: {zone: zones}, arrival: start, lifetime: end - start, worth: cores + 1, parts: '1'}
   order: shuffled
+  arrivals: {rate: 100}
   until: {jobs: 20}
 credits: spread
 bidding: {strategy: {central: {}}}
