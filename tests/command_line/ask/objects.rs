@@ -345,14 +345,16 @@ fn rules_that_compare_revisions_tell_stateful_sets_apart() {
 
 #[test]
 fn a_job_fails_if_it_loses_more_pods_than_it_has_retries() {
-    let lose = |spec: &str| {
+    let ask = |spec: &str, question| {
         let pod = |number| {
             let owner = "ownerReferences: [{kind: Job, name: sum, controller: true}]";
             made_pod(&format!("name: sum-{number}, {owner}"), 1, "nodeName: a-0", "")
         };
         let objects = object("batch/v1", "Job", "sum", &format!("spec: {{parallelism: 3, {spec}}}"));
-        ask_about(Cluster::with(&["a"], 2), &(objects + &[0, 1, 2].map(pod).concat()), "lose node/a-0")
+        ask_about(Cluster::with(&["a"], 2), &(objects + &[0, 1, 2].map(pod).concat()), question)
     };
+    let lose = |spec| ask(spec, "lose node/a-0");
+    assert_eq!(["backoffLimit: 2", "backoffLimit: 3"].map(|it| ask(it, "upgrade").1), [Some(1), Some(0)]);
     let (text, code) = lose("backoffLimit: 2");
     assert!(code == Some(1) && text.contains("3 of 3 pods") && text.contains("more than 2 pods"), "{text}");
     let codes =

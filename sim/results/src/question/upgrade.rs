@@ -26,6 +26,8 @@ struct Copies {
     /// The fewest that were up at any time, and how many are at the end.
     least: u64,
     last: u64,
+    /// Whether they are those of a Job that may not lose so many pods.
+    fails: bool,
     /// The nodes of each copy before the upgrade.
     nodes: Vec<Vec<ContainerId>>,
 }
@@ -38,7 +40,7 @@ impl Copies {
 
     /// How many fewer are up after the upgrade.
     fn gone(&self) -> u64 {
-        self.all.saturating_sub(self.last)
+        if self.fails { self.all } else { self.all.saturating_sub(self.last) }
     }
 
     /// Whether no copy is ready, and a budget keeps them all where they are.
@@ -70,6 +72,9 @@ impl Copies {
         let Some(Budget { least: budget, .. }) = self.budget.filter(|_| self.has_broken_budget()) else {
             return match self.gone() {
                 0 => String::new(),
+                _ if self.fails => {
+                    "the Job fails if it still runs: it loses more pods than `backoffLimit` allows".to_owned()
+                }
                 1 => "1 does not run again".to_owned(),
                 gone => format!("{gone} do not run again"),
             };
@@ -210,6 +215,8 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
                 copies.all += 1;
                 copies.nodes.push(places.iter().map(|place| place.node).unique().collect());
                 (copies.least, copies.last) = (copies.all, copies.all);
+                let retries = cluster.owner(kind_of(job)).retries.filter(|_| copies.is_owner);
+                copies.fails = retries.is_some_and(|retries| copies.all > retries as u64);
             }
         }
         turns.extend((started >= CHANGE && is_ready(job)).then_some((started, 1, job)));
