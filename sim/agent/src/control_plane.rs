@@ -326,6 +326,12 @@ impl ControlPlane {
         ]
     }
 
+    /// Whether nodes report more often than the scheduler gives them up.
+    pub fn hears_in_time(parameters: &Parameters) -> bool {
+        let times = Times::of(parameters);
+        times.heartbeat < times.not_ready
+    }
+
     /// Whether these parameters put the scheduler on a node.
     pub fn is_meant(parameters: &Parameters) -> bool {
         parameters.contains_key(AT)

@@ -147,6 +147,10 @@ impl Registry {
                 "entities and their elections only run in virtual time, and there are no jobs to run live";
             Some((runtime, format!("{refused}; use --runtime virtual")))
         } else if *name == central::spec().name && ControlPlane::is_meant(&plan.bidding.parameters) {
+            if !ControlPlane::hears_in_time(&plan.bidding.parameters) {
+                let refused = "`not_ready_after` must be longer than `heartbeat`, or every node is given up between two heartbeats";
+                return Some((strategy, refused.to_owned()));
+            }
             let (field, refused) = if !plan.frameworks().is_empty() {
                 (
                     strategy,

@@ -127,7 +127,9 @@ impl Study {
             if self.factors[..position].iter().any(|other| other.field == *field) {
                 return refuse(format!("`{field}` varies twice"));
             }
-            let is_within = |outer: &str| format!("{field}.").starts_with(&format!("{outer}."));
+            let is_within = |outer: &str| {
+                field.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+            };
             let later = self.factors[position + 1..].iter().map(|other| other.field.as_str());
             let contenders = self.factors.iter().find(|other| other.field == super::CONTENDER);
             let mut settings = contenders.and_then(|it| it.levels.listed()).into_iter().flatten();
@@ -164,6 +166,11 @@ impl Study {
                      hypercube design"
                 ));
             }
+        }
+        let is_drawn =
+            |field| self.draw.contains(field) && self.problems.is_some_and(|problems| problems > 1);
+        if let Some((field, _)) = self.set.iter().find(|(field, _)| is_drawn(field)) {
+            return refuse(format!("`{field}` is set, but it is also drawn anew for each problem"));
         }
         match self.runs() {
             0..=MOST_RUNS => Ok(()),

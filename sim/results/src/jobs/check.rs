@@ -229,6 +229,10 @@ impl Checker<'_> {
         for ((job, task), mut all) in tasks.into_group_map().into_iter().sorted_by_key(|(task, _)| *task) {
             all.sort_by_key(|reservation| reservation.from);
             let is_strict = self.kind(job).at_most_once;
+            if !is_strict && self.has_servers() && self.plan.network.impairment.worst_loss() > 0.0 {
+                // Lost heartbeats can make a scheduler evict a job at any time, and its node hears of that as late.
+                continue;
+            }
             for (position, one) in all.iter().enumerate() {
                 let until = one.to.unwrap_or(Nanos::MAX);
                 for other in all[position + 1..].iter().take_while(|other| other.from < until) {

@@ -67,7 +67,9 @@ pub fn parameter(kind: ParameterKind) -> String {
         ParameterKind::IntegerOr(least, most, word) => {
             whole(least.into(), most.into()) + &format!(", or `{word}`")
         }
-        ParameterKind::Seconds => "whole seconds up to a day, such as `10`, `10s` or `5min`".to_owned(),
+        ParameterKind::Seconds => {
+            "whole seconds from 1 up to a day, such as `10`, `10s` or `5min`".to_owned()
+        }
         ParameterKind::Number(least, most) => number(least, most),
         ParameterKind::Boolean => form(&Form::Boolean),
         ParameterKind::ContainerNode => "the name of a container node".to_owned(),

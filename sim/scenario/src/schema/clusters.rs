@@ -62,6 +62,15 @@ pub fn read(entities: &At, limit: Option<Nanos>) -> Option<Mobility> {
         hops: at.field::<u32>("hops")? as u8,
         attribute: at.optional("prefer", At::known_attribute),
     };
+    if let (Some(name), Some(prefer), Some(container)) =
+        (&preference.attribute, at.get("prefer"), at.container())
+        && let Some((_, value)) = container.values(name).find(|(_, value)| value.number().is_none())
+    {
+        prefer.refuse(
+            format!("a node has {} there, expected numbers", super::resources::described(value)),
+            None,
+        );
+    }
     let leaders = at.optional("leaders", read_leaders).map_or(Leaders::Elected(preference), Leaders::Given);
     let jobs_follow = at.field("jobs") == Some("follow");
     let plane = Plane::of(at.field("scale")?, entities)?;

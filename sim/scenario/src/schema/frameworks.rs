@@ -52,7 +52,7 @@ choice! {
     "proportional" = Proportional::FORM => |at| Some(Arc::new(Proportional::read(at)?)),
     /// takes hosts for all waiting jobs, up to a maximum
     "backlog" = Backlog::FORM => |at| Some(Arc::new(Backlog::read(at)?)),
-    /// always holds so many hosts
+    /// holds so many hosts until its last job has ended
     "fixed" = Whole(0, MOST_HOSTS).such_as(&["40"]) => |at| Some(Arc::new(Fixed(at.integer()?))),
 }
 
@@ -138,7 +138,7 @@ fn read_workload(at: &At) -> Option<Workload> {
     };
     refuse_idle(at, &["guards"]);
     if let Some(jobs) = at.get("jobs") {
-        let keys = ["worth", "at_most_once", "preempts", "available", "counts_as"];
+        let keys = ["worth", "at_most_once", "preempts", "available", "counts_as", "mapping"];
         jobs.each_entry().for_each(|kind| refuse_idle(&kind, &keys));
     }
     if workload.kinds.iter().any(|kind| kind.priority != 0) {
