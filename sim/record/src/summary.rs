@@ -263,14 +263,14 @@ impl Summary {
     }
 }
 
-/// A node stops or starts, or links fail or work again.
+/// A node stops or starts, links fail or work again, or the problem changes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Disturbance {
     /// When, in milliseconds.
     pub at_ms: f64,
     /// What happens.
     pub what: Change,
-    /// The node; `null` for links.
+    /// The node; `null` for links and the problem.
     pub node: Option<String>,
     /// Number of links; 0 for a node.
     pub links: usize,
@@ -292,12 +292,14 @@ pub enum Change {
     Fail,
     /// Links work again.
     Work,
+    /// The request changes, or attributes of nodes do. Runs of jobs do not list this.
+    Problem,
 }
 
 impl Change {
-    /// Whether something gets lost, and does not return.
+    /// Whether something gets lost, as a node or the problem so far, and does not return.
     pub fn is_loss(self) -> bool {
-        matches!(self, Self::Crashes | Self::Leaves | Self::Fail)
+        matches!(self, Self::Crashes | Self::Leaves | Self::Fail | Self::Problem)
     }
 }
 
@@ -313,6 +315,7 @@ impl std::fmt::Display for Disturbance {
             Change::Fail => write!(formatter, "{links} links fail"),
             Change::Work if links == 1 => write!(formatter, "1 link works again"),
             Change::Work => write!(formatter, "{links} links work again"),
+            Change::Problem => write!(formatter, "the problem changes"),
         }
     }
 }

@@ -231,6 +231,8 @@ pub struct Explainer<'a> {
     /// The component of the container that the stitching belongs to.
     component: usize,
     boosts: Vec<(&'static str, f64)>,
+    /// When the problem changed last. Earlier bids were for other credits.
+    changed_ms: f64,
     settings: Settings,
 }
 
@@ -240,7 +242,10 @@ impl<'a> Explainer<'a> {
     /// # Errors
     /// When the recording does not belong to the plan, or the plan's events cannot be carried out.
     pub fn new(plan: &Plan, recording: &'a Recording, settings: Settings) -> Result<Self, ExplainError> {
-        let instance = FaultTimeline::new(plan, recording.summary.seed)?.final_problem().clone();
+        let faults = FaultTimeline::new(plan, recording.summary.seed)?;
+        let instance = faults.final_problem().clone();
+        let mut changes = faults.problem_changes().into_iter().map(|(at, _)| crate::milliseconds(at));
+        let changed_ms = changes.rfind(|at| *at <= recording.summary.ended_at_ms).unwrap_or(0.0);
         let (container, found) = (&instance.container, recording.summary.request());
         let other_plan = |what: String| ExplainError::OtherPlan(format!("it has {what}"));
         let (nodes, ran) = (container.len(), recording.summary.nodes);
@@ -262,9 +267,11 @@ impl<'a> Explainer<'a> {
         }
         let headline = found.parts.iter().find(|component| component.stitching == found.stitching);
         let lowest = headline.map(|component| node_of(&component.lowest)).transpose()?;
-        let component = lowest.and_then(|lowest| container.component_of(*lowest)).unwrap_or(0);
+        // The summary does not list all of very many parts.
+        let member = lowest.copied().or_else(|| Some(stitching.stitches().next()?.1));
+        let component = member.and_then(|member| container.component_of(member)).unwrap_or(0);
         let (is_valid, boosts) = (instance.is_valid(&stitching), auction::boosts(plan));
-        Ok(Self { recording, instance, stitching, is_valid, component, boosts, settings })
+        Ok(Self { recording, instance, stitching, is_valid, component, boosts, changed_ms, settings })
     }
 
     /// The request nodes at the end of the run, in order.
@@ -333,7 +340,11 @@ impl<'a> Explainer<'a> {
         let name = self.instance.container.name(node);
         let credits = self.credits(node, request).to_f64();
         let bids = auction::bids(self.recording, request, name);
-        let boost = auction::boost(&self.boosts, credits, &bids);
+        let boost = auction::boost(
+            &self.boosts,
+            credits,
+            &bids[bids.partition_point(|bid| bid.at_ms < self.changed_ms)..],
+        );
         Holder { node: name.to_owned(), credits, bids, boost }
     }
 

@@ -30,7 +30,7 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &Outcome, measured: Measured) 
 pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, measured: Measured) -> Summary {
     let (placed, properties, notices) = match &outcome.placed {
         Placed::Request(request) => {
-            let section = summarise_request(plan, request, outcome.messages);
+            let section = summarise_request(plan, request, outcome);
             (PlacedSummary::Request(Box::new(section)), Vec::new(), notices_of(request, plan))
         }
         Placed::Jobs(found) => {
@@ -102,13 +102,15 @@ fn planned(plan: &Plan, seed: u64, until: Nanos) -> Summary {
     }
 }
 
-fn summarise_request(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> RequestSummary {
+fn summarise_request(plan: &Plan, outcome: &RequestOutcome, whole: &Outcome) -> RequestSummary {
     let (instance, links) = (&*outcome.problem, outcome.problem.container.link_pairs());
     let headline = outcome.headline_component().map(|part| part.stitching.clone());
     let stitching = headline.unwrap_or_else(|| Stitching::empty(instance.request.len()));
     let mut violations = violations(instance, &stitching);
-    // A run that was cut short may not have come to the crash.
-    violations.extend(outcome.quiescent_at.iter().flat_map(|_| on_lost_nodes(instance, &stitching)));
+    // A run that was interrupted, or has used up its messages, may not have come to the crash.
+    if outcome.quiescent_at.is_some() || !whole.partial && whole.delivered < plan.run.until.messages {
+        violations.extend(on_lost_nodes(instance, &stitching));
+    }
     let is_needed = |request: &RequestId| {
         plan.bidding.strategy != QRouting::NAME || QRouting::needs(instance, &plan.bidding, *request)
     };
@@ -127,7 +129,7 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, messages: u64) -> Re
         conditions: judge_conditions(instance, &stitching),
         violations,
         validators: validators(instance, &stitching),
-        messages_per_edge: (links > 0).then(|| messages as f64 / links as f64),
+        messages_per_edge: (links > 0).then(|| whole.messages as f64 / links as f64),
         hops: outcome.hops,
         flips: outcome.flips,
         agreement: outcome.agreement,
@@ -160,7 +162,12 @@ fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disturbance> {
     let links = schedule.link_changes().into_iter().flat_map(|(at, (failed, mended))| {
         [(at, Change::Fail, None, failed), (at, Change::Work, None, mended)]
     });
-    let all = nodes.chain(links.filter(|(.., links)| *links > 0)).filter(|(at, ..)| *at <= ended_at);
+    let problems = schedule.problem_changes().into_iter().filter(|_| plan.jobs().is_none());
+    let problems = problems.map(|(at, _)| (at, Change::Problem, None, 0));
+    let all = nodes
+        .chain(links.filter(|(.., links)| *links > 0))
+        .chain(problems)
+        .filter(|(at, ..)| *at <= ended_at);
     let name = |node: Option<ContainerId>| node.map(|node| plan.instance.container.name(node).to_owned());
     let named =
         |(at, what, node, links)| Disturbance { at_ms: milliseconds(at), what, node: name(node), links };

@@ -64,7 +64,7 @@ impl Environment {
         let mut tracker = match &self.faults {
             None => Tracker::new(&self.plan.instance, Judged::all(self.container())),
             Some(faults) => Tracker::new(faults.final_problem(), faults.judged().clone())
-                .starting_with(&self.plan.instance.request),
+                .changing(faults, self.plan.run.until.time),
         };
         for node in self.container().nodes().filter(|node| self.is_absent(*node)) {
             tracker.enter(0, node, ViewChange::Gone);

@@ -17,11 +17,12 @@ mod samples;
 mod tests;
 mod views;
 
+use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
 
 use huddle_agent::Decision;
-use huddle_problem::model::{ContainerId, Credits, Instance, Request, Stitching};
+use huddle_problem::model::{ContainerId, Credits, Instance, Stitching};
 use huddle_problem::outcome::{ComponentOutcome, Outcome, Placed, RequestOutcome, Sample, Verdict};
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::mix;
@@ -33,7 +34,7 @@ pub use self::samples::GRID;
 use self::samples::Samples;
 use self::views::{View, Views, hash_of};
 use crate::ending::{Ended, Ending};
-use crate::faults::Judged;
+use crate::faults::{FaultTimeline, Judged};
 use crate::follow::Glimpse;
 use crate::traffic::Traffic;
 
@@ -110,6 +111,8 @@ impl TrackedNode {
 /// Follows the views of all nodes as they change.
 pub struct Tracker {
     instance: Arc<Instance>,
+    /// The problems before that one that have not ended yet, each with its end.
+    earlier: VecDeque<(Nanos, Arc<Instance>)>,
     judged: Judged,
     nodes: Vec<TrackedNode>,
     /// Number of watched nodes that are up.
@@ -154,6 +157,7 @@ impl Tracker {
         }
         Self {
             instance: Arc::clone(instance),
+            earlier: VecDeque::new(),
             judged,
             nodes,
             live: sizes.iter().sum(),
@@ -171,18 +175,34 @@ impl Tracker {
         }
     }
 
-    /// The same for a run that begins with another request.
+    /// The same for a run whose problem may change before it ends, at `end` at the latest.
     #[must_use]
-    pub fn starting_with(self, first: &Request) -> Self {
-        Self { holders: Holders::new(first, &self.instance.request), ..self }
+    pub fn changing(self, faults: &FaultTimeline, end: Nanos) -> Self {
+        let (problems, changes) = (faults.problems(), faults.problem_changes());
+        let before = std::iter::once(0).chain(changes.iter().map(|(_, problem)| *problem));
+        let earlier =
+            changes.iter().zip(before).map(|((at, _), before)| (*at, Arc::clone(&problems[before])));
+        let earlier = earlier.take_while(|(at, _)| *at <= end).collect();
+        Self { holders: Holders::new(&problems[0].request, &self.instance.request), earlier, ..self }
+    }
+
+    /// The problem at a moment, if it is not yet the last one.
+    fn earlier_at(&self, at: Nanos) -> Option<&Instance> {
+        self.earlier.iter().find(|(until, _)| at < *until).map(|(_, problem)| &**problem)
     }
 
     /// Records a change.
     pub fn enter(&mut self, at: Nanos, node: ContainerId, change: ViewChange) {
         let TrackedNode { is_judged, is_watched, is_changed, .. } = self.nodes[node.index()];
         let is_up = self.nodes[node.index()].is_up();
-        if !matches!(change, ViewChange::State(_)) {
-            // What most nodes have settled on counts, before nodes crash or return.
+        let mut is_other_problem = false;
+        while let Some((_, before)) = self.earlier.pop_front_if(|(until, _)| *until <= at) {
+            let after = self.earlier.front().map_or(&self.instance, |(_, problem)| problem);
+            self.holders.change(&before.request, &after.request);
+            is_other_problem = true;
+        }
+        if is_other_problem || !matches!(change, ViewChange::State(_)) {
+            // What most nodes have settled on counts, before nodes crash or return, or the problem changes.
             self.samples.end_phase(|| self.views.leading_hashes());
         }
         match change {
@@ -270,7 +290,7 @@ impl Tracker {
 
     /// The state of the run: views as of the last sample, messages as of now.
     pub fn glimpse(&self, at: Nanos, traffic: Traffic) -> Glimpse {
-        let (welfare, stitched, _) = self.views.leading();
+        let (welfare, stitched, _) = self.views.leading(self.earlier_at(at));
         let leading = self.views.leading_by_component().into_values();
         let agreeing =
             leading.filter(|(view, _)| view.stitching.stitched() > 0).map(|(_, count)| count).sum();
@@ -286,7 +306,7 @@ impl Tracker {
         self.look(SAMPLE_STEPS, decide)?;
         self.lost_views = false;
         self.holders.settle();
-        let (welfare, stitched, leading) = self.views.leading();
+        let (welfare, stitched, leading) = self.views.leading(self.earlier_at(at));
         if stitched > 0 && leading > self.live / 2 {
             self.look_at_all(SAMPLE_STEPS, decide)?;
         }

@@ -10,12 +10,12 @@ use huddle_sim::model::{ContainerId, Credits, Stitching};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::faults::{Detector, Fault, FaultEvent};
 use huddle_sim::plan::{Auction, Distribution, Latency, MILLISECOND, Nanos, Plan, RuntimeKind, SECOND};
-use huddle_sim::record::PropertySummary;
+use huddle_sim::record::{PropertySummary, Summary};
 use huddle_sim::results::property::Properties;
 use huddle_sim::solver::exhaustive;
 
 use crate::support::faulty::{Case, case};
-use crate::support::{from_environment, outcome_of_seed, plan_of_text};
+use crate::support::{from_environment, outcome_of_seed, plan_of_text, shipped_file, summed_up};
 
 /// Runs a plan and checks all properties that the strategy promises.
 fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
@@ -152,4 +152,53 @@ network: {latency: 1ms, processing: 5ms, loss: LOSS}
         |loss| outcome_of_seed(&plan_of_text("slow", &text.replace("LOSS", loss)), 0, None).messages;
     let [plain, acknowledged] = ["0", "0.000000001"].map(messages);
     assert!(acknowledged < 4 * plain, "{plain} and {acknowledged}");
+}
+
+/// The outcome and the summary of a request for `x` on a path of nodes that bid 9, 5 and 2, with these further sections.
+fn on_a_path(sections: &str) -> (Outcome, Summary) {
+    let text = format!(
+        "version: 1
+name: path
+container: {{nodes: {{A: {{type: h, c: 9}}, B: {{type: h, c: 5}}, C: {{type: h, c: 2}}}}, edges: [[A, B], [B, C]]}}
+request: {{nodes: {{x: {{type: s}}}}}}
+mapping: {{s: h}}
+conditions: [{{gte: {{node: x, attribute: c, value: 1}}}}]
+network: {{latency: 5ms}}
+{sections}"
+    );
+    let plan = plan_of_text("path", &text);
+    let outcome = outcome_of_seed(&plan, 0, None);
+    let summary = summed_up(&plan, &outcome);
+    (outcome, summary)
+}
+
+#[test]
+fn a_run_is_judged_by_the_nodes_that_are_there_at_its_time_limit() {
+    let judged = |event: &str, limit: &str| {
+        let text = format!("events: [{event}]\nrun: {{until: {{time: {limit}}}}}\nexpect: {{optimal: true}}");
+        let (_, summary) = on_a_path(&text);
+        (summary.request().stitching["x"].clone(), summary.request().valid, summary.expectations[0].ok)
+    };
+    assert_eq!(judged("{at: 100s, crash: A}", "10s"), ("A".to_owned(), true, true));
+    assert_eq!(judged("{at: 100s, join: A}", "10s"), ("B".to_owned(), true, true));
+    assert_eq!(judged("{at: 1s, crash: A}", "1010ms"), ("A".to_owned(), false, false));
+}
+
+#[test]
+fn the_course_before_a_change_is_that_of_the_problem_of_its_time() {
+    let (outcome, summary) = on_a_path("events: [{at: 1s, attributes: {node: A, values: {c: 0}}}]");
+    let samples = &outcome.request().course.samples;
+    let before = samples.iter().rfind(|sample| sample.at < SECOND).expect("there are samples");
+    assert_eq!((before.welfare.to_f64(), before.agreement, summary.request().welfare), (9.0, 1.0, 5.0));
+    assert_eq!(summary.disturbances[0].to_string(), "the problem changes");
+}
+
+#[test]
+fn a_learned_way_avoids_links_and_nodes_that_are_down() {
+    let way = |event: &str| {
+        let text = std::fs::read_to_string(shipped_file("way-to-the-goal")).expect("it is shipped");
+        let plan = plan_of_text("way", &format!("{text}\nevents: [{{at: 1s, {event}}}]"));
+        summed_up(&plan, &outcome_of_seed(&plan, 0, None)).request().stitching.get("5").cloned()
+    };
+    assert_eq!([way("link_down: ['1', '5']"), way("crash: '5'")], [Some("4".to_owned()), None]);
 }

@@ -46,6 +46,8 @@ pub struct QRouting {
 pub struct RoutingAgent {
     node: ContainerId,
     rows: Arc<Rows>,
+    /// For each neighbour, whether a message of it has come. A step to any other is worth nothing: it or the link may be down.
+    heard: Vec<bool>,
 }
 
 /// The value of an action by the rule of Q-learning: its reward, and what the best next action is worth, discounted.
@@ -113,20 +115,20 @@ impl QRouting {
         self.instance.container.neighbours(node).iter().copied()
     }
 
-    /// The row of a node that knows these rows of others. Nobody leaves the goal.
-    fn row(&self, node: ContainerId, rows: &Rows) -> Row {
-        let expected = |next: ContainerId| {
+    /// The row of a node, by the rows of others that it knows. Nobody leaves the goal.
+    fn row(&self, &RoutingAgent { node, ref rows, ref heard }: &RoutingAgent) -> Row {
+        let expected = |(next, is_heard): (ContainerId, &bool)| {
             let is_goal = next == self.goal;
             let after = rows.get(&next).filter(|_| !is_goal).map_or(&[][..], |(_, row)| row);
             let reward = if is_goal { 1.0 } else { 0.0 };
-            learned(reward, self.discount, after.iter().copied())
+            if *is_heard { learned(reward, self.discount, after.iter().copied()) } else { 0.0 }
         };
-        if node == self.goal { Row::new() } else { self.neighbours(node).map(expected).collect() }
+        if node == self.goal { Row::new() } else { self.neighbours(node).zip(heard).map(expected).collect() }
     }
 
     /// Learns from what is known; returns whether the own row has changed.
     fn learn<W: World<Arc<Rows>>>(&self, agent: &mut RoutingAgent, world: &mut W) -> bool {
-        let row = self.row(agent.node, &agent.rows);
+        let row = self.row(agent);
         let before = agent.rows.get(&agent.node);
         if before.is_some_and(|(_, known)| *known == row) {
             return false;
@@ -150,7 +152,7 @@ impl Strategy for QRouting {
     type Snapshot = Arc<Rows>;
 
     fn agent(&self, node: ContainerId, _incarnation: u16) -> RoutingAgent {
-        RoutingAgent { node, rows: Arc::default() }
+        RoutingAgent { node, rows: Arc::default(), heard: vec![false; self.neighbours(node).count()] }
     }
 
     fn step<W: World<Arc<Rows>>>(
@@ -161,7 +163,8 @@ impl Strategy for QRouting {
         world: &mut W,
     ) {
         let mut is_news = false;
-        if let Input::Message { message, .. } = input {
+        if let Input::Message { message, neighbour } = input {
+            agent.heard[neighbour] = true;
             for (node, (version, row)) in message.iter() {
                 if agent.rows.get(node).is_none_or(|(known, _)| known < version) {
                     Arc::make_mut(&mut agent.rows).insert(*node, (*version, row.clone()));
@@ -177,7 +180,8 @@ impl Strategy for QRouting {
 
     fn fingerprint(&self, agent: &RoutingAgent) -> u64 {
         let rows = agent.rows.iter();
-        rows.fold(0, |hash, (node, (_, row))| {
+        let heard = agent.heard.iter().fold(0, |hash, is_heard| combine(hash, u64::from(*is_heard)));
+        rows.fold(heard, |hash, (node, (_, row))| {
             row.iter().fold(combine(hash, node.0.into()), |hash, value| combine(hash, value.to_bits()))
         })
     }

@@ -49,7 +49,7 @@ function welfareApart({ welfare }) {
 }
 
 function addCharts() {
-  for (const { at_ms, what } of DISTURBANCES) VERTICALS.push({ at: at_ms * 1e3, isDashed: !LOSSES.includes(what) });
+  for (const { at_ms, what } of DISTURBANCES) VERTICALS.push({ at: at_ms * 1e3, isDashed: RETURNS.includes(what) });
   if (RUN.course && (RUN.course.at.length > 0 || RUN.isLive)) addCourse();
   else byId("charts").append(element("p", "The run has no samples over time (--record metrics records them).", "muted"));
   if (!BIDS || REQUESTS.length === 0) return;

@@ -84,12 +84,12 @@ function sampleText(kept, total, what, chosen = "an even sample") {
 
 /** Crashes, returns and broken links, in time order. */
 const DISTURBANCES = SUMMARY.disturbances ?? [];
-/** Disturbances in which something is lost. */
-const LOSSES = ["crashes", "leaves", "fail"];
+/** Disturbances in which something is lost, and those in which it returns. */
+const LOSSES = ["crashes", "leaves", "fail"], RETURNS = ["starts", "continues", "work"];
 /** What is gone for a while, for the band. */
 const OUTAGES = DISTURBANCES.flatMap(({ at_ms: at, what, node, links }, position) => {
   if (!LOSSES.includes(what)) return [];
-  const back = DISTURBANCES.slice(position + 1).find((later) => later.node === node && !LOSSES.includes(later.what));
+  const back = DISTURBANCES.slice(position + 1).find((later) => later.node === node && RETURNS.includes(later.what));
   return [{ at: at * 1e3, until: back ? back.at_ms * 1e3 : null, what: node ? `${node} ${what}` : `${counted(links, "link")} ${links === 1 ? "fails" : "fail"}` }];
 });
 

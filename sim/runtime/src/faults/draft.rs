@@ -14,7 +14,6 @@ use huddle_problem::plan::{Nanos, Plan, Work};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::churn;
-use super::outages::Outages;
 use super::survivors::Judged;
 use super::timeline::{FaultTimeline, NodeStep, Step};
 
@@ -306,10 +305,14 @@ impl<'a> Draft<'a> {
                 container.name(node)
             ));
         }
-        let is_alive = |node| !timeline.nodes.get(&node).is_some_and(Outages::last_for_ever);
-        let carries = |link: LinkId| {
-            !timeline.links.get(&link.min(container.reverse(link))).is_some_and(Outages::last_for_ever)
-        };
+        timeline.problems.iter_mut().skip(1).for_each(|problem| Arc::make_mut(problem).find_places());
+        // Nothing happens after the time limit, so a request is judged by what is there then.
+        let limit = plan.run.until.time;
+        let is_cut_short = limit < timeline.last && matches!(plan.work, Work::Request);
+        let is_any_up = || container.nodes().any(|node| !timeline.is_down(node, limit));
+        let end = if is_cut_short && is_any_up() { limit } else { FaultTimeline::END };
+        let is_alive = |node| !timeline.is_down(node, end);
+        let carries = |link: LinkId| !timeline.is_cut(container, link, end, end);
         let judged = Judged::survivors(container, is_alive, carries);
         // What becomes of jobs and entities can be said even if no node is left.
         if judged.components().is_empty() && !container.is_empty() && matches!(plan.work, Work::Request) {
@@ -317,12 +320,8 @@ impl<'a> Draft<'a> {
                 "no container node is alive at the end of `events`: there is nothing to judge".to_owned()
             );
         }
-        timeline.problems.iter_mut().skip(1).for_each(|problem| Arc::make_mut(problem).find_places());
-        // No node hears of a change after the time limit, so a request is not judged by it.
-        let mut left = Arc::clone(match plan.run.until.time {
-            limit if limit < timeline.last && matches!(plan.work, Work::Request) => timeline.problem(limit),
-            _ => &timeline.problems[timeline.problems.len() - 1],
-        });
+        let last = &timeline.problems[timeline.problems.len() - 1];
+        let mut left = Arc::clone(if is_cut_short { timeline.problem(limit) } else { last });
         if judged.components() != container.components() {
             let problem = Arc::make_mut(&mut left);
             problem.container = std::mem::take(&mut problem.container).reduced_to(judged.components());

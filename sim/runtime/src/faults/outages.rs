@@ -31,9 +31,4 @@ impl Outages {
     pub fn spans(&self) -> &[(Nanos, Nanos)] {
         &self.0
     }
-
-    /// Whether it is down for good.
-    pub fn last_for_ever(&self) -> bool {
-        self.0.last().is_some_and(|(_, end)| *end == Nanos::MAX)
-    }
 }

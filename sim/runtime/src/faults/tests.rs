@@ -43,7 +43,7 @@ fn an_outage_includes_its_start_but_not_its_end() {
         [(0, 9), (0, 10), (19, 25), (20, 29), (21, 30)].map(|(from, to)| outages.overlap(from, to)),
         [false, true, true, false, true]
     );
-    assert!(outages.last_for_ever());
+    assert!(outages.overlap(FaultTimeline::END, FaultTimeline::END));
 }
 
 #[test]

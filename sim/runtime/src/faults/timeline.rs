@@ -62,8 +62,11 @@ impl FaultTimeline {
     /// `InvalidInput` if too many faults are drawn, if no node is left to judge a request, or if the problem changes or a node restarts
     /// too often.
     pub fn new(plan: &Plan, seed: u64) -> io::Result<Self> {
-        super::draft::timeline(plan, seed)
-            .map_err(|message| io::Error::new(io::ErrorKind::InvalidInput, message))
+        super::draft::timeline(plan, seed).map_err(|message| {
+            let drawn =
+                if plan.faults.churn.is_empty() { String::new() } else { format!("with seed {seed}, ") };
+            io::Error::new(io::ErrorKind::InvalidInput, drawn + &message)
+        })
     }
 
     /// What happens to nodes, in time order.
@@ -127,6 +130,20 @@ impl FaultTimeline {
     /// The problem at the start, and after each change.
     pub fn problems(&self) -> &[Arc<Instance>] {
         &self.problems
+    }
+
+    /// When the problem changes, each time with the position of the new one.
+    pub fn problem_changes(&self) -> Vec<(Nanos, usize)> {
+        let mut changes: Vec<(Nanos, usize)> = Vec::new();
+        for NodeStep { at, step, .. } in &self.steps {
+            // A node that returns hears of earlier changes late.
+            if let Step::ProblemChanged(problem) = *step
+                && changes.last().is_none_or(|(_, last)| *last < problem as usize)
+            {
+                changes.push((*at, problem as usize));
+            }
+        }
+        changes
     }
 
     /// The problem as changes have left it at a moment.

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use huddle_problem::model::{ContainerId, Request, Stitching};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 /// Everything is by request node.
 #[derive(Debug)]
@@ -35,6 +35,14 @@ impl Holders {
         let (named, present) = (vec![FxHashMap::default(); requests], vec![None; requests]);
         let was_held = vec![false; requests];
         Self { named, present, flips: vec![0; requests], leaves, comes, was_held, are_counted: false }
+    }
+
+    /// The request changes. A request node that is removed for good needs no holder any more, even if it never had one.
+    pub fn change(&mut self, before: &Request, after: &Request) {
+        let stay: FxHashSet<_> = after.requested().collect();
+        for gone in before.requested().filter(|request| !stay.contains(request)) {
+            self.was_held[gone.index()] |= self.leaves[gone.index()];
+        }
     }
 
     /// Updates the counts when the view of a node changes. A node that is down has none.

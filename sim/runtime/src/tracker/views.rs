@@ -64,12 +64,16 @@ impl Views {
         self.held.len()
     }
 
-    /// Welfare, stitched request nodes and holders of the most common view.
-    pub fn leading(&self) -> (Credits, usize, u32) {
+    /// Welfare, stitched request nodes and holders of the most common view. The welfare is that in an `earlier` problem, if one is given.
+    pub fn leading(&self, earlier: Option<&Instance>) -> (Credits, usize, u32) {
         let views = || self.held.values();
         let most = views().map(|view| view.holders).max();
         let leading = views().filter(|view| Some(view.holders) == most).min_by_key(|view| view.rank());
-        leading.map_or_else(Default::default, |view| (view.welfare, view.stitching.stitched(), view.holders))
+        leading.map_or_else(Default::default, |View { stitching, welfare, holders, .. }| {
+            // In a live run, a view can be a moment ahead of its sample.
+            let earlier = earlier.filter(|problem| stitching.entries().len() <= problem.request.len());
+            (earlier.map_or(*welfare, |problem| problem.welfare(stitching)), stitching.stitched(), *holders)
+        })
     }
 
     /// For each component in which any node is up, its most common view and how many nodes hold it.
