@@ -26,7 +26,8 @@ struct Copies {
     /// The fewest that were up at any time, and how many are at the end.
     least: u64,
     last: u64,
-    /// Whether they are those of a Job that may not lose so many pods.
+    /// How many pods stop at least, and whether they are those of a Job that may not lose so many.
+    stops: usize,
     fails: bool,
     /// The nodes of each copy before the upgrade.
     nodes: Vec<Vec<ContainerId>>,
@@ -215,9 +216,11 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
                 copies.all += 1;
                 copies.nodes.push(places.iter().map(|place| place.node).unique().collect());
                 (copies.least, copies.last) = (copies.all, copies.all);
-                let retries = cluster.owner(kind_of(job)).retries.filter(|_| copies.is_owner);
-                copies.fails = retries.is_some_and(|retries| copies.all > retries as u64);
             }
+            // Each pod stops at least once, ready or not.
+            copies.stops += 1;
+            let retries = cluster.owner(kind_of(job)).retries.filter(|_| copies.is_owner);
+            copies.fails = retries.is_some_and(|retries| copies.stops > retries);
         }
         turns.extend((started >= CHANGE && is_ready(job)).then_some((started, 1, job)));
         turns.extend((ended < Nanos::MAX && is_ready(job)).then_some((ended, -1, job)));

@@ -47,8 +47,9 @@ impl Central<'_> {
         }
         let can_start = has_time || self.has_room(first, self.kind_of(first), &reservation.rooms, &is_up);
         // Which node it will get is not known if it waits for a label.
-        let needs_label =
-            !can_start && !self.has_room(first, self.kind_of(first), &self.largest_rooms(), &is_up);
+        let needs_label = !can_start
+            && self.will_be_opened(self.kind_of(first))
+            && !self.has_room(first, self.kind_of(first), &self.empty, &is_up);
         let (mut without_room, mut is_watched) = (FxHashSet::default(), false);
         let mut without_spare = FxHashSet::default();
         let mut starts = |central: &mut Self, job: usize| {

@@ -167,7 +167,7 @@ objects! {
         failed: usize,
         update_revision: Option<String>,
         #[serde(alias = "updatedNumberScheduled")] updated_replicas: usize,
-        /// Whether it takes the place of a controller whose template requests the same.
+        /// Whether it takes the place of a controller whose pods are up to date, and whose template requests the same.
         #[serde(skip)] keeps_requests: bool,
     }
     CronJob { suspend: bool, job_template: Controller }

@@ -86,8 +86,11 @@ impl Incoming<'_> {
         }
         let Object { metadata, spec, status, .. } = &mut controller;
         let earlier = objects.controllers.get(&identity(kind, metadata.namespace(), &metadata.name));
-        status.keeps_requests =
-            earlier.is_some_and(|it| it.spec.template.spec.requests() == spec.template.spec.requests());
+        let is_rolled_out =
+            |it: &&Controller| it.status.keeps_requests || it.status.updated_replicas >= wanted(kind, it);
+        status.keeps_requests = earlier
+            .filter(is_rolled_out)
+            .is_some_and(|it| it.spec.template.spec.requests() == spec.template.spec.requests());
         self.keep(controller, &mut objects.controllers)
     }
 }
