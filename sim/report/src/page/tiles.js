@@ -11,6 +11,7 @@ const HEADING = 22, GAP = 18;
 const MOST_HEIGHTS = [430, 640], NARROW = 700;
 /** How much wider than high a group may be; that with the largest tiles is chosen. */
 const RATIOS = [1e9, 60, 20, 8, 4, 2, 1];
+const HAS_DRAINS = STAGE.turns.some(([, , state]) => state === "c");
 const MOST_UNITS = 32;
 /** More lines of moving jobs would hide the map. */
 const MOST_MOVES = 24;
@@ -113,7 +114,7 @@ function groupsOf() {
     byName.get(name).push(tile);
   }
   const size = (tile) => STAGE.amounts[tile][MAP.resource];
-  const groups = [...byName].map(([name, tiles]) => ({ name, tiles: IS_FEW ? tiles : tiles.sort((one, other) => size(other) - size(one) || BUSY[other] - BUSY[one] || one - other), wide: nameWidth(`${name}  100 %, 99 drained`) }));
+  const groups = [...byName].map(([name, tiles]) => ({ name, tiles: IS_FEW ? tiles : tiles.sort((one, other) => size(other) - size(one) || BUSY[other] - BUSY[one] || one - other), wide: nameWidth(`${name}  100 %, ${HAS_DRAINS ? "99 drained" : "999 down"}`) }));
   return groups.sort((one, other) => (IS_FEW ? one.name.localeCompare(other.name, "en", { numeric: true }) : other.tiles.length - one.tiles.length));
 }
 
