@@ -180,8 +180,7 @@ impl Strategy for QRouting {
 
     fn fingerprint(&self, agent: &RoutingAgent) -> u64 {
         let rows = agent.rows.iter();
-        let heard = agent.heard.iter().fold(0, |hash, is_heard| combine(hash, u64::from(*is_heard)));
-        rows.fold(heard, |hash, (node, (_, row))| {
+        rows.fold(0, |hash, (node, (_, row))| {
             row.iter().fold(combine(hash, node.0.into()), |hash, value| combine(hash, value.to_bits()))
         })
     }
