@@ -7,7 +7,18 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from huddle.command import File, Folder, Strategies, Strategy, call, line, options, seed_options, settings, yaml
+from huddle.command import (
+    File,
+    Folder,
+    Strategies,
+    Strategy,
+    call,
+    line,
+    options,
+    seed_options,
+    settings,
+    yaml,
+)
 from huddle.run import read_table
 from huddle.scenario import Scenario
 
