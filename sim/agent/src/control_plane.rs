@@ -180,6 +180,8 @@ pub struct ControlPlane {
     servers: Vec<ContainerId>,
     times: Times,
     reliability: Option<Reliability>,
+    /// From then on, no node is given up any more.
+    monitors_until: Nanos,
 }
 
 /// After which time somebody acts.
@@ -372,7 +374,19 @@ impl ControlPlane {
             jobs,
             problems,
             reliability,
+            monitors_until: Nanos::MAX,
         }
+    }
+
+    /// The same for a network that loses messages. Heartbeats go on for a while after the last look at nodes: one that was given up by mistake
+    /// must still be heard, and told to stop the jobs that run elsewhere now.
+    #[must_use]
+    pub fn with_losses(mut self) -> Self {
+        if let Some(Reliability { until, attempts, .. }) = &mut self.reliability {
+            self.monitors_until = *until;
+            *until = until.saturating_add(2 * u64::from(*attempts) * self.times.heartbeat);
+        }
+        self
     }
 
     /// The jobs that run when the run starts, and where.

@@ -587,3 +587,14 @@ events: [{at: 2s, attributes: {node: {disk: hdd}, values: {disk: ssd}}}]";
     let last = outcome.reservations.iter().map(|reservation| reservation.from).max();
     assert!(last.is_some_and(|last| (1_500_000_000..=2_000_000_000).contains(&last)), "{last:?}");
 }
+
+#[test]
+fn a_node_that_is_given_up_by_mistake_shortly_before_the_end_still_stops_its_copies() {
+    let text = TRIANGLE.replace("contract_net", "{central: {at: A, not_ready_after: 12, evict_after: 1}}")
+        + "workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 30s}, until: {jobs: 4}}
+credits: spread
+network: {loss: 0.4}";
+    let doubled =
+        (0..20).filter(|seed| run(&text, *seed).0.jobs().disturbed.as_ref().is_some_and(|it| it.doubled > 0));
+    assert!(doubled.count() >= 5);
+}

@@ -299,7 +299,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             self.step_down();
         } else {
             self.append(false);
-            if is_watchful {
+            if is_watchful && now < self.net.monitors_until {
                 self.monitor();
             }
             self.place_waiting();

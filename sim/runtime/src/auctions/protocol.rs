@@ -80,14 +80,16 @@ impl Protocol {
             let net = ContractNet::new(workload, problems, jobs, parameters, seed, reliability);
             return Self::Bidding(net.with_delays(faults::slow_hop(plan), longest_latency(plan)));
         }
+        let has_losses = plan.network.impairment.worst_loss() > 0.0;
         // A control plane needs its heartbeats to make up for lost messages, so they go on as long as jobs arrive.
         if let (Some(reliability), Some(schedule), Some(last)) = (&mut reliability, schedule, jobs.last())
-            && plan.network.impairment.worst_loss() > 0.0
+            && has_losses
         {
             reliability.until =
                 reliability.until.saturating_add(last.arrives.saturating_sub(schedule.last()));
         }
-        Self::Central(ControlPlane::new(workload, problems, jobs, parameters, seed, reliability))
+        let plane = ControlPlane::new(workload, problems, jobs, parameters, seed, reliability);
+        Self::Central(if has_losses { plane.with_losses() } else { plane })
     }
 
     /// Whether a job that no node looks after is gone. A control plane lets go of a job only when another node has it. Between bidders, it may
