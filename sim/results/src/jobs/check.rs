@@ -6,7 +6,7 @@
 //! | `one_state` | every job ended in one state, and its times and nodes fit that state |
 //! | `nothing_leaks` | at the end, nodes lack exactly what running jobs hold; beyond a cut that never heals, a job may have another copy |
 //! | `placed_whole` | when a job starts, all of its tasks have room |
-//! | `never_twice` | no task has room on two nodes some time after the last fault, and none of a job that may run at most once ever has |
+//! | `never_twice` | no task has room on two nodes some time after the last fault, unless a scheduler on a node misses heartbeats; none of a job that may run at most once ever has |
 //! | `stays_put` | a running job stops only when a node of it is gone or has less than before, takes a job of a higher priority, or when another copy runs |
 //! | `none_is_lost` | a job that runs or waits is only lost with most of the nodes that knew it, or with most servers of a control plane |
 //! | `fits_others` | a job that is placed starts only where its conditions on other jobs allow it, unless something has just failed |
@@ -230,7 +230,7 @@ impl Checker<'_> {
             all.sort_by_key(|reservation| reservation.from);
             let is_strict = self.kind(job).at_most_once;
             if !is_strict && self.has_servers() && self.plan.network.impairment.worst_loss() > 0.0 {
-                // Lost heartbeats can make a scheduler evict a job at any time, and its node hears of that as late.
+                // Lost heartbeats can make a scheduler evict a job at any time, and its node may not hear of that for long.
                 continue;
             }
             for (position, one) in all.iter().enumerate() {

@@ -117,3 +117,12 @@ fn invalid_gml_is_refused_with_a_reason() {
     ];
     insta::assert_snapshot!(texts.map(|text| reported(text, Format::Gml)).join("\n--\n"));
 }
+
+#[test]
+fn only_integers_beyond_32_bits_are_numbers_in_quotes() {
+    let text =
+        r#"graph [ node [ id 0 memory "8589934592" rack "12" serial "08589934592" label "8589934592" ] ]"#;
+    let container = parsed(text, Format::Gml).unwrap().builder.build();
+    let is_number = |name| container.values(name).all(|(_, value)| value.number().is_some());
+    assert_eq!(["memory", "rack", "serial", "label"].map(is_number), [true, false, false, false]);
+}
