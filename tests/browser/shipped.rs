@@ -127,7 +127,10 @@ fn are_fit_live(names: &[impl Display]) {
         let run = serving.start(&json!({"scenario": file, "paused": true}));
         let mut tab = browser.watched(&format!("http://{}/live?run={run}", serving.host), WATCH);
         tab.wait_until("document.getElementById('phase')?.textContent !== ''");
-        tab.wait_until("document.getElementById('stop').checkVisibility()");
+        // A run in which entities only move has no sample to pause at.
+        tab.wait_until(
+            "location.pathname === '/report' || document.getElementById('stop')?.checkVisibility()",
+        );
         for _ in 0..STEPS {
             serving.command(&run, "step");
             sleep(Duration::from_millis(20));
