@@ -297,7 +297,7 @@ pub enum Change {
 }
 
 impl Change {
-    /// Whether something gets lost, as a node or the problem so far, and does not return.
+    /// Whether something is taken away: a node, links, or the problem as it was. Other changes are returns.
     pub fn is_loss(self) -> bool {
         matches!(self, Self::Crashes | Self::Leaves | Self::Fail | Self::Problem)
     }

@@ -619,9 +619,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let (mut is_stuck, mut may_fit_now) = (vec![false; net.workload.kinds.len()], false);
         for (priority, job) in server.waiting.clone() {
             let kind = net.job(job).kind as usize;
-            let may_wait = net.workload.when_full != WhenFull::Refuse
-                || server.records.get(&job).is_some_and(|it| it.has_run);
-            if is_stuck[kind] && may_wait || !server.records.contains_key(&job) {
+            let Some(record) = server.records.get(&job) else { continue };
+            let may_wait = record.has_run || net.workload.when_full != WhenFull::Refuse;
+            if is_stuck[kind] && may_wait {
                 continue;
             }
             let Some((node, held)) = server.find(net, job) else {

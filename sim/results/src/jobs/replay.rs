@@ -180,8 +180,11 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     }
 }
 
-/// The times for which these jobs ran on where their stay had ended, since they had started again beyond a cut.
+/// The earlier copies of these jobs, from when a job started again beyond a cut until the copy gave back its room.
 fn copies(outcome: &JobsOutcome, doubled: BTreeSet<u32>) -> Vec<Stay> {
+    if doubled.is_empty() {
+        return Vec::new();
+    }
     let reservations = outcome.reservations.iter().filter(|it| doubled.contains(&it.job));
     let reservations = reservations.into_group_map_by(|it| (it.job, it.node));
     let stays = outcome.stays().filter(|stay| doubled.contains(&stay.job)).into_group_map_by(|stay| stay.job);
@@ -219,7 +222,7 @@ fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Stay>) -> Vec<(u64, 
         }
     }
     let steps = (Replay::MOST_LETTERS / (tiles * resources).max(1)).clamp(12, 240);
-    // Most changes right after an event, so up to half of the moments lie there.
+    // The map changes most right after an event, so up to half of the moments lie there.
     let step = outcome.ended_at / steps as Nanos;
     let events = stage
         .news

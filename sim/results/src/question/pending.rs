@@ -46,7 +46,7 @@ pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io
             format!("{waiting} of {all} {pods} {verb}.{}", if starts == 0 { "" } else { &others })
         }
     };
-    // The files may have more nodes than the cluster, but it may also know a reason that is not simulated.
+    // Either nodes were added to the files, or the real scheduler has a reason that is not simulated.
     sentence.extend(refused.iter().map(|pod| {
         format!(" In the cluster, the scheduler found no node for a pod that has room here: see `kubectl describe pod {pod}`.")
     }));

@@ -210,7 +210,7 @@ impl<'n> Deserializer<'n> for Located<'n> {
                 visitor.visit_seq(SeqDeserializer::new(items.iter().enumerate().map(item)))
             }
             Content::Map(entries) => {
-                // Charts often repeat a key, and for `kubectl` the last one counts. At the top, it is a sign of two objects without `---`.
+                // Helm charts often repeat a key, and for `kubectl` the last one counts. At the top, it is a sign of two objects without `---`.
                 let is_last = |position: usize| {
                     let later = || {
                         entries[position + 1..].iter().any(|(key, _)| key.text == entries[position].0.text)

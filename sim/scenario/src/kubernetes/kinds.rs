@@ -12,7 +12,7 @@ use super::cluster::{Cluster, Node};
 use super::object::{Controller, Object, PORT, Pod, PodSpec, Taint, is_not_ready};
 use super::objects::{Identity, Objects, identity};
 use super::owners::{Family, families, without_hash};
-use super::quantity::{Amounts, Quantity};
+use super::quantity::{Amounts, Quantity, exceeds};
 use super::volumes::{Claimant, DISK, Reach, Volumes};
 use crate::directory::Owner;
 
@@ -453,11 +453,8 @@ fn differences(
         && family.pods.iter().any(|pod| rules(&pod.spec) > rules(spec));
     let makes_pods = wanted > pods || kinds.iter().any(|kind| kind.owner.is_planned);
     let is_lowered = makes_pods
-        && next_requests(family, kind).is_some_and(|next| {
-            family.pods.iter().all(|pod| {
-                pod.spec.requests().iter().any(|(resource, amount)| next.get(resource) < Some(amount))
-            })
-        });
+        && next_requests(family, kind)
+            .is_some_and(|next| family.pods.iter().all(|pod| exceeds(&pod.spec.requests(), &next)));
     let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
     let ordered =
         family.controller.filter(|it| kind == "StatefulSet" && it.spec.pod_management_policy != "Parallel");

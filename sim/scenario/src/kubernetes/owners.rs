@@ -8,6 +8,7 @@ use itertools::Itertools;
 use super::admission::HASH;
 use super::object::{Controller, Object, Pod, StatusCondition};
 use super::objects::{Identity, Objects, identity};
+use super::quantity::exceeds;
 
 /// A controller with its pods. Without an object of its own it is known from its pods alone.
 #[derive(Default)]
@@ -25,10 +26,7 @@ impl<'o> Family<'o> {
     /// Whether its template requests more of something than one of its pods does.
     pub fn asks_for_more(&self) -> bool {
         let Some(requests) = self.controller.map(|it| it.spec.template.spec.requests()) else { return false };
-        self.pods.iter().any(|pod| {
-            let own = pod.spec.requests();
-            requests.iter().any(|(resource, amount)| own.get(resource) < Some(amount))
-        })
+        self.pods.iter().any(|pod| exceeds(&requests, &pod.spec.requests()))
     }
 
     /// How many more pods it can lose before it fails; `None` if there is no limit.

@@ -12,6 +12,11 @@ pub(super) struct Quantity(pub i128);
 /// Amounts by resource, with the names of Kubernetes.
 pub(super) type Amounts = BTreeMap<String, Quantity>;
 
+/// Whether the first amounts have more of some resource than the others, or one that those lack.
+pub(super) fn exceeds(amounts: &Amounts, others: &Amounts) -> bool {
+    amounts.iter().any(|(resource, amount)| others.get(resource) < Some(amount))
+}
+
 /// Suffixes for the powers of 1024, from the first.
 const BINARY: [&str; 6] = ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
 
