@@ -70,6 +70,7 @@ use holding::Holding;
 pub use neighbour::Hello;
 use neighbour::Neighbour;
 pub use packet::{Content, Packet, Route, Serial};
+use permit::Grant;
 use table::{Ring, Table};
 use worker::{Return, Tenancy};
 
@@ -386,8 +387,10 @@ pub struct Node {
     beats_at: Nanos,
     /// Groups of jobs that it places one after the other.
     groups: BTreeMap<u32, Group>,
-    /// Nodes that may run a job that must never run twice, in which attempt, and until when.
-    permits: BTreeMap<u32, ((ContainerId, u32), Nanos)>,
+    /// The nodes that it has permitted to run jobs that must never run twice.
+    permits: BTreeMap<u32, Grant>,
+    /// When it gave back its own permits for a job, as long as they could count.
+    waived: BTreeMap<u32, Nanos>,
     /// Messages of which more copies may arrive.
     seen: Ring<Serial, ()>,
     last_serial: u32,
@@ -624,6 +627,7 @@ impl ContractNet {
             beats_at: 0,
             groups: BTreeMap::new(),
             permits: BTreeMap::new(),
+            waived: BTreeMap::new(),
             seen: Ring::default(),
             // Others remember the numbers that it gave before it lost its memory.
             last_serial: u32::from(incarnation) << 24,

@@ -604,3 +604,18 @@ bidding: {strategy: contract_net}
     let (_, outcome) = run(text, 0);
     assert_eq!(outcome.refusal(3).unwrap().to_string(), "0 of 3 nodes: 3 with too little cpu");
 }
+
+#[test]
+fn of_two_copies_that_both_had_permits_one_stops_after_nodes_have_stopped_renewing_them() {
+    let text = "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 1}, D: {cpu: 1}}, edges: [[A, B], [A, C], [B, C], [C, D], [B, D]]}
+resources: {cpu: {}}
+workload: {jobs: {db: {demand: {cpu: 1}, running: [A], at_most_once: true}}, order: listed}
+events: [{at: 200s, crash: D, lasts: 1s}, {at: 20s, crash: B, lasts: 5s}, {at: 80s, crash: C, lasts: 5s}, {at: 140s, crash: B, lasts: 5s}]
+network: {loss: 0.7}
+bidding: {strategy: contract_net}
+run: {until: {time: 1000s}}
+";
+    let (summary, outcome) = run_unchecked(text, 2);
+    assert_eq!(summary.verdict, "completed");
+    assert_eq!(outcome.reservations.iter().filter(|it| it.to.is_none()).count(), 1);
+}

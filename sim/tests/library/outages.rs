@@ -598,3 +598,36 @@ network: {loss: 0.4}";
         (0..20).filter(|seed| run(&text, *seed).0.jobs().disturbed.as_ref().is_some_and(|it| it.doubled > 0));
     assert!(doubled.count() >= 5);
 }
+
+#[test]
+fn a_job_that_may_run_at_most_once_leaves_a_drained_node_within_a_second() {
+    // The first of these times is also one at which it renews its permits.
+    for at in ["20s", "21s"] {
+        let text = format!(
+            "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, running: [A], at_most_once: true}}}}, order: listed}}
+events: [{{at: {at}, drain: A, lasts: 100s}}]\n"
+        );
+        let disturbed = run(&text, 0).0.jobs().disturbed.clone().expect("a node was drained");
+        assert!(disturbed.resumed == 1 && disturbed.longest_outage_ms < Some(1_000.0), "{at}: {disturbed:?}");
+    }
+}
+
+#[test]
+fn a_job_does_not_run_again_if_its_node_is_drained_in_the_moment_of_its_end() {
+    let text = "container: {nodes: {A: {cpu: 1}}}\nresources: {cpu: {}}\nbidding: {strategy: contract_net}
+workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 10s}}, order: listed}\nevents: [{at: 10s, drain: A, lasts: 1s}]\n";
+    assert_eq!(run(text, 0).1.reservations.len(), 1);
+}
+
+#[test]
+fn a_job_ran_twice_whichever_of_its_tasks_did() {
+    for [one, other] in [[1, 2], [2, 1]] {
+        let text = format!(
+            "container: {{nodes: {{A: {{cpu: 1}}, B: {{cpu: 2}}, C: {{cpu: 0}}}}, edges: [[A, B], [A, C], [B, C]]}}
+resources: {{cpu: {{}}}}\nbidding: {{strategy: contract_net}}\ncredits: spread
+workload: {{jobs: {{j: {{request: {{nodes: {{x: {{demand: {{cpu: {one}}}}}, y: {{demand: {{cpu: {other}}}}}}}}}}}}}, order: listed}}
+events: [{{at: 10s, attributes: {{node: C, values: {{cpu: 3}}}}}}, {{at: 20s, leave: A}}]\n"
+        );
+        assert_eq!(run(&text, 0).0.jobs().disturbed.as_ref().map(|it| it.doubled), Some(1), "{one}, {other}");
+    }
+}

@@ -25,6 +25,7 @@ use super::bids::Bids;
 use super::claim_log::{Claim, Phase};
 use super::holding::Holding;
 use super::packet::Content;
+use super::permit::Grant;
 use super::worker::Tenancy;
 use super::{Bid, ContractNet, Node, Reliability, Rule, Step};
 
@@ -115,7 +116,7 @@ impl ContractNet {
                 neighbour.holds_at_start(job, holding.claim);
             }
             if self.is_once(job) && self.voters(job).contains(&node.id) {
-                node.permits.insert(job, ((place.node, 0), self.lease));
+                node.permits.insert(job, Grant { to: (place.node, 0), asked: 0, until: self.lease });
             }
             if place.node == node.id {
                 node.room.take_held(&self.kind(job).demands[0], &place.held);

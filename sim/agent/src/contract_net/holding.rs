@@ -143,6 +143,11 @@ impl Holding {
         matches!(self.state, State::Runs | State::Ends)
     }
 
+    /// Whether it runs, and has run as long as it should.
+    pub(super) fn is_due(&self, now: Nanos) -> bool {
+        self.state == State::Runs && self.ends.is_some_and(|ends| ends <= now)
+    }
+
     /// Whether it looks for a place right now, so that no other job of its group may.
     pub(super) fn is_placing(&self) -> bool {
         match self.state {
@@ -223,7 +228,7 @@ impl Step<'_> {
             State::Awards => self.repeat_award(job),
             State::Asks => self.ask_for_permits(job),
             State::Reserves => self.remind_workers(job),
-            State::Runs if holding.ends.is_some_and(|ends| ends <= now) => self.end_tasks(job),
+            State::Runs if holding.is_due(now) => self.end_tasks(job),
             State::Runs => {
                 self.ask_for_permits(job);
                 self.renew_if_due(job);
@@ -274,6 +279,7 @@ impl Step<'_> {
 
     /// A running job has lost a node, and needs another place.
     pub(super) fn place_again(&mut self, job: u32) {
+        self.waive_permits(job);
         let (now, id) = (self.now, self.node.id);
         let Some(holding) = self.node.held.get_mut(&job) else { return };
         let workers = std::mem::take(&mut holding.workers);
@@ -432,8 +438,8 @@ impl Step<'_> {
             && holding.workers.first().is_some_and(|worker| worker.node == claim.holder)
             && claim.version > holding.claim.version;
         let is_wanted = is_given || !holding.runs() && self.coordinator(job) == Some(claim.holder);
-        // With permits, no other copy can run now, whatever the claims say.
-        let is_permitted = self.net.is_once(job) && holding.runs();
+        // With permits, no other copy can run now, whatever the claims say. Long after the last fault, they are not renewed any more.
+        let is_permitted = self.net.is_once(job) && holding.runs() && !self.is_late();
         let is_older = holding.claim.rank() < claim.rank() && self.net.follows(Rule::Object);
         let stays = claim.holder == id || is_permitted || is_older && !is_wanted;
         if !stays {

@@ -84,6 +84,8 @@ pub enum Content {
     Ask(Nanos),
     /// Permits the receiver to run the job. Repeats the time of the question.
     Permit(Nanos),
+    /// Gives back the permits that the sender has asked for up to this time.
+    Waive(Nanos),
     /// The job must leave this node, since one that excludes it was there before.
     Move,
     /// The job had to leave for one of a higher priority. The receiver, which coordinates its group, places it again.
@@ -124,7 +126,9 @@ impl Content {
             Self::Refused(_) | Self::Move | Self::TakeBack => MessageKind::Refused,
             Self::GiveBack => MessageKind::GiveBack,
             Self::Returned { .. } => MessageKind::Returned,
-            Self::Ask(_) | Self::Permit(_) | Self::AskTime | Self::Time(_) => MessageKind::Permit,
+            Self::Ask(_) | Self::Permit(_) | Self::Waive(_) | Self::AskTime | Self::Time(_) => {
+                MessageKind::Permit
+            }
         }
     }
 
@@ -143,6 +147,7 @@ impl Content {
             Self::Returned { .. } => "has its room back".to_owned(),
             Self::Ask(_) => "may it run here?".to_owned(),
             Self::Permit(_) => "it may run".to_owned(),
+            Self::Waive(_) => "it may run elsewhere".to_owned(),
             Self::Move => "it must leave".to_owned(),
             Self::TakeBack => "it had to leave, place it again".to_owned(),
         }
@@ -158,7 +163,7 @@ impl Content {
             Self::Reserved(held, time) => {
                 1 + held.iter().map(|held| 1 + held.len() * 3).sum::<usize>() + time.map_or(0, |_| 8)
             }
-            Self::Ask(_) | Self::Permit(_) | Self::Time(_) => 9,
+            Self::Ask(_) | Self::Permit(_) | Self::Waive(_) | Self::Time(_) => 9,
             Self::AskTime | Self::GiveBack | Self::Returned { .. } | Self::Move | Self::TakeBack => 1,
         }
     }
@@ -268,6 +273,7 @@ impl Step<'_> {
             Content::Returned { lasted } => self.returned(from, job, version, lasted),
             Content::Ask(sent) => self.permit((from, back), job, version, sent),
             Content::Permit(sent) => self.permitted((from, back), job, version, sent),
+            Content::Waive(sent) => self.waived(from, job, sent),
             Content::Move => self.must_move(job, version),
             Content::TakeBack => self.take_back(job, version),
         }

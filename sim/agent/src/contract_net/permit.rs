@@ -30,6 +30,16 @@ pub struct Permits {
     attempt: u32,
 }
 
+/// The permit that a voter has given.
+#[derive(Clone, Hash, Serialize, Deserialize)]
+pub struct Grant {
+    /// To which node, and for which attempt.
+    pub to: (ContainerId, u32),
+    /// When that node last asked for it, by its own clock.
+    pub asked: Nanos,
+    pub until: Nanos,
+}
+
 impl Permits {
     /// Until when most of the voters permit the job.
     pub fn valid_until(&self, voters: usize) -> Nanos {
@@ -63,6 +73,11 @@ impl ContractNet {
     fn permit(&self) -> Nanos {
         self.lease / 20 * 17
     }
+
+    /// Whether permits still have more than half of their time.
+    fn are_fresh(&self, valid_until: Nanos, now: Nanos) -> bool {
+        valid_until > now + self.permit() / 2
+    }
 }
 
 impl Step<'_> {
@@ -72,15 +87,17 @@ impl Step<'_> {
         Some(holding.permits.valid_until(self.net.voters(job).len()))
     }
 
-    /// When to ask the voters again. Until there are permits, and shortly before they run out, that is often.
+    /// When to ask the voters again. Shortly before the permits run out, that is often. A job without permits asks less and less often,
+    /// since each search for a voter reaches all nodes.
     pub(super) fn next_question(&self, job: u32) -> Nanos {
         let (net, now) = (self.net, self.now);
         let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else { return Nanos::MAX };
         let needs_permits = |holding: &&Holding| !self.is_late() || !holding.runs();
         let Some(holding) = self.node.held.get(&job).filter(needs_permits) else { return Nanos::MAX };
         let valid_until = holding.permits.valid_until(net.voters(job).len());
-        let is_fresh = valid_until > now + net.permit() / 2;
-        let next = now + if is_fresh { reliability.beat() } else { net.lease / 20 };
+        let waited = self.asks_since(job).filter(|_| !self.is_late()).map_or(0, |since| now - since);
+        let pause = if net.are_fresh(valid_until, now) { Nanos::MAX } else { waited / 2 };
+        let next = now + pause.clamp(net.lease / 20, reliability.beat());
         if valid_until > now { next.min(valid_until) } else { next }
     }
 
@@ -112,11 +129,14 @@ impl Step<'_> {
             holding.permits.attempt = u32::from(self.node.incarnation) << 16 | holding.claim.version;
         }
         let attempt = holding.permits.attempt;
+        let needs_more = !net.are_fresh(holding.permits.valid_until(voters.len()), now);
         for voter in voters {
             let known = self.node.held.get(&job).and_then(|holding| holding.permits.by_voter.get(&voter));
-            // A voter that has not answered for some time must be searched for.
+            // A voter that has not answered for some time must be searched for, unless the others are enough.
             let way = known.filter(|(until, _)| *until > now + net.permit() / 4).map(|it| it.1.clone());
-            self.post(voter, way, job, attempt, Content::Ask(now));
+            if way.is_some() || needs_more {
+                self.post(voter, way, job, attempt, Content::Ask(now));
+            }
         }
         if self.asks_since(job).is_some() {
             self.wake(job, self.next_question(job));
@@ -126,13 +146,38 @@ impl Step<'_> {
     /// A node asks for a permit to run a job.
     pub(super) fn permit(&mut self, (from, back): (ContainerId, Route), job: u32, attempt: u32, sent: Nanos) {
         let (now, lease) = (self.now, self.net.lease);
-        let is_taken =
-            self.node.permits.get(&job).is_some_and(|(to, until)| *to != (from, attempt) && *until > now);
+        let to = (from, attempt);
+        let last = self.node.permits.get(&job).filter(|last| last.until > now);
+        let is_taken = last.is_some_and(|last| last.to != to);
         // It may have permitted another one before it lost its memory.
         let may_have_forgotten = self.node.incarnation > 0 && now < self.node.started + lease;
         if !is_taken && !may_have_forgotten {
-            self.node.permits.insert(job, ((from, attempt), now + lease));
+            let asked = last.map_or(sent, |last| last.asked.max(sent));
+            self.node.permits.insert(job, Grant { to, asked, until: now + lease });
             self.post(from, Some(back), job, attempt, Content::Permit(sent));
+        }
+    }
+
+    /// A job has no room here any more, and must go elsewhere. The next node need not wait until these permits end, unless the job has several
+    /// tasks: some of them may keep their room until then.
+    pub(super) fn waive_permits(&mut self, job: u32) {
+        let (net, now) = (self.net, self.now);
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let permits = std::mem::take(&mut holding.permits);
+        if permits.by_voter.is_empty() || net.kind(job).demands.len() > 1 {
+            return;
+        }
+        self.node.waived.retain(|_, waived| *waived + net.lease > now);
+        self.node.waived.insert(job, now);
+        for (voter, (_, way)) in permits.by_voter {
+            self.post(voter, Some(way), job, 0, Content::Waive(now));
+        }
+    }
+
+    /// A node gives back its permit. If it has asked again since then, this message is late.
+    pub(super) fn waived(&mut self, from: ContainerId, job: u32, sent: Nanos) {
+        if self.node.permits.get(&job).is_some_and(|last| last.to.0 == from && last.asked <= sent) {
+            self.node.permits.remove(&job);
         }
     }
 
@@ -145,6 +190,11 @@ impl Step<'_> {
         sent: Nanos,
     ) {
         let (net, now) = (self.net, self.now);
+        // This node has given that permit back, or may have done so before it lost its memory.
+        let restarted = (self.node.incarnation > 0).then_some(&self.node.started);
+        if self.node.waived.get(&job).or(restarted).is_some_and(|waived| sent <= *waived) {
+            return;
+        }
         let (until, voters) = (sent + net.permit(), net.voters(job).len());
         let is_its = |holding: &&mut Holding| holding.permits.attempt == attempt;
         let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else { return };

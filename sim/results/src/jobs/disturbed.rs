@@ -98,19 +98,27 @@ fn statistics(outages: &[&Stay]) -> DisturbanceSummary {
     }
 }
 
-/// When jobs ran twice: their first task had room on two nodes at once, from when until when.
+/// When jobs ran twice: one of their tasks had room on two nodes at once, from when until when.
 pub(super) fn doubled(reservations: &[Reservation], ended_at: Nanos) -> Vec<(u32, Nanos, Nanos)> {
-    let first_tasks = reservations.iter().filter(|it| it.tasks.iter().any(|(task, _)| *task == 0));
-    let stays = first_tasks.map(|it| (it.job, it.from, it.to.unwrap_or(ended_at).min(ended_at)));
-    let (mut doubled, mut last) = (Vec::new(), (u32::MAX, 0));
-    for (job, from, to) in stays.sorted_unstable() {
-        let known = if last.0 == job { last.1 } else { 0 };
+    let stays = reservations.iter().flat_map(|it| {
+        let to = it.to.unwrap_or(ended_at).min(ended_at);
+        it.tasks.iter().map(move |(task, _)| ((it.job, *task), it.from, to))
+    });
+    let (mut doubled, mut last) = (Vec::new(), ((u32::MAX, 0), 0));
+    for (task, from, to) in stays.sorted_unstable() {
+        let known = if last.0 == task { last.1 } else { 0 };
         if known.min(to) > from {
-            doubled.push((job, from, known.min(to)));
+            doubled.push((task.0, from, known.min(to)));
         }
-        last = (job, known.max(to));
+        last = (task, known.max(to));
     }
-    doubled
+    // A moment counts once for a job, however many of its tasks ran twice.
+    let join = |one: (u32, Nanos, Nanos), next: (u32, Nanos, Nanos)| match one.0 == next.0 && next.1 <= one.2
+    {
+        true => Ok((one.0, one.1, one.2.max(next.2))),
+        false => Err((one, next)),
+    };
+    doubled.into_iter().sorted_unstable().coalesce(join).collect()
 }
 
 /// Writes a row for each time that a job lost its node.

@@ -15,7 +15,6 @@ use smallvec::SmallVec;
 use super::{Holding, State};
 use crate::contract_net::claim_log::{Claim, Phase};
 use crate::contract_net::packet::{self, Content, Route};
-use crate::contract_net::permit::Permits;
 use crate::contract_net::worker::Worker;
 use crate::contract_net::{AuctionId, Bid, ContractNet, JobEvent, Outlook, Step};
 
@@ -328,8 +327,6 @@ impl Step<'_> {
             State::Runs if holding.workers.iter().any(|worker| worker.node == node) => self.place_again(job),
             State::Reserves => {
                 let workers = std::mem::take(&mut holding.workers);
-                // Some of them may keep their room until the permits end.
-                holding.permits = Permits::default();
                 // One that needs permits was taken over before it had them, and one that found its place from here is this node's own.
                 let is_award = holding.claim.born == version && !self.net.is_once(job);
                 let giver = if is_award { holding.giver.take() } else { None };
@@ -337,6 +334,7 @@ impl Step<'_> {
                 let may_give = |worker: &Worker| worker.node != node || self.net.reliability.is_some();
                 let workers = workers.into_iter().filter(may_give);
                 self.release(job, version, workers.collect::<SmallVec<[Worker; 1]>>());
+                self.waive_permits(job);
                 match giver {
                     // Whoever handed it over knows other nodes.
                     Some((giver, back, _)) => {

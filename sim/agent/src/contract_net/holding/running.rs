@@ -246,7 +246,7 @@ impl Step<'_> {
     }
 
     /// A job has run as long as it should. If nodes can fail, the others first confirm that they had its tasks until now.
-    pub(super) fn end_tasks(&mut self, job: u32) {
+    pub fn end_tasks(&mut self, job: u32) {
         let (now, id) = (self.now, self.node.id);
         let Some(holding) = self.node.held.get_mut(&job) else { return };
         let is_sure = !self.net.has_outages() || !self.net.follows(Rule::Last);
