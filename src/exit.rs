@@ -1,7 +1,7 @@
 //! How a command ends: its exit code, and the failure that it reports.
 
+use std::io;
 use std::path::{Path, PathBuf};
-use std::{fs, io};
 
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::recorder::in_a_name;
@@ -115,7 +115,7 @@ impl Failure {
         let Self::Strategy(failure, None) = self else { return self };
         let folder = output.join(&failure.scenario);
         let file = folder.join(format!("failed-{}.yaml", in_a_name(&failure.strategy)));
-        let write = |text| fs::create_dir_all(&folder).and_then(|()| fs::write(&file, text)).ok();
+        let write = |text| crate::files::write(&file, text).ok();
         // Without the file, the failure itself is still reported.
         let is_written = failure.schedule.as_ref().and_then(write).is_some();
         Self::Strategy(failure, is_written.then_some(file))

@@ -21,7 +21,7 @@ use crate::options::{Changes, Format, Printing, Verbosity, choice};
 use crate::own::registry;
 use crate::progress::ProgressLine;
 use crate::wording::{count, milliseconds};
-use crate::{interrupt, shell};
+use crate::{files, interrupt, shell};
 
 use screen::Screen;
 
@@ -59,7 +59,8 @@ What may happen when:
 Jobs:
   For a workload under contract_net, the check proves that no node ever gives
   more than it has, that every job is placed whole and once or not at all,
-  and that nothing stays reserved. All jobs arrive at the start. Messages take
+  and that nothing stays reserved. The seed draws the jobs and their entries,
+  so a proof is for one seed. All jobs arrive at the start. Messages take
   no time but arrive in any order, since reservations last for a time. With
   --losses, a message is lost or arrives very late. If a crash splits the
   network, each side may run a job until a lease after the sides are joined,
@@ -207,8 +208,7 @@ fn save(output: &Path, plan: &Plan, checked: &Checked) -> Result<Vec<PathBuf>, F
             "A schedule found by `huddle check`: {finding}. {deliveries} deliveries.\n\
              To replay it, use the options of the check: huddle run SCENARIO --schedule FILE"
         );
-        fs::write(&file, schedule.write(&plan.instance.container, &remark))
-            .map_err(|error| Failure::cannot("write", &file, &error))?;
+        files::write(&file, schedule.write(&plan.instance.container, &remark))?;
         files.push(file);
     }
     Ok(files)

@@ -146,3 +146,14 @@ fn false_alarms_are_refused_since_nodes_that_place_jobs_have_none() {
     let error = error.expect_err("it would prove nothing about false alarms");
     assert!(error.to_string().contains("no false alarms to explore"), "{error}");
 }
+
+/// A node on which two jobs have swapped their holders once had the same hash.
+#[test]
+fn two_jobs_that_share_a_node_are_told_apart() {
+    let text = "version: 1\nname: shared\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 3}}, edges: [[A, B], [B, C]]}
+resources: {cpu: {}}\nbidding: {strategy: contract_net}
+workload: {jobs: {v: {demand: {cpu: 1}, lifetime: 1s, replicas: 2, together: true}}, arrivals: {interval: 0ms}, until: {jobs: 2}}";
+    let plan = crate::support::plan_of_text("shared", text);
+    let checked = Registry::default().check(&plan, &Settings::default(), &Control::default());
+    assert!(checked.expect("it can be checked").story.is_empty());
+}

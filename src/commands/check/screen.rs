@@ -133,8 +133,12 @@ impl Screen<'_> {
     fn covered(&self) -> String {
         let FaultBudget { losses, crashes, restarts, false_alarms } = self.settings.faults;
         let has_jobs = self.plan.workload().is_some() && self.plan.mobility().is_none();
+        let jobs = format!(
+            "the jobs and entries of seed {}, all arriving at the start; messages in any order",
+            self.settings.seed
+        );
         let order = match self.settings.order {
-            _ if has_jobs => "jobs that all arrive at the start; messages in any order",
+            _ if has_jobs => &jobs,
             LinkOrder::Any => "messages in any order, also on the same link; any gossip interval",
             LinkOrder::Fifo => {
                 "messages in any order, but in sending order on each link; any gossip interval"

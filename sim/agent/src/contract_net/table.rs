@@ -6,6 +6,7 @@ use std::ops::{Deref, DerefMut};
 
 use huddle_problem::plan::Nanos;
 use huddle_problem::prefetch::{prefetch, prefetch_bytes};
+use huddle_problem::random::mix;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use serde::{Deserialize, Serialize};
 
@@ -36,7 +37,8 @@ impl<K, V> DerefMut for Table<K, V> {
 
 impl<K: Hash, V: Hash> Hash for Table<K, V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        let entries = self.0.iter().map(|entry| FxBuildHasher.hash_one(entry));
+        // This hash is nearly linear. Without mixing, the sum could stay the same when two keys swap their values.
+        let entries = self.0.iter().map(|entry| mix(FxBuildHasher.hash_one(entry)));
         state.write_u64(entries.fold(self.0.len() as u64, u64::wrapping_add));
     }
 }

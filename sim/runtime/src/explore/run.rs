@@ -41,6 +41,7 @@ impl<'a> Run<'a> {
         let plan = self.agents.rules.plan;
         if matches!(plan.bidding.start, Start::All(Distribution::Constant(_)))
             && takes_time(&plan.network.latency)
+            && plan.network.impairment.links.values().filter_map(|link| link.latency).all(|it| it.least() > 0)
         {
             self.take_all(&self.choices(LinkOrder::Any));
         }
