@@ -81,7 +81,7 @@ impl Division {
         control: &mut Control,
     ) -> Result<Option<Team>, Failure> {
         let (own, mut addresses) = self.position()?;
-        if self.processes.is_none() && addresses.len() <= 1 {
+        if self.processes.is_none() && self.hosts.is_none() {
             return Ok(None);
         }
         if let Some((file, _)) = plans.iter().find(|(_, plan)| plan.run.runtime == RuntimeKind::Live) {
