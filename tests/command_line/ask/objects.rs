@@ -458,3 +458,97 @@ fn fit_says_that_more_copies_could_preempt_others() {
         answer(&cluster.place(), "fit deploy/web").0.ends_with("by preempting pods of a lower priority.")
     );
 }
+
+#[test]
+fn a_zone_of_which_only_a_tainted_node_is_left_holds_back_pods_that_must_spread() {
+    let mut cluster = Cluster::with(&["a", "b"], 2).deploy(
+        "web",
+        super::spreading("Ignore"),
+        &["a-0", "a-1", "b-0", "b-0"],
+    );
+    cluster.items[3]["spec"] = serde_json::json!({"taints": [{"key": "gpu", "effect": "NoSchedule"}]});
+    assert_eq!(answer(&cluster.place(), "lose node/b-0").1, Some(1));
+}
+
+#[test]
+fn pods_move_under_the_scheduler_of_gke_but_not_under_an_unknown_one() {
+    let code = |scheduler: &str| {
+        let mut spec = cores("1");
+        spec["schedulerName"] = scheduler.into();
+        answer(&Cluster::with(&["a"], 2).deploy("web", spec, &["a-0"]).place(), "lose node/a-0").1
+    };
+    assert_eq!(["gke.io/optimize-utilization-scheduler", "volcano"].map(code), [Some(0), Some(1)]);
+}
+
+/// A class that makes volumes in one zone when their pods start.
+fn default_class(zone: &str, year: u32) -> String {
+    format!(
+        "---\n{{apiVersion: storage.k8s.io/v1, kind: StorageClass, provisioner: ebs.csi.aws.com, volumeBindingMode: WaitForFirstConsumer, \
+         metadata: {{name: in-{zone}, creationTimestamp: '{year}-01-01T00:00:00Z', annotations: {{storageclass.kubernetes.io/is-default-class: 'true'}}}}, \
+         allowedTopologies: [{{matchLabelExpressions: [{{key: topology.kubernetes.io/zone, values: [{zone}]}}]}}]}}\n"
+    )
+}
+
+const USES_DATA: &str = "volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]";
+
+#[test]
+fn the_newest_default_class_makes_a_volume_and_the_answer_says_that_it_ties_no_pod() {
+    let claim = object("v1", "PersistentVolumeClaim", "data", "spec: {}");
+    let objects =
+        [default_class("x", 2024), default_class("a", 2025), claim, made_pod("name: db", 1, USES_DATA, "")];
+    let (first, all) = pending_with(Cluster::with(&["a"], 1), &objects.concat());
+    assert!(first.starts_with("No pod has to wait") && all.contains("claims without a volume"), "{all}");
+}
+
+#[test]
+fn a_manifest_of_a_bound_claim_leaves_it_its_volume() {
+    let only_first = "nodeAffinity: {required: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [a-0]}]}]}}";
+    let objects = [
+        default_class("a", 2025),
+        object("v1", "PersistentVolume", "disk", &format!("spec: {{{only_first}}}"))
+            .replace(", namespace: shop", ""),
+        object("v1", "PersistentVolumeClaim", "data", "spec: {volumeName: disk}"),
+        object("v1", "PersistentVolumeClaim", "data", "spec: {}"),
+        made_pod(
+            "name: db, ownerReferences: [{kind: Database, name: db, controller: true}]",
+            1,
+            &format!("nodeName: a-0, {USES_DATA}"),
+            "",
+        ),
+    ];
+    let (text, code) = ask_about(Cluster::with(&["a"], 2), &objects.concat(), "lose node/a-0");
+    assert!(code == Some(1) && text.contains("volumes"), "{text}");
+}
+
+#[test]
+fn a_stateful_set_does_not_replace_a_pod_that_is_being_deleted_on_a_silent_node() {
+    let code = |ready: &str| {
+        let mut cluster = Cluster::with(&["a"], 2);
+        cluster.items[0]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": ready}]);
+        let set =
+            object("apps/v1", "StatefulSet", "db", &format!("spec: {{template: {{spec: {}}}}}", cores("1")));
+        let pod = made_pod("name: db-0, deletionTimestamp: '2026-01-03T00:00:00Z'", 1, "nodeName: a-0", "");
+        ask_about(cluster, &(set + &pod), "pending").1
+    };
+    assert_eq!(["True", "Unknown"].map(code), [Some(0), Some(1)]);
+}
+
+#[test]
+fn a_limit_range_for_whole_pods_adds_up_their_containers() {
+    let is_made = |bound: &str, resources: &str| {
+        let range =
+            object("v1", "LimitRange", "range", &format!("spec: {{limits: [{{type: Pod, {bound}}}]}}"));
+        let containers =
+            format!("[{{name: a, resources: {resources}}}, {{name: b, resources: {resources}}}]");
+        let pod = object("v1", "Pod", "two", &format!("spec: {{containers: {containers}}}"));
+        ask_about(Cluster::with(&["a"], 1), &(range + &pod), "pending").1 == Some(0)
+    };
+    assert!(
+        is_made("max: {cpu: 2}", "{limits: {cpu: 1}}") && is_made("min: {cpu: 2}", "{requests: {cpu: 1}}")
+    );
+    assert!(!is_made("max: {cpu: 3}", "{requests: {cpu: 1}, limits: {cpu: 2}}"));
+    assert!(
+        !is_made("max: {cpu: 3}", "{requests: {cpu: 1}}")
+            && !is_made("min: {cpu: 3}", "{requests: {cpu: 1}}")
+    );
+}

@@ -158,24 +158,52 @@ fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
     // Of several amounts of a resource, the last one counts.
     let overlaid = |layers: &[&Amounts]| layers.iter().copied().flat_map(Amounts::clone).collect();
     let ranges = objects.limits.values().filter(|range| range.metadata.namespace() == metadata.namespace());
-    for limit in ranges.flat_map(|range| &range.spec.limits).filter(|limit| limit.r#type == "Container") {
+    let of =
+        |kind| ranges.clone().flat_map(|range| &range.spec.limits).filter(move |limit| limit.r#type == kind);
+    let mut broken = Vec::new();
+    for limit in of("Container") {
         let defaults = overlaid(&[&limit.min, &limit.max, &limit.default, &limit.default_request]);
         for own in chain(&mut spec.containers, &mut spec.init_containers).map(|each| &mut each.resources) {
             own.requests = overlaid(&[&defaults, &own.limits, &own.requests]);
             own.limits = overlaid(&[&limit.max, &limit.default, &own.limits]);
-            let bounds =
-                [(&own.requests, &own.limits), (&own.limits, &limit.max), (&limit.min, &own.requests)];
-            for (low, high) in bounds {
-                let broken = low
-                    .iter()
-                    .find(|(resource, amount)| high.get(*resource).is_some_and(|most| *amount > most));
-                let why = |(resource, _)| {
-                    format!("is not made: the LimitRange of its namespace rejects its {resource}")
-                };
-                spec.rejected = spec.rejected.take().or(broken.map(why));
-            }
+            broken.extend(above(&own.requests, &own.limits).or_else(|| out_of_bounds(own, limit)));
         }
     }
+    for limit in of("Pod") {
+        let mut whole = PodSpec { overhead: Amounts::new(), ..spec.clone() };
+        let requests = whole.requests();
+        let containers =
+            chain(&mut whole.containers, &mut whole.init_containers).map(|each| &mut each.resources);
+        containers.chain([&mut whole.resources]).for_each(|own| own.requests.clear());
+        // Without requests, limits count in their place.
+        let limits = overlaid(&[&whole.requests(), &spec.resources.limits]);
+        broken.extend(out_of_bounds(&Resources { requests, limits }, limit));
+    }
+    let why = |resource| format!("is not made: the LimitRange of its namespace rejects its {resource}");
+    spec.rejected = spec.rejected.take().or(broken.first().map(why));
+}
+
+/// A resource of which the first amounts have more than the second ones, if these name it.
+fn above(low: &Amounts, high: &Amounts) -> Option<String> {
+    let found = low.iter().find(|(resource, amount)| high.get(*resource).is_some_and(|most| *amount > most));
+    found.map(|(resource, _)| resource.clone())
+}
+
+/// A resource for which a container or a pod breaks a bound. A maximum needs a limit, and a minimum needs a request.
+fn out_of_bounds(
+    Resources { requests, limits }: &Resources,
+    Limit { min, max, .. }: &Limit,
+) -> Option<String> {
+    let missing = |bound: &Amounts, own: &Amounts| bound.keys().find(|it| !own.contains_key(*it)).cloned();
+    let broken = [
+        above(limits, max),
+        above(requests, max),
+        above(min, requests),
+        above(min, limits),
+        missing(max, limits),
+        missing(min, requests),
+    ];
+    broken.into_iter().flatten().next()
 }
 
 /// The class with this name; without a name, the default one.

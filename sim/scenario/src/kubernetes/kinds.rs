@@ -295,6 +295,13 @@ fn replicas<'o>(
     let states = std::iter::repeat_n(State::Wanted, wanted.saturating_sub(pods.len()));
     for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
         let mut missing = replica(model, &name, state);
+        if kind == "StatefulSet"
+            && state == State::Wanted
+            && is_stuck(&identity("Pod", model.metadata.namespace(), &name), objects, cluster)
+        {
+            missing.reach.held =
+                Some("is not made until the old pod is gone, whose node is not ready".to_owned());
+        }
         for (resource, amount) in next.iter().flatten() {
             let own = missing.requests.entry(resource.clone()).or_default();
             *own = *amount.max(own);
@@ -302,6 +309,14 @@ fn replicas<'o>(
         replicas.push(missing);
     }
     replicas
+}
+
+/// Whether a pod is being deleted on a node that is not ready. That goes on until the node answers, or is deleted itself.
+fn is_stuck(pod: &Identity, objects: &Objects, cluster: &Cluster) -> bool {
+    objects.pods.get(pod).is_some_and(|Object { metadata, spec, .. }| {
+        let is_known = objects.machines.values().any(|node| node.metadata.name == spec.node_name);
+        metadata.deletion_timestamp.is_some() && is_known && cluster.node_of(spec).is_none()
+    })
 }
 
 /// What the cluster will make of the requests of a template, as far as its pods tell. It adds what it added to the newest one. If all are
@@ -322,7 +337,8 @@ fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
 fn held(spec: &PodSpec) -> Option<String> {
     match (spec.scheduling_gates.first(), spec.scheduler_name.as_str()) {
         (Some(gate), _) => Some(format!("waits for the scheduling gate {} to be removed", gate.name)),
-        (None, "" | "default-scheduler") => None,
+        // GKE gives pods this name by itself. It is the usual scheduler with other scores.
+        (None, "" | "default-scheduler" | "gke.io/optimize-utilization-scheduler") => None,
         (None, other) => Some(format!("left to the scheduler {other}")),
     }
 }

@@ -140,7 +140,15 @@ impl Objects {
             ("", "Pod") => new.keep(document.read()?, &mut self.pods),
             ("", "Service") => new.keep(document.read()?, &mut self.services),
             ("", "LimitRange") => new.keep(document.read()?, &mut self.limits),
-            ("", "PersistentVolumeClaim") => new.keep(document.read()?, &mut self.claims),
+            ("", "PersistentVolumeClaim") => {
+                let claim: Claim = document.read()?;
+                let known =
+                    self.claims.get(&identity(kind, claim.metadata.namespace(), &claim.metadata.name));
+                // A manifest that is applied over a claim does not take its volume away.
+                let stays = known.is_some_and(|it| !it.spec.volume_name.is_empty())
+                    && claim.spec.volume_name.is_empty();
+                if stays { Ok(()) } else { new.keep(claim, &mut self.claims) }
+            }
             ("", "PersistentVolume") => new.keep(document.read()?, &mut self.volumes),
             ("autoscaling", "HorizontalPodAutoscaler") => new.keep(document.read()?, &mut self.autoscalers),
             ("policy", "PodDisruptionBudget") => new.keep(document.read()?, &mut self.budgets),

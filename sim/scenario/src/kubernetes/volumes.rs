@@ -8,6 +8,7 @@
 //! | is being deleted, or has lost its volume | nowhere |
 //! | is for one pod at a time (`ReadWriteOncePod`) | nowhere, if another pod has it |
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::{Itertools, chain};
@@ -16,6 +17,10 @@ use super::cluster::{Cluster, Node, REGION, ZONE, current};
 use super::object::{Claim, Expression, Object, Pod, Volume};
 use super::objects::{Identity, Objects, identity};
 use super::quantity::Quantity;
+
+/// What is assumed of a claim that gets its volume when its pod starts.
+const UNTIED: &str = "claims without a volume do not tie their pods to a place here; in the cluster, a pod that has started can only \
+    move to nodes that reach its volume, such as those of its zone";
 
 /// The provisioner of volumes that somebody else makes.
 const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
@@ -143,6 +148,11 @@ impl Volumes {
                 }
                 (Some(claim), _) if claim.spec.volume_name.is_empty() => {
                     assumed = self.bind((&key, claim), runs, &mut reach, objects, cluster);
+                    // Only the template of an ephemeral claim has no name.
+                    let lasts = template.is_none_or(|it| !it.metadata.name.is_empty())
+                        && !is_planned
+                        && reach.held.is_none();
+                    assumed = assumed.or_else(|| lasts.then(|| UNTIED.to_owned()));
                 }
                 (_, Some(volume)) => reach.restrict(cluster, |node| reaches(node, volume)),
                 _ => {
@@ -182,10 +192,12 @@ impl Volumes {
         cluster: &Cluster,
     ) -> Option<String> {
         let wanted = claim.spec.storage_class_name.as_deref();
-        let class = objects.storage.values().find(|Object { metadata, .. }| match wanted {
+        let classes = objects.storage.values().filter(|Object { metadata, .. }| match wanted {
             Some(wanted) => metadata.name == wanted,
             None => metadata.annotations.get(IS_DEFAULT).is_some_and(|flag| flag == "true"),
         });
+        // Of several default classes, the API server takes the newest, and then the first by name.
+        let class = classes.max_by_key(|it| (&it.metadata.creation_timestamp, Reverse(&it.metadata.name)));
         let class_name = wanted.or(class.map(|class| &*class.metadata.name)).unwrap_or_default();
         let mut of_class = objects.volumes.values().filter(|it| it.spec.storage_class_name == class_name);
         // A pod that runs with an ephemeral claim takes the volume that it has.

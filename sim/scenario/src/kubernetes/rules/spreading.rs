@@ -1,7 +1,5 @@
 //! Copies that are spread over zones, hosts or other places.
 
-use std::collections::BTreeSet;
-
 use itertools::Itertools;
 
 use super::{Writer, condition};
@@ -112,21 +110,17 @@ impl Writer<'_, '_> {
         }
     }
 
-    /// Whether it makes no difference if the nodes that count are those on which copies may run: places are the same, and no pod is where
-    /// only one of the two holds.
+    /// Whether it makes no difference if the nodes that count are those on which copies may run. For a rule that must hold, these
+    /// must be the same nodes, since a place can lose all of its open ones. Otherwise it is enough that no pod is where only one of the two holds.
     fn is_as_usual(&self, label: &str, kinds: &[usize], counted: &[bool], is_soft: bool) -> bool {
         let nodes = &self.cluster.nodes;
         let place = |node: usize| nodes[node].labels.get(label);
-        let places = |which: &[bool]| {
-            which.iter().positions(|counts| *counts).filter_map(place).collect::<BTreeSet<_>>()
-        };
         let differ = (0..nodes.len())
             .filter(|node| counted[*node] != self.open[*node] && place(*node).is_some())
             .collect_vec();
         let may_be_there = |kind: &Kind| {
             differ.iter().any(|node| kind.running.contains(node) || nodes[*node].is_open_to(kind.spec))
         };
-        (differ.is_empty() || is_soft || places(counted) == places(&self.open))
-            && !kinds.iter().any(|kind| may_be_there(&self.workload.kinds[*kind]))
+        (differ.is_empty() || is_soft) && !kinds.iter().any(|kind| may_be_there(&self.workload.kinds[*kind]))
     }
 }
