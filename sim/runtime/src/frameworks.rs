@@ -39,6 +39,8 @@ pub struct Frameworks {
     pub seed: u64,
     /// For each framework, which hosts work; empty if nothing fails, or if frameworks know of it at once.
     working: Vec<WorkingHosts>,
+    /// When the last fault begins or ends.
+    last_event: Nanos,
 }
 
 impl Frameworks {
@@ -71,6 +73,7 @@ impl Frameworks {
                 container.by_hops(framework.entry, |_| true).take_while(|(_, hops)| *hops <= reach.into());
             near.map(|(node, _)| hosts(node)).fold(0, u32::saturating_add)
         };
+        let last_event = faults.map_or(0, FaultTimeline::last);
         let faults =
             faults.filter(|_| reach.is_some() && !plan.frameworks().is_empty()).cloned().map(Arc::new);
         let working = |framework| Some(WorkingHosts::new(framework, &plan.instance, faults.as_ref()?));
@@ -79,6 +82,7 @@ impl Frameworks {
             most: plan.frameworks().iter().map(most).collect(),
             all: plan.jobs().map(|jobs| Arc::clone(&jobs.frameworks)).unwrap_or_default(),
             seed,
+            last_event,
             working: plan.frameworks().iter().filter_map(working).collect(),
         })
     }

@@ -420,3 +420,37 @@ run: {runtime: live, until: {time: 200ms}}";
     let jobs = &outcome.expect("the plan can be run").into_jobs().frameworks[0].jobs;
     assert!(!jobs.is_empty() && jobs.iter().all(|job| job.state != JobState::EntryDown), "{jobs:?}");
 }
+
+/// A framework whose jobs need so many hosts of one core, and run for 100 s.
+fn framework_of(jobs: u32, hosts: u32, more: &str) -> String {
+    let workload = format!(
+        "{{jobs: {{j: {{demand: {{cpu: {hosts}}}, lifetime: 100s}}}}, arrivals: {{interval: 1s}}, until: {{jobs: {jobs}}}}}"
+    );
+    format!("frameworks: {{a: {{workload: {workload}, host: {{cpu: 1}}{more}}}}}\n")
+}
+
+#[test]
+fn a_framework_waits_for_a_node_that_returns_after_more_than_a_day() {
+    let lines = framework_of(1, 3, "") + "events: [{at: 10s, drain: n-1, lasts: 25h}]";
+    let text = format!(
+        "version: 1\nname: small\ncontainer: {{pools: {{n: {{count: 3, cpu: 1}}}}}}\nresources: {{cpu: {{}}}}\n{lines}"
+    );
+    assert_eq!(run(&plan_of_text("small", &text), 0).frameworks[0].jobs[0].state, JobState::Finished);
+}
+
+#[test]
+fn jobs_that_lose_their_hosts_together_start_again_in_their_order() {
+    let lines = framework_of(2, 1, ", control: {fixed: 3}")
+        + "events: [{at: 10s, drain: [n-0, n-1, n-2], lasts: 10s}, {at: 15s, crash: [n-1, n-2]}]";
+    for outcome in under_both_strategies(&lines) {
+        let ends = Vec::from_iter(outcome.frameworks[0].jobs.iter().filter_map(|job| job.ended));
+        assert!(ends.len() == 2 && ends.is_sorted(), "{ends:?}");
+    }
+}
+
+#[test]
+fn a_job_is_finished_if_a_host_crashes_in_the_moment_of_its_end() {
+    let [central, _] =
+        under_both_strategies(&(framework_of(1, 3, "") + "events: [{at: 100s, crash: n-1, lasts: 10s}]"));
+    assert_eq!(central.frameworks[0].jobs[0].ended, Some(100 * SECOND));
+}

@@ -21,7 +21,7 @@ const LONGEST_PAUSE: Nanos = 80 * SECOND;
 /// So many hosts look for a node at a time. More would take the best nodes from each other.
 const MOST_ASKED: u32 = 4;
 
-/// Once all jobs have arrived, a framework gives up if nothing happened for a day, and for so many steps of its controller.
+/// Once all jobs have arrived and all faults are over, a framework gives up if nothing happened for a day, and for so many steps of its controller.
 const PATIENCE: Nanos = 86_400 * SECOND;
 const PATIENCE_STEPS: Nanos = 1_000;
 
@@ -67,8 +67,10 @@ pub struct Scheduler {
     pause: Option<Nanos>,
     /// It takes no host earlier.
     pauses_until: Nanos,
-    /// When something last happened to a job.
+    /// When something last happened to a job, or it got more hosts than it had since then.
     active: Nanos,
+    /// The most hosts that it has had since a job left.
+    most_held: u32,
     /// See [`Frameworks::others_end_at`].
     others_end_at: Nanos,
     /// It has given up.
@@ -99,6 +101,7 @@ impl Scheduler {
             pause: None,
             pauses_until: 0,
             active: now,
+            most_held: 0,
             others_end_at: frameworks.others_end_at(number),
             is_stuck: false,
         }
@@ -157,6 +160,9 @@ impl Scheduler {
         let startup = &self.frameworks.all[self.number].startup;
         let bits = draw(self.frameworks.seed, Purpose::Startup, self.number as u64, host.into());
         self.starting.insert((now + sample_distribution(startup, bits), host));
+        if self.held() > self.most_held {
+            (self.most_held, self.active) = (self.held(), now);
+        }
     }
 
     /// No node has room for a host.
@@ -173,19 +179,25 @@ impl Scheduler {
     /// The node of a host is gone, and the cluster looks for another one. The job that ran there is the first to run again.
     pub fn lost(&mut self, host: u32, now: Nanos, note: &mut impl FnMut(usize, Note)) {
         let on_it = self.running.iter().find(|(_, hosts)| hosts.contains(&host)).map(|(job, _)| *job);
-        if let Some(job) = on_it {
-            self.interrupt(job, now, note);
+        match on_it {
+            // The host was there until the last moment of the job, unless this news is late.
+            Some(job) if self.frameworks.working.is_empty() && self.ends.remove(&(now, job)) => {
+                self.leave(job, now);
+                note(self.number, Note::Finished(job));
+            }
+            Some(job) => self.interrupt(job, now, note),
+            None => {}
         }
         self.idle.retain(|(_, known)| *known != host);
         self.starting.retain(|(_, known)| *known != host);
         self.asked.insert(host);
     }
 
-    /// A job must begin again, before all others.
+    /// A job must begin again, before all that came after it.
     fn interrupt(&mut self, job: u32, now: Nanos, note: &mut impl FnMut(usize, Note)) {
         self.leave(job, now);
         self.ends.retain(|(_, known)| *known != job);
-        self.waiting.push_front(job);
+        self.waiting.insert(self.waiting.partition_point(|other| *other < job), job);
         self.needed += self.jobs()[job as usize].1;
         note(self.number, Note::Interrupted(job));
     }
@@ -195,7 +207,7 @@ impl Scheduler {
         let hosts = self.running.remove(&job).unwrap_or_default();
         self.busy -= hosts.len() as u32;
         self.idle.extend(hosts.into_iter().map(|host| (now, host)));
-        self.active = now;
+        (self.most_held, self.active) = (0, now);
     }
 
     /// Does all that is due, notes it down, and says what the cluster must do.
@@ -327,7 +339,7 @@ impl Scheduler {
         let steps = self.controller().interval().unwrap_or(PAUSE).saturating_mul(PATIENCE_STEPS);
         // After a refusal, it waits for as long as other frameworks may need their hosts.
         let since = if self.pause.is_some() { self.active.max(self.others_end_at) } else { self.active };
-        waits_alone.then(|| since.saturating_add(PATIENCE.max(steps)))
+        waits_alone.then(|| since.max(self.frameworks.last_event).saturating_add(PATIENCE.max(steps)))
     }
 
     /// How many more hosts it would take now.
