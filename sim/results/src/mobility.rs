@@ -52,7 +52,7 @@ pub fn summarise(container: &Container, mobility: &Mobility, outcome: &MobilityO
 
 fn is_undone(one: &HandOff, next: &HandOff) -> bool {
     let is_soon = next.at.saturating_sub(one.at) <= MobilityOutcome::UNDONE_WITHIN;
-    one.entity == next.entity && next.to == one.from && is_soon
+    one.entity == next.entity && (next.from, next.to) == (one.to, one.from) && is_soon
 }
 
 /// Writes the files of entities into the folder of a run.

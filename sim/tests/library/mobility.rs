@@ -839,3 +839,16 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_node_that_is_up_only_between_two_beats_is_not_heard() {
+    let plan = of_text(
+        "version: 1\nname: flap\ncontainer: {nodes: {a: {x: 0, y: 0}, b: {x: 1000, y: 0}}, edges: [[a, b]]}
+entities: {car: {way: [[0s, 900, 0], [100s, 900, 0]]}}\nclusters: {leaders: all}
+events: [{at: 10s, crash: b, lasts: 11s}, {at: 22s, crash: b}]\nnetwork: {detector: {interval: 5s, lost_after: 10s}}",
+    );
+    let outcome = Registry::default().run(&plan, 0, None, &Control::default()).expect("it can be run");
+    let summary =
+        serde_json::to_value(summarise(&plan, 0, &outcome, Measured::default())).expect("it is JSON");
+    assert_eq!(summary["hand_offs"].as_array().map(Vec::len), Some(1));
+}

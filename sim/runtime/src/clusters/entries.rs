@@ -21,6 +21,7 @@ pub fn enter(
 ) -> (Vec<Job>, usize) {
     let seed = workload.seed.unwrap_or(run_seed);
     let (mut jobs, mut kept) = (Vec::new(), 0);
+    let limit = if mobility.is_cut { mobility.ends() } else { Nanos::MAX };
     for (number, job) in workload.jobs(container, run_seed).into_iter().enumerate() {
         let entity = entity_at(&mobility.entities, job.arrives, seed, number as u64);
         let terms =
@@ -28,7 +29,7 @@ pub fn enter(
         let next = terms.partition_point(|term| term.to <= job.arrives);
         let mut terms = terms[next..].iter().peekable();
         let Some(term) = terms.next() else {
-            kept += 1;
+            kept += usize::from(job.arrives < limit);
             continue;
         };
         let mut leg = Job { arrives: job.arrives.max(term.from), entry: term.leader, ..job };

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use huddle_problem::mobility::Clusters;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
+use itertools::Itertools;
 
 use super::history::History;
 use crate::faults::FaultTimeline;
@@ -32,7 +33,12 @@ pub fn hear(
         news.entry(next_beat(change.at)).or_default().push(ClusterChange::Leader(change.node, change.leader));
     }
     for node in (0..history.at_start.len()).map(ContainerId::at) {
-        for (down, up) in schedule.outages(node) {
+        // A node that goes down again before its next beat is not heard in between.
+        let join = |one: (Nanos, Nanos), next: (Nanos, Nanos)| match next_beat(one.1) >= next.0 {
+            true => Ok((one.0, next.1)),
+            false => Err((one, next)),
+        };
+        for (down, up) in schedule.outages(node).into_iter().coalesce(join) {
             // Nothing is sent in the moment in which a node goes down.
             let silent = next_beat(down).saturating_sub(interval) + lost_after;
             let heard = if up == Nanos::MAX { up } else { next_beat(up) };

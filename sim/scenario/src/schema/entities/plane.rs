@@ -1,6 +1,7 @@
 //! Where container nodes stand: in metres, or by latitude and longitude.
 
 use huddle_problem::mobility::Point;
+use huddle_problem::model::ContainerId;
 
 use crate::schema::prelude::*;
 
@@ -33,6 +34,15 @@ impl Plane {
             plane.places =
                 pairs.iter().map(|pair| pair.map(|[x, y]| Point { x: x * scale, y: y * scale })).collect();
         } else if let Some(degrees) = pairs(["latitude", "longitude"]) {
+            if let Some(node) =
+                degrees.iter().position(|place| place.is_some_and(|[north, _]| north.abs() > 90.0))
+            {
+                let node = container.name(ContainerId::at(node));
+                return at.fail(
+                    format!("the `latitude` of the node {node} is not from -90 to 90"),
+                    "is it swapped with `longitude`?",
+                );
+            }
             // The map is centred on Greenwich, unless nodes are closer together across the date line.
             let around =
                 |middle| corners(degrees.iter().flatten().map(|[north, east]| [*north, near(*east, middle)]));
@@ -43,6 +53,18 @@ impl Plane {
         } else {
             let hint = "give nodes `x` and `y` in metres, or `latitude` and `longitude` in small letters";
             return at.fail("no container node has a place, so that entities cannot hear any", hint);
+        }
+        let has_part = |node: &ContainerId| {
+            ["x", "y", "latitude", "longitude"].iter().any(|name| container.attribute(*node, name).is_some())
+        };
+        if let Some(node) =
+            container.nodes().filter(|node| plane.places[node.index()].is_none()).find(has_part)
+        {
+            let names = if plane.is_on_earth() { "`latitude` and `longitude`" } else { "`x` and `y`" };
+            let node = container.name(node);
+            at.findings.notice(format!(
+                "entities hear no nodes that lack a number for one of {names}, such as {node}"
+            ));
         }
         let places = plane.places.iter().flatten().map(|place| [place.x, place.y]);
         plane.corners = corners(places).map(|[x, y]| Point { x, y });

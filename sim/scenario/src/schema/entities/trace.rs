@@ -234,7 +234,12 @@ impl Stops<'_> {
     /// Orders the stops of each entity. Of several at one time, the first in the file counts. Also returns how many points were left out that had another place.
     fn ways(self) -> (Vec<NamedWay>, u64) {
         let mut dropped = 0;
-        let first = self.by_entity.values().flatten().map(|(time, _)| *time).fold(f64::MAX, f64::min);
+        let first = self
+            .by_entity
+            .values()
+            .flatten()
+            .map(|(time, _)| *time)
+            .fold(self.first.unwrap_or(f64::MAX), f64::min);
         let point = |(time, place): (f64, Point)| {
             Some(WayPoint { at: in_nanos((time - first) * SECOND as f64)?, place })
         };
