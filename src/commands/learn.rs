@@ -125,7 +125,11 @@ pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
     let start = if from.is_some() { "starting" } else { "untrained" };
     let (base, before) = match from {
         Some(from) => match learned::read(&from, workload, container) {
-            Ok((base, trained_on)) => (base, trained_on.episodes),
+            // A table that was learned without `worth` has no price yet.
+            Ok((base, trained_on)) => (
+                Learned { price: base.price.or(Learned::untrained(workload).price), ..base },
+                trained_on.episodes,
+            ),
             Err((message, hint)) => bail!("{}: {message} ({hint})", from.display()),
         },
         None => (Learned::untrained(workload), 0),

@@ -100,7 +100,8 @@ pub fn reward(plan: &Plan, outcome: &JobsOutcome) -> f64 {
     }
     let Some(last) = outcome.course.last() else { return 0.0 };
     let resource = scarcest(plan);
-    let total = workload.total(resource, &plan.instance.container).max(1) as f64;
+    let most = outcome.most_amounts(workload, &plan.instance.container);
+    let total = most.iter().map(|amounts| amounts[resource]).fold(0, u64::saturating_add).max(1) as f64;
     match outcome.has_run_times() {
         true => outcome.mean_allocated[resource] / total,
         false => last.allocated[resource] as f64 / total,

@@ -353,7 +353,7 @@ impl Workload {
     /// How popular each kind is: its share of all jobs. The shares add up to 1.
     pub fn shares(&self) -> Vec<f64> {
         let mut shares = match &self.source {
-            Source::Kinds => self.kinds.iter().map(|kind| kind.weight).collect(),
+            Source::Kinds => self.kinds.iter().map(|kind| kind.weight * f64::from(kind.replicas)).collect(),
             Source::Listed(jobs) | Source::Shuffled(jobs) => {
                 let mut counts = vec![0.0; self.kinds.len()];
                 jobs.iter().for_each(|job| counts[job.kind as usize] += 1.0);

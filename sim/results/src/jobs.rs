@@ -56,7 +56,7 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
     let last = outcome.course.last();
     // A host has no run time until it is given back.
     let runs_on = plan.frameworks().is_empty() && !outcome.has_run_times();
-    let most = most_amounts(plan, outcome);
+    let most = outcome.most_amounts(workload, container);
     let shares = |amount: &dyn Fn(usize) -> f64| {
         let share = |resource| match total(&most, resource) {
             0 => 0.0,
@@ -92,18 +92,6 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
         frameworks: frameworks::summarise(plan.frameworks(), outcome),
         ..planned(workload)
     }
-}
-
-/// For each node, the most that it has of each resource at any time, in millionths.
-fn most_amounts(plan: &Plan, outcome: &JobsOutcome) -> Vec<Demand> {
-    let (workload, container) = (workload(plan), &plan.instance.container);
-    let at_start =
-        |node| (0..workload.resources.len()).map(|it| workload.amount(it, container, node)).collect();
-    let mut most: Vec<Demand> = container.nodes().map(at_start).collect();
-    for (_, node, amounts) in &outcome.amounts {
-        most[node.index()].iter_mut().zip(amounts).for_each(|(most, amount)| *most = *amount.max(most));
-    }
-    most
 }
 
 fn total(amounts: &[Demand], resource: usize) -> u64 {
@@ -331,7 +319,7 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
     columns.whole("arrived", |load| load.arrived);
     columns.whole("running", |load| load.running);
     columns.whole("waiting", |load| load.waiting);
-    let most = most_amounts(plan, outcome);
+    let most = outcome.most_amounts(workload, &plan.instance.container);
     let amounts: [fn(&Load, usize) -> f64; 3] = [
         |load, resource| load.requested[resource] as f64,
         |load, resource| load.allocated[resource] as f64,
@@ -350,7 +338,7 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
 
 fn write_nodes(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
     let (resources, container) = (&workload(plan).resources, &plan.instance.container);
-    let most = &most_amounts(plan, outcome);
+    let most = &outcome.most_amounts(workload(plan), &plan.instance.container);
     let mut columns = Columns::<ContainerId>::new();
     columns.text("node", |node| container.name(*node));
     let amounts: [&dyn Fn(usize, usize) -> u64; 2] =

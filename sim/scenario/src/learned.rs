@@ -161,8 +161,9 @@ fn parse(text: &str, workload: &Workload, container: &Container) -> Result<(Lear
     let known: f64 = rows.iter().map(|row| row.kind).dedup().map(|kind| shares[kind as usize]).sum();
     if known < KNOWN_LEAST {
         let (known, least) = (known * 100.0, KNOWN_LEAST * 100.0);
+        let jobs = if workload.has_worth() { "the worth of all jobs" } else { "the jobs" };
         return Err(format!(
-            "{trained} and knows only {known:.0} % of the jobs here, but must know {least:.0} %"
+            "{trained} and knows only {known:.0} % of {jobs} here, but must know {least:.0} %"
         ));
     }
     if !(0.0..=2.0).contains(&exponent) || price.is_some_and(|price| price <= 0.0) {

@@ -124,3 +124,33 @@ bidding: {{strategy: {{q_routing: {{start: n15, goal: n27, discount: 0.1}}}}}}
     let summary = crate::support::run(&crate::support::plan_of_text("ring", &text));
     assert_eq!(summary.request().stitching.len(), 12);
 }
+
+#[test]
+fn each_replica_counts_for_the_share_of_its_kind() {
+    let plan = crate::support::plan_of_text("one-slot", &ONE_SLOT.replace("worth: 1,", "replicas: 3,"));
+    assert_eq!(plan.workload().expect("it has jobs").shares(), [0.75, 0.25]);
+}
+
+#[test]
+fn a_job_preempts_no_other_on_a_node_that_would_refuse_it_when_empty() {
+    let text = "version: 1\nname: price\ncontainer: {nodes: {A: {slots: 1}}}\nresources: {slots: {}}
+workload:
+  jobs: {large: {worth: 40, demand: {slots: 1}}, small: {worth: 1, priority: 1, demand: {slots: 1}}}
+  order: listed
+  arrivals: {interval: 1s}";
+    let mut plan = crate::support::plan_of_text("price", text);
+    let workload = plan.workload().expect("it has jobs");
+    let rule = Rule::Learned(Arc::new(Learned::untrained(workload)));
+    plan.work = Workload { rule, ..Workload::clone(workload) }.into();
+    assert!(crate::support::outcome(&plan, None).into_jobs().interrupted.is_empty());
+}
+
+#[test]
+fn the_reward_is_a_share_of_what_nodes_have_after_they_grew() {
+    let text = ONE_SLOT.replace("worth: 4", "worth: 1").replace("30000", "100")
+        + "events: [{at: 0s, attributes: {node: A, values: {slots: 6}}}]";
+    let plan = crate::support::plan_of_text("one-slot", &text);
+    let training = Training::new(&plan, Learned::untrained(plan.workload().expect("it has jobs")), 0);
+    let reward = training.episode(Rule::BestFit, 0, &Control::default()).expect("it runs");
+    assert!((0.45..=0.5).contains(&reward), "{reward}");
+}

@@ -20,13 +20,20 @@ const STEPS: u64 = 8;
 
 /// Draws the table and the rewards beside its file, and returns the files.
 pub fn draw(plan: &Plan, table: &Learned, rounds: &[Round], output: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let folder = output.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    // Earlier pictures are replaced only by complete ones.
+    let drafts = tempfile::tempdir().map_err(Failure::system)?;
+    let folder = drafts.path();
     let name = output.file_stem().unwrap_or_default().to_string_lossy();
     let mut files = Vec::new();
     if let Some(map) = map(plan, table) {
         files.extend(map.draw(folder, &name).map_err(Failure::system)?);
     }
     files.extend(curve(plan, rounds).draw(folder, &format!("{name}-reward")).map_err(Failure::system)?);
+    for file in &mut files {
+        let picture = std::fs::read(&file).map_err(|error| Failure::cannot("read", file, &error))?;
+        *file = output.with_file_name(file.file_name().unwrap_or_default());
+        crate::files::write(file, picture)?;
+    }
     files.retain(|file| file.extension().is_some_and(|extension| extension == "svg"));
     Ok(files)
 }

@@ -9,7 +9,7 @@ use super::refusal::Refusal;
 use super::{Demand, Held, Job, Room, Workload};
 use crate::framework::FrameworkOutcome;
 use crate::mobility::MobilityOutcome;
-use crate::model::ContainerId;
+use crate::model::{Container, ContainerId};
 use crate::order::Ordered;
 use crate::plan::Nanos;
 
@@ -265,6 +265,17 @@ pub struct LinkTraffic {
 }
 
 impl JobsOutcome {
+    /// For each node, the most that it has of each resource at any time, in millionths.
+    pub fn most_amounts(&self, workload: &Workload, container: &Container) -> Vec<Demand> {
+        let at_start =
+            |node| (0..workload.resources.len()).map(|it| workload.amount(it, container, node)).collect();
+        let mut most: Vec<Demand> = container.nodes().map(at_start).collect();
+        for (_, node, amounts) in &self.amounts {
+            most[node.index()].iter_mut().zip(amounts).for_each(|(most, amount)| *most = *amount.max(most));
+        }
+        most
+    }
+
     /// Whether some job that ran has a run time. Then the mean over time tells how full nodes were, and otherwise the end does.
     pub fn has_run_times(&self) -> bool {
         let interrupted = self.interrupted.iter().map(|stay| &self.jobs[stay.job as usize]);

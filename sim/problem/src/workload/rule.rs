@@ -197,10 +197,10 @@ impl Scorer {
         matches!(self.workload.rule, Rule::Random)
     }
 
-    /// Whether the only task of a job fits into this room, and a formula for credits would give a bid there.
+    /// Whether the only task of a job fits into this room, and a formula or a learned table would give a bid there.
     pub fn has_place(&self, kind: usize, node: ContainerId, room: &Room) -> bool {
         match self.workload.rule {
-            Rule::Formula(_) => self.bid(0, kind, &[0], node, room).is_some(),
+            Rule::Formula(_) | Rule::Learned(_) => self.bid(0, kind, &[0], node, room).is_some(),
             _ => room.fits(&self.workload.kinds[kind].demands[0]),
         }
     }

@@ -341,9 +341,13 @@ impl Table<'_> {
         let needed = self.resources.iter().zip(needs).filter(|(_, amount)| **amount > 0);
         let given = self.columns.r#where.iter().zip(cells).filter(|(_, cell)| !cell.is_empty());
         let worth = worth.map(f64::from_bits);
+        // The same value may stand in several columns.
+        let is_clear = self.columns.r#where.len() == 1;
         let name = needed
             .map(|(resource, amount)| format!("{} {}", *amount as f64 / WHOLE as f64, resource.name))
-            .chain(given.clone().map(|(_, cell)| cell.clone()))
+            .chain(given.clone().map(
+                |((attribute, _), cell)| if is_clear { cell.clone() } else { format!("{attribute} {cell}") },
+            ))
             .chain(worth.map(|worth| format!("worth {worth}")))
             .chain((*tasks > 1).then(|| format!("{tasks} parts")))
             .join(", ");
