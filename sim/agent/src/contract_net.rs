@@ -258,6 +258,8 @@ pub struct Reliability {
     pub lease: Nanos,
     /// Until when neighbours watch each other. Some time after the last fault nothing changes any more, and the run can end.
     pub until: Nanos,
+    /// Until when a silent neighbour counts as lost. It may only seem so, and there must be time left for hellos that put this right.
+    pub suspects_until: Nanos,
 }
 
 impl Reliability {

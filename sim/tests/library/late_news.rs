@@ -619,3 +619,49 @@ run: {until: {time: 1000s}}
     assert_eq!(summary.verdict, "completed");
     assert_eq!(outcome.reservations.iter().filter(|it| it.to.is_none()).count(), 1);
 }
+
+#[test]
+fn a_neighbour_that_only_seemed_lost_is_found_again_before_nodes_stop_watching() {
+    let text = "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 4}}, edges: [[A, B], [B, C]]}
+resources: {cpu: {}}
+credits: spread
+workload: {jobs: {a: {demand: {cpu: 1}}}, until: {jobs: 3}, when_full: wait}
+events: [{at: 1s, drain: A, lasts: 1s}]
+network: {latency: 1ms, loss: 0.7}
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    assert_count(text, 60, |jobs| jobs.running, 3);
+}
+
+#[test]
+fn a_job_leaves_its_zone_in_a_few_round_trips() {
+    let zones = ["a"; 8].join(", ") + ", " + &["b"; 8].join(", ");
+    let text = format!(
+        "container: {{generate: {{topology: ring, nodes: 16}}, attributes: {{cpu: {{constant: 1}}, zone: {{cycle: [{zones}]}}}}}}
+resources: {{cpu: {{}}}}
+workload: {{jobs: {{web: {{demand: {{cpu: 1}}, replicas: 16, where: [{{diff: {{}}}}]}}}}, order: listed}}
+events: [{{at: 60s, crash: n1, lasts: 1s}}]
+bidding: {{strategy: {{contract_net: {{reach: all}}}}}}
+run: {{until: {{time: 3s}}}}
+"
+    );
+    assert_count(&text, 1, |jobs| jobs.running, 16);
+}
+
+#[test]
+fn a_neighbour_that_is_gone_is_noticed_although_its_last_hello_waits_in_a_long_queue() {
+    for fault in ["crash", "partition"] {
+        let text = format!(
+            "container: {{nodes: {{A: {{cpu: 9000}}, B: {{cpu: 9000}}}}, edges: [[A, B]]}}
+resources: {{cpu: {{}}}}
+credits: spread
+workload: {{jobs: {{a: {{demand: {{cpu: 1}}}}}}, arrivals: {{interval: 10ms}}, until: {{jobs: 1500}}, when_full: wait}}
+events: [{{at: 20s, {fault}: A}}]
+network: {{latency: 0ms, processing: 20ms}}
+bidding: {{strategy: contract_net}}
+run: {{until: {{time: 1h}}}}
+"
+        );
+        assert_completes(&text, 1);
+    }
+}

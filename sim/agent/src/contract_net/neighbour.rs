@@ -97,6 +97,8 @@ pub struct Neighbour {
     last: u32,
     /// The number of its last hello that may be confirmed.
     passed_on: u32,
+    /// Whether it was answered before that hello could be confirmed.
+    is_put_off: bool,
     /// The own list of jobs that first had those of this neighbour.
     list_with_its_jobs: u32,
     /// The number of the last hello to it, and when that was sent.
@@ -126,7 +128,7 @@ impl Hash for Neighbour {
         (self.incarnation, self.heard, self.is_lost, self.depth, self.claims_at).hash(state);
         (&self.held, &self.orphans, &self.claimed, self.list_with_its_jobs).hash(state);
         (self.said.1, self.told, self.confirmed, self.list.1, self.knows_list()).hash(state);
-        (self.last == self.passed_on).hash(state);
+        (self.last == self.passed_on, self.is_put_off).hash(state);
         if self.waits_for_confirmation() {
             (self.said.0 - self.confirmed_hello, &self.unconfirmed).hash(state);
         }
@@ -226,7 +228,7 @@ impl Node {
             let Neighbour {
                 last, passed_on, said, list, confirmed_hello, unconfirmed,
                 incarnation: _, heard: _, is_lost: _, depth: _, claims_at: _, held: _, orphans: _, claimed: _,
-                list_with_its_jobs: _, told: _, confirmed: _,
+                list_with_its_jobs: _, told: _, confirmed: _, is_put_off: _,
             } = neighbour;
             (last, passed_on, said, list, confirmed_hello, unconfirmed).hash(&mut state);
         }
@@ -421,7 +423,21 @@ impl Step<'_> {
         if hello.wants_answer {
             self.hello(position, false, false);
         }
+        // Deeper neighbours need not ask again, which would cost a pause for each hop to the edge of the zone.
+        for other in 0..self.node.neighbours.len() {
+            if self.node.neighbours[other].is_put_off && self.has_passed_on(other, self.depth(None)) {
+                self.hello(other, false, false);
+            }
+        }
         self.confirm_awards();
+    }
+
+    /// Whether this node, at this depth, has done its part for the jobs of a neighbour. A deeper one relies on it to tell others of them.
+    fn has_passed_on(&self, position: usize, depth: u8) -> bool {
+        let neighbour = &self.node.neighbours[position];
+        neighbour.depth <= depth
+            || self.is_guarded(neighbour.list_with_its_jobs, 1, Some(position))
+            || !self.net.follows(Rule::ConfirmLater)
     }
 
     /// Notices jobs that a neighbour holds although they run here, too, or are done.
@@ -461,12 +477,9 @@ impl Step<'_> {
         held.extend(own.map(|(job, holding)| (*job, holding.claim)));
         let held: Vec<(u32, Claim)> = held.into_iter().collect();
         let hash = FxBuildHasher.hash_one(&held);
-        // A deeper neighbour relies on this node to tell others of its jobs.
-        let list_with_its_jobs = self.node.neighbours[to].list_with_its_jobs;
-        let has_passed_on = self.node.neighbours[to].depth <= depth
-            || self.is_guarded(list_with_its_jobs, 1, Some(to))
-            || !self.net.follows(Rule::ConfirmLater);
+        let has_passed_on = self.has_passed_on(to, depth);
         let neighbour = &mut self.node.neighbours[to];
+        neighbour.is_put_off = !has_passed_on;
         if has_passed_on {
             neighbour.passed_on = neighbour.last;
         }
@@ -541,7 +554,10 @@ impl Step<'_> {
         for position in 0..self.node.neighbours.len() {
             let claims_at = now + self.jitter(self.id_of(position), &reliability);
             let neighbour = &mut self.node.neighbours[position];
-            if watches && !neighbour.is_lost && neighbour.heard + reliability.lease < now {
+            if now < reliability.suspects_until
+                && !neighbour.is_lost
+                && neighbour.heard + reliability.lease < now
+            {
                 (neighbour.is_lost, neighbour.claims_at) = (true, claims_at);
             }
             if now >= neighbour.claims_at {

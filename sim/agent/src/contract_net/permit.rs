@@ -1,7 +1,7 @@
 //! Permits for jobs that must never run twice.
 //!
 //! Three *voters* are fixed with the job: the node where it arrives, and the two nearest others. A node runs the job only with permits of most
-//! of them, and stops it when they run out. A voter permits one node at a time, for a lease. So on the smaller side of a cut the job stands
+//! of them, and stops it when they run out. A voter permits one node at a time, for a lease. So where it reaches fewer than two, the job stands
 //! still.
 //!
 //! Long after the last fault, permits are not renewed any more, so that a run can end. A job still needs them to start: a cut may last for

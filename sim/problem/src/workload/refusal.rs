@@ -220,6 +220,11 @@ fn obstacle(
     }
     match related(node) {
         Some(what) => miss(Check::Jobs, what, Vec::new()),
+        None if kind.at_most_once => miss(
+            Check::Passed,
+            "with room, but without permits, out of reach or ruled out by conditions".to_owned(),
+            Vec::new(),
+        ),
         None => miss(
             Check::Passed,
             "with room, but out of reach or ruled out by conditions".to_owned(),

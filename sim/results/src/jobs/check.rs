@@ -270,7 +270,8 @@ impl Checker<'_> {
                 || self.outcome.amounts.iter().any(is_resized)
                 || is_overruled(self.workload, self.outcome, &self.reservations, stay)
                 || self.has_lost_disks(ended)
-                || (has_leases || self.has_servers()) && self.plan.network.impairment.worst_loss() > 0.0
+                || (has_leases || has_copy || self.has_servers())
+                    && self.plan.network.impairment.worst_loss() > 0.0
                 || !self.network.is_settled(ended) && (needs_others || has_copy);
             if !has_reason {
                 return Err(format!("at {} ms, job {job} loses its place for no reason", ms(ended)));
@@ -433,7 +434,10 @@ impl Checker<'_> {
                     in_reach: if may_miss_nodes { Some(used.clone()) } else { self.network.in_reach(entry) },
                     is_down: &|node| self.network.is_down(node, *started),
                 };
-                if let Some(broken) = hard.iter().find(|relation| !view.allows(relation, &hard)) {
+                // Where orders get lost, the starts of jobs do not tell in which order a scheduler on a node counted them.
+                let is_blurred = self.has_servers() && self.plan.network.impairment.worst_loss() > 0.0;
+                let mut judged = hard.iter().filter(|it| !is_blurred || it.composition.key() != "spread");
+                if let Some(broken) = judged.find(|relation| !view.allows(relation, &hard)) {
                     let (name, key) = (self.name(view.node), broken.composition.key());
                     return Err(format!("job {job} starts on {name}, which `{key}` rules out"));
                 }

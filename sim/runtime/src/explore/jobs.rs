@@ -51,13 +51,14 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
     let jobs: Arc<[Job]> = jobs.collect();
     let parameters = &plan.bidding.parameters;
     let lease = ContractNet::lease(parameters);
-    let budget = settings.faults;
+    let (budget, until) = (settings.faults, lease * (LEASES_DOWN + LEASES_AFTER));
     let reliability = (!budget.is_empty()).then_some(Reliability {
         round_trip: lease / ROUND_TRIPS_PER_LEASE,
         attempts: u32::from(budget.losses) + 2,
         has_outages: budget.crashes > 0,
         lease,
-        until: lease * (LEASES_DOWN + LEASES_AFTER),
+        until,
+        suspects_until: until,
     });
     let problems = [Arc::clone(&plan.instance)];
     let net =

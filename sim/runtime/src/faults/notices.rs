@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::model::{Container, ContainerId, Value};
 use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::Nanos;
+use itertools::Itertools;
 
 use super::timeline::{FaultTimeline, Step};
 
@@ -141,7 +142,9 @@ fn named(
         let noun = if name.parse::<u64>().is_ok() { "node " } else { "" };
         return (format!("{noun}{name}"), true, String::new());
     }
-    let shared = container.attributes().filter(|name| !resources.contains(name)).find_map(|name| {
+    // Of several attributes that fit, the zone says most.
+    let names = container.attributes().filter(|name| !resources.contains(name));
+    let shared = names.sorted_by_key(|name| !name.ends_with("zone")).find_map(|name| {
         let value = |node: &ContainerId| container.attribute(*node, name);
         let mut values: Vec<&Value> = Vec::new();
         for node in nodes {

@@ -92,6 +92,9 @@ const ROUND_TRIPS_PER_LEASE: u64 = 256;
 /// So many leases after the last fault every job runs again, or waits.
 const LEASES_AFTER: u64 = 8;
 
+/// So many leases are left to find a neighbour again that only seemed silent, since its messages got lost.
+const LEASES_TO_FIND_AGAIN: u64 = 5;
+
 /// If a node never returns, the holder of a job may be gone together with all of its neighbours. It takes longer until somebody asks for the job.
 const LEASES_AFTER_LOSS: u64 = 42;
 
@@ -108,6 +111,10 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
     let lease = lease.max(round_trip.saturating_mul(ROUND_TRIPS_PER_LEASE));
     let loses_nodes = plan.instance.container.nodes().any(|node| schedule.is_down(node, FaultTimeline::END));
     let leases = if loses_nodes && !has_servers { LEASES_AFTER_LOSS } else { LEASES_AFTER };
+    let until = schedule.last().saturating_add(lease.saturating_mul(leases));
+    // A link that stays down must be noticed, and the last hello over it may wait in a long queue.
+    let is_short_of_time = !loses_nodes && schedule.loses_links();
+    let spare = if is_short_of_time { 0 } else { lease.saturating_mul(LEASES_TO_FIND_AGAIN) };
     Reliability {
         round_trip,
         attempts: 1 + rounds(1.0 - (1.0 - loss) * (1.0 - loss), MISSED) as u32,
@@ -116,7 +123,8 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
             || schedule.problems().len() > 1
             || plan.workload().is_some_and(|workload| workload.has_priorities()),
         lease,
-        until: schedule.last().saturating_add(lease.saturating_mul(leases)),
+        until,
+        suspects_until: until - spare,
     }
 }
 

@@ -353,6 +353,7 @@ impl Case {
             has_outages: true,
             lease: LEASE,
             until,
+            suspects_until: until,
         };
         let problems = [usize::MAX, 0, 1].map(problem);
         let parameters = Parameters::default();
