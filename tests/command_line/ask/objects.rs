@@ -552,3 +552,23 @@ fn a_limit_range_for_whole_pods_adds_up_their_containers() {
             && !is_made("min: {cpu: 3}", "{requests: {cpu: 1}}")
     );
 }
+
+#[test]
+fn shrink_says_that_pods_which_must_spread_wait_until_the_nodes_are_deleted() {
+    let cluster =
+        Cluster::with(&["a", "b", "c"], 1).deploy("web", super::spreading("Ignore"), &["a-0", "b-0", "c-0"]);
+    let (text, _) = answer(&cluster.place(), "shrink");
+    assert!(text.starts_with("2 of 3 nodes can go") && text.contains("hold back 2 pods"), "{text}");
+}
+
+#[test]
+fn a_manifest_may_spell_values_in_all_ways_that_kubectl_takes() {
+    let spec = "hostNetwork: yes, containers: [{name: c, ports: [{containerPort: 80.0}], resources: {requests: {cpu: '1 '}}}]";
+    let set = object(
+        "apps/v1",
+        "Deployment",
+        "web",
+        &format!("spec: {{replicas: 2.0, template: {{spec: {{{spec}}}}}}}"),
+    );
+    assert!(pending_with(Cluster::with(&["a"], 1), &set).0.starts_with("1 of 2 pods waits."));
+}

@@ -75,7 +75,12 @@ fn without_majority(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -> Opt
 const HELD: &str = "held_back";
 
 /// How many more pods wait while the lost nodes are not deleted. Until then, a topology spread constraint counts their places as empty ones.
-fn held_back(cluster: &Cluster, nodes: &[ContainerId], order: u64, lost: &[Group]) -> io::Result<usize> {
+pub(super) fn held_back(
+    cluster: &Cluster,
+    nodes: &[ContainerId],
+    order: u64,
+    lost: &[Group],
+) -> io::Result<usize> {
     let outcome = cluster.run(&Variant { keeps_nodes: true, order, ..Variant::without(nodes) })?;
     let owners = cluster
         .displaced(&outcome)

@@ -63,6 +63,16 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     if cluster.control.is_cancelled() {
         sentence += " The search was interrupted.";
     }
+    if !gone.is_empty()
+        && !cluster.control.is_cancelled()
+        && cluster.directory().owners.values().any(|owner| owner.counts_lost_nodes)
+        && let pods @ 1.. = super::lose::held_back(cluster, &gone, 0, &[])?
+    {
+        let pods = counted(pods as u64, "pod");
+        sentence += &format!(
+            " Until these nodes are deleted, topology spread constraints hold back {pods}, so a drain may get stuck."
+        );
+    }
     let waiting = before.jobs.iter().filter(|record| record.state != JobState::Running).count();
     if waiting > 0 && !gone.is_empty() {
         let pods = counted(waiting as u64, "waiting pod");

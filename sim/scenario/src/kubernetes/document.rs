@@ -203,6 +203,7 @@ impl<'n> Deserializer<'n> for Located<'n> {
             Content::Boolean(flag) => visitor.visit_bool(*flag),
             Content::Integer(number) if let Ok(number) = i64::try_from(*number) => visitor.visit_i64(number),
             Content::Integer(number) => visitor.visit_f64(*number as f64),
+            Content::Float(number) if *number == *number as i32 as f64 => visitor.visit_i64(*number as i64),
             Content::Float(number) => visitor.visit_f64(*number),
             Content::Text(text) => visitor.visit_borrowed_str(text),
             Content::List(items) => {
@@ -234,6 +235,15 @@ impl<'n> Deserializer<'n> for Located<'n> {
         })
     }
 
+    /// `kubectl` reads YAML 1.1, which has more words for these.
+    fn deserialize_bool<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Mismatch> {
+        match self.node.text().map(str::to_lowercase).as_deref() {
+            Some("yes" | "y" | "on") => visitor.visit_bool(true),
+            Some("no" | "n" | "off") => visitor.visit_bool(false),
+            _ => self.deserialize_any(visitor),
+        }
+    }
+
     fn deserialize_option<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Mismatch> {
         visitor.visit_some(self)
     }
@@ -244,7 +254,7 @@ impl<'n> Deserializer<'n> for Located<'n> {
 
     forward_to_deserialize_any! {
         <V: Visitor<'n>>
-        bool i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 f32 f64 char str string bytes byte_buf unit unit_struct seq tuple
+        i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 f32 f64 char str string bytes byte_buf unit unit_struct seq tuple
         newtype_struct tuple_struct map struct enum identifier
     }
 }

@@ -81,7 +81,7 @@ impl Visitor<'_> for QuantityVisitor {
     }
 
     fn visit_str<E: de::Error>(self, text: &str) -> Result<Quantity, E> {
-        Quantity::parse(text).ok_or_else(|| E::invalid_type(de::Unexpected::Str(text), &self))
+        Quantity::parse(text.trim()).ok_or_else(|| E::invalid_type(de::Unexpected::Str(text), &self))
     }
 
     fn visit_i64<E: de::Error>(self, number: i64) -> Result<Quantity, E> {

@@ -92,6 +92,17 @@ impl Writer<'_, '_> {
         let (ready, others) = (&self.cluster.nodes[..], &self.cluster.not_ready[..]);
         let all = (!is_soft && !others.is_empty()).then(|| places(&[ready, others]));
         let places = constraint.min_domains.max(all.filter(|all| *all > places(&[ready])));
+        if let Some(node) =
+            others.iter().find(|node| !is_soft && counts(node) && node.labels.contains_key(label))
+        {
+            let notice = format!(
+                "topology spread constraints count nodes that are not ready, such as {}; here, such a node cannot be lost, and its zone is gone with the last ready node there",
+                node.name
+            );
+            if !self.notices.contains(&notice) {
+                self.notices.push(notice);
+            }
+        }
         // Without any pod or place to count, nodes still need the label, or are better with it.
         let has_pods = !kinds.is_empty() || (is_soft && self.some_node_lacks(label));
         let has_places =
