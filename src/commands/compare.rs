@@ -172,12 +172,13 @@ pub fn compare(arguments: Arguments, verbosity: Verbosity, console: &mut Console
         }
     };
     let pipeline = Pipeline::start(verbosity.shows_progress())?;
+    let mut worst = Exit::Done;
     for (name, scenarios) in groups.into_iter().take_while(|_| !pipeline.is_interrupted()) {
         let compared =
             arguments.run(Study { name, scenarios, ..study.clone() }, &pipeline, verbosity, console);
-        compared.map_err(|failure| failure.keep_schedule(&arguments.results.output))?;
+        worst = worst.max(compared.map_err(|failure| failure.keep_schedule(&arguments.results.output))?);
     }
-    Ok(pipeline.exit(Exit::Done))
+    Ok(pipeline.exit(worst))
 }
 
 impl Arguments {
@@ -228,7 +229,7 @@ impl Arguments {
         pipeline: &Pipeline,
         verbosity: Verbosity,
         console: &mut Console,
-    ) -> Result<(), Failure> {
+    ) -> Result<Exit, Failure> {
         study.check().map_err(Failure::input)?;
         let limit =
             |time: Option<Duration>, seconds| Limits::time(time.unwrap_or(Duration::from_secs(seconds)));
@@ -249,7 +250,7 @@ impl Arguments {
         })?;
         pipeline.progress.end();
         if runs.is_empty() {
-            return Ok(());
+            return Ok(Exit::Done);
         }
         runs.sort_by_key(|run| run.run);
         let _saving = interrupt::saving();

@@ -42,6 +42,5 @@ pub fn finish(
     let study = runs.heading().study.clone();
     let folder = RunFolder::create(&options.output, &study.name, RESULTS)?;
     let results = Results::of(&study, runs, known, Some(folder.path()))?;
-    study::finish(&results, folder, options, verbosity, console)?;
-    Ok(Exit::Done)
+    study::finish(&results, folder, options, verbosity, console)
 }

@@ -14,7 +14,7 @@ use itertools::{Itertools, chain};
 
 use super::run::{cycle_rows, quality};
 use crate::console::{self, Console, FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
-use crate::exit::Failure;
+use crate::exit::{Exit, Failure};
 use crate::options::{Printing, ResultOptions, Verbosity, assignment};
 use crate::table::{Rows, aligned, heads};
 use crate::wording::{at_most, count, counted, decimal, list, only_if, with_interval, wrapped};
@@ -43,14 +43,14 @@ pub fn factor(text: &str) -> Result<Factor, String> {
     Ok(Factor { field, levels: Levels::parse(&values).map_err(|error| error.to_string())? })
 }
 
-/// Writes `study.json` and the charts, puts the folder in place, and prints the results.
+/// Writes `study.json` and the charts, puts the folder in place, and prints the results. A run that broke a property shows in the exit.
 pub fn finish(
     results: &Results,
     mut folder: RunFolder,
     options: &ResultOptions,
     verbosity: Verbosity,
     console: &mut Console,
-) -> Result<(), Failure> {
+) -> Result<Exit, Failure> {
     results.write(folder.path())?;
     if !options.no_charts {
         draw_study(results, folder.path()).map_err(Failure::system)?;
@@ -65,7 +65,9 @@ pub fn finish(
         }
         Printing::Problems => String::new(),
         Printing::Screen => screen(results, &folder),
-    })
+    })?;
+    let is_sound = results.summary.variants.iter().all(|variant| variant.broken.is_empty());
+    Ok(if is_sound { Exit::Done } else { Exit::Unmet })
 }
 
 fn screen(results: &Results, folder: &Path) -> String {

@@ -222,3 +222,33 @@ fn contenders_are_compared_on_many_problems_and_the_screen_answers_in_a_sentence
     let fixed = place.run("compare --problems 5 two.yaml");
     assert!(fixed.code == Some(2) && fixed.error.contains("nothing in `container` is random"), "{fixed:?}");
 }
+
+/// Two nodes that are full, so that a job never runs again if its node crashes.
+const FULL: &str = "version: 1\nname: full\ncontainer: {nodes: {A: {cpu: 2}, B: {cpu: 2}}, edges: [[A, B]]}\nresources: {cpu: {}}
+workload: {order: listed, jobs: {web: {replicas: 2, demand: {cpu: 2}}}}\nevents: [{at: 10s, crash: A}]\n";
+
+#[test]
+fn without_faults_no_interrupted_job_waits() {
+    let place = Place::with(&[("full.yaml", FULL)]);
+    let ended = place.run(r#"compare --format json --no-charts --seeds 2 --vary events=[],[{"at":"10s","crash":"A"}] full.yaml"#);
+    let variants = &ended.json_lines()[0]["study"]["variants"];
+    assert_eq!(
+        [0, 1].map(|it| variants[it]["metrics"]["disturbed.waiting"]["mean"].as_f64()),
+        [Some(0.0), Some(1.0)]
+    );
+}
+
+#[test]
+fn a_field_cannot_be_set_and_vary() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let ended = place.run("compare --vary network.latency=1ms,2ms --set network.latency=7ms two.yaml");
+    assert!(ended.code == Some(2) && ended.error.contains("is set, but it also varies"), "{ended:?}");
+}
+
+#[test]
+fn an_outage_that_never_ends_is_within_no_bounds() {
+    for key in ["median_outage_ms", "longest_outage_ms"] {
+        let text = format!("{FULL}expect: {{disturbed: {{{key}: {{at_most: 1}}}}}}\n");
+        assert_eq!(Place::with(&[("full.yaml", &text)]).run("test full.yaml").code, Some(1), "{key}");
+    }
+}

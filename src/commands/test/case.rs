@@ -146,7 +146,7 @@ impl Case {
         if !summary.is_as_it_should() && self.failures.len() < FAILURES_MAX {
             self.add_failure(plan, summary, overrides.clone());
         }
-        let is_met = self.quota.is_met(self.tally.met(), self.tally.runs());
+        let is_met = self.quota.is_met(self.tally.met(), self.tally.runs()) && self.tally.keeps_properties();
         self.ending = match &self.original {
             _ if self.tally.runs() < plan.run.repeat.into() => return,
             Some(original) if !is_met || plan.expect.is_empty() => {

@@ -57,8 +57,16 @@ impl Judge {
             metrics
                 .extend([("optimality".to_owned(), reached.flatten()), ("optimal".to_owned(), is_optimal)]);
         }
-        let judged =
-            |(key, expected): &(String, _)| is_met(key, *expected, *metrics.get(key).unwrap_or(&None));
+        let is_any = |key: &str| metrics.get(key).is_some_and(|count| *count > Some(0.0));
+        let (is_calm, is_open) =
+            (!is_any("disturbed.interrupted"), is_any("disturbed.waiting") || is_any("disturbed.lost"));
+        if is_open {
+            // An outage that has not ended is within no bounds.
+            metrics.insert("disturbed.longest_outage_ms".to_owned(), None);
+        }
+        let judged = |(key, expected): &(String, _)| {
+            is_met(key, *expected, *metrics.get(key).unwrap_or(&None), is_calm)
+        };
         let (truths, numbers): (Vec<_>, Vec<_>) =
             expect.metrics.iter().partition(|(_, expected)| matches!(expected, Expected::Is(_)));
         let verdict = expect.verdict.as_ref().map(|verdicts| {
@@ -131,9 +139,9 @@ fn validators(expected: &ExpectedValidators, found: &[ValidatorSummary]) -> Expe
     ExpectationSummary { name: "validators".to_owned(), ok: expected == found, expected, found }
 }
 
-fn is_met(name: &str, expected: Expected, found: Option<f64>) -> ExpectationSummary {
+fn is_met(name: &str, expected: Expected, found: Option<f64>, is_calm: bool) -> ExpectationSummary {
     // Where nothing has disturbed a job, none was lost, and no outage took any time.
-    let is_undisturbed = found.is_none() && name.starts_with("disturbed.");
+    let is_undisturbed = is_calm && found.is_none() && name.starts_with("disturbed.");
     let ok = expected.is_met(found) || (is_undisturbed && expected.is_met(Some(0.0)));
     let (expected, found) = match expected {
         Expected::Is(truth) => (json!(truth), found.map_or(Json::Null, |found| json!(found == 1.0))),

@@ -101,6 +101,9 @@ fn bounds(name: &str, found: &Found, runs: u64) -> Revision {
         (None, _) if metric::find(name).is_some_and(|metric| metric.absent.is_none()) => {
             Err(format!("runs of this scenario have no `{name}`; remove it"))
         }
+        (Some((_, most)), _) if metric::find(name).is_some_and(|metric| most > metric.most()) => {
+            Err(format!("a run has {most} as its `{name}`, which no scenario can expect; remove it"))
+        }
         (Some((least, most)), 0) => Ok(Change::Bounds { path, least, most }),
         (None, _) => Ok(Change::Set { path, value: Written::Null }),
         (Some(_), absent) => refuse(name, format!("{absent} of {runs} runs have none")),

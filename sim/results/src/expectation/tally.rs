@@ -55,6 +55,11 @@ impl Tally {
         self.runs
     }
 
+    /// Whether all runs kept all properties.
+    pub fn keeps_properties(&self) -> bool {
+        self.broken.is_none()
+    }
+
     /// Number of runs that met every expectation.
     pub fn met(&self) -> u64 {
         self.met

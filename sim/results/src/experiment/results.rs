@@ -290,7 +290,7 @@ impl VariantSummary {
         let jobs = match key.split_once(".wait_s.") {
             Some((framework, _)) => format!("{framework}.jobs.waiting"),
             None if key.starts_with("time_to_place_ms.") => "jobs.waiting".to_owned(),
-            None if key == "disturbed.longest_outage_ms" => "disturbed.waiting".to_owned(),
+            None if key.ends_with("_outage_ms") => "disturbed.waiting".to_owned(),
             None => return false,
         };
         self.metrics.get(&jobs).is_some_and(|waiting| waiting.spread.most > 0.0)
@@ -336,7 +336,7 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
 }
 
 /// Whether the runs of a variant differ. The plan cannot tell: jobs from a file give equal runs, and a strategy may have random numbers of its
-/// own. With one run of each variant nothing can differ, so the answer is whether any run is drawn.
+/// own. With one run of each variant nothing can differ, so the answer is whether any run is drawn. Several problems are always a sample.
 pub(super) fn do_seeds_matter<'r>(study: &Study, mut runs: impl Iterator<Item = &'r Run>) -> bool {
     let (mut first, mut count, mut is_drawn) = (BTreeMap::new(), 0, false);
     let differ = runs.any(|run| {
@@ -344,7 +344,7 @@ pub(super) fn do_seeds_matter<'r>(study: &Study, mut runs: impl Iterator<Item = 
         is_drawn |= run.drawn;
         *first.entry(study.place(run.run).variant).or_insert(&run.values) != &run.values
     });
-    differ || (is_drawn && count == first.len())
+    differ || study.all_problems() > 1 || (is_drawn && count == first.len())
 }
 
 /// The mean of each unit of the sample: the problems or, if there is only one, the seeds.

@@ -42,6 +42,13 @@ impl Run {
         // Two outcomes are equal only if the stitchings of all parts are.
         let parts: String = list("parts").iter().map(|part| part["stitching"].to_string()).collect();
         let expectations = list("expectations");
+        // Where nothing could disturb jobs, none was lost. Only the lengths of outages are missing.
+        let is_calm = summary["jobs"].is_object() && summary["disturbed"].is_null();
+        let is_zero = |key: &str| {
+            is_calm
+                && key.starts_with("disturbed.")
+                && metric::find(key).is_some_and(|it| it.absent.is_none())
+        };
         Self {
             run: 0,
             seed: summary["seed"].as_u64().unwrap_or_default(),
@@ -54,7 +61,10 @@ impl Run {
             broken: broken.join(" "),
             notices: String::new(),
             wall_seconds: summary["measured"]["wall_seconds"].as_f64().unwrap_or_default(),
-            values: metrics.iter().map(|key| found.get(key).copied().flatten()).collect(),
+            values: metrics
+                .iter()
+                .map(|key| found.get(key).copied().flatten().or(is_zero(key).then_some(0.0)))
+                .collect(),
         }
     }
 }

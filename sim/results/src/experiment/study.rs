@@ -130,6 +130,10 @@ impl Study {
             let is_within = |outer: &str| {
                 field.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
             };
+            // A strategy that is set still says which parameters there are.
+            if field != "bidding.strategy" && self.set.iter().any(|(set, _)| set == field) {
+                return refuse(format!("`{field}` is set, but it also varies"));
+            }
             let later = self.factors[position + 1..].iter().map(|other| other.field.as_str());
             let contenders = self.factors.iter().find(|other| other.field == super::CONTENDER);
             let mut settings = contenders.and_then(|it| it.levels.listed()).into_iter().flatten();
