@@ -3,7 +3,7 @@
 # Each shop needs a web server and a cache on one node, and two copies of its database in different zones. Shops come and
 # go, and many are placed at the same time.
 #
-# Look at: `awards`. A refused award means that another job was faster; the job then tries the next best nodes.
+# Look at: `awards` in summary.json. A refused award means that another job was faster; the job then tries the next best nodes.
 # Try: `--set workload.arrivals.rate=200`, and see how refused awards grow.
 version: 1
 name: shops-in-parts

@@ -5,8 +5,8 @@
 # A request node stands for a step to the state of that name; a bid on it is what the step is worth, 1 at the goal and a fifth
 # less with each step before it.
 #
-# Look at: the bids in report.html, which show the rows as they settle, and the stitching, which is the way from state 2: read "3 ← 2, 1 ← 3,
-# 5 ← 1" as 2, 3, 1, 5. The way over 4 is as good; of several, the lowest state is taken.
+# Look at: the bids in report.html, which show the rows as they settle, and the stitching, which is the way from state 2: "3 → 2" says that
+# the step to 3 is taken from 2. So read "1 → 3, 3 → 2, 5 → 1" as 2, 3, 1, 5. The way over 4 is as good; of several, the lowest state is taken.
 # Try: `--set bidding.strategy.q_routing.start="0"`, or write a larger maze into `container`.
 version: 1
 name: way-to-the-goal

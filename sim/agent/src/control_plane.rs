@@ -334,6 +334,13 @@ impl ControlPlane {
         times.heartbeat < times.not_ready
     }
 
+    /// One of these parameters that only a scheduler on a node has.
+    pub fn any_time(parameters: &Parameters) -> Option<&'static str> {
+        [HEARTBEAT, NOT_READY_AFTER, EVICT_AFTER, TAKEOVER_AFTER]
+            .into_iter()
+            .find(|name| parameters.contains_key(*name))
+    }
+
     /// Whether these parameters put the scheduler on a node.
     pub fn is_meant(parameters: &Parameters) -> bool {
         parameters.contains_key(AT)

@@ -166,6 +166,12 @@ impl Registry {
             };
             Some((field, format!("{refused}; or leave out `at`")))
         } else if central::is_meant(plan) {
+            if let Some(time) = ControlPlane::any_time(&plan.bidding.parameters) {
+                return Some((
+                    strategy,
+                    format!("`{time}` needs `at`: without it, `{name}` knows everything at once"),
+                ));
+            }
             let refused =
                 "sends no messages, so there is nothing to run live; use --runtime virtual, or `at: NODE`";
             is_live.then(|| (runtime, format!("`{name}` {refused}")))

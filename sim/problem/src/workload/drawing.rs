@@ -28,10 +28,9 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
     let (mut jobs, mut requested, mut now) = (Vec::new(), 0_u128, 0);
     // Kinds of which some jobs run already arrive with these.
     let mut run_already: Vec<bool> = workload.kinds.iter().map(|kind| !kind.running.is_empty()).collect();
-    let limit = until.jobs.unwrap_or(Workload::MOST_JOBS).min(Workload::MOST_JOBS);
     let (is_drawn, mut is_over) = (workload.kinds.iter().any(|kind| kind.weight > 0.0), false);
     'all: for number in 0.. {
-        // What runs already is there whatever the limits on time and requests are.
+        // What runs already is there whatever the limits are.
         if is_over && !run_already.contains(&true) {
             break;
         }
@@ -54,8 +53,9 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
                 is_over |= requested > most;
             }
             is_over |= until.time.is_some_and(|last| arrives > last);
+            is_over |= Some(jobs.len() as u64) == until.jobs;
             let runs_there = runs_already && (copy as usize) < kind.running.len();
-            if jobs.len() as u64 == limit {
+            if jobs.len() as u64 == Workload::MOST_JOBS {
                 break 'all;
             } else if is_over && !runs_there {
                 break;
@@ -188,6 +188,14 @@ mod tests {
         let jobs = workload.jobs(&container(7), 1);
         assert_eq!(jobs.iter().map(|job| job.kind).collect::<Vec<_>>(), [[1].as_slice(), &[0; 99]].concat());
         assert_eq!(jobs[0].arrives, 0);
+    }
+
+    #[test]
+    fn jobs_that_run_already_are_there_beyond_the_limit_on_jobs() {
+        let mut workload = workload(&[1.0, 1.0]);
+        (workload.kinds[1].running, workload.kinds[1].replicas) = (vec![ContainerId(3); 3], 4);
+        workload.until.jobs = Some(2);
+        assert_eq!(workload.jobs(&container(7), 1).len(), 3);
     }
 
     #[test]

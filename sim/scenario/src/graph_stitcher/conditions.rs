@@ -8,7 +8,9 @@
 //! ```
 
 use huddle_problem::diagnostic::quoted;
-use huddle_problem::model::{AttributeCondition, Condition, Instance, Ordering, Test, Value};
+use huddle_problem::model::{
+    AttributeCondition, Composition, CompositionCondition, Condition, Instance, Ordering, Test, Value,
+};
 use itertools::Itertools;
 
 use crate::findings::{Findings, Spot};
@@ -37,10 +39,10 @@ pub(super) fn read(text: &str, origin: u16, findings: &Findings) -> Option<Node>
         }
         match (SECTIONS.iter().position(|known| known == name), &value.content) {
             (Some(0), Content::List(items)) => {
-                conditions[0].extend(items.iter().filter_map(|item| attribute(item, findings)))
+                conditions[0] = items.iter().filter_map(|item| attribute(item, findings)).collect()
             }
             (Some(_), Content::List(items)) => {
-                conditions[1].extend(items.iter().filter_map(|item| composition(item, findings)))
+                conditions[1] = items.iter().filter_map(|item| composition(item, findings)).collect()
             }
             (Some(_), other) => {
                 let message = format!("found {}, expected a list of conditions", literal::kind(other));
@@ -123,6 +125,19 @@ pub(super) fn difference(
     condition: &Condition,
     Instance { container, request, .. }: &Instance,
 ) -> Option<String> {
+    if let Condition::Composition(CompositionCondition {
+        nodes,
+        composition: Composition::Nshare(attribute),
+        ..
+    }) = condition
+        && nodes.len() > 2
+    {
+        return Some(format!(
+            "`nshare` here wants another {} for each of its {} nodes; the filter of graph_stitcher only compares the others with the first",
+            quoted(attribute),
+            nodes.len()
+        ));
+    }
     let Condition::Attribute(AttributeCondition { node, attribute, test, .. }) = condition else {
         return None;
     };

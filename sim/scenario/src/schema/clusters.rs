@@ -56,6 +56,12 @@ pub fn read(entities: &At, limit: Option<Nanos>) -> Option<Mobility> {
     let mut obedience = (CLUSTERS.read)(&at)?;
     if !at.has("range") {
         obedience.range = f64::INFINITY;
+        if at.has("relay") {
+            at.findings.notice(
+                "`clusters.relay` changes nothing without `range`: entities hear nodes at any distance"
+                    .to_owned(),
+            );
+        }
     }
     check_hysteresis(&at, &obedience);
     let preference = Preference {
