@@ -143,9 +143,9 @@ impl Holding {
         matches!(self.state, State::Runs | State::Ends)
     }
 
-    /// Whether it runs, and has run as long as it should.
-    pub(super) fn is_due(&self, now: Nanos) -> bool {
-        self.state == State::Runs && self.ends.is_some_and(|ends| ends <= now)
+    /// Whether it runs, and this is its last moment. If that has passed, this node was paused meanwhile.
+    pub(super) fn ends_at(&self, now: Nanos) -> bool {
+        self.state == State::Runs && self.ends == Some(now)
     }
 
     /// Whether it looks for a place right now, so that no other job of its group may.
@@ -228,7 +228,7 @@ impl Step<'_> {
             State::Awards => self.repeat_award(job),
             State::Asks => self.ask_for_permits(job),
             State::Reserves => self.remind_workers(job),
-            State::Runs if holding.is_due(now) => self.end_tasks(job),
+            State::Runs if holding.ends.is_some_and(|ends| ends <= now) => self.end_tasks(job),
             State::Runs => {
                 self.ask_for_permits(job);
                 self.renew_if_due(job);

@@ -321,8 +321,7 @@ impl Step<'_> {
     /// A job that had room here must go.
     fn evict(&mut self, job: u32, (holder, way): (ContainerId, Route), version: u32) {
         if holder == self.node.id && !self.net.is_host(job) {
-            // Its last moment may be this one.
-            let is_due = self.node.held.get(&job).is_some_and(|holding| holding.is_due(self.now));
+            let is_due = self.node.held.get(&job).is_some_and(|holding| holding.ends_at(self.now));
             return if is_due { self.end_tasks(job) } else { self.place_again(job) };
         }
         self.post(holder, Some(way), job, version, Content::Refused(self.node.id));
