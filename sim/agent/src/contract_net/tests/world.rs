@@ -62,10 +62,10 @@ impl Party {
 }
 
 #[derive(Default)]
-struct Outbox {
-    sent: Vec<(u16, Message)>,
+pub struct Outbox {
+    pub sent: Vec<(u16, Message)>,
     timers: Vec<(Nanos, Timer)>,
-    told: Vec<(u32, JobEvent)>,
+    pub told: Vec<(u32, JobEvent)>,
     loss: f64,
 }
 

@@ -1,0 +1,79 @@
+//! Late messages about permits that were given back. Random schedules hardly ever have these orders.
+
+use huddle_problem::model::ContainerId;
+use huddle_problem::plan::{MILLISECOND, Nanos};
+use smallvec::{SmallVec, smallvec};
+
+use super::case::{Case, FOR_EVER, Mode, Spec, draw};
+use super::world::Outbox;
+use crate::contract_net::packet::Award;
+use crate::contract_net::worker::Worker;
+use crate::contract_net::{Content, ContractNet, JobEvent, JobInput, Message, Node, Packet, Route};
+
+/// One of two nodes. Node 0 is the only voter of a job that must never run twice.
+struct Party(ContractNet, Node);
+
+impl Party {
+    fn new(node: usize) -> Self {
+        let job =
+            Spec { demand: 1, tasks: 1, runs: None, entry: 0, arrives: 0, is_grouped: false, is_once: true };
+        let case = Case { edges: vec![(0, 1)], cores: vec![1, 1], jobs: vec![job], ..draw(0, Mode::Once) };
+        let net = case.net(FOR_EVER);
+        let node = net.node(ContainerId::at(node), 0);
+        Self(net, node)
+    }
+
+    fn step(&mut self, ms: Nanos, input: JobInput) -> Outbox {
+        let mut outbox = Outbox::default();
+        self.0.step(&mut self.1, input, ms * MILLISECOND, &mut outbox);
+        outbox
+    }
+
+    fn hear(&mut self, ms: Nanos, from: usize, version: u32, content: Content) -> Outbox {
+        let packet = Packet {
+            from: ContainerId::at(from),
+            job: 0,
+            version,
+            content,
+            way: Route::new(),
+            back: Route::new(),
+        };
+        self.step(ms, JobInput::Message(0, Message::Packet(Box::new(packet))))
+    }
+}
+
+#[test]
+fn a_voter_keeps_a_permit_that_was_asked_for_after_it_was_given_back() {
+    let permits_another = |waived: Nanos| {
+        let mut voter = Party::new(0);
+        // The earlier question arrives last.
+        for asked in [30, 10] {
+            voter.hear(40, 1, 0, Content::Ask(asked));
+        }
+        voter.hear(50, 1, 0, Content::Waive(waived));
+        !voter.hear(60, 2, 0, Content::Ask(60)).sent.is_empty()
+    };
+    assert_eq!([20, 30].map(permits_another), [false, true]);
+}
+
+#[test]
+fn a_job_does_not_start_with_a_permit_that_its_node_has_given_back() {
+    let award = || {
+        let (node, way, held) = (ContainerId::at(1), Some(smallvec![0]), SmallVec::new());
+        let worker =
+            Worker { node, incarnation: 0, way, tasks: smallvec![0], held, since: None, clock: None };
+        Content::Award(Box::new(Award { incarnation: 0, is_claimed: false, workers: smallvec![worker] }))
+    };
+    let starts = |holder: &mut Party, ms, asked: Nanos| {
+        let told = holder.hear(ms, 0, 0, Content::Permit(asked * MILLISECOND)).told;
+        told.iter().any(|(_, event)| matches!(event, JobEvent::Started(_)))
+    };
+    let holder = &mut Party::new(1);
+    holder.hear(10, 0, 4, award());
+    assert!(starts(holder, 20, 10));
+    // The node is drained for a moment, and then gets the job again.
+    holder.step(30, JobInput::ProblemChanged(1));
+    holder.step(40, JobInput::ProblemChanged(0));
+    holder.hear(50, 0, 20, award());
+    assert!(!starts(holder, 60, 10) && starts(holder, 70, 50));
+}
