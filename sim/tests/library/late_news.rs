@@ -665,3 +665,17 @@ run: {{until: {{time: 1h}}}}
         assert_completes(&text, 1);
     }
 }
+
+#[test]
+fn jobs_that_may_run_at_most_once_and_race_for_a_node_do_not_wait_for_permits_to_end() {
+    let text = "container: {generate: {topology: random_regular, nodes: 24, degree: 6}, attributes: {cpu: {constant: 4}}}
+resources: {cpu: {}}
+credits: spread
+workload: {jobs: {db: {demand: {cpu: 2}, at_most_once: true}}, arrivals: {rate: 100}, until: {jobs: 12}}
+events: [{at: 200s, crash: n5, lasts: 1s}]
+network: {latency: {uniform: [1ms, 5ms]}}
+bidding: {strategy: {contract_net: {reach: 3}}}
+run: {until: {time: 5s}}
+";
+    assert_count(text, 6, |jobs| jobs.running, 12);
+}

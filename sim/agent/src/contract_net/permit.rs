@@ -37,6 +37,7 @@ pub struct Grant {
     pub to: (ContainerId, u32),
     /// When that node last asked for it, by its own clock.
     pub asked: Nanos,
+    /// When it ends; 0 if it was given back.
     pub until: Nanos,
 }
 
@@ -147,7 +148,11 @@ impl Step<'_> {
     pub(super) fn permit(&mut self, (from, back): (ContainerId, Route), job: u32, attempt: u32, sent: Nanos) {
         let (now, lease) = (self.now, self.net.lease);
         let to = (from, attempt);
-        let last = self.node.permits.get(&job).filter(|last| last.until > now);
+        let last = self.node.permits.get(&job);
+        if last.is_some_and(|last| last.until == 0 && last.to == to && sent <= last.asked) {
+            return;
+        }
+        let last = last.filter(|last| last.until > now);
         let is_taken = last.is_some_and(|last| last.to != to);
         // It may have permitted another one before it lost its memory.
         let may_have_forgotten = self.node.incarnation > 0 && now < self.node.started + lease;
@@ -163,21 +168,26 @@ impl Step<'_> {
     pub(super) fn waive_permits(&mut self, job: u32) {
         let (net, now) = (self.net, self.now);
         let Some(holding) = self.node.held.get_mut(&job) else { return };
-        let permits = std::mem::take(&mut holding.permits);
+        let mut permits = std::mem::take(&mut holding.permits);
         if permits.by_voter.is_empty() || net.kind(job).demands.len() > 1 {
             return;
         }
         self.node.waived.retain(|_, waived| *waived + net.lease > now);
         self.node.waived.insert(job, now);
-        for (voter, (_, way)) in permits.by_voter {
-            self.post(voter, Some(way), job, 0, Content::Waive(now));
+        // A voter whose answer is still on its way has given a permit, too.
+        for voter in net.voters(job) {
+            let way = permits.by_voter.remove(&voter).map(|(_, way)| way);
+            self.post(voter, way, job, 0, Content::Waive(now));
         }
     }
 
     /// A node gives back its permit. If it has asked again since then, this message is late.
     pub(super) fn waived(&mut self, from: ContainerId, job: u32, sent: Nanos) {
-        if self.node.permits.get(&job).is_some_and(|last| last.to.0 == from && last.asked <= sent) {
-            self.node.permits.remove(&job);
+        let is_void =
+            |last: &Grant| if last.to.0 == from { last.asked <= sent } else { last.until <= self.now };
+        if self.node.permits.get(&job).is_none_or(is_void) {
+            // It stays as one that has ended, since copies of earlier questions may still arrive.
+            self.node.permits.insert(job, Grant { to: (from, 0), asked: sent, until: 0 });
         }
     }
 

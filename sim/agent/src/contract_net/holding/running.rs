@@ -16,8 +16,13 @@ use crate::contract_net::{JobEvent, Rule, Step};
 impl Step<'_> {
     /// It has the permits to run a job here.
     pub fn start_permitted(&mut self, job: u32) {
-        let Some(holding) = self.node.held.get(&job).filter(|it| it.state == State::Asks) else { return };
-        if !self.is_late() {
+        let is_late = self.is_late();
+        let Some(holding) = self.node.held.get_mut(&job).filter(|it| it.state == State::Asks) else { return };
+        // If the room is gone, the next attempt can follow soon. Jobs of several tasks keep their permits, and must not meet again.
+        if self.net.kind(job).demands.len() == 1 {
+            holding.announced_at = self.now;
+        }
+        if !is_late {
             // Room is reserved on one node after the other, but all can tell the time at once. The first is this one, and the second is asked anyway.
             let version = holding.reserved;
             for worker in holding.workers.clone().into_iter().skip(2) {
