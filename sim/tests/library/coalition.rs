@@ -480,3 +480,22 @@ fn a_run_says_if_its_strategy_has_no_dutch_clock() {
     plan.bidding.auction = Auction::Dutch { duration: MILLISECOND, start: None };
     assert!(crate::support::run(&plan).notices.iter().any(|notice| notice.contains("no Dutch clock")));
 }
+
+#[test]
+fn a_condition_that_always_holds_costs_no_welfare() {
+    let welfare = |more: &str| {
+        let text = format!(
+            "version: 1\nname: min
+container:
+  generate: {{topology: ring, nodes: 20}}
+  attributes: {{type: {{cycle: [a]}}, rank: {{uniform: [1, 100]}}, zone: {{cycle: [a, b, c, d]}}}}
+request: {{nodes: {{w: {{type: t, replicas: 9}}, db: {{type: t, replicas: 3}}}}}}
+mapping: {{t: a}}
+credits: rank
+conditions: [{{diff: {{nodes: [w, db]}}}}, {{share: {{nodes: [db], attribute: zone}}}}{more}]"
+        );
+        let plan = plan_of_text("min", &text);
+        plan.instance.welfare(crate::support::outcome(&plan, None).stitching())
+    };
+    assert_eq!(welfare(", {at_most: {nodes: [w-1, w-2], count: 2}}"), welfare(""));
+}

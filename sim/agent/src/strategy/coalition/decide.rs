@@ -27,13 +27,22 @@ const FURTHER: u64 = 10;
 /// The best stitching of a retained set within `budget` search steps. If the steps run out, it is the best one found, or a greedy one.
 pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
     let budget = if problem.has_further_conditions { budget.div_ceil(FURTHER) } else { budget };
-    let mut steps = Steps { reserve: budget.saturating_mul(RESERVE), ..Steps::new(budget) };
+    let instance = problem.instance();
     let by_item = problem.by_item(retained.ids()).iter().map(|ids| problem.look_up(ids)).collect_vec();
-    let chosen = if problem.has_further_conditions {
-        further::decide(problem, &by_item, &mut steps)
-    } else {
+    let search = |choose: &dyn Fn(&mut Steps) -> Vec<Bid>| {
+        let mut steps = Steps { reserve: budget.saturating_mul(RESERVE), ..Steps::new(budget) };
+        let mut stitching = Stitching::empty(instance.request.len());
+        for bid in choose(&mut steps) {
+            problem.items[bid.item]
+                .requests
+                .iter()
+                .for_each(|request| stitching.set(*request, Some(bid.node)));
+        }
+        Decision { stitching, budget_exhausted: steps.ran_out, steps: budget - steps.left }
+    };
+    let by_ties = |steps: &mut Steps| {
         let decide = |component: &Vec<usize>| {
-            let found = decide_component(problem, retained, &by_item, component, &mut steps);
+            let found = decide_component(problem, retained, &by_item, component, steps);
             match steps.ran_out {
                 true => {
                     max_by_key(greedy(problem, &by_item, component), found, |bids| total_merit(problem, bids))
@@ -43,11 +52,20 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
         };
         problem.components.iter().flat_map(decide).collect()
     };
-    let mut stitching = Stitching::empty(problem.instance().request.len());
-    for bid in chosen {
-        problem.items[bid.item].requests.iter().for_each(|request| stitching.set(*request, Some(bid.node)));
+    if !problem.has_further_conditions {
+        return search(&by_ties);
     }
-    Decision { stitching, budget_exhausted: steps.ran_out, steps: budget - steps.left }
+    let mut found = search(&|steps| further::decide(problem, &by_item, steps));
+    if found.budget_exhausted {
+        // The search by ties is much stronger, and what it finds may meet the further conditions anyway.
+        let Decision { stitching: other, steps, .. } = search(&by_ties);
+        found.steps += steps;
+        let rank = |stitching: &Stitching| stitching.rank(instance.welfare(stitching));
+        if instance.is_valid(&other) && rank(&other) < rank(&found.stitching) {
+            found.stitching = other;
+        }
+    }
+    found
 }
 
 /// The best choice of bids for one component, a group of bundles connected by ties.
