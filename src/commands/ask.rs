@@ -163,7 +163,7 @@ pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
 impl Question {
     fn interest(&self) -> Interest<'_> {
         match self {
-            Self::Pending { .. } => Interest::Waiting,
+            Self::Pending { selector, .. } => Interest::Waiting(selector.as_deref().unwrap_or_default()),
             Self::Fit { object, .. } => {
                 Interest::More(object.iter().flat_map(|word| word.split('/')).next_back().unwrap_or_default())
             }

@@ -44,8 +44,9 @@ const FILE_BYTES_MAX: u64 = 4 << 30;
 /// What a plan is needed for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Interest<'a> {
-    /// Where pods go that have no node yet. Pending pods of a DaemonSet are jobs, too.
-    Waiting,
+    /// Where pods go that have no node yet. Pending pods of a DaemonSet are jobs, too. Pods are of different kinds if this selector, which
+    /// may be empty, could tell them apart.
+    Waiting(&'a str),
     /// Where pods go if their nodes are taken away.
     Moves,
     /// Where more pods of the controller with this name would go. Its first kind is that of its next pod, even if no pod is like that yet.
@@ -81,7 +82,7 @@ impl Source {
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
 pub fn adopt(sources: &[Source], name: &str, strategies: &[StrategySpec]) -> Result<Adopted, Diagnostics> {
-    convert(sources, name, Interest::Waiting)?.0.checked(strategies)
+    convert(sources, name, Interest::Waiting(""))?.0.checked(strategies)
 }
 
 /// The plan of the scenario that [`adopt`] makes, and what its nodes and jobs are called in the cluster. Notices for those who edit the scenario

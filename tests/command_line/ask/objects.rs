@@ -572,3 +572,31 @@ fn a_manifest_may_spell_values_in_all_ways_that_kubectl_takes() {
     );
     assert!(pending_with(Cluster::with(&["a"], 1), &set).0.starts_with("1 of 2 pods waits."));
 }
+
+#[test]
+fn a_selector_tells_pods_of_one_owner_apart() {
+    let pod = |role: &str, spec| {
+        made_pod(
+            &format!(
+                "name: {role}, labels: {{role: {role}}}, ownerReferences: [{{kind: Database, name: db, controller: true}}]"
+            ),
+            3,
+            spec,
+            "",
+        )
+    };
+    let pods = pod("primary", "nodeName: a-0") + &pod("replica", "");
+    let code = |role| ask_about(Cluster::with(&["a"], 1), &pods, &format!("pending -l role={role}")).1;
+    assert_eq!(["primary", "replica"].map(code), [Some(0), Some(1)]);
+}
+
+#[test]
+fn the_daemon_set_of_the_higher_priority_gets_the_room() {
+    let set = |name, needs, priority: u32| {
+        let mut spec = cores(needs);
+        spec["priority"] = priority.into();
+        object("apps/v1", "DaemonSet", name, &format!("spec: {{template: {{spec: {spec}}}}}"))
+    };
+    let (_, all) = pending_with(Cluster::with(&["a"], 1), &(set("low", "3", 0) + &set("high", "2", 9)));
+    assert!(all.contains("low has no room") && !all.contains("high has no room"), "{all}");
+}

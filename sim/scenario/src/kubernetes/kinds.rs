@@ -93,11 +93,25 @@ pub(super) fn gather<'o>(
         (identity(&target.kind, metadata.namespace(), &target.name), (least, most))
     });
     let scaled: HashMap<_, _> = autoscalers.collect();
-    let (families, selected) = (families(objects), objects.selected_labels());
+    let (families, mut selected) = (families(objects), objects.selected_labels());
+    if let Interest::Waiting(selector) = interest {
+        let words = selector.split([',', '=', '!', ' ', '(', ')']).collect_vec();
+        let is_named =
+            |key: &str| words.iter().any(|word| key == *word || key.rsplit('/').next() == Some(word));
+        for (key, value) in
+            objects.pods.values().flat_map(|pod| &pod.metadata.labels).filter(|(key, _)| is_named(key))
+        {
+            selected.entry(key).or_default().extend(words.contains(&value.as_str()).then_some(value));
+        }
+    }
     let running = families.values().flat_map(|family| &family.pods).copied();
     let mut volumes = Volumes::new(running.filter(|pod| cluster.node_of(&pod.spec).is_some()));
-    let used =
-        objects.pods.values().filter_map(|pod| Some((cluster.node_of(&pod.spec)?, pod))).into_group_map();
+    let used = objects
+        .pods
+        .values()
+        .filter(|pod| !pod.has_ended())
+        .filter_map(|pod| Some((cluster.node_of(&pod.spec)?, pod)))
+        .into_group_map();
     let (mut kinds, mut fixed) = (Vec::new(), Vec::new());
     notices.extend(displaced(objects));
     let is_single =
@@ -106,14 +120,21 @@ pub(super) fn gather<'o>(
         notices
             .push(format!("{}: pods without a controller, such as {name}, {RETURN}", family.model().place));
     }
+    let is_fixed = |kind: &str| kind == "DaemonSet" || kind == "Node";
+    let on_each_node = families.iter().filter(|([kind, ..], _)| is_fixed(kind));
+    // Where room is short, those of a higher priority get it.
+    for ([.., name], family) in
+        on_each_node.sorted_by_key(|(_, family)| Reverse(family.model().spec.priority.unwrap_or(0)))
+    {
+        fixed.extend(place_fixed((name, family), &used, cluster, notices));
+    }
     for (number, (owner, mut family)) in families.into_iter().enumerate() {
         let owner @ [kind, _, name] = &owner;
-        if kind == "DaemonSet" || kind == "Node" {
-            fixed.extend(place_fixed((name, &family), &used, cluster, notices));
+        if is_fixed(kind) {
             // Those that wait are like any other pods. Their affinity names their node.
             family.pods.retain(|pod| !pod.spec.is_bound());
             family.controller = None;
-            if family.pods.is_empty() || interest != Interest::Waiting {
+            if family.pods.is_empty() || !matches!(interest, Interest::Waiting(_)) {
                 continue;
             }
         }
@@ -206,7 +227,6 @@ fn place_fixed<'o>(
     let stays = |pod: &&&Pod| {
         pod.metadata.controller().is_none_or(|owner| !["DaemonSet", "Node"].contains(&&*owner.kind))
             && pod.spec.priority.unwrap_or(0) >= template.spec.priority.unwrap_or(0)
-            && !pod.has_ended()
             && pod.metadata.deletion_timestamp.is_none()
     };
     let has_room = |node: &usize| {
@@ -547,8 +567,11 @@ fn name_apart(kinds: &mut [Kind]) {
     for (_, kind) in namesakes(kinds) {
         kind.name = format!("{}.{}", kind.name, kind.owner.namespace);
     }
-    for (number, kind) in namesakes(kinds) {
-        kind.name = format!("{}-{number}", kind.name);
+    // With its number, a name may be that of a kind in another namespace.
+    while namesakes(kinds).next().is_some() {
+        for (number, kind) in namesakes(kinds) {
+            kind.name = format!("{}-{number}", kind.name);
+        }
     }
 }
 
