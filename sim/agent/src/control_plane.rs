@@ -334,8 +334,8 @@ impl ControlPlane {
         times.heartbeat < times.not_ready
     }
 
-    /// One of these parameters that only a scheduler on a node has.
-    pub fn any_time(parameters: &Parameters) -> Option<&'static str> {
+    /// The name of a time among these parameters that only a scheduler on a node has, such as `heartbeat`.
+    pub fn given_time(parameters: &Parameters) -> Option<&'static str> {
         [HEARTBEAT, NOT_READY_AFTER, EVICT_AFTER, TAKEOVER_AFTER]
             .into_iter()
             .find(|name| parameters.contains_key(*name))

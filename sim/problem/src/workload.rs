@@ -80,7 +80,7 @@ pub struct Kind {
     pub available: u32,
     /// What a job counts as in scores, if that is not what it needs.
     pub counts_as: Option<Demand>,
-    /// Whether none of its jobs may ever run twice at the same time, not even while the network is cut. On the smaller side it then stands still.
+    /// Whether none of its jobs may ever run twice at the same time, not even while the network is cut. It may then stand still.
     pub at_most_once: bool,
 }
 

@@ -166,7 +166,7 @@ impl Registry {
             };
             Some((field, format!("{refused}; or leave out `at`")))
         } else if central::is_meant(plan) {
-            if let Some(time) = ControlPlane::any_time(&plan.bidding.parameters) {
+            if let Some(time) = ControlPlane::given_time(&plan.bidding.parameters) {
                 return Some((
                     strategy,
                     format!("`{time}` needs `at`: without it, `{name}` knows everything at once"),

@@ -35,7 +35,7 @@ pub const KIND: Reader<Kind> = reader! {
         "together" = Boolean.or("false"),
         /// nodes that run one of the replicas each when the run starts; the kind arrives then, whatever `arrivals` says
         running = NODE_LIST => |at| at.list().and_then(|_| read_listed(at)),
-        /// whether a job may never run twice at the same time; while the network is cut, it then stands still on the smaller side
+        /// whether a job may never run twice at the same time; while the network is cut, it may then stand still
         at_most_once = Boolean.or("false"),
         /// how long a job runs
         lifetime = Distribution::FORM,
