@@ -176,3 +176,11 @@ fn jobs_that_are_refused_while_their_zone_is_down_are_not_too_large_or_out_of_re
         assert!(ended.output.contains(said) && !ended.output.contains("too large"), "{ended:?}");
     }
 }
+
+#[test]
+fn the_crash_of_a_router_without_resources_is_a_disturbance() {
+    let text = "version: 1\nname: relay\ncontainer: {nodes: {S: {cpu: 8}, R: {}, W: {cpu: 2}}, edges: [[S, R], [R, W]]}
+resources: {cpu: {}}\nworkload: {order: listed, jobs: {w: {demand: {cpu: 1}}}}\nevents: [{at: 10s, crash: R}]\n";
+    let ended = Place::with(&[("relay.yaml", text)]).run("run --no-charts relay.yaml");
+    assert!(ended.output.contains("R crashes: no job lost its node"), "{ended:?}");
+}

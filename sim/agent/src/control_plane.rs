@@ -797,8 +797,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
     }
 
+    fn is_due(&self, job: u32) -> bool {
+        self.ends_at(job).is_some_and(|at| at <= self.now)
+    }
+
     fn end(&mut self, job: u32) {
-        if self.ends_at(job).is_some_and(|at| at <= self.now) {
+        if self.is_due(job) {
             self.world.tell(job, JobEvent::Finished);
             self.stop(job);
             self.tell_leader(job, What::Ended);
@@ -809,14 +813,19 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     fn adapt(&mut self, problem: u32) {
         self.node.problem = problem;
         let mut room = self.net.workload.room(self.net.container(problem), self.node.id);
-        let running = self.node.running.iter();
-        let leaving =
-            running.filter(|(job, (held, _))| !room.keep(std::iter::once((self.net.demand(**job), held))));
-        let leaving: Vec<u32> = leaving.map(|(job, _)| *job).collect();
-        leaving.iter().for_each(|job| self.stop(*job));
+        let mut leaving = Vec::new();
+        for (job, (held, _)) in &self.node.running {
+            if self.is_due(*job) {
+                self.world.tell(*job, JobEvent::Finished);
+                leaving.push((*job, What::Ended));
+            } else if !room.keep(std::iter::once((self.net.demand(*job), held))) {
+                leaving.push((*job, What::Refused));
+            }
+        }
+        leaving.iter().for_each(|(job, _)| self.stop(*job));
         self.node.room = room;
         // If the leader is on this node, its orders come at once.
-        leaving.into_iter().for_each(|job| self.tell_leader(job, What::Refused));
+        leaving.into_iter().for_each(|(job, what)| self.tell_leader(job, what));
         self.report(false);
     }
 }

@@ -222,6 +222,8 @@ pub struct Workload {
     pub drawn: Option<Arc<[Job]>>,
     /// Whether `central` draws one of equally good nodes for a job of one task, as the scheduler of Kubernetes does. If not, it takes the first.
     pub draws_ties: bool,
+    /// Under `central`, only jobs that arrive before this time take the room of others; `None` for all.
+    pub preempts_before: Option<Nanos>,
 }
 
 /// A job.

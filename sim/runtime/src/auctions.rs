@@ -119,7 +119,9 @@ pub fn run(
         && (outcome.verdict != Verdict::Exhausted || are_over());
     if is_complete {
         auctions.job_tracker().forget(plan.run.until.time, |_, _| true);
-        auctions.job_tracker().pass_time(last_arrival);
+        // The return of a node causes no event either.
+        let last_step = schedule.as_ref().and_then(|it| it.steps().last()).map_or(0, |step| step.at);
+        auctions.job_tracker().pass_time(last_arrival.max(last_step.min(plan.run.until.time)));
     } else {
         let is_gone = |job: &Job, is_forgotten| {
             // Jobs that run from the start need no entry.

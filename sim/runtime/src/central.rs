@@ -57,6 +57,7 @@ use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::relation::settled;
 use huddle_problem::workload::{Job, Room, Scorer, WhenFull, Workload};
 
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use crate::faults::{FaultTimeline, NodeStep, Step};
@@ -290,9 +291,11 @@ impl Central<'_> {
         }
         let kind = self.kind_of(job);
         let is_first = self.first().is_none_or(|first| self.priority(first) < self.priority(job as u32));
+        let is_outranked = self.next_in_queue.is_some()
+            && self.queue.next().is_some_and(|(next, _)| self.priority(next) > self.priority(job as u32));
         let may_pass = !waits
             || is_first && self.queue.is_empty()
-            || self.workload.overtaking && !self.queue.is_stuck(kind);
+            || self.workload.overtaking && !self.queue.is_stuck(kind) && !is_outranked;
         if may_pass && self.start(job) {
             self.admit_waiting();
             return self.place_evicted();
@@ -386,8 +389,11 @@ impl Central<'_> {
             self.job_tracker.finished(job as usize);
             self.give_back(job as usize);
         }
-        self.admit_waiting();
-        self.place_evicted();
+        // If nodes change in this moment, waiting jobs start after that.
+        if self.steps.front().is_none_or(|step| step.at > now) {
+            self.admit_waiting();
+            self.place_evicted();
+        }
     }
 
     /// The framework that must be served next, and when.
@@ -621,10 +627,15 @@ impl Central<'_> {
         false
     }
 
+    /// Which of equally good nodes a job gets.
+    fn ties(&self, job: usize) -> Ties {
+        Ties(self.workload.draws_ties.then(|| draw(self.seed, Purpose::Ties, job as u64, 0)))
+    }
+
     /// Starts a job if there is room, or if others have to make room for it.
     fn start(&mut self, job: usize) -> bool {
         let kind = self.kind_of(job);
-        let Some(places) = self.find(job, kind).or_else(|| self.make_room(kind)) else { return false };
+        let Some(places) = self.find(job, kind).or_else(|| self.make_room(job, kind)) else { return false };
         self.run(job, places);
         // Jobs that wait for others like this one may have a place now.
         for watcher in self.scorer.affinities().watchers(kind) {
@@ -650,7 +661,7 @@ impl Central<'_> {
         if self.workload.kinds[kind].demands.len() == 1 {
             let (affinities, nodes) = (self.scorer.affinities(), self.rooms.len());
             let most = affinities.most_compared(nodes);
-            let ties = Ties(self.workload.draws_ties.then(|| draw(self.seed, Purpose::Ties, job as u64, 0)));
+            let ties = self.ties(job);
             let node = match affinities.is_plain(kind) && most == nodes {
                 true => self.bids.best_node(&self.scorer, (job, kind), &self.rooms, &self.is_up, ties)?,
                 false => {
@@ -696,7 +707,19 @@ impl Central<'_> {
     }
 
     fn search(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> Best {
-        let (shape, container) = (&self.shapes[kind], &self.instance.container);
+        self.search_in((&self.instance.container, &self.scorer), job, kind, rooms, is_up)
+    }
+
+    /// The same in any version of the container.
+    fn search_in(
+        &self,
+        (container, scorer): (&Container, &Scorer),
+        job: usize,
+        kind: usize,
+        rooms: &[Room],
+        is_up: &[bool],
+    ) -> Best {
+        let shape = &self.shapes[kind];
         // A search takes much longer than this sum.
         let is_too_much = |resource: usize| {
             let free = rooms.iter().map(|room| room.amount(resource)).fold(0, u64::saturating_add);
@@ -711,10 +734,10 @@ impl Central<'_> {
                 candidates.push(Vec::new());
                 continue;
             }
-            let may_run = |node| item.iter().all(|task| self.scorer.may_run(kind, usize::from(*task), node));
+            let may_run = |node| item.iter().all(|task| scorer.may_run(kind, usize::from(*task), node));
             let bids =
                 container.nodes().filter(|node| is_up[node.index()] && may_run(*node)).filter_map(|node| {
-                    let credits = self.scorer.bid(job, kind, item, node, &rooms[node.index()])?;
+                    let credits = scorer.bid(job, kind, item, node, &rooms[node.index()])?;
                     Some(Candidate { node, credits })
                 });
             let mut bids: Vec<Candidate> = bids.collect();
@@ -724,7 +747,7 @@ impl Central<'_> {
         let candidates: Vec<&[Candidate]> =
             shape.alike.iter().map(|first| candidates[*first].as_slice()).collect();
         let kind = (kind, &self.workload.kinds[kind], shape);
-        best(kind, &self.scorer, container, &candidates, |node| &rooms[node.index()])
+        best(kind, scorer, container, &candidates, |node| &rooms[node.index()])
     }
 
     /// Whether nodes that have this free could run a job, also if they would rather keep their room for better ones.
@@ -745,10 +768,10 @@ impl Central<'_> {
         is_up
     }
 
-    /// The nodes that events will change, each with the container from then on.
-    fn changes(&self) -> impl Iterator<Item = (ContainerId, &Container)> {
+    /// The nodes that events will change, each with the problem from then on.
+    fn changes(&self) -> impl Iterator<Item = (ContainerId, &Arc<Instance>)> {
         self.steps.iter().filter_map(|NodeStep { node, step, .. }| match step {
-            Step::ProblemChanged(problem) => Some((*node, &self.problems[*problem as usize].container)),
+            Step::ProblemChanged(problem) => Some((*node, &self.problems[*problem as usize])),
             _ => None,
         })
     }
@@ -757,8 +780,8 @@ impl Central<'_> {
     fn largest_rooms(&self) -> Cow<'_, [Room]> {
         let size = |room: &Room| Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)));
         let mut rooms = Cow::Borrowed(&self.empty[..]);
-        for (node, container) in self.changes() {
-            let room = self.workload.room(container, node);
+        for (node, problem) in self.changes() {
+            let room = self.workload.room(&problem.container, node);
             if size(&room) > size(&rooms[node.index()]) {
                 rooms.to_mut()[node.index()] = room;
             }
@@ -766,15 +789,32 @@ impl Central<'_> {
         rooms
     }
 
-    /// Whether an event will leave a node fit for a job of one task, by a label, or by more of one resource and less of another.
-    fn will_be_opened(&self, kind: usize) -> bool {
-        let (kind, is_up) = (&self.workload.kinds[kind], self.will_be_up());
-        let [demand] = &kind.demands[..] else { return false };
-        self.changes().any(|(node, container)| {
-            is_up[node.index()]
-                && kind.base(container, node, RequestId(0)).is_some()
-                && self.workload.room(container, node).fits(demand)
-        })
+    /// Whether an event will make room for a job, by a label, or by more of one resource and less of another. For a job of several tasks,
+    /// only labels count, since each look takes a search.
+    fn will_be_opened(&self, number: usize) -> bool {
+        let (kind, is_up) = (&self.workload.kinds[number], self.will_be_up());
+        let mut changes = self.changes().filter(|(node, _)| is_up[node.index()]);
+        let may_run = |task, node, problem: &Instance| {
+            kind.base(&problem.container, node, RequestId::at(task)).is_some()
+        };
+        if let [demand] = &kind.demands[..] {
+            return changes.any(|(node, problem)| {
+                may_run(0, node, problem) && self.workload.room(&problem.container, node).fits(demand)
+            });
+        }
+        let opens = |(node, problem): &(ContainerId, &Arc<Instance>)| {
+            (0..kind.demands.len())
+                .any(|task| !self.scorer.may_run(number, task, *node) && may_run(task, *node, problem))
+        };
+        changes.filter(opens).map(|(_, problem)| problem).dedup_by(|one, other| Arc::ptr_eq(one, other)).any(
+            |problem| {
+                let (scorer, rooms) = (
+                    Scorer::new(self.workload, problem, self.seed),
+                    empty_rooms(self.workload, &problem.container),
+                );
+                self.search_in((&problem.container, &scorer), 0, number, &rooms, &is_up).places.is_some()
+            },
+        )
     }
 
     /// Whether a job of a kind has room if nothing else runs, now or after events.

@@ -50,7 +50,7 @@ struct Faults {
     open: FxHashMap<(u32, ContainerId), usize>,
     /// When each node crashed last.
     crashes: FxHashMap<ContainerId, Nanos>,
-    /// The moments at which a node returns, and stops again at once.
+    /// The moments at which a node returns or gets other amounts, and stops at once.
     relapses: FxHashSet<(ContainerId, Nanos)>,
     /// The jobs whose entry is down when they arrive. No node will ever hear of them.
     unheard: FxHashSet<usize>,
@@ -100,7 +100,12 @@ impl JobTracker {
             };
             Some((step.at, step.node, turn))
         });
-        let returns = schedule.steps().iter().filter(|it| matches!(it.step, Step::Up { .. }));
+        let returns = schedule.steps().iter().filter(|it| match it.step {
+            Step::Up { .. } => true,
+            // Jobs that run from the start have their room before any fault.
+            Step::ProblemChanged(_) => it.at > 0,
+            Step::Down { .. } => false,
+        });
         let relapses = returns
             .map(|it| (it.node, it.at))
             .filter(|(node, at)| schedule.is_down(*node, at.saturating_add(1)));

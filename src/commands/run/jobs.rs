@@ -147,7 +147,7 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
 
 fn effect(event: &DisturbanceSummary, noun: &str) -> String {
     let lost = match event.interrupted {
-        0 => return format!("no {noun} ran there"),
+        0 => return format!("no {noun} lost its node"),
         1 => format!("1 {noun} lost its node"),
         jobs => format!("{} {noun}s lost their node", count(jobs)),
     };

@@ -19,6 +19,7 @@
 
 use super::{Job, Kind, Room, Scorer, Workload, placement};
 use crate::model::{Composition, Container, ContainerId, Enforce};
+use crate::order::Order;
 
 /// A condition between a job and others that run.
 #[derive(Clone, Debug)]
@@ -41,7 +42,9 @@ pub fn settled(
 ) -> impl Iterator<Item = (u32, placement::Place)> {
     let mut nodes: Vec<&[ContainerId]> = workload.kinds.iter().map(|kind| &kind.running[..]).collect();
     let mut rooms: Vec<Option<Room>> = vec![None; container.len()];
-    let at_start = jobs.iter().enumerate().take_while(|(_, job)| job.arrives == 0);
+    let mut at_start: Vec<_> = jobs.iter().enumerate().take_while(|(_, job)| job.arrives == 0).collect();
+    // Which units jobs share must not depend on their order.
+    at_start.order_by_key(|(number, job)| (job.kind, *number));
     let mut settled = Vec::new();
     for (job, Job { kind, .. }) in at_start {
         let kind = *kind as usize;
@@ -53,6 +56,7 @@ pub fn settled(
             settled.push((job as u32, placement::Place { node: *node, held }));
         }
     }
+    settled.order_by_key(|(job, _)| *job);
     settled.into_iter()
 }
 

@@ -62,7 +62,8 @@ impl Central<'_> {
                 without_room.insert(kind);
                 return false;
             };
-            if can_start && (ends > reservation.at || ends == Nanos::MAX) {
+            let can_yield = central.may_preempt(first) && central.is_below(kind, central.kind_of(first));
+            if can_start && !can_yield && (ends > reservation.at || ends == Nanos::MAX) {
                 let mut rest = central.without(&reservation.rooms, kind, &places);
                 if !central.has_room(first, central.kind_of(first), &rest, &is_up) {
                     central.return_places(kind, &places);
@@ -136,9 +137,16 @@ impl Central<'_> {
         ends.order();
         // A job that started twice in one moment has two entries.
         ends.dedup();
+        // The jobs that it can preempt are as good as gone.
+        let kind = self.kind_of(job);
+        let tenants =
+            self.tenants.iter().filter(|_| self.may_preempt(job)).flatten().map(|job| *job as usize);
+        let lower: BTreeSet<usize> =
+            tenants.filter(|other| self.is_below(self.kind_of(*other), kind)).collect();
+        ends.retain(|(_, job)| !lower.contains(job));
         let rooms_after = |ended: usize| {
             let mut rooms = self.rooms.clone();
-            for (_, job) in &ends[..ended] {
+            for job in ends[..ended].iter().map(|(_, job)| job).chain(&lower) {
                 let record = &self.job_tracker.jobs[*job];
                 let demands = &self.workload.kinds[record.job.kind as usize].demands;
                 for (place, demand) in record.places.iter().zip(demands) {
@@ -151,7 +159,7 @@ impl Central<'_> {
         let (mut too_few, mut enough) = (0, ends.len() + 1);
         while enough - too_few > 1 {
             let middle = too_few.midpoint(enough);
-            match self.has_room(job, self.kind_of(job), &rooms_after(middle), &self.is_up) {
+            match self.has_room(job, kind, &rooms_after(middle), &self.is_up) {
                 true => enough = middle,
                 false => too_few = middle,
             }

@@ -14,17 +14,17 @@ const CANDIDATES_MIN: usize = 100;
 
 impl Central<'_> {
     /// Finds the node on which the least important jobs must leave for a job of a higher priority, and lets them. They are placed again later.
-    pub(super) fn make_room(&mut self, kind: usize) -> Option<Vec<Place>> {
-        let [_] = &self.workload.kinds[kind].demands[..] else { return None };
+    pub(super) fn make_room(&mut self, job: usize, kind: usize) -> Option<Vec<Place>> {
         let is_lower = |(other, running): (usize, &u32)| *running > 0 && self.is_below(other, kind);
-        if !self.workload.kinds[kind].preempts || !self.running.iter().enumerate().any(is_lower) {
+        if !self.may_preempt(job) || !self.running.iter().enumerate().any(is_lower) {
             return None;
         }
         let most = CANDIDATES_MIN.max(self.rooms.len() / 10);
         let nodes: Vec<ContainerId> = self.instance.container.nodes().collect();
         let victims = |node| self.victims(kind, node).map(|victims| (node, victims));
         let found: Vec<(ContainerId, Victims)> = nodes.into_iter().filter_map(victims).take(most).collect();
-        let (node, victims) = found.into_iter().min_by_key(|(node, victims)| self.loss(*node, victims))?;
+        let rank = |(node, victims): &(_, _)| (self.loss(victims), Reverse(self.ties(job).rank(*node)));
+        let (node, victims) = found.into_iter().min_by_key(rank)?;
         for victim in victims.jobs {
             self.give_back(victim as usize);
             self.job_tracker.interrupt(victim as usize);
@@ -32,6 +32,13 @@ impl Central<'_> {
             self.evicted.push(victim as usize);
         }
         Some(vec![self.take(kind, node)])
+    }
+
+    /// Whether a job takes the room of lower priorities if it finds no other.
+    pub(super) fn may_preempt(&self, job: usize) -> bool {
+        let kind = &self.workload.kinds[self.kind_of(job)];
+        let is_early = |time| self.job_tracker.jobs[job].job.arrives < time;
+        kind.preempts && kind.demands.len() == 1 && self.workload.preempts_before.is_none_or(is_early)
     }
 
     /// Whether jobs of a kind must leave for those of another one.
@@ -62,12 +69,12 @@ impl Central<'_> {
     }
 
     /// What is lost if these jobs leave; the least is best.
-    fn loss(&self, node: ContainerId, victims: &Victims) -> impl Ord + use<> {
+    fn loss(&self, victims: &Victims) -> impl Ord + use<> {
         let priority = |job| self.priority(job);
         let highest = victims.jobs.first().copied().map(priority);
         let first = victims.jobs.iter().filter(|job| Some(priority(**job)) == highest);
         let first = first.filter_map(|job| self.job_tracker.jobs[*job as usize].started).min();
-        (victims.cost(priority), Reverse(first), node)
+        (victims.cost(priority), Reverse(first))
     }
 }
 

@@ -23,6 +23,9 @@ const MOST_PROBLEMS: usize = 1_024;
 /// Most container nodes in all versions together. Each version is a full copy; this many take some gigabytes.
 const MOST_PROBLEM_NODES: usize = 20_000_000;
 
+/// In place of the number of a fault: the node has yet to join. So the end of a random crash does not start it.
+const ABSENT: usize = usize::MAX;
+
 /// See [`FaultTimeline::new`].
 pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
     let (mut events, mut allowance) = (plan.faults.events.clone(), churn::Allowance::default());
@@ -41,7 +44,8 @@ pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
         );
     }
     moments.order_by_key(|(at, ..)| *at);
-    let mut draft = Draft::new(plan, moments.iter().map(|(at, number, _)| (*at, &events[*number].fault)));
+    let listed = moments.iter().filter(|(_, number, _)| *number < plan.faults.events.len());
+    let mut draft = Draft::new(plan, listed.map(|(at, number, _)| (*at, &events[*number].fault)));
     for (at, number, is_end) in moments {
         draft.timeline.last = at;
         let fault = &events[number].fault;
@@ -65,7 +69,7 @@ struct Draft<'a> {
     plan: &'a Plan,
     container: &'a Container,
     timeline: FaultTimeline,
-    /// The present outages, with the numbers of the faults that cause them. A node that has yet to join has none.
+    /// The present outages, with the numbers of the faults that cause them, or [`ABSENT`].
     causes: FxHashMap<Outage, FxHashSet<usize>>,
     /// Nodes that are down, and whose memory was erased by a fault that has ended.
     erased: FxHashSet<ContainerId>,
@@ -79,7 +83,7 @@ struct Draft<'a> {
 }
 
 impl<'a> Draft<'a> {
-    /// The beginning of a run with these faults, in time order. A node whose first fault is to join after time 0 is absent.
+    /// The beginning of a run with these listed faults, in time order. A node whose first one is to join after time 0 is absent.
     fn new<'f>(plan: &'a Plan, faults: impl Iterator<Item = (Nanos, &'f Fault)>) -> Self {
         let mut timeline =
             FaultTimeline { problems: vec![Arc::clone(&plan.instance)], ..FaultTimeline::default() };
@@ -98,7 +102,11 @@ impl<'a> Draft<'a> {
         Self {
             plan,
             container: &plan.instance.container,
-            causes: timeline.absent.iter().map(|node| (Outage::Node(*node), FxHashSet::default())).collect(),
+            causes: timeline
+                .absent
+                .iter()
+                .map(|node| (Outage::Node(*node), FxHashSet::from_iter([ABSENT])))
+                .collect(),
             timeline,
             erased: FxHashSet::default(),
             partitions: FxHashMap::default(),

@@ -73,7 +73,10 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
         for step in steps {
             let (node, before) = (step.node, amounts(known[step.node.index()], step.node));
             let change = match step.step {
-                Step::Down { .. } if !resources.is_empty() && is_drained(&before) => NodeChange::Stops,
+                // A node that never had anything, such as a router, is still missed.
+                Step::Down { .. } if is_drained(&before) && !is_drained(&amounts(0, node)) => {
+                    NodeChange::Stops
+                }
                 Step::Down { leaves: true } => NodeChange::Leaves,
                 Step::Down { leaves: false } => NodeChange::Crashes,
                 Step::Up { memory: true } => NodeChange::Continues,

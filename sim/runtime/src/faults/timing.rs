@@ -64,7 +64,8 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
     let detector = plan.faults.detector;
     // A probe may have to wait behind a long message.
     let silence = retry.saturating_add(sending(plan, long_message(plan)));
-    let interval = detector.interval.unwrap_or(PROBE_INTERVAL.max(silence));
+    let longest = detector.lost_after.map_or(Nanos::MAX, |lost_after| lost_after / 2);
+    let interval = detector.interval.unwrap_or(PROBE_INTERVAL.max(silence).min(longest));
     let patience = interval.saturating_mul(2 + rounds(loss, FALSE_ALARM)).saturating_add(silence);
     let lost_after = detector.lost_after.unwrap_or(patience);
     let watched = schedule.has_outages();
