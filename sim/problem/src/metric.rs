@@ -155,7 +155,7 @@ static GROUPS: &[Group] = &[
         main("valid", "valid", Truth, More, "whether every hard condition holds"),
         main("optimal", "optimal", Truth, More, "whether no valid stitching is better").or_none("the optimum is not known"),
         metric("welfare", "welfare", Credits, More, "the sum of the credits").if_valid(),
-        main("optimality", "of the optimum", Share, More, "welfare as a share of the proven optimum").or_none("there is no optimum, or it stitches more request nodes").if_valid().with_gap("gap to the optimum"),
+        main("optimality", "of the optimum", Share, More, "welfare as a share of the proven optimum").or_none("there is no optimum, it is not above 0, or it stitches more request nodes").if_valid().with_gap("gap to the optimum"),
         main("messages", "messages", Count, Less, "messages sent").of_every_run(),
         metric("flips", "flips", Count, Less, "reassignments after the first full placement").or_none("there was none"),
         main("converged_at_ms", "time to converge", Milliseconds, Less, "milliseconds until the run converged").or_none("it did not"),

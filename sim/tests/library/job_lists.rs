@@ -635,3 +635,136 @@ fn settings_that_would_do_nothing_or_never_end_are_refused() {
         assert!(findings.contains(said), "{findings}");
     }
 }
+
+/// How long the one job of a table runs, in seconds, if `formula` says so and its column `base` or `t` has this cell.
+fn seconds_of(formula: &str, cell: &str) -> Result<u64, String> {
+    let workload =
+        format!("{{file: jobs.csv, columns: {{demand: {{cpu: '1'}}, arrival: '0', lifetime: '{formula}'}}}}");
+    let plan = plan_of(FOUR, &workload, ("jobs.csv", &format!("t;base\n{cell};{cell}\n")))?;
+    Ok(run(&plan).jobs[0].job.runs.expect("it has a lifetime") / SECOND)
+}
+
+#[test]
+fn a_default_replaces_missing_cells_but_not_those_that_cannot_be_read() {
+    for cell in ["", "nan", "N/A", "Unknown"] {
+        assert_eq!(seconds_of("or(t, 7)", cell), Ok(7), "{cell}");
+    }
+    for cell in ["1,5", "gpu:2", "4000Mn"] {
+        assert!(seconds_of("or(t, 7)", cell).is_err_and(|error| error.contains(cell)), "{cell}");
+    }
+}
+
+#[test]
+fn a_column_called_base_needs_braces() {
+    assert_eq!(seconds_of("{base} + 5", "100"), Ok(105));
+    assert!(seconds_of("base + 5", "100").is_err_and(|error| error.contains("`{base}`")));
+}
+
+/// The forms are those of `--time` in the manual of `sbatch`.
+#[test]
+fn two_numbers_are_hours_and_minutes_only_after_days() {
+    let seconds = ["12:30", "1-12:30", "1-12:30:05"].map(|cell| seconds_of("t", cell));
+    assert_eq!(seconds, [Ok(750), Ok(131_400), Ok(131_405)]);
+}
+
+#[test]
+fn equal_parts_of_a_whole_node_fit_on_it() {
+    let workload = "{file: jobs.csv, arrivals: {interval: 9s}, lifetime: 1s, columns: {demand: {cpu: 64 / n}, parts: n}}";
+    let plan = plan_of("{nodes: {a: {cpu: 64}}}", workload, ("jobs.csv", "n\n3\n6\n7\n11\n")).unwrap();
+    assert!(run(&plan).jobs.iter().all(|job| job.state == JobState::Finished));
+}
+
+#[test]
+fn kinds_have_different_names_if_one_value_stands_in_different_columns() {
+    let workload =
+        "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, where: {a: a, b: b}}}";
+    let plan =
+        plan_of("{nodes: {n: {cpu: 9, a: x, b: x}}}", workload, ("jobs.csv", "a,b\nx,\n,x\n")).unwrap();
+    let names: Vec<&str> = plan.workload().unwrap().kinds.iter().map(|kind| &*kind.name).collect();
+    assert_eq!(names, ["1 cpu, a x", "1 cpu, b x"]);
+}
+
+/// The outcome of jobs that arrive in the order of a list. `rest` has the other keys of the workload, and then further sections.
+fn listed(nodes: &str, jobs: &str, rest: &str) -> JobsOutcome {
+    run_text(&format!(
+        "container: {{nodes: {nodes}, edges: [[A, B]]}}\nworkload:\n  order: listed\n  jobs: {jobs}\n  {rest}\n"
+    ))
+}
+
+#[test]
+fn a_run_lasts_until_the_last_node_returns_under_every_strategy() {
+    for strategy in ["central", "contract_net", "{central: {at: A}}"] {
+        let rest =
+            format!("\nevents: [{{at: 50s, crash: B, lasts: 950s}}]\nbidding: {{strategy: {strategy}}}");
+        let outcome = listed(
+            "{A: {cpu: 1}, B: {cpu: 0}}",
+            "{a: {demand: {cpu: 1}, lifetime: 100s, running: [A]}}",
+            &rest,
+        );
+        assert_eq!(outcome.ended_at, 1_000 * SECOND, "{strategy}");
+    }
+}
+
+#[test]
+fn backfilling_does_not_delay_a_job_that_will_preempt() {
+    let jobs = "{low: {demand: {cpu: 2}, lifetime: 1000s}, short: {demand: {cpu: 1}, lifetime: 10s, priority: 1}, \
+        first: {demand: {cpu: 4}, lifetime: 10s, priority: 1}, later: {demand: {cpu: 1}, lifetime: 900s, priority: 1}}";
+    let outcome =
+        listed("{A: {cpu: 4}, B: {cpu: 0}}", jobs, "when_full: backfill\n  arrivals: {interval: 1s}");
+    assert_eq!(outcome.jobs[2].started, Some(11 * SECOND));
+}
+
+#[test]
+fn a_job_of_several_tasks_waits_for_a_label_if_that_gives_it_enough_room() {
+    let jobs = "{gang: {demand: {cpu: 2}, replicas: 2, together: true, where: {disk: ssd}}}";
+    let rest = "when_full: wait\nevents: [{at: 10s, attributes: {node: A, values: {disk: ssd}}}]";
+    let nodes = "{A: {cpu: 4, disk: hdd}, B: {cpu: 1, disk: ssd}}";
+    assert_eq!(listed(nodes, jobs, rest).jobs[0].started, Some(10 * SECOND));
+    assert!(listed(nodes, &jobs.replace("replicas: 2", "replicas: 3"), rest).jobs[0].state.is_refused());
+}
+
+#[test]
+fn a_new_job_does_not_take_room_from_a_waiting_one_of_a_higher_priority() {
+    let jobs = "{a: {demand: {cpu: 1}, lifetime: 10s}, urgent: {demand: {cpu: 1}, lifetime: 1s, priority: 9, preempts: false}, \
+        b: {demand: {cpu: 1}, lifetime: 1h}}";
+    let rest = "when_full: wait\n  overtaking: true\n  arrivals: {interval: 5s}";
+    let outcome = listed("{A: {cpu: 1}, B: {cpu: 0}}", jobs, rest);
+    assert!(outcome.jobs[1].started < outcome.jobs[2].started && outcome.jobs[1].started.is_some());
+}
+
+#[test]
+fn a_drain_at_the_end_of_a_job_interrupts_neither_this_one_nor_the_next() {
+    for strategy in ["central", "{central: {at: B}}"] {
+        let jobs =
+            "{a: {demand: {cpu: 1}, lifetime: 10s, running: [A]}, b: {demand: {cpu: 1}, lifetime: 10s}}";
+        let rest = format!(
+            "when_full: wait\nevents: [{{at: 10s, drain: A, lasts: 1h}}]\nbidding: {{strategy: {strategy}}}"
+        );
+        let outcome = listed("{A: {cpu: 1}, B: {cpu: 0}}", jobs, &rest);
+        assert!(outcome.interrupted.is_empty(), "{strategy}: {:?}", outcome.interrupted);
+        assert_eq!(
+            (outcome.jobs[0].started, outcome.jobs[0].ended),
+            (Some(0), Some(10 * SECOND)),
+            "{strategy}"
+        );
+    }
+}
+
+#[test]
+fn a_job_does_not_run_on_a_node_that_crashes_when_its_drain_ends() {
+    let rest = "when_full: wait\n  arrivals: {interval: 4s}\nbidding: {strategy: {central: {at: A}}}\n\
+        events: [{at: 3s, drain: A, lasts: 5s}, {at: 8s, crash: A}]";
+    let outcome = listed("{A: {cpu: 2}, B: {cpu: 1}}", "{w: {demand: {cpu: 2}, replicas: 2}}", rest);
+    assert!(outcome.jobs.iter().all(|job| job.state != JobState::Running), "{:?}", outcome.jobs);
+}
+
+#[test]
+fn random_crashes_do_not_start_a_node_before_it_joins() {
+    let rest = "when_full: wait\nevents: [{at: 60s, join: B}, {rate: 1, until: 50s, crash: any, lasts: 1s}]";
+    let outcome = listed("{A: {cpu: 0}, B: {cpu: 1}}", "{w: {demand: {cpu: 1}}}", rest);
+    assert!(
+        outcome.jobs[0].started == Some(60 * SECOND) && outcome.interrupted.is_empty(),
+        "{:?}",
+        outcome.jobs
+    );
+}

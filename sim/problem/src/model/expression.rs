@@ -86,6 +86,11 @@ impl Expression {
         &self.attributes
     }
 
+    /// Whether it uses `base`.
+    pub fn uses_base(&self) -> bool {
+        self.instructions.iter().any(|instruction| matches!(instruction, Instruction::Base))
+    }
+
     /// Its value for a container node, in credits; `None` if a necessary attribute is missing or not a number.
     ///
     /// The value may be infinite or NaN, for example after a division by zero.

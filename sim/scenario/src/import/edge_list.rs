@@ -11,7 +11,8 @@
 //! Blanks separate the two ends. If names have blanks, tabs must separate them. The ends may be followed by the edge's attributes as a
 //! Python dictionary, or by one or two numbers: its `weight` and its `time`. A line that starts with `#` or `%` is a comment, and so
 //! is what follows ` #`.
-//! A comment at the start that begins with `asym` or `Directed` says that all edges are directed. A node exists from its first
+//! A comment at the start that begins with `asym` or `Directed` says that all edges are directed. One that begins with `bip` says that
+//! each side of a bipartite graph has its own numbers: the nodes are then called `left-1` and `right-1`. A node exists from its first
 //! mention; this form has no nodes without edges and no node attributes.
 
 use std::collections::BTreeMap;
@@ -35,13 +36,15 @@ type Attributes = BTreeMap<String, Value>;
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     // Some lists mix tabs and blanks. So names have blanks only if a line cannot be read otherwise.
-    let is_unread = |text| read_line(Scanner { text, at: 0 }, false, &mut Draft::default()).is_err();
+    let is_unread = |text| read_line(Scanner { text, at: 0 }, (false, false), &mut Draft::default()).is_err();
     let has_names = |line: &&str| line.split_whitespace().take(2).any(|word| word.parse::<f64>().is_err());
     let mut mixed = text.lines().filter(|line| line.contains('\t') && line.contains(' ')).filter(has_names);
     let has_tabs = mixed.any(is_unread);
+    let is_bipartite =
+        text.trim_start().strip_prefix('%').and_then(|rest| rest.split_whitespace().next()) == Some("bip");
     let mut at = 0;
     for line in text.split_inclusive(['\n', '\r']) {
-        match read_line(Scanner { text: &text[..at + line.len()], at }, has_tabs, draft) {
+        match read_line(Scanner { text: &text[..at + line.len()], at }, (has_tabs, is_bipartite), draft) {
             Ok(Some((ends, attributes))) => draft.edge(ends, None, attributes)?,
             Ok(None) => {}
             Err(mistake) => draft.report(mistake),
@@ -54,7 +57,7 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
 /// The edge of a line, if it has one. If the list `has_tabs`, only these separate words.
 fn read_line(
     mut line: Scanner,
-    has_tabs: bool,
+    (has_tabs, is_bipartite): (bool, bool),
     draft: &mut Draft,
 ) -> Result<Option<([ContainerId; 2], Attributes)>, Mistake> {
     if let Some(comment) = line.rest().trim_start().strip_prefix(['#', '%']) {
@@ -108,7 +111,9 @@ fn read_line(
             }
         }
     }
-    Ok(Some(([from, to].map(|name| draft.node(name)), attributes)))
+    let node =
+        |(side, name)| if is_bipartite { draft.node(&format!("{side}-{name}")) } else { draft.node(name) };
+    Ok(Some(([("left", from), ("right", to)].map(node), attributes)))
 }
 
 /// The attributes in the dictionary that starts here. `None` is a missing one, and nested ones are left out.

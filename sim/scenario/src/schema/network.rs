@@ -85,7 +85,7 @@ section! {
         /// the time between two probes of a neighbour
         interval = DurationFrom("1ms").such_as(&["100ms"]),
         /// the silence after which a neighbour counts as lost; at least two intervals
-        lost_after = Duration.such_as(&["500ms"]),
+        lost_after = DurationFrom("2ms").such_as(&["500ms"]),
     }
 }
 

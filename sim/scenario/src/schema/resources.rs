@@ -159,5 +159,6 @@ pub fn demand(amount: f64, resource: &Resource) -> Result<u64, String> {
         let name = quoted(&resource.name);
         return Err(format!("{name} comes in units: a task takes up to 1, or a whole number of units"));
     }
-    Ok((amount * WHOLE as f64).round() as u64)
+    // It is rounded down, so that six tasks that need a sixth each fit together. The hundredth makes up for errors of floats.
+    Ok((amount * WHOLE as f64 + 0.01) as u64)
 }

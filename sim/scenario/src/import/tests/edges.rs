@@ -54,6 +54,13 @@ fn comments_are_no_nodes_and_signs_inside_names_are_no_comments() {
 }
 
 #[test]
+fn the_sides_of_a_bipartite_graph_of_konect_have_their_own_numbers() {
+    let container = imported("% bip unweighted\n% 4 3 2\n1 1\n2 1\n2 2\n3 2\n", Format::EdgeList);
+    let names: Vec<&str> = container.nodes().map(|node| container.name(node)).collect();
+    assert_eq!(names, ["left-1", "right-1", "left-2", "right-2", "left-3"]);
+}
+
+#[test]
 fn edges_of_konect_and_snap_have_a_weight_a_time_and_a_direction() {
     for (text, directed) in [
         ("% asym positive\n% 2 3 3\n1 2 0.5 1217567877\n", true),

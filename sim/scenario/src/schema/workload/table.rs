@@ -30,7 +30,7 @@ section! {
         weight: Option<Expression> = Text.such_as(&["count"]) => read_formula,
         /// a formula: what it is worth that a job runs
         worth: Option<Expression> = Text.such_as(&["priority"]) => read_formula,
-        /// a formula: when a job arrives, in seconds
+        /// a formula: when a job arrives, in seconds; the run begins with the earliest job
         arrival: Option<Expression> = Text.such_as(&["start"]) => read_formula,
         /// a formula: how long a job runs, in seconds
         lifetime: Option<Expression> = Text.such_as(&["end - start"]) => read_formula,
@@ -366,19 +366,24 @@ impl Table<'_> {
         let column = |name: &str| self.names.iter().position(|known| known == name);
         let cell = |name: &str| column(name).and_then(|column| row.get(column)).unwrap_or_default();
         let names = formula.attributes();
-        let value =
-            formula.evaluate_with(0.0, |name| cell_number(cell(name))).filter(|value| value.is_finite());
+        // `or` replaces cells that are missing, but not those that cannot be read.
+        let is_unread = |name: &&String| cell_number(cell(name)).is_none() && !is_missing(cell(name));
+        let unread = names.iter().find(is_unread);
+        let value = formula.evaluate_with(0.0, |name| cell_number(cell(name)));
+        let value = value.filter(|value| value.is_finite() && unread.is_none());
         let has_moments = names.iter().any(|name| cell(name).contains(':') && moment(cell(name)).is_some());
         let value = if has_moments { value.map(in_micros) } else { value };
-        value.ok_or_else(|| match names.iter().find(|name| cell_number(cell(name)).is_none()) {
-            _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
-            Some(name) if cell(name).is_empty() => Unfit::Wrong(format!("{} is empty", quoted(name))),
-            Some(name) => Unfit::Wrong(format!(
-                "{} is {}, expected a number, a size, a duration or a valid date",
-                quoted(name),
-                quoted(cell(name))
-            )),
-            None => Unfit::Wrong(format!("`{}` gives no number", formula.source())),
+        value.ok_or_else(|| {
+            match unread.or_else(|| names.iter().find(|name| cell_number(cell(name)).is_none())) {
+                _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
+                Some(name) if cell(name).is_empty() => Unfit::Wrong(format!("{} is empty", quoted(name))),
+                Some(name) => Unfit::Wrong(format!(
+                    "{} is {}, expected a number, a size, a duration or a valid date",
+                    quoted(name),
+                    quoted(cell(name))
+                )),
+                None => Unfit::Wrong(format!("`{}` gives no number", formula.source())),
+            }
         })
     }
 }
@@ -391,6 +396,12 @@ fn time(seconds: f64, verb: &str) -> Result<Nanos, Unfit> {
 
 /// What Slurm writes for times that are not known yet, and for limits that do not exist.
 const UNKNOWN: [&str; 5] = ["Unknown", "None", "None assigned", "UNLIMITED", "Partition_Limit"];
+
+/// Whether a cell says that it has no value, in the words of Slurm, pandas, R or a database.
+fn is_missing(text: &str) -> bool {
+    UNKNOWN.contains(&text)
+        || ["", "nan", "nat", "na", "n/a", "<na>", "null"].contains(&&*text.to_lowercase())
+}
 
 /// Larger times are taken to count from 1970. As floats, they are exact only to a microsecond.
 const CALENDAR: f64 = 1e8;
@@ -409,7 +420,12 @@ fn cell_number(text: &str) -> Option<f64> {
         let power = "KMGTP".find(text.chars().next_back()?)? as i32 + 1;
         Some(text[..text.len() - 1].parse::<f64>().ok()? * 1_024_f64.powi(power))
     };
-    text.parse().ok().or_else(size).or_else(|| moment(text)).or_else(|| time_spent(text))
+    text.parse()
+        .ok()
+        .filter(|number: &f64| !number.is_nan())
+        .or_else(size)
+        .or_else(|| moment(text))
+        .or_else(|| time_spent(text))
 }
 
 /// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5` or, as pandas writes it, `2024-05-01 12:00:00+02:00`. A date alone means midnight.
@@ -423,7 +439,8 @@ fn moment(text: &str) -> Option<f64> {
     Some(moment.and_utc().timestamp_micros() as f64 / 1e6)
 }
 
-/// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 days`: days, hours, minutes, seconds. Without hours, only minutes and seconds.
+/// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 days`: days, hours, minutes, seconds. As in Slurm, `2:30` is minutes and
+/// seconds, but `1-2:30` is days, hours and minutes.
 fn time_spent(text: &str) -> Option<f64> {
     let whole_days = text.strip_suffix(" days").map(|days| (days, "00:00"));
     let (days, clock) = whole_days
@@ -431,7 +448,8 @@ fn time_spent(text: &str) -> Option<f64> {
         .or_else(|| text.split_once(" days "))
         .unwrap_or(("0", text));
     let parts: Vec<f64> = clock.split(':').map(|part| part.parse().ok()).collect::<Option<_>>()?;
-    let seconds = parts.iter().fold(0.0, |sum, part| sum * 60.0 + part);
+    let unit = if parts.len() == 2 && clock != text { 60.0 } else { 1.0 };
+    let seconds = unit * parts.iter().fold(0.0, |sum, part| sum * 60.0 + part);
     (2..=3).contains(&parts.len()).then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
 }
 
@@ -464,7 +482,15 @@ fn find_column(at: &At, name: &str) -> Option<usize> {
 
 /// A formula over columns.
 fn read_formula(at: &At) -> Option<Expression> {
-    at.formula().inspect(|formula| formula.attributes().iter().for_each(|name| _ = find_column(at, name)))
+    let formula = at.formula()?;
+    if formula.uses_base() {
+        return at.fail(
+            "`base` stands for credits, and a table has none",
+            "a column of this name is written `{base}`",
+        );
+    }
+    formula.attributes().iter().for_each(|name| _ = find_column(at, name));
+    Some(formula)
 }
 
 /// Resources by position, each with the formula of its amount.
