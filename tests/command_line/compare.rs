@@ -252,3 +252,21 @@ fn an_outage_that_never_ends_is_within_no_bounds() {
         assert_eq!(Place::with(&[("full.yaml", &text)]).run("test full.yaml").code, Some(1), "{key}");
     }
 }
+
+#[test]
+fn times_of_a_scheduler_are_refused_unless_it_runs_on_a_node() {
+    let place = Place::with(&[(
+        "full.yaml",
+        &format!("{FULL}bidding: {{strategy: {{central: {{heartbeat: 5}}}}}}\n"),
+    )]);
+    let ended = place.run("run full.yaml");
+    assert!(ended.code == Some(2) && ended.error.contains("`heartbeat` needs `at`"), "{ended:?}");
+}
+
+#[test]
+fn a_comparison_refuses_a_strategy_that_cannot_run_the_events() {
+    let place = Place::with(&[("two.yaml", &format!("{TWO_GROUPS}events: [{{at: 5ms, crash: B}}]\n"))]);
+    let ended = place.run("compare --with coalition,contract_net two.yaml");
+    assert!(ended.code == Some(2) && ended.error.contains("a request has no `events`"), "{ended:?}");
+    assert_eq!(place.run("compare --no-charts --seeds 1 two.yaml").code, Some(0));
+}

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use crate::model::Value;
+use crate::plan::faults::Faults;
 
 /// The values given by a user, by name. Parameters that are missing have their defaults.
 pub type Parameters = BTreeMap<String, Value>;
@@ -72,6 +73,12 @@ pub enum Takes {
 }
 
 impl StrategySpec {
+    /// Why it cannot stitch a request if these faults happen; `None` if it can.
+    pub fn refuses_for_request(&self, faults: &Faults) -> Option<String> {
+        let is_refused = self.takes == Takes::Both && !faults.is_empty();
+        is_refused.then(|| format!("under `{}`, a request has no `events`: all nodes must answer", self.name))
+    }
+
     /// The parameter with this name.
     pub fn parameter(&self, name: &str) -> Option<&ParameterSpec> {
         self.parameters.iter().find(|parameter| parameter.name == name)

@@ -35,7 +35,7 @@ use std::sync::Arc;
 
 use huddle_problem::mobility::Mobility;
 use huddle_problem::model::{Capacity, Condition, Instance, Request};
-use huddle_problem::parameter::{StrategySpec, Takes};
+use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::faults::RequestChange;
 use huddle_problem::plan::{Bidding, Jobs, Limits, Plan, RunSettings, RuntimeKind, Work};
 
@@ -172,8 +172,12 @@ pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Op
     let mut plan = Plan { name: name?, description: description?, ..plan.filter(|_| findings.is_empty())? };
     plan.faults.detector = detector;
     let kinds = plan.workload().into_iter().flat_map(|workload| &workload.kinds);
-    let needs_latencies =
-        kinds.flat_map(|kind| &kind.conditions).chain(&plan.instance.conditions).any(network::is_near);
+    let later = plan.faults.requests().flat_map(|change| &change.conditions);
+    let needs_latencies = kinds
+        .flat_map(|kind| &kind.conditions)
+        .chain(&plan.instance.conditions)
+        .chain(later)
+        .any(network::is_near);
     let instance = Arc::make_mut(&mut plan.instance);
     instance.container = built?.container;
     if needs_latencies {
@@ -197,19 +201,21 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
         .unwrap_or_default();
     let credits = at.optional("credits", condition::read_credits);
     if let (Some(events), Some(Bidding { strategy, .. })) = (at.get("events"), &bidding)
-        && !faults.is_empty()
-        && at.strategies.iter().any(|spec| spec.name == *strategy && spec.takes == Takes::Both)
+        && let Some(spec) = at.strategies.iter().find(|spec| spec.name == *strategy)
+        && let Some(message) = spec.refuses_for_request(&faults)
     {
-        let message = format!("under {}, a request has no `events`: all nodes must answer", quoted(strategy));
         events.on_key().refuse(message, "`coalition` can do this");
     }
     let capacity = at.optional("capacity", Readable::read);
     resources::check(&at, &faults);
     let validators = at.optional("validate", validate::read).unwrap_or_default();
     let subject = Subject::Request(at.types().map(|_| validators.as_slice()));
-    let expect = at.optional("expect", |at| expect::read(at, subject)).unwrap_or_default();
-    let RequestChange { request, conditions } = problem;
-    at.optional("network", |at| network::check_latencies(at, &plan.network, &conditions));
+    let last = names.as_ref().map(|names| names.at_the_end(&faults));
+    let expect = At { requests: last.as_ref(), ..at }
+        .optional("expect", |at| expect::read(at, subject))
+        .unwrap_or_default();
+    let (conditions, request) = (event::in_force(&problem), problem.request);
+    at.optional("network", |at| network::check_latencies(at, &plan.network, &problem.conditions));
     let (container, resources) = (Container::default(), at.resources?.to_vec());
     let instance =
         Arc::new(Instance { container, request, conditions, credits, resources, capacity, validators });
@@ -240,7 +246,8 @@ pub fn read_problem(
     at.refuse_duplicate_keys();
     let mapping = at.optional("mapping", request::read_mapping);
     let (problem, names) = read_conditioned(&At { mapping: mapping.as_ref(), ..at });
-    names.map(|_| (problem.request, problem.conditions))
+    let conditions = event::in_force(&problem);
+    names.map(|_| (problem.request, conditions))
 }
 
 /// Reads the sections about jobs and what moves into a plan.
@@ -266,6 +273,7 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
         event::check_running(&events, &faults, &workload.kinds);
     }
     resources::check(at, &faults);
+    workload.iter().for_each(|workload| workload::notice_overfull_nodes(at, workload));
     for kind in workload.iter().flat_map(|workload| &workload.kinds) {
         at.optional("network", |at| network::check_latencies(at, &plan.network, &kind.conditions));
     }

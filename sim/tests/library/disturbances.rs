@@ -84,6 +84,16 @@ fn a_node_that_crashes_while_it_processes_a_message_never_answers() {
 }
 
 #[test]
+fn probes_are_frequent_enough_for_a_short_time_out() {
+    let rest = format!(
+        "{ONE}network: {{detector: {{lost_after: 50ms}}}}\nevents: [{{at: 10s, link_down: [A, B], lasts: 1ms}}]"
+    );
+    let (_, events) = run(&plan(TWO, &rest));
+    let mut changes = events.iter().filter(|event| matches!(event.kind, EventKind::Assigned { .. }));
+    assert!(changes.all(|event| event.at < 100 * MILLISECOND), "nodes lose each other without a fault");
+}
+
+#[test]
 fn bandwidth_without_end_changes_nothing() {
     let times = |network: &str| {
         let rest =
@@ -220,6 +230,51 @@ events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: 3}}}}}}}}]"
         "request: {conditions: [{diff: {nodes: [web]}}], nodes: {web: {type: t, replicas: 3",
     );
     assert_eq!(holders(&run(&load(&anew).expect("the conditions are given")).0), ["A", "B", "C"]);
+}
+
+#[test]
+fn a_single_request_node_does_not_lose_its_conditions_when_it_gets_copies() {
+    for (first, finding) in [
+        ("{type: t}", "`web` has `replicas` in one request"),
+        ("{type: t, replicas: 1}", "`web` gets more copies"),
+    ] {
+        let text = format!(
+            "version: 1\nname: copies\ncontainer: {THREE}\nmapping: {{t: a}}
+request: {{nodes: {{web: {first}}}}}
+conditions: [{{diff: {{nodes: [web]}}}}]
+events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: 2}}}}}}}}]"
+        );
+        let specs = Registry::default().specs();
+        let plan = huddle_sim::scenario::load_text(&text, Path::new("a.yaml"), &Overrides::default(), &specs);
+        let findings = plan.expect_err("both copies could share a node").to_string();
+        assert!(findings.contains(finding), "{findings}");
+    }
+}
+
+#[test]
+fn a_limit_of_latency_can_be_met_by_a_request_node_that_comes_later() {
+    let rest = "network: {latency: 5ms}
+request: {nodes: {x: {type: t, scores: {A: 5}}}, edges: [{from: x, to: z, latency: {at_most: 10ms}}]}
+events: [{at: 1s, request: {nodes: {x: {type: t, scores: {A: 5}}, z: {type: t, scores: {B: 3}}}}}]";
+    assert_eq!(holders(&run(&plan(TWO, rest)).0), ["A", "B"]);
+}
+
+#[test]
+fn a_request_node_that_is_absent_holds_up_no_others() {
+    let rest = "request: {nodes: {x: {type: t}, y: {type: t}, z: {type: t}}}
+events: [{at: 1s, request: {nodes: {x: {type: t}, y: {type: t}}, conditions: [{same: {nodes: [x, y, z]}}]}}]";
+    assert_eq!(holders(&run(&plan(THREE, rest)).0)[..2], ["A", "A"]);
+}
+
+#[test]
+fn an_expected_stitching_covers_the_copies_that_there_are_at_the_end() {
+    for (first, last, is_met) in [(1, 2, false), (2, 1, true)] {
+        let rest = format!(
+            "request: {{nodes: {{web: {{type: t, replicas: {first}}}}}}}\nexpect: {{stitching: {{web: A}}}}
+events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: {last}}}}}, conditions: [{{diff: {{nodes: [web]}}}}]}}}}]"
+        );
+        assert_eq!(crate::support::run(&plan(THREE, &rest)).meets_expectations(), is_met);
+    }
 }
 
 #[test]

@@ -87,6 +87,14 @@ pub struct Faults {
 }
 
 impl Faults {
+    /// The changes of the request, in the order of the events.
+    pub fn requests(&self) -> impl Iterator<Item = &RequestChange> {
+        self.events.iter().filter_map(|event| match &event.fault {
+            Fault::Request(change) => Some(&**change),
+            _ => None,
+        })
+    }
+
     /// Whether nothing happens.
     pub fn is_empty(&self) -> bool {
         self.events.is_empty() && self.churn.is_empty()

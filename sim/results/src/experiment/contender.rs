@@ -107,14 +107,22 @@ impl Contender {
         let Self { base, settings, name } = self;
         let (spec, has_jobs, source) =
             (registry.spec(base), plan.workload().is_some(), format!("--with {name}"));
+        let refuse = |message, hint| {
+            let file = source.as_str().into();
+            Err(Diagnostics::new(vec![Finding { file, place: None, field: String::new(), message, hint }]))
+        };
+        if let Some(message) =
+            spec.filter(|_| !has_jobs).and_then(|spec| spec.refuses_for_request(&plan.faults))
+        {
+            return refuse(message, None);
+        }
         // Solvers are for requests.
         if !spec.map_or(!has_jobs, |spec| spec.fits(has_jobs)) {
             let fitting = registry.specs().into_iter().filter(|spec| spec.fits(has_jobs));
             let (own, other) = if has_jobs { ("a request", "jobs") } else { ("jobs", "a request") };
             let message = format!("`{base}` is for {own}, and `{}` has {other}", plan.name);
             let hint = Some(format!("strategies for {other}: {}", fitting.map(|spec| spec.name).join(", ")));
-            let finding = Finding { file: source.into(), place: None, field: String::new(), message, hint };
-            return Err(Diagnostics::new(vec![finding]));
+            return refuse(message, hint);
         }
         let mut bidding = plan.bidding.clone();
         let Some(spec) = spec else {

@@ -66,7 +66,8 @@ impl Explainer<'_> {
         let (name, before) = (self.instance.request.name(request), self.stitching.stitched());
         let with_it = if proven { "the best stitching with it" } else { "a stitching with it" };
         let gain = welfare - self.instance.welfare(&self.stitching).to_f64();
-        let gain = Credits::from_f64(gain).unwrap_or(Credits::ZERO);
+        // It can be beyond the limit of one bid.
+        let gain = Credits::from_micros((gain * 1e6).round() as i64);
         match (stitched.cmp(&before), gain.cmp(&Credits::ZERO)) {
             _ if !holds && proven => format!("letting it have {name} is no better than leaving {name} out"),
             _ if !holds => "no stitching with it was found".to_owned(),

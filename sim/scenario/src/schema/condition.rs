@@ -50,8 +50,7 @@ fn read(at: &At) -> Option<Vec<Condition>> {
     let (composition, nodes, enforce) =
         (read_composition(&at), at.required("nodes", read_members), read_enforce(&at));
     let condition = CompositionCondition { nodes: nodes?, composition: composition?, enforce };
-    // Nothing relates a single copy.
-    Some(Vec::from_iter((condition.nodes.len() > 1).then_some(Condition::Composition(condition))))
+    Some(vec![Condition::Composition(condition)])
 }
 
 /// Reads a condition of a kind of job into it. `kinds` has the names of all kinds.

@@ -286,11 +286,7 @@ impl Events {
         }
         // What the section `request` demands is kept whole, since nodes that are removed can return.
         latest.conditions = conditions.into_iter().flatten().chain(before).chain(of_request).collect();
-        let applies = latest.conditions.iter().filter_map(|it| match is_of_request(it) {
-            true => kept(it.clone(), &latest.request),
-            false => Some(it.clone()),
-        });
-        Some(RequestChange { request: latest.request.clone(), conditions: applies.collect() })
+        Some(RequestChange { request: latest.request.clone(), conditions: in_force(latest) })
     }
 }
 
@@ -345,6 +341,12 @@ fn is_about(condition: &Condition, node: usize) -> bool {
     }
 }
 
+/// What the conditions ask of the request nodes that are there. Nothing relates a single one.
+pub fn in_force(RequestChange { request, conditions }: &RequestChange) -> Vec<Condition> {
+    let relates = |it: &Condition| !matches!(it, Condition::Composition(it) if it.nodes.len() < 2);
+    conditions.iter().filter_map(|it| kept(it.clone(), request)).filter(relates).collect()
+}
+
 /// What is left of a condition when only some request nodes are there.
 fn kept(mut condition: Condition, request: &Request) -> Option<Condition> {
     let is_there = |node: &RequestId| request.nodes[node.index()].is_requested();
@@ -355,7 +357,7 @@ fn kept(mut condition: Condition, request: &Request) -> Option<Condition> {
                 Composition::Together => condition.nodes = request.requested().collect(),
                 _ => condition.nodes.retain(is_there),
             }
-            condition.nodes.len() >= 2
+            !condition.nodes.is_empty()
         }
     };
     is_left.then_some(condition)

@@ -1,10 +1,10 @@
 //! The sections `request` and `mapping`: the nodes that are bid on, and which container types fit each.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use huddle_problem::model::{Composition, CompositionCondition, Condition, Demand, Enforce};
 use huddle_problem::model::{Request, RequestId, RequestNode};
-use huddle_problem::plan::faults::RequestChange;
+use huddle_problem::plan::faults::{Faults, RequestChange};
 use indexmap::{IndexMap, IndexSet};
 
 use super::event::time_of;
@@ -96,6 +96,24 @@ pub struct RequestNames {
     pub copies: BTreeMap<String, u32>,
 }
 
+impl RequestNames {
+    /// The same with the numbers of copies that the last change of the request leaves. A node that is gone by then keeps its first number.
+    pub fn at_the_end(&self, faults: &Faults) -> Self {
+        let mut names = self.clone();
+        let last = faults.requests().last().map(|change| &change.request);
+        let is_there = |copy: &String| {
+            last.zip(self.names.get_index_of(copy))
+                .is_some_and(|(last, node)| last.nodes[node].is_requested())
+        };
+        for (name, count) in &mut names.copies {
+            if let left @ 1.. = copies_of(name, Some(u32::MAX)).take_while(is_there).count() {
+                *count = left as u32;
+            }
+        }
+        names
+    }
+}
+
 /// The request nodes that a value names, or a finding.
 pub fn read_named(at: &At) -> Option<Vec<RequestId>> {
     Some(resolve(&at.name()?, at))
@@ -124,7 +142,7 @@ pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
     let together = at.declared_fields()?.field("together")?;
     let (mut nodes, RequestNames { mut names, copies }) = at.required("nodes", |at| read_nodes(at, NODE))?;
     let mut lists = vec![(0..names.len()).collect_vec()];
-    let mut left = MOST_RELATED;
+    let (mut left, mut copied) = (MOST_RELATED, copies.keys().collect::<BTreeSet<_>>());
     // Whether the nodes of events fit is checked when those are read.
     let events = at.document().node.get("events").map(Node::items).unwrap_or_default();
     for listed in events
@@ -136,6 +154,14 @@ pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
         for (key, node) in listed.entries() {
             let replicas = node.get("replicas").and_then(|count| count.content.number());
             let replicas = replicas.map(|count| count.min(MOST_REQUEST_NODES as f64) as u32);
+            copied.extend(replicas.map(|_| &key.text));
+            if copied.contains(&key.text) && (replicas.is_none() || names.contains(&key.text)) {
+                let message =
+                    format!("{} has `replicas` in one request, but not in another", quoted(&key.text));
+                let spot = Spot { mark: key.mark, field: "events".to_owned() };
+                at.findings.refuse(&spot, message, Some("write `replicas: 1` for a single copy".to_owned()));
+                return None;
+            }
             for name in copies_of(&key.text, replicas).take(left - list.len()) {
                 if !names.contains(&name) {
                     let kind = node.get("type").and_then(|kind| kind.content.value()).unwrap_or_default();

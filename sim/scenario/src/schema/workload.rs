@@ -3,6 +3,7 @@
 mod kind;
 mod table;
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use huddle_problem::workload::{FREE, Listed, Rule, Source, Until, WHOLE, WhenFull, Workload};
@@ -188,6 +189,24 @@ fn check_count(at: &At, jobs: f64) -> Option<()> {
     let most = Workload::MOST_JOBS;
     (jobs > most as f64)
         .then(|| at.refuse(format!("this takes about {jobs:.0} jobs; at most {most} are drawn"), None))
+}
+
+/// Says so if a node is too small for the jobs that are said to run there.
+pub fn notice_overfull_nodes(at: &At, workload: &Workload) {
+    let Some(container) = at.container() else { return };
+    let mut rooms = HashMap::new();
+    for kind in &workload.kinds {
+        for node in &kind.running {
+            let room = rooms.entry(node).or_insert_with(|| workload.room(container, *node));
+            if !room.fits(&kind.demands[0]) {
+                let (node, kind) = (container.name(*node), quoted(&kind.name));
+                return at.findings.notice(format!(
+                    "the node {node} has no room for all jobs that are `running` there, taken in the order of the list; a job of {kind} looks for another node"
+                ));
+            }
+            room.take(&kind.demands[0], None);
+        }
+    }
 }
 
 /// Reads `credits` for the jobs of a workload: the name of a rule, a formula, or a learned table.
