@@ -129,7 +129,8 @@ fn apply_one(root: &mut Node, edit: &Edit, parameter: Option<&str>, mark: Mark) 
         return Ok(());
     }
     let name = given.and_then(|given| given.text().or(given.entries().first().map(|(name, _)| &*name.text)));
-    let strategy = name.map_or(Bidding::default().strategy, str::to_owned);
+    let usual = if root.get("request").is_some() { Bidding::default() } else { Bidding::of_jobs() };
+    let strategy = name.map_or(usual.strategy, str::to_owned);
     if let Some(parameter) = parameter {
         path = ["bidding", "strategy", &strategy, parameter].map(Segment::Key).into();
     }
@@ -177,13 +178,15 @@ fn parameter<'p>(path: &'p str, strategies: &[StrategySpec]) -> Option<&'p str> 
     strategies.iter().any(|strategy| strategy.parameter(name).is_some()).then_some(name)
 }
 
-/// Writes the old seed into `container`, unless that has a seed or nothing in it is random.
+/// Writes the old seed into `container`, unless that has a seed or nothing is drawn from it.
 fn keep_container(root: &mut Node, mark: Mark) {
     let fallback = Content::Integer(RunSettings::default().seed.into());
     let seed = root.get("run").and_then(|run| run.get("seed")).cloned();
     let seed = seed.unwrap_or(Node { content: fallback, mark });
     let overlay = root.get("network").and_then(|network| network.get("overlay"));
-    let drawn_over = overlay.is_some_and(|overlay| overlay.get("seed").is_none());
+    let entities = root.get("entities").map(Node::entries).unwrap_or_default();
+    let walks = entities.iter().filter_map(|(_, entity)| entity.get("walk"));
+    let drawn_over = walks.chain(overlay).any(|drawn| drawn.get("seed").is_none());
     let Some(container) = root.get_mut("container") else { return };
     let drawn = drawn_over || ["generate", "attributes"].iter().any(|key| container.get(key).is_some());
     if let (true, Content::Map(entries)) = (drawn && container.get("seed").is_none(), &mut container.content)

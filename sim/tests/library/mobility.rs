@@ -589,6 +589,12 @@ fn what_does_not_fit_is_reported_where_it_stands() {
             "stray.csv:2:1",
             "a quote is not closed",
         ),
+        (
+            "x: 0, y: 0}, east: {type: mast, x: 500, y: 0}",
+            "latitude: 139, longitude: 35}, east: {latitude: 35, longitude: 139}",
+            "test.yaml:7:3",
+            "the `latitude` of the node west is not from -90 to 90",
+        ),
         ("hysteresis: 3 dB", "hysteresis: 3 m", "test.yaml:11:15", "does not go with a path loss"),
         ("hysteresis: 3 dB", "hysteresis: much", "test.yaml:11:15", "expected a length or a number of dB"),
         ("16.667s, 500", "0s, 500", "test.yaml:7:39", "the times of a way must rise"),
@@ -689,6 +695,43 @@ fn sumos_export_gives_the_same_ways_as_a_table() {
     assert_eq!([&*b.name, &*c.name], ["car-b", "car-c"]);
     // At 13 s it has no position.
     assert_eq!(b.way.last(), Some(&WayPoint { at: 2 * SECOND, place: point(7.0, 8.0) }));
+}
+
+#[test]
+fn times_of_sumo_count_from_its_first_step_even_if_that_is_empty() {
+    let folder = tempfile::tempdir().expect("there is room");
+    let step = |time| format!("<timestep time='{time}'><vehicle id='b' x='{time}' y='0'/></timestep>");
+    let export = format!("<fcd-export><timestep time='0'/>{}{}</fcd-export>", step(5), step(6));
+    std::fs::write(folder.path().join("a.xml"), export).expect("there is room");
+    let text =
+        STRAIGHT_DRIVE.replace("{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}", "{trace: {file: a.xml}}");
+    let plan =
+        load_text(&text, &folder.path().join("a.yaml"), &Overrides::default(), &Registry::default().specs());
+    assert_eq!(
+        plan.expect("it is valid").mobility().expect("there are entities").entities[0].way[0].at,
+        5 * SECOND
+    );
+}
+
+#[test]
+fn a_run_names_settings_and_nodes_that_entities_cannot_use() {
+    let notices = |from, to| of_text(&STRAIGHT_DRIVE.replace(from, to)).notices.join("\n");
+    assert!(
+        notices("x: 500, y: 0}", "x: 500}").contains("lack a number for one of `x` and `y`, such as east")
+    );
+    assert!(notices("time_to_trigger: 256ms", "relay: 50 m").contains("changes nothing without `range`"));
+}
+
+#[test]
+fn another_seed_of_the_run_keeps_the_walks() {
+    let text = "version: 1\nname: walk\ncontainer: {nodes: {a: {x: 0, y: 0}, b: {x: 900, y: 900}}}
+entities: {car: {walk: {speed: [5, 20], time: 10min}}}\nclusters: {leaders: all}";
+    let [one, other] = [None, Some(7)].map(|seed| {
+        let overrides = Overrides { seed, ..Overrides::default() };
+        let plan = load_text(text, Path::new("walk.yaml"), &overrides, &Registry::default().specs());
+        plan.expect("it is valid").mobility().expect("there are entities").entities.clone()
+    });
+    assert_eq!(one, other);
 }
 
 /// A car that is parked at the end of a path of 100 nodes. The first election takes seconds.
