@@ -253,10 +253,7 @@ fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId
                 name,
                 container.nodes().map(|node| container.name(node)).collect_vec().into_iter(),
             );
-            format!(
-                "there is no node `{name}` that is ready{}",
-                hint.map_or(String::new(), |hint| format!("; {hint}"))
-            )
+            format!("there is no node `{name}`{}", hint.map_or(String::new(), |hint| format!("; {hint}")))
         })?);
         names.push(name.to_owned());
     }

@@ -12,9 +12,9 @@ fn the_page_of_an_answer_shows_the_nodes_that_are_lost_and_the_pods_that_do_not_
     let mut tab = browser.open(&place.path("answer.html"));
     tab.wait_until("document.querySelector('.tiles')");
     assert_eq!(Some(&*tab.text("h1")), asked.output.lines().next());
-    // Two zones of two nodes each, before and after the loss of each.
+    // Five nodes in three zones, before and after the loss of each zone.
     let count = |selector: &str| format!("document.querySelectorAll('{selector}').length");
-    assert_eq!((tab.value(&count(".tiles i")), tab.value(&count(".tiles .lost"))), (16.into(), 4.into()));
+    assert_eq!((tab.value(&count(".tiles i")), tab.value(&count(".tiles .lost"))), (30.into(), 5.into()));
     assert!(tab.text("#cases").contains("statefulset/cache -n shop"));
     is_accessible(&mut tab);
 }

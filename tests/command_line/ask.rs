@@ -346,7 +346,7 @@ fn names_that_mean_nothing_are_refused_with_those_that_fit() {
     let place = Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0"]).place();
     for (question, message) in [
         ("fit deployment/wbe", "there is no `deployment/wbe`; did you mean `web`?"),
-        ("lose a-1", "there is no node `a-1` that is ready; did you mean `a-0`?"),
+        ("lose a-1", "there is no node `a-1`; did you mean `a-0`?"),
         ("lose --each zones", "there is no label `zones`"),
         ("lose -l zone==", "no node has these labels"),
         ("pending -l app=(web", "is no selector"),
@@ -359,7 +359,7 @@ fn names_that_mean_nothing_are_refused_with_those_that_fit() {
 #[test]
 fn an_independent_program_comes_to_the_same_answers() {
     let huddle = assert_cmd::cargo::cargo_bin!("huddle");
-    assert_eq!(judged("judge_answers.py", &[huddle, Path::new("1"), Path::new("3")]), None);
+    assert_eq!(judged("judge_answers.py", &[huddle, Path::new("81"), Path::new("83")]), None);
 }
 
 #[test]
@@ -422,6 +422,33 @@ fn a_zone_whose_nodes_are_down_holds_back_pods_that_must_spread_unless_they_hono
             serde_json::json!([{"key": "node.kubernetes.io/unreachable", "effect": "NoExecute"}]);
         assert_eq!(answer(&cluster.place(), "pending").1, Some(is_held.into()), "{policy}");
     }
+}
+
+#[test]
+fn a_node_that_is_not_ready_keeps_its_zone_until_it_is_lost_too() {
+    let mut cluster =
+        Cluster::with(&["a", "b", "c"], 2).deploy("web", spreading("Ignore"), &["a-0", "b-0", "c-0"]);
+    cluster.items[5]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "False"}]);
+    let place = cluster.place();
+    let codes = ["lose node/c-0", "lose node/c-1", "lose -l zone=c"]
+        .map(|question| answer(&place, &question.replace("zone", "topology.kubernetes.io/zone")).1);
+    assert_eq!(codes, [Some(1), Some(0), Some(0)]);
+}
+
+#[test]
+fn a_server_that_is_not_ready_is_missing_from_the_majority() {
+    let lose = |silent: &[usize]| {
+        let mut cluster = Cluster::with(&["a"], 5).deploy("web", cores("1"), &["a-0"]);
+        for node in &mut cluster.items[..5] {
+            node["metadata"]["labels"]["node-role.kubernetes.io/control-plane"] = "".into();
+        }
+        for node in silent {
+            cluster.items[*node]["status"]["conditions"] =
+                serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+        }
+        answer(&cluster.place(), "lose node/a-0").0.contains("no majority")
+    };
+    assert_eq!([lose(&[4]), lose(&[3, 4])], [false, true]);
 }
 
 #[test]
@@ -649,4 +676,63 @@ fn the_pods_that_an_upgrade_loses_are_those_of_one_order() {
     let ended = cluster.deploy("large", large, &[""]).place().run("ask upgrade -f cluster.json");
     assert!(ended.output.starts_with("No: 1 pod does not run again."), "{ended:?}");
     assert_eq!(ended.output.matches("1 does not run again").count(), 1, "{ended:?}");
+}
+
+/// Asks about a scenario with these nodes and kinds of jobs.
+fn answer_about(nodes: &str, jobs: &str, question: &str) -> Ended {
+    let text = format!(
+        "version: 1\nname: x\nresources: {{gpu: {{units: true}}}}\ncontainer: {{nodes: {nodes}}}\nworkload: {{order: listed, jobs: {jobs}}}\n"
+    );
+    Place::with(&[("x.yaml", &text)]).run(&format!("ask {question} -f x.yaml"))
+}
+
+#[test]
+fn jobs_that_share_units_stay_where_they_run_in_every_order() {
+    let jobs = "{half: {demand: {gpu: 0.5}, replicas: 2, running: [a, a]}, big: {demand: {gpu: 0.6}, running: [a]}, \
+        small: {demand: {gpu: 0.4}, running: [a]}}";
+    let ended = answer_about("{a: {gpu: 2}, b: {gpu: 1}}", jobs, "lose b");
+    assert!(ended.output.contains("no pod has to move") && !ended.output.contains("no room"), "{ended:?}");
+}
+
+#[test]
+fn an_answer_says_if_running_jobs_have_no_room_on_their_node() {
+    let ended = answer_about(
+        "{a: {gpu: 1}, b: {gpu: 1}}",
+        "{w: {demand: {gpu: 1}, replicas: 2, running: [a, a]}}",
+        "pending",
+    );
+    assert!(ended.output.contains("the node a has no room for all jobs that are `running`"), "{ended:?}");
+}
+
+#[test]
+fn copies_fit_into_the_room_that_waiting_ones_free_by_preemption() {
+    let jobs = "{low: {demand: {gpu: 4}, running: [a]}, high: {demand: {gpu: 1}, priority: 5}, other: {demand: {gpu: 4}, running: [b]}}";
+    let ended = answer_about("{a: {gpu: 4}, b: {gpu: 4}}", jobs, "fit high");
+    assert!(ended.output.starts_with("Yes: 3 more copies"), "{ended:?}");
+}
+
+/// `high` preempts on `a` or on `b`. Only the job from `a` finds another node.
+#[test]
+fn the_order_of_nodes_does_not_decide_who_is_preempted() {
+    let jobs = "{x: {demand: {gpu: 1}, running: [a]}, y: {demand: {gpu: 1}, running: [b], where: {pool: [fast]}}, \
+        high: {demand: {gpu: 1}, priority: 5, running: [d], where: {pool: [fast]}}}";
+    for [one, other] in [["a", "b"], ["b", "a"]] {
+        let nodes = [one, other, "d"].map(|name| format!("{name}: {{gpu: 1, pool: fast}}")).join(", ");
+        let ended = answer_about(&format!("{{{nodes}, c: {{gpu: 1, pool: slow}}}}"), jobs, "lose d");
+        assert_eq!(ended.code, Some(1), "{ended:?}");
+    }
+}
+
+#[test]
+fn changes_name_other_nodes_that_can_go_and_other_workloads_that_go_down() {
+    let with = |name, node| Cluster::with(&["a"], 2).deploy(name, cores("1"), &[node]).place();
+    let (before, now) = (with("web", "a-0"), with("pay", "a-1"));
+    for (question, line) in
+        [("shrink", "node a-0 can go now"), ("upgrade", "deployment/pay -n shop, always up absent → 0")]
+    {
+        let earlier = before.run(&format!("ask {question} -f cluster.json --format json"));
+        std::fs::write(now.path("earlier.json"), &earlier.output).unwrap();
+        let ended = now.run(&format!("ask {question} -f cluster.json --against earlier.json"));
+        assert!(ended.output.contains(line), "{ended:?}");
+    }
 }

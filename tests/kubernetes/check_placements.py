@@ -107,7 +107,9 @@ class Node:
         if spec.get("unschedulable"):
             self.taints.append({"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"})
         has = item["status"].get("allocatable") or item["status"]["capacity"]
-        self.free = Counter({name: amount(text) for name, text in has.items()})
+        # A node that is not ready runs nothing, but its zone still counts for spreading.
+        self.is_ready = all(state["status"] == "True" for state in item["status"].get("conditions") or [] if state["type"] == "Ready")
+        self.free = Counter({name: amount(text) for name, text in has.items() if self.is_ready})
 
 
 class Pod:
@@ -155,6 +157,7 @@ class Pod:
 class Cluster:
     def __init__(self, nodes):
         self.nodes = {node.name: node for node in nodes}
+        self.ready = {node.name for node in nodes if node.is_ready}
         self.placed = []
 
     def objections(self, pod, node):
@@ -261,8 +264,7 @@ def read(files):
         if item["kind"] == "PersistentVolume":
             DISKS[name] = spec
         if item["kind"] == "Node":
-            ready = [state["status"] for state in item["status"].get("conditions") or [] if state["type"] == "Ready"]
-            nodes += [Node(item)] if ready in ([], ["True"]) else []
+            nodes.append(Node(item))
             continue
         if item["kind"] == "Pod":
             if (item.get("status") or {}).get("phase") in ("Succeeded", "Failed"):
@@ -291,14 +293,14 @@ def read(files):
     for made_by, pod in fixed:
         if made_by == "DaemonSet":
             daemons.pop(pod.name, None)
-        if pod.spec.get("nodeName") in cluster.nodes:
+        if pod.spec.get("nodeName") in cluster.ready:
             cluster.place(pod, cluster.nodes[pod.spec["nodeName"]])
     for daemon in daemons.values():
         daemon.spec.setdefault("tolerations", []).extend(
             {"operator": "Exists", "key": f"node.kubernetes.io/{key}"}
             for key in ("unschedulable", "disk-pressure", "memory-pressure", "pid-pressure", "not-ready", "unreachable"))
         for node in nodes:
-            if daemon.allowed(node) and daemon.tolerates(node):
+            if node.is_ready and daemon.allowed(node) and daemon.tolerates(node):
                 cluster.place(daemon, node)
     return cluster, pods, running
 
@@ -325,7 +327,7 @@ def check(folder, files):
         if float(job["started_ms"]) > 0 or not ran_before(pod, node):
             wrong += [f"{job['kind']} (job {job['job']}) on {node.name}: {why}" for why in cluster.objections(pod, node)]
         cluster.place(pod, node)
-    wrong += [f"{pod.name} ran on {pod.spec['nodeName']}, and is not there" for pod in before if pod.spec["nodeName"] in cluster.nodes]
+    wrong += [f"{pod.name} ran on {pod.spec['nodeName']}, and is not there" for pod in before if pod.spec["nodeName"] in cluster.ready]
     for job in jobs:
         if job["state"] != "running":
             free = [node.name for node in cluster.nodes.values() if not any(cluster.objections(pods[job["kind"]], node))]

@@ -30,6 +30,14 @@ class Drawn(Draw):
 
     PARTS = tuple(part for part in Draw.PARTS if part != "priorities")
 
+    def node(self, name):
+        """Some nodes are not ready, but never the first."""
+        node = super().node(name)
+        if name != "n0" and self.chance(0.15):
+            node["status"]["conditions"][0]["status"] = "False"
+            node["spec"].setdefault("taints", []).append({"key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"})
+        return node
+
     def pod_term(self, labels):
         return self.without_keys(super().pod_term(labels))
 
@@ -41,7 +49,12 @@ class Drawn(Draw):
 
 
 def pods_of(item):
-    return [pod_of(item, number) for number in range(item["spec"].get("replicas", 1))]
+    """Its pods. Those of a Deployment belong to a ReplicaSet with a hash in its name."""
+    pods = [pod_of(item, number) for number in range(item["spec"].get("replicas", 1))]
+    for metadata in (pod["metadata"] for pod in pods if item["kind"] == "Deployment"):
+        metadata["labels"]["pod-template-hash"] = "5d"
+        metadata["ownerReferences"][0]["name"] += "-5d"
+    return pods
 
 
 def as_pod(item):

@@ -187,7 +187,7 @@ impl<'a> Cluster<'a> {
         });
         let mut jobs = jobs.map(|(job, _)| *job).collect_vec();
         if let Some((kind, copies)) = variant.more {
-            workload.kinds[kind].preempts = false;
+            workload.preempts_before = Some(CHANGE);
             let entry = ContainerId(0);
             let more = Job { arrives: CHANGE, runs: None, estimate: None, entry, kind: kind as u32 };
             jobs.extend(std::iter::repeat_n(more, copies as usize));
@@ -240,6 +240,7 @@ impl<'a> Cluster<'a> {
     ) -> io::Result<Answer> {
         let order = cases.iter().find_or_first(|case| !case.yes).map_or(0, |case| case.variant.order);
         answer.extend(self.preempted_first(order)?);
+        answer.extend(self.moved_volumes(&cases)?);
         // Of the kinds of objects that the cluster has none of, disruption budgets only matter to upgrades.
         let matters = |kind: &&String| question == "upgrade" || *kind != "PodDisruptionBudget";
         Ok(Answer {
@@ -273,6 +274,27 @@ impl<'a> Cluster<'a> {
             " This assumes that waiting pods of a higher priority first preempt {pods} of {}{more}.",
             first.of
         )))
+    }
+
+    /// Says so if a pod runs again that might not reach its volume from its new node.
+    fn moved_volumes(&self, cases: &[Case]) -> io::Result<Option<String>> {
+        let may_move = self.directory.owners.values().any(|owner| owner.has_untied_volume);
+        for case in cases.iter().filter(|case| may_move && !case.variant.events.is_empty()) {
+            // An interrupted search still has an answer.
+            if self.control.is_cancelled() {
+                break;
+            }
+            let outcome = self.run(&case.variant)?;
+            let (displaced, gone) = self.displaced(&outcome);
+            let moved = displaced.iter().filter(|job| !gone.contains(job));
+            let mut owners = moved.map(|job| self.owner(outcome.jobs[*job].job.kind as usize));
+            if let Some(owner) = owners.find(|owner| owner.has_untied_volume) {
+                return Ok(Some(format!(
+                    " This assumes that the volumes of {owner} can follow its pods, although most disks cannot leave their zone."
+                )));
+            }
+        }
+        Ok(None)
     }
 
     /// How many pods run already. They are the first jobs of each run.

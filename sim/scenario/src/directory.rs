@@ -20,6 +20,8 @@ pub type Labels = BTreeMap<String, String>;
 pub struct Directory {
     /// The labels of each container node, by position.
     pub nodes: Vec<Labels>,
+    /// The positions of the nodes that are not ready.
+    pub not_ready: BTreeSet<usize>,
     /// What the jobs of each kind belong to, by the name of the kind.
     pub owners: BTreeMap<String, Owner>,
     /// The namespaces that are declared, or have pods or controllers.
@@ -53,6 +55,8 @@ pub struct Owner {
     pub retries: Option<usize>,
     /// Whether there are no such pods yet: the one job of this kind only says what the next one would be like.
     pub is_planned: bool,
+    /// Whether these pods have disks of their own, and nothing says where these are. So it is with claims that have no volume yet.
+    pub has_untied_volume: bool,
     /// Whether these pods must spread, and count lost nodes as empty places until they are deleted.
     pub counts_lost_nodes: bool,
     /// The attributes of those topology spread constraints that do not count such nodes; `None` stands for the node itself.

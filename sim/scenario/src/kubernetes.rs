@@ -28,6 +28,7 @@ use std::path::{Path, PathBuf};
 use huddle_problem::diagnostic::{Diagnostics, Finding};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
+use itertools::Itertools;
 
 use crate::directory::{Directory, Owner};
 use crate::graph_stitcher::Adopted;
@@ -127,6 +128,7 @@ fn convert(sources: &[Source], name: &str, interest: Interest) -> Result<(Adopte
     let mut directory = Directory {
         namespaces: used.chain(objects.namespaces.keys()).cloned().collect(),
         in_mebibytes: bytes.map(|(_, name)| name).collect(),
+        not_ready: cluster.nodes.iter().positions(|node| !node.is_ready).collect(),
         nodes: cluster.nodes.into_iter().map(|node| node.labels).collect(),
         owners: workload.kinds.into_iter().map(|kind| (kind.name, kind.owner)).collect(),
         missing: objects.missing(),

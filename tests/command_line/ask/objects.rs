@@ -521,6 +521,25 @@ fn a_manifest_of_a_bound_claim_leaves_it_its_volume() {
 }
 
 #[test]
+fn an_answer_says_if_it_moves_pods_whose_disks_are_not_made_yet() {
+    let is_said = |mode: &str, question: &str| {
+        let claim = format!("{{metadata: {{name: data}}, spec: {{accessModes: [{mode}]}}}}");
+        let spec = format!(
+            "spec: {{replicas: 2, template: {{spec: {}}}, volumeClaimTemplates: [{claim}]}}",
+            cores("1")
+        );
+        let (text, _) = ask_about(
+            Cluster::with(&["a", "b"], 1),
+            &object("apps/v1", "StatefulSet", "db", &spec),
+            question,
+        );
+        text.lines().next().unwrap().contains("assumes that the volumes of statefulset/db -n shop can follow")
+    };
+    assert!(is_said("ReadWriteOnce", "lose --each zone") && is_said("ReadWriteOnce", "shrink"));
+    assert!(!is_said("ReadWriteMany", "lose --each zone") && !is_said("ReadWriteOnce", "pending"));
+}
+
+#[test]
 fn a_stateful_set_does_not_replace_a_pod_that_is_being_deleted_on_a_silent_node() {
     let code = |ready: &str| {
         let mut cluster = Cluster::with(&["a"], 2);

@@ -1,8 +1,10 @@
 //! Answers, for people and for scripts.
 
+use std::collections::BTreeSet;
+
 use huddle_problem::workload::refusal::{Check, Miss, Refusal};
 use indexmap::IndexMap;
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 use serde::{Deserialize, Serialize};
 
 use super::{Cluster, Variant};
@@ -83,12 +85,27 @@ impl Answer {
     pub fn changes(&self, earlier: &Self) -> Vec<String> {
         let [before, now] = [earlier, self].map(Self::figures);
         let known = now.keys().chain(before.keys()).unique();
+        // Only an upgrade lists all workloads. Other answers leave out those without trouble.
+        let absent = if self.question.starts_with("upgrade") { "absent" } else { "0" };
         let change = |key: &String| {
-            let [before, now] = [&before, &now].map(|figures| figures.get(key).copied().unwrap_or(0));
+            let [before, now] =
+                [&before, &now].map(|figures| figures.get(key).map_or(absent.to_owned(), u64::to_string));
             (before != now).then(|| format!("{key} {before} → {now}"))
         };
         let answer = (self.answer != earlier.answer).then(|| format!("before: {}", earlier.answer));
-        answer.into_iter().chain(known.filter_map(change)).collect()
+        let [spare_before, spare] = [earlier, self].map(Self::spare_nodes);
+        let needed = spare_before
+            .difference(&spare)
+            .map(|node| format!("node {node} is no longer among those that can go"));
+        let freed = spare.difference(&spare_before).map(|node| format!("node {node} can go now"));
+        chain!(answer, known.filter_map(change), needed, freed).collect()
+    }
+
+    /// The nodes that can go, if that was asked. Pods get new names all the time, so those say nothing.
+    fn spare_nodes(&self) -> BTreeSet<&String> {
+        let groups =
+            self.cases.iter().filter(|_| self.question.starts_with("shrink")).flat_map(|case| &case.groups);
+        groups.flat_map(|group| &group.names).collect()
     }
 
     /// All numbers, by what they say.

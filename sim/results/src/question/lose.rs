@@ -62,9 +62,10 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
 /// Says so if no more than half of the control plane is left without these nodes. Its etcd then stops, unless that runs elsewhere.
 fn without_majority(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -> Option<String> {
     let is_control_plane = |node: &ContainerId| cluster.directory.is_control_plane(node.index());
-    let all = cluster.container().nodes().filter(is_control_plane).count();
-    let lost = nodes.iter().copied().unique().filter(is_control_plane).count();
-    (lost > 0 && 2 * lost >= all).then(|| {
+    let all = cluster.container().nodes().filter(is_control_plane).collect_vec();
+    let ready = all.iter().filter(|node| !cluster.directory.not_ready.contains(&node.index()));
+    let (lost, left): (Vec<&ContainerId>, Vec<_>) = ready.partition(|node| nodes.contains(node));
+    (!lost.is_empty() && 2 * left.len() <= all.len()).then(|| {
         format!(
             " This assumes that the control plane still works, although it has no majority without {name}."
         )

@@ -19,12 +19,16 @@ pub(super) const REGION: &str = "topology.kubernetes.io/region";
 pub(super) const USUAL_RESOURCES: [&str; 3] = ["cpu", "memory", "pods"];
 
 const UNSCHEDULABLE: &str = "node.kubernetes.io/unschedulable";
+const NOT_READY: &str = "node.kubernetes.io/not-ready";
+const UNREACHABLE: &str = "node.kubernetes.io/unreachable";
 
 /// A node.
 pub(super) struct Node<'o> {
     pub name: &'o str,
     pub labels: Labels,
     pub taints: Vec<Taint>,
+    /// A node that is not ready runs no pods, but topology spread constraints still count it.
+    pub is_ready: bool,
     /// What pods may request; what those take that belong to the node is taken off.
     pub amounts: Amounts,
     /// Attributes beside labels and resources, with their values as they are written.
@@ -37,16 +41,16 @@ impl<'o> Node<'o> {
         labels
             .extend(metadata.labels.iter().map(|(label, value)| (current(label).to_owned(), value.clone())));
         labels.entry(HOSTNAME.to_owned()).or_insert_with(|| metadata.name.clone());
-        let mut taints = spec.taints.clone();
-        if spec.unschedulable && !taints.iter().any(|taint| taint.key == UNSCHEDULABLE) {
-            taints.push(Taint {
-                key: UNSCHEDULABLE.into(),
-                value: String::new(),
-                effect: "NoSchedule".into(),
-            });
+        let (mut taints, is_ready) = (spec.taints.clone(), !is_not_ready(&status.conditions));
+        // The cluster adds these taints by itself, but a file may lack them.
+        let has = |key: &str| spec.taints.iter().any(|taint| taint.key == key);
+        let implied = [(UNSCHEDULABLE, spec.unschedulable), (NOT_READY, !is_ready && !has(UNREACHABLE))];
+        for (key, _) in implied.into_iter().filter(|(key, holds)| *holds && !has(key)) {
+            taints.push(Taint { key: key.into(), value: String::new(), effect: "NoSchedule".into() });
         }
         let amounts = if status.allocatable.is_empty() { &status.capacity } else { &status.allocatable };
-        Self { name: &metadata.name, labels, taints, amounts: amounts.clone(), marks: Vec::new() }
+        let amounts = if is_ready { amounts.clone() } else { Amounts::new() };
+        Self { name: &metadata.name, labels, taints, is_ready, amounts, marks: Vec::new() }
     }
 
     /// Whether it meets all of a term. A term without any demand fits no node.
@@ -81,10 +85,8 @@ impl<'o> Node<'o> {
 /// All nodes.
 #[derive(Default)]
 pub(super) struct Cluster<'o> {
-    /// Those that are ready.
     pub nodes: Vec<Node<'o>>,
-    pub not_ready: Vec<Node<'o>>,
-    /// The position of each node, by name.
+    /// The position of each node that is ready, by name.
     positions: BTreeMap<&'o str, usize>,
     /// The labels that become attributes, with their names as such.
     pub labels: BTreeMap<String, String>,
@@ -98,18 +100,16 @@ pub(super) struct Cluster<'o> {
 
 impl<'o> Cluster<'o> {
     pub fn new(objects: &'o Objects, notices: &mut Vec<String>) -> Self {
-        let (ready, others): (Vec<_>, Vec<_>) =
-            objects.machines.values().partition(|machine| !is_not_ready(&machine.status.conditions));
-        if let [Object { metadata, place, .. }, more @ ..] = &others[..] {
-            let more = if more.is_empty() { String::new() } else { format!(", and {} more", more.len()) };
-            notices.push(format!("{place}: the node {} is not ready and left out{more}", metadata.name));
+        let not_ready = objects.machines.values().filter(|machine| is_not_ready(&machine.status.conditions));
+        if let [Object { metadata, place, .. }, more @ ..] = &not_ready.collect_vec()[..] {
+            let more = if more.is_empty() { String::new() } else { format!(", like {} more", more.len()) };
+            notices.push(format!("{place}: the node {} is not ready{more}: it runs no pods", metadata.name));
         }
-        let [nodes, not_ready] =
-            [ready, others].map(|machines| machines.into_iter().map(Node::new).collect());
-        let mut cluster = Self { nodes, not_ready, ..Self::default() };
+        let mut cluster =
+            Self { nodes: objects.machines.values().map(Node::new).collect(), ..Self::default() };
         let requests = objects.pods_and_templates().flat_map(|pod| pod.spec.requests());
         let most_requested = Amounts::from_iter(requests.into_grouping_map().max());
-        for (position, node) in cluster.nodes.iter_mut().enumerate() {
+        for (position, node) in cluster.nodes.iter_mut().enumerate().filter(|(_, node)| node.is_ready) {
             let ports = most_requested.keys().filter(|resource| resource.starts_with(PORT));
             node.amounts.extend(ports.map(|port| (port.clone(), Quantity::ONE)));
             cluster.positions.insert(node.name, position);
@@ -175,7 +175,7 @@ impl<'o> Cluster<'o> {
         self.attribute(label).map_or_else(|| names([label].into(), &taken)[label].clone(), str::to_owned)
     }
 
-    /// The position of the node on which a pod runs, if that node is there.
+    /// The position of the node on which a pod runs, if that node is there and ready.
     pub fn node_of(&self, pod: &PodSpec) -> Option<usize> {
         self.positions.get(&*pod.node_name).copied()
     }

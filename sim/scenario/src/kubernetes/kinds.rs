@@ -236,7 +236,8 @@ fn place_fixed<'o>(
             (of(&cluster.nodes[*node].amounts) - others.iter().map(of).sum::<i128>()).max(0) >= amount.0
         })
     };
-    let gets_one = |node: &Node| node.is_selected_by(&template.spec) && node.taints.iter().all(bears);
+    let gets_one =
+        |node: &Node| node.is_ready && node.is_selected_by(&template.spec) && node.taints.iter().all(bears);
     let lacks_one = |node: &usize| {
         let is_for_it = |pod: &&Pod| !pod.spec.is_bound() && cluster.nodes[*node].is_selected_by(&pod.spec);
         // A node without any pod was added to the files by hand.
@@ -437,6 +438,7 @@ fn kinds_of<'o>(
             budgets: BTreeMap::new(),
             retries: family.retries(kind),
             is_planned: count == 0,
+            has_untied_volume: replicas[0].reach.is_untied,
             counts_lost_nodes: !counting.is_empty(),
             honours_taints: honouring
                 .iter()

@@ -43,6 +43,8 @@ pub(super) struct Reach {
     pub held: Option<String>,
     /// For each free volume on a node that it takes, the resource that stands for those of its class.
     pub takes: Vec<String>,
+    /// Whether it has a disk of its own, and nothing says where that is.
+    pub is_untied: bool,
 }
 
 impl Reach {
@@ -134,6 +136,8 @@ impl Volumes {
             let volume = claim.and_then(|claim| {
                 objects.volumes.get(&identity("PersistentVolume", "default", &claim.spec.volume_name))
             });
+            let is_for_one =
+                claim.is_some_and(|claim| claim.spec.access_modes.iter().any(|mode| mode.contains("Once")));
             let mut assumed = None;
             match (claim, volume) {
                 (None, _) if !is_excused => {
@@ -149,10 +153,10 @@ impl Volumes {
                 (Some(claim), _) if claim.spec.volume_name.is_empty() => {
                     assumed = self.bind((&key, claim), runs, &mut reach, objects, cluster);
                     // Only the template of an ephemeral claim has no name.
-                    let lasts = template.is_none_or(|it| !it.metadata.name.is_empty())
-                        && !is_planned
-                        && reach.held.is_none();
-                    assumed = assumed.or_else(|| lasts.then(|| UNTIED.to_owned()));
+                    let lasts =
+                        template.is_none_or(|it| !it.metadata.name.is_empty()) && reach.held.is_none();
+                    reach.is_untied |= lasts && is_for_one;
+                    assumed = assumed.or_else(|| (lasts && !is_planned).then(|| UNTIED.to_owned()));
                 }
                 (_, Some(volume)) => reach.restrict(cluster, |node| reaches(node, volume)),
                 _ => {
@@ -162,8 +166,6 @@ impl Volumes {
                 }
             }
             let is_shared = template.is_none() && (!self.named.insert(key) || is_planned);
-            let is_for_one =
-                claim.is_some_and(|claim| claim.spec.access_modes.iter().any(|mode| mode.contains("Once")));
             let has_one_node = reach.nodes.iter().filter(|is_reached| **is_reached).count() == 1;
             let shared = (is_shared && is_for_one && !has_one_node && reach.held.is_none()).then(|| {
                 format!("the volume of {name} can be attached to one node only: here, pods that share it may run on several")

@@ -84,25 +84,6 @@ impl Writer<'_, '_> {
                 && labels.iter().all(|label| node.labels.contains_key(*label))
         };
         let counted = self.cluster.which(counts);
-        // A place whose nodes are not ready still counts, as an empty one.
-        let places = |nodes: &[&[Node]]| {
-            let nodes = nodes.iter().copied().flatten().filter(|node| counts(node));
-            nodes.filter_map(|node| node.labels.get(label)).unique().count()
-        };
-        let (ready, others) = (&self.cluster.nodes[..], &self.cluster.not_ready[..]);
-        let all = (!is_soft && !others.is_empty()).then(|| places(&[ready, others]));
-        let places = constraint.min_domains.max(all.filter(|all| *all > places(&[ready])));
-        if let Some(node) =
-            others.iter().find(|node| !is_soft && counts(node) && node.labels.contains_key(label))
-        {
-            let notice = format!(
-                "topology spread constraints count nodes that are not ready, such as {}; here, such a node cannot be lost, and its zone is gone with the last ready node there",
-                node.name
-            );
-            if !self.notices.contains(&notice) {
-                self.notices.push(notice);
-            }
-        }
         // Without any pod or place to count, nodes still need the label, or are better with it.
         let has_pods = !kinds.is_empty() || (is_soft && self.some_node_lacks(label));
         let has_places =
@@ -113,7 +94,8 @@ impl Writer<'_, '_> {
             if !self.is_as_usual(label, kinds, &counted, is_soft) {
                 fields.push(format!("over: {}", text(&self.cluster.mark("counts", &counted))));
             }
-            fields.extend(places.filter(|places| *places > 1).map(|places| format!("places: {places}")));
+            let places = constraint.min_domains.filter(|places| *places > 1);
+            fields.extend(places.map(|places| format!("places: {places}")));
             fields.extend((anywhere && label != HOSTNAME).then(|| "anywhere: true".to_owned()));
             self.rules.conditions.push(condition("spread", fields, is_soft.then_some(1.0)));
         } else if !is_soft && label != HOSTNAME {
