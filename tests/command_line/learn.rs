@@ -53,6 +53,20 @@ fn a_table_keeps_room_only_where_jobs_have_a_worth_and_the_run_says_that_it_does
 }
 
 #[test]
+fn a_table_gets_a_price_when_it_goes_on_learning_with_jobs_that_have_a_worth() {
+    let place =
+        Place::with(&[("slot.yaml", ONE_SLOT), ("plain.yaml", &ONE_SLOT.replace("worth: 4", "worth: 1"))]);
+    let has_price = |command: &str, table: &str| {
+        let ended = place.run(&format!("learn --episodes 4 -o {table} {command}"));
+        assert_eq!(ended.code, Some(0), "{ended:?}");
+        std::fs::read_to_string(place.path(table)).unwrap().contains(r#""price":"#)
+    };
+    assert!(
+        !has_price("plain.yaml", "first.json") && has_price("slot.yaml --from first.json", "second.json")
+    );
+}
+
+#[test]
 fn jobs_of_a_list_are_not_called_new() {
     let scenario = "version: 1\nname: list\ncontainer: {nodes: {A: {slots: 3}}}\nresources: {slots: {}}
 workload: {file: list.csv, columns: {demand: {slots: slots}}, arrivals: {rate: 1}, lifetime: 3s}";

@@ -210,13 +210,15 @@ fn saved_in(all: &Path) -> Option<PathBuf> {
 
 #[test]
 fn a_run_that_saves_checkpoints_cannot_be_started_twice() {
-    let (place, _) = place(0);
-    let mut first = start(&place, "run -v --no-charts --processes 2 long.yaml");
-    wait_for_run(&mut first);
-    let second = place.run("run --no-charts --processes 2 long.yaml");
-    assert!(second.code == Some(3) && second.error.contains("another huddle"), "{second:?}");
-    first.interrupt();
-    assert_eq!(first.ended().code, Some(130));
+    for division in ["--processes 2", "--hosts hosts --process 0"] {
+        let (place, _) = place(1);
+        let mut first = start(&place, &format!("run -v --no-charts {division} long.yaml"));
+        wait_for_run(&mut first);
+        let second = place.run(&format!("run --no-charts {division} long.yaml"));
+        assert!(second.code == Some(3) && second.error.contains("another huddle"), "{second:?}");
+        first.interrupt();
+        assert_eq!(first.ended().code, Some(130));
+    }
 }
 
 #[test]
