@@ -81,7 +81,7 @@ function overview() {
 
 function showCase(one, [before, after], position) {
   const section = built("section", { id: `case-${position}` }), maps = element("div", undefined, "maps");
-  const numbers = Object.entries(one.numbers).map(([name, number]) => `${trimmed(number)} ${worded(name)}`).join(", ");
+  const numbers = Object.entries(one.numbers).map(([name, number]) => `${trimmed(number)} ${worded(number === 1 ? name.replace(/s$/, "") : name)}`).join(", ");
   if (ANSWER.cases.length > 1) section.append(element("h2", `${one.yes ? "✓" : "✗"} ${one.about}: ${numbers}`, one.yes ? "good" : "bad"));
   const isSame = JSON.stringify(before) === JSON.stringify(after), resource = scarcest(before);
   maps.append(drawMap(before, isSame ? "Now" : "Before", resource), ...(isSame ? [] : [drawMap(after, "After", resource)]));
@@ -93,7 +93,7 @@ function showCase(one, [before, after], position) {
 function showLegend() {
   const colors = built("i", { class: "scale", style: `background: linear-gradient(90deg, ${SCALE.join(", ")})` });
   const scale = built("li", {}, "empty", colors, "full: each node by the resource of which it has the least left");
-  const lost = built("li", {}, built("i", { class: "lost" }), "lost");
+  const lost = built("li", {}, built("i", { class: "lost" }), "lost, or not ready");
   const hasLost = MAPS.some(([, { zones }]) => zones.some(([, nodes]) => nodes.some((node) => node.is_lost)));
   byId("legend").append(scale, ...(hasLost ? [lost] : []));
 }

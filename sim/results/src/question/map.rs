@@ -25,7 +25,7 @@ pub struct Map {
 pub struct NodeUse {
     /// Its name.
     pub name: String,
-    /// Whether it was lost.
+    /// Whether it was lost, or was not ready to begin with.
     pub is_lost: bool,
     /// Of each resource, what pods use and what they can use. What those of DaemonSets take is left out.
     pub amounts: Vec<(f64, f64)>,
@@ -51,8 +51,8 @@ impl Cluster<'_> {
                 let has = workload.amount(resource, container, id);
                 (in_units(has.saturating_sub(rooms[node].amount(resource))), in_units(has))
             });
-            let is_lost =
-                for_good.clone().any(|event| matches!(event.fault, Fault::Crash(lost) if lost == id));
+            let is_lost = self.directory.not_ready.contains(&node)
+                || for_good.clone().any(|event| matches!(event.fault, Fault::Crash(lost) if lost == id));
             NodeUse { name: container.name(id).to_owned(), is_lost, amounts: amounts.collect() }
         };
         let (mut zones, mut others) = (Vec::new(), BTreeSet::from_iter(0..container.len()));
