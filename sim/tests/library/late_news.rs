@@ -679,3 +679,10 @@ run: {until: {time: 5s}}
 ";
     assert_count(text, 6, |jobs| jobs.running, 12);
 }
+
+#[test]
+fn a_job_may_be_lost_with_an_entry_that_restarts_in_the_first_moment() {
+    let workload = "workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, until: {jobs: 2}}";
+    let events = "events: [{at: 0s, crash: [A, B, C], lasts: 0s}]";
+    assert_count(&format!("{TRIANGLE}{workload}\n{events}\n"), 3, |jobs| jobs.running, 1);
+}

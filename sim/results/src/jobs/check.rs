@@ -635,8 +635,8 @@ impl<'a> Network<'a> {
 
     /// Whether a node is down until a moment, or so soon after it that its neighbours may not have heard from it.
     fn fails_soon(&self, node: ContainerId, at: Nanos) -> bool {
-        let (from, to) = (at.saturating_sub(1), at.saturating_add(self.patience));
-        self.schedule.as_ref().is_some_and(|schedule| schedule.is_down_during(node, from, to))
+        let mut outages = self.schedule.iter().flat_map(|schedule| schedule.outages(node));
+        outages.any(|(from, to)| at <= to && from <= at.saturating_add(self.patience))
     }
 
     /// The moments at which a node stops.

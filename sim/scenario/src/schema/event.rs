@@ -82,7 +82,7 @@ section! {
         /// how long a node takes no jobs before it goes down
         notice: Nanos = Duration.or("5s"),
         /// how long a node is down
-        takes: Nanos = Duration.required().such_as(&["30s"]),
+        takes: Nanos = DurationFrom("1ms").required().such_as(&["30s"]),
     }
 }
 
