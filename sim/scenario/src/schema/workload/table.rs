@@ -366,24 +366,23 @@ impl Table<'_> {
         let column = |name: &str| self.names.iter().position(|known| known == name);
         let cell = |name: &str| column(name).and_then(|column| row.get(column)).unwrap_or_default();
         let names = formula.attributes();
+        let numbers = names.iter().map(|name| (name, cell_number(cell(name)))).collect_vec();
+        let without = || numbers.iter().filter(|(_, number)| number.is_none()).map(|(name, _)| *name);
         // `or` replaces cells that are missing, but not those that cannot be read.
-        let is_unread = |name: &&String| cell_number(cell(name)).is_none() && !is_missing(cell(name));
-        let unread = names.iter().find(is_unread);
-        let value = formula.evaluate_with(0.0, |name| cell_number(cell(name)));
+        let unread = without().find(|name| !is_missing(cell(name)));
+        let value = formula.evaluate_with(0.0, |name| numbers.iter().find(|(own, _)| *own == name)?.1);
         let value = value.filter(|value| value.is_finite() && unread.is_none());
         let has_moments = names.iter().any(|name| cell(name).contains(':') && moment(cell(name)).is_some());
         let value = if has_moments { value.map(in_micros) } else { value };
-        value.ok_or_else(|| {
-            match unread.or_else(|| names.iter().find(|name| cell_number(cell(name)).is_none())) {
-                _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
-                Some(name) if cell(name).is_empty() => Unfit::Wrong(format!("{} is empty", quoted(name))),
-                Some(name) => Unfit::Wrong(format!(
-                    "{} is {}, expected a number, a size, a duration or a valid date",
-                    quoted(name),
-                    quoted(cell(name))
-                )),
-                None => Unfit::Wrong(format!("`{}` gives no number", formula.source())),
-            }
+        value.ok_or_else(|| match unread.or_else(|| without().next()) {
+            _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
+            Some(name) if cell(name).is_empty() => Unfit::Wrong(format!("{} is empty", quoted(name))),
+            Some(name) => Unfit::Wrong(format!(
+                "{} is {}, expected a number, a size, a duration or a valid date",
+                quoted(name),
+                quoted(cell(name))
+            )),
+            None => Unfit::Wrong(format!("`{}` gives no number", formula.source())),
         })
     }
 }
