@@ -235,7 +235,7 @@ impl Arguments {
             |time: Option<Duration>, seconds| Limits::time(time.unwrap_or(Duration::from_secs(seconds)));
         let runner = Runner::new(study, "--vary", &pipeline.registry, Some(limit(self.exact_limit, 60)))?;
         let (study, plan) = (runner.study(), runner.first());
-        let (first, last) = (plan.run.seed, last_seed(plan.run.seed, study.runs_each())?);
+        last_seed(plan.run.seed, study.runs_each())?;
         let (count, variants) = (study.runs(), study.variants());
         pipeline.progress.count(&study.name, 0, count);
         // All variants take turns, so that an interrupted comparison is about all of them.
@@ -254,13 +254,7 @@ impl Arguments {
         }
         runs.sort_by_key(|run| run.run);
         let _saving = interrupt::saving();
-        let fields = self.vary.iter().map(|factor| format!("{}=", factor.field)).join("");
-        let values = (0..variants.min(1_000)).map(|variant| study.values(variant).join("+")).join("-");
-        let changes = only_if(!plan.variant.is_empty(), format!("-{}", plan.variant));
-        let what = if study.all_problems() > 1 { "problem" } else { "seed" };
-        let compared = for_a_folder(&format!("{fields}{values}-{}{changes}", plan.run.runtime.name()));
-        let name = format!("compare-{what}{first}to{last}-{compared}");
-        let folder = RunFolder::create(&self.results.output, &study.name, &name)?;
+        let folder = RunFolder::create(&self.results.output, &study.name, &self.folder_name(study, plan))?;
         let candidates = self.candidates.unwrap_or(12).into();
         let conflict_limit = limit(self.conflict_limit, 10).until(pipeline.control.cancel_flag());
         let (problem, graph) = runner.problem(conflict_limit, candidates)?.unzip();
@@ -273,6 +267,22 @@ impl Arguments {
             write_page(&runner, pipeline, folder.path())?;
         }
         finish(&results, folder, &self.results, verbosity, console)
+    }
+
+    /// The name of a comparison's folder. Comparisons of other runs have other names, so that none replaces another.
+    fn folder_name(&self, study: &Study, plan: &Plan) -> String {
+        let has_several = study.all_problems() > 1;
+        let (what, count) =
+            if has_several { ("problem", study.all_problems()) } else { ("seed", study.seeds) };
+        let (first, last) = (plan.run.seed, plan.run.seed + (count - 1));
+        let seeds = only_if(has_several && study.seeds > 1, format!("-{}seeds", study.seeds));
+        let fields = self.vary.iter().map(|factor| format!("{}=", factor.field)).join("");
+        let values =
+            (0..study.variants().min(1_000)).map(|variant| study.values(variant).join("+")).join("-");
+        let changes = only_if(!plan.variant.is_empty(), format!("-{}", plan.variant));
+        let drawn = self.draw.iter().map(|field| format!("-draw={field}")).join("");
+        let compared = for_a_folder(&format!("{fields}{values}-{}{changes}{drawn}", plan.run.runtime.name()));
+        format!("compare-{what}{first}to{last}{seeds}-{compared}")
     }
 }
 

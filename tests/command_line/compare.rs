@@ -270,3 +270,37 @@ fn a_comparison_refuses_a_strategy_that_cannot_run_the_events() {
     assert!(ended.code == Some(2) && ended.error.contains("a request has no `events`"), "{ended:?}");
     assert_eq!(place.run("compare --no-charts --seeds 1 two.yaml").code, Some(0));
 }
+
+#[test]
+fn comparisons_of_other_runs_keep_their_own_folders() {
+    let place = Place::with(&[("city.yaml", &shipped("edge-city.yaml"))]);
+    let options =
+        ["--seeds 1 --seed 5", "--seeds 1 --set run.seed=5", "--problems 2 --seeds 2", "--problems 4"];
+    let folder = |options| {
+        let line =
+            format!("compare --format json --no-charts --exact-limit 1ms --with greedy {options} city.yaml");
+        place.run(&line).json_lines()[0]["output"].to_string()
+    };
+    let folders = options.map(folder);
+    assert_eq!(std::collections::BTreeSet::from_iter(&folders).len(), options.len(), "{folders:?}");
+}
+
+#[test]
+fn a_parameter_that_varies_goes_to_the_contenders_that_have_it() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let metrics = |options: &str| {
+        let ended = place.run(&format!("compare --format json --no-charts --seeds 3 {options} two.yaml"));
+        assert_eq!((ended.code, ended.error.as_str()), (Some(0), ""));
+        let variants = ended.json_lines()[0]["study"]["variants"].as_array().unwrap().clone();
+        variants.iter().map(|variant| variant["metrics"]["messages"].clone()).collect::<Vec<_>>()
+    };
+    let varied =
+        metrics("--set bidding.strategy=coalition --with classic,coalition --vary bidding.bid_boost=0,9");
+    assert_eq!(
+        varied,
+        metrics("--with classic:bid_boost=0,classic:bid_boost=9,coalition,coalition:auction=english")
+    );
+    let refused = place.run("compare --with coalition,greedy --vary bidding.bid_boost=0,9 two.yaml");
+    assert_eq!(refused.code, Some(2));
+    assert!(refused.error.contains("none of the strategies that are compared"), "{}", refused.error);
+}

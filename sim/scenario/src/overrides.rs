@@ -56,8 +56,9 @@ pub struct Edit {
 /// The longest name of a variant, in characters.
 const VARIANT_MAX: usize = 80;
 
-/// Settings that change no result, or that the name of a run's folder gives anyway.
-const NO_VARIANT: [&str; 6] = ["name", "description", "run.seed", "run.repeat", "run.threads", "run.runtime"];
+/// Settings that change no result, or that the name of a run's folder gives anyway. `run.seed` is not one of them: unlike `--seed`,
+/// it draws another container.
+const NO_VARIANT: [&str; 5] = ["name", "description", "run.repeat", "run.threads", "run.runtime"];
 
 impl Overrides {
     /// The settings that `--set` changes, as part of a folder's name: `network.loss=0.3`. A long one ends in a checksum.
@@ -73,6 +74,20 @@ impl Overrides {
         all.hash(&mut checksum);
         let short: String = name.chars().take(VARIANT_MAX - 20).collect();
         format!("{short}~{:08x}", checksum.finish() as u32)
+    }
+
+    /// The same for one of several strategies that are compared, or for a solver (`None`). It gets those changes of parameters that it has,
+    /// whichever strategy the scenario names.
+    #[must_use]
+    pub fn for_contender(mut self, own: Option<&StrategySpec>, all: &[StrategySpec]) -> Self {
+        for changes in [&mut self.set, &mut self.varied] {
+            changes.retain(|(path, _)| {
+                let Some(name) = parameter(path, all) else { return true };
+                let own = own.filter(|own| own.parameter(name).is_some());
+                own.inspect(|own| self.strategy = Some(own.name.clone())).is_some()
+            });
+        }
+        self
     }
 
     /// The edits in the order in which they apply: those by option last, since they are the more specific.
@@ -106,11 +121,10 @@ impl Overrides {
 
 /// Applies the edits in order, those of a strategy's parameters last; the n-th, from 1, is the origin of what it sets.
 pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findings: &Findings) {
-    let numbered =
-        edits.iter().enumerate().map(|(position, edit)| (position, edit, parameter(&edit.path, strategies)));
-    for (position, edit, parameter) in numbered.sorted_by_key(|(.., parameter)| parameter.is_some()) {
+    let numbered = edits.iter().enumerate();
+    for (position, edit) in numbered.sorted_by_key(|(_, edit)| parameter(&edit.path, strategies).is_some()) {
         let mark = Mark { origin: position as u16 + 1, ..Mark::default() };
-        if let Err((message, hint)) = apply_one(root, edit, parameter, mark) {
+        if let Err((message, hint)) = apply_one(root, edit, strategies, mark) {
             findings.refuse(&Spot { mark, field: edit.path.clone() }, message, hint);
         }
     }
@@ -119,7 +133,7 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
 /// A message and a hint.
 type Refusal = (String, Option<String>);
 
-fn apply_one(root: &mut Node, edit: &Edit, parameter: Option<&str>, mark: Mark) -> Result<(), Refusal> {
+fn apply_one(root: &mut Node, edit: &Edit, strategies: &[StrategySpec], mark: Mark) -> Result<(), Refusal> {
     let value = tree::parse(&edit.value, mark.origin).map_err(|error| (error.message, None))?;
     let hint = "paths look like `run.until.time` or `conditions[0].gt.value`";
     let mut path = segments(&edit.path).ok_or(("the path is malformed".into(), Some(hint.into())))?;
@@ -131,7 +145,7 @@ fn apply_one(root: &mut Node, edit: &Edit, parameter: Option<&str>, mark: Mark) 
     let name = given.and_then(|given| given.text().or(given.entries().first().map(|(name, _)| &*name.text)));
     let usual = if root.get("request").is_some() { Bidding::default() } else { Bidding::of_jobs() };
     let strategy = name.map_or(usual.strategy, str::to_owned);
-    if let Some(parameter) = parameter {
+    if let Some(parameter) = parameter(&edit.path, strategies) {
         path = ["bidding", "strategy", &strategy, parameter].map(Segment::Key).into();
     }
     if edit.option == "--seed" {
@@ -145,13 +159,14 @@ fn apply_one(root: &mut Node, edit: &Edit, parameter: Option<&str>, mark: Mark) 
     if target.mark.origin > mark.origin {
         return Ok(());
     }
-    *target = if edit.value.trim_start().starts_with('+') { sum(target, value, &path)? } else { value };
+    let is_added = edit.value.trim_start().starts_with('+');
+    *target = if is_added { sum(target, value, default(&path, strategies))? } else { value };
     Ok(())
 }
 
 /// A number or a duration with more added to it. Where none is written, its default counts.
-fn sum(present: &Node, more: Node, path: &[Segment]) -> Result<Node, Refusal> {
-    let default = default(path).and_then(|default| tree::parse(default, 0).ok());
+fn sum(present: &Node, more: Node, default: Option<String>) -> Result<Node, Refusal> {
+    let default = default.and_then(|default| tree::parse(&default, 0).ok());
     let present = default.as_ref().filter(|_| present.content == Content::Null).unwrap_or(present);
     let content = match (&present.content, &more.content, duration::of(present).zip(duration::of(&more))) {
         (Content::Integer(present), Content::Integer(more), _) => Some(Content::Integer(present + more)),
@@ -162,18 +177,22 @@ fn sum(present: &Node, more: Node, path: &[Segment]) -> Result<Node, Refusal> {
     Ok(Node { content: content.ok_or_else(refusal)?, mark: more.mark })
 }
 
-/// The declared default of a field.
-fn default(path: &[Segment]) -> Option<&'static str> {
+/// The declared default of a field or of a strategy's parameter, as YAML.
+fn default(path: &[Segment], strategies: &[StrategySpec]) -> Option<String> {
     let (Segment::Key(last), before) = path.split_last()? else { return None };
+    if let [Segment::Key("bidding"), Segment::Key("strategy"), Segment::Key(name)] = before {
+        let parameter = strategies.iter().find(|strategy| strategy.name == *name)?.parameter(last)?;
+        return parameter.default.as_ref().map(ToString::to_string);
+    }
     let section = before.iter().fold(FORM, |form, segment| match segment {
         Segment::Key(key) => form.under(key),
         Segment::Index(_) => form.item(),
     });
-    section.key(last)?.default
+    section.key(last)?.default.map(str::to_owned)
 }
 
 /// The parameter of a strategy that a path such as `bidding.assigned_boost` means.
-fn parameter<'p>(path: &'p str, strategies: &[StrategySpec]) -> Option<&'p str> {
+pub fn parameter<'p>(path: &'p str, strategies: &[StrategySpec]) -> Option<&'p str> {
     let name = path.strip_prefix("bidding.").filter(|name| FORM.under("bidding").key(name).is_none())?;
     strategies.iter().any(|strategy| strategy.parameter(name).is_some()).then_some(name)
 }

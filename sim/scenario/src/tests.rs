@@ -30,7 +30,10 @@ pub fn strategies() -> Vec<StrategySpec> {
         strategy(
             "classic",
             vec![
-                parameter("assigned_boost", ParameterKind::Number(1.0, 100.0)),
+                ParameterSpec {
+                    default: Some(1.5.into()),
+                    ..parameter("assigned_boost", ParameterKind::Number(1.0, 100.0))
+                },
                 parameter("bid_boost", ParameterKind::Number(1.0, 100.0)),
                 parameter("rounds", ParameterKind::Integer(1, 9)),
                 parameter("eager", ParameterKind::Boolean),

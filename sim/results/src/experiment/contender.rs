@@ -1,14 +1,12 @@
 //! A contender: a strategy or a solver, with its settings.
 
 use huddle_problem::diagnostic::{Diagnostics, Finding};
-use huddle_problem::model::Value;
-use huddle_problem::parameter::Parameters;
+use huddle_problem::parameter::{Parameters, StrategySpec};
 use huddle_problem::plan::{Bidding, Plan};
 use huddle_runtime::Registry;
 use huddle_scenario::{hint, settings};
 use huddle_solver::{self as solver, Solver};
 use itertools::Itertools;
-use serde_json::json;
 
 use super::factor::{StudyError, refuse, split};
 
@@ -77,23 +75,9 @@ impl Contender {
         &self.name
     }
 
-    /// The same with the values that these parameters have in `bidding`, if it is a strategy that has them and does not set them itself.
-    #[must_use]
-    pub fn with_parameters_of<'n>(
-        mut self,
-        bidding: &Bidding,
-        names: impl Iterator<Item = &'n str>,
-        registry: &Registry,
-    ) -> Self {
-        let Some(spec) = registry.spec(&self.base) else { return self };
-        for (name, value) in names.filter_map(|name| bidding.parameters.get_key_value(name)) {
-            if spec.parameter(name).is_some() && self.settings.iter().all(|(key, _)| key != name) {
-                let yaml =
-                    if let Value::Text(text) = value { json!(**text).to_string() } else { value.to_string() };
-                self.settings.push((name.clone(), yaml));
-            }
-        }
-        self
+    /// The strategy; `None` for a solver.
+    pub fn strategy<'s>(&self, all: &'s [StrategySpec]) -> Option<&'s StrategySpec> {
+        all.iter().find(|spec| spec.name == self.base)
     }
 
     /// Checks its settings against the parameters of the strategy or solver, and against the container of a plan. Returns the bidding
@@ -167,6 +151,7 @@ fn example(name: &str, registry: &Registry) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use huddle_problem::model::Value;
     use huddle_problem::plan::{Auction, MILLISECOND, SECOND};
     use huddle_samples::instances::{self, Mix};
 

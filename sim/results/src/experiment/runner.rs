@@ -16,7 +16,7 @@ use huddle_record::file::located;
 use huddle_record::{GraphRecord, Measured};
 use huddle_runtime::faults::FaultTimeline;
 use huddle_runtime::{Control, Registry};
-use huddle_scenario::{Overrides, load_text, source};
+use huddle_scenario::{Overrides, load_text, parameter, source};
 use huddle_solver::{Limits, Solved, Solver, Status, conflict, exact};
 use itertools::Itertools;
 use parking_lot::Mutex;
@@ -247,16 +247,18 @@ impl<'a> Runner<'a> {
             varied.extend(study.draw.iter().map(|field| (field.clone(), seed.to_string())));
         }
         let (set, varied_by) = (study.set.clone(), self.varied_by);
-        let overrides = Overrides { set, varied, varied_by, seed, ..Overrides::default() };
-        let mut plan = load_text(&self.texts[scenario], &study.scenarios[scenario], &overrides, &self.specs)?;
+        let mut overrides = Overrides { set, varied, varied_by, seed, ..Overrides::default() };
+        let contender =
+            contender.map(|name| self.contenders(&name)).transpose()?.and_then(|mut all| all.pop());
+        let variant = overrides.variant();
+        if let Some(contender) = &contender {
+            overrides = overrides.for_contender(contender.strategy(&self.specs), &self.specs);
+        }
+        let plan = load_text(&self.texts[scenario], &study.scenarios[scenario], &overrides, &self.specs)?;
+        let mut plan = Plan { variant, ..plan };
         plan.files.iter().try_for_each(|path| self.refuse_changed(path))?;
         let mut solver = None;
         if let Some(contender) = contender {
-            let contender = self.contenders(&contender)?.swap_remove(0);
-            // A parameter that the study changes is meant for all strategies that have it.
-            let changed = overrides.set.iter().chain(&overrides.varied);
-            let changed = changed.filter_map(|(field, _)| field.strip_prefix("bidding."));
-            let contender = contender.with_parameters_of(&plan.bidding, changed, self.registry);
             (plan.bidding, solver) = contender.check(&plan, self.registry)?;
         }
         Ok(Task { plan, solver, fingerprint: OnceLock::new() })
@@ -271,7 +273,19 @@ impl<'a> Runner<'a> {
     fn list_contenders(&mut self) -> Result<(), Diagnostics> {
         let Some(at) = self.study.factors.iter().position(|it| it.field == CONTENDER) else { return Ok(()) };
         let Some(lists) = self.study.factors[at].levels.listed() else { return Ok(()) };
-        let names = self.contenders(&lists.join(","))?.iter().map(|it| it.name().to_owned()).collect();
+        let contenders = self.contenders(&lists.join(","))?;
+        let is_had = |name| {
+            contenders.iter().any(|it| it.strategy(&self.specs).and_then(|it| it.parameter(name)).is_some())
+        };
+        let varied = self.study.factors.iter().map(|factor| &factor.field);
+        let mut changed = self.study.set.iter().map(|(field, _)| field).chain(varied);
+        if let Some(field) =
+            changed.find(|field| parameter(field, &self.specs).is_some_and(|name| !is_had(name)))
+        {
+            let message = "none of the strategies that are compared has this parameter";
+            return Err(self.refusal(field, message, "leave it out, or compare a strategy that has it"));
+        }
+        let names = contenders.iter().map(|it| it.name().to_owned()).collect();
         self.study.factors[at].levels = Levels::List(names);
         Ok(())
     }

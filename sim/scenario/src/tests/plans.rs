@@ -333,6 +333,8 @@ fn a_plus_before_a_value_adds_to_what_is_written_or_to_the_default() {
     let plan = setting(&with("run: {repeat: 2}"), &set, None).unwrap();
     assert_eq!((plan.run.repeat, plan.run.threads), (6, 2));
     assert_eq!((plan.run.until.time, plan.network.impairment.loss), (62 * SECOND, 0.25));
+    let boosted = setting(&with(""), &[("bidding.assigned_boost", "+1")], Some("classic")).unwrap();
+    assert_eq!(boosted.bidding.parameters["assigned_boost"], 2.5.into());
     let refused = setting(&with("description: x"), &[("description", "+1")], None).unwrap_err().to_string();
     assert_eq!(
         refused,
