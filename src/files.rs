@@ -13,10 +13,17 @@ use crate::exit::{Failure, ensure};
 /// Checks before any work that [`write_new`] can write a file; `alternative` says what to do without one.
 ///
 /// # Errors
-/// When it is a folder or another special file, or exists and must not be replaced.
+/// When it is a folder or another special file, exists and must not be replaced, or cannot be made.
 pub fn check_new(file: &Path, force: bool, alternative: &str) -> Result<(), Failure> {
-    let (Ok(metadata), shown) = (file.metadata(), file.display()) else { return Ok(()) };
-    ensure!(!metadata.is_dir(), "{shown} is a folder; name a file in it");
+    let shown = file.display();
+    let is_folder = file.is_dir() || file.to_string_lossy().ends_with(std::path::is_separator);
+    ensure!(!is_folder, "{shown} is a folder; name a file in it");
+    let Ok(metadata) = file.metadata() else {
+        // The folders that are missing would be made in the nearest one that exists.
+        let mut folders = file.ancestors().skip(1).map(|folder| Path::new(".").join(folder));
+        let probe = folders.find(|folder| folder.exists()).map(tempfile::tempfile_in).transpose();
+        return probe.map(drop).map_err(|error| Failure::cannot("write", file, &error));
+    };
     ensure!(metadata.is_file(), "{shown} is not a regular file; {alternative}");
     ensure!(force, "{shown} already exists; --force replaces it");
     Ok(())

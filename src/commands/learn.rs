@@ -95,7 +95,7 @@ struct Round {
 /// Learns, and writes the table.
 pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { file, episodes, seed, output, from, assignments, parallel } = arguments;
-    ensure!(!output.is_dir(), "{} is a folder; name a file in it", output.display());
+    files::check_new(&output, true, "name another one")?;
     let is_picture = output.extension().is_some_and(|end| end == "svg" || end == "png");
     ensure!(
         !is_picture,

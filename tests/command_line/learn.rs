@@ -105,3 +105,23 @@ fn an_interrupt_keeps_the_table_that_was_there() {
     }
     panic!("nothing was saved");
 }
+
+#[test]
+fn a_table_that_cannot_be_written_is_refused_before_the_first_episode() {
+    let place = Place::with(&[("slot.yaml", ONE_SLOT)]);
+    for (output, code) in [("results/", 2), ("slot.yaml/deep/table.json", 3)] {
+        let ended = place.run(&format!("learn slot.yaml --episodes 1000000 -o {output}"));
+        assert_eq!(ended.code, Some(code), "{ended:?}");
+    }
+}
+
+#[test]
+fn a_table_that_knows_one_of_two_tasks_knows_half_of_the_job() {
+    let jobs = "{small: {worth: 1, demand: {slots: 1}}, large: {worth: 4, demand: {slots: 1}}}";
+    let pair = "{pair: {request: {nodes: {a: {demand: {slots: 0.5}}, b: {demand: {slots: 0.25}}}}}}";
+    let place = Place::with(&[("slot.yaml", &ONE_SLOT.replace(jobs, pair))]);
+    assert_eq!(place.run("learn slot.yaml --episodes 4").code, Some(0));
+    let other = "--set workload.jobs.pair.request.nodes.b.demand.slots=0.125";
+    let ended = place.run(&format!("run slot.yaml --set credits.learned=learned.json {other}"));
+    assert!(ended.error.contains("knows only 50 %"), "{ended:?}");
+}

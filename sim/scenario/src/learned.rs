@@ -158,7 +158,9 @@ fn parse(text: &str, workload: &Workload, container: &Container) -> Result<(Lear
         Some(Row { kind: kind as u32, task, worth: row.worth })
     });
     let (rows, shares) = (rows.collect_vec(), workload.importance());
-    let known: f64 = rows.iter().map(|row| row.kind).dedup().map(|kind| shares[kind as usize]).sum();
+    let tasks = rows.iter().map(|row| (row.kind as usize, row.task)).unique();
+    let known =
+        tasks.fold(0.0, |sum, (kind, _)| sum + shares[kind] / workload.kinds[kind].demands.len() as f64);
     if known < KNOWN_LEAST {
         let (known, least) = (known * 100.0, KNOWN_LEAST * 100.0);
         let jobs = if workload.has_worth() { "the worth of all jobs" } else { "the jobs" };
