@@ -5,9 +5,10 @@ use std::path::{Path, PathBuf};
 
 use huddle_sim::report::figure::Figure;
 use huddle_sim::report::study::{Markup, Paper, PaperError};
+use itertools::Itertools;
 
 use crate::console::{Console, printable};
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, bail};
 use crate::files;
 use crate::options::{Verbosity, refuse_given};
 use crate::wording::{decimal, only_if};
@@ -130,6 +131,9 @@ pub fn figure(arguments: &Arguments, verbosity: Verbosity, console: &mut Console
         Ok(page(file.with_extension("pdf"), arguments.width, figure))
     };
     let written: Vec<Output> = arguments.charts.iter().map(make).collect::<Result<_, Failure>>()?;
+    if let Some(twice) = written.iter().map(|output| &output.file).duplicates().next() {
+        bail!("two of these figures would be {}; keep each study in a folder of its own", twice.display());
+    }
     for Output { file, content, about } in written {
         files::write(&file, &content)?;
         if !verbosity.quiet {

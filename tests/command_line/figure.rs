@@ -43,3 +43,14 @@ fn what_is_no_chart_is_refused_before_any_figure_is_written() {
     assert!(!place.path("other.pdf").exists());
     assert!(place.run("figure --width 3cm other.svg").error.contains("from 20 to 2000 mm"));
 }
+
+#[test]
+fn no_figure_replaces_another_one_of_the_same_command() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    place.run("sweep two.yaml --vary network.latency=1ms,2ms --seeds 1 --no-charts --name it");
+    for copy in ["a.json", "b.json"] {
+        fs::copy(place.path("output/it/sweep/study.json"), place.path(copy)).unwrap();
+    }
+    let ended = place.run("figure --metric messages a.json b.json");
+    assert!(ended.code == Some(2) && !place.path("messages.pdf").exists(), "{ended:?}");
+}

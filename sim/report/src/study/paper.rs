@@ -10,7 +10,7 @@ use itertools::Itertools;
 use serde::Deserialize;
 
 use super::lines::HEIGHT;
-use super::results::{Column, Shape, lines, shape};
+use super::results::{Column, Shape, caveats, lines, shape};
 use crate::charts::{self, ChartError};
 use crate::figure::{FigureError, UNITS_PER_MM};
 use crate::geometry::{Area, point};
@@ -36,6 +36,14 @@ pub enum PaperError {
         "a figure shows one field, or two of which one has at most {MOST_SERIES} values; write a table instead"
     )]
     Fields,
+    /// Lines need all combinations of values.
+    #[error(
+        "a figure needs every combination of values, and this study has other variants; write a table instead"
+    )]
+    NoGrid,
+    /// The file lists only the first variants.
+    #[error("it lists only {0} of its {1} variants; variants.csv has all")]
+    TooLarge(usize, usize),
     /// It could not be drawn.
     #[error(transparent)]
     Chart(#[from] ChartError),
@@ -65,6 +73,8 @@ struct StudyFile {
     fields: IndexMap<String, Vec<String>>,
     #[serde(default)]
     problems: u64,
+    #[serde(default)]
+    variants_total: usize,
     variants: Vec<VariantSummary>,
 }
 
@@ -74,7 +84,10 @@ impl Paper {
     /// # Errors
     /// When it is no study of a grid, or lacks something that should be renamed.
     pub fn read(text: &str, names: HashMap<String, String>) -> Result<Self, PaperError> {
-        let StudyFile { fields, problems, variants } = serde_json::from_str(text)?;
+        let StudyFile { fields, problems, variants_total, variants } = serde_json::from_str(text)?;
+        if variants.len() < variants_total {
+            return Err(PaperError::TooLarge(variants.len(), variants_total));
+        }
         let is_known = |name: &&String| {
             fields.iter().any(|(field, values)| field == *name || values.contains(name))
                 || variants.iter().any(|variant| variant.metrics.contains_key(*name))
@@ -123,10 +136,19 @@ impl Paper {
     /// One panel as an SVG document of this width in millimetres, with letters of this size in points.
     ///
     /// # Errors
-    /// When no variant has the metric, or more fields vary than lines can show.
+    /// When no variant has the metric, the variants are no grid, or more fields vary than lines can show.
     pub fn svg(&self, metric: &str, width_mm: f64, letters: f64) -> Result<String, PaperError> {
         let column = self.column(metric)?;
-        let count = |field: usize| self.results.study.factors[field].levels.len();
+        let Results { study, summary, .. } = &self.results;
+        if !summary
+            .variants
+            .iter()
+            .map(|it| it.values.clone())
+            .eq((0..study.variants()).map(|it| study.values(it)))
+        {
+            return Err(PaperError::NoGrid);
+        }
+        let count = |field: usize| study.factors[field].levels.len();
         let fields = match shape(&self.results) {
             Some(Shape::Lines { along, series }) => (along, series),
             Some(Shape::HeatMaps) if count(0) <= count(1).min(Some(MOST_SERIES)) => (1, Some(0)),
@@ -147,9 +169,10 @@ impl Paper {
         Ok(charts::svg(&scene, "figure")?.replacen(&own, &asked, 1))
     }
 
-    /// What the caption of a panel must say: which means leave out runs that do not have the metric.
+    /// What the caption of a panel must say: which means are lower bounds, and which leave out runs that do not have the metric.
     pub fn caveat(&self, metric: &str) -> Option<String> {
-        self.column(metric).ok()?.caveat(&self.results.summary)
+        let caveats = caveats(&[self.column(metric).ok()?], &self.results.summary);
+        (!caveats.is_empty()).then(|| caveats.join(" "))
     }
 
     /// A table with a row for each variant. Without metrics, it has the main ones that differ between variants.
@@ -321,7 +344,27 @@ mod tests {
         let text =
             format!(r#"{{"fields": {fields}, "variants": [{}]}}"#, means.iter().map(variant).join(","));
         let names = names.iter().map(|(key, name)| ((*key).to_owned(), (*name).to_owned())).collect();
-        Paper::read(&text, names).unwrap()
+        let mut paper = Paper::read(&text, names).unwrap();
+        let Results { study, summary, .. } = &mut paper.results;
+        summary
+            .variants
+            .iter_mut()
+            .zip(0..)
+            .for_each(|(variant, number)| variant.values = study.values(number));
+        paper
+    }
+
+    #[test]
+    fn variants_that_were_drawn_at_random_are_not_shown_as_a_grid() {
+        let mut paper = grid(r#"{"a": ["1", "2"]}"#, &[0.5, 0.6], &[]);
+        paper.results.summary.variants[1].values = vec!["1".to_owned()];
+        assert!(matches!(paper.svg("optimality", 88.0, 8.0), Err(PaperError::NoGrid)));
+    }
+
+    #[test]
+    fn a_study_that_lists_only_some_variants_makes_no_table() {
+        let text = r#"{"fields": {}, "variants_total": 10100, "variants": []}"#;
+        assert!(matches!(Paper::read(text, HashMap::new()), Err(PaperError::TooLarge(0, 10_100))));
     }
 
     #[test]

@@ -252,8 +252,15 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
         let most = most.take(MOST_PANELS).map(|column| column.key).collect_vec();
         differing.retain(|column| most.contains(&column.key));
     }
-    let waits = |variant: &&VariantSummary| differing.iter().any(|column| variant.has_waiting(column.key));
-    let waiting = variants.iter().filter(waits).map(|variant| &*variant.name).collect_vec();
+    let notes = caveats(&differing, summary).into_iter().chain(same).chain(notes(results)).collect();
+    let title = summary.headline(&differing.iter().map(|column| column.key).collect_vec());
+    (differing, Words { title, which: which(summary), reading: reading.to_owned(), notes })
+}
+
+/// Which means are lower bounds, and which leave out runs.
+pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<String> {
+    let waits = |variant: &&VariantSummary| columns.iter().any(|column| variant.has_waiting(column.key));
+    let waiting = summary.variants.iter().filter(waits).map(|variant| &*variant.name).collect_vec();
     let waiting = match waiting.len() {
         0 => None,
         1..=MOST_SERIES => Some(waiting.join("; ")),
@@ -261,10 +268,8 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
     };
     let waiting =
         waiting.map(|it| format!("Jobs still wait at the end with {it}, so their waits are lower bounds."));
-    let partial = differing.iter().filter_map(|column| column.caveat(summary));
-    let notes = waiting.into_iter().chain(partial).chain(same).chain(notes(results)).collect();
-    let title = summary.headline(&differing.iter().map(|column| column.key).collect_vec());
-    (differing, Words { title, which: which(summary), reading: reading.to_owned(), notes })
+    let partial = columns.iter().filter_map(|column| column.caveat(summary));
+    waiting.into_iter().chain(partial).collect()
 }
 
 fn notes(results: &Results) -> Vec<String> {
