@@ -113,6 +113,11 @@ fn mistakes_are_refused_before_anything_is_written() {
         ("sweep two.yaml --vary run.seed", "expected a field and its values"),
         ("sweep two.yaml --vary network.latency=1ms,2ms --vary network={},{loss:0}", "would replace"),
         ("compare two.yaml --with coalition --vary bidding.strategy=cbba,classic", "would replace"),
+        ("sweep two.yaml --set network.latency=1ms --vary network={},{loss:0}", "would replace it"),
+        (
+            "sweep two.yaml --vary bidding.bid_boost=1,2 --vary bidding.strategy.classic.bid_boost=3,4",
+            "twice",
+        ),
         ("merge nowhere", "nowhere"),
     ] {
         let ended = place.run(arguments);

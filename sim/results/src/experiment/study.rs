@@ -60,6 +60,19 @@ pub struct RunIndex {
     pub repetition: u64,
 }
 
+/// Whether a field is another one, or a part of it.
+fn lies_within(field: &str, outer: &str) -> bool {
+    field.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+}
+
+/// The short name of a field: `bidding.reach` for `bidding.strategy.contract_net.reach`. `bidding.start` is not a parameter.
+fn plain(field: &str) -> String {
+    let parameter = field.strip_prefix("bidding.strategy.").and_then(|rest| rest.split_once('.'));
+    parameter
+        .filter(|(_, name)| *name != "start")
+        .map_or(field.to_owned(), |(_, name)| format!("bidding.{name}"))
+}
+
 impl Study {
     /// Number of variants, that is, combinations of values.
     pub fn variants(&self) -> u64 {
@@ -124,15 +137,17 @@ impl Study {
     /// When a field varies twice, is replaced or changes nothing, a grid has a range without steps, or there are too many runs.
     pub fn check(&self) -> Result<(), StudyError> {
         for (position, Factor { field, levels }) in self.factors.iter().enumerate() {
-            if self.factors[..position].iter().any(|other| other.field == *field) {
+            if self.factors[..position].iter().any(|other| plain(&other.field) == plain(field)) {
                 return refuse(format!("`{field}` varies twice"));
             }
-            let is_within = |outer: &str| {
-                field.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
-            };
+            let is_within = |outer: &str| lies_within(field, outer);
             // A strategy that is set still says which parameters there are.
-            if field != "bidding.strategy" && self.set.iter().any(|(set, _)| set == field) {
-                return refuse(format!("`{field}` is set, but it also varies"));
+            for (set, _) in self.set.iter().filter(|(set, _)| set != field || set != "bidding.strategy") {
+                if plain(set) == plain(field) {
+                    return refuse(format!("`{field}` is set, but it also varies"));
+                } else if lies_within(set, field) {
+                    return refuse(format!("`{set}` is set, but the values of `{field}` would replace it"));
+                }
             }
             let later = self.factors[position + 1..].iter().map(|other| other.field.as_str());
             let contenders = self.factors.iter().find(|other| other.field == super::CONTENDER);
