@@ -153,7 +153,8 @@ fn apply_one(root: &mut Node, edit: &Edit, strategies: &[StrategySpec], mark: Ma
     }
     let mut target = root;
     for (position, segment) in path.iter().enumerate() {
-        target = descend(target, *segment, mark).map_err(|message| (message, bracketed(&path, position)))?;
+        target =
+            descend(target, *segment, edit, mark).map_err(|message| (message, bracketed(&path, position)))?;
     }
     // Parameters are set last, but what a later edit has set stays.
     if target.mark.origin > mark.origin {
@@ -251,7 +252,12 @@ fn bracketed(path: &[Segment], position: usize) -> Option<String> {
     Some(format!("write list entries as in {}", quoted(written.join("").trim_start_matches('.'))))
 }
 
-fn descend<'n>(node: &'n mut Node, segment: Segment, mark: Mark) -> Result<&'n mut Node, String> {
+fn descend<'n>(
+    node: &'n mut Node,
+    segment: Segment,
+    edit: &Edit,
+    mark: Mark,
+) -> Result<&'n mut Node, String> {
     let found = node.describe();
     // A name alone, such as `strategy: classic`, means the same as an empty mapping under it.
     if matches!(segment, Segment::Key(key) if node.content == Content::Null || node.text() == Some(key)) {
@@ -260,7 +266,12 @@ fn descend<'n>(node: &'n mut Node, segment: Segment, mark: Mark) -> Result<&'n m
     match (segment, &mut node.content) {
         (Segment::Key(key), Content::Map(entries)) => {
             let position = entries.iter().position(|(known, _)| known.text == key).unwrap_or_else(|| {
-                entries.push((Key { mark, ..Key::new(key) }, Node { content: Content::Null, mark }));
+                // As in a file, a number or a boolean is one unless it is in quotes.
+                let scalar = tree::parse(key, 0).ok().filter(|_| !edit.path.contains(&format!("\"{key}\"")));
+                let scalar = scalar
+                    .map(|node| node.content)
+                    .filter(|it| it.number().is_some() || matches!(it, Content::Boolean(_)));
+                entries.push((Key { mark, scalar, ..Key::new(key) }, Node { content: Content::Null, mark }));
                 entries.len() - 1
             });
             Ok(&mut entries[position].1)

@@ -7,6 +7,7 @@ use std::{fmt, iter, panic, thread};
 
 use huddle_problem::diagnostic::{TextPosition, quoted};
 use huddle_problem::model::Value;
+use huddle_problem::order::Order;
 use itertools::Itertools;
 use serde::de::{Deserialize, Deserializer, Error as _, MapAccess, SeqAccess, Visitor};
 use serde::{Serialize, Serializer};
@@ -169,6 +170,7 @@ fn options(values: usize, documents: usize) -> serde_yaml::Options {
         duplicate_keys: DuplicateKeyPolicy::PassThrough,
         non_finite_float_policy: serde_yaml::options::NonFiniteFloatPolicy::PassThrough,
         strict_booleans: true,
+        reject_unsupported_tags: true,
         leading_zero_numbers_as_strings: true,
         underscored_numbers_as_strings: true,
         with_snippet: false,
@@ -191,7 +193,7 @@ fn complaint(error: &serde_yaml::Error) -> String {
 }
 
 fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
-    use serde_yaml::Error::{AliasError, AliasReplayLimitExceeded, Budget, UnknownAnchor};
+    use serde_yaml::Error::{AliasError, AliasReplayLimitExceeded, Budget, UnknownAnchor, UnsupportedTag};
     use serde_yaml::budget::BudgetBreach::{Depth, Documents, Events, Nodes};
     Some(match error.without_snippet() {
         AliasError { error, .. } => return own_words(error, values),
@@ -199,6 +201,9 @@ fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
             format!("aliases stand for more than {ALIASED_MAX} values, as in an alias bomb")
         }
         UnknownAnchor { .. } => "there is no anchor of this name above".to_owned(),
+        UnsupportedTag { tag, .. } => {
+            format!("the tag {} is not supported; write the value itself", quoted(tag))
+        }
         Budget { breach, .. } => match breach {
             Depth { .. } => format!("lists and mappings are nested more than {DEPTH_MAX} deep"),
             Documents { .. } => "a second document starts here; a scenario has only one".to_owned(),
@@ -245,6 +250,8 @@ impl Node {
         match &mut self.content {
             Content::List(items) => items.iter_mut().try_for_each(|item| item.settle(text, origin))?,
             Content::Map(entries) => {
+                // The parser puts what `<<` merges last. But the order decides ties, and what an attribute is made of.
+                entries.order_by_key(|(key, _)| key.mark.byte);
                 for (key, value) in entries {
                     let length = key.text.chars().count();
                     if length > NAME_MAX {

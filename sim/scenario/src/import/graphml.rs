@@ -9,7 +9,7 @@
 //!
 //! Of the drawings of yEd, which are nested data, only the text is read, as the attribute `label`; other nested data are left out
 //! with a notice. A node with a graph inside is a group: the nodes in it have its id as their attribute `group` and its label as
-//! `group_label`, and the group itself is a node only where an edge ends at it.
+//! `group_label`, unless they have their own. The group itself is a node only where an edge ends at it.
 //!
 //! Attributes of the graph itself, ports, namespaces and an edge's own `id` are ignored. Hyperedges are refused. The parser
 //! limits entities, so that a document type cannot hide a bomb.
@@ -86,10 +86,19 @@ fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake>
         }
     }
     for (id, xml, node) in nodes {
-        let mut attributes = Vec::from_iter(keys.attributes(xml, &node, draft));
+        let mut attributes = keys.attributes(xml, &node, draft);
         if let Some(group) = xml.ancestors().nth(2).filter(|group| group.has_tag_name("node")) {
-            attributes.extend(group.attribute("id").map(|id| ("group".to_owned(), draft.text(id))));
-            attributes.extend(drawn_label(group).map(|label| ("group_label".to_owned(), draft.text(&label))));
+            for (name, text) in
+                [("group", group.attribute("id").map(str::to_owned)), ("group_label", drawn_label(group))]
+            {
+                match text {
+                    Some(_) if attributes.contains_key(name) => {
+                        draft.leave_out(format!("the group of nodes that have their own `{name}`"))
+                    }
+                    Some(text) => _ = attributes.insert(name.to_owned(), draft.text(&text)),
+                    None => {}
+                }
+            }
         }
         attributes.into_iter().try_for_each(|(name, value)| draft.attribute(id, &name, value))?;
     }

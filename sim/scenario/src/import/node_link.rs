@@ -158,10 +158,9 @@ fn properties<'a>(
                 all.extend(properties(inside, Some(object), &format!("{field}.attributes"), draft));
                 continue;
             }
-            ("id" | "source" | "target", _)
-                if owner.is_some_and(|owner| {
-                    owner.get(key).or(owner.get("key").filter(|_| key == "id")).is_some()
-                }) =>
+            _ if owner.is_some_and(|owner| {
+                owner.get(key).or(owner.get("key").filter(|_| key == "id")).is_some()
+            }) =>
             {
                 draft.leave_out(format!("the key `{key}` under `attributes`"));
                 continue;

@@ -325,6 +325,19 @@ fn graphml_is_read_as_tools_write_it() {
 }
 
 #[test]
+fn what_a_node_says_of_itself_is_kept() {
+    let graphml = r#"<graphml><key id="group" for="node"/><graph edgedefault="undirected">
+        <node id="rack"><graph><node id="A"><data key="group">blue</data></node></graph></node></graph></graphml>"#;
+    let json = r#"{"nodes": [{"id": "A", "group": "blue", "attributes": {"group": "rack"}}], "edges": []}"#;
+    for (text, format) in [(graphml, Format::GraphMl), (json, Format::NodeLinkJson)] {
+        let read = parsed(text, format).unwrap();
+        assert_eq!(read.notices.len(), 1, "{:?}", read.notices);
+        let container = read.builder.build();
+        assert_eq!(container.attribute(container.find("A").unwrap(), "group"), Some(&"blue".into()));
+    }
+}
+
+#[test]
 fn labels_and_groups_of_yed_are_attributes() {
     let drawn = |kind: &str, text: &str| {
         format!(

@@ -721,3 +721,28 @@ fn a_latitude_beyond_a_pole_is_refused() {
 network: {latency: {geographic: {latitude: y, longitude: x, per_km: 5us}}}";
     assert!(reported(&with(text)).contains("node `A` has the latitude 4000"));
 }
+
+#[test]
+fn merged_entries_stand_where_they_are_written() {
+    let container = "container: {nodes: {<<: {A: {type: a, cpu: 1}}, B: {type: b}}, attributes: {<<: {cpu: {constant: 8}}, slots: {attribute: cpu}}}";
+    let plan = load(&with(container)).unwrap();
+    assert_eq!(plan.instance.container.name(ContainerId(0)), "A");
+    assert_eq!(plan.instance.container.attribute(ContainerId(0), "slots"), Some(&8.into()));
+}
+
+#[test]
+fn a_tag_is_refused_and_not_dropped() {
+    for tag in ["!include", "!ENV"] {
+        let message = reported(&with(&format!("description: {tag} other")));
+        assert!(message.contains(&format!("the tag `{tag}` is not supported")), "{message}");
+    }
+}
+
+#[test]
+fn a_new_key_that_is_set_is_a_number_unless_it_is_in_quotes() {
+    let text = with("container: {nodes: {A: {type: a}, B: {type: b}}, attributes: {gpu: {choice: {0: 0}}}}");
+    for (key, value) in [("8", Value::Integer(8)), ("\"8\"", Value::text("8"))] {
+        let plan = setting(&text, &[(&format!("container.attributes.gpu.choice.{key}"), "1")], None).unwrap();
+        assert_eq!(plan.instance.container.attribute(ContainerId(0), "gpu"), Some(&value));
+    }
+}
