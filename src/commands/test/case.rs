@@ -32,6 +32,8 @@ pub struct Case {
     pub expectations: usize,
     /// How many runs have to meet them.
     pub quota: Quota,
+    /// What was assumed or left out when it was read.
+    pub notices: Vec<String>,
     /// The complete runs.
     pub tally: Tally,
     /// The first runs that did not meet the expectations.
@@ -108,7 +110,7 @@ impl Case {
         case.ending = match load(&case.file, overrides, &pipeline.registry) {
             Err(findings) => Ending::Invalid(findings),
             Ok(plan) => {
-                case.scenario = Some(plan.name.clone());
+                (case.scenario, case.notices) = (Some(plan.name.clone()), plan.notices.clone());
                 (case.expectations, case.quota) = (plan.expect.len(), plan.expect.runs);
                 match last_seed(plan.run.seed, plan.run.repeat.into()) {
                     Err(failure) => Ending::Refused(failure),

@@ -59,6 +59,7 @@ pub fn text(case: &Case, printing: Printing, is_coloured: bool) -> String {
             "runs": case.tally.runs(),
             "runs_met": case.tally.met(),
             "failures": case.failures,
+            "notices": case.notices,
             "findings": match &case.ending {
                 Ending::Invalid(findings) => findings.findings().iter().map(finding_json).collect(),
                 _ => Vec::new(),
@@ -135,10 +136,13 @@ fn details(case: &Case, is_coloured: bool) -> String {
         Some('+') => styled_name(GOOD, line),
         _ => printable(line),
     };
+    // They may say why a result is not what it should be.
+    let mut notices = Rows::default();
+    notices.add("notices", case.notices.iter().map(|notice| printable(notice)));
     match &case.ending {
-        Ending::Failed | Ending::NotBlessed(_) => failed_runs(case),
+        Ending::Failed | Ending::NotBlessed(_) => failed_runs(case) + &notices.text,
         Ending::Blessed(difference) => {
-            difference.lines().map(|line| format!("  {}\n", changed(line))).join("")
+            difference.lines().map(|line| format!("  {}\n", changed(line))).join("") + &notices.text
         }
         Ending::Invalid(findings) => findings.render(is_coloured),
         _ => String::new(),
