@@ -1,5 +1,6 @@
 from collections.abc import Callable, Mapping
 from os import PathLike
+from pathlib import Path
 from typing import Any
 
 class Node:
@@ -48,4 +49,4 @@ def call(
     strategies: list[tuple[str, Node]],
     show: Callable[[tuple[int, int] | None, str], None] | None,
 ) -> tuple[int, str]: ...
-def read(file: str | PathLike[str], values: list[tuple[str, str]]) -> tuple[str, str, str]: ...
+def read(file: str | PathLike[str], values: list[tuple[str, str]]) -> tuple[str, str, str, list[Path]]: ...

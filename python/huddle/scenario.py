@@ -60,15 +60,14 @@ class Scenario:
         Raises `ScenarioError` with everything that is wrong.
         """
         self._nodes: dict[str, Hashable] = {}
-        self._graph_file: File | None = None
+        self._named_files: list[File] = []
         if _is_graph(container):
             offered, self._nodes = _graph(container, True)
         else:
             offered = dict(container)
             if isinstance(offered.get("file"), (str, Path)):
                 # The scenario is written to a folder of its own.
-                path = Path(offered["file"]).absolute()
-                offered["file"], self._graph_file = str(path), File(Folder(path.parent), path)
+                offered["file"] = str(Path(offered["file"]).absolute())
         rest: dict[str, Any] = {}
         if request is not None:
             wanted = _graph(request, False)[0] if _is_graph(request) else {"nodes": {**request}}
@@ -78,7 +77,7 @@ class Scenario:
             rest["mapping"] = mapping
         if conditions:
             rest["conditions"] = list(conditions)
-        text = {"version": 1, "name": name, "container": offered, **self._named(rest | sections)}
+        text = {"version": 1, "name": name, "container": offered, **self._named(rest | _located(sections))}
         folder = Folder()
         file = folder.path / "scenario.yaml"
         file.write_text("".join(f"{key}: {_yaml(value)}" for key, value in text.items()), encoding="utf-8")
@@ -95,7 +94,7 @@ class Scenario:
         self = cls.__new__(cls)
         file = Path(file).absolute()
         self._nodes, self._file, self._set = {}, File(Folder(file.parent), file), {}
-        self._graph_file = None
+        self._named_files = []
         self._read()
         return self
 
@@ -108,13 +107,14 @@ class Scenario:
         return [self._named(one) for one in value] if isinstance(value, (list, tuple)) else value
 
     def _path(self) -> Path:
-        """Where the scenario file is. Raises `ValueError` if it or the file of its graph has changed."""
-        if self._graph_file is not None:
-            self._graph_file.check()
+        """Where the scenario file is. Raises `ValueError` if it or a file that it names has changed."""
+        for file in self._named_files:
+            file.check()
         return self._file.path
 
     def _read(self) -> None:
-        self.name, self._text, graphs = _huddle.read(self._path(), [*self._set.items()])
+        self.name, self._text, graphs, files = _huddle.read(self._path(), [*self._set.items()])
+        self._named_files = [File(Folder(file.parent), file) for file in map(Path.absolute, files)]
         self._graphs = json.loads(graphs)
 
     def _arguments(self) -> list[str]:
@@ -124,12 +124,13 @@ class Scenario:
     def replace(self, values: Mapping[str, Any]) -> Scenario:
         """The same scenario with other values of some fields: `{"network.latency": "3ms"}`.
 
-        The command `huddle run --set` takes the same fields and values.
+        The command `huddle run --set` takes the same fields and values. So a text is read as YAML:
+        write `"'1'"` for the text `1`.
 
         Raises `ScenarioError` if a field does not exist or a value does not fit.
         """
         other = type(self).__new__(type(self))
-        other._nodes, other._file, other._graph_file = self._nodes, self._file, self._graph_file
+        other._nodes, other._file, other._named_files = self._nodes, self._file, self._named_files
         # Values are set in order, and one can be a part of another. So the newest come last.
         other._set = {field: text for field, text in self._set.items() if field not in values}
         other._set.update((field, yaml(self._named(value))) for field, value in values.items())
@@ -231,6 +232,17 @@ def where(node: str, attribute: str, **test: Any) -> Condition:
         raise TypeError(f"a condition has one test, not {len(test)}")
     [(kind, value)] = test.items()
     return {kind.rstrip("_"): {"node": node, "attribute": attribute, "value": value}}
+
+
+def _located(section: Any) -> Any:
+    """The same section with the whole path of each file that it names."""
+    if not isinstance(section, Mapping):
+        return section
+    located = {key: _located(value) for key, value in section.items()}
+    for key in ("file", "learned"):
+        if isinstance(name := section.get(key), (str, Path)) and Path(name).is_file():
+            located[key] = str(Path(name).absolute())
+    return located
 
 
 def _is_graph(value: object) -> bool:

@@ -151,6 +151,8 @@ def sweep(
     arguments = options(format="json", output=folder.path, name=scenario.name, problems=problems)
     arguments += scenario._arguments() + seed_options(seeds)
     if strategy is not None:
+        if "bidding.strategy" in vary:
+            raise ValueError("`bidding.strategy` varies, so `strategy` would not run; list it there")
         arguments += settings({"bidding.strategy": known.add(strategy)})
     for field, values in vary.items():
         if field == "bidding.strategy" and not isinstance(values, str):

@@ -74,13 +74,14 @@ fn call(
     let own = strategies.into_iter().map(|named| registration_of(named, &raised)).collect();
     let (sender, mut receiver) = channel();
     let called = caller.clone();
-    std::thread::spawn(move || {
+    // Python counts on the stack of a main thread when it limits recursion.
+    std::thread::Builder::new().stack_size(16 << 20).spawn(move || {
         let run = || huddle::call(&arguments, own, &called);
         // While it is attached once, a thread attaches again much faster.
         let result = Python::attach(|py| py.detach(|| catch_unwind(AssertUnwindSafe(run))));
         // After a second interrupt, nobody waits for the result.
         let _ = sender.send(result);
-    });
+    })?;
     let mut interrupt = None;
     // The thread sends a result, whatever happens. A receiver can only go to another thread by a unique reference.
     let mut wait = || {
@@ -118,13 +119,17 @@ fn call(
     }
 }
 
-/// Reads a scenario file with other values of some fields. Returns its name, its text, and its graphs as JSON.
+/// Reads a scenario file with other values of some fields. Returns its name, its text, its graphs as JSON, and the files that it names.
 #[pyfunction]
-fn read(py: Python<'_>, file: PathBuf, values: Vec<(String, String)>) -> PyResult<(String, String, String)> {
+fn read(
+    py: Python<'_>,
+    file: PathBuf,
+    values: Vec<(String, String)>,
+) -> PyResult<(String, String, String, Vec<PathBuf>)> {
     let plan = py.detach(|| huddle::read(&file, values));
     let plan = plan.map_err(|failure| exception(py, &failure, &Raised::default()))?;
     let graphs = serde_json::to_string(&GraphRecord::of(&plan.instance)).unwrap_or_default();
-    Ok((plan.name, plan.source.to_string(), graphs))
+    Ok((plan.name, plan.source.to_string(), graphs, plan.files.to_vec()))
 }
 
 /// The exception for a failure. Those of `huddle/errors.py` say more than a text.

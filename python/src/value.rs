@@ -1,5 +1,7 @@
 //! Python objects as messages and states: copied, so that nodes share nothing, measured, and described for checks.
 
+use std::collections::HashMap;
+
 use huddle_sim::agent::Description;
 use huddle_sim::model::Value;
 use pyo3::exceptions::PyRecursionError;
@@ -93,7 +95,7 @@ fn is_constant(value: &Bound<'_, PyAny>) -> bool {
         || value.is_exact_instance_of::<PyBytes>()
 }
 
-/// The size of a message in bytes: 8 for a number, 1 for a truth value or `None`, a text in UTF-8, and for a container the sum of what it
+/// The size of a message in bytes: 8 for a number, 1 for a truth value or `None`, a text in UTF-8, bytes as they are, and for a container the sum of what it
 /// holds. Other objects have the size of their pickle, and so has a message that contains itself.
 pub fn size(value: &Bound<'_, PyAny>) -> PyResult<usize> {
     size_at(value, 0).or_else(|_| pickled(value).map(|bytes| bytes.len()))
@@ -101,12 +103,14 @@ pub fn size(value: &Bound<'_, PyAny>) -> PyResult<usize> {
 
 fn size_at(value: &Bound<'_, PyAny>, depth: u32) -> PyResult<usize> {
     let size = |item: &Bound<'_, PyAny>| size_at(item, deeper(depth)?);
-    if value.is_exact_instance_of::<PyFloat>() || value.is_exact_instance_of::<PyInt>() {
+    if value.is_none() || value.is_exact_instance_of::<PyBool>() {
+        Ok(1)
+    } else if value.is_exact_instance_of::<PyFloat>() || value.is_exact_instance_of::<PyInt>() {
         Ok(8)
     } else if let Ok(text) = value.cast_exact::<PyString>() {
         Ok(text.to_str().map_or(0, str::len))
-    } else if value.is_none() || value.is_exact_instance_of::<PyBool>() {
-        Ok(1)
+    } else if let Ok(bytes) = value.cast_exact::<PyBytes>() {
+        Ok(bytes.as_bytes().len())
     } else if let Ok(dict) = value.cast_exact::<PyDict>() {
         dict.iter().map(|(key, item)| PyResult::Ok(size(&key)? + size(&item)?)).sum()
     } else if let Ok(tuple) = value.cast_exact::<PyTuple>() {
@@ -116,7 +120,10 @@ fn size_at(value: &Bound<'_, PyAny>, depth: u32) -> PyResult<usize> {
     } else if value.is_exact_instance_of::<PySet>() || value.is_exact_instance_of::<PyFrozenSet>() {
         value.try_iter()?.map(|item| size(&item?)).sum()
     } else {
-        pickled(value).map(|bytes| bytes.len())
+        let length = pickled(value)?.len();
+        // Numbers of numpy.
+        let is_number = value.is_instance(&value.py().import("numbers")?.getattr("Real")?)?;
+        Ok(if is_number { 8 } else { length })
     }
 }
 
@@ -135,7 +142,7 @@ pub fn unpickled<'py>(py: Python<'py>, bytes: &[u8]) -> PyResult<Bound<'py, PyAn
 ///
 /// Fails for objects that contain themselves, and for functions that keep something that can change: these are never copied.
 pub fn describe(value: &Bound<'_, PyAny>, state: &mut Description) -> PyResult<()> {
-    describe_at(value, state, (value, 0))
+    describe_at(value, state, (value, 0), &mut HashMap::new())
 }
 
 /// As [`describe`], for a message. If that fails, its pickle stands in for it, so equal messages may count as different, but never the other way
@@ -146,12 +153,26 @@ pub fn describe_sent(value: &Bound<'_, PyAny>, state: &mut Description) {
     }
 }
 
-fn describe_at(
-    value: &Bound<'_, PyAny>,
+/// `seen` numbers the objects so far that can change, by their address. It keeps them alive, so that no other one gets that address.
+fn describe_at<'py>(
+    value: &Bound<'py, PyAny>,
     state: &mut Description,
     (root, depth): (&Bound<'_, PyAny>, u32),
+    seen: &mut HashMap<usize, (usize, Bound<'py, PyAny>)>,
 ) -> PyResult<()> {
     let (py, depth) = (value.py(), deeper(depth)?);
+    // One list under two names behaves differently from two equal lists.
+    if !is_constant(value)
+        && !value.is_instance_of::<PyTuple>()
+        && !value.is_instance_of::<PyFrozenSet>()
+        && !value.is_instance_of::<PyFloat>()
+    {
+        let next = seen.len();
+        let (number, _) = seen.entry(value.as_ptr().addr()).or_insert_with(|| (next, value.clone()));
+        if *number != next {
+            words([19, *number as u64], state);
+        }
+    }
     if value.is_none() {
         state.word(1);
     } else if value.is_exact_instance_of::<PyBool>() {
@@ -168,20 +189,20 @@ fn describe_at(
     } else if let Ok(dict) = value.cast_exact::<PyDict>() {
         words([8, dict.len() as u64], state);
         for (key, item) in dict {
-            describe_at(&key, state, (root, depth))?;
-            describe_at(&item, state, (root, depth))?;
+            describe_at(&key, state, (root, depth), seen)?;
+            describe_at(&item, state, (root, depth), seen)?;
         }
     } else if value.is_exact_instance_of::<PyTuple>() || value.is_exact_instance_of::<PyList>() {
         let kind = 9 + u64::from(value.is_exact_instance_of::<PyList>());
         words([kind, value.len()? as u64], state);
         for item in value.try_iter()? {
-            describe_at(&item?, state, (root, depth))?;
+            describe_at(&item?, state, (root, depth), seen)?;
         }
     } else if value.is_exact_instance_of::<PySet>() || value.is_exact_instance_of::<PyFrozenSet>() {
         let mut items = Vec::new();
         for item in value.try_iter()? {
             let mut described = Description::default();
-            describe_at(&item?, &mut described, (root, depth))?;
+            describe_at(&item?, &mut described, (root, depth), seen)?;
             items.push(described.plain());
         }
         items.sort_unstable();
@@ -195,11 +216,12 @@ fn describe_at(
                 &py.import("huddle.functions")?.call_method1("parts", (value,))?,
                 state,
                 (root, depth),
+                seen,
             )?;
         }
     } else if value.is_instance_of::<PyMappingProxy>() {
         state.word(16);
-        describe_at(&value.call_method0(intern!(py, "copy"))?, state, (root, depth))?;
+        describe_at(&value.call_method0(intern!(py, "copy"))?, state, (root, depth), seen)?;
     } else if depth > 1 && value.is(root) {
         // The node itself, as the owner of a method.
         state.word(17);
@@ -218,7 +240,7 @@ fn describe_at(
             if part.hasattr(intern!(py, "__next__"))? {
                 part = py.get_type::<PyList>().call1((part,))?;
             }
-            describe_at(&part, state, (root, depth))?;
+            describe_at(&part, state, (root, depth), seen)?;
         }
     }
     Ok(())

@@ -246,3 +246,16 @@ def test_a_sweep_takes_a_name_with_a_comma_as_one_value():
     nx.set_node_attributes(graph, "arm", "type")
     scenario = huddle.Scenario(graph, {"lift": {"type": "arm"}})
     assert len(huddle.sweep(scenario, {"bidding.start": ["Paris, TX"]}, seeds=1).to_pandas()) == 1
+
+
+def test_a_loaded_scenario_notices_that_its_table_of_jobs_has_changed(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "jobs.csv").write_text("cpu\n1\n")
+    workload = {"file": "jobs.csv", "columns": {"demand": {"cpu": "cpu"}}, "arrivals": {"rate": 1}}
+    made = huddle.Scenario({"nodes": {"A": {"cpu": 1}}}, resources={"cpu": {}}, workload=workload)
+    (tmp_path / "it.yaml").write_text(made.to_yaml())
+    loaded = huddle.Scenario.load("it.yaml")
+    (tmp_path / "jobs.csv").write_text("cpu\n2\n")
+    for scenario in (made, loaded):
+        with pytest.raises(ValueError, match="has changed"):
+            scenario.run()

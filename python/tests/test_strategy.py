@@ -527,3 +527,60 @@ def test_a_stitch_to_a_node_that_is_down_is_not_valid():
 def test_a_run_says_that_a_class_does_not_get_the_gossip_interval():
     run = three_hosts(bidding={"gossip_interval": "1s"}).run(strategy=Neighbourly())
     assert "do not reach" in " ".join(run.metrics["notices"])
+
+
+class Refers(huddle.Node):
+    """Its states differ only in which of two equal lists it refers to."""
+
+    def __init__(self, failing):
+        self.failing, self.book, self.first = failing, {"B": [], "C": []}, None
+
+    def start(self):
+        if self.name != "A":
+            self.send("A", 1)
+
+    def receive(self, sender, message):
+        if self.first is None:
+            self.first = self.book[sender]
+        elif sender != self.name:
+            self.after(1, 0)
+        else:
+            self.first.append(1)
+            assert not self.book[self.failing]
+
+    def holders(self):
+        return {"x": "A"}
+
+
+@pytest.mark.parametrize("failing", "BC")
+def test_a_check_tells_states_apart_by_the_objects_that_they_share(failing):
+    star = {"nodes": {name: {"type": "a"} for name in "ABC"}, "edges": [["A", "B"], ["A", "C"]]}
+    assert not huddle.check(Refers(failing), huddle.Scenario(star, {"x": {"type": "a"}})).proven
+
+
+class Says(Loudest):
+    def __init__(self, message):
+        self.message = message
+
+    def start(self):
+        self.broadcast(self.message)
+
+    def receive(self, sender, message):
+        pass
+
+    def holders(self):
+        return {}
+
+
+def test_numbers_of_numpy_and_bytes_are_measured_like_other_numbers_and_texts(triangle):
+    import numpy as np
+
+    messages = [1.0, np.float64(1), np.int32(1), "8 letter", b"8 letter"]
+    assert len({triangle.run(strategy=Says(message)).metrics["bytes"] for message in messages}) == 1
+
+
+def test_a_sweep_refuses_a_strategy_that_it_would_not_run(triangle):
+    with pytest.raises(ValueError, match="would not run"):
+        huddle.sweep(triangle, {"bidding.strategy": ["classic"]}, strategy=Loudest())
+    with pytest.raises(ValueError, match="would replace it"):
+        huddle.sweep(triangle, {"bidding": [{"start": "0ms"}]}, strategy=Loudest())
