@@ -174,7 +174,7 @@ impl Summary {
     /// The strategy, with the kind of auction if the strategy follows `bidding.auction`: `coalition, english auction`.
     pub fn strategy_in_words(&self) -> String {
         match (&self.placed, self.strategy.as_str()) {
-            (PlacedSummary::Request(request), "coalition" | "classic" | "cbba") => {
+            (PlacedSummary::Request(request), "coalition" | "classic" | "classic_sync" | "cbba") => {
                 format!("{}, {} auction", self.strategy, request.auction)
             }
             _ => self.strategy.clone(),

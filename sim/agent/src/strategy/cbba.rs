@@ -95,7 +95,7 @@ impl Cbba {
             instance: Arc::clone(instance),
             demands: instance.request.ids().map(|request| instance.demand(request)).collect(),
             gossip: GossipSettings::new(bidding),
-            clock: DutchClock::new(&bidding.auction, possible.into_iter()),
+            clock: DutchClock::new(bidding, possible.into_iter()),
             stamp_of,
             bidders,
         }

@@ -57,8 +57,7 @@ impl BiddingRules {
             (boost("assigned_boost", ASSIGNED_BOOST), boost("bid_boost", BID_BOOST));
         // The clock must start high enough for boosted bids.
         let base = instance.container.nodes().flat_map(|node| base_bids(instance, node).into_values());
-        let clock =
-            DutchClock::new(&bidding.auction, base.flat_map(|credits| [credits, assigned_boost.of(credits)]));
+        let clock = DutchClock::new(bidding, base.flat_map(|credits| [credits, assigned_boost.of(credits)]));
         Self { instance: Arc::clone(instance), assigned_boost, bid_boost, clock }
     }
 

@@ -115,7 +115,7 @@ impl Coalition {
         };
         let mut problem =
             Problem::new(instance, parameter("retention_cap") as usize, parameter("ceiling_budget"));
-        let clock = DutchClock::new(&bidding.auction, problem.bids.iter().map(|bid| bid.credits));
+        let clock = DutchClock::new(bidding, problem.bids.iter().map(|bid| bid.credits));
         if let Some(clock) = &clock {
             problem.order_bids_of_nodes(|credits| clock.reaches(credits));
         }

@@ -42,7 +42,10 @@ impl Recurrence {
             Auction::Dutch { duration, .. } => duration + 1,
         };
         let faults = environment.faults.as_ref().map_or(0, |faults| faults.last() + 1);
-        let from = environment.starts().into_iter().map(|(_, at)| at).fold(clock.max(faults), Nanos::max);
+        let starts = environment.starts().into_iter().map(|(_, at)| at);
+        // The clock begins no later than the first node.
+        let clock = starts.clone().min().unwrap_or(0) + clock;
+        let from = starts.fold(clock.max(faults), Nanos::max);
         Some(Self { from, next_check: 1, seen: FxHashMap::default() })
     }
 

@@ -46,7 +46,7 @@ const DUTCH: Reader<Auction> = reader! {
         /// how long the clock takes to fall
         duration = DurationFrom("1us").required().such_as(&["2s"]),
         /// the credits at which the clock starts; computed when left out
-        start = f64::FORM,
+        start = Number(-1e9, 1e9),
     }
 };
 
@@ -64,6 +64,16 @@ pub fn read(at: &At, has_jobs: bool) -> Option<Bidding> {
         None if has_jobs => (Bidding::of_jobs().strategy, Parameters::new()),
         None => return Some(bidding),
     };
+    let first = parameters.get("start").and_then(|name| at.container()?.find(&name.to_string()));
+    if let (Some(first), Start::Nodes(listed), Some(start)) = (first, &bidding.start, at.get("start"))
+        && !listed.contains(&first)
+    {
+        let name = quoted(at.container()?.name(first));
+        start.refuse(
+            format!("`{strategy}` should begin at {name}, which is not among these nodes"),
+            "leave out one `start`",
+        );
+    }
     Some(Bidding { strategy, parameters, ..bidding })
 }
 

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::{ContainerId, Credits, RequestId};
-use huddle_problem::random::mix;
+use huddle_problem::random::{combine, mix};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
@@ -170,6 +170,6 @@ impl Knowledge {
 
     /// The fingerprint of all bids and claims.
     pub fn fingerprint(&self) -> u64 {
-        mix(self.bids_fingerprint) ^ fingerprint_of(&self.claims)
+        combine(self.bids_fingerprint, fingerprint_of(&self.claims))
     }
 }
