@@ -332,7 +332,7 @@ pub struct Network {
     pub latency: Latency,
     /// The time that a node needs to process a message.
     pub processing: Distribution,
-    /// Whether the live runtime adds these delays to the real ones. True if the scenario has `network.latency`: the default
+    /// Whether the live runtime adds `latency` to the real delays. True if the scenario has `network.latency`: the default
     /// latency only gives simulated time a scale.
     pub injected: bool,
     /// Loss, duplication, reordering and bandwidth.

@@ -11,7 +11,7 @@
 //! arrives, and it knows when nothing is left to do.
 //!
 //! Time counts nanoseconds from the moment at which all actors were ready. Delays have a resolution of a millisecond.
-//! Latency and processing times are added only if the plan asks for them ([`huddle_problem::plan::Network::injected`]).
+//! The default latency is not added, only one that the plan asks for ([`huddle_problem::plan::Network::injected`]).
 //!
 //! What can go wrong:
 //!
@@ -81,7 +81,6 @@ pub(crate) fn run_and_tell(
     let network = &mut environment.plan.network;
     if !network.injected {
         network.latency = Latency::Drawn(Distribution::Constant(0));
-        network.impairment.links.values_mut().for_each(|link| link.latency = None);
     }
     let horizons = passed.map(|_| plan.instance.container.nodes().map(|_| AtomicU64::new(0)).collect());
     let run = Arc::new(Run { strategy, environment, log: Log::default(), horizons, actors: OnceLock::new() });

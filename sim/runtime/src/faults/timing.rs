@@ -69,7 +69,9 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
     let patience = interval.saturating_mul(2 + rounds(loss, FALSE_ALARM)).saturating_add(silence);
     let lost_after = detector.lost_after.unwrap_or(patience);
     let watched = schedule.has_outages();
-    let declare_until = schedule.last().saturating_add(2 * lost_after).saturating_add(2 * interval);
+    // The last probes of a node that has failed are still on their way, however short the user's `lost_after` is.
+    let noticed = lost_after.max(retry).saturating_add(lost_after).saturating_add(2 * interval);
+    let declare_until = schedule.last().saturating_add(noticed);
     // On a slow link, every probe may have to wait.
     let search = interval.max(silence).saturating_mul(2 + rounds(loss, NEVER)).saturating_add(silence);
     Timing {
