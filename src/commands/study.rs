@@ -221,8 +221,11 @@ fn notes(summary: &StudySummary, folder: &Path) -> String {
             [styled(style, format!("all met in {} of {}", count(met), counted(runs, "run")))],
         );
     }
-    let about =
-        if summary.problems > 1 { "problems of this kind" } else { "this one problem; see --problems" };
+    let about = if summary.problems > 1 {
+        "problems of this kind"
+    } else {
+        "this one problem; see `compare --problems`"
+    };
     let note = format!("means with [95 % intervals], which are about {about}");
     rows.add("figures", summary.drawn.then(|| styled(FAINT, note)));
     if variants.iter().any(|variant| variant.metrics.keys().any(|key| variant.has_waiting(key))) {

@@ -179,10 +179,13 @@ impl Levels {
 
     /// The values as numbers; `None` if any is not a number, or for a range to draw from.
     pub fn numbers(&self) -> Option<Vec<f64>> {
-        self.listed()?
-            .iter()
-            .map(|value| value.parse().ok().filter(|number: &f64| number.is_finite()))
-            .collect()
+        let number = |value: &String| {
+            let number = value.parse().ok().filter(|number: &f64| number.is_finite())?;
+            // `07` is a name, and a seed may have more digits than a float.
+            let is_whole = value.bytes().all(|digit| digit.is_ascii_digit());
+            (!is_whole || format!("{number:.0}") == *value).then_some(number)
+        };
+        self.listed()?.iter().map(number).collect()
     }
 }
 
@@ -224,11 +227,12 @@ fn written(mantissa: i128, digits: u32) -> String {
 
 /// Splits a text at a separator, except inside brackets, parentheses and quotes. The pieces are trimmed.
 pub(super) fn split(text: &str, separator: char) -> impl Iterator<Item = &str> {
-    let (mut depth, mut quote) = (0_usize, None);
+    let (mut depth, mut quote, mut last) = (0_usize, None, separator);
     let separates = move |character: char| {
+        let is_in_word = std::mem::replace(&mut last, character).is_alphanumeric();
         match (quote, character) {
             (Some(open), _) => quote = Some(open).filter(|open| *open != character),
-            (None, '"' | '\'') => quote = Some(character),
+            (None, '"' | '\'') if !is_in_word => quote = Some(character),
             (None, '{' | '[' | '(') => depth += 1,
             (None, '}' | ']' | ')') => depth = depth.saturating_sub(1),
             (None, _) => return character == separator && depth == 0,
@@ -247,6 +251,13 @@ mod tests {
             Ok(Levels::List(values)) => values,
             other => panic!("{other:?}"),
         }
+    }
+
+    #[test]
+    fn names_stay_apart_and_are_no_numbers() {
+        assert_eq!(list("o'hare,'a,b',y"), ["o'hare", "'a,b'", "y"]);
+        let are_numbers = |text| Levels::parse(text).unwrap().numbers().is_some();
+        assert_eq!(["0,0.5,70", "07,7", "1,9007199254740993"].map(are_numbers), [true, false, false]);
     }
 
     #[test]
