@@ -477,3 +477,128 @@ fn flips_count_before_the_last_request_node_is_added() {
     let summary = summary_of_changing(", {at: 3s, request: {nodes: {x: {type: job}, z: {type: job}}}}", "");
     assert!(summary["flips"].as_u64() > Some(0), "{summary}");
 }
+
+/// Three nodes in a row, of which the first bids most.
+const ROW: &str = "version: 1
+name: row
+container: {nodes: {A: {type: a}, B: {type: a}, C: {type: a}}, edges: [[A, B], [B, C]]}
+request: {nodes: {x: {type: t, scores: {A: 10, B: 5, C: 2}}}}
+mapping: {t: a}
+";
+
+/// The summary of a run that must succeed.
+fn summary(text: &str, options: &str) -> serde_json::Value {
+    let ended =
+        Place::with(&[("it.yaml", text)]).run(&format!("run --no-charts --format json it.yaml {options}"));
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    ended.json_lines().remove(0)
+}
+
+#[test]
+fn a_walk_spreads_the_only_bid() {
+    let text =
+        ROW.replace("A: {type: a}, B: {type: a}", "A: {type: b}, B: {type: b}").replace("A: 10, B: 5, ", "");
+    assert_eq!(summary(&text, "--strategy classic_sync")["verdict"], "converged");
+}
+
+#[test]
+fn a_walk_cannot_begin_at_a_node_that_does_not_start() {
+    let text = format!("{ROW}bidding: {{strategy: {{classic_sync: {{start: C}}}}, start: A}}");
+    assert!(Place::with(&[("it.yaml", &text)]).run("run it.yaml").error.contains("should begin at `C`"));
+}
+
+#[test]
+fn a_crash_is_noticed_even_if_probes_travel_longer_than_the_detector_waits() {
+    let rest = "network: {latency: 300ms, detector: {interval: 20ms, lost_after: 100ms}}
+events: [{at: 5s, crash: A}]
+expect: {stitching: {x: B}}";
+    summary(&format!("{ROW}{rest}"), "");
+}
+
+#[test]
+fn a_dutch_clock_falls_from_the_start_of_the_nodes() {
+    let text = format!("{ROW}bidding: {{auction: {{dutch: {{duration: 800ms}}}}}}");
+    let messages = |options| summary(&text, options)["messages"].clone();
+    assert_eq!(messages("--set bidding.start=20s"), messages(""));
+    assert_ne!(messages("--set bidding.auction=english"), messages(""));
+}
+
+#[test]
+fn the_latency_of_a_link_also_counts_in_a_live_run() {
+    let text = format!("{ROW}network: {{links: [{{from: A, to: B, latency: 200ms}}]}}");
+    assert!(summary(&text, "--runtime live")["converged_at_ms"].as_f64().unwrap() >= 200.0);
+}
+
+/// Two linked masts, and a car that is in range of the first one after 20 s.
+const MASTS: &str = "version: 1
+name: masts
+container: {nodes: {west: {x: 0, y: 0, cpu: 2}, east: {x: 500, y: 0, cpu: 2}}, edges: [[west, east]]}
+resources: {cpu: {}}
+entities: {car: {way: [[0s, -500, 0], [100s, 500, 0]]}}
+clusters: {leaders: all, range: 300 m}
+workload: {jobs: {x: {demand: {cpu: 1}}}, arrivals: {interval: 100s}, until: {jobs: 1}}
+";
+
+#[test]
+fn a_job_that_runs_from_the_start_needs_no_entity() {
+    let text = MASTS.replace("{x: {demand: {cpu: 1}}}", "{x: {demand: {cpu: 1}, running: [east]}}");
+    let place = Place::with(&[("it.yaml", &text)]);
+    place.run("run --no-charts --strategy central it.yaml");
+    let jobs = fs::read_to_string(place.path("output/masts/seed0-central-virtual/jobs.csv")).unwrap();
+    assert!(jobs.contains(",0,0,,running,east,"), "{jobs}");
+}
+
+#[test]
+fn jobs_without_an_entity_are_counted_up_to_the_time_limit() {
+    let late = "entities: {late: {way: [[600s, 0, 0], [700s, 10, 0]]}, ";
+    let text =
+        MASTS.replace("entities: {", late).replace("[100s, 500", "[90s, 500").replace("jobs: 1", "jobs: 9");
+    let notices = summary(&text, "--set run.until.time=450s")["notices"].to_string();
+    assert!(notices.contains("4 jobs never arrived"), "{notices}");
+}
+
+#[test]
+fn a_job_that_follows_and_has_to_start_again_is_reported() {
+    let text = MASTS.replace("range: 300 m", "jobs: follow")
+        + "events: [{at: 20s, crash: west, lasts: 1s}, {at: 30s, crash: east, lasts: 1s}]";
+    let notices = summary(&text, "--strategy central")["notices"].to_string();
+    assert!(notices.contains("had to start again"), "{notices}");
+}
+
+/// Two frameworks with one job each.
+const QUEUES: &str = "version: 1
+name: queues
+container: {nodes: {q: {cpu: 0}, w: {cpu: 1}}, edges: [[q, w]]}
+resources: {cpu: {}}
+frameworks:
+  a: {entry: q, host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 3d}}, arrivals: {interval: 1s}, until: {jobs: 1}}}
+  b: {entry: q, host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1min}}, arrivals: {interval: 1s}, until: {jobs: 1}}}
+bidding: {strategy: central}
+";
+
+#[test]
+fn a_framework_waits_for_a_job_that_runs_again_and_for_a_host_that_starts() {
+    for (events, options) in
+        [("events: [{at: 2d, crash: w, lasts: 1s}]", ""), ("", "--set frameworks.a.startup=25h")]
+    {
+        let notices = summary(&format!("{QUEUES}{events}"), options)["notices"].to_string();
+        assert!(!notices.contains("for ever"), "{events}{options}: {notices}");
+    }
+}
+
+#[test]
+fn the_best_random_bid_for_a_host_is_that_of_the_node_that_got_it() {
+    let nodes =
+        "container: {pools: {node: {count: 6, cpu: 1}}, generate: {topology: complete}}\ncredits: random";
+    let text = QUEUES.replace("container: {nodes: {q: {cpu: 0}, w: {cpu: 1}}, edges: [[q, w]]}", nodes);
+    let text = text.replace("entry: q", "idle: 1s").replace("3d", "1s").replace("1min", "1s");
+    let text = text.replacen("1s}, until: {jobs: 1}", "100s}, until: {jobs: 4}", 1);
+    let place = Place::with(&[("it.yaml", &text)]);
+    place.run("run --no-charts --strategy contract_net it.yaml");
+    let hosts =
+        place.run("explain --format json output/queues/seed0-contract_net-virtual 2 3 4").json_lines();
+    assert!(
+        hosts.len() == 3 && hosts.iter().all(|host| host["node"] == host["bids"][0]["node"]),
+        "{hosts:?}"
+    );
+}

@@ -124,7 +124,10 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     });
     let kept = outcome.mobility.as_ref().map(|outcome| outcome.jobs_kept).filter(|kept| *kept > 0);
     let kept = kept.map(|kept| {
-        format!("{kept} jobs never arrived: no entity was on its way, or theirs had no leader until the end.")
+        format!(
+            "{} never arrived: no entity was on its way, or it had no leader until the end.",
+            counted(kept as u64, "job")
+        )
     });
     let stuck = plan.frameworks().iter().zip(&outcome.frameworks).filter_map(|(framework, found)| {
         let (name, waiting) = (&framework.name, counts(found.jobs.iter().map(|job| job.state)).waiting);
@@ -133,13 +136,12 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
             format!("{waiting} of {name} would wait for ever: it has given up, after at least a day without the hosts to start one.")
         })
     });
-    let is_late =
-        |(start, job): &(Option<Nanos>, &JobRecord)| start.is_none_or(|at| at > job.job.arrives + SECOND);
+    let is_late = |job: &&JobRecord| job.started.is_none_or(|at| at > job.job.arrives + SECOND);
     let late = plan.mobility().filter(|it| it.jobs_follow);
-    let late = late.map(|_| first_starts(outcome).into_iter().zip(&outcome.jobs).filter(is_late).count());
+    let late = late.map(|_| outcome.jobs.iter().filter(is_late).count());
     let late = late.filter(|late| *late > 0).map(|late| {
         format!(
-            "{} did not start within a second. Jobs are cut at hand-offs as if each started when it arrived, so the rest of \
+            "{} did not start within a second, or had to start again. Jobs are cut at hand-offs as if each ran from its arrival, so the rest of \
              one may have run without it, or beside it.",
             counted(late as u64, "job")
         )

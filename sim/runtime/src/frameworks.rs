@@ -49,12 +49,15 @@ impl Frameworks {
         self.queues.iter().filter_map(|jobs| Some(jobs.last()?.0.arrives)).max().unwrap_or(0)
     }
 
-    /// When the jobs of all other frameworks would be over if they ran one after the other. Jobs without an end do not count.
+    /// When the jobs of all other frameworks would be over if they ran one after the other on new hosts, and after all faults. Jobs without an end do not count.
     fn others_end_at(&self, number: usize) -> Nanos {
-        let end =
-            |end: Nanos, (job, _): &(Job, u32)| end.max(job.arrives).saturating_add(job.runs.unwrap_or(0));
-        let others = self.queues.iter().enumerate().filter(|(other, _)| *other != number);
-        others.flat_map(|(_, jobs)| jobs.iter()).fold(0, end)
+        let others = self.all.iter().zip(&self.queues).enumerate().filter(|(other, _)| *other != number);
+        others.fold(self.last_event, |end, (_, (framework, jobs))| {
+            let startup = framework.startup.mean() as Nanos;
+            jobs.iter().fold(end, |end, (job, _)| {
+                end.max(job.arrives).saturating_add(startup).saturating_add(job.runs.unwrap_or(0))
+            })
+        })
     }
 
     /// Those of a plan. Offers come from nodes up to `reach` hops away from the entry. Without a reach, frameworks notice `faults` at once.

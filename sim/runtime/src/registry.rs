@@ -206,7 +206,8 @@ impl Registry {
             // If that was cut short, the jobs are not those of a checkpoint.
             let control = if unsaved.cancel_together()? { &unsaved } else { control };
             let container = &plan.instance.container;
-            let (drawn, kept) = clusters::enter(workload, container, (mobility, &outcome), seed);
+            let (drawn, kept) =
+                clusters::enter(workload, container, (mobility, &outcome), seed, plan.run.until.time);
             let workload = Workload { drawn: Some(drawn.into()), ..Workload::clone(workload) };
             let jobs = Jobs { workload: workload.into(), frameworks: Arc::clone(frameworks), mobility: None };
             let plan = Plan { work: Work::Jobs(jobs), ..plan.clone() };

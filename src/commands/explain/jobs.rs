@@ -145,8 +145,11 @@ impl<'a> Moment<'a> {
         let is_up = |node: ContainerId| !down.contains(&node);
         let view = scorer.affinities().view(kind, &scorer.affinities().tally(kind, tasks), is_up);
         let nodes = container.nodes().filter(|node| is_up(*node) && scorer.may_run(kind, 0, *node));
-        let bids =
-            nodes.filter_map(|node| Some((scorer.bid(*job, kind, &[0], node, &rooms[node.index()])?, node)));
+        // In auctions, the number of a host also says whose it is. Random credits depend on it.
+        let is_host = !plan.frameworks().is_empty() && plan.bidding.strategy == ContractNet::spec().name;
+        let number = if is_host { job * plan.frameworks().len() + kind } else { *job };
+        let bids = nodes
+            .filter_map(|node| Some((scorer.bid(number, kind, &[0], node, &rooms[node.index()])?, node)));
         let (mut bids, ruled_out): (Vec<_>, Vec<_>) = bids.partition_map(|(credits, node)| {
             match view.closed_by(node).and_then(|relation| kinds[kind].relations.get(relation)) {
                 Some(relation) => Either::Right((container.name(node), relation.composition.key())),

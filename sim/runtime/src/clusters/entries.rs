@@ -12,17 +12,22 @@ const DRAWS: u64 = 64;
 
 /// The jobs of a run, each at the leader that its entity obeys. An entity without a leader keeps its jobs until it has one; jobs that it
 /// still has at the end are the second result. A job that follows its entity ends at a hand-off, and the rest of it arrives at the new
-/// leader as a job of its own.
+/// leader as a job of its own. Jobs that are `running` from the start belong to no entity, and those from `limit` on are not missed.
 pub fn enter(
     workload: &Workload,
     container: &Container,
     (mobility, outcome): (&Mobility, &MobilityOutcome),
     run_seed: u64,
+    limit: Nanos,
 ) -> (Vec<Job>, usize) {
     let seed = workload.seed.unwrap_or(run_seed);
     let (mut jobs, mut kept) = (Vec::new(), 0);
-    let limit = if mobility.is_cut { mobility.ends() } else { Nanos::MAX };
+    let mut running: Vec<_> = workload.kinds.iter().map(|kind| kind.running.iter()).collect();
     for (number, job) in workload.jobs(container, run_seed).into_iter().enumerate() {
+        if job.arrives == 0 && running[job.kind as usize].next().is_some() {
+            jobs.push(job);
+            continue;
+        }
         let entity = entity_at(&mobility.entities, job.arrives, seed, number as u64);
         let terms =
             entity.and_then(|entity| outcome.terms.get(entity)).map(Vec::as_slice).unwrap_or_default();

@@ -339,6 +339,7 @@ impl Scheduler {
         let steps = self.controller().interval().unwrap_or(PAUSE).saturating_mul(PATIENCE_STEPS);
         // After a refusal, it waits for as long as other frameworks may need their hosts.
         let since = if self.pause.is_some() { self.active.max(self.others_end_at) } else { self.active };
+        let since = self.starting.last().map_or(since, |(ready, _)| since.max(*ready));
         waits_alone.then(|| since.max(self.frameworks.last_event).saturating_add(PATIENCE.max(steps)))
     }
 
