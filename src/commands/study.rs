@@ -224,9 +224,9 @@ fn notes(summary: &StudySummary, folder: &Path) -> String {
     let about = if summary.problems > 1 {
         "problems of this kind"
     } else {
-        "this one problem; see `compare --problems`"
+        "this one problem (`compare --problems`)"
     };
-    let note = format!("means with [95 % intervals], which are about {about}");
+    let note = format!("means with [95 % intervals], about {about}");
     rows.add("figures", summary.drawn.then(|| styled(FAINT, note)));
     if variants.iter().any(|variant| variant.metrics.keys().any(|key| variant.has_waiting(key))) {
         rows.add("≥", [styled(FAINT, "some jobs still wait, and count with their wait so far")]);
