@@ -48,27 +48,36 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
     let (summary, table) =
         (run.summary(), fs::read_to_string(run.folder.join("jobs.csv")).expect("it is written"));
     let end = summary["ended_at_ms"].as_f64().expect("a number");
+    let replay: serde_json::Value =
+        serde_json::from_slice(&fs::read(run.folder.join("replay.json")).unwrap()).unwrap();
     // job, kind, entry, arrives_ms, started_ms, ended_ms, state, nodes; every job needs 1 cpu of 200.
-    let jobs: Vec<(f64, Option<f64>, bool)> = table
+    let jobs: Vec<(f64, Option<f64>, Option<f64>)> = table
         .lines()
         .skip(1)
         .map(|row| {
             let cells: Vec<&str> = row.split(',').collect();
-            (cells[3].parse().expect("a time"), cells[4].parse().ok(), cells[6].starts_with("refused"))
+            let refused = cells[6]
+                .starts_with("refused")
+                .then(|| replay["refused_at"][cells[0]].as_f64().expect("a time") / 1e3);
+            (cells[3].parse().expect("a time"), cells[4].parse().ok(), refused)
         })
         .collect();
-    for share in [1.0, 0.0, 0.31, 0.77, 1.0] {
+    for share in [1.0, 0.0, 0.31, 0.77, 0.9, 1.0] {
         go(&mut tab, share);
         let at = share * end;
         let running =
             jobs.iter().filter(|(_, started, _)| started.is_some_and(|started| started <= at)).count();
-        let refused = jobs.iter().filter(|(arrives, _, refused)| *refused && *arrives <= at).count();
+        let refused =
+            jobs.iter().filter(|(.., refused)| refused.is_some_and(|refused| refused <= at)).count();
         let told = numbers(&mut tab);
         let in_use = (running as f64 / 200.0 * 1e3).round() / 10.0;
         assert_eq!(told[0], (format!("{in_use} %"), "of all cpu in use".to_owned()), "at {share}");
         assert_eq!(told[1].0, refused.to_string(), "at {share}: {told:?}");
         let (details, arrived) = (tab.text("#inspector"), jobs.iter().filter(|job| job.0 <= at).count());
-        for (name, count) in [("arrived", arrived), ("running", running), ("refused", refused)] {
+        let waiting = arrived - running - refused;
+        for (name, count) in
+            [("arrived", arrived), ("running", running), ("refused", refused), ("waiting", waiting)]
+        {
             assert!(
                 count == 0 || details.contains(&format!("jobs {name}\n{count}\n")),
                 "at {share}: {details}"
@@ -83,6 +92,22 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
     tab.click("#play");
     tab.wait_until("document.getElementById('play').getAttribute('aria-label') === 'Play'");
     assert_eq!(tab.value(TOLD), at_end);
+}
+
+#[test]
+fn the_map_of_a_few_nodes_with_many_gpus_fits_the_screen() {
+    let Some(browser) = Browser::start() else { return };
+    let text = FULL
+        .replace("count: 10, cpu: 8, gpu: 2", "count: 25, cpu: 8, gpu: 8")
+        .replace("cpu: {}, gpu: {units: true}", "gpu: {units: true}, cpu: {}");
+    let run = Run::of(
+        &text.replace("demand: {cpu: 1}", "demand: {gpu: 1}").replace("{cpu: 130 %}", "{gpu: 90 %}"),
+        "",
+    );
+    let mut tab = browser.open(&run.page());
+    assert!(tab.text("#legend").contains("has no gpu"));
+    let height = tab.value("document.getElementById('map').clientHeight");
+    assert!(height.as_f64().is_some_and(|height| height < 500.0), "{height}");
 }
 
 #[test]

@@ -40,7 +40,7 @@ fn attribute(instance: &Instance, condition: &AttributeCondition, stitching: &St
         let adds = if condition.test.passes(value) { weight } else { Credits::ZERO };
         message += &credits("adds", adds);
     }
-    (Some(condition.admits(value)), message)
+    (Some(condition.test.passes(value)), message)
 }
 
 fn credits(verb: &str, amount: Credits) -> String {
@@ -59,7 +59,7 @@ fn composition(instance: &Instance, condition: &CompositionCondition, stitching:
         return (Some(false), format!("{reason}: {held}"));
     }
     let cost = condition.cost(stitching, container);
-    (Some(true), if cost == Credits::ZERO { held } else { held + &credits("costs", cost) })
+    if cost == Credits::ZERO { (Some(true), held) } else { (Some(false), held + &credits("costs", cost)) }
 }
 
 #[cfg(test)]
@@ -81,6 +81,15 @@ mod tests {
         let stitching = stitching.into_iter().map(|node| node.map(ContainerId)).collect::<Vec<_>>();
         let verdicts = judge_conditions(&instance, &Stitching::from(stitching));
         verdicts.into_iter().map(|condition| (condition.ok, condition.message)).collect()
+    }
+
+    #[test]
+    fn a_soft_condition_is_not_called_met_just_because_it_allows_every_node() {
+        let (test, enforce) = (Test::Eq(Value::text("other")), Enforce::Soft(Credits::ONE));
+        let condition =
+            AttributeCondition { node: RequestId(0), attribute: "type".to_owned(), test, enforce };
+        let stitching = Stitching::from(vec![Some(ContainerId(0)), None]);
+        assert_eq!(attribute(&samples::instance(), &condition, &stitching).0, Some(false));
     }
 
     #[test]

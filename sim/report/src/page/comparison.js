@@ -94,9 +94,9 @@ function changeText(value, first) {
 }
 
 function showFigures() {
-  const row = (name, values, tell) => [name, ...values.map((value, position) => differing(`${tell(value)}${position > 0 ? changeText(value, values[0]) : ""}`, position > 0 && value !== values[0], "number"))];
+  const row = (name, values, tell, isAmount) => [name, ...values.map((value, position) => differing(`${tell(value)}${position > 0 && isAmount ? changeText(value, values[0]) : ""}`, position > 0 && value !== values[0], "number"))];
   const metrics = new Map(RUNS.flatMap(({ figures }) => figures.map((metric) => [metric.key, metric])));
-  const rows = [...metrics].map(([key, { name, unit }]) => row(name, RUNS.map(({ figures }) => figures.find((metric) => metric.key === key)?.value ?? null), (value) => inUnit(value, unit)));
+  const rows = [...metrics].map(([key, { name, unit }]) => row(name, RUNS.map(({ figures }) => figures.find((metric) => metric.key === key)?.value ?? null), (value) => inUnit(value, unit), unit !== "% of runs"));
   rows.unshift(row("verdict", RUNS.map(({ verdict }) => verdict), String));
   byId("figures-note").textContent = "≠ and percentages compare with run A. – means no value, such as the time to converge of a run that did not. Measured times are left out.";
   byId("figures").append(sideBySide("Figures", "figure", rows, 0, true));
@@ -136,7 +136,7 @@ function showConditions() {
 function addCurves([name, meaning], height, key, isShare, tell, shape) {
   const values = RUNS.flatMap(({ course }) => course?.[key] ?? []);
   addChart(name, meaning, height, (plot) => {
-    axisUpwards(plot, Math.min(0, ...values), isShare ? 1 : Math.max(1, ...values), isShare ? percent : trimmed);
+    axisUpwards(plot, Math.min(0, ...values), isShare ? 1 : Math.max(key === "welfare" ? 0 : 1, ...values), isShare ? percent : trimmed);
     RUNS.forEach(({ course, end }, position) => course && SHOWN[position] && addLine(plot, course.at, course[key], strokeOf(position), (value) => `${LETTERS[position]}: ${tell(value)}`, { end, ...shape }));
   });
 }

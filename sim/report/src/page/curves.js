@@ -23,7 +23,7 @@ function addCourse() {
     addLine(plot, course.at, course.agreement, line(), (share) => `agreement ${percent(share)}`);
   });
   addChart(captions.welfare[0], `${captions.welfare[1]}${sampled}${welfareApart(course)}`, 130, (plot) => {
-    axisUpwards(plot, Math.min(0, ...course.welfare), Math.max(1, ...course.welfare));
+    axisUpwards(plot, Math.min(0, ...course.welfare), Math.max(0, ...course.welfare));
     addLine(plot, course.at, course.welfare, line(), (welfare, sample) => `welfare ${trimmed(welfare)}, ${counted(course.stitched[sample], "request node")} stitched`);
   });
   addChart(captions.in_flight[0], captions.in_flight[1], 120, (plot) => {
@@ -82,7 +82,7 @@ function drawAuction(plot) {
   ].filter(Boolean).join("; ");
   const credits = bids.map((index) => BIDS.credits[index]).filter((one) => one !== null), low = Math.min(0, ...credits), foot = plot.bottom;
   plot.bottom -= 14;
-  axisUpwards(plot, low, Math.max(low + 1, ...credits));
+  axisUpwards(plot, low, Math.max(low, ...credits));
   const marks = [], mark = (index, color, isFilled) => {
     const x = plot.x(BIDS.at[index]), value = BIDS.credits[index], y = value === null ? foot - 6 : plot.y(value), told = `${NAMED[BIDS.who[index]][0]} ${value === null ? "withdraws" : `bids ${trimmed(value)}`}`;
     if (value === null) draw(plot.inner, "path", { d: `M${x - 3} ${y - 3}l6 6m0 -6l-6 6`, stroke: color, "stroke-width": 2 });

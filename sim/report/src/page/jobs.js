@@ -7,10 +7,12 @@ const LINES = ["line1", "line2", "line3", "line4", "line5", "line6"];
 const OUTAGES = STAGE.news.filter(({ is_loss: isLoss }) => isLoss);
 const STATES = RUN.states, stateOf = (job) => STATES[JOBS[job][3]];
 const IS_REFUSED = STATES.map((state) => state.startsWith("refused"));
-/** The refused jobs, by time of arrival. */
-const REFUSED = JOBS.flatMap(([, , , state], job) => (IS_REFUSED[state] ? [job] : [])), REFUSED_AT = REFUSED.map((job) => JOBS[job][2]);
 const ARRIVED_AT = JOBS.map(([, , arrives]) => arrives);
 const refusedAt = (job) => RUN.replay.refused_at[job] ?? JOBS[job][2];
+/** When a job was given up. One that nobody knows any more waits until the run ends. */
+const waitsUntil = (job) => RUN.replay.refused_at[job] ?? (stateOf(job) === "lost" ? RUN.end : 0);
+/** The refused jobs, by the time of their refusal. */
+const REFUSED = JOBS.flatMap(([, , , state], job) => (IS_REFUSED[state] ? [job] : [])).sort((one, other) => refusedAt(one) - refusedAt(other)), REFUSED_AT = REFUSED.map(refusedAt);
 const MOST_LISTED = 12;
 const UNPLACED = SUMMARY.unplaced ?? [];
 
@@ -41,7 +43,7 @@ function countsAt(time) {
   for (let job = 0; job < counts.arrived; job++) {
     const stays = JOBS[job][4];
     if (stays.some(([from, to]) => from <= time && (to ?? Infinity) > time)) counts.running++;
-    else if (stays.some(([from]) => from > time) || stateOf(job) === "waiting") counts.waiting++;
+    else if (stays.some(([from]) => from > time) || stateOf(job) === "waiting" || waitsUntil(job) > time) counts.waiting++;
   }
   return counts;
 }
@@ -64,7 +66,7 @@ function bandSeries() {
   const meansOf = (key) => {
     const all = new Array(BAND_STEPS).fill(0);
     for (const { at, means } of courses) at.forEach((from, row) => {
-      const to = at[row + 1] ?? AXIS.end;
+      const to = at[row + 1] ?? knownUntil();
       for (let place = Math.floor(from / step); place < BAND_STEPS && place * step < to; place++) {
         all[place] += (means[key][row] * (Math.min(to, (place + 1) * step) - Math.max(from, place * step))) / step;
       }
@@ -263,7 +265,7 @@ function inspectAll(time) {
   if (refused > 0 && FRAMEWORKS.length === 0) {
     const last = REFUSED.slice(Math.max(0, refused - MOST_LISTED), refused).reverse();
     parts.push(element("h3", "Refused last"), element("p", "Point at a job to see which nodes came nearest, and what they lacked.", "muted small hint"));
-    parts.push(table(["#job", "needs", "#at"], last.map((job) => [jobCell(job), needs(JOBS[job][0]), timeText(JOBS[job][2], AXIS.end, 4)]), refused));
+    parts.push(table(["#job", "needs", "#at"], last.map((job) => [jobCell(job), needs(JOBS[job][0]), timeText(refusedAt(job), AXIS.end, 4)]), refused));
   }
   parts.push(element("p", JOBS.length > 0 ? "Click a node to see its jobs." : "Click a node to see how much of it is in use.", "muted small hint"));
   return parts;
@@ -400,7 +402,7 @@ const VIEWER = {
   legend() {
     const legend = byId("legend"), kinds = HAS_KINDS && STAGE.kinds.length > 1 && JOBS.length > 0 ? STAGE.kinds.map(([name], kind) => [name, kindColor(kind)]) : [["in use", kindColor(0)]];
     const sample = (color) => built("span", { class: "sample", style: color ? `background: ${color}` : `box-shadow: inset 0 0 0 1px ${COLORS.free}` });
-    const without = !IS_FEW && !isDivided() && STAGE.amounts.some((amounts) => amounts[MAP.resource] === 0) ? [[`has no ${RESOURCES[MAP.resource]}`, null]] : [];
+    const without = STAGE.amounts.some((amounts) => amounts[MAP.resource] === 0) ? [[`has no ${RESOURCES[MAP.resource]}`, null]] : [];
     legend.replaceChildren(...[...kinds, ["free", freeColor()], ...without].map(([name, color]) => built("li", {}, sample(color), element("span", name))));
   },
   begin() {

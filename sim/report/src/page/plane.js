@@ -10,7 +10,8 @@ const GROUND = { width: 0, at: [], areas: [] };
 const TERMS = PLANE ? PLANE.ways.map(() => []) : [];
 for (const [entity, leader, from, to] of PLANE?.terms ?? []) TERMS[entity].push({ leader, from, to });
 const HAND_OFFS = PLANE ? SUMMARY.hand_offs.map(({ at_ms: at, ...rest }) => ({ ...rest, at: Math.floor(at * 1e3) })).sort((one, other) => one.at - other.at) : [], HAND_OFFS_AT = HAND_OFFS.map(({ at }) => at);
-const KIND = (PLANE?.ways.every(({ kind }) => kind === PLANE.ways[0].kind) && PLANE.ways[0]?.kind) || "entity", SOME = KIND === "entity" ? "entities" : `${KIND}s`;
+const KIND = (PLANE?.ways.every(({ kind }) => kind === PLANE.ways[0].kind) && PLANE.ways[0]?.kind) || "entity", SOME = KIND === "entity" ? "entities" : /(s|x|ch|sh)$/.test(KIND) ? `${KIND}es` : `${KIND}s`;
+const HOW_MANY = PLANE && `${trimmed(PLANE.ways.length)} ${PLANE.ways.length === 1 ? KIND : SOME}`;
 const leaderColor = (leader) => (leader === null || leader === undefined ? COLORS.frame : PLANE.colors[leader]);
 
 /** Fits the plane into the canvas, with the same scale in both directions. */
@@ -182,7 +183,7 @@ const PLANE_VIEWER = {
   hint: ({ entity, node }) => (entity !== undefined ? `${PLANE.ways[entity].name}\nobeys ${nodeName(termAt(entity, CLOCK.time)?.leader)}` : `${nodeName(node)}\nits leader is ${nodeName(leadersAt(CLOCK.time)[node])}`),
   near: () => [],
   inspect: inspectPlane,
-  told: (time) => `${counted(PLANE.ways.length, KIND).replace("entitys", "entities")} among ${counted(PLANE.nodes.length, "node")} at ${momentText(time)}: ${PLANE_VIEWER.numbers(time).map((pair) => pair.join(" ")).join("; ")}`,
+  told: (time) => `${HOW_MANY} among ${counted(PLANE.nodes.length, "node")} at ${momentText(time)}: ${PLANE_VIEWER.numbers(time).map((pair) => pair.join(" ")).join("; ")}`,
   choices: () => [[`${SOME[0].toUpperCase()}${SOME.slice(1)}`, "e", PLANE.ways.map(({ name }) => name)], ["Nodes", "n", PLANE.nodes.map(({ name }) => name)]],
   change: "Hand-off",
   changes: () => [...new Set([...HAND_OFFS_AT, ...STAGE.news.map(({ at }) => at)])].sort((one, other) => one - other),
@@ -204,7 +205,7 @@ const PLANE_VIEWER = {
 
 if (PLANE && SUMMARY.jobs.arrived === 0) {
   const { which, verdict } = VIEWER;
-  which.push(counted(PLANE.ways.length, KIND).replace("entitys", "entities"));
+  which.push(HOW_MANY);
   Object.assign(VIEWER, PLANE_VIEWER, { which, verdict, begin: () => (PLANE_VIEWER.begin(), showDisturbed(), showJudged(byId("conditions"))) });
 } else if (PLANE) {
   // Jobs and entities have a map each.

@@ -83,7 +83,7 @@ const VIEWER = {
   verdict: () => [
     toned(SUMMARY.verdict === "converged" && !SUMMARY.partial, `${SUMMARY.verdict}${SUMMARY.partial ? ", interrupted" : ""}`, "verdict"),
     toned(SUMMARY.complete, `${Object.keys(SUMMARY.stitching).length} of ${counted(SUMMARY.request_nodes, "request node")} stitched`, "complete"),
-    toned(SUMMARY.valid, SUMMARY.valid ? "valid" : "not valid", "valid"), element("span", `welfare ${trimmed(SUMMARY.welfare, 2)}`),
+    toned(SUMMARY.valid, SUMMARY.valid ? "valid" : "not valid", "valid"), element("span", `welfare ${Math.abs(SUMMARY.welfare) < 1 ? rounded(SUMMARY.welfare) : trimmed(SUMMARY.welfare, 2)}`),
   ],
   numbers(time) {
     const { course } = RUN, isOver = time >= RUN.end && !RUN.isLive, sample = course ? upTo(course.at, time) - 1 : -1, agreement = isOver || sample < 0 ? (isOver ? SUMMARY.agreement : 0) : course.agreement[sample];

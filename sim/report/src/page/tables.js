@@ -4,7 +4,7 @@ const MOST_ROWS = 500;
 
 /** ✓, ✗ or –, with a text for screen readers. */
 function mark(ok) {
-  const [sign, word, className] = ok === null ? ["–", "does not apply", "muted"] : ok ? ["✓", "met", "good"] : ["✗", "violated", "bad"];
+  const [sign, word, className] = ok === null ? ["–", "does not apply", "muted"] : ok ? ["✓", "met", "good"] : ["✗", "not met", "bad"];
   return built("td", { class: `mark ${className}`, "aria-label": word, title: word }, sign);
 }
 

@@ -31,7 +31,8 @@ const MOVES = JOBS.flatMap(([, , , state, stays], job) => stays.toSorted(byEnd).
   return [{ job, lost, at: next ? Math.max(next[0], lost) : Infinity, from: places[part]?.[0], to: next?.[2][part]?.[0] }];
 })).sort((one, other) => one.lost - other.lost);
 
-const kindColor = (kind) => (HAS_KINDS ? RUN.palette[kind] : RUN.palette[0]);
+/** The second colour is close to that of free units, so it comes last where there are such. */
+const kindColor = (kind) => RUN.palette[!HAS_KINDS || kind === 0 ? 0 : CAN_BE_DIVIDED ? (kind % (RUN.palette.length - 1)) + 1 : kind];
 /** The letters of levels, as shares. */
 const SHARES = new Map([...RUN.letters].map((letter, level) => [letter, level / (RUN.letters.length - 1)]));
 /** The first unit of each tile, if the resource on show comes in units. */
@@ -154,7 +155,7 @@ function lay(groups, width, side, ratio) {
 function arrange(canvas) {
   const width = canvas.clientWidth, key = `${width} ${MAP.by} ${isDivided()} ${isDivided() || MAP.resource}`;
   if (MAP.key === key) return;
-  const groups = groupsOf(), most = MOST_HEIGHTS[width < NARROW ? 1 : 0], [least, largest] = IS_FEW ? [width < NARROW ? 62 : 74, Math.min(150, width / 4.05)] : isDivided() ? [2, 14] : [3, 48];
+  const groups = groupsOf(), most = MOST_HEIGHTS[width < NARROW ? 1 : 0], [least, largest] = isDivided() ? [2, IS_FEW ? 28 : 14] : IS_FEW ? [width < NARROW ? 62 : 74, Math.min(150, width / 4.05)] : [3, 48];
   let laid = null;
   for (let side = largest; side >= least && !laid; side -= side > 20 ? 2 : 0.5) {
     for (const ratio of RATIOS) {
@@ -185,7 +186,11 @@ function paintUnits(context, { units, unitKinds, states }) {
   const free = areas.get(freeColor()), used = STAGE.kinds.map((_, kind) => areas.get(kindColor(kind)));
   for (let tile = 0; tile < TILES; tile++) {
     const first = FIRST_UNITS[tile], end = FIRST_UNITS[tile + 1], [left, top] = at[tile], held = units[first], color = used[unitKinds[first]];
-    if (states[tile] === "d" || first === end) continue;
+    if (states[tile] === "d") continue;
+    if (first === end) {
+      strokeBox(context, [left + 0.5, top + 0.5, side - 1, 2 * side - 1], COLORS.free, 1);
+      continue;
+    }
     // Most nodes are all free or all in use: one rectangle is painted faster than many.
     let same = gap === 0 && (end - first) % 2 === 0 && (held === 0 || held === 1) ? first + 1 : end + 1;
     while (same < end && units[same] === held && (held === 0 || used[unitKinds[same]] === color)) same++;
@@ -244,7 +249,7 @@ function paintLarge(context, scene) {
     context.save();
     context.beginPath();
     context.roundRect(x, y, wide, high, 5);
-    fillPath(context, state === "u" ? COLORS.free : COLORS.paper);
+    fillPath(context, state === "u" && has > 0 ? COLORS.free : COLORS.paper);
     context.clip();
     let top = y + high;
     const jobs = state === "d" || has === 0 ? [] : scene.on[tile];

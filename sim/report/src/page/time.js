@@ -4,6 +4,9 @@ const RUN = JSON.parse(byId("run").textContent), SUMMARY = RUN.summary;
 AXIS.end = AXIS.to = Math.max(RUN.end, 1);
 Object.defineProperty(AXIS, "isStill", { get: () => RUN.end === 0 });
 /** A time of the run as text, in the unit of its end. */
+/** Beside a longer run, the last state of a run goes on, unless the run was cut short. */
+const knownUntil = () => (PANE.isOne && (SUMMARY.verdict === "exhausted" || SUMMARY.partial) ? RUN.end : AXIS.end);
+
 const momentText = (time) => timeText(Math.min(time, RUN.end), AXIS.end, 4);
 
 const DURATIONS = [5, 10, 20, 60, 180, 600, 3600];
@@ -89,7 +92,7 @@ function paintBand() {
 /** Fills the area between two lines of steps. */
 function paintArea({ context, x, top, bottom }, at, upper, lower, most, color) {
   const y = (value) => bottom - (value / Math.max(most, 1e-9)) * (bottom - top - 4);
-  const steps = (value) => at.flatMap((time, sample) => [time, at[sample + 1] ?? AXIS.end].map((end) => [x(end), y(value(sample))]));
+  const steps = (value) => at.flatMap((time, sample) => [time, at[sample + 1] ?? Math.max(time, knownUntil())].map((end) => [x(end), y(value(sample))]));
   context.beginPath();
   traceLine(context, steps(upper).concat(steps(lower).reverse()));
   fillPath(context, color);

@@ -166,7 +166,8 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
         (record.job.kind, tile(&stage, record.job.entry), micros(record.job.arrives), state as u8, ran)
     });
     let refused_at = outcome.jobs.iter().enumerate().filter_map(|(number, record)| {
-        let at = record.ended.filter(|at| record.state.is_refused() && *at > record.job.arrives)?;
+        let is_given_up = record.state.is_refused() || record.state == JobState::Lost;
+        let at = record.ended.filter(|at| is_given_up && *at > record.job.arrives)?;
         Some((number, micros(at)))
     });
     Replay {
