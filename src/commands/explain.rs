@@ -6,6 +6,7 @@ mod screen;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
+use huddle_sim::agent::strategy::QRouting;
 use huddle_sim::record::Recording;
 use huddle_sim::results::RunWriter;
 use huddle_sim::results::explanation::{Explainer, Settings};
@@ -84,6 +85,10 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
         );
         return jobs::explain(&plan, arguments, console);
     }
+    ensure!(
+        recording.summary.strategy != QRouting::NAME,
+        "`q_routing` finds a way, and no node competes for a step; report.html of the run shows what each step is worth"
+    );
     let time = arguments.limit.unwrap_or(Duration::from_secs(2));
     let settings = Settings { rivals: *rivals, alternatives: arguments.alternatives.unwrap_or(5), time };
     let explainer = Explainer::new(&plan, &recording, settings).map_err(Failure::input)?;

@@ -602,3 +602,43 @@ fn the_best_random_bid_for_a_host_is_that_of_the_node_that_got_it() {
         "{hosts:?}"
     );
 }
+
+#[test]
+fn a_way_without_a_step_to_its_goal_is_not_complete_and_no_way_is_explained_as_a_stitching() {
+    assert_eq!(summary(ROW, "--strategy q_routing")["complete"], false);
+    let place = Place::with(&[("it.yaml", ROW)]);
+    place.run("run --no-charts --strategy q_routing it.yaml");
+    assert!(place.run("explain output/row/seed0-q_routing-virtual").error.contains("finds a way"));
+}
+
+#[test]
+fn other_components_neither_take_a_request_node_from_its_holder_nor_make_equal_outcomes_differ() {
+    let place = Place::with(&[("it.yaml", &ROW.replace("[A, B], ", ""))]);
+    place.run("run --no-charts it.yaml");
+    let told = place.run("explain output/row/seed0-coalition-virtual").output;
+    assert!(told.contains("held by A") && !told.contains("then B"), "{told}");
+    let study =
+        place.run("compare --no-charts --format json --with coalition,exact --seeds 1 it.yaml").json_lines();
+    let runs = fs::read_to_string(place.path(study[0]["output"].as_str().unwrap()).join("runs.csv")).unwrap();
+    let rows: Vec<Vec<&str>> = runs.lines().map(|row| row.split(',').collect()).collect();
+    let outcome = rows[0].iter().position(|name| *name == "outcome").unwrap();
+    assert_eq!(rows[1][outcome], rows[2][outcome]);
+}
+
+#[test]
+fn a_small_population_evolves() {
+    let text = "version: 1
+name: small
+container: {nodes: {A: {type: a}, B: {type: a}, C: {type: a}}, edges: [[A, B], [B, C]]}
+request: {nodes: {x: {type: t, replicas: 3}}}
+mapping: {t: a}
+conditions: [{same: {nodes: [x]}}]
+";
+    let with = "evolutionary:population=4:max_steps=0,evolutionary:population=4:max_steps=1000";
+    let ended = Place::with(&[("it.yaml", text)])
+        .run(&format!("compare --no-charts --format json --with {with} it.yaml"));
+    let valid = |variant: usize| {
+        ended.json_lines()[0]["study"]["variants"][variant]["metrics"]["valid"]["mean"].as_f64()
+    };
+    assert!(valid(1) > valid(0), "{ended:?}");
+}

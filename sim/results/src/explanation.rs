@@ -316,7 +316,12 @@ impl<'a> Explainer<'a> {
             rivals: listed.iter().enumerate().map(|(rank, node)| self.rival(request, *node, rank)).collect(),
             rivals_more: more.len(),
             rivals_more_equal: more.iter().take_while(is_equal).count(),
-            hands: auction::reassignments(self.recording, &name),
+            // Holders are recorded for the whole container, so those of other components would be among them.
+            hands: if self.recording.summary.components > 1 {
+                Default::default()
+            } else {
+                auction::reassignments(self.recording, &name)
+            },
             shortfall: holder.is_none().then(shortfall),
             request: name,
         }

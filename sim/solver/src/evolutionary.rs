@@ -144,14 +144,16 @@ impl Evolution {
         source: &mut ChaCha8Rng,
     ) -> Vec<Individual> {
         let share = |length: usize, share: f64| (length as f64 * share.clamp(0.0, 1.0)) as usize;
+        // Otherwise a small population would die out, or never mutate.
+        let some = |length: usize, part: f64| share(length, part).max(length.min(usize::from(part > 0.0)));
         let size = ((next.len() as f64 * self.growth.max(0.0)) as usize).min(MOST_ALIVE);
-        let mut unfit = next.split_off(share(next.len(), self.cutoff));
+        let mut unfit = next.split_off(some(next.len(), self.cutoff));
         for _ in 0..share(unfit.len(), self.diversity) {
             next.push(unfit.swap_remove(below(unfit.len(), source)));
         }
         let survivors = next.len();
         // Without request nodes the goal is reached at once, so there is one to move.
-        for _ in 0..share(survivors, self.mutation) {
+        for _ in 0..some(survivors, self.mutation) {
             let (score, stitching) = &mut next[below(survivors, source)];
             let request = RequestId::at(below(bidders.bids.len(), source));
             stitching.set(request, bidders.draw_or_leave_out(request, source));

@@ -59,9 +59,14 @@ impl QRouting {
     /// Its name in scenarios.
     pub const NAME: &str = "q_routing";
 
-    /// Whether a plan under this strategy needs a request node: of all steps, only that to the goal must be taken.
+    /// Whether a plan under this strategy needs a request node: of all steps, only that to the goal must be taken. If there is no such step, all count.
     pub fn needs(instance: &Instance, bidding: &Bidding, step: RequestId) -> bool {
-        instance.request.name(step) == instance.container.name(Self::goal(&instance.container, bidding))
+        let goal = instance.container.name(Self::goal(&instance.container, bidding));
+        instance
+            .request
+            .ids()
+            .find(|last| instance.request.name(*last) == goal)
+            .is_none_or(|last| last == step)
     }
 
     fn goal(container: &Container, bidding: &Bidding) -> ContainerId {

@@ -1,6 +1,7 @@
 //! One run of an experiment: a row of `runs.csv`.
 
 use huddle_problem::metric;
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
@@ -40,7 +41,7 @@ impl Run {
         let broken = list("properties").iter().filter(|property| property["ok"] == false);
         let broken: Vec<&str> = broken.filter_map(|property| property["name"].as_str()).collect();
         // Two outcomes are equal only if the stitchings of all parts are.
-        let parts: String = list("parts").iter().map(|part| part["stitching"].to_string()).collect();
+        let parts: String = list("parts").iter().map(|part| part["stitching"].to_string()).sorted().collect();
         let expectations = list("expectations");
         // Where nothing could disturb jobs, none was lost. Only the lengths of outages are missing.
         let is_calm = summary["jobs"].is_object() && summary["disturbed"].is_null();
