@@ -642,3 +642,13 @@ conditions: [{same: {nodes: [x]}}]
     };
     assert!(valid(1) > valid(0), "{ended:?}");
 }
+
+#[test]
+fn in_a_check_a_dutch_clock_reaches_every_bid() {
+    let text = format!("{ROW}bidding: {{start: 1s, auction: {{dutch: {{duration: 800ms}}}}}}");
+    let place = Place::with(&[("it.yaml", &text)]);
+    for strategy in ["coalition", "cbba", "classic", "classic_sync"] {
+        let ended = place.run(&format!("check it.yaml --random 20 --strategy {strategy}"));
+        assert!(ended.output.contains("x → A") && !ended.output.contains("nothing stitched"), "{ended:?}");
+    }
+}

@@ -43,17 +43,34 @@ impl GossipSettings {
     }
 }
 
-/// When a node's timer for the Dutch clock runs out, if one is set.
+/// A node's timer for the Dutch clock.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
-pub struct ClockTimer(Option<Nanos>);
+pub struct ClockTimer {
+    /// When it runs out, or ran out last.
+    due: Nanos,
+    /// How far the clock has come in a check, where it is always time 0.
+    reached: Nanos,
+}
 
 impl ClockTimer {
     /// Makes sure that the timer runs out at `next`, or before.
     pub fn set<M>(&mut self, next: Nanos, now: Nanos, world: &mut impl World<M>) {
-        if !self.0.is_some_and(|at| at > now && at <= next) {
-            self.0 = Some(next);
+        if self.due <= self.time(now) || next < self.due {
+            self.due = next;
             world.wake_after(next - now, CLOCK);
         }
+    }
+
+    /// The timer runs out. Only in a check can that be at time 0.
+    pub fn run_out(&mut self, now: Nanos) {
+        if now == 0 {
+            self.reached = self.due;
+        }
+    }
+
+    /// The time on the clock.
+    pub fn time(&self, now: Nanos) -> Nanos {
+        now.max(self.reached)
     }
 }
 

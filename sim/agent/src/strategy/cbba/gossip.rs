@@ -145,7 +145,10 @@ impl Strategy for Cbba {
                 }
                 agent.links[neighbour].hear(message.stamp, agent.beliefs.fingerprint());
             }
-            Input::Timer(CLOCK) => agent.bid(self, agent.beliefs.clone(), now, world),
+            Input::Timer(CLOCK) => {
+                agent.clock.run_out(now);
+                agent.bid(self, agent.beliefs.clone(), now, world);
+            }
             Input::Timer(_) => agent.flush(self, world),
             Input::Start | Input::Message { .. } | Input::Disturbed(_) => {}
         }
@@ -262,7 +265,7 @@ impl CbbaAgent {
 
     /// Builds the bundle, and records how the beliefs differ from those `before`.
     fn bid(&mut self, strategy: &Cbba, before: Beliefs, now: Nanos, world: &mut impl World<CbbaMessage>) {
-        if let Some(next) = self.build_bundle(strategy, now) {
+        if let Some(next) = self.build_bundle(strategy, self.clock.time(now)) {
             self.clock.set(next, now, world);
         }
         let changes = strategy.instance.request.ids().zip(before.winners().zip(self.beliefs.winners()));

@@ -19,7 +19,7 @@ pub(super) struct Bidder {
     pub started: bool,
     pub knowledge: Knowledge,
     base: OwnBids,
-    clock: ClockTimer,
+    pub clock: ClockTimer,
 }
 
 impl Bidder {
@@ -66,12 +66,13 @@ impl Bidder {
     fn bid_and_claim<M>(&mut self, rules: &BiddingRules, now: Nanos, world: &mut impl World<M>) {
         let mut wanted = bids(rules, self.node, &self.base, &self.knowledge);
         if let Some(clock) = &rules.clock {
+            let time = self.clock.time(now);
             if let Some(next) =
-                wanted.values().map(|credits| clock.reaches(*credits)).filter(|at| *at > now).min()
+                wanted.values().map(|credits| clock.reaches(*credits)).filter(|at| *at > time).min()
             {
                 self.clock.set(next, now, world);
             }
-            wanted.retain(|_, credits| clock.reaches(*credits) <= now);
+            wanted.retain(|_, credits| clock.reaches(*credits) <= time);
         }
         for request in rules.instance.request.ids() {
             let (node, credits) = (self.node, wanted.get(&request).copied());

@@ -114,7 +114,10 @@ impl Strategy for Classic {
                 }
                 exchange.link.hear(message.stamp, fingerprint_of(&agent.bidder.knowledge.claims));
             }
-            Input::Timer(CLOCK) => agent.bidder.act(&self.rules, None, now, world),
+            Input::Timer(CLOCK) => {
+                agent.bidder.clock.run_out(now);
+                agent.bidder.act(&self.rules, None, now, world);
+            }
             Input::Timer(_) => agent.flush(world),
         }
         if self.gossip.interval == 0 {

@@ -132,6 +132,7 @@ impl Strategy for ClassicSync {
             }
             // The clock reached a bid, so the node begins a walk of its own to spread it, unless the walker will return.
             Input::Timer(CLOCK) => {
+                agent.bidder.clock.run_out(now);
                 agent.bidder.act(&self.rules, None, now, world);
                 if !agent.visits.is_empty() {
                     return;
