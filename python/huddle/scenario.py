@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import math
 import warnings
 from collections.abc import Hashable, Iterable, Mapping
@@ -60,14 +61,11 @@ class Scenario:
         Raises `ScenarioError` with everything that is wrong.
         """
         self._nodes: dict[str, Hashable] = {}
-        self._named_files: list[File] = []
+        self._named_files: dict[Path, File] = {}
         if _is_graph(container):
             offered, self._nodes = _graph(container, True)
         else:
-            offered = dict(container)
-            if isinstance(offered.get("file"), (str, Path)):
-                # The scenario is written to a folder of its own.
-                offered["file"] = str(Path(offered["file"]).absolute())
+            offered = _located("container", container)
         rest: dict[str, Any] = {}
         if request is not None:
             wanted = _graph(request, False)[0] if _is_graph(request) else {"nodes": {**request}}
@@ -77,7 +75,8 @@ class Scenario:
             rest["mapping"] = mapping
         if conditions:
             rest["conditions"] = list(conditions)
-        text = {"version": 1, "name": name, "container": offered, **self._named(rest | _located(sections))}
+        sections = {key: _located(key, section) for key, section in sections.items()}
+        text = {"version": 1, "name": name, "container": offered, **self._named(rest | sections)}
         folder = Folder()
         file = folder.path / "scenario.yaml"
         file.write_text("".join(f"{key}: {_yaml(value)}" for key, value in text.items()), encoding="utf-8")
@@ -94,7 +93,7 @@ class Scenario:
         self = cls.__new__(cls)
         file = Path(file).absolute()
         self._nodes, self._file, self._set = {}, File(Folder(file.parent), file), {}
-        self._named_files = []
+        self._named_files = {}
         self._read()
         return self
 
@@ -108,13 +107,13 @@ class Scenario:
 
     def _path(self) -> Path:
         """Where the scenario file is. Raises `ValueError` if it or a file that it names has changed."""
-        for file in self._named_files:
+        for file in self._named_files.values():
             file.check()
         return self._file.path
 
     def _read(self) -> None:
         self.name, self._text, graphs, files = _huddle.read(self._path(), [*self._set.items()])
-        self._named_files = [File(Folder(file.parent), file) for file in map(Path.absolute, files)]
+        self._named_files = {file: File(Folder(file.parent), file) for file in map(Path.absolute, files)}
         self._graphs = json.loads(graphs)
 
     def _arguments(self) -> list[str]:
@@ -125,16 +124,18 @@ class Scenario:
         """The same scenario with other values of some fields: `{"network.latency": "3ms"}`.
 
         The command `huddle run --set` takes the same fields and values. So a text is read as YAML:
-        write `"'1'"` for the text `1`.
+        write `"'1'"` for the text `1`. Name a file by its whole path.
 
         Raises `ScenarioError` if a field does not exist or a value does not fit.
         """
         other = type(self).__new__(type(self))
-        other._nodes, other._file, other._named_files = self._nodes, self._file, self._named_files
+        other._nodes, other._file, other._named_files = self._nodes, self._file, {}
         # Values are set in order, and one can be a part of another. So the newest come last.
         other._set = {field: text for field, text in self._set.items() if field not in values}
         other._set.update((field, yaml(self._named(value))) for field, value in values.items())
         other._read()
+        for path in self._named_files.keys() & other._named_files.keys():
+            self._named_files[path].check()
         return other
 
     def to_yaml(self) -> str:
@@ -234,15 +235,17 @@ def where(node: str, attribute: str, **test: Any) -> Condition:
     return {kind.rstrip("_"): {"node": node, "attribute": attribute, "value": value}}
 
 
-def _located(section: Any) -> Any:
-    """The same section with the whole path of each file that it names."""
-    if not isinstance(section, Mapping):
-        return section
-    located = {key: _located(value) for key, value in section.items()}
-    for key in ("file", "learned"):
-        if isinstance(name := section.get(key), (str, Path)) and Path(name).is_file():
-            located[key] = str(Path(name).absolute())
-    return located
+_FILES = re.compile(
+    r"container\.file|credits\.learned|(frameworks\.[^.]+\.)?workload\.file|entities\.[^.]+\.trace\.file"
+)
+
+
+def _located(field: str, value: Any) -> Any:
+    """The value of a field, with the whole path of each file. The scenario has a folder of its own."""
+    if isinstance(value, Mapping) and field != "container.nodes":
+        return {key: _located(f"{field}.{key}", one) for key, one in value.items()}
+    is_file = isinstance(value, (str, Path)) and _FILES.fullmatch(field)
+    return str(Path(value).absolute()) if is_file else value
 
 
 def _is_graph(value: object) -> bool:

@@ -201,13 +201,14 @@ fn describe_at<'py>(
     } else if value.is_exact_instance_of::<PySet>() || value.is_exact_instance_of::<PyFrozenSet>() {
         let mut items = Vec::new();
         for item in value.try_iter()? {
-            let mut described = Description::default();
-            describe_at(&item?, &mut described, (root, depth), seen)?;
-            items.push(described.plain());
+            let (item, mut described) = (item?, Description::default());
+            describe_at(&item, &mut described, (root, depth), &mut HashMap::new())?;
+            items.push((described.plain(), item));
         }
-        items.sort_unstable();
+        // Objects get their numbers in this order, not in that of Python's hashes.
+        items.sort_by_key(|(described, _)| *described);
         words([11, items.len() as u64], state);
-        items.into_iter().for_each(|item| words([item as u64, (item >> 64) as u64], state));
+        items.iter().try_for_each(|(_, item)| describe_at(item, state, (root, depth), seen))?;
     } else if let Ok(name) = value.getattr(intern!(py, "__qualname__")) {
         // A class, a function or a method.
         bytes(12, format!("{}.{name}", value.getattr(intern!(py, "__module__"))?).as_bytes(), state);

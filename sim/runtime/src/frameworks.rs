@@ -53,7 +53,7 @@ impl Frameworks {
     fn others_end_at(&self, number: usize) -> Nanos {
         let others = self.all.iter().zip(&self.queues).enumerate().filter(|(other, _)| *other != number);
         others.fold(self.last_event, |end, (_, (framework, jobs))| {
-            let startup = framework.startup.mean() as Nanos;
+            let startup = framework.startup.most().unwrap_or(framework.startup.mean() as Nanos);
             jobs.iter().fold(end, |end, (job, _)| {
                 end.max(job.arrives).saturating_add(startup).saturating_add(job.runs.unwrap_or(0))
             })

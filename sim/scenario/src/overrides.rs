@@ -194,8 +194,13 @@ fn default(path: &[Segment], strategies: &[StrategySpec]) -> Option<String> {
 
 /// The parameter of a strategy that a path such as `bidding.assigned_boost` means.
 pub fn parameter<'p>(path: &'p str, strategies: &[StrategySpec]) -> Option<&'p str> {
-    let name = path.strip_prefix("bidding.").filter(|name| FORM.under("bidding").key(name).is_none())?;
-    strategies.iter().any(|strategy| strategy.parameter(name).is_some()).then_some(name)
+    parameter_name(path).filter(|name| strategies.iter().any(|strategy| strategy.parameter(name).is_some()))
+}
+
+/// The `NAME` of a path `bidding.NAME`, unless it is a key of `bidding` itself.
+pub fn parameter_name(path: &str) -> Option<&str> {
+    path.strip_prefix("bidding.")
+        .filter(|name| !name.contains(['.', '[']) && FORM.under("bidding").key(name).is_none())
 }
 
 /// Writes the old seed into `container`, unless that has a seed or nothing is drawn from it.

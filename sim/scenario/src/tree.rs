@@ -7,7 +7,6 @@ use std::{fmt, iter, panic, thread};
 
 use huddle_problem::diagnostic::{TextPosition, quoted};
 use huddle_problem::model::Value;
-use huddle_problem::order::Order;
 use itertools::Itertools;
 use serde::de::{Deserialize, Deserializer, Error as _, MapAccess, SeqAccess, Visitor};
 use serde::{Serialize, Serializer};
@@ -170,7 +169,8 @@ fn options(values: usize, documents: usize) -> serde_yaml::Options {
         duplicate_keys: DuplicateKeyPolicy::PassThrough,
         non_finite_float_policy: serde_yaml::options::NonFiniteFloatPolicy::PassThrough,
         strict_booleans: true,
-        reject_unsupported_tags: true,
+        // Files of Kubernetes, which have several documents, may have tags in objects that are not read.
+        reject_unsupported_tags: documents == 1,
         leading_zero_numbers_as_strings: true,
         underscored_numbers_as_strings: true,
         with_snippet: false,
@@ -250,8 +250,6 @@ impl Node {
         match &mut self.content {
             Content::List(items) => items.iter_mut().try_for_each(|item| item.settle(text, origin))?,
             Content::Map(entries) => {
-                // The parser puts what `<<` merges last. But the order decides ties, and what an attribute is made of.
-                entries.order_by_key(|(key, _)| key.mark.byte);
                 for (key, value) in entries {
                     let length = key.text.chars().count();
                     if length > NAME_MAX {

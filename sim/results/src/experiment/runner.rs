@@ -277,13 +277,19 @@ impl<'a> Runner<'a> {
         let is_had = |name| {
             contenders.iter().any(|it| it.strategy(&self.specs).and_then(|it| it.parameter(name)).is_some())
         };
-        let varied = self.study.factors.iter().map(|factor| &factor.field);
-        let mut changed = self.study.set.iter().map(|(field, _)| field).chain(varied);
-        if let Some(field) =
-            changed.find(|field| parameter(field, &self.specs).is_some_and(|name| !is_had(name)))
-        {
+        let is_unused = |field| parameter(field, &self.specs).is_some_and(|name| !is_had(name));
+        if let Some(varied) = self.study.factors.iter().find(|factor| is_unused(&factor.field)) {
             let message = "none of the strategies that are compared has this parameter";
-            return Err(self.refusal(field, message, "leave it out, or compare a strategy that has it"));
+            return Err(self.refusal(
+                &varied.field,
+                message,
+                "leave it out, or compare a strategy that has it",
+            ));
+        }
+        // Such a setting reaches no run, but must still fit the scenario's own strategy.
+        if self.study.set.iter().any(|(field, _)| is_unused(field)) {
+            let overrides = Overrides { set: self.study.set.clone(), ..Overrides::default() };
+            load_text(&self.texts[0], &self.study.scenarios[0], &overrides, &self.specs)?;
         }
         let names = contenders.iter().map(|it| it.name().to_owned()).collect();
         self.study.factors[at].levels = Levels::List(names);

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use huddle_problem::metric::{self, METRICS, Metric, Section};
 use huddle_problem::plan::Plan;
+use huddle_scenario::parameter_name;
 use serde::{Deserialize, Serialize};
 
 use super::design::Design;
@@ -65,12 +66,11 @@ fn lies_within(field: &str, outer: &str) -> bool {
     field.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
 }
 
-/// The short name of a field: `bidding.reach` for `bidding.strategy.contract_net.reach`. `bidding.start` is not a parameter.
+/// The short name of a field: `bidding.reach` for `bidding.strategy.contract_net.reach`.
 fn plain(field: &str) -> String {
     let parameter = field.strip_prefix("bidding.strategy.").and_then(|rest| rest.split_once('.'));
-    parameter
-        .filter(|(_, name)| *name != "start")
-        .map_or(field.to_owned(), |(_, name)| format!("bidding.{name}"))
+    let short = parameter.map(|(_, name)| format!("bidding.{name}"));
+    short.filter(|short| parameter_name(short).is_some()).unwrap_or_else(|| field.to_owned())
 }
 
 impl Study {
@@ -145,7 +145,7 @@ impl Study {
             for (set, _) in self.set.iter().filter(|(set, _)| set != field || set != "bidding.strategy") {
                 if plain(set) == plain(field) {
                     return refuse(format!("`{field}` is set, but it also varies"));
-                } else if lies_within(set, field) {
+                } else if lies_within(set, field) && parameter_name(set).is_none() {
                     return refuse(format!("`{set}` is set, but the values of `{field}` would replace it"));
                 }
             }

@@ -66,6 +66,7 @@ pub fn read(at: &At, has_jobs: bool) -> Option<Bidding> {
     };
     let first = parameters.get("start").and_then(|name| at.container()?.find(&name.to_string()));
     if let (Some(first), Start::Nodes(listed), Some(start)) = (first, &bidding.start, at.get("start"))
+        && strategy == "classic_sync"
         && !listed.contains(&first)
     {
         let name = quoted(at.container()?.name(first));

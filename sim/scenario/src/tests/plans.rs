@@ -723,11 +723,9 @@ network: {latency: {geographic: {latitude: y, longitude: x, per_km: 5us}}}";
 }
 
 #[test]
-fn merged_entries_stand_where_they_are_written() {
-    let container = "container: {nodes: {<<: {A: {type: a, cpu: 1}}, B: {type: b}}, attributes: {<<: {cpu: {constant: 8}}, slots: {attribute: cpu}}}";
-    let plan = load(&with(container)).unwrap();
-    assert_eq!(plan.instance.container.name(ContainerId(0)), "A");
-    assert_eq!(plan.instance.container.attribute(ContainerId(0), "slots"), Some(&8.into()));
+fn merged_entries_come_last() {
+    let plan = load(&with("container: {nodes: {<<: {A: {type: a}}, B: {type: b}}}")).unwrap();
+    assert_eq!(plan.instance.container.name(ContainerId(0)), "B");
 }
 
 #[test]
@@ -735,6 +733,7 @@ fn a_tag_is_refused_and_not_dropped() {
     for tag in ["!include", "!ENV"] {
         let message = reported(&with(&format!("description: {tag} other")));
         assert!(message.contains(&format!("the tag `{tag}` is not supported")), "{message}");
+        assert!(crate::tree::parse_all(&format!("password: {tag} other")).is_ok());
     }
 }
 
