@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import json
-import re
 import math
+import re
 import warnings
 from collections.abc import Hashable, Iterable, Mapping
 from pathlib import Path
