@@ -81,7 +81,7 @@ pub struct Replay {
     pub stage: Stage,
     /// All jobs by time of arrival; empty if there are more than [`Replay::MOST_JOBS`].
     pub jobs: Vec<JobLine>,
-    /// When those of them were refused or given up as lost that had waited, by their position.
+    /// For jobs that waited and were then refused or lost: when that happened, by their position.
     #[serde(default)]
     pub refused_at: BTreeMap<usize, u64>,
     /// Copies that ran on after their job had started again elsewhere, each with the position of that job.

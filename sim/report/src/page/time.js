@@ -3,10 +3,10 @@
 const RUN = JSON.parse(byId("run").textContent), SUMMARY = RUN.summary;
 AXIS.end = AXIS.to = Math.max(RUN.end, 1);
 Object.defineProperty(AXIS, "isStill", { get: () => RUN.end === 0 });
-/** A time of the run as text, in the unit of its end. */
 /** Beside a longer run, the last state of a run goes on, unless the run was cut short. */
 const knownUntil = () => (PANE.isOne && (SUMMARY.verdict === "exhausted" || SUMMARY.partial) ? RUN.end : AXIS.end);
 
+/** A time of the run as text, in the unit of its end. */
 const momentText = (time) => timeText(Math.min(time, RUN.end), AXIS.end, 4);
 
 const DURATIONS = [5, 10, 20, 60, 180, 600, 3600];

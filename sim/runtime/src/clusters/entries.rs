@@ -12,7 +12,7 @@ const DRAWS: u64 = 64;
 
 /// The jobs of a run, each at the leader that its entity obeys. An entity without a leader keeps its jobs until it has one; jobs that it
 /// still has at the end are the second result. A job that follows its entity ends at a hand-off, and the rest of it arrives at the new
-/// leader as a job of its own. Jobs that are `running` from the start belong to no entity, and those from `limit` on are not missed.
+/// leader as a job of its own. Jobs that are `running` from the start belong to no entity. Jobs from `limit` on are not counted in the second result.
 pub fn enter(
     workload: &Workload,
     container: &Container,
