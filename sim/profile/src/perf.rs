@@ -42,6 +42,9 @@ const FRAMES_MAX: usize = 1_000;
 /// `perf script` pads periods to this width, and threads to less.
 const PERIOD_WIDTH: usize = 10;
 
+/// It pads addresses to this width.
+const ADDRESS_WIDTH: usize = 16;
+
 /// The first bytes of what gzip has compressed.
 const GZIP: [u8; 2] = [0x1f, 0x8b];
 
@@ -253,9 +256,12 @@ impl Reader {
             let limits = format!("{SAMPLES_MAX} events, or {STACKS_MAX} different stacks");
             return Err(Mistake::of_line(format!("the trace has more than {limits}"), SHORTER));
         }
-        if rest.split('\t').skip(1).any(|piece| Frame::parse(piece).is_some()) {
+        let has_frames = rest.split('\t').skip(1).any(|piece| Frame::parse(piece).is_some());
+        let is_time =
+            |word: &str| word.strip_suffix(':').is_some_and(|time| time.len() > 7 && nanos(time).is_some());
+        if has_frames || self.lines == 1 && rest.split(' ').any(is_time) {
             return Err(Mistake::of_line(
-                "this line holds a whole event: line breaks are missing",
+                "several lines have become one: line breaks are missing",
                 KEEP_LINES,
             ));
         }
@@ -360,14 +366,13 @@ impl<'a> Header<'a> {
         if at.is_none() && period.is_empty() && column.len() > PERIOD_WIDTH && !column.contains('/') {
             period = std::mem::take(&mut thread);
         }
-        Ok(Some(Self {
-            process,
-            thread,
-            at: at.transpose()?,
-            period: period.parse().unwrap_or(1).max(1),
-            event: part("event"),
-            rest: part("rest"),
-        }))
+        // Without an event between them, the same goes for a period and an address that has no letters.
+        let (event, mut rest) = (part("event"), part("rest"));
+        if at.is_some() && event.is_empty() && end("period") > end("time") + ADDRESS_WIDTH {
+            (period, rest) = ("", &line[end("period") - period.len()..]);
+        }
+        let period = period.parse().unwrap_or(1).max(1);
+        Ok(Some(Self { process, thread, at: at.transpose()?, period, event, rest }))
     }
 }
 
@@ -494,6 +499,20 @@ mod tests {
         assert_eq!(folded("#comment\n# a 1 2.0: b:\n#1 pool 7 1.5: 3 cycles:"), "#1_pool;f 3\n");
         assert_eq!(folded("app        412 page-faults: "), "app;f 412\n");
         assert_eq!(folded("app     412 page-faults: "), "app;f 1\n");
+    }
+
+    #[test]
+    fn an_address_without_letters_is_no_period() {
+        let folded = |line: &str| read_text(line).unwrap().profile.folded();
+        assert_eq!(folded("app 7 1.500000:            512345 g (/a)\n"), "app;g 1\n");
+        assert_eq!(folded("app 7 1.500000:     250000            512345 g (/a)\n"), "app;g 250000\n");
+    }
+
+    #[test]
+    fn events_without_callers_are_refused_if_they_are_on_one_line() {
+        let event = "  app 7 1.500000:     250000 cycles:      5f2345 g (/a)";
+        assert!(read_text(event).is_ok());
+        assert!(read_text(&event.repeat(2)).unwrap_err().to_string().contains("line breaks are missing"));
     }
 
     #[test]
@@ -705,7 +724,7 @@ mod tests {
             (b"main;run;work 12\n", "trace.txt:1:1: this line is no event"),
             (
                 b"fn 1 1.5: cycles: \t1 f (/fn)\t2 main (/fn)fn 1 1.6:",
-                "trace.txt:1:1: this line holds a whole event",
+                "trace.txt:1:1: several lines have become one",
             ),
             (b"fn 1 1.5: cycles:\n\n{\"a\": 1}\n", "trace.txt:3:1: this line is no event"),
             (b"fn 1 99999999999999.5: cycles:\n", "trace.txt:1:6: `99999999999999.5` is no time in seconds"),

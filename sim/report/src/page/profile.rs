@@ -120,7 +120,8 @@ impl<'a> Shown<'a> {
 
     /// The samples of a real program.
     pub fn of_trace(name: String, trace: &'a Trace) -> Self {
-        let mut notes = vec![format!("Events {}.", trace.event)];
+        let named = Some(&*trace.event).filter(|event| !event.is_empty());
+        let mut notes = Vec::from_iter(named.map(|event| format!("Events {event}.")));
         if trace.idle > 0 {
             notes.push(format!("{} more while a CPU was idle are left out.", trace.idle));
         }
@@ -133,7 +134,7 @@ impl<'a> Shown<'a> {
             notes.push("The trace has no times, so there is no heat map.".to_owned());
         }
         let is_plain = profile.samples().iter().all(|sample| sample.weight == 1);
-        let unit = if is_plain || trace.event.is_empty() { "samples" } else { &trace.event };
+        let unit = if is_plain { "samples" } else { named.unwrap_or("events") };
         Self { name, profile, unit: unit.to_owned(), is_run: false, period: None, notes }
     }
 }
