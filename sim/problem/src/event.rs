@@ -155,7 +155,7 @@ named! {
         Claims = "claims",
         /// Only confirms what arrived, or asks whether the neighbour is there.
         Receipt = "receipt",
-        /// Asks for bids on a job.
+        /// Asks for bids on a job, or on the request.
         Announce = "announce",
         /// Answers an announcement with bids.
         Answer = "answer",

@@ -46,6 +46,7 @@ fn topic(row: &EventRow, graph: Option<&GraphRecord>) -> String {
         // A run of jobs has no request.
         (None, Some([])) => "no single job".to_owned(),
         (None, _) if row.message == Some(MessageKind::Receipt) => "no request node".to_owned(),
+        (None, Some([only])) => only.name.clone(),
         (None, _) => "several request nodes".to_owned(),
         (Some(job), Some([])) => format!("job {job}"),
         (Some(node), Some(request)) if (node as usize) < request.len() => request[node as usize].name.clone(),

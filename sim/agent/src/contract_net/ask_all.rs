@@ -15,6 +15,7 @@
 use std::sync::Arc;
 
 use huddle_problem::event::EventKind;
+use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::order::Order;
 use huddle_problem::parameter::ParameterSpec;
@@ -222,6 +223,15 @@ impl Message {
 }
 
 impl Insight for AskAll {
+    fn topic(&self, message: &Message) -> Topic {
+        let kind = match message {
+            Message::Ask => MessageKind::Announce,
+            Message::Bids(_) => MessageKind::Answer,
+            Message::Outcome(_) => MessageKind::Claims,
+        };
+        Topic { kind, about: None }
+    }
+
     fn describe(&self, _: ContainerId, agent: &Asked, state: &mut Description) -> bool {
         state.word(u64::from(agent.has_started) << 32 | u64::from(agent.waiting));
         state.word(agent.parent.map_or(0, |parent| u64::from(parent) + 1));
