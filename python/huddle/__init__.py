@@ -7,12 +7,17 @@
 docs/guide/python.md explains them with examples.
 """
 
+import os
+
 from huddle._huddle import Node
 from huddle.checking import Check, check
 from huddle.errors import Finding, ScenarioError, StrategyError
 from huddle.run import Run
 from huddle.scenario import Scenario, diff, nshare, same, share, where
 from huddle.study import Study, compare, sweep
+
+# Strategies run on threads that Rust starts, and Python counts on the stack of a main thread when it limits recursion.
+os.environ.setdefault("RUST_MIN_STACK", str(16 << 20))
 
 __all__ = [
     "Check",

@@ -74,8 +74,7 @@ fn call(
     let own = strategies.into_iter().map(|named| registration_of(named, &raised)).collect();
     let (sender, mut receiver) = channel();
     let called = caller.clone();
-    // Python counts on the stack of a main thread when it limits recursion.
-    std::thread::Builder::new().stack_size(16 << 20).spawn(move || {
+    std::thread::Builder::new().spawn(move || {
         let run = || huddle::call(&arguments, own, &called);
         // While it is attached once, a thread attaches again much faster.
         let result = Python::attach(|py| py.detach(|| catch_unwind(AssertUnwindSafe(run))));

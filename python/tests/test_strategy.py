@@ -217,6 +217,26 @@ def test_runs_that_differ_are_tested_even_if_the_scenario_has_nothing_random():
     assert study.summary["contrasts"][0]["metrics"]["converged_at_ms"]["p"] is not None
 
 
+def test_endless_recursion_in_a_live_run_is_an_exception_and_no_crash(tmp_path):
+    (tmp_path / "deep.py").write_text(
+        "import huddle\nclass Deep(huddle.Node):\n    def holders(self): return {}\n"
+        "    def start(self): self.broadcast(1)\n"
+        "    def receive(self, sender, message=None): sorted([sender], key=self.receive)"
+    )
+    command = [
+        *HUDDLE,
+        "run",
+        "--runtime",
+        "live",
+        "--strategy",
+        "deep.py:Deep",
+        ROOT / "scenarios/triangle.yaml",
+    ]
+    ended = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert ended.returncode == 1
+    assert "RecursionError" in ended.stderr
+
+
 def test_the_command_test_fails_if_a_holder_is_named_that_never_bid(tmp_path):
     (tmp_path / "liar.py").write_text(
         "import huddle\nclass Liar(huddle.Node):\n    def holders(self): return {'x': 'B'}"
