@@ -5,7 +5,8 @@
 //! - A time-out that fires too early only duplicates a message, and duplicates are dropped. So a node only sends again what was
 //!   lost, or whose acknowledgement was lost. Everything else counts as acknowledged when it is sent
 //!   ([`ResilientAgent::settle`]).
-//! - A neighbour is given up at any moment after it has crashed. A living one is given up when the check says so, and probes later.
+//! - A neighbour is given up at any moment after it has crashed, and again whenever a late packet has made it look alive. A living one
+//!   is given up when the check says so, and probes later.
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Ordered;
@@ -58,6 +59,7 @@ impl<S: Insight> ResilientAgent<S> {
         incarnation: u16,
         world: &mut W,
     ) {
+        self.note_crash(neighbour, incarnation);
         if self.has_given_up(neighbour, incarnation) {
             return;
         }
@@ -70,6 +72,17 @@ impl<S: Insight> ResilientAgent<S> {
                 resilient.step(self, Input::Start, 0, world);
             }
         }
+    }
+
+    /// Records that this incarnation of a neighbour has crashed.
+    pub fn note_crash(&mut self, neighbour: usize, incarnation: u16) {
+        let ended = &mut self.lines[neighbour].ended;
+        *ended = (incarnation + 1).max(*ended);
+    }
+
+    /// The last incarnation of a neighbour whose crash was noticed, if this agent takes it for alive again.
+    pub fn trusts_the_dead(&self, neighbour: usize) -> Option<u16> {
+        self.lines[neighbour].ended.checked_sub(1).filter(|last| !self.has_given_up(neighbour, *last))
     }
 
     /// Takes a living neighbour for dead.
@@ -148,6 +161,11 @@ impl<S: Insight> ResilientAgent<S> {
         packet.tag < self.tag || packet.incarnation < self.incarnation || !self.lines[neighbour].usable
     }
 
+    /// Whether only a probe can tell a neighbour of this agent's restart: a packet to it was lost, and it was given up since.
+    pub fn must_probe(&self, neighbour: usize, packet: &Packet<S::Message>) -> bool {
+        self.incarnation > 0 && packet.incarnation == self.incarnation && !self.lines[neighbour].usable
+    }
+
     /// Whether noticing this crash of a neighbour no longer has an effect.
     pub fn has_given_up(&self, neighbour: usize, incarnation: u16) -> bool {
         !self.lines[neighbour].usable || self.lines[neighbour].incarnation > incarnation
@@ -162,7 +180,8 @@ impl<S: Insight> ResilientAgent<S> {
     ) -> bool {
         state.words([self.incarnation.into(), self.started.into(), self.tag.problem, self.tag.epoch]);
         for (position, line) in self.lines.iter().enumerate() {
-            state.words([line.incarnation, line.usable.into(), line.confirmed.into()]);
+            let flags = u16::from(line.usable) << 1 | u16::from(line.confirmed);
+            state.words([line.incarnation, line.ended.max(line.incarnation), flags]);
             let (here, there) = ((node, self.incarnation), (neighbours[position], line.incarnation));
             // A received number matters only while a copy of that message is, or may still be, in flight.
             let numbers = numbers_on(there, here, self.tag);

@@ -86,6 +86,8 @@ pub struct Faults {
     pub overdue: fn(&AnyValue) -> Option<AnyValue>,
     /// Tells a neighbour that this incarnation of a node has crashed.
     pub crashed: fn(u16) -> AnyValue,
+    /// The incarnation in such a signal; `None` for anything else.
+    pub crash_in: fn(&AnyValue) -> Option<u16>,
     /// Makes a node take a neighbour for dead.
     pub suspicion: AnyValue,
     /// Makes a living node probe a neighbour that took it for dead.

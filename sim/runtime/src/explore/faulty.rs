@@ -6,9 +6,9 @@
 //! - Everything sent counts as acknowledged, unless the message or its acknowledgement is lost. Then the sender's time-out fires
 //!   at any later time. Earlier time-outs would only duplicate the message, and duplicates are dropped.
 //! - Answers to neighbours that are not lost are left out: they only acknowledge, or repeat what the node announces anyway.
-//! - Each neighbour notices a crash at any later time.
-//! - A living neighbour is taken for dead as often as the budget allows. Then it probes at any later time, and is found again. There
-//!   are no other probes.
+//! - Each neighbour notices a crash at any later time, and notices it again if a late packet has made the node look alive.
+//! - A living neighbour is taken for dead as often as the budget allows. Then it probes at any later time, and is found again. A node
+//!   that has restarted also probes a neighbour that it gave up while a lost packet was not sent again. There are no other probes.
 
 use std::sync::Arc;
 
@@ -36,7 +36,7 @@ pub enum Wire {
     Packet(Packet<AnyValue>),
     /// The time-out of a packet that it sent.
     Overdue(Packet<AnyValue>),
-    /// The crash of a neighbour in this incarnation.
+    /// The crash of a neighbour in this incarnation. If a node sends it, it is for that node itself.
     Crashed(u16),
     /// The wrong suspicion that a neighbour is dead.
     Suspicion,
@@ -59,7 +59,9 @@ pub fn with_faults(
     let crashed = |incarnation| AnyValue::new(Wire::Crashed(incarnation));
     let (suspicion, suspected) = (AnyValue::new(Wire::Suspicion), AnyValue::new(Wire::Suspected));
     let faulty = AnyStrategy::new(Faulty { resilient, instance: Arc::clone(instance) });
-    (faulty, Faults { budget, overdue, crashed, suspicion, suspected })
+    let crash_in =
+        |wire: &AnyValue| if let Wire::Crashed(number) = wire.get() { Some(*number) } else { None };
+    (faulty, Faults { budget, overdue, crashed, crash_in, suspicion, suspected })
 }
 
 /// The time-out of a lost packet. Only packets that ask for an answer are sent again.
@@ -91,8 +93,13 @@ impl Strategy for Faulty {
             }
             Input::Message { neighbour, message } => match message {
                 Wire::Packet(message) | Wire::Probe(message) => {
+                    let before = agent.trusts_the_dead(neighbour);
                     resilient.step(agent, Input::Message { neighbour, message }, 0, &mut outbox);
+                    if let (None, Some(incarnation)) = (before, agent.trusts_the_dead(neighbour)) {
+                        world.send(neighbour, Wire::Crashed(incarnation));
+                    }
                 }
+                Wire::Overdue(packet) if agent.must_probe(neighbour, &packet) => probed = Some(neighbour),
                 Wire::Overdue(packet) => agent.time_out(resilient, neighbour, packet, &mut outbox),
                 Wire::Crashed(incarnation) => agent.give_up(resilient, neighbour, incarnation, &mut outbox),
                 Wire::Suspicion => agent.suspect(resilient, neighbour, &mut outbox),
@@ -211,7 +218,9 @@ impl Insight for Faulty {
             Wire::Packet(packet) | Wire::Probe(packet) => {
                 receiver.is_spent(&self.resilient, neighbour, packet)
             }
-            Wire::Overdue(packet) => receiver.is_moot(neighbour, packet),
+            Wire::Overdue(packet) => {
+                receiver.is_moot(neighbour, packet) && !receiver.must_probe(neighbour, packet)
+            }
             Wire::Crashed(incarnation) => receiver.has_given_up(neighbour, *incarnation),
             Wire::Suspicion => !receiver.may_suspect(neighbour),
             Wire::Suspected => false,
@@ -222,8 +231,10 @@ impl Insight for Faulty {
 
     fn absorb(&self, receiver: &mut Agent, neighbour: usize, message: &Wire) -> bool {
         let is_spent = self.is_spent(receiver, neighbour, message);
-        if let (true, Wire::Packet(packet)) = (is_spent, message) {
-            receiver.note_number(neighbour, packet);
+        match message {
+            Wire::Packet(packet) if is_spent => receiver.note_number(neighbour, packet),
+            Wire::Crashed(incarnation) if is_spent => receiver.note_crash(neighbour, *incarnation),
+            _ => {}
         }
         is_spent
     }

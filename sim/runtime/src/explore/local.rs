@@ -203,6 +203,11 @@ impl Local {
         self.timers.order();
         self.arrange(agents, 0);
         let sent = outbox.sent.iter().map(|(to, message)| {
+            // The node has yet to notice this crash again.
+            if let Some(ended) = rules.faults.as_ref().and_then(|faults| (faults.crash_in)(&message.value)) {
+                let kind = StepKind::Detection { neighbour: *to as u32, incarnation: u32::from(ended) + 1 };
+                return agents.in_flight(Rc::clone(message), Step { node, kind });
+            }
             self.sent[*to] += 1;
             let arrival = |neighbour| StepKind::Delivery { neighbour, number: self.sent[*to] };
             InFlight::towards(agents, (node, *to), Rc::clone(message), arrival)
