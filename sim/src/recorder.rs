@@ -98,6 +98,9 @@ impl<'a> Recorder<'a> {
         if has_events && self.scope.is_none() {
             writer.properties = properties_of_request(self.registry, plan, seed)?;
         }
+        if let (Some(properties), Some((schedule, _))) = (&mut writer.properties, &self.schedule) {
+            properties.judge_only(schedule.judged(&plan.instance.container));
+        }
         writer.scope = self.scope;
         let observer = has_events.then_some(&mut writer as &mut dyn Observer);
         let started = Instant::now();

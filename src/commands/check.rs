@@ -10,17 +10,17 @@ use std::time::{Duration, Instant};
 use huddle_sim::plan::Plan;
 use huddle_sim::record::Measured;
 use huddle_sim::recorder::in_a_name;
-use huddle_sim::runtime::Control;
 use huddle_sim::runtime::explore::{Checked, Explored, FaultBudget, Finding, LinkOrder, Settings};
+use huddle_sim::runtime::{Control, Registry};
 use huddle_sim::scenario::Overrides;
 
 use crate::console::Console;
 use crate::exit::{Exit, Failure};
-use crate::load::load_all;
+use crate::load::{load_all, refuse_clashes, report_all};
 use crate::options::{Changes, Format, Printing, Verbosity, choice};
 use crate::own::registry;
 use crate::progress::ProgressLine;
-use crate::wording::{count, milliseconds};
+use crate::wording::{count, milliseconds, only_if};
 use crate::{files, interrupt, shell};
 
 use screen::Screen;
@@ -74,7 +74,8 @@ Clusters:
 Exit codes of a check:
   0 proven; 1 a counterexample, or no result because there are too many
   states. With --random, a search that finds no counterexample also ends
-  with 0, although it proves nothing. If there are cycles, it ends with 1";
+  with 0, although it proves nothing. If there are cycles, or if a schedule
+  does not end, it ends with 1";
 
 /// With fewer states, most of the memory of a check is the program itself.
 const MEASURED_STATES_MIN: u64 = 10_000;
@@ -127,6 +128,13 @@ pub fn check(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
     let schedules = random.unwrap_or(Settings::SCHEDULES);
     let (registry, control, overrides) = (registry(), Control::default(), Overrides::from(arguments.changes));
     let plans = load_all(&arguments.files, &overrides, &registry)?;
+    let is_same = |plan: &Plan, other: &Plan| screen::strategy(plan) == screen::strategy(other);
+    refuse_clashes(&plans, is_same, " and have the same strategy")?;
+    let settings = Settings { order, faults, states, schedules, seed: 0, pruned: true, listener: None };
+    report_all(plans.iter().filter_map(|(file, plan)| {
+        let refusal = Registry::can_check(plan, &settings).err()?;
+        Some(Failure::Input(format!("{}: {refusal}", file.display())))
+    }))?;
     interrupt::watch(control.cancel_flag())?;
     let memory_at_start = peak_memory();
     let mut worst = Exit::Done;
@@ -138,8 +146,7 @@ pub fn check(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
             line.update(|label| describe(label, explored, (states, schedules), started.elapsed()));
         });
         let listener = verbosity.shows_progress().then_some(listener as _);
-        let settings =
-            &Settings { order, faults, states, schedules, seed: plan.run.seed, pruned: true, listener };
+        let settings = &Settings { seed: plan.run.seed, listener, ..settings };
         let checked = &registry.check(plan, settings, &control)?;
         progress.end();
         let seconds = started.elapsed().as_secs_f64();
@@ -181,7 +188,8 @@ fn describe(label: &str, explored: &Explored, (states, schedules): (u64, u64), p
 }
 
 fn exit(checked: &Checked, search_suffices: bool) -> Exit {
-    let searched = checked.searched.is_some() && !checked.interrupted && !checked.unfair_cycles;
+    let have_all_ended = checked.searched.is_some_and(|searched| searched.unfinished == 0);
+    let searched = have_all_ended && !checked.interrupted && !checked.unfair_cycles;
     match checked.finding {
         finding if finding.is_proof() => Exit::Done,
         Finding::Undecided if search_suffices && searched => Exit::Done,
@@ -204,10 +212,10 @@ fn save(output: &Path, plan: &Plan, checked: &Checked) -> Result<Vec<PathBuf>, F
         let ending = if checked.schedules.len() > 1 { format!("-{number}") } else { String::new() };
         let file = folder.join(format!("check-{}{ending}.yaml", in_a_name(screen::strategy(plan))));
         let (finding, deliveries) = (checked.finding.name(), schedule.deliveries());
-        let remark = format!(
-            "A schedule found by `huddle check`: {finding}. {deliveries} deliveries.\n\
-             To replay it, use the options of the check: huddle run SCENARIO --schedule FILE"
-        );
+        let replay = "\nTo replay it, use the options of the check: huddle run SCENARIO --schedule FILE";
+        let replay = only_if(plan.mobility().is_none(), replay);
+        let remark =
+            format!("A schedule found by `huddle check`: {finding}. {deliveries} deliveries.{replay}");
         files::write(&file, schedule.write(&plan.instance.container, &remark))?;
         files.push(file);
     }

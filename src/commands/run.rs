@@ -118,14 +118,14 @@ pub fn run(mut arguments: Arguments, verbosity: Verbosity, console: &mut Console
         ensure!(has_events, "--events, --events-of and --events-sample only work with --record events");
     }
     let overrides = arguments.changes.clone().into();
-    let plans = load_all(&arguments.files, &overrides, &registry())?;
+    let mut plans = load_all(&arguments.files, &overrides, &registry())?;
     report_all(plans.iter().filter_map(|(file, plan)| refusal(file, plan, &overrides)).map(Failure::from))?;
     refuse_clashes(&plans, share_a_folder, " and have the same seed, strategy and runtime")?;
     for (file, plan) in &plans {
         Scope::named(&plan.instance.container, &arguments.events_of)
             .map_err(|error| Failure::Input(format!("{}: {error}", file.display())))?;
     }
-    let schedule = arguments.schedule.as_ref().map(|file| read_schedule(file, &plans)).transpose()?;
+    let schedule = arguments.schedule.as_ref().map(|file| read_schedule(file, &mut plans)).transpose()?;
     let mut pipeline = Pipeline::start(verbosity.shows_progress())?;
     let recorded = [
         ("--record", arguments.record.map(|level| format!("{level:?}").to_lowercase())),
@@ -245,13 +245,11 @@ impl Session<'_> {
 }
 
 /// Reads the schedule for the only plan, and names the folder of its run.
-fn read_schedule(file: &Path, plans: &[(PathBuf, Plan)]) -> Result<(Replay, String), Failure> {
+fn read_schedule(file: &Path, plans: &mut [(PathBuf, Plan)]) -> Result<(Replay, String), Failure> {
     let [(_, plan)] = plans else { bail!("--schedule works with a single scenario file") };
-    let is_single = plan.run.runtime == RuntimeKind::Virtual && plan.run.repeat <= 1;
-    ensure!(
-        is_single,
-        "--schedule needs a single run in virtual time; remove `run.runtime` and `run.repeat`"
-    );
+    ensure!(plan.jobs().is_none(), "--schedule replays the bidding on a request, but no jobs or elections");
+    // The schedule takes the place of seeds and of the runtime.
+    (plan.run.runtime, plan.run.repeat) = (RuntimeKind::Virtual, 1);
     let shown = file.display().to_string();
     let text = source::read_text(file)
         .map_err(|found| Failure::Input(format!("cannot read the schedule {shown}: {}", found.title())))?;

@@ -195,3 +195,54 @@ bidding: {strategy: {contract_net: {reach: 1}}}
         assert!(story.len() > 1 && story[story.len() - 1].to_string().contains("waits for ever"), "{found}");
     }
 }
+
+const TWO: &str = "\
+version: 1
+name: two
+container: {nodes: {A: {type: a, rank: 3}, B: {type: a, rank: 2}}, edges: [[A, B]]}
+request: {nodes: {x: {type: t}}}
+mapping: {t: a}
+conditions: [{gte: {node: x, attribute: rank, value: 0}}]
+run: {repeat: 3}
+";
+
+#[test]
+fn faults_that_come_together_give_no_counterexample_that_a_detector_would_mend() {
+    let place = Place::with(&[("two.yaml", TWO)]);
+    // A late packet makes a crashed node look alive; and two nodes that have restarted give each other up.
+    for faults in ["--crashes 1 --false-alarms 1", "--crashes 2 --restarts --losses 1"] {
+        let ended = place.run(&format!("check two.yaml {faults}"));
+        assert_eq!(ended.code, Some(0), "{ended:?}");
+    }
+}
+
+#[test]
+fn a_replay_is_one_run_and_judges_only_the_nodes_that_are_left() {
+    let schedule = "version: 1\nscenario: two\nstrategy: coalition\nresilient: true\nsteps: [{node: A, start: true}, {node: B, start: true}, \
+        {node: A, crash: true}, {node: B, timer: 0}, {node: B, notices: A, incarnation: 1}, {node: B, timer: 0}]";
+    let place = Place::with(&[("two.yaml", TWO), ("crash.yaml", schedule)]);
+    let ended = place.run("run two.yaml --no-charts --schedule crash.yaml --format json");
+    assert_eq!((ended.code, ended.json_lines().len()), (Some(0), 1), "{ended:?}");
+}
+
+#[test]
+fn nothing_is_checked_unless_all_scenarios_can_be() {
+    let lossy = TWO.replace("name: two", "name: lossy\nnetwork: {loss: 0.1}");
+    let place = Place::with(&[("two.yaml", TWO), ("again.yaml", TWO), ("lossy.yaml", &lossy)]);
+    for (other, reason) in
+        [("again.yaml", "the same folder"), ("lossy.yaml", "lossy.yaml: `lossy` has faults")]
+    {
+        let ended = place.run(&format!("check two.yaml {other}"));
+        assert!(
+            ended.code == Some(2) && ended.output.is_empty() && ended.error.contains(reason),
+            "{ended:?}"
+        );
+    }
+}
+
+#[test]
+fn a_search_whose_schedules_do_not_end_is_no_success() {
+    let place = Place::with(&[("never.yaml", include_str!("../../scenarios/never-settles.yaml"))]);
+    let ended = place.run("check never.yaml --set bidding.auction.dutch.duration=50ms --random 1");
+    assert!(ended.code == Some(1) && ended.output.contains("did not end"), "{ended:?}");
+}

@@ -68,6 +68,11 @@ impl Properties {
         Ok(Self { must_agree: spec.one_outcome.then_some(judged), fingerprints, ..Self::default() })
     }
 
+    /// Judges only these nodes, if faults come from a schedule and not from the plan.
+    pub fn judge_only(&mut self, judged: Judged) {
+        self.must_agree = self.must_agree.as_ref().and(Some(judged));
+    }
+
     /// The verdicts in the order of the table above, without properties that do not apply.
     pub fn verdicts(&self, outcome: &Outcome) -> Vec<PropertySummary> {
         let mut broken =

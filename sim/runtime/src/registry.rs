@@ -256,31 +256,48 @@ impl Registry {
     /// Explores every interleaving of a plan, with the strategy that it names.
     ///
     /// # Errors
-    /// Fails with `InvalidInput` if the plan has faults, or no strategy of that name is registered.
+    /// Fails with `InvalidInput` if the plan [cannot be checked](Self::can_check), or no strategy of that name is registered.
     pub fn check(&self, plan: &Plan, settings: &Settings, control: &Control) -> io::Result<Checked> {
-        without_faults(plan)?;
+        Self::can_check(plan, settings)?;
         if let Some(mobility) = plan.mobility() {
             let (election, plan) = clusters::election(plan, mobility)?;
-            return Ok(explore_all(election, &plan, settings, control));
+            let mut checked = explore_all(election, &plan, settings, control);
+            let anew = "After a crash or a false alarm, all nodes elect anew here, and lost messages are sent again. In runs, \
+                nodes repeat their state at each beat, and only those near a fault elect anew; that is not explored.";
+            checked.notices.extend((!settings.faults.is_empty()).then(|| anew.to_owned()));
+            return Ok(checked);
         }
         if plan.workload().is_some() {
-            let name = ContractNet::spec().name;
-            let refused = if !plan.frameworks().is_empty() {
-                "frameworks wait for their jobs, which takes too many steps to explore".to_owned()
-            } else if plan.bidding.strategy != name {
-                format!("jobs can only be checked under `{name}`, not `{}`", plan.bidding.strategy)
-            } else if settings.order == explore::LinkOrder::Fifo {
-                "messages about jobs are explored in any order, which includes that of `--links fifo`"
-                    .to_owned()
-            } else if settings.faults.false_alarms > 0 {
-                "nodes that place jobs never take a neighbour for dead, so there are no false alarms to explore".to_owned()
-            } else {
-                return Ok(explore::check_jobs(plan, settings, control));
-            };
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, refused));
+            return Ok(explore::check_jobs(plan, settings, control));
         }
         let strategy = (self.registered(plan)?.make)(&plan.instance, &plan.bidding);
         Ok(explore_all(strategy, plan, settings, control))
+    }
+
+    /// Finds out whether a plan can be explored with these settings.
+    ///
+    /// # Errors
+    /// `InvalidInput`, with the reason why not.
+    pub fn can_check(plan: &Plan, settings: &Settings) -> io::Result<()> {
+        without_faults(plan)?;
+        let name = ContractNet::spec().name;
+        let refused = if let Some(mobility) = plan.mobility() {
+            return clusters::election(plan, mobility).map(drop);
+        } else if plan.workload().is_none() {
+            return Ok(());
+        } else if !plan.frameworks().is_empty() {
+            "frameworks wait for their jobs, which takes too many steps to explore".to_owned()
+        } else if plan.bidding.strategy != name {
+            format!("jobs can only be checked under `{name}`, not `{}`", plan.bidding.strategy)
+        } else if settings.order == explore::LinkOrder::Fifo {
+            "messages about jobs are explored in any order, which includes that of `--links fifo`".to_owned()
+        } else if settings.faults.false_alarms > 0 {
+            "nodes that place jobs never take a neighbour for dead, so there are no false alarms to explore"
+                .to_owned()
+        } else {
+            return Ok(());
+        };
+        Err(io::Error::new(io::ErrorKind::InvalidInput, refused))
     }
 
     fn registered(&self, plan: &Plan) -> io::Result<&Registered> {

@@ -18,6 +18,7 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::Plan;
 
 use crate::explore::FaultBudget;
+use crate::faults::Judged;
 
 pub use file::ScheduleError;
 pub(crate) use replay::replay;
@@ -179,10 +180,11 @@ impl Replay {
         Self { scenario, strategy, steps, rounds, story, resilient: false }
     }
 
-    /// Whether a node is down after the last step.
-    fn leaves_down(&self, node: ContainerId) -> bool {
-        let count = |kind| self.steps.iter().filter(|step| **step == Step { node, kind }).count();
-        count(StepKind::Crash) > count(StepKind::Restart)
+    /// The nodes that are up after the last step.
+    pub fn judged(&self, container: &Container) -> Judged {
+        let count = |node, kind| self.steps.iter().filter(|step| **step == Step { node, kind }).count();
+        let is_up = |node| count(node, StepKind::Crash) <= count(node, StepKind::Restart);
+        Judged::survivors(container, is_up, |_| true)
     }
 
     /// The faults that a replay must allow.

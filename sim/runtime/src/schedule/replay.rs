@@ -14,7 +14,6 @@ use crate::control::{Control, Progress};
 use crate::ending::{Ended, Ending, Footprints};
 use crate::explore::{Faults, InFlight, Key, LinkOrder, Rules, Run};
 use crate::failure::AgentFailure;
-use crate::faults::Judged;
 use crate::tracker::{ChangedState, Tracker, ViewChange};
 use crate::traffic::Traffic;
 
@@ -32,10 +31,9 @@ pub fn replay(
     control: &Control,
 ) -> io::Result<Outcome> {
     let rules = Rules { strategy, plan, order: LinkOrder::Any, faults };
-    let judged = Judged::survivors(rules.container(), |node| !schedule.leaves_down(node), |_| true);
     let mut replay = Replayer {
         run: Run::new(&rules),
-        tracker: Tracker::new(&plan.instance, judged),
+        tracker: Tracker::new(&plan.instance, schedule.judged(rules.container())),
         traffic: Traffic::default(),
         hops: vec![0; rules.container().len()],
         in_flight: BTreeMap::new(),
