@@ -260,6 +260,42 @@ bidding: {strategy: contract_net}
 }
 
 #[test]
+fn a_process_without_its_checkpoints_does_not_cost_the_others_theirs() {
+    let (place, _) = place(2);
+    let command = |process, output| {
+        format!("run --no-charts --hosts hosts --process {process} --checkpoint 1ms -o {output} long.yaml")
+    };
+    let running = [start(&place, &command(0, "first")), start(&place, &command(1, "second"))];
+    let is_late = |file: &PathBuf| file.to_string_lossy().contains("state-") && !file.ends_with("state-1");
+    let has_saved = || place.path("first").exists() && files_below(&place.path("first")).iter().any(is_late);
+    let begun = Instant::now();
+    while !has_saved() {
+        assert!(begun.elapsed() < 4 * SECONDS, "nothing was saved");
+        thread::sleep(Duration::from_millis(5));
+    }
+    drop(running);
+    let other = start(&place, &command(1, "empty"));
+    let refused = place.run(&command(0, "first"));
+    assert!(refused.code == Some(2) && refused.error.contains("process 1 has no checkpoint"), "{refused:?}");
+    assert!(other.ended().code == Some(2) && has_saved());
+}
+
+#[test]
+fn each_process_may_have_the_scenario_and_its_files_in_another_folder() {
+    let (place, _) = place(2);
+    let scenario = "version: 1\nname: listed\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}}, edges: [[A, B]]}\n\
+        resources: {cpu: {}}\nworkload: {file: jobs.csv, columns: {demand: {cpu: cpu}}, arrivals: {rate: 1}}\nbidding: {strategy: contract_net}\n";
+    for folder in ["here", "there"].map(|name| place.path(name)) {
+        fs::create_dir(&folder).unwrap();
+        fs::write(folder.join("listed.yaml"), scenario).unwrap();
+        fs::write(folder.join("jobs.csv"), "cpu\n1\n").unwrap();
+    }
+    let other = start(&place, "run --hosts hosts --process 1 there/listed.yaml");
+    let first = place.run("run --no-charts --hosts hosts --process 0 here/listed.yaml");
+    assert_eq!((first.code, other.ended().code), (Some(0), Some(0)), "{first:?}");
+}
+
+#[test]
 fn only_the_build_that_saved_a_run_resumes_it_and_only_from_undamaged_files() {
     let (place, _) = place(0);
     let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/ten-thousand.yaml");

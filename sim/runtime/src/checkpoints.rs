@@ -14,6 +14,7 @@ use std::time::{Duration, Instant};
 use std::{fs, io};
 
 use huddle_problem::diagnostic::located;
+use itertools::Itertools;
 use parking_lot::Mutex;
 
 use crate::log::{Entries, Log};
@@ -48,22 +49,37 @@ impl Checkpoints {
     /// anew. The folder must belong to this run alone. A state is saved after every `interval`, or less often if that takes long.
     ///
     /// # Errors
-    /// If the folder cannot be used, or the connection to another process is lost.
+    /// If the folder cannot be used, or the connection to another process is lost. `InvalidInput` in all processes if their checkpoints
+    /// do not belong together.
     pub fn open(folder: &Path, interval: Duration, peers: &dyn Peers) -> io::Result<Self> {
         let own = if folder.exists() { states_in(folder)? } else { Vec::new() };
         // Nothing is removed before this. If the folder belongs to a run under way, another process may be about to say so.
         let told = gather(peers, || own.clone())?;
+        let all_have = |number: &u64| told.iter().all(|states| states.contains(number));
+        let number = own.iter().copied().filter(all_have).max();
+        let length = number.map(|number| open_state(folder, number)).transpose()?.map(|(length, _)| length);
+        // Only the first state can be saved by some without there being one that all have.
+        let is_lost = number.is_none() && told.iter().flatten().any(|number| *number > 1);
+        if is_lost || !gather(peers, || length)?.iter().all_equal() {
+            let problem = match told.iter().position(Vec::is_empty) {
+                Some(process) => format!("process {process} has no checkpoint, but others have"),
+                None => "the checkpoints of the processes do not belong together".to_owned(),
+            };
+            let folder = folder.parent().unwrap_or(folder).display();
+            let help = format!(
+                "give each process the --output that it had before, or remove {folder} on all machines to start over"
+            );
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, format!("{problem}; {help}")));
+        }
         if own.is_empty() && folder.exists() {
             fs::remove_dir_all(folder).map_err(|error| located("remove", folder, error))?;
         }
-        let all_have = |number: &u64| told.iter().all(|states| states.contains(number));
-        let number = own.iter().copied().filter(all_have).max();
         for other in own.iter().filter(|other| Some(**other) != number) {
             fs::remove_file(state_file(folder, *other))?;
         }
         let (mut log, mut replay) = (Log::new(Some(folder.join(LOG))), None);
-        if let Some(number) = number {
-            log.resume(open_state(folder, number)?.0)?;
+        if let Some(length) = length {
+            log.resume(length)?;
             replay = Some(log.entries()?);
         }
         let progress = SavedSoFar {

@@ -163,7 +163,12 @@ impl Team {
             Checkpoints::are_in(&entry.path()) && !entry.file_name().to_string_lossy().ends_with(&self.key)
         };
         let has_others = fs::read_dir(&all).is_ok_and(|entries| entries.flatten().any(is_of_others));
-        let checkpoints = Checkpoints::open(&folder, self.checkpoint, &*peers)?;
+        let checkpoints = Checkpoints::open(&folder, self.checkpoint, &*peers).inspect_err(|error| {
+            // All refuse such checkpoints. None may leave before the others have found that out.
+            if error.kind() == io::ErrorKind::InvalidInput {
+                let _ = self.connection.part(0);
+            }
+        })?;
         let (name, place) = (&plan.name, all.display());
         if peers.own() == 0 && checkpoints.is_replaying() {
             console::message(&format!("{name} seed {seed}: resumed from {place}\n"));
@@ -321,7 +326,8 @@ fn facts(
         facts.push((of("the number of threads"), plan.run.threads.to_string()));
         facts.push((of("the number of runs"), plan.run.repeat.to_string()));
         // The scenario may be in another folder on each machine.
-        facts.push((of("the content (checksum)"), checksum(&Plan { files: Vec::new(), ..plan.clone() })));
+        let content = Plan { files: Vec::new(), source: Default::default(), ..plan.clone() };
+        facts.push((of("the content (checksum)"), checksum(&content)));
     }
     Ok(facts)
 }

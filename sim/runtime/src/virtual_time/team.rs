@@ -143,6 +143,11 @@ impl<'a> Team<'a> {
         }
         let Some(mut saved) = checkpoints.restore()? else { return Ok(()) };
         self.segment.log.resume(read(&mut &saved.read()?[..])?)?;
+        // The events are not needed until the run is over. Damage should not wait that long to be found.
+        let mut events = self.segment.log.entries()?;
+        while !events.is_over() {
+            events.read()?;
+        }
         shards.try_for_each(|shard| self.simulation.restore(shard, &saved.read()?))
     }
 
