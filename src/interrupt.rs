@@ -6,10 +6,10 @@
 //! On Unix, termination (SIGTERM) counts as Ctrl-C. On Linux, so does a closed terminal (SIGHUP), unless `nohup` has started the program.
 
 use std::io;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::task::Poll;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use parking_lot::{RwLock, RwLockReadGuard};
 
@@ -19,6 +19,9 @@ use crate::exit::{Exit, Failure};
 
 /// How long an interrupted step may go on.
 const PATIENCE: Duration = Duration::from_secs(3);
+
+/// Signals within this time count as one. `timeout` sends one to the program, and one to its group of processes.
+const ECHO: Duration = Duration::from_millis(100);
 
 /// Held for reading while a result is being saved.
 static SAVING: RwLock<()> = RwLock::new(());
@@ -37,8 +40,13 @@ pub fn watch(flag: Arc<AtomicBool>) -> Result<(), Failure> {
         caller.watch(flag);
         return Ok(());
     }
+    let first = OnceLock::new();
     let handler = move || {
+        let is_echo = first.get_or_init(Instant::now).elapsed() < ECHO;
         if flag.swap(true, Ordering::Relaxed) {
+            if is_echo {
+                return;
+            }
             std::process::exit(Exit::Interrupted.code().into());
         }
         let text = "\ninterrupted: saving the partial result; press Ctrl-C again to exit immediately\n";

@@ -136,6 +136,7 @@ fn a_second_interrupt_exits_immediately_without_an_incomplete_folder() {
     let place = Place::with(&[("long.yaml", LONG)]);
     let running = start(&place, "run -v --no-charts long.yaml");
     running.interrupt();
+    std::thread::sleep(Duration::from_millis(150));
     running.interrupt();
     assert_eq!(running.ended().code, Some(130));
     let folder = place.path("output/long/seed0-coalition-virtual");
