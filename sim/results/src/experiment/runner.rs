@@ -1,6 +1,6 @@
 //! Runs a study: from the number of a run to its row.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
@@ -67,8 +67,8 @@ pub struct Runner<'a> {
     tasks: Cache<(u64, u64), Result<Arc<Task>, Diagnostics>>,
     optima: Cache<u64, (Solved, f64)>,
     about: About,
-    /// The gists of the notices that runs have given.
-    notices: Mutex<BTreeSet<String>>,
+    /// The gists of the notices that runs have given, each with the lowest number of such a run.
+    notices: Mutex<BTreeMap<String, u64>>,
 }
 
 /// A variant on a problem: the plan, and the solver if it is not a strategy that is run.
@@ -342,7 +342,11 @@ impl<'a> Runner<'a> {
         let has_given_up =
             solver.is_some_and(|it| it.name() == "exhaustive") && summary["verdict"] == "bounded";
         let notices = notices.chain(has_given_up.then_some(NOT_TRIED));
-        let new = notices.filter(|notice| self.notices.lock().insert(gist(notice)));
+        let new = notices.filter(|notice| {
+            let mut known = self.notices.lock();
+            let first = known.entry(gist(notice)).or_insert(u64::MAX);
+            std::mem::replace(first, number.min(*first)) > number
+        });
         let notices = new.map(|notice| notice.replace(char::is_control, " ")).join("\t");
         // Random faults decide which problem a solver gets.
         let is_random = |solver: &dyn Solver| solver.is_random() || !plan.faults.churn.is_empty();
