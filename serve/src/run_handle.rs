@@ -217,7 +217,7 @@ fn describe(id: &str, plan: &Plan) -> Json {
         "parts": container.components().len(),
         "requests": request.ids().take(REQUESTS_MAX).map(|id| request.name(id)).collect::<Vec<_>>(),
         "requests_total": request.len(),
-        "can_be_paused": plan.run.runtime == RuntimeKind::Virtual,
+        "can_be_paused": plan.run.runtime == RuntimeKind::Virtual && !only_moves(plan),
         "has_jobs": plan.workload().is_some(),
         "has_frameworks": !plan.frameworks().is_empty(),
         "only_moves": only_moves(plan),

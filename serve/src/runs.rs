@@ -90,9 +90,6 @@ impl Runs {
     /// As [`Runs::start`], with the seed and strategy of the scenario, and slowly enough to be followed.
     pub fn start_watched(&self, file: &Path) -> Result<String, Refusal> {
         let plan = scenario::load(file, &Overrides::default(), &Registry::default().specs())?;
-        if run_handle::only_moves(&plan) {
-            return self.add(plan, false, None);
-        }
         let pace = plan.workload().and_then(|workload| pace_to_watch(&plan, workload));
         // Without a pace, a run would be over in an instant.
         let is_paused = pace.is_none();
@@ -100,6 +97,7 @@ impl Runs {
     }
 
     fn add(&self, plan: Plan, is_paused: bool, pace: Option<Nanos>) -> Result<String, Refusal> {
+        let (is_paused, pace) = if run_handle::only_moves(&plan) { (false, None) } else { (is_paused, pace) };
         let Handles { runs, started, is_closed } = &mut *self.handles.lock();
         let in_progress = || runs.iter().filter(|run| !run.status().is_over());
         if *is_closed {

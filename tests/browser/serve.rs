@@ -344,3 +344,17 @@ fn the_server_finds_out_the_auction_of_any_job() {
     let mut changed = browser.visit(&page(&serving, &format!("/report?run={run}&auction=7")));
     assert!(changed.text("body").contains("The run went differently"), "{}", changed.text("body"));
 }
+
+#[test]
+fn a_page_that_is_opened_late_does_not_say_that_nobody_held_anything_before() {
+    let Some(browser) = Browser::start() else { return };
+    let place = Place::with(&[("churn.yaml", include_str!("../../scenarios/churn.yaml"))]);
+    let serving = Serving::of(&place, "--scenario churn.yaml");
+    let run = serving.start(&json!({"scenario": "churn.yaml"}));
+    let address = page(&serving, &format!("/live?run={run}"));
+    wait_for_the_end(&mut browser.visit(&address));
+    let mut late = browser.visit(&address);
+    wait_for_the_end(&mut late);
+    late.value("time.value = 1e5; time.dispatchEvent(new Event('input', {bubbles: true}))");
+    late.wait_until("document.querySelector('#numbers dd').textContent === '–'");
+}

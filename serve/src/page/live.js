@@ -1,7 +1,7 @@
 // A run in progress: what arrives from the server becomes part of the page, as if it had been recorded.
 
 /** The latest message, and what the page still has to do. */
-const LIVE = { latest: null, isDue: false, hasFocus: false, isEnded: false, before: null };
+const LIVE = { latest: null, isDue: false, hasFocus: false, isEnded: false, before: null, changes: 0 };
 /** Milliseconds between new data and the next drawing of the charts, which collects what arrives meanwhile. */
 const PATIENCE = 200;
 /** The most moments of the map that are kept; of more, every second one goes. */
@@ -35,7 +35,7 @@ function showPhase({ phase, is_stopping: isStopping, ended, failure }) {
   const shown = isStopping && phase !== "recording" && phase !== "failed" ? "stopping" : name;
   // Screen readers announce every change of this heading, so it must not change without need.
   if (heading.textContent !== shown) heading.textContent = shown;
-  byId("means").textContent = means;
+  byId("means").textContent = RUN.about.only_moves && phase === "running" ? "The report opens when the entities have gone their ways." : means;
 }
 
 /** Shows the controls that the run allows. */
@@ -48,7 +48,7 @@ function showControl({ phase, is_stopping: isStopping, pace }) {
   if (byId("pause").textContent !== name) byId("pause").textContent = name;
   for (const id of ["pause", "step", "stop"]) byId(id).setAttribute("aria-disabled", String(isStopping));
   if (byId("pace") !== document.activeElement) byId("pace").value = pace === null ? "" : pace;
-  byId("control-note").textContent = !isRunning ? "" : canBePaused
+  byId("control-note").textContent = !isRunning || RUN.about.only_moves ? "" : canBePaused
     ? `A step goes on to ${hasJobs ? "the next change of a job" : "the next sample: the next moment at which views may have changed"}. Stop ends the run early and records its state.`
     : "A run of the live runtime happens in wall-clock time and cannot be paused. Stop ends it early and records its state.";
   // The controls disappear with the focus; the link to the report gets it once the run is recorded.
@@ -58,6 +58,10 @@ function showControl({ phase, is_stopping: isStopping, pace }) {
     byId("report").focus();
   }
 }
+
+/** The stretches of time in which holders changed that the page has not heard of. */
+const GAPS = [];
+const isInGap = (time) => GAPS.some(([from, to]) => from < time && time < to);
 
 /** The state of a request: samples, and who holds what. */
 function takeRequest({ now, trail, reassignments }) {
@@ -77,6 +81,9 @@ function takeRequest({ now, trail, reassignments }) {
     held.who.push(holder < 0 ? null : holder);
     if (REASSIGNMENTS.at(-1) !== at) REASSIGNMENTS.push(at);
   };
+  // The server keeps only the last changes. Those of other request nodes are known from now on.
+  if (reassignments.total - reassignments.last.length > LIVE.changes) GAPS.push([LIVE.before?.at ?? 0, now.at]);
+  LIVE.changes = reassignments.total;
   for (const [at, request, , to] of reassignments.last) change(at, request, to);
   now.holders.forEach((name, request) => change(now.at, request, name));
 }
@@ -111,6 +118,8 @@ function receive(message, isFirst) {
   LIVE.latest = message;
   showPhase(message);
   showControl(message);
+  RUN.isMoving = message.phase === "running";
+  if (!RUN.isMoving) delete RUN.speed;
   const { now, scene } = message, at = (now ?? scene)?.at;
   if (at === undefined || RUN.about.only_moves) return;
   const isAtEnd = isFirst || CLOCK.time >= AXIS.end, isWhole = AXIS.to - AXIS.from >= AXIS.end, before = LIVE.before ?? { at, when: performance.now() - 50 };
@@ -118,7 +127,7 @@ function receive(message, isFirst) {
   else takeScene(scene);
   LIVE.before = { at, when: performance.now() };
   // How much of the run passes in a second: changes stay visible for a while.
-  if (at > before.at && !isFirst) RUN.speed = ((at - before.at) / Math.max(performance.now() - before.when, 1)) * 1000;
+  if (at > before.at && !isFirst && RUN.isMoving) RUN.speed = ((at - before.at) / Math.max(performance.now() - before.when, 1)) * 1000;
   RUN.end = AXIS.end = Math.max(at, 1);
   if (isWhole) Object.assign(AXIS, { from: 0, to: AXIS.end });
   if (isAtEnd) CLOCK.time = AXIS.end;
@@ -151,12 +160,17 @@ if (RUN.about.only_moves) {
   for (const part of [...["numbers", "choices", "stage"].map(byId), document.querySelector("#replay > details"), byId("charts").closest("section")]) part.hidden = true;
   Object.assign(VIEWER, { begin() {}, band() {}, paint: null, numbers: () => [], told: () => "" });
 }
-if (RUN.about.has_jobs && !RUN.about.only_moves) {
+if (VIEWER.paint) {
   const { paint } = VIEWER;
   VIEWER.paint = (canvas, time, span) => {
     paint(canvas, time, span);
-    if (!isSeen(time)) veil(canvas);
+    if (RUN.about.has_jobs ? !isSeen(time) : isInGap(time)) veil(canvas);
   };
+}
+if (!RUN.about.has_jobs) {
+  const { numbers } = VIEWER;
+  VIEWER.numbers = (time) => numbers(time).map(([number, what], position) => [position === 0 && isInGap(time) ? "–" : number, what]);
+  VIEWER.changesUntil = (time) => (time >= AXIS.end ? LIVE.changes : GAPS[0]?.[0] < time ? null : changesSeen(time));
 }
 addPaces(byId("pace"));
 byId("pause").addEventListener("click", pauseOrResume);

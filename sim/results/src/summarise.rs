@@ -77,7 +77,7 @@ pub fn begun(plan: &Plan, seed: u64) -> Recording {
     }
     let (request, section) = (&plan.instance.request, recording.summary.request_mut());
     section.auction = plan.bidding.auction.name().to_owned();
-    section.request_nodes = request.requested().count();
+    section.request_nodes = request.len();
     let course = |id| RequestCourse { name: request.name(id).to_owned(), ..RequestCourse::default() };
     let course = CourseRecord { requests: request.ids().map(course).collect(), ..CourseRecord::default() };
     Recording { course: Some(course), graph: GraphRecord::of(&plan.instance), ..recording }

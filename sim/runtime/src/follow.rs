@@ -111,6 +111,8 @@ struct Steering {
 struct Seen {
     hands: Reassignments,
     trail: Trail,
+    /// The run at the last call.
+    last: Option<Glimpse>,
 }
 
 enum Callback {
@@ -200,18 +202,23 @@ impl Follower {
         glimpse: impl Fn() -> Glimpse,
     ) {
         let Callback::Request(see) = &self.see else { return };
-        let mut seen = self.seen.lock();
-        seen.hands.note(at, holders);
-        if place == PausePoint::Sample {
-            seen.trail.add(&glimpse());
+        let Seen { hands, trail, last } = &mut *self.seen.lock();
+        // Until the pace allows this time, the run is where it was at the last call.
+        let show_last =
+            |is_held| last.iter().for_each(|glimpse| see(Sight { glimpse, is_held, hands, trail }));
+        while self.keep_pace(place, at, &is_cancelled, |_| show_last(false)) != at {
+            self.show_and_hold(PausePoint::Between, &is_cancelled, show_last);
         }
-        self.keep_pace(place, at, &is_cancelled, |_| {});
+        let glimpse = &*last.insert(glimpse());
+        hands.note(at, holders);
+        if place == PausePoint::Sample {
+            trail.add(glimpse);
+        }
         self.show_and_hold(place, is_cancelled, |is_held| {
-            let glimpse = &glimpse();
-            if place == PausePoint::Unstoppable || seen.trail.points().is_empty() {
-                seen.trail.add(glimpse);
+            if place == PausePoint::Unstoppable || trail.points().is_empty() {
+                trail.add(glimpse);
             }
-            see(Sight { glimpse, is_held, hands: &seen.hands, trail: &seen.trail });
+            see(Sight { glimpse, is_held, hands, trail });
         });
     }
 

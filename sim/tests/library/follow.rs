@@ -167,6 +167,25 @@ fn a_run_at_a_very_slow_pace_waits_until_the_pace_is_removed() {
 }
 
 #[test]
+fn a_request_that_waits_for_its_pace_pauses_where_it_is() {
+    let text = "version: 1\nname: wait\ncontainer: {nodes: {A: {type: a}, B: {}, C: {}}, edges: [[A, B], [B, C]]}\n\
+        request: {nodes: {x: {type: t}}}\nmapping: {t: a}\nnetwork: {latency: 1h}\nrun: {until: {time: 9h}}\n";
+    let plan =
+        load_text(text, "wait.yaml".as_ref(), &Overrides::default(), &Registry::default().specs()).unwrap();
+    let followed = Followed::begin(&plan);
+    assert_eq!(followed.held(), 0);
+    followed.follower.set_pace(Some(SECOND));
+    followed.follower.resume();
+    thread::sleep(Duration::from_millis(300));
+    followed.follower.pause();
+    let held = followed.held();
+    assert!(held < SECOND, "held at {held}, when the messages have arrived");
+    followed.follower.set_pace(None);
+    followed.follower.resume();
+    assert!(!followed.outcome().partial);
+}
+
+#[test]
 fn a_live_run_is_shown_but_never_held() {
     let (follower, told) = follower(true);
     let control = Control::followed(follower);

@@ -19,8 +19,6 @@ const UNPLACED = SUMMARY.unplaced ?? [];
 /** A live page has no sample of the time before the first job. */
 const sampleAt = (time) => Math.max(RUN.isLive ? -1 : 0, upTo(COURSE.at, time) - 1);
 
-const MAP_IS_MISSING = "The map of this moment is missing.";
-
 /** Whether the map shows the nodes as they were at a time. A live page only has the moments that it received. */
 function isSeen(time) {
   if (!RUN.isLive) return true;

@@ -23,7 +23,7 @@ function showLegend() {
   GRAPH.kinds.forEach(([kind, count], position) => item(`${kind || "no type"}: ${counted(count, "node")}`, shape(position, COLORS.panel)));
   if (GRAPH.other_kinds > 0) item(counted(GRAPH.other_kinds, "rarer type"), shape(RUN.shapes.length - 1, COLORS.paper));
   if (PAINT.range) {
-    const when = DISTURBANCES.some(({ what }) => what === "problem") ? " at the end of the run" : "";
+    const when = DISTURBANCES.some(({ what }) => what === "problem") ? ` at the ${RUN.isLive ? "start" : "end"} of the run` : "";
     const bracket = when + (PLACES.length <= LABELLED && !GRAPH.grouped ? ", in brackets by the name" : "");
     item(`${PAINT.name} ${trimmed(PAINT.range[0], 2)} to ${trimmed(PAINT.range[1], 2)}${bracket}`, (context) => {
       RUN.scale.forEach((color, step) => fillBox(context, [2 + step * 2, 4, 2.5, 11], color));

@@ -285,12 +285,12 @@ function curve(context, [ax, ay], [bx, by], share = 1) {
 function paintMoves(context, time, span) {
   const moves = MOVES.filter(({ from, to, at }) => at <= time && time - at < span && from !== to && from !== undefined && to !== undefined);
   // The end of a run stays on show, and should show where jobs are.
-  if (moves.length > MOST_MOVES && time >= RUN.end && !RUN.isLive) return;
+  if (moves.length > MOST_MOVES && time >= RUN.end && !RUN.isMoving) return;
   for (const { from, to, at } of moves.slice(-MOST_MOVES)) {
     const age = (time - at) / span;
     context.globalAlpha = 1 - age * 0.6;
     context.beginPath();
-    const end = curve(context, middleOf(from), middleOf(to), CALM.matches || (!CLOCK.playing && !RUN.isLive) ? 1 : Math.min(1, age * 1.6));
+    const end = curve(context, middleOf(from), middleOf(to), CALM.matches || (!CLOCK.playing && !RUN.isMoving) ? 1 : Math.min(1, age * 1.6));
     strokePath(context, COLORS.dot, 2);
     paintDisc(context, end, IS_FEW ? 5 : 3, COLORS.dot);
   }

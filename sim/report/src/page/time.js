@@ -6,6 +6,9 @@ Object.defineProperty(AXIS, "isStill", { get: () => RUN.end === 0 });
 /** Beside a longer run, the last state of a run goes on, unless the run was cut short. */
 const knownUntil = () => (PANE.isOne && (SUMMARY.verdict === "exhausted" || SUMMARY.partial) ? RUN.end : AXIS.end);
 
+/** What a live page says of a moment that it has not received. */
+const MAP_IS_MISSING = "The map of this moment is missing.";
+
 /** A time of the run as text, in the unit of its end. */
 const momentText = (time) => timeText(Math.min(time, RUN.end), AXIS.end, 4);
 
