@@ -282,6 +282,9 @@ const REPEAT: Nanos = SECOND;
 /// Some time after the last fault, what nobody confirms after so many times is given up, so that the run can end.
 const MOST_REPEATS: u32 = 30;
 
+/// Each incarnation of a server has so many numbers for its beacons.
+const BEACONS: u32 = 1 << 16;
+
 /// No way is longer. Beacons that change could otherwise send a message round in circles.
 const MOST_HOPS: usize = 255;
 
@@ -707,8 +710,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if number <= way.1 || self.net.servers[usize::from(server)] == self.node.id {
             return;
         }
+        let has_restarted = number / BEACONS > way.1 / BEACONS;
         *way = (Some(from), number);
         self.spread_beacon(Some(from), (server, term, number));
+        if has_restarted {
+            self.welcome(server);
+        }
     }
 
     /// Tells all neighbours of a beacon, but the one that it came from.

@@ -17,7 +17,7 @@ use huddle_problem::workload::affinity::Ties;
 use huddle_problem::workload::{Held, Room, WhenFull};
 use serde::{Deserialize, Serialize};
 
-use super::{Alarm, Content, MOST_REPEATS, Message, Orders, REPEAT, Report, Step, What};
+use super::{Alarm, BEACONS, Content, MOST_REPEATS, Message, Orders, REPEAT, Report, Step, What};
 use crate::contract_net::{JobEvent, JobWorld, Route};
 
 /// The leader looks this often for nodes that are silent (`node-monitor-period` of Kubernetes).
@@ -171,7 +171,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             views: Vec::new(),
             waiting: BTreeSet::new(),
             // Those of an earlier incarnation were lower.
-            beacon: u32::from(self.node.incarnation) << 16,
+            beacon: u32::from(self.node.incarnation) * BEACONS,
             watches_at: 0,
             spare: MOST_REPEATS,
             monitors_at: 0,
@@ -222,6 +222,15 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let (own, number) = (server.own, server.beacon);
         let term = if server.leads { server.term } else { 0 };
         self.spread_beacon(None, (own, term, number));
+    }
+
+    /// Another server is back without its disk. It needs the way to this one, and all jobs, before the next server goes down.
+    pub(super) fn welcome(&mut self, other: u8) {
+        self.send_beacon();
+        let Some(server) = self.node.server.as_mut().filter(|server| server.leads) else { return };
+        let peer = &mut server.peers[usize::from(other)];
+        *peer = Peer { heard: peer.heard, ..Peer::default() };
+        self.append(false);
     }
 
     /// This server leads from now on. It gives all nodes time to report.
