@@ -121,6 +121,7 @@ impl Holding {
             incarnation: 0,
             way: Some(Route::new()),
             tasks: SmallVec::from_elem(0, 1),
+            preempts: false,
             held: SmallVec::from_elem(place.held.clone(), 1),
             since: None,
             clock: None,

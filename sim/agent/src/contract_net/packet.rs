@@ -114,6 +114,8 @@ pub struct Reserve {
     pub lease: Nanos,
     /// From when the lease counts, by the receiver's clock; `None` if it counts from the arrival of this message.
     pub counts_from: Option<Nanos>,
+    /// Whether jobs of lower priorities must make room.
+    pub preempts: bool,
     /// Whether the job runs; otherwise its holder still looks for room for other tasks.
     pub is_running: bool,
 }

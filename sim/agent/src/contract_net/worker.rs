@@ -38,6 +38,8 @@ pub struct Worker {
     pub way: Option<Route>,
     /// The positions of the tasks.
     pub tasks: SmallVec<[u16; 1]>,
+    /// Whether other jobs may have to leave for them. Otherwise the node refuses if the room that it bid with is gone.
+    pub preempts: bool,
     /// The units that each task got.
     pub held: SmallVec<[Held; 1]>,
     /// Since when it owes an answer.
@@ -82,12 +84,17 @@ pub struct Return {
 }
 
 impl ContractNet {
+    /// Whether a job may take the room of any others.
+    pub(super) fn may_preempt(&self, job: u32) -> bool {
+        self.kind(job).preempts && self.kind(job).priority > self.lowest_priority
+    }
+
     /// The jobs of lower priorities that must leave a node so that it can take a job of one task. `None` if there is room, or if that is no help.
     /// A node does not know how many jobs of a kind run elsewhere, and takes it that all do.
     pub(super) fn victims(&self, node: &Node, job: u32) -> Option<Victims> {
         let kind = self.kind(job);
         let [demand] = &kind.demands[..] else { return None };
-        if !kind.preempts || kind.priority == self.lowest_priority || node.room.fits(demand) {
+        if !self.may_preempt(job) || node.room.fits(demand) {
             return None;
         }
         // Whoever must run near others, or may not break a spread, does not drive them away.
@@ -200,8 +207,8 @@ impl Step<'_> {
         // The attributes of the node may have changed since its bid.
         let scorer = self.net.scorer(self.node.problem);
         let may_run = reserve.tasks.iter().all(|task| scorer.may_run(kind, usize::from(*task), self.node.id));
-        let victims =
-            self.net.victims(self.node, job).filter(|_| may_run).into_iter().flat_map(|victims| victims.jobs);
+        let victims = (may_run && reserve.preempts).then(|| self.net.victims(self.node, job)).flatten();
+        let victims = victims.into_iter().flat_map(|victims| victims.jobs);
         let victims: Vec<_> = victims.filter_map(|victim| self.stop(victim)).collect();
         let mut room = self.node.room.clone();
         let mut tasks = Tasks::new();

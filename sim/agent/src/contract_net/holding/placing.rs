@@ -15,7 +15,7 @@ use smallvec::SmallVec;
 use super::{Holding, State};
 use crate::contract_net::claim_log::{Claim, Phase};
 use crate::contract_net::packet::{self, Content, Route};
-use crate::contract_net::worker::Worker;
+use crate::contract_net::worker::{BEST_LAST_RESORT, Worker};
 use crate::contract_net::{AuctionId, Bid, ContractNet, JobEvent, Outlook, Step};
 
 /// With priorities, a waiting job is announced so many times after the last job has ended. By then, all other waiting jobs have tried, too.
@@ -37,6 +37,7 @@ impl ContractNet {
             incarnation: bid.incarnation,
             way: Some(bid.way.clone()),
             tasks,
+            preempts: bid.credits <= Some(BEST_LAST_RESORT),
             held: SmallVec::new(),
             since: None,
             clock: None,
@@ -181,8 +182,16 @@ impl Step<'_> {
     }
 
     /// Hands a job over to these nodes.
-    fn offer(&mut self, job: u32, workers: SmallVec<[Worker; 1]>) {
+    fn offer(&mut self, job: u32, mut workers: SmallVec<[Worker; 1]>) {
         let (now, id) = (self.now, self.node.id);
+        let Some(holding) = self.node.held.get(&job) else { return };
+        // In its last auction, a job would rather take the room of others than lose another race and be refused.
+        let is_last =
+            holding.announced >= self.net.attempts && holding.is_new && self.net.refuses_when_full(job);
+        workers[0].preempts |= is_last && self.net.may_preempt(job);
+        if workers[0].node == id && self.comes_too_late(job, &workers[0]) {
+            return self.try_next(job, id);
+        }
         let Some(holding) = self.node.held.get_mut(&job) else { return };
         // The version between is that of the new holder.
         holding.claim.version += 2;
@@ -198,6 +207,30 @@ impl Step<'_> {
         } else {
             self.begin_to_reserve(job);
         }
+    }
+
+    /// Whether a job that needs permits would find no room here once it has them, since others have just begun to ask for theirs. Each
+    /// search for a voter reaches all nodes, so it is better refused at once.
+    fn comes_too_late(&self, job: u32, worker: &Worker) -> bool {
+        let net = self.net;
+        if !net.is_once(job) || worker.preempts {
+            return false;
+        }
+        let demand = |job, task: &u16| &net.kind(job).demands[usize::from(*task)];
+        let mut room = self.node.room.clone();
+        // One that has asked for longer may never get its permits.
+        let asks =
+            |holding: &Holding| holding.state == State::Asks && self.now < holding.since + net.lease / 4;
+        for (other, holding) in
+            self.node.held.iter().filter(|(other, holding)| **other != job && asks(holding))
+        {
+            for task in holding.workers.iter().take(1).flat_map(|own| &own.tasks) {
+                if room.fits(demand(*other, task)) {
+                    room.take(demand(*other, task), None);
+                }
+            }
+        }
+        !worker.tasks.iter().all(|task| room.fits(demand(job, task)))
     }
 
     /// Tells the best node to take a job, until it answers.
@@ -270,7 +303,11 @@ impl Step<'_> {
             // It may have run here before this node lost its memory. The sender will ask everybody.
             return;
         }
-        if is_outdated || answered.is_some() || self.is_barred(job) {
+        if is_outdated
+            || answered.is_some()
+            || self.is_barred(job)
+            || self.comes_too_late(job, &award.workers[0])
+        {
             self.remember_answer(job, version, false);
             return self.post(from, Some(back), job, version, Content::Refused(id));
         }

@@ -120,8 +120,8 @@ impl Step<'_> {
             (None, _) if is_renewed => (None, lease + lease / 2),
             (None, _) => (None, Nanos::MAX),
         };
-        let (tasks, incarnation) = (worker.tasks.clone(), worker.incarnation);
-        Content::Reserve(Reserve { tasks, incarnation, lease, counts_from, is_running })
+        let (tasks, incarnation, preempts) = (worker.tasks.clone(), worker.incarnation, worker.preempts);
+        Content::Reserve(Reserve { tasks, incarnation, lease, counts_from, preempts, is_running })
     }
 
     /// A worker has told the time. If its turn has come, it is asked for room.

@@ -60,8 +60,16 @@ fn a_voter_keeps_a_permit_that_was_asked_for_after_it_was_given_back() {
 fn a_job_does_not_start_with_a_permit_that_its_node_has_given_back() {
     let award = || {
         let (node, way, held) = (ContainerId::at(1), Some(smallvec![0]), SmallVec::new());
-        let worker =
-            Worker { node, incarnation: 0, way, tasks: smallvec![0], held, since: None, clock: None };
+        let worker = Worker {
+            node,
+            incarnation: 0,
+            way,
+            tasks: smallvec![0],
+            preempts: false,
+            held,
+            since: None,
+            clock: None,
+        };
         Content::Award(Box::new(Award { incarnation: 0, is_claimed: false, workers: smallvec![worker] }))
     };
     let starts = |holder: &mut Party, ms, asked: Nanos| {
