@@ -652,3 +652,68 @@ fn in_a_check_a_dutch_clock_reaches_every_bid() {
         assert!(ended.output.contains("x → A") && !ended.output.contains("nothing stitched"), "{ended:?}");
     }
 }
+
+#[test]
+fn servers_that_are_upgraded_one_at_a_time_keep_their_jobs() {
+    for order in ["b, a, c", "c, a, b", "a, b, c"] {
+        let text = format!(
+            "version: 1
+name: upgrade
+container:
+  nodes: {{a: {{cpu: 0}}, b: {{cpu: 0}}, c: {{cpu: 0}}, w: {{cpu: 8}}}}
+  edges: [[a, b], [b, c], [a, c], [w, a], [w, b], [w, c]]
+resources: {{cpu: {{}}}}
+bidding: {{strategy: {{central: {{at: [a, b, c]}}}}}}
+workload: {{jobs: {{web: {{demand: {{cpu: 1}}, replicas: 4}}}}, order: listed}}
+events: [{{at: 21s, upgrade: {{nodes: [{order}], at_once: 1, takes: 60s}}}}]
+"
+        );
+        assert_eq!(summary(&text, "")["jobs"]["running"], 4, "{order}");
+    }
+}
+
+#[test]
+fn a_job_that_loses_a_race_takes_free_room_before_that_of_others() {
+    let text = "version: 1
+name: race
+container: {nodes: {a: {cpu: 2}, b: {cpu: 64}}, edges: [[a, b]]}
+resources: {cpu: {}}
+bidding: {strategy: contract_net}
+workload:
+  jobs:
+    low: {demand: {cpu: 1}, running: [a]}
+    first: {demand: {cpu: 1}, priority: 1}
+    second: {demand: {cpu: 1}, priority: 1}
+  order: listed
+  arrivals: {interval: 0ms}
+";
+    let preempted = |options| summary(text, options)["disturbed"]["preempted"].as_u64().unwrap_or(0);
+    assert_eq!((preempted(""), preempted("--set container.nodes.b.cpu=0")), (0, 1));
+}
+
+const BURST: &str = "version: 1
+name: burst
+container: {pools: {n: {count: 20, cpu: 4, x: 0, y: 0}}, generate: {topology: random_regular, degree: 4}}
+resources: {cpu: {}}
+bidding: {strategy: {contract_net: {reach: all}}}
+workload:
+  jobs: {k: {demand: {cpu: 1}, at_most_once: true}}
+  arrivals: {interval: 0ms}
+  until: {jobs: 70}
+  when_full: wait
+network: {latency: {uniform: [1ms, 20ms]}}
+events: [{at: 1s, drain: n-0, lasts: 1s}]
+";
+
+#[test]
+fn a_burst_of_jobs_does_not_ask_for_permits_where_the_room_is_gone() {
+    let messages = |options| summary(BURST, options)["messages"].as_u64().unwrap();
+    assert!(messages("") < 3 * messages("--set workload.jobs.k.at_most_once=false"));
+}
+
+#[test]
+fn jobs_that_follow_entities_cannot_promise_to_run_once() {
+    let moving = "entities: {car: {way: [[0s, 0, 0], [9s, 1, 0]]}}\nclusters: {jobs: follow}";
+    let ended = Place::with(&[("it.yaml", &format!("{BURST}{moving}"))]).run("validate it.yaml");
+    assert!(ended.code == Some(2) && ended.error.contains("but `k` is `at_most_once`"), "{ended:?}");
+}

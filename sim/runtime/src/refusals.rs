@@ -70,6 +70,8 @@ pub fn refusals(
             refusal.with_open_nodes("with room when the last was refused")
         } else if is_late || !is_complete {
             refusal.with_open_nodes(Refusal::ROOM_AT_THE_END)
+        } else if workload.kinds[kind].demands.len() > 1 && !workload.kinds[kind].at_most_once {
+            refusal.with_open_nodes("with room for a task, but the tasks do not all fit in reach")
         } else {
             refusal
         })

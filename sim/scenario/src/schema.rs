@@ -261,6 +261,14 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
         Some(at) => workload::read(&at),
         None => Some(frameworks::hosts(&frameworks, at.resources.unwrap_or_default())),
     };
+    let once = workload.iter().flat_map(|workload| &workload.kinds).find(|kind| kind.at_most_once);
+    if let (Some(kind), Some(clusters)) = (once, at.get("clusters"))
+        && let Some(jobs) = clusters.get("jobs")
+        && mobility.as_ref().is_some_and(|mobility| mobility.jobs_follow)
+    {
+        let why = "a job that follows its entity can run on two nodes at a hand-off";
+        jobs.refuse(format!("{why}, but `{}` is `at_most_once`", kind.name.escape_debug()), "jobs: stay");
+    }
     if let (Some(credits), Some(workload)) = (at.get("credits"), &mut workload) {
         if credits.is_mapping() && !at.has("workload") {
             credits.refuse("a learned table is for the jobs of a `workload`", None);
