@@ -715,5 +715,5 @@ fn a_burst_of_jobs_does_not_ask_for_permits_where_the_room_is_gone() {
 fn jobs_that_follow_entities_cannot_promise_to_run_once() {
     let moving = "entities: {car: {way: [[0s, 0, 0], [9s, 1, 0]]}}\nclusters: {jobs: follow}";
     let ended = Place::with(&[("it.yaml", &format!("{BURST}{moving}"))]).run("validate it.yaml");
-    assert!(ended.code == Some(2) && ended.error.contains("but `k` is `at_most_once`"), "{ended:?}");
+    assert!(ended.code == Some(2) && ended.output.contains("but `k` is `at_most_once`"), "{ended:?}");
 }

@@ -81,6 +81,6 @@ pub fn sure(Answer { orders, alike, missing, .. }: &Answer, notices: &[String]) 
         let kinds = list(missing);
         lines.push(format!("There is no {kinds} here: if the cluster has any, add them to `kubectl get`."));
     }
-    let rest = |more| format!("{} more: `huddle import` prints all.", counted(more, "notice"));
+    let rest = |more| format!("{} more: --format json has all.", counted(more, "notice"));
     [lines, at_most(MOST_NOTICES, notices.iter().cloned(), rest)].concat()
 }

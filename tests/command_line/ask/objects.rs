@@ -619,3 +619,36 @@ fn the_daemon_set_of_the_higher_priority_gets_the_room() {
     let (_, all) = pending_with(Cluster::with(&["a"], 1), &(set("low", "3", 0) + &set("high", "2", 9)));
     assert!(all.contains("low has no room") && !all.contains("high has no room"), "{all}");
 }
+
+#[test]
+fn what_an_operator_owns_keeps_its_own_rules() {
+    let mut bound = cores("1");
+    bound["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "a"});
+    let mut cluster =
+        Cluster::with(&["a", "b"], 1).deploy("db", bound, &["a-0"]).deploy("operator", cores("1"), &["b-0"]);
+    cluster.items[2]["metadata"]["ownerReferences"] =
+        serde_json::json!([{"kind": "Deployment", "name": "operator", "controller": true}]);
+    let all = cluster.place().run("ask lose node/a-0 -f cluster.json").output;
+    assert!(all.contains("deployment/db -n shop: 1 of 1 lost"), "{all}");
+}
+
+#[test]
+fn the_limit_of_a_whole_pod_is_its_request_whatever_its_containers_get() {
+    let whole = serde_json::json!({"resources": {"limits": {"cpu": "2"}}, "containers": [{"name": "c"}]});
+    let mut cluster = Cluster::with(&["a"], 1).deploy("web", whole, &["", "", ""]);
+    cluster.items.truncate(2);
+    let range = "{apiVersion: v1, kind: LimitRange, metadata: {name: l, namespace: shop}, \
+        spec: {limits: [{type: Container, defaultRequest: {cpu: 500m}}]}}";
+    let (_, all) = pending_with(cluster, range);
+    assert!(all.contains("deployment/web -n shop: 1 of 3 waiting"), "{all}");
+}
+
+#[test]
+fn a_rollout_that_tolerates_other_nodes_is_reported() {
+    let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
+    cluster.items[1]["spec"] = serde_json::json!({"taints": [{"key": "spot", "effect": "NoSchedule"}]});
+    cluster.items[2]["spec"]["template"]["spec"]["tolerations"] =
+        serde_json::json!([{"key": "spot", "operator": "Exists"}]);
+    let all = cluster.place().run("ask lose node/a-0 -f cluster.json --format json").output;
+    assert!(all.contains("selects or tolerates other nodes"), "{all}");
+}

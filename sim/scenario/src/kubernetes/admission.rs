@@ -160,6 +160,8 @@ fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
     let ranges = objects.limits.values().filter(|range| range.metadata.namespace() == metadata.namespace());
     let of =
         |kind| ranges.clone().flat_map(|range| &range.spec.limits).filter(move |limit| limit.r#type == kind);
+    // The API server does this before containers get any defaults.
+    spec.resources.requests = spec.requests_as_a_whole();
     let mut broken = Vec::new();
     for limit in of("Container") {
         let defaults = overlaid(&[&limit.min, &limit.max, &limit.default, &limit.default_request]);

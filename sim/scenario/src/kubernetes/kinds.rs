@@ -150,7 +150,7 @@ pub(super) fn gather<'o>(
         let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
         let scale = if is_given || kind == "Pod" { wanted } else { wanted.max(family.pods.len()) };
         let made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
-        notices.extend(differences(&family, owner, wanted, &made, &selected));
+        notices.extend(differences(&family, owner, wanted, &made, &selected, cluster));
         kinds.extend(made);
     }
     volumes.finish(cluster, notices);
@@ -469,6 +469,7 @@ fn differences(
     wanted: usize,
     kinds: &[Kind],
     selected: &BTreeMap<&String, BTreeSet<&String>>,
+    cluster: &Cluster,
 ) -> Vec<String> {
     let (is_controlled, pods) = (family.controller.is_some(), family.pods.len());
     let mut ports =
@@ -477,11 +478,21 @@ fn differences(
     let claims_devices = kinds.iter().any(|kind| !kind.spec.resource_claims.is_empty());
     let spec = &family.model().spec;
     let tells_revisions = spec.label_keys().any(|key| key == HASH || key == REVISION);
-    let chooses_others = |Object { metadata, spec: own, .. }: &&Pod| {
-        metadata.creation_timestamp.is_some()
-            && (own.node_selector != spec.node_selector
-                || own.affinity.node_affinity != spec.affinity.node_affinity)
+    let made = family.pods.iter().filter(|pod| is_controlled && pod.metadata.creation_timestamp.is_some());
+    let made = made.map(|pod| &pod.spec).dedup_by(|one, other| one.has_rules_of(other));
+    let tolerates_more = |one: &PodSpec, other: &PodSpec| {
+        cluster.nodes.iter().any(|node| node.is_tolerated_by(one) && !node.is_tolerated_by(other))
     };
+    let has_more = |one: &PodSpec, other: &PodSpec| {
+        one.node_selector.iter().any(|(key, value)| other.node_selector.get(key) != Some(value))
+            || tolerates_more(one, other)
+    };
+    let is_rolled_out = (family.has_outdated_pods(kind) || kind == "ReplicaSet")
+        && made.clone().any(|own| {
+            has_more(own, spec)
+                || has_more(spec, own)
+                || own.affinity.node_affinity != spec.affinity.node_affinity
+        });
     let rules = |spec: &PodSpec| {
         let of_nodes = usize::from(spec.affinity.node_affinity.required.is_some());
         spec.pod_terms().count() + spec.topology_spread_constraints.len() + of_nodes
@@ -506,8 +517,14 @@ fn differences(
         family.pods.iter().any(holds_up).then(|| {
             format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
         }),
-        ((family.has_outdated_pods(kind) || kind == "ReplicaSet") && family.pods.iter().any(chooses_others)).then(|| {
-            format!("{name} is being rolled out, and its template selects other nodes than some of its pods; here, all follow the template if they start again")
+        is_rolled_out.then(|| {
+            format!("{name} is being rolled out, and its template selects or tolerates other nodes than some of its pods; here, all follow the template if they start again")
+        }),
+        (!is_rolled_out && made.clone().any(|own| has_more(own, spec))).then(|| {
+            format!("only some pods of {name} have a node selector or a toleration that its template lacks, as if the cluster adds it; here, none has it when it starts again")
+        }),
+        made.clone().any(|own| own.priority.is_some_and(|own| own != spec.priority.unwrap_or(0))).then(|| {
+            format!("pods of {name} have another priority than new ones would get; here, all have that of new ones")
         }),
         is_lowered.then(|| {
             format!("the template of {name} requests less than its pods, and so do new pods here; if a VPA raises their requests, fewer fit")

@@ -383,15 +383,19 @@ impl PodSpec {
             running = combined(running, &requested(container), i128::saturating_add);
         }
         let mut most = combined(most, &running, i128::max);
-        // What is requested for the pod as a whole counts in place of its containers; its limit only if they request nothing.
+        most.extend(self.requests_as_a_whole());
+        combined(most, &self.overhead, i128::saturating_add)
+    }
+
+    /// What it requests in place of its containers. Its limit counts if they request nothing, and always for huge pages.
+    pub fn requests_as_a_whole(&self) -> Amounts {
         let mut whole = self.resources.limits.clone();
         for PodContainer { resources, .. } in self.containers.iter().chain(&self.init_containers) {
-            whole.retain(|name, _| {
-                !resources.requests.contains_key(name) && !resources.limits.contains_key(name)
-            });
+            let is_set =
+                |name: &str| resources.requests.contains_key(name) || resources.limits.contains_key(name);
+            whole.retain(|name, _| name.starts_with("hugepages-") || !is_set(name));
         }
-        most.extend(whole.into_iter().chain(self.resources.requests.clone()));
-        combined(most, &self.overhead, i128::saturating_add)
+        whole.into_iter().chain(self.resources.requests.clone()).collect()
     }
 
     /// The ports of its node that it needs for itself, as resources of which each node has one.

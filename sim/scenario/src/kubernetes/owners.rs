@@ -111,11 +111,15 @@ pub(super) fn without_hash<'n>(name: &'n str, pod: &Pod) -> Option<&'n str> {
     name.strip_suffix(pod.metadata.labels.get(HASH)?)?.strip_suffix('-')
 }
 
-/// The controller that looks after this one, such as the Deployment of a ReplicaSet; otherwise itself.
-fn root(objects: &Objects, own @ [_, namespace, _]: &Identity) -> Identity {
+/// The Deployment of a ReplicaSet, or the CronJob of a Job unless that is suspended; otherwise the controller itself. Operators own
+/// controllers too, but their pods are not alike.
+fn root(objects: &Objects, own @ [kind, namespace, _]: &Identity) -> Identity {
     let owner = objects.controllers.get(own).and_then(|controller| controller.metadata.controller());
-    let owner = owner.map(|owner| identity(&owner.kind, namespace, &owner.name));
-    owner.filter(|owner| objects.controllers.contains_key(owner)).unwrap_or_else(|| own.clone())
+    let owner = owner
+        .filter(|owner| matches!((&**kind, &*owner.kind), ("ReplicaSet", "Deployment") | ("Job", "CronJob")))
+        .map(|owner| identity(&owner.kind, namespace, &owner.name));
+    let is_active = |owner: &Identity| objects.controllers.get(owner).is_some_and(|it| !is_over(it));
+    owner.filter(is_active).unwrap_or_else(|| own.clone())
 }
 
 /// Whether a Job has ended, or nothing is wanted of a controller.
