@@ -210,7 +210,9 @@ run: {repeat: 3}
 fn faults_that_come_together_give_no_counterexample_that_a_detector_would_mend() {
     let place = Place::with(&[("two.yaml", TWO)]);
     // A late packet makes a crashed node look alive; and two nodes that have restarted give each other up.
-    for faults in ["--crashes 1 --false-alarms 1", "--crashes 2 --restarts --losses 1"] {
+    for faults in
+        ["--crashes 1 --false-alarms 1", "--crashes 2 --restarts --losses 2 --strategy contract_net"]
+    {
         let ended = place.run(&format!("check two.yaml {faults}"));
         assert_eq!(ended.code, Some(0), "{ended:?}");
     }

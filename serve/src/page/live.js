@@ -59,10 +59,6 @@ function showControl({ phase, is_stopping: isStopping, pace }) {
   }
 }
 
-/** The stretches of time in which holders changed that the page has not heard of. */
-const GAPS = [];
-const isInGap = (time) => GAPS.some(([from, to]) => from < time && time < to);
-
 /** The state of a request: samples, and who holds what. */
 function takeRequest({ now, trail, reassignments }) {
   const { course } = RUN;
@@ -81,8 +77,12 @@ function takeRequest({ now, trail, reassignments }) {
     held.who.push(holder < 0 ? null : holder);
     if (REASSIGNMENTS.at(-1) !== at) REASSIGNMENTS.push(at);
   };
-  // The server keeps only the last changes. Those of other request nodes are known from now on.
-  if (reassignments.total - reassignments.last.length > LIVE.changes) GAPS.push([LIVE.before?.at ?? 0, now.at]);
+  // The server keeps only the last changes. They also tell who held what just before them.
+  if (reassignments.total - reassignments.last.length > LIVE.changes) {
+    const [[known]] = reassignments.last, first = (request) => reassignments.last.find(([, other]) => other === request);
+    GAPS.push([LIVE.before?.at ?? 0, known]);
+    now.holders.forEach((name, request) => change(known, request, first(request) ? first(request)[2] : name));
+  }
   LIVE.changes = reassignments.total;
   for (const [at, request, , to] of reassignments.last) change(at, request, to);
   now.holders.forEach((name, request) => change(now.at, request, name));
@@ -166,11 +166,6 @@ if (VIEWER.paint) {
     paint(canvas, time, span);
     if (RUN.about.has_jobs ? !isSeen(time) : isInGap(time)) veil(canvas);
   };
-}
-if (!RUN.about.has_jobs) {
-  const { numbers } = VIEWER;
-  VIEWER.numbers = (time) => numbers(time).map(([number, what], position) => [position === 0 && isInGap(time) ? "–" : number, what]);
-  VIEWER.changesUntil = (time) => (time >= AXIS.end ? LIVE.changes : GAPS[0]?.[0] < time ? null : changesSeen(time));
 }
 addPaces(byId("pace"));
 byId("pause").addEventListener("click", pauseOrResume);

@@ -183,8 +183,9 @@ impl Team {
         // Process 0 writes the results. Until it is done, all must be able to resume.
         let have_all_ended = || saved.peers.exchange(vec![Vec::new(); saved.peers.count()]).is_ok();
         if !result.summary.partial && have_all_ended() {
-            // All processes on a machine try at the same time.
-            let _ = fs::remove_dir_all(&all);
+            // All processes on a machine try at the same time. If only some checkpoints were left, the next run would be refused.
+            let old = all.with_extension("checkpoint-old");
+            let _ = [fs::remove_dir_all(&old), fs::rename(&all, &old), fs::remove_dir_all(&old)];
         }
         Ok(result)
     }

@@ -161,9 +161,11 @@ impl<S: Insight> ResilientAgent<S> {
         packet.tag < self.tag || packet.incarnation < self.incarnation || !self.lines[neighbour].usable
     }
 
-    /// Whether only a probe can tell a neighbour of this agent's restart: a packet to it was lost, and it was given up since.
+    /// Whether a probe must take the place of a lost packet that is not sent again. After a restart at either end, the neighbour may
+    /// have waited for it to find this node.
     pub fn must_probe(&self, neighbour: usize, packet: &Packet<S::Message>) -> bool {
-        self.incarnation > 0 && packet.incarnation == self.incarnation && !self.lines[neighbour].usable
+        let has_restarted = self.incarnation > 0 || self.lines[neighbour].incarnation > 0;
+        has_restarted && packet.incarnation == self.incarnation && self.is_moot(neighbour, packet)
     }
 
     /// Whether noticing this crash of a neighbour no longer has an effect.

@@ -33,6 +33,10 @@ function endOnly(request) {
   return { at: [AXIS.end], who: [holder < 0 ? null : holder], name: [found[1]], between: 0 };
 }
 
+/** The stretches of time in which holders changed that a live page has not heard of. */
+const GAPS = [];
+const isInGap = (time) => GAPS.some(([from, to]) => from < time && time < to);
+
 /** The times of all reassignments, in order, each once. */
 const REASSIGNMENTS = [...new Set(RUN.course ? HOLDERS.flatMap((held) => held.at) : [])].sort((a, b) => a - b);
 /** Times to step through: reassignments, bids, starts and stops. */

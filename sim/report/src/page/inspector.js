@@ -99,7 +99,7 @@ function inspectRequest(request, time) {
   const parts = [element("h3", `Request node ${name}`)];
   const reached = upTo(held.at, time);
   const details = kind ? [["type", kind]] : [];
-  details.push(["holder, in most views", holder === null ? "nobody" : holder]);
+  details.push(["holder, in most views", isInGap(time) ? "not known" : holder ?? "nobody"]);
   if (divergentAt(time).includes(request)) details.push(["holder, in the reported stitching", headlineName(request) ?? "nobody"]);
   if (RUN.course) {
     if (reached > 0) details.push(["since", timeText(held.at[reached - 1])]);
@@ -130,7 +130,7 @@ function inspectRequest(request, time) {
 }
 
 function inspectNothing(time) {
-  const shown = REQUESTS.slice(0, 40), divergent = divergentAt(time), named = (holder) => (holder === null ? "nobody" : holder);
+  const shown = REQUESTS.slice(0, 40), divergent = divergentAt(time), named = (holder) => (isInGap(time) ? "not known" : holder ?? "nobody");
   const rows = shown.map(({ name }, request) => [name, named(holderName(request, time)), ...(divergent.length > 0 ? [named(headlineName(request))] : [])]);
   return [
     element("h3", "Overview"),

@@ -39,7 +39,7 @@ function bindGraph() {
   byId("graph-all").addEventListener("click", () => zoomGraph(0));
 }
 
-const heldText = (request, time) => (holderName(request, time) === null ? "held by nobody" : `held by ${holderName(request, time)}`);
+const heldText = (request, time) => (isInGap(time) ? "holder not known" : `held by ${holderName(request, time) ?? "nobody"}`);
 
 function nodeHint(place) {
   const { name, kind, nodes } = PLACES[place], value = PAINT.values[place], painted = value === null || value === undefined ? "" : `\n${PAINT.name} ${value}`;
@@ -75,8 +75,6 @@ function notes() {
 
 RUN.isStill = !((RUN.course || TRAFFIC) && RUN.end > 0) && !RUN.isLive;
 
-const changesSeen = (time) => sumOf(HOLDERS.map((held) => upTo(held.at, time)));
-
 const VIEWER = {
   which: [
     RUN.strategy, `seed ${RUN.seed}`, `${SUMMARY.runtime} runtime`, `${counted(SUMMARY.nodes, "container node")}, ${counted(SUMMARY.edges, "edge")}`,
@@ -90,14 +88,12 @@ const VIEWER = {
   numbers(time) {
     const { course } = RUN, isOver = time >= RUN.end && !RUN.isLive, sample = course ? upTo(course.at, time) - 1 : -1, agreement = isOver || sample < 0 ? (isOver ? SUMMARY.agreement : 0) : course.agreement[sample];
     const held = isOver ? Object.keys(SUMMARY.stitching).length : REQUESTS.filter((_, request) => holderName(request, time) !== null).length, sent = isOver ? SUMMARY.messages : MESSAGES && !RECORDED && MESSAGES.at.length === MESSAGES.total ? upTo(MESSAGES.at, time) : sample < 0 ? 0 : course.messages[sample];
-    const changes = course ? VIEWER.changesUntil(time) : null;
+    const changes = sumOf(HOLDERS.map((held) => upTo(held.at, time))), areMissing = GAPS.length > 0 || HOLDERS.some((held) => held.between > 0);
     return [
-      [`${trimmed(held)} of ${trimmed(isOver ? SUMMARY.request_nodes : REQUESTS.length)}`, "request nodes have a holder"], [percent(agreement), isOver && SUMMARY.converged_at_ms !== null ? `of the nodes agree, since ${timeText(SUMMARY.converged_at_ms * 1e3)}` : "of the nodes agree"],
-      [trimmed(sent), `${sent === 1 ? "message" : "messages"} sent${changes !== null ? `, and ${counted(changes, "change")} of a holder` : ""}`],
+      [isInGap(time) ? "–" : `${trimmed(held)} of ${trimmed(isOver ? SUMMARY.request_nodes : REQUESTS.length)}`, "request nodes have a holder"], [percent(agreement), isOver && SUMMARY.converged_at_ms !== null ? `of the nodes agree, since ${timeText(SUMMARY.converged_at_ms * 1e3)}` : "of the nodes agree"],
+      [trimmed(sent), `${sent === 1 ? "message" : "messages"} sent${course ? `, and ${areMissing ? "at least " : ""}${counted(changes, "change")} of a holder` : ""}`],
     ];
   },
-  /** How often a holder has changed; null if that is not known. */
-  changesUntil: (time) => changesSeen(time) + (time >= RUN.end ? sumOf(HOLDERS.map((held) => held.between)) : 0),
   paint: GRAPH ? paintGraph : null,
   band(frame) {
     const { context, x, top, bottom } = frame, { course } = RUN;

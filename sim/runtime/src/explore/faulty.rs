@@ -7,8 +7,8 @@
 //!   at any later time. Earlier time-outs would only duplicate the message, and duplicates are dropped.
 //! - Answers to neighbours that are not lost are left out: they only acknowledge, or repeat what the node announces anyway.
 //! - Each neighbour notices a crash at any later time, and notices it again if a late packet has made the node look alive.
-//! - A living neighbour is taken for dead as often as the budget allows. Then it probes at any later time, and is found again. A node
-//!   that has restarted also probes a neighbour that it gave up while a lost packet was not sent again. There are no other probes.
+//! - A living neighbour is taken for dead as often as the budget allows. Then it probes at any later time, and is found again. After a
+//!   restart, a probe also takes the place of a lost packet that is out of date. There are no other probes.
 
 use std::sync::Arc;
 

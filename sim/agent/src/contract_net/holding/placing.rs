@@ -185,10 +185,8 @@ impl Step<'_> {
     fn offer(&mut self, job: u32, mut workers: SmallVec<[Worker; 1]>) {
         let (now, id) = (self.now, self.node.id);
         let Some(holding) = self.node.held.get(&job) else { return };
-        // In its last auction, a job would rather take the room of others than lose another race and be refused.
-        let is_last =
-            holding.announced >= self.net.attempts && holding.is_new && self.net.refuses_when_full(job);
-        workers[0].preempts |= is_last && self.net.may_preempt(job);
+        // After its last attempt, a job that loses another race would be refused, or wait for long. It rather takes the room of others.
+        workers[0].preempts |= holding.announced >= self.net.attempts && self.net.may_preempt(job);
         if workers[0].node == id && self.comes_too_late(job, &workers[0]) {
             return self.try_next(job, id);
         }
@@ -221,9 +219,8 @@ impl Step<'_> {
         // One that has asked for longer may never get its permits.
         let asks =
             |holding: &Holding| holding.state == State::Asks && self.now < holding.since + net.lease / 4;
-        for (other, holding) in
-            self.node.held.iter().filter(|(other, holding)| **other != job && asks(holding))
-        {
+        let is_ahead = |other: u32| other != job && net.kind(other).priority >= net.kind(job).priority;
+        for (other, holding) in self.node.held.iter().filter(|(other, it)| is_ahead(**other) && asks(it)) {
             for task in holding.workers.iter().take(1).flat_map(|own| &own.tasks) {
                 if room.fits(demand(*other, task)) {
                     room.take(demand(*other, task), None);
