@@ -5,8 +5,8 @@
 //! - A time-out that fires too early only duplicates a message, and duplicates are dropped. So a node only sends again what was
 //!   lost, or whose acknowledgement was lost. Everything else counts as acknowledged when it is sent
 //!   ([`ResilientAgent::settle`]).
-//! - A neighbour is given up at any moment after it has crashed, and again whenever a late packet has made it look alive. A living one
-//!   is given up when the check says so, and probes later.
+//! - A neighbour is given up at any moment after it has crashed. If it stays away, that happens again whenever a late packet has made it
+//!   look alive. A living one is given up when the check says so, and probes later.
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Ordered;
@@ -59,7 +59,6 @@ impl<S: Insight> ResilientAgent<S> {
         incarnation: u16,
         world: &mut W,
     ) {
-        self.note_crash(neighbour, incarnation);
         if self.has_given_up(neighbour, incarnation) {
             return;
         }
@@ -74,15 +73,14 @@ impl<S: Insight> ResilientAgent<S> {
         }
     }
 
-    /// Records that this incarnation of a neighbour has crashed.
-    pub fn note_crash(&mut self, neighbour: usize, incarnation: u16) {
-        let ended = &mut self.lines[neighbour].ended;
-        *ended = (incarnation + 1).max(*ended);
+    /// Records whether a neighbour that has crashed stays away.
+    pub fn note_crash(&mut self, neighbour: usize, lasts: bool) {
+        self.lines[neighbour].is_gone = lasts;
     }
 
-    /// The last incarnation of a neighbour whose crash was noticed, if this agent takes it for alive again.
-    pub fn trusts_the_dead(&self, neighbour: usize) -> Option<u16> {
-        self.lines[neighbour].ended.checked_sub(1).filter(|last| !self.has_given_up(neighbour, *last))
+    /// Whether this agent takes a neighbour for alive again that has crashed for good.
+    pub fn trusts_the_dead(&self, neighbour: usize) -> bool {
+        self.lines[neighbour].is_gone && self.lines[neighbour].usable
     }
 
     /// Takes a living neighbour for dead.
@@ -182,8 +180,7 @@ impl<S: Insight> ResilientAgent<S> {
     ) -> bool {
         state.words([self.incarnation.into(), self.started.into(), self.tag.problem, self.tag.epoch]);
         for (position, line) in self.lines.iter().enumerate() {
-            let flags = u16::from(line.usable) << 1 | u16::from(line.confirmed);
-            state.words([line.incarnation, line.ended.max(line.incarnation), flags]);
+            state.words([line.incarnation, line.usable.into(), line.confirmed.into(), line.is_gone.into()]);
             let (here, there) = ((node, self.incarnation), (neighbours[position], line.incarnation));
             // A received number matters only while a copy of that message is, or may still be, in flight.
             let numbers = numbers_on(there, here, self.tag);

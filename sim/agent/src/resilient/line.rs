@@ -12,8 +12,8 @@ use super::packet::{Packet, Received};
 pub struct ReliableLine<M> {
     /// The neighbour's latest known incarnation.
     pub incarnation: u16,
-    /// How many of its incarnations are known to have crashed. Only a check tells a node that.
-    pub ended: u16,
+    /// Whether the neighbour has crashed for good. Only a check tells a node that.
+    pub is_gone: bool,
     /// Whether messages are sent to the neighbour, because it is not lost.
     pub usable: bool,
     /// Whether the neighbour is known to have this node's tag.
@@ -42,7 +42,7 @@ impl<M: Clone> ReliableLine<M> {
     pub fn new(timing: &Timing, confirmed: bool) -> Self {
         Self {
             incarnation: 0,
-            ended: 0,
+            is_gone: false,
             usable: true,
             confirmed,
             received: Received::default(),

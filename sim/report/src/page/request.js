@@ -91,7 +91,7 @@ const VIEWER = {
     const changes = sumOf(HOLDERS.map((held) => upTo(held.at, time))), areMissing = GAPS.length > 0 || HOLDERS.some((held) => held.between > 0);
     return [
       [isInGap(time) ? "–" : `${trimmed(held)} of ${trimmed(isOver ? SUMMARY.request_nodes : REQUESTS.length)}`, "request nodes have a holder"], [percent(agreement), isOver && SUMMARY.converged_at_ms !== null ? `of the nodes agree, since ${timeText(SUMMARY.converged_at_ms * 1e3)}` : "of the nodes agree"],
-      [trimmed(sent), `${sent === 1 ? "message" : "messages"} sent${course ? `, and ${areMissing ? "at least " : ""}${counted(changes, "change")} of a holder` : ""}`],
+      [trimmed(sent), `${sent === 1 ? "message" : "messages"} sent${course && !isInGap(time) ? `, and ${areMissing ? "at least " : ""}${counted(changes, "change")} of a holder` : ""}`],
     ];
   },
   paint: GRAPH ? paintGraph : null,

@@ -6,7 +6,7 @@
 //! - Everything sent counts as acknowledged, unless the message or its acknowledgement is lost. Then the sender's time-out fires
 //!   at any later time. Earlier time-outs would only duplicate the message, and duplicates are dropped.
 //! - Answers to neighbours that are not lost are left out: they only acknowledge, or repeat what the node announces anyway.
-//! - Each neighbour notices a crash at any later time, and notices it again if a late packet has made the node look alive.
+//! - Each neighbour notices a crash at any later time. If it lasts, it is noticed again whenever a late packet has made the node look alive.
 //! - A living neighbour is taken for dead as often as the budget allows. Then it probes at any later time, and is found again. After a
 //!   restart, a probe also takes the place of a lost packet that is out of date. There are no other probes.
 
@@ -27,6 +27,8 @@ type Agent = ResilientAgent<AnyStrategy>;
 struct Faulty {
     resilient: Resilient<AnyStrategy>,
     instance: Arc<Instance>,
+    /// Whether crashed nodes stay away. Otherwise their restart ends a wrong belief that they are alive, and a second notice is left out.
+    crashes_last: bool,
 }
 
 /// What a node can receive.
@@ -58,10 +60,10 @@ pub fn with_faults(
     let resilient = Resilient::new(vec![strategy], &instance.container, TIMELESS);
     let crashed = |incarnation| AnyValue::new(Wire::Crashed(incarnation));
     let (suspicion, suspected) = (AnyValue::new(Wire::Suspicion), AnyValue::new(Wire::Suspected));
-    let faulty = AnyStrategy::new(Faulty { resilient, instance: Arc::clone(instance) });
+    let faulty = Faulty { resilient, instance: Arc::clone(instance), crashes_last: !budget.restarts };
     let crash_in =
         |wire: &AnyValue| if let Wire::Crashed(number) = wire.get() { Some(*number) } else { None };
-    (faulty, Faults { budget, overdue, crashed, crash_in, suspicion, suspected })
+    (AnyStrategy::new(faulty), Faults { budget, overdue, crashed, crash_in, suspicion, suspected })
 }
 
 /// The time-out of a lost packet. Only packets that ask for an answer are sent again.
@@ -95,13 +97,16 @@ impl Strategy for Faulty {
                 Wire::Packet(message) | Wire::Probe(message) => {
                     let before = agent.trusts_the_dead(neighbour);
                     resilient.step(agent, Input::Message { neighbour, message }, 0, &mut outbox);
-                    if let (None, Some(incarnation)) = (before, agent.trusts_the_dead(neighbour)) {
-                        world.send(neighbour, Wire::Crashed(incarnation));
+                    if !before && agent.trusts_the_dead(neighbour) {
+                        world.send(neighbour, Wire::Crashed(0));
                     }
                 }
                 Wire::Overdue(packet) if agent.must_probe(neighbour, &packet) => probed = Some(neighbour),
                 Wire::Overdue(packet) => agent.time_out(resilient, neighbour, packet, &mut outbox),
-                Wire::Crashed(incarnation) => agent.give_up(resilient, neighbour, incarnation, &mut outbox),
+                Wire::Crashed(incarnation) => {
+                    agent.note_crash(neighbour, self.crashes_last);
+                    agent.give_up(resilient, neighbour, incarnation, &mut outbox);
+                }
                 Wire::Suspicion => agent.suspect(resilient, neighbour, &mut outbox),
                 Wire::Suspected => {
                     resilient.step(agent, Input::Start, 0, &mut outbox);
@@ -233,7 +238,7 @@ impl Insight for Faulty {
         let is_spent = self.is_spent(receiver, neighbour, message);
         match message {
             Wire::Packet(packet) if is_spent => receiver.note_number(neighbour, packet),
-            Wire::Crashed(incarnation) if is_spent => receiver.note_crash(neighbour, *incarnation),
+            Wire::Crashed(_) if is_spent => receiver.note_crash(neighbour, self.crashes_last),
             _ => {}
         }
         is_spent
