@@ -16,7 +16,7 @@ from huddle.run import Run
 from huddle.scenario import Scenario, diff, nshare, same, share, where
 from huddle.study import Study, compare, sweep
 
-# Strategies run on threads that Rust starts, and Python counts on the stack of a main thread when it limits recursion.
+# Python limits recursion as if each thread had a large stack. Strategies run on threads that Rust starts.
 os.environ.setdefault("RUST_MIN_STACK", str(16 << 20))
 
 __all__ = [
