@@ -35,7 +35,7 @@ function showPhase({ phase, is_stopping: isStopping, ended, failure }) {
   const shown = isStopping && phase !== "recording" && phase !== "failed" ? "stopping" : name;
   // Screen readers announce every change of this heading, so it must not change without need.
   if (heading.textContent !== shown) heading.textContent = shown;
-  byId("means").textContent = RUN.about.only_moves && phase === "running" ? "The report opens when the entities have gone their ways." : means;
+  byId("means").textContent = RUN.about.only_moves && phase === "running" ? "The report opens when the run is over." : means;
 }
 
 /** Shows the controls that the run allows. */

@@ -98,6 +98,7 @@ impl Strategy for Faulty {
                     let before = agent.trusts_the_dead(neighbour);
                     resilient.step(agent, Input::Message { neighbour, message }, 0, &mut outbox);
                     if !before && agent.trusts_the_dead(neighbour) {
+                        // Where crashes last, each node has only its first incarnation.
                         world.send(neighbour, Wire::Crashed(0));
                     }
                 }
