@@ -133,7 +133,7 @@ pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
     let (plan, directory) = read_cluster(files, question.interest(), &pipeline.registry)?;
     let of_cluster = plan.notices.clone();
     let cluster = Cluster::new(plan, directory, &pipeline.registry, &pipeline.control)?;
-    // The screen shows only the first ones.
+    // The screen shows only the first notices, so those about the question come first.
     let notices = Vec::from_iter(question.left_out(&cluster).into_iter().chain(of_cluster));
     let answer = match question.answer(&cluster).map_err(Failure::Input)? {
         Err(error) if error.kind() == io::ErrorKind::Interrupted => return Ok(Exit::Interrupted),

@@ -42,7 +42,7 @@ const FRAMES_MAX: usize = 1_000;
 /// `perf script` pads periods to this width, and threads to less.
 const PERIOD_WIDTH: usize = 10;
 
-/// It pads addresses to this width.
+/// `perf script` pads addresses to this width.
 const ADDRESS_WIDTH: usize = 16;
 
 /// The first bytes of what gzip has compressed.
@@ -257,6 +257,7 @@ impl Reader {
             return Err(Mistake::of_line(format!("the trace has more than {limits}"), SHORTER));
         }
         let has_frames = rest.split('\t').skip(1).any(|piece| Frame::parse(piece).is_some());
+        // `perf script` prints times with at least six decimals.
         let is_time =
             |word: &str| word.strip_suffix(':').is_some_and(|time| time.len() > 7 && nanos(time).is_some());
         if has_frames || self.lines == 1 && rest.split(' ').any(is_time) {

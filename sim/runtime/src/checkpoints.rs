@@ -58,7 +58,7 @@ impl Checkpoints {
         let all_have = |number: &u64| told.iter().all(|states| states.contains(number));
         let number = own.iter().copied().filter(all_have).max();
         let length = number.map(|number| open_state(folder, number)).transpose()?.map(|(length, _)| length);
-        // Only the first state can be saved by some without there being one that all have.
+        // Once any process has saved its second state, there is always one that all have saved.
         let is_lost = number.is_none() && told.iter().flatten().any(|number| *number > 1);
         if is_lost || !gather(peers, || length)?.iter().all_equal() {
             let problem = match told.iter().position(Vec::is_empty) {

@@ -267,7 +267,7 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
         && mobility.as_ref().is_some_and(|mobility| mobility.jobs_follow)
     {
         let why = "a job that follows its entity can run on two nodes at a hand-off";
-        jobs.refuse(format!("{why}, but `{}` is `at_most_once`", kind.name.escape_debug()), "jobs: stay");
+        jobs.refuse(format!("{why}, but {} is `at_most_once`", quoted(&kind.name)), "jobs: stay");
     }
     if let (Some(credits), Some(workload)) = (at.get("credits"), &mut workload) {
         if credits.is_mapping() && !at.has("workload") {

@@ -14,8 +14,7 @@
 
 use std::sync::Arc;
 
-use huddle_problem::event::EventKind;
-use huddle_problem::event::{MessageKind, Topic};
+use huddle_problem::event::{EventKind, MessageKind, Topic};
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::order::Order;
 use huddle_problem::parameter::ParameterSpec;

@@ -185,7 +185,7 @@ impl Step<'_> {
     fn offer(&mut self, job: u32, mut workers: SmallVec<[Worker; 1]>) {
         let (now, id) = (self.now, self.node.id);
         let Some(holding) = self.node.held.get(&job) else { return };
-        // After its last attempt, a job that loses another race would be refused, or wait for long. It rather takes the room of others.
+        // After its last attempt, a job that loses another race would be refused, or wait for a long time. So it may preempt others.
         workers[0].preempts |= holding.announced >= self.net.attempts && self.net.may_preempt(job);
         if workers[0].node == id && self.comes_too_late(job, &workers[0]) {
             return self.try_next(job, id);
@@ -208,7 +208,7 @@ impl Step<'_> {
     }
 
     /// Whether a job that needs permits would find no room here once it has them, since others have just begun to ask for theirs. Each
-    /// search for a voter reaches all nodes, so it is better refused at once.
+    /// search for a voter reaches all nodes, so it is cheaper to refuse the job at once.
     fn comes_too_late(&self, job: u32, worker: &Worker) -> bool {
         let net = self.net;
         if !net.is_once(job) || worker.preempts {
