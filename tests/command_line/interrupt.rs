@@ -142,3 +142,13 @@ fn a_second_interrupt_exits_immediately_without_an_incomplete_folder() {
     let folder = place.path("output/long/seed0-coalition-virtual");
     assert!(!folder.exists() || folder.join("summary.json").exists());
 }
+
+#[test]
+fn two_signals_at_once_count_as_one() {
+    let place = Place::with(&[("long.yaml", LONG)]);
+    let running = start(&place, "run -v --no-charts long.yaml");
+    // A stopped process gets both when it goes on, however slowly they are sent.
+    ["STOP", "INT", "TERM", "CONT"].into_iter().for_each(|signal| running.signal(signal));
+    assert_eq!(running.ended().code, Some(130));
+    assert!(place.path("output/long/seed0-coalition-virtual/summary.json").exists());
+}

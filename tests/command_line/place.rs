@@ -129,7 +129,13 @@ impl Running {
     /// Sends the signal of Ctrl-C.
     #[cfg(unix)]
     pub fn interrupt(&self) {
-        let kill = std::process::Command::new("kill").args(["-INT", &self.0.id().to_string()]).status();
+        self.signal("INT");
+    }
+
+    /// Sends the signal with this name.
+    #[cfg(unix)]
+    pub fn signal(&self, name: &str) {
+        let kill = std::process::Command::new("kill").args(["-s", name, &self.0.id().to_string()]).status();
         assert!(kill.expect("kill runs").success());
     }
 
