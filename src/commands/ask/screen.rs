@@ -51,7 +51,9 @@ pub fn whole(answer: &Answer, changes: Option<&[String]>, notices: &[String]) ->
         text += &format!("\n  {}\n", styled(STRONG, head));
         text.extend(changes.iter().map(|change| format!("  {}\n", printable(change))));
     }
-    let sure = sure(answer, notices).into_iter().flat_map(|line| wrapped(&printable(&line)));
+    let rest = |more| format!("{} more: --page and --format json have all.", counted(more, "notice"));
+    let notices = at_most(MOST_NOTICES, notices.iter().cloned(), rest);
+    let sure = sure(answer, &notices).into_iter().flat_map(|line| wrapped(&printable(&line)));
     text + "\n" + &sure.map(|line| format!("  {}\n", styled(FAINT, line))).collect::<String>()
 }
 
@@ -81,6 +83,5 @@ pub fn sure(Answer { orders, alike, missing, .. }: &Answer, notices: &[String]) 
         let kinds = list(missing);
         lines.push(format!("There is no {kinds} here: if the cluster has any, add them to `kubectl get`."));
     }
-    let rest = |more| format!("{} more: --format json has all.", counted(more, "notice"));
-    [lines, at_most(MOST_NOTICES, notices.iter().cloned(), rest)].concat()
+    [&lines, notices].concat()
 }

@@ -652,3 +652,60 @@ fn a_rollout_that_tolerates_other_nodes_is_reported() {
     let all = cluster.place().run("ask lose node/a-0 -f cluster.json --format json").output;
     assert!(all.contains("selects or tolerates other nodes"), "{all}");
 }
+
+#[test]
+fn pods_of_a_paused_rollout_start_again_with_their_own_rules() {
+    let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
+    cluster.items[1]["spec"] = serde_json::json!({"taints": [{"key": "spot", "effect": "NoSchedule"}]});
+    cluster.items[2]["spec"]["template"]["spec"]["tolerations"] =
+        serde_json::json!([{"key": "spot", "operator": "Exists"}]);
+    cluster.items[2]["spec"]["paused"] = true.into();
+    assert_eq!(answer(&cluster.place(), "lose node/a-0").1, Some(1));
+}
+
+#[test]
+fn a_pod_that_was_made_larger_than_its_template_is_reported() {
+    let is_reported = |has| {
+        let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
+        cluster.items[2]["status"]["updatedReplicas"] = 1.into();
+        cluster.items[3]["spec"]["containers"] = cores(has)["containers"].take();
+        cluster.place().run("ask lose node/a-0 -f cluster.json").output.contains("request more than its")
+    };
+    assert_eq!([is_reported("1"), is_reported("3")], [false, true]);
+}
+
+#[test]
+fn selecting_pods_by_their_hash_does_not_change_whether_they_wait() {
+    let mut spec = cores("1");
+    spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] = serde_json::json!([{
+        "topologyKey": "kubernetes.io/hostname",
+        "labelSelector": {"matchLabels": {"app": "web"}},
+        "matchLabelKeys": ["pod-template-hash"],
+    }]);
+    let mut cluster = Cluster::with(&["a"], 1).deploy("web", spec, &["a-0", ""]);
+    cluster.items[1]["status"]["updatedReplicas"] = 2.into();
+    assert_eq!(answer(&cluster.place(), "pending -l pod-template-hash=5d").0, "1 of 2 pods waits.");
+}
+
+#[test]
+fn the_page_of_an_answer_has_the_notices_that_the_screen_leaves_out() {
+    let others: String =
+        (0..9).map(|kind| object("example.com/v1", &format!("Kind{kind}"), "x", "")).collect();
+    let place = Cluster::with(&["a"], 1).place();
+    std::fs::write(place.path("more.yaml"), others).unwrap();
+    let screen = place.run("ask pending -f cluster.json -f more.yaml --page page.html").output;
+    let page = std::fs::read_to_string(place.path("page.html")).unwrap();
+    assert!(!screen.contains("Kind8") && page.contains("Kind8"), "{screen}");
+}
+
+#[test]
+fn a_suspended_cron_job_takes_no_room() {
+    let code = |suspend: bool| {
+        let spec = format!(
+            "spec: {{suspend: {suspend}, jobTemplate: {{spec: {{template: {{spec: {}}}}}}}}}",
+            cores("9")
+        );
+        ask_about(Cluster::with(&["a"], 1), &object("batch/v1", "CronJob", "nightly", &spec), "pending").1
+    };
+    assert_eq!([code(true), code(false)], [Some(0), Some(1)]);
+}

@@ -25,6 +25,7 @@ const JOB_NAMES: [&str; 2] = ["job-name", "batch.kubernetes.io/job-name"];
 /// controllers.
 pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
     learn_priorities(objects);
+    learn_revisions(objects);
     follow_resizing(objects);
     let (mut pods, mut controllers) =
         (std::mem::take(&mut objects.pods), std::mem::take(&mut objects.controllers));
@@ -98,6 +99,17 @@ fn learn_priorities(objects: &mut Objects) {
     for (priority, policy, id) in known.collect_vec() {
         let spec = &mut objects.controllers[&id].spec.template.spec;
         (spec.priority, spec.preemption_policy) = (Some(priority), policy);
+    }
+}
+
+/// A Deployment does not tell the hash of its template, but its pods do if all are up to date.
+fn learn_revisions(objects: &mut Objects) {
+    let known = families(objects).into_iter().filter_map(|(id, family)| {
+        family.controller.filter(|_| id[0] == "Deployment" && !family.has_outdated_pods(&id[0]))?;
+        Some((family.pods.first()?.metadata.labels.get(HASH)?.clone(), id))
+    });
+    for (hash, id) in known.collect_vec() {
+        objects.controllers[&id].status.update_revision = Some(hash);
     }
 }
 

@@ -138,6 +138,11 @@ pub(super) fn gather<'o>(
                 continue;
             }
         }
+        // While a rollout is paused, the ReplicaSet of each pod makes another like it, whatever the template says.
+        let is_paused = |it: &Controller| it.spec.paused && wanted(kind, it) <= family.pods.len();
+        if family.has_outdated_pods(kind) && family.controller.is_some_and(is_paused) {
+            family.controller = None;
+        }
         let wanted = family.controller.map_or(0, |controller| wanted(kind, controller));
         // An autoscaler leaves alone what was scaled to 0.
         let wanted = scaled
@@ -504,6 +509,9 @@ fn differences(
     let is_lowered = makes_pods
         && next_requests(family, kind)
             .is_some_and(|next| family.pods.iter().all(|pod| exceeds(&pod.spec.requests(), &next)));
+    let has_grown =
+        |pod: &&Pod| spec.requests_like(&pod.spec).is_some_and(|like| exceeds(&pod.spec.requests(), &like));
+    let is_raised = is_controlled && !family.has_outdated_pods(kind) && family.pods.iter().any(has_grown);
     let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
     let ordered =
         family.controller.filter(|it| kind == "StatefulSet" && it.spec.pod_management_policy != "Parallel");
@@ -543,6 +551,9 @@ fn differences(
         }),
         family.asks_for_more().then(|| {
             format!("pods of {name} request less than its template; here, they still do if they start again")
+        }),
+        (is_raised && !is_lowered).then(|| {
+            format!("pods of {name} request more than its template, as after a resize; here, they still do if they start again")
         }),
         (kind == "CronJob" && pods == 0)
             .then(|| format!("{name} is a CronJob: one run of it takes its room")),

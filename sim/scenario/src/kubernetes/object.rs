@@ -155,6 +155,7 @@ objects! {
         pod_failure_policy: Option<IgnoredAny>,
         pod_management_policy: String,
         suspend: bool,
+        paused: bool,
         selector: Selector,
         template: Pod,
         volume_claim_templates: Vec<Claim>,
