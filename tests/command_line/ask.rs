@@ -189,7 +189,7 @@ fn an_upgrade_breaks_a_budget_if_too_many_copies_stop_at_once() {
     let (text, code) = answer(&place, "upgrade");
     assert_eq!(
         (text.as_str(), code),
-        ("Yes: no disruption budget is broken, and every workload always has a copy up.", Some(0))
+        ("Yes: no disruption budget is broken, and every running workload always has a copy up.", Some(0))
     );
     let (text, code) = answer(&place, "upgrade --at-once 2");
     let expected = "No: the disruption budget of deployment/web -n shop is broken: 0 of 3 copies stay up, and it asks for 1.";
@@ -223,7 +223,10 @@ fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ_or_wait() {
     // The third copy waits, and takes the place that an upgrade frees.
     let cluster = Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-0", "a-1", ""]);
     let (text, _) = answer(&cluster.place(), "upgrade");
-    assert_eq!(text, "Yes: all pods run again, and every workload always has a copy up.");
+    assert_eq!(
+        text,
+        "Yes: all pods run again, and every running workload always has a copy up. 1 pod waits already."
+    );
 }
 
 #[test]

@@ -12,6 +12,10 @@ use itertools::Itertools;
 use crate::kubernetes::Selector;
 use crate::{hint, labels};
 
+/// The roles of nodes that run the API server, and the role of those that run etcd.
+const SERVER_ROLES: [&str; 3] = ["control-plane", "controlplane", "master"];
+const ETCD: &str = "etcd";
+
 /// Labels with their values.
 pub type Labels = BTreeMap<String, String>;
 
@@ -45,7 +49,7 @@ pub struct Owner {
     pub labels: Labels,
     /// The names of its pods, as far as they have any. Those that run come first, in the order of [`Kind::running`](huddle_problem::workload::Kind).
     pub pods: Vec<String>,
-    /// The positions of those that run, but are not ready.
+    /// The positions of those that are not ready, even if they have a node here.
     pub not_ready: Vec<usize>,
     /// The positions of those for which the scheduler of the cluster has found no node.
     pub unschedulable: Vec<usize>,
@@ -113,8 +117,25 @@ impl Directory {
 
     /// Whether a node belongs to the control plane, without which there is no cluster.
     pub fn is_control_plane(&self, node: usize) -> bool {
-        let has_role = |role| self.nodes[node].contains_key(&format!("node-role.kubernetes.io/{role}"));
-        has_role("control-plane") || has_role("master")
+        self.has_role(node, &SERVER_ROLES) || self.has_role(node, &[ETCD])
+    }
+
+    /// Whether the control plane stops because these nodes are lost. It needs more than half of the members of etcd, and one server.
+    /// Unless nodes have the role `etcd`, each server is taken for a member.
+    pub fn stops_without(&self, lost: &[usize]) -> bool {
+        let with = |roles| (0..self.nodes.len()).filter(|node| self.has_role(*node, roles)).collect_vec();
+        let fails = |nodes: &[usize], needed: usize| {
+            let ready = nodes.iter().filter(|node| !self.not_ready.contains(node));
+            let (gone, left): (Vec<&usize>, Vec<_>) = ready.partition(|node| lost.contains(node));
+            !gone.is_empty() && left.len() < needed
+        };
+        let (servers, etcd) = (with(&SERVER_ROLES), with(&[ETCD]));
+        let members = if etcd.is_empty() { &servers } else { &etcd };
+        fails(members, members.len() / 2 + 1) || fails(&servers, 1)
+    }
+
+    fn has_role(&self, node: usize, roles: &[&str]) -> bool {
+        roles.iter().any(|role| self.nodes[node].contains_key(&format!("node-role.kubernetes.io/{role}")))
     }
 
     /// The nodes with each value of a label, which may be named by its end.

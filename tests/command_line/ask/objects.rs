@@ -354,7 +354,8 @@ fn a_job_fails_if_it_loses_more_pods_than_it_has_retries() {
         ask_about(Cluster::with(&["a"], 2), &(objects + &[0, 1, 2].map(pod).concat()), question)
     };
     let lose = |spec| ask(spec, "lose node/a-0");
-    assert_eq!(["backoffLimit: 2", "backoffLimit: 3"].map(|it| ask(it, "upgrade").1), [Some(1), Some(0)]);
+    // They move to the other node, and stop again when that is upgraded.
+    assert_eq!(["backoffLimit: 5", "backoffLimit: 6"].map(|it| ask(it, "upgrade").1), [Some(1), Some(0)]);
     let (text, code) = lose("backoffLimit: 2");
     assert!(code == Some(1) && text.contains("3 of 3 pods") && text.contains("more than 2 pods"), "{text}");
     let codes =
@@ -708,4 +709,97 @@ fn a_suspended_cron_job_takes_no_room() {
         ask_about(Cluster::with(&["a"], 1), &object("batch/v1", "CronJob", "nightly", &spec), "pending").1
     };
     assert_eq!([code(true), code(false)], [Some(0), Some(1)]);
+}
+
+/// The answers here and in the next two tests are those of Kubernetes 1.34, too.
+#[test]
+fn pods_that_a_stateful_set_cannot_make_do_not_count_for_its_budget() {
+    // Each pod has its node, and whether it is ready. The node a-0 is not.
+    let code = |pods: &[(&str, &str)], available: u32, policy: &str| {
+        let mut cluster = Cluster::with(&["a"], 4);
+        cluster.items[0]["status"]["conditions"] =
+            serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+        let template = format!("template: {{metadata: {{labels: {{app: web}}}}, spec: {}}}", cores("3"));
+        let spec = format!("spec: {{replicas: 3, podManagementPolicy: {policy}, {template}}}");
+        let pod = |(number, (node, ready)): (usize, &(&str, &str))| {
+            let owner = "ownerReferences: [{kind: StatefulSet, name: db, controller: true}]";
+            let status = format!("phase: Running, conditions: [{{type: Ready, status: '{ready}'}}]");
+            made_pod(
+                &format!("name: db-{number}, labels: {{app: web}}, {owner}"),
+                3,
+                &format!("nodeName: {node}"),
+                &status,
+            )
+        };
+        let objects = object("apps/v1", "StatefulSet", "db", &spec)
+            + &budget_of_web(&format!("minAvailable: {available}"))
+            + &pods.iter().enumerate().map(pod).collect::<String>();
+        ask_about(cluster, &objects, "upgrade").1
+    };
+    let (first, second) = (("a-1", "True"), ("a-2", "True"));
+    assert_eq!(code(&[first, second, ("a-3", "True")], 2, "Parallel"), Some(0));
+    assert_eq!(code(&[first, second, ("a-0", "False")], 2, "Parallel"), Some(1));
+    assert_eq!(
+        ["Parallel", "OrderedReady"].map(|policy| code(&[first, ("a-2", "False")], 1, policy)),
+        [Some(0), Some(1)]
+    );
+}
+
+#[test]
+fn a_budget_covers_old_pods_that_have_other_labels_than_their_template() {
+    let mut cluster = one_on_each_node();
+    cluster.items[3]["spec"]["template"]["metadata"]["labels"]["version"] = "new".into();
+    cluster.items[4..].iter_mut().for_each(|pod| pod["metadata"]["labels"]["version"] = "old".into());
+    let budget = budget_of_web("minAvailable: 3").replace("app: web", "version: old");
+    assert_eq!(ask_about(cluster, &budget, "upgrade").1, Some(1));
+}
+
+#[test]
+fn the_manifest_of_a_daemon_set_blocks_a_relative_budget() {
+    let code = |app: &str| {
+        let spec = format!("spec: {{template: {{metadata: {{labels: {{app: {app}}}}}}}}}");
+        let objects = object("apps/v1", "DaemonSet", "agent", &spec) + &budget_of_web("maxUnavailable: 1");
+        ask_about(one_on_each_node(), &objects, "upgrade").1
+    };
+    assert_eq!([code("agent"), code("web")], [Some(0), Some(1)]);
+}
+
+#[test]
+fn an_upgrade_says_how_many_pods_wait_already() {
+    let cluster = one_on_each_node().deploy("large", cores("5"), &["", ""]);
+    let (text, _) = answer(&cluster.place(), "upgrade");
+    assert!(text.ends_with(" 2 pods wait already."), "{text}");
+}
+
+#[test]
+fn a_budget_that_breaks_in_place_of_another_is_a_change() {
+    let place = |strict: &str| {
+        let deploy = |cluster: Cluster, (name, nodes): &(&str, [&str; 2])| {
+            let available = if ["first", strict].contains(name) { 2 } else { 1 };
+            cluster.deploy(name, cores("3"), nodes).with_budget(name, available)
+        };
+        let all = [("first", ["a-0", "a-1"]), ("second", ["a-2", "a-3"]), ("third", ["a-4", "a-5"])];
+        all.iter().fold(Cluster::with(&["a"], 6), deploy).place()
+    };
+    let (earlier, now) = (place("second").run("ask upgrade -f cluster.json --format json"), place("third"));
+    std::fs::write(now.path("earlier.json"), earlier.output).unwrap();
+    let text = now.run("ask upgrade -f cluster.json --against earlier.json").output;
+    assert!(
+        text.contains("third -n shop is in trouble now") && text.contains("second -n shop is no longer"),
+        "{text}"
+    );
+}
+
+#[test]
+fn nodes_that_only_run_etcd_stay_and_decide_about_the_majority() {
+    let mut cluster = Cluster::with(&["a"], 6).deploy("web", cores("1"), &["a-5"]);
+    for (node, role) in
+        cluster.items.iter_mut().zip(["etcd", "etcd", "etcd", "control-plane", "control-plane"])
+    {
+        node["metadata"]["labels"][format!("node-role.kubernetes.io/{role}")] = "true".into();
+    }
+    let place = cluster.place();
+    assert!(answer(&place, "shrink").0.contains("keeps its 5 nodes"));
+    let stops = |nodes| answer(&place, &format!("lose {nodes}")).0.contains("no majority");
+    assert_eq!(["a-0", "a-0 a-1", "a-3", "a-3 a-4"].map(stops), [false, true, false, true]);
 }

@@ -98,14 +98,28 @@ impl Answer {
             .difference(&spare)
             .map(|node| format!("node {node} is no longer among those that can go"));
         let freed = spare.difference(&spare_before).map(|node| format!("node {node} can go now"));
-        chain!(answer, known.filter_map(change), needed, freed).collect()
+        let [troubled_before, troubled] = [earlier, self].map(Self::troubled_by_upgrade);
+        let begun = troubled.iter().filter(|(of, _)| !troubled_before.contains_key(*of));
+        let begun = begun.map(|(of, why)| format!("{of} is in trouble now: {why}"));
+        let ended = troubled_before.keys().filter(|of| !troubled.contains_key(*of));
+        let ended = ended.map(|of| format!("{of} is no longer in trouble"));
+        chain!(answer, begun, ended, known.filter_map(change), needed, freed).collect()
+    }
+
+    /// What makes the answer about an upgrade a no, with the reasons. A budget can break although as many copies stay up as before.
+    fn troubled_by_upgrade(&self) -> IndexMap<&String, &String> {
+        let groups = self.groups_of("upgrade").filter(|group| !group.why.is_empty());
+        groups.map(|group| (&group.of, &group.why)).collect()
+    }
+
+    /// The groups of all cases, if this question was asked.
+    fn groups_of(&self, question: &str) -> impl Iterator<Item = &Group> {
+        self.cases.iter().filter(move |_| self.question.starts_with(question)).flat_map(|case| &case.groups)
     }
 
     /// The nodes that can go, if that was asked. Pods get new names all the time, so those say nothing.
     fn spare_nodes(&self) -> BTreeSet<&String> {
-        let groups =
-            self.cases.iter().filter(|_| self.question.starts_with("shrink")).flat_map(|case| &case.groups);
-        groups.flat_map(|group| &group.names).collect()
+        self.groups_of("shrink").flat_map(|group| &group.names).collect()
     }
 
     /// All numbers, by what they say.

@@ -59,13 +59,9 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
     cluster.answer(["lose", "lost"], sentence, cases, &alike)
 }
 
-/// Says so if no more than half of the control plane is left without these nodes. Its etcd then stops, unless that runs elsewhere.
+/// Says so if the control plane stops without these nodes.
 fn without_majority(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -> Option<String> {
-    let is_control_plane = |node: &ContainerId| cluster.directory.is_control_plane(node.index());
-    let all = cluster.container().nodes().filter(is_control_plane).collect_vec();
-    let ready = all.iter().filter(|node| !cluster.directory.not_ready.contains(&node.index()));
-    let (lost, left): (Vec<&ContainerId>, Vec<_>) = ready.partition(|node| nodes.contains(node));
-    (!lost.is_empty() && 2 * left.len() <= all.len()).then(|| {
+    cluster.directory.stops_without(&nodes.iter().map(|node| node.index()).collect_vec()).then(|| {
         format!(
             " This assumes that the control plane still works, although it has no majority without {name}."
         )

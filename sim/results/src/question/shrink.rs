@@ -49,6 +49,7 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let left = all - gone.len();
     let mut sentence = match gone.len() {
         0 if all == 1 => "No node can go: the only one is needed.".to_owned(),
+        0 if least < all => "The search found no node that can go.".to_owned(),
         0 => format!("No node can go: all {all} are needed."),
         1 => format!("1 of {all} nodes can go: everything runs on the other {left}."),
         gone => format!("{gone} of {all} nodes can go: everything runs on the other {left}."),
@@ -89,13 +90,13 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     cluster.answer(["shrink", "not needed"], sentence, vec![case], &[true; ORDERS as usize])
 }
 
-/// The nodes that have no taint and are not cordoned, or all if there are none.
+/// The nodes that have no taint and are not cordoned, or else those that are ready, or else all.
 fn without_taints(cluster: &Cluster, nodes: &[ContainerId]) -> Vec<ContainerId> {
     let container = cluster.container();
     let taints = container.attributes().filter(|name| name.starts_with(TAINT)).collect_vec();
     let is_open = |node: &ContainerId| taints.iter().all(|taint| container.attribute(*node, taint).is_none());
-    let open = nodes.iter().copied().filter(is_open).collect_vec();
-    if open.is_empty() { nodes.to_vec() } else { open }
+    let is_ready = |node: &ContainerId| !cluster.directory.not_ready.contains(&node.index());
+    nodes.iter().copied().max_set_by_key(|node| (is_ready(node), is_open(node)))
 }
 
 /// Whether everything runs without these nodes, in whatever order pods are placed.

@@ -21,12 +21,14 @@ const MOST_NAMED: usize = 4;
 #[derive(Clone, Default)]
 struct Copies {
     is_owner: bool,
+    /// How many have a node before the upgrade, and how many of these are ready.
+    placed: u64,
     all: u64,
     budget: Option<Budget>,
     /// The fewest that were up at any time, and how many are at the end.
     least: u64,
     last: u64,
-    /// How many pods stop at least, and whether they are those of a Job that may not lose so many.
+    /// How often its pods stop, and whether they are those of a Job that may not lose so many.
     stops: usize,
     fails: bool,
     /// The nodes of each copy before the upgrade.
@@ -81,7 +83,7 @@ impl Copies {
             };
         };
         if self.is_stuck() {
-            return "its budget lets no pod go, unless it says `unhealthyPodEvictionPolicy: AlwaysAllow`"
+            return "its budget lets no pod go, unless it is the only one and says `unhealthyPodEvictionPolicy: AlwaysAllow`"
                 .to_owned();
         }
         let (first, up) = self.worst_start(at_once);
@@ -150,7 +152,7 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     let has_budgets = all.values().any(|copies| copies.budget.is_some());
     let well = if has_budgets { "no disruption budget is broken" } else { "all pods run again" };
     let mut sentence = match (budgets, gone) {
-        (0, 0) if down == 0 => format!("Yes: {well}, and every workload always has a copy up."),
+        (0, 0) if down == 0 => format!("Yes: {well}, and every running workload always has a copy up."),
         (0, 0) => {
             let (workloads, verb) =
                 (counted(workloads as u64, "workload"), if down == 1 { "has" } else { "have" });
@@ -172,10 +174,16 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
             format!("No: the disruption budget {of}{first} is broken{more}: {why}.")
         }
     };
-    sentence += &match cluster.directory.owners.values().map(|owner| owner.not_ready.len()).sum() {
+    let placed: u64 = owners().map(|copies| copies.placed).sum();
+    sentence += &match placed - owners().map(|copies| copies.all).sum::<u64>() {
         0 => String::new(),
         1 => " 1 pod is not ready, and does not count.".to_owned(),
         pods => format!(" {pods} pods are not ready, and do not count."),
+    };
+    sentence += &match cluster.jobs.len() as u64 - placed {
+        0 => String::new(),
+        1 => " 1 pod waits already.".to_owned(),
+        pods => format!(" {pods} pods wait already."),
     };
     let yes = budgets == 0 && gone == 0;
     let group = |(owner, copies): (&String, &Copies)| {
@@ -202,23 +210,25 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
     let groups = (0..kinds.len()).map(groups_of).collect_vec();
     let kind_of = |job: u32| outcome.jobs[job as usize].job.kind as usize;
     let mut all: IndexMap<String, Copies> = IndexMap::new();
+    for (position, (name, budget)) in groups.iter().flat_map(|groups| groups.iter().enumerate()) {
+        let copies = all.entry(name.clone()).or_default();
+        (copies.is_owner, copies.budget) = (position == 0, budget.or(copies.budget));
+    }
     // What stops at a moment stops before anything starts again.
     let mut turns: Vec<(Nanos, i64, u32)> = Vec::new();
     let (_, numbers) = cluster.copies(outcome);
     let is_ready = |job: u32| !cluster.owner(kind_of(job)).not_ready.contains(&numbers[job as usize]);
     let stays = outcome.stays().filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started);
     for Stay { job, started, ended, places, .. } in stays.sorted_by_key(|stay| stay.job) {
-        for (position, (name, budget)) in groups[kind_of(job)].iter().enumerate().filter(|_| started < CHANGE)
-        {
-            let copies = all.entry(name.clone()).or_default();
-            (copies.is_owner, copies.budget) = (position == 0, *budget);
-            if is_ready(job) {
+        for name in groups[kind_of(job)].keys() {
+            let copies = &mut all[name];
+            copies.placed += u64::from(started < CHANGE);
+            if started < CHANGE && is_ready(job) {
                 copies.all += 1;
                 copies.nodes.push(places.iter().map(|place| place.node).unique().collect());
                 (copies.least, copies.last) = (copies.all, copies.all);
             }
-            // Each pod stops at least once, ready or not.
-            copies.stops += 1;
+            copies.stops += usize::from(ended < Nanos::MAX);
             let retries = cluster.owner(kind_of(job)).retries.filter(|_| copies.is_owner);
             copies.fails = retries.is_some_and(|retries| copies.stops > retries);
         }
@@ -227,10 +237,12 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
     }
     for (_, change, job) in turns.into_iter().sorted_unstable() {
         for name in groups[kind_of(job)].keys() {
-            let Some(copies) = all.get_mut(name) else { continue };
+            let copies = &mut all[name];
             copies.last = copies.last.saturating_add_signed(change);
             copies.least = copies.least.min(copies.last);
         }
     }
+    // Pods on a node that is not ready have no node here, but their budget can still hold them there.
+    all.retain(|_, copies| copies.placed > 0 || copies.is_stuck());
     all
 }

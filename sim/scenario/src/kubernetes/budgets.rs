@@ -2,12 +2,14 @@
 //!
 //! The rules are those of `getExpectedPodCount` in the disruption controller of Kubernetes, and of its API for evictions.
 
+use std::collections::HashSet;
+
 use itertools::Itertools;
 
 use super::admission::{HASH, REVISION};
 use super::kinds::{Kind, SPLIT};
-use super::object::{Budget, BudgetStatus, Object, Pod, Selector, Share, is_not_ready};
-use super::objects::{Objects, identity};
+use super::object::{Budget, BudgetStatus, Controller, Object, Pod, Selector, Share, is_not_ready};
+use super::objects::{Identity, Objects};
 use crate::directory::Owner;
 
 /// The owners of pods that have no number of replicas. Static pods belong to their node.
@@ -16,18 +18,25 @@ const WITHOUT_SCALE: [&str; 3] = ["Job", "DaemonSet", "Node"];
 /// Enters what the budgets say about each kind.
 pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>) {
     let by_namespace = objects.pods.values().into_group_map_by(|pod| pod.metadata.namespace());
+    let is_planned = |([kind, ..], it): &(&Identity, &Controller)| {
+        WITHOUT_SCALE.contains(&&**kind) && it.metadata.creation_timestamp.is_none() && !it.spec.suspend
+    };
+    let planned =
+        objects.controllers.iter().filter(is_planned).map(|(_, it)| &it.spec.template).collect_vec();
     for budget @ Object { metadata, spec, status, place, .. } in objects.budgets.values() {
         let Some(selector) = &spec.selector else { continue };
+        let here = by_namespace.get(metadata.namespace()).into_iter().flatten().copied();
+        let selected = here.filter(|pod| selector.matches(&pod.metadata.labels)).collect_vec();
+        let names: HashSet<&String> = selected.iter().map(|pod| &pod.metadata.name).collect();
         let is_covered = |kind: &Kind| {
-            kind.owner.namespace == metadata.namespace() && covers(selector, &kind.owner, objects)
+            kind.owner.namespace == metadata.namespace() && covers(selector, &kind.owner, &names)
         };
         let first = kinds.iter().find(|kind| is_covered(kind)).map(|kind| &kind.owner);
         let whole = first.filter(|first| kinds.iter().all(|kind| is_covered(kind) == kind.owner.is(first)));
         let about = whole
             .map_or_else(|| format!("pdb/{} -n {}", metadata.name, metadata.namespace()), Owner::to_string);
         let covered = kinds.iter_mut().filter(|kind| is_covered(kind)).collect_vec();
-        let here = by_namespace.get(metadata.namespace()).into_iter().flatten().copied();
-        let selected = here.filter(|pod| selector.matches(&pod.metadata.labels)).collect_vec();
+        let is_shared = covered.iter().any(|kind| !kind.owner.budgets.is_empty());
         let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
         // What the controllers ask for counts, also if the budget covers only some of their pods.
         let scale: usize = covered.iter().unique_by(|kind| kind.family).map(|kind| kind.scale).sum();
@@ -36,7 +45,9 @@ pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<Stri
             (None, Some(most)) => scale.saturating_sub(most.of(scale)),
             (None, None) => pods,
         };
-        let blocks = why_blocked(budget, &covered, &selected).filter(|_| pods > 0);
+        let blocks = why_blocked(budget, &covered, (&selected, &planned));
+        let blocks =
+            blocks.or(is_shared.then_some("another budget covers the same pods")).filter(|_| pods > 0);
         notices
             .extend(blocks.map(|why| {
                 format!("{place}: the budget {} allows no eviction at all: {why}", metadata.name)
@@ -65,8 +76,8 @@ pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<Stri
                 && pod.metadata.deletion_timestamp.is_none()
                 && is_not_ready(&pod.status.conditions)
         };
-        let keeps_unhealthy =
-            spec.unhealthy_pod_eviction_policy != "AlwaysAllow" && selected.iter().any(is_unhealthy);
+        let keeps_unhealthy = (is_shared || spec.unhealthy_pod_eviction_policy != "AlwaysAllow")
+            && selected.iter().any(is_unhealthy);
         for kind in covered {
             let known = kind.owner.budgets.entry(about.clone()).or_default();
             known.least = known.least.max(wanted.max(blocks.map_or(0, |_| pods)) as u64);
@@ -76,25 +87,33 @@ pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<Stri
     }
 }
 
-/// Whether a selector matches the pods of an owner. Only the pods themselves know the hash of their template.
-fn covers(selector: &Selector, owner: &Owner, objects: &Objects) -> bool {
-    if selector.labels().any(|(label, _)| label == HASH || label == REVISION) && !owner.pods.is_empty() {
-        let mut pods =
-            owner.pods.iter().filter_map(|name| objects.pods.get(&identity("Pod", &owner.namespace, name)));
-        return pods.any(|pod| selector.matches(&pod.metadata.labels));
+/// Whether a selector matches the pods of an owner, or those that it will make. `names` are those of the pods that it matches. Only the pods
+/// themselves know the hash of their template.
+fn covers(selector: &Selector, owner: &Owner, names: &HashSet<&String>) -> bool {
+    let has_pods = owner.pods.iter().any(|name| names.contains(name));
+    if has_pods
+        || (selector.labels().any(|(label, _)| label == HASH || label == REVISION) && !owner.pods.is_empty())
+    {
+        return has_pods;
     }
     let is_idle = owner.kind == "cronjob" && owner.pods.is_empty();
     !is_idle && selector.matches(&owner.labels)
 }
 
-/// Why a budget allows no eviction, however many pods are up. Its `selected` pods include those that have ended.
+/// Why a budget allows no eviction, however many pods are up. Its `selected` pods include those that have ended. `planned` are the
+/// templates of all Jobs and DaemonSets that the cluster does not have yet.
 fn why_blocked(
-    Object { spec, status, .. }: &Object<Budget, BudgetStatus>,
+    Object { metadata, spec, status, .. }: &Object<Budget, BudgetStatus>,
     covered: &[&mut Kind],
-    selected: &[&Pod],
+    (selected, planned): (&[&Pod], &[&Pod]),
 ) -> Option<&'static str> {
     let mut owners = selected.iter().filter_map(|pod| pod.metadata.controller());
+    let is_selected = |pod: &&Pod| {
+        pod.metadata.namespace() == metadata.namespace()
+            && spec.selector.as_ref().is_some_and(|selector| selector.matches(&pod.metadata.labels))
+    };
     let has_no_scale = owners.any(|owner| WITHOUT_SCALE.contains(&&*owner.kind))
+        || planned.iter().any(is_selected)
         || covered.iter().all(|kind| kind.owner.kind == "pod");
     if spec.min_available.is_none() && spec.max_unavailable.is_none() {
         Some("it says neither `minAvailable` nor `maxUnavailable`")
@@ -105,9 +124,6 @@ fn why_blocked(
     } else if status.conditions.iter().any(|condition| condition.reason == "SyncFailed") {
         Some("the cluster cannot count its pods (SyncFailed; `kubectl describe` says why)")
     } else {
-        covered
-            .iter()
-            .any(|kind| !kind.owner.budgets.is_empty())
-            .then_some("another budget covers the same pods")
+        None
     }
 }

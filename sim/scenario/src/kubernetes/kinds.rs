@@ -70,6 +70,8 @@ struct Replica<'o> {
     requests: Amounts,
     node: Option<usize>,
     reach: Reach,
+    /// Whether it is ready when it has a node here.
+    is_ready: bool,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -311,7 +313,10 @@ fn replicas<'o>(
         reach.held = held(&pod.spec).or(rejected).or(reach.held);
         let mut requests = demand(pod);
         reach.takes.iter().for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
-        Replica { pod, state, requests, node, reach }
+        // Other controllers replace a pod whose node is not ready.
+        let stays = node.is_some() || (kind == "StatefulSet" && pod.spec.is_bound());
+        let is_ready = !(stays && is_not_ready(&pod.status.conditions));
+        Replica { pod, state, requests, node, reach, is_ready }
     };
     let mut replicas = pods.iter().map(|pod| replica(pod, &pod.metadata.name, State::Made)).collect_vec();
     let Some(controller) = family.controller else { return replicas };
@@ -319,8 +324,12 @@ fn replicas<'o>(
     let names = (u64::from(controller.spec.ordinals.start)..).map(|number| format!("{name}-{number}"));
     let free = names.filter(|name| pods.iter().all(|pod| pod.metadata.name != *name));
     let states = std::iter::repeat_n(State::Wanted, wanted.saturating_sub(pods.len()));
+    let number = |name: &str| name.rsplit('-').next()?.parse::<u64>().ok();
+    let not_ready = replicas.iter().filter(|it| !it.is_ready && is_ordered(kind, controller));
+    let first_not_ready = not_ready.filter_map(|it| number(&it.pod.metadata.name)).min();
     for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
         let mut missing = replica(model, &name, state);
+        missing.is_ready = first_not_ready.is_none_or(|first| number(&name) < Some(first));
         if kind == "StatefulSet"
             && state == State::Wanted
             && is_stuck(&identity("Pod", model.metadata.namespace(), &name), objects, cluster)
@@ -335,6 +344,11 @@ fn replicas<'o>(
         replicas.push(missing);
     }
     replicas
+}
+
+/// Whether a controller makes a pod only when all with lower numbers are ready.
+fn is_ordered(kind: &str, controller: &Controller) -> bool {
+    kind == "StatefulSet" && controller.spec.pod_management_policy != "Parallel"
 }
 
 /// Whether a pod is being deleted on a node that is not ready. That goes on until the node answers, or is deleted itself.
@@ -432,10 +446,7 @@ fn kinds_of<'o>(
             name: name.to_owned(),
             labels: labels.map(|(key, value)| (key.clone(), value.clone())).collect(),
             pods: made.map(|replica| replica.pod.metadata.name.clone()).collect(),
-            not_ready: replicas
-                .iter()
-                .positions(|it| it.node.is_some() && is_not_ready(&it.pod.status.conditions))
-                .collect(),
+            not_ready: replicas.iter().positions(|it| !it.is_ready && it.state != State::Next).collect(),
             unschedulable: replicas
                 .iter()
                 .positions(|it| it.node.is_none() && it.pod.is_unschedulable())
@@ -513,8 +524,7 @@ fn differences(
         |pod: &&Pod| spec.requests_like(&pod.spec).is_some_and(|like| exceeds(&pod.spec.requests(), &like));
     let is_raised = is_controlled && !family.has_outdated_pods(kind) && family.pods.iter().any(has_grown);
     let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
-    let ordered =
-        family.controller.filter(|it| kind == "StatefulSet" && it.spec.pod_management_policy != "Parallel");
+    let ordered = family.controller.filter(|it| is_ordered(kind, it));
     let last =
         ordered.map(|it| format!("{name}-{}", (it.spec.ordinals.start as usize + wanted).saturating_sub(1)));
     let holds_up = |pod: &&Pod| {
