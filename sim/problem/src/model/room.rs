@@ -148,9 +148,9 @@ impl Room {
         Some(held)
     }
 
-    /// Takes what a task needs; the room must fit it. A part of a unit comes from the unit `preferred`, or else from the fullest one that
-    /// fits.
-    pub fn take(&mut self, demand: &Demand, preferred: Option<u16>) -> Held {
+    /// Takes what a task needs; the room must fit it. A part of a unit comes from the fullest one that fits, unless `preferred` names
+    /// its resource and another unit.
+    pub fn take(&mut self, demand: &Demand, preferred: Option<(usize, u16)>) -> Held {
         let mut held = Held::new();
         for (resource, (free, wanted)) in self.0.iter_mut().zip(demand).enumerate() {
             match free {
@@ -159,7 +159,11 @@ impl Room {
                 Free::Units(units) if *wanted < WHOLE => {
                     let fits = |unit: &usize| u64::from(units[*unit]) >= *wanted;
                     let fullest = || (0..units.len()).filter(fits).min_by_key(|unit| units[*unit]);
-                    let unit = preferred.map(usize::from).or_else(fullest).expect("the demand fits");
+                    let preferred = preferred.filter(|(of, _)| *of == resource);
+                    let unit = preferred
+                        .map(|(_, unit)| usize::from(unit))
+                        .or_else(fullest)
+                        .expect("the demand fits");
                     units[unit] -= *wanted as u32;
                     held.push((resource as u8, unit as u16));
                 }

@@ -420,8 +420,8 @@ fn best_unit(
     demand: &Demand,
     divided: Option<usize>,
     worth: impl Fn(&Room) -> f64,
-) -> (f64, Option<u16>) {
-    let worth = |unit: Option<u16>| {
+) -> (f64, Option<(usize, u16)>) {
+    let worth = |unit: Option<(usize, u16)>| {
         let mut after = room.clone();
         after.take(demand, unit);
         worth(&after)
@@ -433,12 +433,12 @@ fn best_unit(
         if u64::from(*rest) < demand[resource] || rests[..unit].contains(rest) {
             continue;
         }
-        let found = (worth(Some(unit as u16)), *rest, unit as u16);
+        let found = (worth(Some((resource, unit as u16))), *rest, unit as u16);
         if best.is_none_or(|(most, fullest, _)| found.0 > most || found.0 == most && *rest < fullest) {
             best = Some(found);
         }
     }
-    best.map_or_else(|| (worth(None), None), |(worth, _, unit)| (worth, Some(unit)))
+    best.map_or_else(|| (worth(None), None), |(worth, _, unit)| (worth, Some((resource, unit))))
 }
 
 /// The rests of the units of a resource.

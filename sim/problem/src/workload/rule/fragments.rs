@@ -79,7 +79,7 @@ impl Fragments {
     }
 
     /// The fewest fragments that a task can leave, and the unit from which it then takes a part of one. There must be room.
-    pub fn after(&self, node: ContainerId, room: &Room, demand: &Demand) -> (f64, Option<u16>) {
+    pub fn after(&self, node: ContainerId, room: &Room, demand: &Demand) -> (f64, Option<(usize, u16)>) {
         let divided = (1..WHOLE).contains(&demand[self.resource]).then_some(self.resource);
         let (worth, unit) = best_unit(room, demand, divided, |after| -self.of(node, after));
         (-worth, unit)
@@ -198,7 +198,7 @@ mod tests {
         let (fragments, mut room) = fragments(&[(1.0, 0, WHOLE), (1.0, 0, WHOLE / 2)]);
         let quarter: Demand = [0, WHOLE / 4].into_iter().collect();
         room.take(&quarter, None);
-        assert_eq!(fragments.after(ContainerId(0), &room, &quarter).1, Some(0));
+        assert_eq!(fragments.after(ContainerId(0), &room, &quarter).1, Some((1, 0)));
         assert_eq!(fragments.after(ContainerId(0), &room, &[0, WHOLE].into_iter().collect()).1, None);
     }
 }

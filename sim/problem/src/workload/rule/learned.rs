@@ -204,7 +204,7 @@ impl Valuer {
     }
 
     /// What a node is worth after it has taken a task, and the unit that a part of one is best taken from. There must be room.
-    pub fn after(&self, node: ContainerId, room: &Room, demand: &Demand) -> (f64, Option<u16>) {
+    pub fn after(&self, node: ContainerId, room: &Room, demand: &Demand) -> (f64, Option<(usize, u16)>) {
         let mut parts_of_units = demand.iter().enumerate().filter(|(resource, wanted)| {
             (1..WHOLE).contains(*wanted) && matches!(room.free(*resource), Free::Units(_))
         });
