@@ -501,6 +501,7 @@ impl Central<'_> {
                     let mut own = room.clone();
                     own.truncate(self.job_tracker.load.allocated.len());
                     self.job_tracker.resized(now, node, own);
+                    here.order_by_key(|job| Reverse(self.priority(*job as u32)));
                     here.retain(|job| !self.keep(*job, node, &mut room));
                     resized = Some(room);
                 }
@@ -607,9 +608,12 @@ impl Central<'_> {
             self.next_in_queue = self.next_in_queue.or(next);
             return;
         }
-        while let Some(job) = self.first()
-            && self.start(job as usize)
-        {
+        loop {
+            // Those that have just been preempted may come before all that wait.
+            std::mem::take(&mut self.evicted).into_iter().for_each(|job| self.wait(job));
+            if !self.first().is_some_and(|job| self.start(job as usize)) {
+                break;
+            }
             self.waiting.values_mut().find_map(VecDeque::pop_front);
         }
         self.backfill();

@@ -210,20 +210,16 @@ impl Step<'_> {
         let victims = (may_run && reserve.preempts).then(|| self.net.victims(self.node, job)).flatten();
         let victims = victims.into_iter().flat_map(|victims| victims.jobs);
         let victims: Vec<_> = victims.filter_map(|victim| self.stop(victim)).collect();
-        let mut room = self.node.room.clone();
-        let mut tasks = Tasks::new();
-        for task in &reserve.tasks {
-            if !may_run || !room.fits(&self.net.workload.kinds[kind].demands[usize::from(*task)]) {
-                self.world.tell(job, JobEvent::Denied);
-                // If a copy of the question got room, this refusal could arrive last and stop the job.
-                if self.net.reliability.is_some() && from != self.node.id {
-                    self.node.given_back.insert(self.now, self.net.lease * 2, (job, from), (version, false));
-                }
-                return None;
+        let held = may_run.then(|| scorer.take_all(kind, &reserve.tasks, self.node.id, &mut self.node.room));
+        let Some(held) = held.flatten() else {
+            self.world.tell(job, JobEvent::Denied);
+            // If a copy of the question got room, this refusal could arrive last and stop the job.
+            if self.net.reliability.is_some() && from != self.node.id {
+                self.node.given_back.insert(self.now, self.net.lease * 2, (job, from), (version, false));
             }
-            tasks.push((*task, scorer.take(kind, *task, self.node.id, &mut room)));
-        }
-        self.node.room = room;
+            return None;
+        };
+        let tasks: Tasks = reserve.tasks.iter().copied().zip(held).collect();
         self.world.tell(job, JobEvent::Reserved(tasks.clone()));
         let held = tasks.iter().map(|(_, held)| held.clone()).collect();
         let holder = (from, back.clone());
@@ -277,12 +273,14 @@ impl Step<'_> {
         self.world.tell(job, JobEvent::Returned(tenancy.tasks));
     }
 
-    /// The node has other amounts from now on. If they are too small for all jobs here, those that arrived last must go.
+    /// The node has other amounts from now on. If they are too small for all jobs here, those of the lowest priority must go, and
+    /// of these the ones that arrived last.
     pub(super) fn adapt(&mut self, problem: u32) {
         self.node.problem = problem;
         let mut room = Room::of(&self.net.workload.resources, self.net.container(problem), self.node.id);
-        let mut too_many = Vec::new();
-        for job in self.tenants() {
+        let (mut too_many, mut tenants) = (Vec::new(), self.tenants());
+        tenants.order_by_key(|job| Reverse(self.net.kind(*job).priority));
+        for job in tenants {
             let demands = &self.net.kind(job).demands;
             let tasks = self.node.tenancies[&job].tasks.iter();
             if !room.keep(tasks.map(|(task, held)| (&demands[usize::from(*task)], held))) {
