@@ -59,8 +59,8 @@ pub fn refusals(
     let reservations = if last_refused.is_empty() { Cow::default() } else { outcome.all_reservations() };
     let refusal = |(kind, has_no_place): (usize, bool)| {
         let refusal = has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
-        // Nobody has looked for a place since these jobs were lost or given up, so room at the end says nothing against the search.
-        let is_late = !waits[kind] && (has_gained_room || !found_no_room[kind]);
+        // Nobody has looked for a place since these jobs were given up, so room at the end says nothing against the search.
+        let is_late = !waits[kind] && has_gained_room;
         let is_too_large =
             (0..workload.resources.len()).any(|it| workload.kinds[kind].total(it) > totals[it]);
         Some(if is_too_large {
@@ -68,6 +68,10 @@ pub fn refusals(
         } else if let Some(at) = last_refused.get(&kind).filter(|_| !waits[kind]) {
             let refusal = refusal_at(plan, outcome, schedule, &reservations, kind, *at);
             refusal.with_open_nodes("with room when the last was refused")
+        } else if !waits[kind] && !found_no_room[kind] && is_complete {
+            refusal.with_open_nodes(
+                "with room at the end of the run, but nobody looks after these jobs any more",
+            )
         } else if is_late || !is_complete {
             refusal.with_open_nodes(Refusal::ROOM_AT_THE_END)
         } else if workload.kinds[kind].demands.len() > 1 && !workload.kinds[kind].at_most_once {

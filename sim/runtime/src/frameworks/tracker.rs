@@ -34,6 +34,8 @@ pub struct FrameworkTracker {
     records: Vec<FrameworkRecord>,
     /// When entries go down, with the positions of their frameworks.
     downs: VecDeque<(Nanos, usize)>,
+    /// When a framework last reported something.
+    pub noted_at: Nanos,
 }
 
 struct FrameworkRecord {
@@ -102,6 +104,7 @@ impl FrameworkTracker {
         Self {
             records: frameworks.all.iter().enumerate().map(record).collect(),
             downs: downs.collect(),
+            noted_at: 0,
             frameworks: Arc::clone(frameworks),
         }
     }
@@ -109,6 +112,7 @@ impl FrameworkTracker {
     /// Enters what a framework reports.
     pub fn enter(&mut self, framework: usize, now: Nanos, note: Note) {
         self.follow(now);
+        self.noted_at = self.noted_at.max(now);
         match note {
             Note::Arrived { job, fits } => {
                 let state = if fits { JobState::Waiting } else { JobState::TooLarge };
