@@ -113,7 +113,8 @@ struct Session<'a> {
 /// Runs all scenarios if all are valid. Stops when the system refuses something.
 pub fn run(mut arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { record, events, events_of, events_sample, .. } = &mut arguments;
-    if events.is_some() || !events_of.is_empty() || events_sample.is_some() {
+    let wants_events = events.is_some() || !events_of.is_empty() || events_sample.is_some();
+    if wants_events {
         let has_events = *record.get_or_insert(RecordLevel::Events) == RecordLevel::Events;
         ensure!(has_events, "--events, --events-of and --events-sample only work with --record events");
     }
@@ -122,6 +123,13 @@ pub fn run(mut arguments: Arguments, verbosity: Verbosity, console: &mut Console
     report_all(plans.iter().filter_map(|(file, plan)| refusal(file, plan, &overrides)).map(Failure::from))?;
     refuse_clashes(&plans, share_a_folder, " and have the same seed, strategy and runtime")?;
     for (file, plan) in &plans {
+        ensure!(
+            !wants_events
+                || plan.mobility().is_none()
+                || plan.workload().is_some_and(|it| !it.kinds.is_empty()),
+            "{}: entities without jobs have no events, since those of elections are not recorded; leave out --events, --events-of and --events-sample",
+            file.display()
+        );
         Scope::named(&plan.instance.container, &arguments.events_of)
             .map_err(|error| Failure::Input(format!("{}: {error}", file.display())))?;
     }
