@@ -71,7 +71,7 @@ fn a_controller_that_lets_jobs_wait_for_ever_is_not_the_faster_one() {
     let vary = "--vary frameworks.queue.control.pid.windup=always,outward";
     let screen = place.run(&format!("compare --no-charts --seeds 2 {vary} stuck.yaml")).output;
     assert!(screen.contains("queue: waiting jobs −11") && screen.contains("≥ "), "{screen}");
-    assert!(screen.contains("queue: mean wait −"), "{screen}");
+    assert!(screen.contains("queue: mean wait so far −"), "{screen}");
 }
 
 /// What `compare` says of a scenario with these options, in one line.
@@ -716,4 +716,64 @@ fn jobs_that_follow_entities_cannot_promise_to_run_once() {
     let moving = "entities: {car: {way: [[0s, 0, 0], [9s, 1, 0]]}}\nclusters: {jobs: follow}";
     let ended = Place::with(&[("it.yaml", &format!("{BURST}{moving}"))]).run("validate it.yaml");
     assert!(ended.code == Some(2) && ended.output.contains("but `k` is `at_most_once`"), "{ended:?}");
+}
+
+#[test]
+fn a_run_lasts_until_a_framework_gives_up_whoever_places_its_hosts() {
+    let end = |strategy| summary(STUCK, &format!("--strategy {strategy}"))["ended_at_ms"].as_f64().unwrap();
+    assert!(end("central") >= 86_400e3 && (end("central") - end("contract_net")).abs() < 1e3);
+}
+
+#[test]
+fn options_for_events_are_refused_where_there_are_none() {
+    let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/taxi-day.yaml");
+    let refused = Place::with(&[]).run(&format!("run {scenario} --events csv"));
+    assert!(refused.code == Some(2) && refused.error.contains("have no events"), "{refused:?}");
+}
+
+/// The summary of jobs that arrive one in each second at a single node with these GPUs, network cards and cores.
+fn on_one_node(jobs: &str, rest: &str, options: &str) -> serde_json::Value {
+    let text = format!(
+        "version: 1\nname: one\ncontainer: {{nodes: {{a: {{gpu: 2, nic: 1, cpu: 8}}}}}}\n\
+        resources: {{gpu: {{units: true}}, nic: {{units: true}}, cpu: {{}}}}\n\
+        workload: {{order: listed, arrivals: {{interval: 1s}}, jobs: {{{jobs}}}}}\n{rest}"
+    );
+    summary(&text, options)
+}
+
+#[test]
+fn a_job_that_was_preempted_comes_before_lower_priorities_that_wait() {
+    let jobs = "middle: {demand: {cpu: 8}, priority: 1, lifetime: 100s}, \
+        low: {demand: {cpu: 1}, replicas: 4, together: true, lifetime: 1000s}, high: {demand: {cpu: 1}, priority: 2, lifetime: 10s}";
+    for when_full in ["wait", "backfill"] {
+        let found =
+            on_one_node(jobs, "", &format!("--strategy central --set workload.when_full={when_full}"));
+        assert_eq!(found["disturbed"]["longest_outage_ms"], 10e3, "{when_full}");
+    }
+}
+
+#[test]
+fn tasks_that_share_gpus_get_their_room_in_whatever_order_they_are_listed() {
+    let task = |(name, gpu)| format!("{name}: {{demand: {{gpu: {gpu}}}}}");
+    let tasks = [("p", 0.4), ("q", 0.4), ("r", 0.6), ("s", 0.6)].map(task).join(", ");
+    let found =
+        on_one_node(&format!("gang: {{request: {{nodes: {{{tasks}}}}}}}"), "", "--strategy contract_net");
+    assert_eq!(found["jobs"]["running"], 1);
+}
+
+#[test]
+fn least_fragmentation_chooses_a_unit_of_one_resource_only() {
+    let found =
+        on_one_node("both: {demand: {gpu: 0.6, nic: 0.3}, replicas: 2}", "credits: fragmentation", "");
+    assert_eq!(found["jobs"]["running"], 2);
+}
+
+#[test]
+fn a_node_that_shrinks_stops_its_least_important_job() {
+    let jobs = "low: {demand: {cpu: 4}}, high: {demand: {cpu: 2}, replicas: 2, together: true, priority: 9}";
+    for strategy in ["central", "contract_net"] {
+        let events = "events: [{at: 50s, attributes: {node: a, values: {cpu: 4}}}]";
+        let found = on_one_node(jobs, events, &format!("--strategy {strategy}"));
+        assert!(found["disturbed"]["events"][0]["unplaced"].to_string().contains("low"), "{found}");
+    }
 }

@@ -196,15 +196,15 @@ static GROUPS: &[Group] = &[
     Group("jobs", Section::Jobs, "how many jobs ended in each state", &[
         metric("arrived", "jobs", Count, Neither, "all jobs"),
         metric("running", "running jobs", Count, Neither, "still running at the end"),
-        metric("waiting", "waiting jobs", Count, Less, "still waiting at the end"),
+        main("waiting", "waiting jobs", Count, Less, "still waiting at the end"),
         metric("finished", "finished jobs", Count, Neither, "ran as long as they should"),
         metric("refused", "refused jobs", Count, Less, "never ran"),
         metric("lost", "lost jobs", Count, Less, "lost their node, and found no other"),
     ]),
     Group("refused", Section::Jobs, "how many jobs were refused for each reason", &[
-        metric("no_room", "jobs without room", Count, Less, "no node had room"),
-        metric("too_large", "jobs too large", Count, Less, "they would not fit even if nothing else ran; only `central` without `at` knows this, and others count them in `no_room`"),
-        metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down"),
+        metric("no_room", "jobs without room", Count, Less, "no node had room, or none has the attributes that they ask for"),
+        metric("too_large", "jobs too large", Count, Less, "they would not fit on the nodes that they may run on even if nothing else ran; only `central` without `at` knows this, and others count them in `no_room`"),
+        metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down, or went down with them before they had started"),
     ]),
     Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs do not count", &[
         main("median", "time to place", Milliseconds, Less, "of half of the jobs").or_none(NO_JOB),

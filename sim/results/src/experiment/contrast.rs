@@ -14,7 +14,7 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 use serde::Serialize;
 
-use super::results::{StudySummary, by_unit, do_seeds_matter};
+use super::results::{StudySummary, by_unit, do_seeds_matter, waiting_jobs};
 use super::statistics::{Difference, Estimate, Spread, Test, hedges, holm};
 use super::{CONTENDER, Design, Run, Study};
 
@@ -63,9 +63,16 @@ pub struct MetricContrast {
     pub effect: Option<f64>,
     /// The least and the greatest such effect at any combination of the other fields, if others vary.
     pub effect_range: Option<(f64, f64)>,
+    /// Whether it is a time of waiting, and some jobs still wait at the end of a run. The true difference can then be another.
+    pub has_waiting: bool,
 }
 
 impl MetricContrast {
+    /// The name of its metric in a sentence.
+    fn name(&self, metric: &Metric, key: &str) -> String {
+        metric.label(key) + if self.has_waiting { " so far" } else { "" }
+    }
+
     /// Whether the difference may be claimed.
     pub fn is_certain(&self) -> bool {
         Difference { p: self.p_corrected, ..self.difference }.is_certain()
@@ -115,7 +122,11 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
         let found = pairs.iter().filter(|pair| counts_always || are_valid(pair));
         let found =
             found.filter_map(|(one, other)| Some((one.run, one.values[position]?, other.values[position]?)));
-        Some((key.clone(), difference(study, metric, &found.collect_vec(), is_sample)?))
+        let found = difference(study, metric, &found.collect_vec(), is_sample)?;
+        let waiting = waiting_jobs(key).and_then(|jobs| study.position(&jobs));
+        let waits = |run: &Run| waiting.is_some_and(|position| run.values[position] > Some(0.0));
+        let has_waiting = pairs.iter().any(|(one, other)| waits(one) || waits(other));
+        Some((key.clone(), MetricContrast { has_waiting, ..found }))
     });
     let [field, from, to] = names.map(String::clone);
     let is_cut = |run: &Run| run.verdict == Verdict::Exhausted.name();
@@ -163,6 +174,7 @@ fn difference(study: &Study, metric: &Metric, pairs: &[Pair], is_sample: bool) -
         p_corrected: difference.p.filter(|_| metric.is_main),
         effect: hedges(groups),
         effect_range: range.map(|range| (range.least, range.most)),
+        has_waiting: false,
     })
 }
 
@@ -204,7 +216,7 @@ impl Contrast {
         let (mut certain, mut open) = (Vec::new(), Vec::new());
         for (key, found) in self.metrics.iter().filter(|(_, found)| found.difference.estimate.mean != 0.0) {
             let Some(metric) = metric::find(key).filter(|metric| metric.is_main) else { continue };
-            let mut name = metric.label(key);
+            let mut name = found.name(metric, key);
             let all = self.valid_pairs.filter(|_| metric.unit != Unit::Truth).unwrap_or(self.pairs);
             // A run that did not converge has no time until then.
             if found.compared < all {
@@ -303,7 +315,7 @@ impl StudySummary {
             let [one, other] = [found.to, found.from].map(|value| metric.unit.text(value));
             let some = (found.compared < contrast.pairs).then(|| of_runs(found.compared, contrast.pairs));
             let some = some.map(|runs| format!(" in {runs}")).unwrap_or_default();
-            return format!("{}{some}: {one} with {to}, {other} with {from}", metric.label(key));
+            return format!("{}{some}: {one} with {to}, {other} with {from}", found.name(metric, key));
         }
         if let [only] = self.variants.as_slice() {
             let main = only.metrics.iter().filter_map(|(key, found)| {

@@ -276,6 +276,15 @@ impl Results {
     }
 }
 
+/// If a metric is a time for which jobs have waited, the metric that counts those that still do.
+pub(super) fn waiting_jobs(key: &str) -> Option<String> {
+    match key.split_once(".wait_s.") {
+        Some((framework, _)) => Some(format!("{framework}.jobs.waiting")),
+        None if key.starts_with("time_to_place_ms.") => Some("jobs.waiting".to_owned()),
+        None => key.ends_with("_outage_ms").then(|| "disturbed.waiting".to_owned()),
+    }
+}
+
 impl VariantSummary {
     /// How many runs, or of several `problems` how many of these, have a metric: `2 of 12`. `None` if all do, or none. A run that does not converge has
     /// no time to converge, so the mean is that of the others.
@@ -287,13 +296,9 @@ impl VariantSummary {
 
     /// Whether a metric is a time for which jobs have waited, and some still wait, so that it would have become longer.
     pub fn has_waiting(&self, key: &str) -> bool {
-        let jobs = match key.split_once(".wait_s.") {
-            Some((framework, _)) => format!("{framework}.jobs.waiting"),
-            None if key.starts_with("time_to_place_ms.") => "jobs.waiting".to_owned(),
-            None if key.ends_with("_outage_ms") => "disturbed.waiting".to_owned(),
-            None => return false,
-        };
-        self.metrics.get(&jobs).is_some_and(|waiting| waiting.spread.most > 0.0)
+        waiting_jobs(key)
+            .and_then(|jobs| self.metrics.get(&jobs))
+            .is_some_and(|waiting| waiting.spread.most > 0.0)
     }
 
     fn of(study: &Study, variant: u64, runs: &[Run]) -> Self {

@@ -422,6 +422,17 @@ fn runs_that_are_equal_with_every_seed_are_no_sample_but_certain() {
 }
 
 #[test]
+fn a_sentence_says_if_a_wait_seems_short_while_jobs_still_wait() {
+    let sentence = |waiting: f64| {
+        let study = study_of(&["near", "far"], 3, &["jobs.waiting", "time_to_place_ms.median"]);
+        let values = |variant: u64| [[waiting, 5.0], [0.0, 50.0]][variant as usize].map(Some).to_vec();
+        results(&study, |variant, _| values(variant)).summary.contrasts[0].sentence()
+    };
+    assert_eq!(sentence(0.0), "far instead of near: time to place +45 ms");
+    assert_eq!(sentence(84.0), "far instead of near: waiting jobs −84, time to place so far +45 ms");
+}
+
+#[test]
 fn pairs_in_which_one_run_never_settles_are_counted() {
     let study = study_of(&["coalition", "classic"], 8, &["converged_at_ms"]);
     let found = results(&study, |variant, seed| {
