@@ -120,9 +120,9 @@ impl Directory {
         self.has_role(node, &SERVER_ROLES) || self.has_role(node, &[ETCD])
     }
 
-    /// Whether the control plane stops because these nodes are lost. It needs more than half of the members of etcd, and one server.
+    /// What the control plane lacks because these nodes are lost, if it then stops. It needs more than half of the members of etcd, and one server.
     /// Unless nodes have the role `etcd`, each server is taken for a member.
-    pub fn stops_without(&self, lost: &[usize]) -> bool {
+    pub fn lacks_without(&self, lost: &[usize]) -> Option<&'static str> {
         let with = |roles| (0..self.nodes.len()).filter(|node| self.has_role(*node, roles)).collect_vec();
         let fails = |nodes: &[usize], needed: usize| {
             let ready = nodes.iter().filter(|node| !self.not_ready.contains(node));
@@ -131,7 +131,8 @@ impl Directory {
         };
         let (servers, etcd) = (with(&SERVER_ROLES), with(&[ETCD]));
         let members = if etcd.is_empty() { &servers } else { &etcd };
-        fails(members, members.len() / 2 + 1) || fails(&servers, 1)
+        let majority = fails(members, members.len() / 2 + 1).then_some("majority");
+        majority.or(fails(&servers, 1).then_some("API server"))
     }
 
     fn has_role(&self, node: usize, roles: &[&str]) -> bool {

@@ -711,7 +711,7 @@ fn a_suspended_cron_job_takes_no_room() {
     assert_eq!([code(true), code(false)], [Some(0), Some(1)]);
 }
 
-/// The answers here and in the next two tests are those of Kubernetes 1.34, too.
+/// The answers here and in the next test are those of Kubernetes 1.34, too.
 #[test]
 fn pods_that_a_stateful_set_cannot_make_do_not_count_for_its_budget() {
     // Each pod has its node, and whether it is ready. The node a-0 is not.
@@ -746,22 +746,15 @@ fn pods_that_a_stateful_set_cannot_make_do_not_count_for_its_budget() {
 }
 
 #[test]
-fn a_budget_covers_old_pods_that_have_other_labels_than_their_template() {
-    let mut cluster = one_on_each_node();
-    cluster.items[3]["spec"]["template"]["metadata"]["labels"]["version"] = "new".into();
-    cluster.items[4..].iter_mut().for_each(|pod| pod["metadata"]["labels"]["version"] = "old".into());
-    let budget = budget_of_web("minAvailable: 3").replace("app: web", "version: old");
-    assert_eq!(ask_about(cluster, &budget, "upgrade").1, Some(1));
-}
-
-#[test]
 fn the_manifest_of_a_daemon_set_blocks_a_relative_budget() {
-    let code = |app: &str| {
-        let spec = format!("spec: {{template: {{metadata: {{labels: {{app: {app}}}}}}}}}");
+    let code = |app: &str, pool: &str| {
+        let spec = format!(
+            "spec: {{template: {{metadata: {{labels: {{app: {app}}}}}, spec: {{nodeSelector: {{pool: {pool}}}}}}}}}"
+        );
         let objects = object("apps/v1", "DaemonSet", "agent", &spec) + &budget_of_web("maxUnavailable: 1");
         ask_about(one_on_each_node(), &objects, "upgrade").1
     };
-    assert_eq!([code("agent"), code("web")], [Some(0), Some(1)]);
+    assert_eq!([code("agent", "all"), code("web", "all"), code("web", "none")], [Some(0), Some(1), Some(0)]);
 }
 
 #[test]
@@ -800,6 +793,43 @@ fn nodes_that_only_run_etcd_stay_and_decide_about_the_majority() {
     }
     let place = cluster.place();
     assert!(answer(&place, "shrink").0.contains("keeps its 5 nodes"));
-    let stops = |nodes| answer(&place, &format!("lose {nodes}")).0.contains("no majority");
-    assert_eq!(["a-0", "a-0 a-1", "a-3", "a-3 a-4"].map(stops), [false, true, false, true]);
+    let stops = |nodes| answer(&place, &format!("lose {nodes}")).0;
+    assert!(["a-0", "a-3"].into_iter().all(|node| !stops(node).contains("control plane")));
+    assert!(stops("a-0 a-1").contains("no majority") && stops("a-3 a-4").contains("no API server"));
+}
+
+/// Three pods of `web` have the old version, and two have the new one of the template.
+fn rolling_out(replicas: u32) -> Cluster {
+    let mut cluster =
+        Cluster::with(&["a"], 5).deploy("web", cores("3"), &["a-0", "a-1", "a-2", "a-3", "a-4"]);
+    cluster.items[5]["spec"]["template"]["metadata"]["labels"]["version"] = "new".into();
+    cluster.items[5]["spec"]["replicas"] = replicas.into();
+    for (pod, version) in cluster.items[6..].iter_mut().zip(["old", "old", "old", "new", "new"]) {
+        pod["metadata"]["labels"]["version"] = version.into();
+    }
+    cluster
+}
+
+#[test]
+fn during_a_rollout_each_version_counts_for_its_own_budget() {
+    let code = |old: u32| {
+        let budget = |version: &str, least: u32| {
+            let selector = format!("selector: {{matchLabels: {{version: {version}}}}}");
+            object(
+                "policy/v1",
+                "PodDisruptionBudget",
+                version,
+                &format!("spec: {{{selector}, minAvailable: {least}}}"),
+            )
+        };
+        ask_about(rolling_out(5), &(budget("old", old) + &budget("new", 1)), "upgrade").1
+    };
+    assert_eq!([code(2), code(3)], [Some(0), Some(1)]);
+}
+
+#[test]
+fn the_extra_pods_of_a_paused_rollout_do_not_raise_what_a_budget_asks_for() {
+    let mut cluster = rolling_out(4);
+    cluster.items[5]["spec"]["paused"] = true.into();
+    assert_eq!(ask_about(cluster, &budget_of_web("maxUnavailable: 1"), "upgrade --at-once 2").1, Some(0));
 }

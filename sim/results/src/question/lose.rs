@@ -55,16 +55,14 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
             " Until the lost nodes are deleted, topology spread constraints hold back up to {pods}."
         );
     }
-    sentence.extend(places.iter().find_map(|(name, nodes)| without_majority(cluster, name, nodes)));
+    sentence.extend(places.iter().find_map(|(name, nodes)| without_control_plane(cluster, name, nodes)));
     cluster.answer(["lose", "lost"], sentence, cases, &alike)
 }
 
 /// Says so if the control plane stops without these nodes.
-fn without_majority(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -> Option<String> {
-    cluster.directory.stops_without(&nodes.iter().map(|node| node.index()).collect_vec()).then(|| {
-        format!(
-            " This assumes that the control plane still works, although it has no majority without {name}."
-        )
+fn without_control_plane(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -> Option<String> {
+    cluster.directory.lacks_without(&nodes.iter().map(|node| node.index()).collect_vec()).map(|what| {
+        format!(" This assumes that the control plane still works, although it has no {what} without {name}.")
     })
 }
 

@@ -8,21 +8,28 @@ use itertools::Itertools;
 
 use super::admission::{HASH, REVISION};
 use super::kinds::{Kind, SPLIT};
-use super::object::{Budget, BudgetStatus, Controller, Object, Pod, Selector, Share, is_not_ready};
-use super::objects::{Identity, Objects};
+use super::object::{Budget, BudgetStatus, Object, Pod, Selector, Share, is_not_ready};
+use super::objects::Objects;
 use crate::directory::Owner;
 
 /// The owners of pods that have no number of replicas. Static pods belong to their node.
 const WITHOUT_SCALE: [&str; 3] = ["Job", "DaemonSet", "Node"];
 
-/// Enters what the budgets say about each kind.
-pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<String>) {
+/// Whether a budget selects a pod.
+pub(super) fn selects(Object { metadata, spec, .. }: &Object<Budget, BudgetStatus>, pod: &Pod) -> bool {
+    metadata.namespace() == pod.metadata.namespace()
+        && spec.selector.as_ref().is_some_and(|selector| selector.matches(&pod.metadata.labels))
+}
+
+/// Enters what the budgets say about each kind. `fixed` are the pods that never leave their nodes.
+pub(super) fn keep(
+    objects: &Objects,
+    kinds: &mut [Kind],
+    fixed: &[(&Pod, Vec<usize>)],
+    notices: &mut Vec<String>,
+) {
     let by_namespace = objects.pods.values().into_group_map_by(|pod| pod.metadata.namespace());
-    let is_planned = |([kind, ..], it): &(&Identity, &Controller)| {
-        WITHOUT_SCALE.contains(&&**kind) && it.metadata.creation_timestamp.is_none() && !it.spec.suspend
-    };
-    let planned =
-        objects.controllers.iter().filter(is_planned).map(|(_, it)| &it.spec.template).collect_vec();
+    let mut taken = HashSet::new();
     for budget @ Object { metadata, spec, status, place, .. } in objects.budgets.values() {
         let Some(selector) = &spec.selector else { continue };
         let here = by_namespace.get(metadata.namespace()).into_iter().flatten().copied();
@@ -36,7 +43,11 @@ pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<Stri
         let about = whole
             .map_or_else(|| format!("pdb/{} -n {}", metadata.name, metadata.namespace()), Owner::to_string);
         let covered = kinds.iter_mut().filter(|kind| is_covered(kind)).collect_vec();
-        let is_shared = covered.iter().any(|kind| !kind.owner.budgets.is_empty());
+        let live = selected.iter().filter(|pod| !pod.has_ended());
+        let is_shared = live.filter(|pod| !taken.insert(pod.number)).count() > 0
+            || covered
+                .iter()
+                .any(|kind| kind.owner.pods.len() < kind.replicas && !kind.owner.budgets.is_empty());
         let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
         // What the controllers ask for counts, also if the budget covers only some of their pods.
         let scale: usize = covered.iter().unique_by(|kind| kind.family).map(|kind| kind.scale).sum();
@@ -45,7 +56,7 @@ pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<Stri
             (None, Some(most)) => scale.saturating_sub(most.of(scale)),
             (None, None) => pods,
         };
-        let blocks = why_blocked(budget, &covered, (&selected, &planned));
+        let blocks = why_blocked(budget, &covered, &selected, fixed);
         let blocks =
             blocks.or(is_shared.then_some("another budget covers the same pods")).filter(|_| pods > 0);
         notices
@@ -87,33 +98,28 @@ pub(super) fn keep(objects: &Objects, kinds: &mut [Kind], notices: &mut Vec<Stri
     }
 }
 
-/// Whether a selector matches the pods of an owner, or those that it will make. `names` are those of the pods that it matches. Only the pods
-/// themselves know the hash of their template.
+/// Whether a selector matches the pods of an owner. `names` are those of all pods that it matches. If there are none, it may match those that
+/// will be made; but only the pods themselves know the hash of their template.
 fn covers(selector: &Selector, owner: &Owner, names: &HashSet<&String>) -> bool {
-    let has_pods = owner.pods.iter().any(|name| names.contains(name));
-    if has_pods
-        || (selector.labels().any(|(label, _)| label == HASH || label == REVISION) && !owner.pods.is_empty())
-    {
-        return has_pods;
+    let has_hash = || selector.labels().any(|(label, _)| label == HASH || label == REVISION);
+    if !owner.pods.is_empty() && (!names.is_empty() || has_hash()) {
+        return owner.pods.iter().any(|name| names.contains(name));
     }
     let is_idle = owner.kind == "cronjob" && owner.pods.is_empty();
     !is_idle && selector.matches(&owner.labels)
 }
 
-/// Why a budget allows no eviction, however many pods are up. Its `selected` pods include those that have ended. `planned` are the
-/// templates of all Jobs and DaemonSets that the cluster does not have yet.
+/// Why a budget allows no eviction, however many pods are up. Its `selected` pods include those that have ended.
 fn why_blocked(
-    Object { metadata, spec, status, .. }: &Object<Budget, BudgetStatus>,
+    budget @ Object { spec, status, .. }: &Object<Budget, BudgetStatus>,
     covered: &[&mut Kind],
-    (selected, planned): (&[&Pod], &[&Pod]),
+    selected: &[&Pod],
+    fixed: &[(&Pod, Vec<usize>)],
 ) -> Option<&'static str> {
     let mut owners = selected.iter().filter_map(|pod| pod.metadata.controller());
-    let is_selected = |pod: &&Pod| {
-        pod.metadata.namespace() == metadata.namespace()
-            && spec.selector.as_ref().is_some_and(|selector| selector.matches(&pod.metadata.labels))
-    };
     let has_no_scale = owners.any(|owner| WITHOUT_SCALE.contains(&&*owner.kind))
-        || planned.iter().any(is_selected)
+        || fixed.iter().any(|(pod, _)| selects(budget, pod))
+        || covered.iter().any(|kind| kind.owner.kind == "job")
         || covered.iter().all(|kind| kind.owner.kind == "pod");
     if spec.min_available.is_none() && spec.max_unavailable.is_none() {
         Some("it says neither `minAvailable` nor `maxUnavailable`")

@@ -72,6 +72,8 @@ struct Replica<'o> {
     reach: Reach,
     /// Whether it is ready when it has a node here.
     is_ready: bool,
+    /// During a rollout, the positions of the budgets that select it. They go by its own labels, not by those of the template.
+    budgets: Vec<usize>,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -140,22 +142,21 @@ pub(super) fn gather<'o>(
                 continue;
             }
         }
-        // While a rollout is paused, the ReplicaSet of each pod makes another like it, whatever the template says.
-        let is_paused = |it: &Controller| it.spec.paused && wanted(kind, it) <= family.pods.len();
-        if family.has_outdated_pods(kind) && family.controller.is_some_and(is_paused) {
-            family.controller = None;
-        }
         let wanted = family.controller.map_or(0, |controller| wanted(kind, controller));
         // An autoscaler leaves alone what was scaled to 0.
         let wanted = scaled
             .get(owner)
             .filter(|_| wanted > 0)
             .map_or(wanted, |(least, most)| wanted.clamp(*least, *most));
-        let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name));
-        let replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
         // A manifest without `replicas` leaves the number as it is.
         let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
         let scale = if is_given || kind == "Pod" { wanted } else { wanted.max(family.pods.len()) };
+        // While a rollout is paused, the ReplicaSet of each pod makes another like it, whatever the template says.
+        if family.has_outdated_pods(kind) && wanted <= family.pods.len() {
+            family.controller.take_if(|it| it.spec.paused);
+        }
+        let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name));
+        let replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
         let made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
         notices.extend(differences(&family, owner, wanted, &made, &selected, cluster));
         kinds.extend(made);
@@ -164,7 +165,7 @@ pub(super) fn gather<'o>(
     // Ports that only pods on each node need are taken, and nobody else asks for them.
     let is_asked = |resource: &str| kinds.iter().any(|kind| kind.requests.contains_key(resource));
     cluster.resources.retain(|resource, _| !resource.starts_with(PORT) || is_asked(resource));
-    budgets::keep(objects, &mut kinds, notices);
+    budgets::keep(objects, &mut kinds, &fixed, notices);
     notices.extend(make_room(&kinds, cluster));
     name_apart(&mut kinds);
     Workload { kinds, fixed }
@@ -316,7 +317,11 @@ fn replicas<'o>(
         // Other controllers replace a pod whose node is not ready.
         let stays = node.is_some() || (kind == "StatefulSet" && pod.spec.is_bound());
         let is_ready = !(stays && is_not_ready(&pod.status.conditions));
-        Replica { pod, state, requests, node, reach, is_ready }
+        let budgets = match family.has_outdated_pods(kind) {
+            true => objects.budgets.values().positions(|budget| budgets::selects(budget, pod)).collect(),
+            false => Vec::new(),
+        };
+        Replica { pod, state, requests, node, reach, is_ready, budgets }
     };
     let mut replicas = pods.iter().map(|pod| replica(pod, &pod.metadata.name, State::Made)).collect_vec();
     let Some(controller) = family.controller else { return replicas };
@@ -415,6 +420,7 @@ fn kinds_of<'o>(
         let is_alike = |other: &Replica<'o>| {
             other.requests == replica.requests
                 && other.reach == replica.reach
+                && other.budgets == replica.budgets
                 && told(other.pod) == told(replica.pod)
                 && (family.controller.is_some() || other.pod.spec.has_rules_of(&replica.pod.spec))
         };
