@@ -122,8 +122,10 @@ pub fn run(
         // The return of a node causes no event either.
         let last_step = schedule.as_ref().and_then(|it| it.steps().last()).map_or(0, |step| step.at);
         // A framework that waits in vain does nothing to hosts, but the run lasts until it gives up, as under `central`.
-        let last_note = auctions.framework_tracker.lock().noted_at;
-        auctions.job_tracker().pass_time(last_arrival.max(last_note).max(last_step.min(plan.run.until.time)));
+        let gave_up_at = auctions.framework_tracker.lock().gave_up_at;
+        auctions
+            .job_tracker()
+            .pass_time(last_arrival.max(gave_up_at).max(last_step.min(plan.run.until.time)));
     } else {
         let is_gone = |job: &Job, is_forgotten| {
             // Jobs that run from the start need no entry.

@@ -235,7 +235,10 @@ impl Scheduler {
             self.ask_controller();
         }
         let queue = self.queue();
-        self.is_stuck |= self.gives_up_at().is_some_and(|at| at <= now);
+        if !self.is_stuck && self.gives_up_at().is_some_and(|at| at <= now) {
+            self.is_stuck = true;
+            note(self.number, Note::GaveUp);
+        }
         orders.extend(self.orders(now));
         for order in &orders {
             if let Order::GiveBack(host) = order {

@@ -24,6 +24,8 @@ pub enum Note {
     Finished(u32),
     /// A job has lost a host, and waits again.
     Interrupted(u32),
+    /// It no longer waits for hosts.
+    GaveUp,
     /// The state from now on.
     State { queue: Queue, held: u32, wanted: u32 },
 }
@@ -34,8 +36,8 @@ pub struct FrameworkTracker {
     records: Vec<FrameworkRecord>,
     /// When entries go down, with the positions of their frameworks.
     downs: VecDeque<(Nanos, usize)>,
-    /// When a framework last reported something.
-    pub noted_at: Nanos,
+    /// When the last framework gave up; 0 if none has.
+    pub gave_up_at: Nanos,
 }
 
 struct FrameworkRecord {
@@ -104,7 +106,7 @@ impl FrameworkTracker {
         Self {
             records: frameworks.all.iter().enumerate().map(record).collect(),
             downs: downs.collect(),
-            noted_at: 0,
+            gave_up_at: 0,
             frameworks: Arc::clone(frameworks),
         }
     }
@@ -112,7 +114,6 @@ impl FrameworkTracker {
     /// Enters what a framework reports.
     pub fn enter(&mut self, framework: usize, now: Nanos, note: Note) {
         self.follow(now);
-        self.noted_at = self.noted_at.max(now);
         match note {
             Note::Arrived { job, fits } => {
                 let state = if fits { JobState::Waiting } else { JobState::TooLarge };
@@ -121,6 +122,7 @@ impl FrameworkTracker {
             Note::Started { job, hosts } => self.records[framework].started(job, hosts, now),
             Note::Finished(job) => self.records[framework].finished(job),
             Note::Interrupted(job) => self.records[framework].interrupted(job, now),
+            Note::GaveUp => self.gave_up_at = self.gave_up_at.max(now),
             Note::State { queue, held, wanted } => self.sample(framework, now, &queue, held, wanted),
         }
     }
