@@ -1,10 +1,10 @@
 //! One scheduler that sees all nodes at once and sends no messages: the yardstick for nodes that place jobs by themselves.
 //!
 //! ```
-//! use huddle_problem::model::{ContainerBuilder, Instance};
+//! use huddle_problem::model::{Composition, Enforce, ContainerBuilder, Instance};
 //! use huddle_problem::plan::{Distribution, Plan, SECOND};
 //! use huddle_problem::workload::outcome::JobState;
-//! use huddle_problem::workload::{Kind, Resource, Until, WHOLE, Workload};
+//! use huddle_problem::workload::{Relation, Kind, Resource, Until, WHOLE, Workload};
 //! use huddle_runtime::{Control, central};
 //!
 //! let mut container = ContainerBuilder::default();
@@ -43,7 +43,7 @@ use std::io;
 use std::sync::Arc;
 
 use huddle_agent::control_plane::ControlPlane;
-use huddle_problem::model::{Container, ContainerId, Instance, RequestId};
+use huddle_problem::model::{Composition, Container, ContainerId, Enforce, Instance, RequestId};
 use huddle_problem::order::Order as _;
 use huddle_problem::order::Ordered;
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
@@ -55,7 +55,7 @@ use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::placement::{Best, Candidate, Place, Shape, best};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::relation::settled;
-use huddle_problem::workload::{Job, Room, Scorer, WhenFull, Workload};
+use huddle_problem::workload::{Job, Relation, Room, Scorer, WhenFull, Workload};
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
@@ -143,6 +143,7 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
         ends: BinaryHeap::new(),
         waiting: BTreeMap::new(),
         aside: Vec::new(),
+        must_sort_out: false,
         queue: Queue::new(workload.kinds.len()),
         next_in_queue: None,
         evicted: Vec::new(),
@@ -210,6 +211,8 @@ struct Central<'p> {
     waiting: BTreeMap<Reverse<i64>, VecDeque<u32>>,
     /// Jobs that wait although no node is left for them. They hold up no others.
     aside: Vec<u32>,
+    /// Whether the first job of a kind has started, or the last has stopped, on which jobs that wait may depend.
+    must_sort_out: bool,
     queue: Queue,
     /// With `overtaking`: when the next job that waits is looked at.
     next_in_queue: Option<Nanos>,
@@ -355,11 +358,28 @@ impl Central<'_> {
         if self.workload.overtaking {
             return self.queue.push(job as u32, (self.kind_of(job), priority));
         }
-        if !self.fits_empty(self.kind_of(job)) {
+        if !self.may_wait_in_line(self.kind_of(job)) {
             return self.aside.push(job as u32);
         }
         let equals = self.waiting.entry(Reverse(priority)).or_default();
         equals.insert(equals.partition_point(|other| *other < job as u32), job as u32);
+    }
+
+    /// Whether jobs of a kind hold up others. They do not if no node is left for them, or if they must run near jobs of which none runs: these
+    /// may be waiting behind them.
+    fn may_wait_in_line(&mut self, kind: usize) -> bool {
+        let needs_absent = |Relation { kinds, composition, enforce }: &Relation| {
+            matches!((composition, enforce), (Composition::Same | Composition::Share(_), Enforce::Hard))
+                && kinds.iter().all(|other| *other as usize != kind && self.running[*other as usize] == 0)
+        };
+        !self.workload.kinds[kind].relations.iter().any(needs_absent) && self.fits_empty(kind)
+    }
+
+    /// Counts a job that starts, or no longer one that stops.
+    fn count_running(&mut self, kind: usize, starts: bool) {
+        self.running[kind] = if starts { self.running[kind] + 1 } else { self.running[kind] - 1 };
+        let is_first_or_last = self.running[kind] == u32::from(starts);
+        self.must_sort_out |= is_first_or_last && self.scorer.affinities().watchers(kind).next().is_some();
     }
 
     /// The waiting job whose turn it is, without `overtaking`.
@@ -522,14 +542,14 @@ impl Central<'_> {
         leaving
     }
 
-    /// Sets aside the waiting jobs for which no node is left, and lets those wait in line again that have one.
+    /// Sets aside the waiting jobs that may not wait in line, and puts those back that may again.
     fn sort_out_waiting(&mut self) {
         let (mut waiting, mut others) = (std::mem::take(&mut self.waiting), std::mem::take(&mut self.aside));
         for jobs in waiting.values_mut() {
             jobs.retain(|job| {
-                let fits = self.fits_empty(self.kind_of(*job as usize));
-                others.extend((!fits).then_some(job));
-                fits
+                let stays = self.may_wait_in_line(self.kind_of(*job as usize));
+                others.extend((!stays).then_some(job));
+                stays
             });
         }
         self.waiting = waiting;
@@ -611,6 +631,9 @@ impl Central<'_> {
         loop {
             // Those that have just been preempted may come before all that wait.
             std::mem::take(&mut self.evicted).into_iter().for_each(|job| self.wait(job));
+            if std::mem::take(&mut self.must_sort_out) {
+                self.sort_out_waiting();
+            }
             if !self.first().is_some_and(|job| self.start(job as usize)) {
                 break;
             }
@@ -650,7 +673,7 @@ impl Central<'_> {
 
     fn run(&mut self, job: usize, places: Vec<Place>) {
         let kind = self.kind_of(job);
-        self.running[kind] += 1;
+        self.count_running(kind, true);
         for place in &places {
             self.tenants[place.node.index()].push(job as u32);
         }
@@ -836,7 +859,7 @@ impl Central<'_> {
     /// Gives back what a job has.
     fn give_back(&mut self, job: usize) {
         let (kind, places) = (self.kind_of(job), self.job_tracker.jobs[job].places.clone());
-        self.running[kind] -= 1;
+        self.count_running(kind, false);
         for place in &places {
             self.tenants[place.node.index()].retain(|tenant| *tenant as usize != job);
         }

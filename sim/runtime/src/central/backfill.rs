@@ -109,7 +109,8 @@ impl Central<'_> {
     fn without(&self, rooms: &[Room], kind: usize, places: &[Place]) -> Vec<Room> {
         let mut rest = rooms.to_vec();
         for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
-            rest[place.node.index()].take_held(demand, &place.held);
+            // If the node will have lost that room by then, the job will be gone, too.
+            rest[place.node.index()].keep([(demand, &place.held)].into_iter());
         }
         rest
     }

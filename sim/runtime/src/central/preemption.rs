@@ -9,7 +9,8 @@ use huddle_problem::workload::preemption::{Tenants, Victims};
 
 use super::Central;
 
-/// The least number of nodes that are compared, if there are so many; of more than ten times as many, a tenth.
+/// The least number of nodes that are compared, if there are so many; of more than ten times as many, a tenth. The search goes on until one
+/// of them leaves enough jobs of each kind `available`.
 const CANDIDATES_MIN: usize = 100;
 
 impl Central<'_> {
@@ -21,8 +22,15 @@ impl Central<'_> {
         }
         let most = CANDIDATES_MIN.max(self.rooms.len() / 10);
         let nodes: Vec<ContainerId> = self.instance.container.nodes().collect();
-        let victims = |node| self.victims(kind, node).map(|victims| (node, victims));
-        let found: Vec<(ContainerId, Victims)> = nodes.into_iter().filter_map(victims).take(most).collect();
+        let (mut found, mut is_harmless) = (Vec::new(), false);
+        for node in nodes {
+            let Some(victims) = self.victims(kind, node) else { continue };
+            is_harmless |= victims.cost(|_| 0).0 == 0;
+            found.push((node, victims));
+            if is_harmless && found.len() >= most {
+                break;
+            }
+        }
         let rank = |(node, victims): &(_, _)| (self.loss(victims), Reverse(self.ties(job).rank(*node)));
         let (node, victims) = found.into_iter().min_by_key(rank)?;
         for victim in victims.jobs {
