@@ -8,7 +8,7 @@
 
 use std::cmp::Reverse;
 
-use huddle_problem::model::{ContainerId, Credits, Enforce};
+use huddle_problem::model::{Composition, ContainerId, Credits, Enforce};
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::preemption::{Tenants, Victims};
@@ -93,12 +93,18 @@ impl ContractNet {
     /// A node does not know how many jobs of a kind run elsewhere, and takes it that all do.
     pub(super) fn victims(&self, node: &Node, job: u32) -> Option<Victims> {
         let kind = self.kind(job);
-        let [demand] = &kind.demands[..] else { return None };
-        if !self.may_preempt(job) || node.room.fits(demand) {
+        let has_place =
+            || self.scorer(node.problem).has_place(self.job(job).kind as usize, node.id, &node.room);
+        if kind.demands.len() != 1 || !self.may_preempt(job) || has_place() {
             return None;
         }
         // Whoever must run near others, or may not break a spread, does not drive them away.
-        let hard = || kind.relations.iter().filter(|relation| matches!(relation.enforce, Enforce::Hard));
+        let hard = || {
+            kind.relations.iter().filter(|relation| {
+                relation.enforce == Enforce::Hard
+                    && !matches!(relation.composition, Composition::AtMost { .. })
+            })
+        };
         let is_lower = |job: &u32| {
             let (number, other) = (self.job(*job).kind, self.kind(*job));
             other.priority < kind.priority
@@ -210,7 +216,11 @@ impl Step<'_> {
         let victims = (may_run && reserve.preempts).then(|| self.net.victims(self.node, job)).flatten();
         let victims = victims.into_iter().flat_map(|victims| victims.jobs);
         let victims: Vec<_> = victims.filter_map(|victim| self.stop(victim)).collect();
-        let held = may_run.then(|| scorer.take_all(kind, &reserve.tasks, self.node.id, &mut self.node.room));
+        // A node that keeps room for better jobs may have won other auctions since its bid.
+        let is_alone = reserve.tasks.len() == 1 && self.net.kind(job).demands.len() == 1;
+        let is_willing = may_run && (!is_alone || scorer.has_place(kind, self.node.id, &self.node.room));
+        let held =
+            is_willing.then(|| scorer.take_all(kind, &reserve.tasks, self.node.id, &mut self.node.room));
         let Some(held) = held.flatten() else {
             self.world.tell(job, JobEvent::Denied);
             // If a copy of the question got room, this refusal could arrive last and stop the job.

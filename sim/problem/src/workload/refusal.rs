@@ -107,14 +107,18 @@ impl Refusal {
             return Self { held: Some(held.to_string()), nodes, ..Self::default() };
         }
         let view = scorer.affinities().view(number, tally, nodes.is_up);
-        let keeps_room = matches!(&workload.rule, Rule::Learned(table) if table.price.is_some());
+        let without_bid = match &workload.rule {
+            Rule::Learned(table) if table.price.is_some() => Some("with room that is kept for better jobs"),
+            Rule::Formula(_) => Some("for which `credits` gives no number, or one beyond ±10⁹"),
+            _ => None,
+        };
         let of_task = |task: usize| -> Vec<Miss> {
             let related = |node: ContainerId| {
                 if let Some(relation) = view.closed_by(node).and_then(|it| kind.relations.get(it)) {
                     return Some(relation_text(relation, workload, nodes.container, node));
                 }
                 let bid = || scorer.bid(0, number, &[task as u16], node, &nodes.rooms[node.index()]);
-                (keeps_room && bid().is_none()).then(|| "with room that is kept for better jobs".to_owned())
+                without_bid.filter(|_| bid().is_none()).map(str::to_owned)
             };
             let obstacle = |node| obstacle((workload, kind, task), nodes, node, &related);
             nodes.container.nodes().map(obstacle).collect()

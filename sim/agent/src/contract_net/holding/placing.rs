@@ -49,14 +49,18 @@ impl ContractNet {
             let known: FxHashSet<ContainerId> = bids.iter().map(|bid| bid.node).collect();
             // Nodes that may not run the job never bid, but some conditions count them.
             let is_there = |node| known.contains(&node) || !self.scorer(problem).may_run(number, 0, node);
-            let best = affinities.best(
-                number,
-                offers,
-                &affinities.tally(number, others),
-                is_there,
-                usize::MAX,
-                Ties::default(),
-            );
+            let (tally, is_usual) =
+                (affinities.tally(number, others), |bid: &(_, _)| bid.1 > BEST_LAST_RESORT);
+            // Wishes would outweigh what such a bid says about the jobs that must leave.
+            let last_resort = || {
+                let view = affinities.view(number, &tally, is_there);
+                let open = offers.clone().filter(|bid| !is_usual(bid) && view.closed_by(bid.0).is_none());
+                open.min_by_key(|(node, credits)| (Reverse(*credits), *node)).map(|(node, _)| node)
+            };
+            let usual = offers.clone().filter(is_usual);
+            let best = affinities
+                .best(number, usual, &tally, is_there, usize::MAX, Ties::default())
+                .or_else(last_resort);
             let best = best.and_then(|node| bids.iter().find(|bid| bid.node == node));
             return best.map(single).into_iter().collect();
         }
