@@ -117,10 +117,16 @@ pub fn reward_in_words(plan: &Plan) -> String {
     }
 }
 
-/// The position of the resource that the mean job needs most of, compared with what all nodes have.
+/// The position of the resource that jobs need most of, compared with what all nodes have. If they have run times, each counts for as long as
+/// it runs, but no longer than jobs keep arriving. All episodes go by the same draw of jobs.
 fn scarcest(plan: &Plan) -> usize {
     let workload = plan.workload().expect("the plan has a workload");
-    let shares = workload.shares();
+    let (jobs, mut shares) = (workload.jobs(&plan.instance.container, 0), workload.shares());
+    if let Some(longest) = jobs.iter().filter_map(|job| job.runs).max() {
+        let last = jobs.iter().map(|job| job.arrives).max().filter(|last| *last > 0).unwrap_or(longest);
+        shares.fill(0.0);
+        jobs.iter().for_each(|job| shares[job.kind as usize] += job.runs.unwrap_or(last).min(last) as f64);
+    }
     let asked = |resource: &usize| {
         let wanted =
             workload.kinds.iter().zip(&shares).map(|(kind, share)| share * kind.total(*resource) as f64);
