@@ -31,7 +31,7 @@ const OF_KIND: usize = 10;
 /// Runs the scenario and explains these jobs, given by their numbers from 0 as in `jobs.csv`, or by their kind.
 pub fn explain(plan: &Plan, arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { run, requests: names, alternatives, limit, .. } = arguments;
-    let Some(workload) = plan.workload() else {
+    let Some(workload) = &plan.workload().map(Workload::with_counts) else {
         bail!("{} has no workload; run the scenario first, then name the folder of the run", run.display());
     };
     let of_requests = [("--alternatives", alternatives.is_some()), ("--limit", limit.is_some())];
@@ -73,6 +73,10 @@ struct Moment<'a> {
     record: &'a JobRecord,
     /// Where it last had to leave, for a higher priority or because of an event.
     left: Option<&'a Stay>,
+    /// The jobs whose room it took.
+    victims: Vec<u32>,
+    /// Whether it still is on the node that the scenario names for it.
+    is_settled: bool,
     /// The nodes as events had left them.
     problem: &'a Arc<Instance>,
     /// The nodes that were down.
@@ -99,8 +103,7 @@ impl<'a> Moment<'a> {
             record.started.or(record.ended).or(left.map(|stay| stay.ended)).unwrap_or(record.job.arrives);
         let problem = schedule.problem(moment);
         let container = &problem.container;
-        let mut rooms =
-            container.nodes().map(|node| Room::of(&workload.resources, container, node)).collect_vec();
+        let mut rooms = container.nodes().map(|node| workload.room(container, node)).collect_vec();
         let down = container.nodes().filter(|node| schedule.is_down(*node, moment)).collect();
         // Within a moment, turns tell which job came first. One that did not start has no turn: it comes after the jobs that arrived before
         // it, or after all if it was interrupted.
@@ -121,7 +124,17 @@ impl<'a> Moment<'a> {
                 tasks.push((kind, place.node));
             }
         }
-        Self { plan, workload, job, record, left, problem, down, rooms, tasks }
+        let made_room = |stay: &&Stay| {
+            stay.is_preempted
+                && stay.turns.end == record.turn
+                && record.places.first().is_some_and(|place| place.node == stay.places[0].node)
+        };
+        let victims = outcome.interrupted.iter().filter(made_room).map(|stay| stay.job).collect();
+        let kind = &workload.kinds[record.job.kind as usize];
+        let copy = outcome.jobs[..job].iter().filter(|other| other.job.kind == record.job.kind).count();
+        let is_named = record.places.first().is_some_and(|place| kind.running.get(copy) == Some(&place.node));
+        let is_settled = is_named && left.is_none() && record.started == Some(0);
+        Self { plan, workload, job, record, left, victims, is_settled, problem, down, rooms, tasks }
     }
 
     /// The nodes that heard of the job, if not all did. It is not known for jobs that were announced by another node than their entry, or
@@ -140,15 +153,20 @@ impl<'a> Moment<'a> {
 
     /// The best bids, and the nodes that a condition on other jobs ruled out.
     fn explain(&self, scorer: &Scorer, rivals: usize, format: Format) -> String {
-        let Self { plan, workload, job, record, left, problem, down, rooms, tasks } = self;
+        let Self { plan, workload, job, record, left, victims, problem, down, rooms, tasks, .. } = self;
         let (kind, kinds, container) = (record.job.kind as usize, &workload.kinds, &problem.container);
         let is_up = |node: ContainerId| !down.contains(&node);
         let view = scorer.affinities().view(kind, &scorer.affinities().tally(kind, tasks), is_up);
-        let nodes = container.nodes().filter(|node| is_up(*node) && scorer.may_run(kind, 0, *node));
+        let nodes = || container.nodes().filter(|node| is_up(*node) && scorer.may_run(kind, 0, *node));
         // In auctions, the number of a host also says whose it is. Random credits depend on it.
         let is_host = !plan.frameworks().is_empty() && plan.bidding.strategy == ContractNet::spec().name;
         let number = if is_host { job * plan.frameworks().len() + kind } else { *job };
-        let bids = nodes
+        let refuses = |node: &ContainerId| {
+            rooms[node.index()].fits(&kinds[kind].demands[0])
+                && scorer.bid(number, kind, &[0], *node, &rooms[node.index()]).is_none()
+        };
+        let unwilling = nodes().filter(refuses).count();
+        let bids = nodes()
             .filter_map(|node| Some((scorer.bid(number, kind, &[0], node, &rooms[node.index()])?, node)));
         let (mut bids, ruled_out): (Vec<_>, Vec<_>) = bids.partition_map(|(credits, node)| {
             match view.closed_by(node).and_then(|relation| kinds[kind].relations.get(relation)) {
@@ -181,7 +199,7 @@ impl<'a> Moment<'a> {
             let (bids, ruled_out) = (bids.collect_vec(), BTreeMap::from_iter(ruled_out));
             return json_line(&json!({
                 "job": job, "kind": name, "state": state, "node": node, "bids": bids, "ruled_out": ruled_out,
-                "out_of_reach": out_of_reach, "down": down.len(),
+                "out_of_reach": out_of_reach, "down": down.len(), "without_bid": unwilling, "preempted": victims,
             }));
         }
         let seconds = |at: Nanos| decimal(at as f64 / SECOND as f64, 3);
@@ -204,7 +222,19 @@ impl<'a> Moment<'a> {
             only_if(!ruled_out.is_empty(), format!("  ruled out by where other jobs run: {named}\n"));
         let far = format!("  with room, but out of reach: {}\n", counted(out_of_reach as u64, "node"));
         let gone = format!("  down at that time: {}\n", counted(down.len() as u64, "node"));
-        let ruled_out = ruled_out + &only_if(out_of_reach > 0, far) + &only_if(!down.is_empty(), gone);
+        let kept =
+            format!("  with room, but `credits` gives no bid: {}\n", counted(unwilling as u64, "node"));
+        let named = at_most(rivals, victims.iter().map(u32::to_string), |_| "...".to_owned()).join(", ");
+        let jobs = if victims.len() == 1 { "job" } else { "jobs" };
+        let took = format!("  It preempted {jobs} {named}, whose room counts as free here.\n");
+        let ruled_out = ruled_out
+            + &only_if(out_of_reach > 0, far)
+            + &only_if(!down.is_empty(), gone)
+            + &only_if(unwilling > 0, kept)
+            + &only_if(!victims.is_empty(), took);
+        if self.is_settled {
+            return format!("{head}\n  it ran there from the start (`running`), so no node had to bid\n");
+        }
         if bids.is_empty() {
             return format!("{head}\n  no node bid\n{ruled_out}");
         }
@@ -220,7 +250,7 @@ impl<'a> Moment<'a> {
         let nodes = counted(bids.len() as u64, "node");
         let is_known = reached.is_some()
             || plan.bidding.strategy != ContractNet::spec().name && !plan.needs_resilience();
-        let verb = if node.is_some() && is_known { "bid" } else { "had room" };
+        let verb = if node.is_some() && is_known && victims.is_empty() { "bid" } else { "had room" };
         let own =
             bids.iter().find(|(node, _)| record.places.first().is_some_and(|place| place.node == *node));
         let is_outbid = node.is_some() && own.is_none_or(|(_, credits)| *credits < bids[0].1);
