@@ -777,3 +777,122 @@ fn a_node_that_shrinks_stops_its_least_important_job() {
         assert!(found["disturbed"]["events"][0]["unplaced"].to_string().contains("low"), "{found}");
     }
 }
+
+/// The summary of jobs that arrive one in each second at two nodes of four cores.
+fn on_two_nodes(jobs: &str, rest: &str, options: &str) -> serde_json::Value {
+    summary(&two_nodes(jobs, rest), options)
+}
+
+fn two_nodes(jobs: &str, rest: &str) -> String {
+    format!(
+        "version: 1\nname: two\ncontainer: {{nodes: {{a: {{cpu: 4}}, b: {{cpu: 4}}}}, edges: [[a, b]]}}\nresources: {{cpu: {{}}}}\n\
+        workload: {{order: listed, arrivals: {{interval: 1s}}, jobs: {{{jobs}}}}}\n{rest}"
+    )
+}
+
+#[test]
+fn a_job_does_not_hold_up_the_one_that_it_must_run_beside() {
+    let (web, cache) =
+        ("web: {demand: {cpu: 1}}", "cache: {demand: {cpu: 1}, priority: 1, where: [{same: {jobs: [web]}}]}");
+    let options = "--strategy central --set workload.when_full=wait";
+    let after_a_crash =
+        on_two_nodes(&format!("{web}, {cache}"), "events: [{at: 10s, crash: a, lasts: 5s}]", options);
+    let in_the_wrong_order = on_two_nodes(&format!("{cache}, {web}"), "", options);
+    assert_eq!([&after_a_crash["jobs"]["running"], &in_the_wrong_order["jobs"]["running"]], [2, 2]);
+}
+
+#[test]
+fn a_node_refuses_an_award_for_which_it_would_no_longer_bid() {
+    for strategy in ["central", "contract_net"] {
+        let options = format!("--strategy {strategy} --set workload.arrivals.interval=1us");
+        let jobs = Vec::from_iter((0..8).map(|job| format!("j{job}: {{demand: {{cpu: 1}}}}"))).join(", ");
+        let found = on_two_nodes(&jobs, "credits: ln(free.cpu - 2)", &options);
+        assert_eq!(found["jobs"]["running"], 4, "{strategy}");
+        assert!(found["unplaced"].to_string().contains("`credits` gives no number"), "{found}");
+    }
+}
+
+#[test]
+fn conditions_that_rule_out_no_node_do_not_change_who_is_preempted() {
+    for condition in ["diff: {}", "at_most: {jobs: [high, low], count: 9}"] {
+        let jobs = format!(
+            "high: {{demand: {{cpu: 4}}, priority: 100, running: [a]}}, low: {{demand: {{cpu: 4}}, running: [b]}}, \
+            urgent: {{demand: {{cpu: 4}}, priority: 200, where: [{{{condition}}}]}}"
+        );
+        let found = on_two_nodes(&jobs, "credits: spread", "--strategy contract_net");
+        assert_eq!([&found["disturbed"]["preempted"], &found["jobs"]["refused"]], [1, 0], "{condition}");
+    }
+}
+
+#[test]
+fn backfilling_allows_for_a_node_that_gains_cores_and_loses_a_gpu() {
+    let events = "events: [{at: 10s, attributes: {node: a, values: {cpu: 16, gpu: 1}}}]";
+    let jobs = "big: {demand: {cpu: 12}}, small: {demand: {cpu: 1, gpu: 2}}";
+    let found = on_one_node(jobs, events, "--strategy central --set workload.when_full=backfill");
+    assert_eq!(found["jobs"]["running"], 1);
+}
+
+#[test]
+fn the_search_for_victims_goes_on_until_a_kind_can_spare_them() {
+    let nodes =
+        |pool: &str, count| Vec::from_iter((0..count).map(|number| format!("{pool}-{number}"))).join(", ");
+    let text = format!(
+        "version: 1\nname: many\ncontainer: {{pools: {{a: {{count: 100, cpu: 1}}, b: {{count: 1, cpu: 1}}}}}}\nresources: {{cpu: {{}}}}\n\
+        workload: {{order: listed, arrivals: {{interval: 1s}}, jobs: {{db: {{demand: {{cpu: 1}}, replicas: 100, available: 100, running: [{}]}}, \
+        batch: {{demand: {{cpu: 1}}, running: [b-0]}}, urgent: {{demand: {{cpu: 1}}, priority: 9}}}}}}\n",
+        nodes("a", 100)
+    );
+    assert_eq!(summary(&text, "--strategy central")["unplaced"][0]["kind"], "batch");
+}
+
+#[test]
+fn a_copy_that_takes_over_from_another_is_no_outage() {
+    let text = "version: 1\nname: cut\ncontainer: {pools: {a: {count: 4, zone: a, cpu: 4}, b: {count: 4, zone: b, cpu: 4}}, generate: {topology: complete}}\n\
+        resources: {cpu: {}}\ncredits: spread\nworkload: {order: listed, jobs: {web: {demand: {cpu: 1}, replicas: 14}}}\n\
+        events: [{at: 20s, crash: a-2}, {at: 100s, partition: {zone: b}, lasts: 60s}]\n";
+    let found = &summary(text, "--strategy contract_net")["disturbed"];
+    assert!(
+        found["doubled"].as_u64() > Some(2) && found["median_outage_ms"].as_f64() > Some(10e3),
+        "{found}"
+    );
+}
+
+#[test]
+fn explain_knows_what_jobs_count_as_whom_they_preempt_and_which_never_needed_a_bid() {
+    let explain = |jobs: &str, rest: &str, job: &str| {
+        Place::with(&[("it.yaml", &two_nodes(jobs, rest))]).run(&format!("explain it.yaml {job}")).output
+    };
+    let jobs = "first: {demand: {cpu: 0.1}, counts_as: {cpu: 3}}, second: {demand: {cpu: 1}}, third: {demand: {cpu: 1}}";
+    let told = explain(jobs, "credits: least_allocated", "third");
+    assert!(told.contains("2 nodes bid") && !told.contains("other room"), "{told}");
+    let jobs = "low: {demand: {cpu: 4}, replicas: 2, running: [a, b]}, high: {demand: {cpu: 4}, priority: 1}";
+    let told = explain(jobs, "", "0 1 2");
+    assert!(told.contains("It preempted job") && told.contains("ran there from the start"), "{told}");
+}
+
+#[test]
+fn the_reward_is_the_resource_that_jobs_hold_longest() {
+    let jobs = "short: {demand: {gpu: 2}, lifetime: 1ms}, long: {demand: {cpu: 4}, lifetime: 100s}";
+    let text = format!(
+        "version: 1\nname: it\ncontainer: {{nodes: {{a: {{cpu: 8, gpu: 2}}}}}}\nresources: {{cpu: {{}}, gpu: {{}}}}\n\
+        workload: {{jobs: {{{jobs}}}, arrivals: {{rate: 1}}, until: {{jobs: 50}}}}\n"
+    );
+    let told = Place::with(&[("it.yaml", &text)]).run("learn it.yaml --episodes 4 -o table.json");
+    assert!(told.output.contains("cpu allocated"), "{told:?}");
+}
+
+#[test]
+fn a_comparison_says_if_central_keeps_the_node_that_the_scenario_gives_it() {
+    let text = two_nodes("web: {demand: {cpu: 1}}", "bidding: {strategy: {central: {at: a}}}");
+    let says =
+        |with| compared(&text, &format!("--seeds 1 --with {with},contract_net")).contains("keeps the `at`");
+    assert_eq!(["central", "central:at=a"].map(says), [true, false]);
+}
+
+#[test]
+fn a_run_does_not_wait_for_a_framework_that_is_done_to_give_up() {
+    let text = STUCK.replace("pid: {interval: 10s, windup: always}", "backlog: {maximum: 3}");
+    let text = text.replace("10min", "30s").replace("jobs: 12", "jobs: 2");
+    let end = |strategy| summary(&text, &format!("--strategy {strategy}"))["ended_at_ms"].as_f64().unwrap();
+    assert!((end("central") - end("contract_net")).abs() < 10e3);
+}

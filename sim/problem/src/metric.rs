@@ -203,7 +203,7 @@ static GROUPS: &[Group] = &[
     ]),
     Group("refused", Section::Jobs, "how many jobs were refused for each reason", &[
         metric("no_room", "jobs without room", Count, Less, "no node had room, or none has the attributes that they ask for"),
-        metric("too_large", "jobs too large", Count, Less, "they would not fit on the nodes that they may run on even if nothing else ran; only `central` without `at` knows this, and others count them in `no_room`"),
+        metric("too_large", "jobs too large", Count, Less, "they would not fit on the nodes that they may run on even if nothing else ran; only `central` without `at` knows this, and others count them in `no_room` or let them wait"),
         metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down, or went down with them before they had started"),
     ]),
     Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs do not count", &[

@@ -154,6 +154,10 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     let no_preemption = has_unused_priorities.then(|| {
         "A scheduler on a node serves jobs by priority, but lets none take the room of another.".to_owned()
     });
+    let is_silent = ControlPlane::is_meant(&plan.bidding.parameters) && !plan.needs_resilience();
+    let no_heartbeats = is_silent.then(|| {
+        "Nothing can fail in this run, so nodes send no heartbeats. In a real cluster, these would add to the traffic.".to_owned()
+    });
     let is_in_line = workload(plan).when_full == WhenFull::Wait && !workload(plan).overtaking;
     let overtakes =
         ControlPlane::is_meant(&plan.bidding.parameters) && is_in_line && workload(plan).kinds.len() > 1;
@@ -177,6 +181,7 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         outbid,
         beyond_reach(plan, outcome),
         no_preemption,
+        no_heartbeats,
         overtakes,
         unseen_by_clusters(plan)
     )

@@ -319,7 +319,11 @@ impl StudySummary {
         }
         if let [only] = self.variants.as_slice() {
             let main = only.metrics.iter().filter_map(|(key, found)| {
-                let metric = metric::find(key).filter(|metric| metric.is_main && is_asked(key))?;
+                let is_telling = |metric: &Metric| {
+                    metric.unit != Unit::Count || found.estimate.mean != 0.0 || !keys.is_empty()
+                };
+                let metric = metric::find(key)
+                    .filter(|metric| metric.is_main && is_asked(key) && is_telling(metric))?;
                 Some(format!("{}: {}", metric.label(key), metric.unit.text(found.estimate.mean)))
             });
             return main.take(2).join("; ");

@@ -6,6 +6,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 use std::{fs, io};
 
+use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::diagnostic::{Diagnostics, Finding};
 use huddle_problem::metric::METRICS;
 use huddle_problem::model::Instance;
@@ -158,11 +159,13 @@ impl<'a> Runner<'a> {
 
     /// Checks every scenario and the values of every field, and enters the keys of all metrics into the study.
     fn check(&mut self) -> Result<(), Diagnostics> {
-        let (study, mut metrics, mut is_mixed) = (&self.study, Vec::new(), false);
+        let (study, mut metrics, mut is_mixed, mut keeps_at) = (&self.study, Vec::new(), false, false);
         for (variant, problem) in self.checked_tasks() {
             let plan = self.task(variant, problem)?.plan;
             metrics.extend(metrics_of(&plan, self.exact.is_some()));
             is_mixed |= plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience();
+            let is_bare = study.values(variant).contains(&plan.bidding.strategy);
+            keeps_at |= is_bare && ControlPlane::is_meant(&plan.bidding.parameters);
         }
         let has_seeds = study.runs_each() > 1 || study.design != Design::Grid;
         let varied_seed = study.factors.iter().find(|it| it.field == "run.seed");
@@ -183,6 +186,7 @@ impl<'a> Runner<'a> {
         let position = |key: &String| METRICS.iter().position(|metric| metric.path(key).is_some());
         self.study.metrics = metrics.into_iter().unique().sorted_by_key(position).collect();
         self.about.notices.extend(is_mixed.then(|| ACKNOWLEDGED.to_owned()));
+        self.about.notices.extend(keeps_at.then(|| KEEPS_AT.to_owned()));
         Ok(())
     }
 
@@ -471,6 +475,10 @@ impl<K: PartialEq, V: Clone> Cache<K, V> {
         slot.get_or_init(compute).clone()
     }
 }
+
+/// A strategy keeps the parameters that the scenario gives it, and this one changes what it is.
+const KEEPS_AT: &str = "`central` is a scheduler on a node here, since it keeps the `at` of the scenario. For the one that sends no \
+                        messages, add `--set bidding.strategy=central`";
 
 const ACKNOWLEDGED: &str = "Part of the differences in messages and bytes is no effect of what varies: nodes acknowledge what they receive only where \
                             messages can be lost, or nodes and links can fail, however rarely.";

@@ -27,6 +27,7 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     let schedule = FaultTimeline::new(plan, seed).ok()?;
     let (outages, reservations) = (&outcome.interrupted, outcome.all_reservations());
     let resources = workload(plan).resources.iter().map(|resource| &*resource.name).collect_vec();
+    let doubled = doubled(&reservations, outcome.ended_at);
     let mut losses = news(&schedule, &plan.instance.container, &resources);
     losses.retain(|news| news.is_loss && news.at <= outcome.ended_at);
     // Each outage belongs to the last events before it, unless the job had to leave for a more important one.
@@ -50,15 +51,14 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
         at_ms: milliseconds(news[0].at),
         what: news.iter().map(|news| &news.text).join("; "),
         unplaced: unplaced(plan, outcome, hit, why),
-        ..statistics(hit)
+        ..statistics(hit, &doubled)
     });
-    let total = statistics(&outages.iter().collect_vec());
+    let total = statistics(&outages.iter().collect_vec(), &doubled);
     let state = |stay: &Stay| outcome.jobs[stay.job as usize].state;
     let last = outages.iter().rev().unique_by(|stay| stay.job);
     let ends = counts(last.clone().map(state));
     let waiting = last.filter(|stay| state(stay) == JobState::Waiting);
     let lasting = waiting.map(|stay| outcome.ended_at.saturating_sub(stay.ended)).max();
-    let doubled = doubled(&reservations, outcome.ended_at);
     let repeated = reservations.iter().filter(|reservation| {
         let job = &outcome.jobs[reservation.job as usize];
         job.state == JobState::Finished && job.ended.is_some_and(|ended| reservation.from > ended)
@@ -84,15 +84,22 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     })
 }
 
-/// How many outages there are, how long they last, and how many messages they cost.
-fn statistics(outages: &[&Stay]) -> DisturbanceSummary {
-    let lengths = outages.iter().filter_map(|stay| Some(stay.resumed()?.saturating_sub(stay.ended)));
-    let lengths = lengths.sorted_unstable().map(milliseconds).collect_vec();
+/// How many outages there are, how long they last, and how many messages they cost. `doubled` says when jobs ran twice.
+fn statistics(outages: &[&Stay], doubled: &[(u32, Nanos, Nanos)]) -> DisturbanceSummary {
+    let lengths =
+        outages.iter().filter_map(|stay| Some((stay.resumed()?.saturating_sub(stay.ended), stay.job)));
+    let lengths = lengths.sorted_unstable().collect_vec();
+    // Where one copy takes over from another, the job never stands still.
+    let stood_still = |(length, job): &&(Nanos, u32)| {
+        *length > 0 || doubled.binary_search_by_key(job, |(job, ..)| *job).is_err()
+    };
+    let real = lengths.iter().filter(stood_still).map(|(length, _)| milliseconds(*length)).collect_vec();
+    let longest_outage_ms = lengths.last().map(|(length, _)| milliseconds(*length));
     DisturbanceSummary {
         interrupted: outages.len() as u64,
         resumed: lengths.len() as u64,
-        median_outage_ms: percentile(&lengths, 50),
-        longest_outage_ms: lengths.last().copied(),
+        median_outage_ms: percentile(&real, 50).or(longest_outage_ms),
+        longest_outage_ms,
         messages: outages.iter().map(|stay| stay.messages).sum(),
         ..DisturbanceSummary::default()
     }
