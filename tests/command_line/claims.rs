@@ -825,9 +825,9 @@ fn conditions_that_rule_out_no_node_do_not_change_who_is_preempted() {
 }
 
 #[test]
-fn backfilling_allows_for_a_node_that_gains_cores_and_loses_a_gpu() {
-    let events = "events: [{at: 10s, attributes: {node: a, values: {cpu: 16, gpu: 1}}}]";
-    let jobs = "big: {demand: {cpu: 12}}, small: {demand: {cpu: 1, gpu: 2}}";
+fn backfilling_allows_for_a_node_that_gains_gpus_and_loses_its_network_card() {
+    let events = "events: [{at: 10s, attributes: {node: a, values: {gpu: 4, nic: 0}}}]";
+    let jobs = "big: {demand: {gpu: 4}}, small: {demand: {nic: 1}}";
     let found = on_one_node(jobs, events, "--strategy central --set workload.when_full=backfill");
     assert_eq!(found["jobs"]["running"], 1);
 }
@@ -895,4 +895,15 @@ fn a_run_does_not_wait_for_a_framework_that_is_done_to_give_up() {
     let text = text.replace("10min", "30s").replace("jobs: 12", "jobs: 2");
     let end = |strategy| summary(&text, &format!("--strategy {strategy}"))["ended_at_ms"].as_f64().unwrap();
     assert!((end("central") - end("contract_net")).abs() < 10e3);
+}
+
+#[test]
+fn a_job_for_which_no_node_would_bid_holds_up_no_others() {
+    let text = two_nodes(
+        "pinned: {demand: {cpu: 1}, where: {rack: 1}}, other: {demand: {cpu: 1}}",
+        "credits: -price",
+    );
+    let text =
+        text.replace("a: {cpu: 4", "a: {rack: 1, cpu: 4").replace("b: {cpu: 4", "b: {price: 1, cpu: 4");
+    assert_eq!(summary(&text, "--strategy central --set workload.when_full=wait")["jobs"]["running"], 1);
 }

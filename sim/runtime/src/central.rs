@@ -55,7 +55,7 @@ use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::placement::{Best, Candidate, Place, Shape, best};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::relation::settled;
-use huddle_problem::workload::{Job, Relation, Room, Scorer, WhenFull, Workload};
+use huddle_problem::workload::{Job, Kind, Relation, Room, Rule, Scorer, WhenFull, Workload};
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
@@ -365,14 +365,23 @@ impl Central<'_> {
         equals.insert(equals.partition_point(|other| *other < job as u32), job as u32);
     }
 
-    /// Whether jobs of a kind hold up others. They do not if no node is left for them, or if they must run near jobs of which none runs: these
+    /// Whether jobs of a kind hold up others. They do not if no node is left that would bid for them, or if they must run near jobs of which none runs: these
     /// may be waiting behind them.
     fn may_wait_in_line(&mut self, kind: usize) -> bool {
         let needs_absent = |Relation { kinds, composition, enforce }: &Relation| {
             matches!((composition, enforce), (Composition::Same | Composition::Share(_), Enforce::Hard))
                 && kinds.iter().all(|other| *other as usize != kind && self.running[*other as usize] == 0)
         };
-        !self.workload.kinds[kind].relations.iter().any(needs_absent) && self.fits_empty(kind)
+        let Kind { relations, demands, .. } = &self.workload.kinds[kind];
+        let bids = |node: ContainerId| {
+            let rooms = [&self.empty[node.index()], &self.rooms[node.index()]];
+            self.scorer.may_run(kind, 0, node)
+                && rooms.iter().any(|room| self.scorer.has_place(kind, node, room))
+        };
+        let asks_formula = matches!(self.workload.rule, Rule::Formula(_)) && demands.len() == 1;
+        !relations.iter().any(needs_absent)
+            && (!asks_formula || self.instance.container.nodes().any(bids))
+            && self.fits_empty(kind)
     }
 
     /// Counts a job that starts, or no longer one that stops.
