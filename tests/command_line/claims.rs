@@ -907,3 +907,69 @@ fn a_job_for_which_no_node_would_bid_holds_up_no_others() {
         text.replace("a: {cpu: 4", "a: {rack: 1, cpu: 4").replace("b: {cpu: 4", "b: {price: 1, cpu: 4");
     assert_eq!(summary(&text, "--strategy central --set workload.when_full=wait")["jobs"]["running"], 1);
 }
+
+#[test]
+fn a_job_that_comes_back_to_its_node_gets_the_unit_that_the_scheduler_chose() {
+    let scenario = "version: 1\nname: units\ncontainer: {nodes: {s: {gpu: 0}, w: {gpu: 2}}, edges: [[s, w]]}\nresources: {gpu: {units: true}}\n\
+        bidding: {strategy: {central: {at: s}}}\nworkload: {file: jobs.csv, columns: {demand: {gpu: gpu}, arrival: at, lifetime: runs}}\n\
+        events: [{at: 20s, partition: w, lasts: 400s}]\nrun: {until: {time: 600s}}\n";
+    let place =
+        Place::with(&[("it.yaml", scenario), ("jobs.csv", "at,gpu,runs\n0,1,10\n1,1,9999\n500,1,10\n")]);
+    let ended = place.run("run it.yaml --no-charts --format json");
+    assert!(ended.code == Some(0) && ended.json_lines()[0]["jobs"]["finished"] == 2, "{ended:?}");
+}
+
+#[test]
+fn a_new_leader_waits_for_reports_and_prefers_nodes_that_it_has_heard_from() {
+    let run = |events: &str| {
+        let text = format!(
+            "version: 1\nname: it\ncontainer: {{nodes: {{r: {{}}, s: {{}}, t: {{}}, late: {{cpu: 1}}, w: {{cpu: 20}}}}, \
+            edges: [[r, s], [s, t], [r, t], [t, w], [w, late]]}}\nresources: {{cpu: {{}}}}\nbidding: {{strategy: {{central: {{at: [r, s, t]}}}}}}\n\
+            workload: {{jobs: {{web: {{demand: {{cpu: 1}}, lifetime: 1000s}}}}, arrivals: {{interval: 2s}}, until: {{jobs: JOBS}}}}\n\
+            events: [{{at: 21s, crash: r, lasts: 1000s}}, {events}]\n"
+        );
+        summary(&text.replace("JOBS", if events.contains("join") { "20" } else { "40" }), "")
+    };
+    assert_eq!(
+        run("{at: 1s, attributes: {node: late, values: {cpu: 50}}}, {at: 1s, drain: w}")["refused"]["no_room"],
+        0
+    );
+    assert!(run("{at: 2000s, join: late}")["time_to_place_ms"]["p99"].as_f64() < Some(30e3));
+}
+
+/// The nodes of each job, as `jobs.csv` has them, on three nodes of which `c` is the smallest. It changes after the first job.
+fn places_after_a_change(job: &str, values: &str, strategy: &str) -> Vec<String> {
+    let text = format!(
+        "version: 1\nname: it\ncontainer: {{nodes: {{a: {{cpu: 20, zone: x, disk: ssd}}, b: {{cpu: 20, zone: y, disk: ssd}}, \
+        c: {{cpu: 8, zone: y, disk: hdd}}}}, edges: [[a, b], [b, c], [a, c]]}}\nresources: {{cpu: {{}}}}\n\
+        workload: {{jobs: {{web: {job}}}, arrivals: {{interval: 10s}}, until: {{jobs: 7}}}}\n\
+        events: [{{at: 5s, attributes: {{node: c, values: {{{values}}}}}}}]\n"
+    );
+    let place = Place::with(&[("it.yaml", &text)]);
+    assert_eq!(place.run(&format!("run it.yaml --no-charts --strategy {strategy}")).code, Some(0));
+    let table =
+        fs::read_to_string(place.path(&format!("output/it/seed0-{strategy}-virtual/jobs.csv"))).unwrap();
+    let column = table.split(',').position(|name| name == "nodes").unwrap();
+    table.lines().skip(1).map(|row| row.split(',').nth(column).unwrap().to_owned()).collect()
+}
+
+#[test]
+fn a_spread_counts_the_nodes_and_zones_that_events_have_made() {
+    for strategy in ["central", "contract_net"] {
+        let job = "{demand: {cpu: 1}, where: [{eq: {attribute: disk, value: ssd}}, {spread: {attribute: zone, skew: 1}}]}";
+        let places = places_after_a_change(job, "disk: ssd", strategy);
+        assert!((3..=4).contains(&places.iter().filter(|node| *node == "a").count()), "{places:?}");
+        let job = "{request: {nodes: {p: {demand: {cpu: 1}}, q: {demand: {cpu: 1}}, r: {demand: {cpu: 1}}}}, \
+            conditions: [{spread: {nodes: [p, q, r], attribute: zone, skew: 1}}]}";
+        let places = places_after_a_change(job, "zone: z", strategy);
+        assert!(['a', 'b', 'c'].iter().all(|node| places[1].contains(*node)), "{places:?}");
+    }
+}
+
+#[test]
+fn nodes_that_bid_go_by_what_jobs_count_as() {
+    let jobs = "first: {demand: {cpu: 0.1}, counts_as: {cpu: 3}}, second: {demand: {cpu: 1}}, third: {demand: {cpu: 1}}";
+    let text = two_nodes(jobs, "credits: least_allocated\nbidding: {strategy: contract_net}");
+    let told = Place::with(&[("it.yaml", &text)]).run("explain it.yaml third").output;
+    assert!(told.contains("running on b"), "{told}");
+}

@@ -531,7 +531,7 @@ impl ContractNet {
         seed: u64,
         reliability: Option<Reliability>,
     ) -> Self {
-        let arrivals = Arrivals::new(&jobs);
+        let (workload, arrivals) = (&workload.with_counts(), Arrivals::new(&jobs));
         let problem = |instance: &Arc<Instance>| Problem {
             instance: Arc::clone(instance),
             scorer: Scorer::new(workload, instance, seed),
@@ -609,7 +609,7 @@ impl ContractNet {
             started: 0,
             arrived: 0,
             problem: 0,
-            room: Room::of(&self.workload.resources, self.container(0), id),
+            room: self.workload.room(self.container(0), id),
             auctions: Auctions::new(neighbours),
             next_auction: u32::from(incarnation) << 20 & !AuctionId::LOTS,
             held: BTreeMap::new(),

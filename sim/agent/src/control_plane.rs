@@ -753,7 +753,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.node.orders = (term, version);
         let is_meant = |job: &u32| start.binary_search_by_key(job, |(job, _)| *job).is_ok();
         let others = self.node.running.keys().copied().filter(|job| is_complete && !is_meant(job));
-        for job in others.chain(stop).collect::<Vec<_>>() {
+        // The leader may have evicted a job while it did not hear this node, and then have given it other units here.
+        let has_moved = |(job, held): &&(u32, Held)| {
+            is_new && self.node.running.get(job).is_some_and(|(present, _)| present != held)
+        };
+        let moved = start.iter().filter(has_moved).map(|(job, _)| *job);
+        for job in others.chain(stop).chain(moved).collect::<Vec<_>>() {
             self.stop(job);
         }
         // A late copy of the last orders may still list a job whose end the leader has confirmed.

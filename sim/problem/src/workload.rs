@@ -38,7 +38,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::model::{
-    Composition, Condition, Container, ContainerId, Request, RequestId, RequestNode, Value, amount,
+    Composition, Condition, Container, ContainerId, Request, RequestId, RequestNode, TYPE_ATTRIBUTE, Value,
+    amount,
 };
 use crate::plan::{Distribution, Nanos};
 
@@ -85,6 +86,14 @@ pub struct Kind {
 }
 
 impl Kind {
+    /// The conditions that relate the tasks of one job.
+    fn between_tasks(&self) -> impl Iterator<Item = &Composition> {
+        self.conditions.iter().filter_map(|condition| match condition {
+            Condition::Composition(condition) => Some(&condition.composition),
+            Condition::Attribute(_) => None,
+        })
+    }
+
     /// Jobs of one task that may run on any node.
     pub fn single(name: &str, demand: impl IntoIterator<Item = u64>) -> Self {
         let task = RequestNode { name: name.into(), kind: Value::text(""), ..RequestNode::default() };
@@ -256,14 +265,35 @@ impl Workload {
     /// What nodes have of the latter, which limits nothing.
     pub(crate) const UNLIMITED: u64 = u64::MAX / 2;
 
-    /// Whether a condition compares the nodes of several jobs or tasks by this attribute.
+    /// Whether a condition compares the nodes of several jobs or tasks by this attribute, or a `spread` counts only nodes that have a certain
+    /// value of it.
     pub fn relates_by(&self, attribute: &str) -> bool {
-        let between_jobs = self.kinds.iter().flat_map(|kind| &kind.relations).map(|it| &it.composition);
-        let between_tasks = self.kinds.iter().flat_map(|kind| &kind.conditions).filter_map(|it| match it {
-            Condition::Composition(condition) => Some(&condition.composition),
-            _ => None,
-        });
-        between_jobs.chain(between_tasks).any(|composition| composition.attribute() == Some(attribute))
+        self.kinds.iter().any(|kind| {
+            let asks =
+                |it: &Condition| matches!(it, Condition::Attribute(test) if *test.attribute == *attribute);
+            let selects = attribute == TYPE_ATTRIBUTE || kind.conditions.iter().any(asks);
+            let between_jobs = kind.relations.iter().map(|it| &it.composition);
+            between_jobs.chain(kind.between_tasks()).any(|composition| {
+                composition.attribute() == Some(attribute)
+                    || selects && matches!(composition, Composition::Spread { .. })
+            })
+        })
+    }
+
+    /// The same workload, in which each `spread` between tasks counts the places that this container has.
+    #[must_use]
+    pub(crate) fn spread_over(self: &Arc<Self>, container: &Container) -> Arc<Self> {
+        let spreads = |kind: &Kind| kind.between_tasks().any(|it| matches!(it, Composition::Spread { .. }));
+        if !self.kinds.iter().any(spreads) {
+            return Arc::clone(self);
+        }
+        let mut workload = Self::clone(self);
+        for Kind { conditions, request, .. } in &mut workload.kinds {
+            Condition::find_places(conditions, container, |node, task| {
+                request.fits_task(container, node, task)
+            });
+        }
+        Arc::new(workload)
     }
 
     /// Whether jobs may have to leave for more important ones.

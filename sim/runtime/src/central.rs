@@ -782,8 +782,7 @@ impl Central<'_> {
         }
         let candidates: Vec<&[Candidate]> =
             shape.alike.iter().map(|first| candidates[*first].as_slice()).collect();
-        let kind = (kind, &self.workload.kinds[kind], shape);
-        best(kind, scorer, container, &candidates, |node| &rooms[node.index()])
+        best((kind, shape), scorer, container, &candidates, |node| &rooms[node.index()])
     }
 
     /// Whether nodes that have this free could run a job, also if they would rather keep their room for better ones.

@@ -50,9 +50,9 @@ pub fn refusals(
         rooms: &outcome.rooms,
         is_up: &|node: ContainerId| schedule.is_none_or(|schedule| !schedule.is_down(node, at)),
     };
-    let returns = |step: &NodeStep| step.at <= at && matches!(step.step, Step::Up { .. });
+    let may_add_room = |step: &NodeStep| step.at <= at && !matches!(step.step, Step::Down { .. });
     let has_gained_room = outcome.jobs.iter().any(|record| record.state == JobState::Finished)
-        || schedule.is_some_and(|schedule| schedule.steps().iter().any(returns));
+        || schedule.is_some_and(|schedule| schedule.steps().iter().any(may_add_room));
     let total = |resource| workload.total(resource, before).max(workload.total(resource, nodes.container));
     let totals: Vec<u64> = (0..workload.resources.len()).map(total).collect();
     let last_refused = if has_gained_room { last_refused(outcome) } else { HashMap::new() };

@@ -193,7 +193,8 @@ fn servers_of_an_idle_cluster_do_not_split_their_votes() {
     plan.workload_mut().arrivals = Some(Distribution::Constant(31 * SECOND));
     happens(&mut plan, 61 * SECOND, Fault::Crash(ContainerId(0)), None);
     let starts = (0..5).filter_map(|seed| run(&plan, seed).jobs[2].started).collect::<Vec<_>>();
-    assert!(!starts.is_empty() && starts.iter().all(|at| *at < 78 * SECOND), "{starts:?}");
+    // The new leader waits two seconds for a report of the old one. A second election would take 15 more.
+    assert!(!starts.is_empty() && starts.iter().all(|at| *at < 80 * SECOND), "{starts:?}");
 }
 
 #[test]

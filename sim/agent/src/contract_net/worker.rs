@@ -287,7 +287,7 @@ impl Step<'_> {
     /// of these the ones that arrived last.
     pub(super) fn adapt(&mut self, problem: u32) {
         self.node.problem = problem;
-        let mut room = Room::of(&self.net.workload.resources, self.net.container(problem), self.node.id);
+        let mut room = self.net.workload.room(self.net.container(problem), self.node.id);
         let (mut too_many, mut tenants) = (Vec::new(), self.tenants());
         tenants.order_by_key(|job| Reverse(self.net.kind(*job).priority));
         for job in tenants {

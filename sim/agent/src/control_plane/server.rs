@@ -121,6 +121,8 @@ pub struct Server {
     /// The term in which it leads, follows, or has voted.
     term: u32,
     leads: bool,
+    /// When it last began to lead.
+    leads_since: Nanos,
     /// The last term in which it wanted to lead, who voted for it, and which of those have their list of jobs.
     wanted: u32,
     votes: u8,
@@ -158,6 +160,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             own: own as u8,
             term: if is_first || is_alone { u32::from(self.node.incarnation) + 1 } else { 0 },
             leads: false,
+            leads_since: 0,
             wanted: 0,
             votes: 0,
             informed_votes: 0,
@@ -255,7 +258,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             carried_out: 0,
             waits: false,
         };
-        server.leads = true;
+        (server.leads, server.leads_since) = (true, now);
         server.views = container.nodes().map(view).collect();
         server.views[self.node.id.index()].incarnation = self.node.incarnation;
         server.peers = vec![Peer { heard: now, ..Peer::default() }; net.servers.len()];
@@ -519,13 +522,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if (incarnation, number) <= (view.incarnation, view.reported) {
             return;
         }
-        view.reported = number;
+        let is_first = std::mem::replace(&mut view.reported, number) == 0;
         // A node that only says that it is still there changes nothing for jobs that wait.
-        let is_change = !news.is_empty()
-            || leaves
-            || problem > view.problem
-            || view.heard.is_none()
-            || view.lost.is_some();
+        let is_change =
+            !news.is_empty() || leaves || problem > view.problem || is_first || view.lost.is_some();
         if incarnation > view.incarnation {
             (view.incarnation, view.latest.told, view.agreed, view.next) = (incarnation, 0, None, None);
         }
@@ -767,9 +767,10 @@ impl Server {
         self.last.0 > 0
     }
 
-    /// Whether jobs wait because the run has just begun, and some nodes have not reported yet. They would all go to the nearest ones.
+    /// Whether jobs wait because it has just begun to lead, and some nodes have not reported yet. They would all go to the nearest ones.
     fn holds_back(&self, now: Nanos) -> bool {
-        now < WATCH && !self.waiting.is_empty() && self.views.iter().any(|view| view.heard.is_none())
+        let is_missing = |view: &View| view.reported == 0 && view.lost.is_none();
+        now < self.leads_since + WATCH && !self.waiting.is_empty() && self.views.iter().any(is_missing)
     }
 
     /// Whether a node has not carried out its orders yet, or other servers do not know them.
@@ -795,8 +796,6 @@ impl Server {
         let problem = self.views.iter().map(|view| view.problem).max().unwrap_or(0);
         let scorer = &net.problems[problem as usize].1;
         let is_ready = |view: &View| view.heard.is_some() && view.lost.is_none();
-        let nodes = net.container(problem).nodes();
-        let fits = nodes.filter(|node| is_ready(&self.views[node.index()]) && scorer.may_run(kind, 0, *node));
         let bid = |node: ContainerId| {
             let room = &self.views[node.index()].room;
             Some((node, scorer.bid(job as usize, kind, &[0], node, room)?))
@@ -811,14 +810,15 @@ impl Server {
                 affinities.tally(kind, &others.collect::<Vec<_>>())
             }
         };
-        let node = affinities.best(
-            kind,
-            fits.filter_map(bid),
-            &tally,
-            |node| is_ready(&self.views[node.index()]),
-            usize::MAX,
-            Ties::default(),
-        )?;
+        let is_there = |node: ContainerId| is_ready(&self.views[node.index()]);
+        let best = |has_reported: bool| {
+            let nodes = net.container(problem).nodes();
+            let nodes = nodes.filter(|node| (self.views[node.index()].reported > 0) == has_reported);
+            let bids = nodes.filter(|node| is_there(*node) && scorer.may_run(kind, 0, *node)).filter_map(bid);
+            affinities.best(kind, bids, &tally, is_there, usize::MAX, Ties::default())
+        };
+        // A node of which a new leader has not heard may be down, or may never have joined.
+        let node = best(true).or_else(|| best(false))?;
         Some((node, scorer.take(kind, 0, node, &mut self.views[node.index()].room)))
     }
 }

@@ -126,7 +126,7 @@ fn is_diff(condition: &CompositionCondition) -> bool {
 /// Finds the best placement of a job of a kind. `candidates` has the nodes that can take each item, best first. `room` says what a node has
 /// free.
 pub fn best<'r>(
-    (kind_number, kind, shape): (usize, &Kind, &Shape),
+    (kind_number, shape): (usize, &Shape),
     scorer: &Scorer,
     container: &Container,
     candidates: &[&[Candidate]],
@@ -135,6 +135,7 @@ pub fn best<'r>(
     if candidates.iter().any(|candidates| candidates.is_empty()) {
         return Best::default();
     }
+    let kind = scorer.kind(kind_number);
     let in_order = |order: Vec<usize>| {
         let mut step_of = vec![0; kind.demands.len()];
         let mut most = vec![Credits::ZERO; order.len() + 1];

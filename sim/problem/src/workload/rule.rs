@@ -135,7 +135,7 @@ impl Scorer {
             _ => None,
         };
         Self {
-            workload: Arc::clone(workload),
+            workload: workload.spread_over(container),
             instance: Arc::clone(instance),
             seed,
             alike: alike(workload, &worth),
@@ -154,6 +154,11 @@ impl Scorer {
     #[inline]
     pub fn may_run(&self, kind: usize, task: usize, node: ContainerId) -> bool {
         self.may_run[kind][task].as_ref().is_none_or(|nodes| nodes[node.index()])
+    }
+
+    /// A kind, with the places that its conditions count on these nodes.
+    pub(super) fn kind(&self, kind: usize) -> &super::Kind {
+        &self.workload.kinds[kind]
     }
 
     /// What kinds ask of the places of other jobs.

@@ -86,8 +86,7 @@ impl ContractNet {
         let room = |node: ContainerId| -> &Room {
             of_node(node).room.as_deref().expect("bids on several items tell what is free")
         };
-        let found =
-            best((number, kind, shape), self.scorer(problem), self.container(problem), &candidates, room);
+        let found = best((number, shape), self.scorer(problem), self.container(problem), &candidates, room);
         let mut workers: SmallVec<[Worker; 1]> = SmallVec::new();
         for (task, place) in found.places.into_iter().flatten().enumerate() {
             let known = workers.iter().position(|worker| worker.node == place.node).unwrap_or_else(|| {
