@@ -804,6 +804,7 @@ fn rolling_out(replicas: u32) -> Cluster {
         Cluster::with(&["a"], 5).deploy("web", cores("3"), &["a-0", "a-1", "a-2", "a-3", "a-4"]);
     cluster.items[5]["spec"]["template"]["metadata"]["labels"]["version"] = "new".into();
     cluster.items[5]["spec"]["replicas"] = replicas.into();
+    cluster.items[5]["metadata"]["creationTimestamp"] = "2026-01-01T00:00:00Z".into();
     for (pod, version) in cluster.items[6..].iter_mut().zip(["old", "old", "old", "new", "new"]) {
         pod["metadata"]["labels"]["version"] = version.into();
     }
@@ -832,4 +833,12 @@ fn the_extra_pods_of_a_paused_rollout_do_not_raise_what_a_budget_asks_for() {
     let mut cluster = rolling_out(4);
     cluster.items[5]["spec"]["paused"] = true.into();
     assert_eq!(ask_about(cluster, &budget_of_web("maxUnavailable: 1"), "upgrade --at-once 2").1, Some(0));
+}
+
+#[test]
+fn a_budget_covers_all_pods_of_a_manifest_that_gives_them_its_label() {
+    let mut cluster = rolling_out(5);
+    cluster.items[5]["metadata"]["creationTimestamp"].take();
+    let budget = budget_of_web("minAvailable: 4").replace("app: web", "version: new");
+    assert_eq!(ask_about(cluster, &budget, "upgrade").1, Some(0));
 }

@@ -35,19 +35,17 @@ pub(super) fn keep(
         let here = by_namespace.get(metadata.namespace()).into_iter().flatten().copied();
         let selected = here.filter(|pod| selector.matches(&pod.metadata.labels)).collect_vec();
         let names: HashSet<&String> = selected.iter().map(|pod| &pod.metadata.name).collect();
-        let is_covered = |kind: &Kind| {
-            kind.owner.namespace == metadata.namespace() && covers(selector, &kind.owner, &names)
-        };
+        let is_covered =
+            |kind: &Kind| kind.owner.namespace == metadata.namespace() && covers(selector, kind, &names);
         let first = kinds.iter().find(|kind| is_covered(kind)).map(|kind| &kind.owner);
         let whole = first.filter(|first| kinds.iter().all(|kind| is_covered(kind) == kind.owner.is(first)));
         let about = whole
             .map_or_else(|| format!("pdb/{} -n {}", metadata.name, metadata.namespace()), Owner::to_string);
         let covered = kinds.iter_mut().filter(|kind| is_covered(kind)).collect_vec();
         let live = selected.iter().filter(|pod| !pod.has_ended());
+        let is_to_come = |kind: &Kind| kind.is_written || kind.owner.pods.len() < kind.replicas;
         let is_shared = live.filter(|pod| !taken.insert(pod.number)).count() > 0
-            || covered
-                .iter()
-                .any(|kind| kind.owner.pods.len() < kind.replicas && !kind.owner.budgets.is_empty());
+            || covered.iter().any(|kind| is_to_come(kind) && !kind.owner.budgets.is_empty());
         let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
         // What the controllers ask for counts, also if the budget covers only some of their pods.
         let scale: usize = covered.iter().unique_by(|kind| kind.family).map(|kind| kind.scale).sum();
@@ -98,11 +96,11 @@ pub(super) fn keep(
     }
 }
 
-/// Whether a selector matches the pods of an owner. `names` are those of all pods that it matches. If there are none, it may match those that
-/// will be made; but only the pods themselves know the hash of their template.
-fn covers(selector: &Selector, owner: &Owner, names: &HashSet<&String>) -> bool {
+/// Whether a selector matches the pods of a kind. `names` are those of all pods that it matches. Pods that are yet to be made or replaced go by
+/// their template, but only the pods themselves know its hash.
+fn covers(selector: &Selector, Kind { owner, is_written, .. }: &Kind, names: &HashSet<&String>) -> bool {
     let has_hash = || selector.labels().any(|(label, _)| label == HASH || label == REVISION);
-    if !owner.pods.is_empty() && (!names.is_empty() || has_hash()) {
+    if !owner.pods.is_empty() && (!is_written || has_hash()) {
         return owner.pods.iter().any(|name| names.contains(name));
     }
     let is_idle = owner.kind == "cronjob" && owner.pods.is_empty();

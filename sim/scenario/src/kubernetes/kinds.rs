@@ -56,6 +56,8 @@ pub(super) struct Kind<'o> {
     /// How many pods that controller asks for; 0 for a single pod.
     pub scale: usize,
     pub reach: Reach,
+    /// Whether they will be replaced by those of a manifest.
+    pub is_written: bool,
     /// So many copies should keep running when others need their room.
     pub available: usize,
     /// Where it is described.
@@ -317,7 +319,7 @@ fn replicas<'o>(
         // Other controllers replace a pod whose node is not ready.
         let stays = node.is_some() || (kind == "StatefulSet" && pod.spec.is_bound());
         let is_ready = !(stays && is_not_ready(&pod.status.conditions));
-        let budgets = match family.has_outdated_pods(kind) {
+        let budgets = match family.has_outdated_pods(kind) && !family.is_written() {
             true => objects.budgets.values().positions(|budget| budgets::selects(budget, pod)).collect(),
             false => Vec::new(),
         };
@@ -477,6 +479,7 @@ fn kinds_of<'o>(
             family: number,
             scale,
             reach: replicas[0].reach.clone(),
+            is_written: family.is_written(),
             available: 0,
             place: &family.model().place,
         }

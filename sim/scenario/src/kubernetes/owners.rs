@@ -62,6 +62,11 @@ impl<'o> Family<'o> {
         self.controller?.status.conditions.iter().any(has_failed).then(|| why.to_owned())
     }
 
+    /// Whether its controller is a manifest that the cluster has yet to carry out.
+    pub fn is_written(&self) -> bool {
+        self.controller.is_some_and(|it| it.metadata.creation_timestamp.is_none())
+    }
+
     /// Whether some pods may be of an earlier revision than the template. Jobs and ReplicaSets have no revisions.
     pub fn has_outdated_pods(&self, kind: &str) -> bool {
         !["Job", "ReplicaSet"].contains(&kind)
