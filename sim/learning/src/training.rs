@@ -121,7 +121,8 @@ pub fn reward_in_words(plan: &Plan) -> String {
 /// it runs, but no longer than jobs keep arriving. All episodes go by the same draw of jobs.
 fn scarcest(plan: &Plan) -> usize {
     let workload = plan.workload().expect("the plan has a workload");
-    let (jobs, mut shares) = (workload.jobs(&plan.instance.container, 0), workload.shares());
+    let jobs = Workload { seed: None, ..Workload::clone(workload) }.jobs(&plan.instance.container, 0);
+    let mut shares = workload.shares();
     if let Some(longest) = jobs.iter().filter_map(|job| job.runs).max() {
         let last = jobs.iter().map(|job| job.arrives).max().filter(|last| *last > 0).unwrap_or(longest);
         shares.fill(0.0);
