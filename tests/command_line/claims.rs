@@ -973,3 +973,12 @@ fn nodes_that_bid_go_by_what_jobs_count_as() {
     let told = Place::with(&[("it.yaml", &text)]).run("explain it.yaml third").output;
     assert!(told.contains("running on b"), "{told}");
 }
+
+#[test]
+fn under_backfilling_a_job_keeps_its_room_while_it_waits_for_another_to_run_beside() {
+    let jobs = "cache: {demand: {cpu: 6}, lifetime: 5s, where: [{same: {jobs: [web]}}]}, late: {demand: {cpu: 6}}, web: {demand: {cpu: 1}}";
+    assert_eq!(
+        on_one_node(jobs, "", "--strategy central --set workload.when_full=backfill")["jobs"]["waiting"],
+        0
+    );
+}

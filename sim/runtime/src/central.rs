@@ -1,10 +1,10 @@
 //! One scheduler that sees all nodes at once and sends no messages: the yardstick for nodes that place jobs by themselves.
 //!
 //! ```
-//! use huddle_problem::model::{Composition, Enforce, ContainerBuilder, Instance};
+//! use huddle_problem::model::{ContainerBuilder, Instance};
 //! use huddle_problem::plan::{Distribution, Plan, SECOND};
 //! use huddle_problem::workload::outcome::JobState;
-//! use huddle_problem::workload::{Relation, Kind, Resource, Until, WHOLE, Workload};
+//! use huddle_problem::workload::{Kind, Resource, Until, WHOLE, Workload};
 //! use huddle_runtime::{Control, central};
 //!
 //! let mut container = ContainerBuilder::default();
@@ -55,7 +55,7 @@ use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::placement::{Best, Candidate, Place, Shape, best};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::relation::settled;
-use huddle_problem::workload::{Job, Kind, Relation, Room, Rule, Scorer, WhenFull, Workload};
+use huddle_problem::workload::{Job, Relation, Room, Rule, Scorer, WhenFull, Workload};
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
@@ -143,7 +143,6 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
         ends: BinaryHeap::new(),
         waiting: BTreeMap::new(),
         aside: Vec::new(),
-        must_sort_out: false,
         queue: Queue::new(workload.kinds.len()),
         next_in_queue: None,
         evicted: Vec::new(),
@@ -175,6 +174,10 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
         notices: Vec::new(),
     })
 }
+
+/// A line of waiting jobs: their priority, and their kind if they must run near others. While none of those runs, the line is passed
+/// over, since they may be waiting behind it.
+type Line = (Reverse<i64>, Option<usize>);
 
 struct Central<'p> {
     workload: &'p Arc<Workload>,
@@ -208,11 +211,9 @@ struct Central<'p> {
     /// When running jobs end.
     ends: BinaryHeap<Reverse<(Nanos, u32)>>,
     /// Jobs that wait, by priority and then first come first; with `overtaking`, or if new jobs are refused, they are in the queue.
-    waiting: BTreeMap<Reverse<i64>, VecDeque<u32>>,
+    waiting: BTreeMap<Line, VecDeque<u32>>,
     /// Jobs that wait although no node is left for them. They hold up no others.
     aside: Vec<u32>,
-    /// Whether the first job of a kind has started, or the last has stopped, on which jobs that wait may depend.
-    must_sort_out: bool,
     queue: Queue,
     /// With `overtaking`: when the next job that waits is looked at.
     next_in_queue: Option<Nanos>,
@@ -361,39 +362,47 @@ impl Central<'_> {
         if !self.may_wait_in_line(self.kind_of(job)) {
             return self.aside.push(job as u32);
         }
-        let equals = self.waiting.entry(Reverse(priority)).or_default();
+        // Backfilling lets others pass anyway, and keeps the room of the first job.
+        let kind = Some(self.kind_of(job)).filter(|_| self.workload.when_full == WhenFull::Wait);
+        let line = (Reverse(priority), kind.filter(|kind| self.needed_nearby(*kind).next().is_some()));
+        let equals = self.waiting.entry(line).or_default();
         equals.insert(equals.partition_point(|other| *other < job as u32), job as u32);
     }
 
-    /// Whether jobs of a kind hold up others. They do not if no node is left that would bid for them, or if they must run near jobs of which none runs: these
-    /// may be waiting behind them.
+    /// Whether jobs of a kind hold up others. They do not if no node is left that would bid for them.
     fn may_wait_in_line(&mut self, kind: usize) -> bool {
-        let needs_absent = |Relation { kinds, composition, enforce }: &Relation| {
-            matches!((composition, enforce), (Composition::Same | Composition::Share(_), Enforce::Hard))
-                && kinds.iter().all(|other| *other as usize != kind && self.running[*other as usize] == 0)
-        };
-        let Kind { relations, demands, .. } = &self.workload.kinds[kind];
         let bids = |node: ContainerId| {
             let rooms = [&self.empty[node.index()], &self.rooms[node.index()]];
             self.scorer.may_run(kind, 0, node)
                 && rooms.iter().any(|room| self.scorer.has_place(kind, node, room))
         };
-        let asks_formula = matches!(self.workload.rule, Rule::Formula(_)) && demands.len() == 1;
-        !relations.iter().any(needs_absent)
-            && (!asks_formula || self.instance.container.nodes().any(bids))
-            && self.fits_empty(kind)
+        let asks_formula =
+            matches!(self.workload.rule, Rule::Formula(_)) && self.workload.kinds[kind].demands.len() == 1;
+        (!asks_formula || self.instance.container.nodes().any(bids)) && self.fits_empty(kind)
     }
 
-    /// Counts a job that starts, or no longer one that stops.
-    fn count_running(&mut self, kind: usize, starts: bool) {
-        self.running[kind] = if starts { self.running[kind] + 1 } else { self.running[kind] - 1 };
-        let is_first_or_last = self.running[kind] == u32::from(starts);
-        self.must_sort_out |= is_first_or_last && self.scorer.affinities().watchers(kind).next().is_some();
+    /// For each condition that keeps a kind near jobs of other kinds, these kinds.
+    fn needed_nearby(&self, kind: usize) -> impl Iterator<Item = &[u32]> {
+        let is_near = |Relation { composition, enforce, .. }: &&Relation| {
+            matches!((composition, enforce), (Composition::Same | Composition::Share(_), Enforce::Hard))
+        };
+        let near = self.workload.kinds[kind].relations.iter().filter(is_near);
+        near.map(|relation| &relation.kinds[..]).filter(move |kinds| !kinds.contains(&(kind as u32)))
     }
 
     /// The waiting job whose turn it is, without `overtaking`.
     fn first(&self) -> Option<u32> {
-        self.waiting.values().find_map(|jobs| jobs.front().copied())
+        self.first_in_line().map(|(job, _)| job)
+    }
+
+    /// The same with its line.
+    fn first_in_line(&self) -> Option<(u32, Line)> {
+        let any_runs = |kinds: &[u32]| kinds.iter().any(|kind| self.running[*kind as usize] > 0);
+        let heads = self.waiting.iter().filter_map(|(line, jobs)| Some((*jobs.front()?, *line)));
+        let mut heads =
+            heads.filter(|(_, (_, kind))| kind.is_none_or(|kind| self.needed_nearby(kind).all(any_runs)));
+        let first @ (_, (priority, _)) = heads.next()?;
+        Some(heads.take_while(|(_, (other, _))| *other == priority).fold(first, Ord::min))
     }
 
     /// Whether an entry of `ends` still holds: its job has not lost its node since.
@@ -640,13 +649,10 @@ impl Central<'_> {
         loop {
             // Those that have just been preempted may come before all that wait.
             std::mem::take(&mut self.evicted).into_iter().for_each(|job| self.wait(job));
-            if std::mem::take(&mut self.must_sort_out) {
-                self.sort_out_waiting();
-            }
-            if !self.first().is_some_and(|job| self.start(job as usize)) {
+            let Some((_, line)) = self.first_in_line().filter(|(job, _)| self.start(*job as usize)) else {
                 break;
-            }
-            self.waiting.values_mut().find_map(VecDeque::pop_front);
+            };
+            self.waiting.entry(line).or_default().pop_front();
         }
         self.backfill();
     }
@@ -682,7 +688,7 @@ impl Central<'_> {
 
     fn run(&mut self, job: usize, places: Vec<Place>) {
         let kind = self.kind_of(job);
-        self.count_running(kind, true);
+        self.running[kind] += 1;
         for place in &places {
             self.tenants[place.node.index()].push(job as u32);
         }
@@ -867,7 +873,7 @@ impl Central<'_> {
     /// Gives back what a job has.
     fn give_back(&mut self, job: usize) {
         let (kind, places) = (self.kind_of(job), self.job_tracker.jobs[job].places.clone());
-        self.count_running(kind, false);
+        self.running[kind] -= 1;
         for place in &places {
             self.tenants[place.node.index()].retain(|tenant| *tenant as usize != job);
         }
