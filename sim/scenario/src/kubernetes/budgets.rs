@@ -9,7 +9,7 @@ use itertools::Itertools;
 use super::admission::{HASH, REVISION};
 use super::kinds::{Kind, SPLIT};
 use super::object::{Budget, BudgetStatus, Object, Pod, Selector, Share, is_not_ready};
-use super::objects::Objects;
+use super::objects::{Objects, identity};
 use crate::directory::Owner;
 
 /// The owners of pods that have no number of replicas. Static pods belong to their node.
@@ -29,6 +29,10 @@ pub(super) fn keep(
     notices: &mut Vec<String>,
 ) {
     let by_namespace = objects.pods.values().into_group_map_by(|pod| pod.metadata.namespace());
+    let replaced = kinds.iter().filter(|kind| kind.is_written).flat_map(|Kind { owner, .. }| {
+        owner.pods.iter().filter_map(|name| objects.pods.get(&identity("Pod", &owner.namespace, name)))
+    });
+    let replaced: HashSet<usize> = replaced.map(|pod| pod.number).collect();
     let mut taken = HashSet::new();
     for budget @ Object { metadata, spec, status, place, .. } in objects.budgets.values() {
         let Some(selector) = &spec.selector else { continue };
@@ -42,7 +46,7 @@ pub(super) fn keep(
         let about = whole
             .map_or_else(|| format!("pdb/{} -n {}", metadata.name, metadata.namespace()), Owner::to_string);
         let covered = kinds.iter_mut().filter(|kind| is_covered(kind)).collect_vec();
-        let live = selected.iter().filter(|pod| !pod.has_ended());
+        let live = selected.iter().filter(|pod| !pod.has_ended() && !replaced.contains(&pod.number));
         let is_to_come = |kind: &Kind| kind.is_written || kind.owner.pods.len() < kind.replicas;
         let is_shared = live.filter(|pod| !taken.insert(pod.number)).count() > 0
             || covered.iter().any(|kind| is_to_come(kind) && !kind.owner.budgets.is_empty());
