@@ -810,15 +810,18 @@ impl Server {
                 affinities.tally(kind, &others.collect::<Vec<_>>())
             }
         };
-        let is_there = |node: ContainerId| is_ready(&self.views[node.index()]);
-        let best = |has_reported: bool| {
+        let best = |must_have_reported: bool| {
+            let is_there = |node: ContainerId| {
+                let view = &self.views[node.index()];
+                is_ready(view) && (view.reported > 0 || !must_have_reported)
+            };
             let nodes = net.container(problem).nodes();
-            let nodes = nodes.filter(|node| (self.views[node.index()].reported > 0) == has_reported);
             let bids = nodes.filter(|node| is_there(*node) && scorer.may_run(kind, 0, *node)).filter_map(bid);
             affinities.best(kind, bids, &tally, is_there, usize::MAX, Ties::default())
         };
         // A node of which a new leader has not heard may be down, or may never have joined.
-        let node = best(true).or_else(|| best(false))?;
+        let has_unheard = || self.views.iter().any(|view| is_ready(view) && view.reported == 0);
+        let node = best(true).or_else(|| has_unheard().then(|| best(false))?)?;
         Some((node, scorer.take(kind, 0, node, &mut self.views[node.index()].room)))
     }
 }
