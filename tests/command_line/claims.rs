@@ -898,17 +898,6 @@ fn a_run_does_not_wait_for_a_framework_that_is_done_to_give_up() {
 }
 
 #[test]
-fn a_job_for_which_no_node_would_bid_holds_up_no_others() {
-    let text = two_nodes(
-        "pinned: {demand: {cpu: 1}, where: {rack: 1}}, other: {demand: {cpu: 1}}",
-        "credits: -price",
-    );
-    let text =
-        text.replace("a: {cpu: 4", "a: {rack: 1, cpu: 4").replace("b: {cpu: 4", "b: {price: 1, cpu: 4");
-    assert_eq!(summary(&text, "--strategy central --set workload.when_full=wait")["jobs"]["running"], 1);
-}
-
-#[test]
 fn a_job_that_comes_back_to_its_node_gets_the_unit_that_the_scheduler_chose() {
     let scenario = "version: 1\nname: units\ncontainer: {nodes: {s: {gpu: 0}, w: {gpu: 2}}, edges: [[s, w]]}\nresources: {gpu: {units: true}}\n\
         bidding: {strategy: {central: {at: s}}}\nworkload: {file: jobs.csv, columns: {demand: {gpu: gpu}, arrival: at, lifetime: runs}}\n\
@@ -981,4 +970,13 @@ fn under_backfilling_a_job_keeps_its_room_while_it_waits_for_another_to_run_besi
         on_one_node(jobs, "", "--strategy central --set workload.when_full=backfill")["jobs"]["waiting"],
         0
     );
+}
+
+#[test]
+fn a_new_leader_does_not_spread_jobs_over_a_zone_that_it_has_not_heard_from() {
+    let text = "version: 1\nname: it\nresources: {cpu: {}}\nbidding: {strategy: {central: {at: [r, s, t]}}}\n\
+        container: {nodes: {r: {}, s: {}, t: {}, x: {cpu: 20, zone: a}, z: {cpu: 20, zone: b}}, edges: [[r, s], [s, t], [r, t], [t, x], [t, z]]}\n\
+        workload: {jobs: {web: {demand: {cpu: 1}, where: [{spread: {attribute: zone, skew: 1}}]}}, arrivals: {interval: 5s}, until: {jobs: 12}}\n\
+        events: [{at: 11s, leave: r, lasts: 1000s}, {at: 2000s, join: z}]\n";
+    assert!(summary(text, "")["time_to_place_ms"]["p99"].as_f64().unwrap() < 30e3);
 }

@@ -55,7 +55,7 @@ use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::placement::{Best, Candidate, Place, Shape, best};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::relation::settled;
-use huddle_problem::workload::{Job, Relation, Room, Rule, Scorer, WhenFull, Workload};
+use huddle_problem::workload::{Job, Relation, Room, Scorer, WhenFull, Workload};
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
@@ -359,7 +359,7 @@ impl Central<'_> {
         if self.workload.overtaking {
             return self.queue.push(job as u32, (self.kind_of(job), priority));
         }
-        if !self.may_wait_in_line(self.kind_of(job)) {
+        if !self.fits_empty(self.kind_of(job)) {
             return self.aside.push(job as u32);
         }
         // Backfilling lets others pass anyway, and keeps the room of the first job.
@@ -367,18 +367,6 @@ impl Central<'_> {
         let line = (Reverse(priority), kind.filter(|kind| self.needed_nearby(*kind).next().is_some()));
         let equals = self.waiting.entry(line).or_default();
         equals.insert(equals.partition_point(|other| *other < job as u32), job as u32);
-    }
-
-    /// Whether jobs of a kind hold up others. They do not if no node is left that would bid for them.
-    fn may_wait_in_line(&mut self, kind: usize) -> bool {
-        let bids = |node: ContainerId| {
-            let rooms = [&self.empty[node.index()], &self.rooms[node.index()]];
-            self.scorer.may_run(kind, 0, node)
-                && rooms.iter().any(|room| self.scorer.has_place(kind, node, room))
-        };
-        let asks_formula =
-            matches!(self.workload.rule, Rule::Formula(_)) && self.workload.kinds[kind].demands.len() == 1;
-        (!asks_formula || self.instance.container.nodes().any(bids)) && self.fits_empty(kind)
     }
 
     /// For each condition that keeps a kind near jobs of other kinds, these kinds.
@@ -560,14 +548,14 @@ impl Central<'_> {
         leaving
     }
 
-    /// Sets aside the waiting jobs that may not wait in line, and puts those back that may again.
+    /// Sets aside the waiting jobs for which no node is left, and lets those wait in line again that have one.
     fn sort_out_waiting(&mut self) {
         let (mut waiting, mut others) = (std::mem::take(&mut self.waiting), std::mem::take(&mut self.aside));
         for jobs in waiting.values_mut() {
             jobs.retain(|job| {
-                let stays = self.may_wait_in_line(self.kind_of(*job as usize));
-                others.extend((!stays).then_some(job));
-                stays
+                let fits = self.fits_empty(self.kind_of(*job as usize));
+                others.extend((!fits).then_some(job));
+                fits
             });
         }
         self.waiting = waiting;
