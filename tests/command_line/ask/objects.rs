@@ -644,22 +644,25 @@ fn the_limit_of_a_whole_pod_is_its_request_whatever_its_containers_get() {
     assert!(all.contains("deployment/web -n shop: 1 of 3 waiting"), "{all}");
 }
 
-#[test]
-fn a_rollout_that_tolerates_other_nodes_is_reported() {
+/// The template of `web` tolerates the taint of the second node, but its pod does not.
+fn moving_to_spot() -> Cluster {
     let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
     cluster.items[1]["spec"] = serde_json::json!({"taints": [{"key": "spot", "effect": "NoSchedule"}]});
     cluster.items[2]["spec"]["template"]["spec"]["tolerations"] =
         serde_json::json!([{"key": "spot", "operator": "Exists"}]);
+    cluster
+}
+
+#[test]
+fn a_rollout_that_tolerates_other_nodes_is_reported() {
+    let cluster = moving_to_spot();
     let all = cluster.place().run("ask lose node/a-0 -f cluster.json --format json").output;
     assert!(all.contains("selects or tolerates other nodes"), "{all}");
 }
 
 #[test]
 fn pods_of_a_paused_rollout_start_again_with_their_own_rules() {
-    let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
-    cluster.items[1]["spec"] = serde_json::json!({"taints": [{"key": "spot", "effect": "NoSchedule"}]});
-    cluster.items[2]["spec"]["template"]["spec"]["tolerations"] =
-        serde_json::json!([{"key": "spot", "operator": "Exists"}]);
+    let mut cluster = moving_to_spot();
     cluster.items[2]["spec"]["paused"] = true.into();
     assert_eq!(answer(&cluster.place(), "lose node/a-0").1, Some(1));
 }

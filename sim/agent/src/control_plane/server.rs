@@ -821,7 +821,7 @@ impl Server {
         };
         // A node of which a new leader has not heard may be down, or may never have joined.
         let has_unheard = || self.views.iter().any(|view| is_ready(view) && view.reported == 0);
-        let node = best(true).or_else(|| has_unheard().then(|| best(false))?)?;
+        let node = best(true).or_else(|| if has_unheard() { best(false) } else { None })?;
         Some((node, scorer.take(kind, 0, node, &mut self.views[node.index()].room)))
     }
 }

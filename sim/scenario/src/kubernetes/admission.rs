@@ -7,7 +7,7 @@ use itertools::{Itertools, chain};
 
 use super::object::*;
 use super::objects::{Objects, identity};
-use super::owners::families;
+use super::owners::{Family, families};
 use super::quantity::Amounts;
 
 /// The label that tells the revisions of a Deployment apart.
@@ -24,8 +24,7 @@ const JOB_NAMES: [&str; 2] = ["job-name", "batch.kubernetes.io/job-name"];
 /// Fills in what is missing in all templates, and in pods that nobody has made yet. Templates get the namespace and the place of their
 /// controllers.
 pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
-    learn_priorities(objects);
-    learn_revisions(objects);
+    learn_templates(objects);
     follow_resizing(objects);
     let (mut pods, mut controllers) =
         (std::mem::take(&mut objects.pods), std::mem::take(&mut objects.controllers));
@@ -86,31 +85,36 @@ fn pin(spec: &mut PodSpec) {
     }
 }
 
-/// If the class of a template is not in the files, its pods tell the priority.
-fn learn_priorities(objects: &mut Objects) {
-    let known = families(objects).into_iter().filter_map(|(id, family)| {
-        let class = &family.controller?.spec.template.spec.priority_class_name;
-        // Pods name the default class, although their template does not.
-        let is_default = class.is_empty() && !family.has_outdated_pods(&id[0]);
-        let pod = family.pods.iter().find(|pod| is_default || pod.spec.priority_class_name == *class)?;
-        let priority = pod.spec.priority.filter(|_| priority_class(class, objects).is_none())?;
-        Some((priority, pod.spec.preemption_policy.clone(), id))
-    });
-    for (priority, policy, id) in known.collect_vec() {
-        let spec = &mut objects.controllers[&id].spec.template.spec;
-        (spec.priority, spec.preemption_policy) = (Some(priority), policy);
+/// Enters what only the pods of a controller tell about its template.
+fn learn_templates(objects: &mut Objects) {
+    let known = families(objects)
+        .into_iter()
+        .map(|(id, family)| (priority_of_pods(&id[0], &family, objects), hash_of_pods(&id[0], &family), id));
+    for (priority, hash, id) in known.collect_vec() {
+        let Some(Object { spec, status, .. }) = objects.controllers.get_mut(&id) else { continue };
+        if let Some((priority, policy)) = priority {
+            (spec.template.spec.priority, spec.template.spec.preemption_policy) = (Some(priority), policy);
+        }
+        if hash.is_some() {
+            status.update_revision = hash;
+        }
     }
 }
 
+/// If the class of a template is not in the files, its pods tell the priority and the policy for preemption.
+fn priority_of_pods(kind: &str, family: &Family, objects: &Objects) -> Option<(i64, String)> {
+    let class = &family.controller?.spec.template.spec.priority_class_name;
+    // Pods name the default class, although their template does not.
+    let is_default = class.is_empty() && !family.has_outdated_pods(kind);
+    let pod = family.pods.iter().find(|pod| is_default || pod.spec.priority_class_name == *class)?;
+    let priority = pod.spec.priority.filter(|_| priority_class(class, objects).is_none())?;
+    Some((priority, pod.spec.preemption_policy.clone()))
+}
+
 /// A Deployment does not tell the hash of its template, but its pods do if all are up to date.
-fn learn_revisions(objects: &mut Objects) {
-    let known = families(objects).into_iter().filter_map(|(id, family)| {
-        family.controller.filter(|_| id[0] == "Deployment" && !family.has_outdated_pods(&id[0]))?;
-        Some((family.pods.first()?.metadata.labels.get(HASH)?.clone(), id))
-    });
-    for (hash, id) in known.collect_vec() {
-        objects.controllers[&id].status.update_revision = Some(hash);
-    }
+fn hash_of_pods(kind: &str, family: &Family) -> Option<String> {
+    family.controller.filter(|_| kind == "Deployment" && !family.has_outdated_pods(kind))?;
+    family.pods.first()?.metadata.labels.get(HASH).cloned()
 }
 
 /// While a pod is resized, the scheduler counts the larger of what it has and what it asks for; only what it has if its node has refused.

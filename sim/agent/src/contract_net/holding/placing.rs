@@ -49,8 +49,8 @@ impl ContractNet {
             let known: FxHashSet<ContainerId> = bids.iter().map(|bid| bid.node).collect();
             // Nodes that may not run the job never bid, but some conditions count them.
             let is_there = |node| known.contains(&node) || !self.scorer(problem).may_run(number, 0, node);
-            let (tally, is_usual) =
-                (affinities.tally(number, others), |bid: &(_, _)| bid.1 > BEST_LAST_RESORT);
+            let tally = affinities.tally(number, others);
+            let is_usual = |(_, credits): &(_, _)| *credits > BEST_LAST_RESORT;
             // Wishes would outweigh what such a bid says about the jobs that must leave.
             let last_resort = || {
                 let view = affinities.view(number, &tally, is_there);
