@@ -23,6 +23,7 @@ mod new;
 mod options;
 mod output;
 mod place;
+mod placement;
 mod processes;
 mod profile;
 mod report;

@@ -530,6 +530,13 @@ impl ControlPlane {
         &self.kind(job).demands[0]
     }
 
+    /// [`Room::refill`] with jobs and what they hold.
+    fn refill<'h>(&'h self, room: &mut Room, jobs: impl Iterator<Item = (u32, &'h Held)>) -> Vec<u32> {
+        room.refill(
+            jobs.map(|(job, held)| (job, self.kind(job).priority, std::iter::once((self.demand(job), held)))),
+        )
+    }
+
     fn container(&self, problem: u32) -> &Container {
         &self.problems[problem as usize].0.container
     }
@@ -821,19 +828,16 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
     }
 
-    /// The node has other amounts from now on. If they are too small for all jobs here, those that arrived last must go.
+    /// The node has other amounts from now on. Jobs for which they are too small must go.
     fn adapt(&mut self, problem: u32) {
         self.node.problem = problem;
         let mut room = self.net.workload.room(self.net.container(problem), self.node.id);
-        let mut leaving = Vec::new();
-        for (job, (held, _)) in &self.node.running {
-            if self.is_due(*job) {
-                self.world.tell(*job, JobEvent::Finished);
-                leaving.push((*job, What::Ended));
-            } else if !room.keep(std::iter::once((self.net.demand(*job), held))) {
-                leaving.push((*job, What::Refused));
-            }
-        }
+        let (ended, running): (Vec<_>, Vec<_>) =
+            self.node.running.iter().partition(|(job, _)| self.is_due(**job));
+        ended.iter().for_each(|(job, _)| self.world.tell(**job, JobEvent::Finished));
+        let too_many = self.net.refill(&mut room, running.into_iter().map(|(job, (held, _))| (*job, held)));
+        let ended = ended.into_iter().map(|(job, _)| (*job, What::Ended));
+        let leaving: Vec<_> = ended.chain(too_many.into_iter().map(|job| (job, What::Refused))).collect();
         leaving.iter().for_each(|(job, _)| self.stop(*job));
         self.node.room = room;
         // If the leader is on this node, its orders come at once.

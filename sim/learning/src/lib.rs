@@ -19,7 +19,7 @@ mod evolution;
 mod training;
 
 pub use evolution::Evolution;
-pub use training::{Training, reward, reward_in_words};
+pub use training::{Training, reward_in_words};
 
 /// Looks for numbers that give a high reward.
 pub trait Learner {

@@ -16,6 +16,8 @@ pub struct Training {
     plan: Plan,
     base: Learned,
     seed: u64,
+    /// The position of the resource that the reward counts.
+    scarcest: usize,
     /// For each row, what the worth of a row can depend on: what a job needs of each resource, and what it is worth. Multiples of the mean.
     traits: Vec<Vec<f64>>,
 }
@@ -50,7 +52,7 @@ impl Training {
             let of_rows = traits.iter_mut().zip(&base.rows);
             of_rows.for_each(|(traits, row)| traits.push(worth[row.kind as usize].max(TRAIT_LEAST)));
         }
-        Self { plan: plan.clone(), base, seed, traits }
+        Self { plan: plan.clone(), base, seed, scarcest: scarcest(plan), traits }
     }
 
     /// How many settings a learner has to find.
@@ -87,24 +89,24 @@ impl Training {
         let workload = Workload { seed: None, rule, ..Workload::clone(workload) };
         plan.work = workload.into();
         let outcome = central::run(&plan, draw(self.seed, Purpose::Learning, round, 0), control)?;
-        Ok(reward(&plan, outcome.jobs()))
+        Ok(self.reward(outcome.jobs()))
     }
-}
 
-/// What a learner tries to raise: the share of all worth that ran, or else the share of the scarcest resource that jobs hold: at the end if
-/// none has a run time, otherwise the mean over time.
-pub fn reward(plan: &Plan, outcome: &JobsOutcome) -> f64 {
-    let workload = plan.workload().expect("the plan has a workload");
-    if workload.has_worth() {
-        return outcome.earned(workload);
-    }
-    let Some(last) = outcome.course.last() else { return 0.0 };
-    let resource = scarcest(plan);
-    let most = outcome.most_amounts(workload, &plan.instance.container);
-    let total = most.iter().map(|amounts| amounts[resource]).fold(0, u64::saturating_add).max(1) as f64;
-    match outcome.has_run_times() {
-        true => outcome.mean_allocated[resource] / total,
-        false => last.allocated[resource] as f64 / total,
+    /// What a learner tries to raise: the share of all worth that ran, or else the share of the scarcest resource that jobs hold: at the end
+    /// if none has a run time, otherwise the mean over time.
+    fn reward(&self, outcome: &JobsOutcome) -> f64 {
+        let workload = self.plan.workload().expect("the plan has a workload");
+        if workload.has_worth() {
+            return outcome.earned(workload);
+        }
+        let Some(last) = outcome.course.last() else { return 0.0 };
+        let most = outcome.most_amounts(workload, &self.plan.instance.container);
+        let total =
+            most.iter().map(|amounts| amounts[self.scarcest]).fold(0, u64::saturating_add).max(1) as f64;
+        match outcome.has_run_times() {
+            true => outcome.mean_allocated[self.scarcest] / total,
+            false => last.allocated[self.scarcest] as f64 / total,
+        }
     }
 }
 

@@ -38,8 +38,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::model::{
-    Composition, Condition, Container, ContainerId, Request, RequestId, RequestNode, TYPE_ATTRIBUTE, Value,
-    amount,
+    Composition, CompositionCondition, Condition, Container, ContainerId, Request, RequestId, RequestNode,
+    TYPE_ATTRIBUTE, Value, amount,
 };
 use crate::plan::{Distribution, Nanos};
 
@@ -87,9 +87,9 @@ pub struct Kind {
 
 impl Kind {
     /// The conditions that relate the tasks of one job.
-    fn between_tasks(&self) -> impl Iterator<Item = &Composition> {
+    fn between_tasks(&self) -> impl Iterator<Item = &CompositionCondition> {
         self.conditions.iter().filter_map(|condition| match condition {
-            Condition::Composition(condition) => Some(&condition.composition),
+            Condition::Composition(condition) => Some(condition),
             Condition::Attribute(_) => None,
         })
     }
@@ -273,7 +273,7 @@ impl Workload {
                 |it: &Condition| matches!(it, Condition::Attribute(test) if *test.attribute == *attribute);
             let selects = attribute == TYPE_ATTRIBUTE || kind.conditions.iter().any(asks);
             let between_jobs = kind.relations.iter().map(|it| &it.composition);
-            between_jobs.chain(kind.between_tasks()).any(|composition| {
+            between_jobs.chain(kind.between_tasks().map(|it| &it.composition)).any(|composition| {
                 composition.attribute() == Some(attribute)
                     || selects && matches!(composition, Composition::Spread { .. })
             })
@@ -283,7 +283,8 @@ impl Workload {
     /// The same workload, in which each `spread` between tasks counts the places that this container has.
     #[must_use]
     pub(crate) fn spread_over(self: &Arc<Self>, container: &Container) -> Arc<Self> {
-        let spreads = |kind: &Kind| kind.between_tasks().any(|it| matches!(it, Composition::Spread { .. }));
+        let spreads =
+            |kind: &Kind| kind.between_tasks().any(|it| matches!(it.composition, Composition::Spread { .. }));
         if !self.kinds.iter().any(spreads) {
             return Arc::clone(self);
         }

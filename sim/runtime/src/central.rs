@@ -527,8 +527,7 @@ impl Central<'_> {
                     let mut own = room.clone();
                     own.truncate(self.job_tracker.load.allocated.len());
                     self.job_tracker.resized(now, node, own);
-                    here.order_by_key(|job| Reverse(self.priority(*job as u32)));
-                    here.retain(|job| !self.keep(*job, node, &mut room));
+                    here = self.refill(node, &mut room, here.into_iter());
                     resized = Some(room);
                 }
             }
@@ -606,12 +605,14 @@ impl Central<'_> {
         }
     }
 
-    /// Takes what a job holds on a node from a room; returns whether there is enough.
-    fn keep(&self, job: usize, node: ContainerId, room: &mut Room) -> bool {
-        let record = &self.job_tracker.jobs[job];
-        let demands = &self.workload.kinds[record.job.kind as usize].demands;
-        let here = record.places.iter().zip(demands).filter(|(place, _)| place.node == node);
-        room.keep(here.map(|(place, demand)| (demand, &place.held)))
+    /// [`Room::refill`] with what these jobs hold on a node.
+    fn refill(&self, node: ContainerId, room: &mut Room, jobs: impl Iterator<Item = usize>) -> Vec<usize> {
+        room.refill(jobs.map(|job| {
+            let (kind, places) =
+                (&self.workload.kinds[self.kind_of(job)], &self.job_tracker.jobs[job].places);
+            let here = places.iter().zip(&kind.demands).filter(move |(place, _)| place.node == node);
+            (job, kind.priority, here.map(|(place, demand)| (demand, &place.held)))
+        }))
     }
 
     fn kind_of(&self, job: usize) -> usize {

@@ -157,18 +157,17 @@ impl<'a> Moment<'a> {
         let (kind, kinds, container) = (record.job.kind as usize, &workload.kinds, &problem.container);
         let is_up = |node: ContainerId| !down.contains(&node);
         let view = scorer.affinities().view(kind, &scorer.affinities().tally(kind, tasks), is_up);
-        let nodes = || container.nodes().filter(|node| is_up(*node) && scorer.may_run(kind, 0, *node));
+        let nodes = container.nodes().filter(|node| is_up(*node) && scorer.may_run(kind, 0, *node));
         // In auctions, the number of a host also says whose it is. Random credits depend on it.
         let is_host = !plan.frameworks().is_empty() && plan.bidding.strategy == ContractNet::spec().name;
         let number = if is_host { job * plan.frameworks().len() + kind } else { *job };
-        let refuses = |node: &ContainerId| {
-            rooms[node.index()].fits(&kinds[kind].demands[0])
-                && scorer.bid(number, kind, &[0], *node, &rooms[node.index()]).is_none()
-        };
-        let unwilling = nodes().filter(refuses).count();
-        let bids = nodes()
-            .filter_map(|node| Some((scorer.bid(number, kind, &[0], node, &rooms[node.index()])?, node)));
-        let (mut bids, ruled_out): (Vec<_>, Vec<_>) = bids.partition_map(|(credits, node)| {
+        let (bids, silent): (Vec<_>, Vec<_>) = nodes.partition_map(|node| {
+            let credits = scorer.bid(number, kind, &[0], node, &rooms[node.index()]);
+            credits.map_or(Either::Right(node), |credits| Either::Left((credits, node)))
+        });
+        let unwilling =
+            silent.iter().filter(|node| rooms[node.index()].fits(&kinds[kind].demands[0])).count();
+        let (mut bids, ruled_out): (Vec<_>, Vec<_>) = bids.into_iter().partition_map(|(credits, node)| {
             match view.closed_by(node).and_then(|relation| kinds[kind].relations.get(relation)) {
                 Some(relation) => Either::Right((container.name(node), relation.composition.key())),
                 None => Either::Left((node, credits)),

@@ -283,20 +283,14 @@ impl Step<'_> {
         self.world.tell(job, JobEvent::Returned(tenancy.tasks));
     }
 
-    /// The node has other amounts from now on. If they are too small for all jobs here, those of the lowest priority must go, and
-    /// of these the ones that arrived last.
+    /// The node has other amounts from now on. Jobs for which they are too small must go.
     pub(super) fn adapt(&mut self, problem: u32) {
         self.node.problem = problem;
         let mut room = self.net.workload.room(self.net.container(problem), self.node.id);
-        let (mut too_many, mut tenants) = (Vec::new(), self.tenants());
-        tenants.order_by_key(|job| Reverse(self.net.kind(*job).priority));
-        for job in tenants {
-            let demands = &self.net.kind(job).demands;
-            let tasks = self.node.tenancies[&job].tasks.iter();
-            if !room.keep(tasks.map(|(task, held)| (&demands[usize::from(*task)], held))) {
-                too_many.push(job);
-            }
-        }
+        let too_many = room.refill(self.tenants().into_iter().map(|job| {
+            let (kind, tasks) = (self.net.kind(job), self.node.tenancies[&job].tasks.iter());
+            (job, kind.priority, tasks.map(|(task, held)| (&kind.demands[usize::from(*task)], held)))
+        }));
         self.node.room = room;
         let mut stopped = Vec::new();
         for job in too_many {

@@ -785,9 +785,8 @@ impl Server {
     fn count_room(&mut self, net: &super::ControlPlane, node: ContainerId) {
         let view = &mut self.views[node.index()];
         view.room = net.workload.room(net.container(view.problem), node);
-        for job in view.jobs.keys() {
-            view.room.keep(self.records[job].place.iter().map(|(_, held)| (net.demand(*job), held)));
-        }
+        let jobs = view.jobs.keys().filter_map(|job| Some((*job, &self.records[job].place.as_ref()?.1)));
+        net.refill(&mut view.room, jobs);
     }
 
     /// Finds the best node for a job, and takes what it needs.

@@ -2,6 +2,7 @@
 
 mod packing;
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -10,6 +11,7 @@ use smallvec::SmallVec;
 use super::container::Container;
 use super::id::ContainerId;
 use super::value::Value;
+use crate::order::Ordered;
 
 /// One of anything. Amounts are whole millionths, so that sums are exact.
 pub const WHOLE: u64 = 1_000_000;
@@ -200,6 +202,16 @@ impl Room {
         }
         *self = rest;
         true
+    }
+
+    /// Fills the empty room of a node that has changed with its jobs, each with its priority and its tasks, in the order of their arrival.
+    /// Returns those for which it is too small: the jobs of the lowest priority, and of these the ones that arrived last.
+    pub fn refill<'d, J, T>(&mut self, jobs: impl Iterator<Item = (J, i64, T)>) -> Vec<J>
+    where
+        T: Iterator<Item = (&'d Demand, &'d Held)>,
+    {
+        let by_priority = jobs.ordered_by_key(|(_, priority, _)| Reverse(*priority));
+        by_priority.filter_map(|(job, _, tasks)| (!self.keep(tasks)).then_some(job)).collect()
     }
 
     /// Takes what a task needs, from these units.

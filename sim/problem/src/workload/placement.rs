@@ -74,16 +74,10 @@ impl Shape {
     pub fn of(kind: &Kind) -> Self {
         let count = kind.demands.len();
         let mut item_of: Vec<usize> = (0..count).collect();
-        let compositions = || {
-            kind.conditions.iter().filter_map(|condition| match condition {
-                Condition::Composition(condition) => Some(condition),
-                Condition::Attribute(_) => None,
-            })
-        };
         let is_same = |condition: &&CompositionCondition| {
             condition.composition == Composition::Same && condition.enforce == Enforce::Hard
         };
-        for condition in compositions().filter(is_same) {
+        for condition in kind.between_tasks().filter(is_same) {
             let joined: Vec<usize> = condition.nodes.iter().map(|task| item_of[task.index()]).collect();
             let first = joined.iter().copied().min().unwrap_or(0);
             item_of.iter_mut().filter(|item| joined.contains(item)).for_each(|item| *item = first);
@@ -107,14 +101,16 @@ impl Shape {
             let fits = |task: u16| &kind.request.nodes[usize::from(task)].fits;
             kind.demands[usize::from(*one)] == kind.demands[usize::from(*another)]
                 && fits(*one) == fits(*another)
-                && compositions().all(|condition| relates(condition, *one) == relates(condition, *another))
+                && kind
+                    .between_tasks()
+                    .all(|condition| relates(condition, *one) == relates(condition, *another))
                 && tests[usize::from(*one)] == tests[usize::from(*another)]
         };
         let first_alike = |(position, item): (usize, &Item)| {
             items[..position].iter().position(|other| alike(item, other)).unwrap_or(position)
         };
         let alike: Vec<usize> = items.iter().enumerate().map(first_alike).collect();
-        let is_plain = alike.iter().all(|first| *first == 0) && compositions().all(is_diff);
+        let is_plain = alike.iter().all(|first| *first == 0) && kind.between_tasks().all(is_diff);
         Self { items, alike, is_plain }
     }
 }

@@ -98,9 +98,8 @@ impl Central<'_> {
         {
             let mut room = largest[node.index()].clone();
             let jobs: BTreeSet<usize> = self.tenants[node.index()].iter().map(|job| *job as usize).collect();
-            for job in jobs.into_iter().filter(|job| self.job_tracker.jobs[*job].job.runs.is_none()) {
-                self.keep(job, node, &mut room);
-            }
+            let for_ever = jobs.into_iter().filter(|job| self.job_tracker.jobs[*job].job.runs.is_none());
+            self.refill(node, &mut room, for_ever);
             rooms[node.index()] = room;
         }
     }
