@@ -45,7 +45,7 @@ pub enum Message {
         /// Rises with each new leader.
         term: u32,
         /// Tells a server's beacons apart.
-        number: u32,
+        number: u64,
     },
     /// Goes to a server.
     Up {
@@ -214,7 +214,7 @@ pub struct Node {
     /// The number of the last report.
     reported: u32,
     /// For each server, the next neighbour on the way, and the number of the last beacon.
-    ways: Vec<(Option<u16>, u32)>,
+    ways: Vec<(Option<u16>, u64)>,
     /// The highest term that it has heard of, and who leads in it.
     term: u32,
     leader: Option<u8>,
@@ -283,10 +283,10 @@ const REPEAT: Nanos = SECOND;
 const MOST_REPEATS: u32 = 30;
 
 /// Each incarnation of a server has so many numbers for its beacons.
-const BEACONS: u32 = 1 << 16;
+const BEACONS: u64 = 1 << 32;
 
-/// No way is longer. Beacons that change could otherwise send a message round in circles.
-const MOST_HOPS: usize = 255;
+/// A way has at most so many hops more than there are nodes. Beacons that change could otherwise send a message round in circles.
+const SPARE_HOPS: usize = 255;
 
 impl Times {
     fn of(parameters: &Parameters) -> Self {
@@ -691,7 +691,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             return self.read(back, content);
         }
         if let (Some(next), _) = self.node.ways[usize::from(server)]
-            && back.len() < MOST_HOPS
+            && back.len() < self.net.container(0).len() + SPARE_HOPS
         {
             self.world.send(next, Message::Up { server, back, content });
         }
@@ -712,7 +712,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     /// A beacon shows the way to a server, and who leads.
-    fn see(&mut self, from: u16, (server, term, number): (u8, u32, u32)) {
+    fn see(&mut self, from: u16, (server, term, number): (u8, u32, u64)) {
         let way = &mut self.node.ways[usize::from(server)];
         if number <= way.1 || self.net.servers[usize::from(server)] == self.node.id {
             return;
@@ -726,7 +726,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     /// Tells all neighbours of a beacon, but the one that it came from.
-    fn spread_beacon(&mut self, from: Option<u16>, (server, term, number): (u8, u32, u32)) {
+    fn spread_beacon(&mut self, from: Option<u16>, (server, term, number): (u8, u32, u64)) {
         let neighbours = self.net.container(0).neighbours(self.node.id).len() as u16;
         for neighbour in (0..neighbours).filter(|neighbour| Some(*neighbour) != from) {
             self.world.send(neighbour, Message::Beacon { server, term, number });

@@ -23,7 +23,7 @@ use crate::contract_net::{JobEvent, JobWorld, Route};
 /// The leader looks this often for nodes that are silent (`node-monitor-period` of Kubernetes).
 pub const MONITOR: Nanos = 5 * SECOND;
 
-/// Servers look after each other this often (`leader-elect-retry-period`).
+/// Servers look after each other this often (`leader-elect-retry-period`). A leader speaks at least twice before others would replace it.
 const WATCH: Nanos = 2 * SECOND;
 
 /// A leader that most servers have not answered for this long steps down (`leader-elect-renew-deadline`).
@@ -141,7 +141,7 @@ pub struct Server {
     views: Vec<View>,
     /// The jobs that wait, in the order in which they are tried.
     waiting: BTreeSet<(Reverse<i64>, u32)>,
-    beacon: u32,
+    beacon: u64,
     /// When it looks after others next, and how often it may still do so without an answer.
     watches_at: Nanos,
     spare: u32,
@@ -174,7 +174,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             views: Vec::new(),
             waiting: BTreeSet::new(),
             // Those of an earlier incarnation were lower.
-            beacon: u32::from(self.node.incarnation) * BEACONS,
+            beacon: u64::from(self.node.incarnation) * BEACONS,
             watches_at: 0,
             spare: MOST_REPEATS,
             monitors_at: 0,
@@ -211,7 +211,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             server.spare -= u32::from(!is_watchful);
             // If servers only asked for votes at the same regular times, they would split the votes.
             let next = match server.leads {
-                true => now + WATCH,
+                true => now + WATCH.min(self.net.times.takeover / 2),
                 false => server.asks_next().clamp(now, now + WATCH),
             };
             server.watches_at = next;
