@@ -9,8 +9,9 @@ use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Room;
 use parking_lot::Mutex;
+use rustc_hash::FxHashMap;
 
-use crate::faults::FaultTimeline;
+use crate::faults::{FaultTimeline, NodeStep, Step};
 
 /// Which hosts of one framework work, and when.
 pub struct WorkingHosts {
@@ -19,6 +20,8 @@ pub struct WorkingHosts {
     instance: Arc<Instance>,
     /// When each phase begins. Nothing fails or returns within a phase.
     phases: Vec<Nanos>,
+    /// What events do to the room of each node.
+    changes: FxHashMap<ContainerId, Vec<(Nanos, Change)>>,
     /// The phase that was looked at last. Without it, every job would search the whole container.
     latest: Mutex<Option<Phase>>,
 }
@@ -26,43 +29,72 @@ pub struct WorkingHosts {
 struct Phase {
     from: Nanos,
     reached: FixedBitSet,
-    problem: Arc<Instance>,
+}
+
+/// What an event does to the hosts on its node.
+#[derive(Clone, Copy)]
+enum Change {
+    AllStay,
+    SomeMayGo,
+    AllGo,
 }
 
 impl WorkingHosts {
     pub fn new(framework: &Framework, instance: &Arc<Instance>, faults: &Arc<FaultTimeline>) -> Self {
-        let changes = faults.steps().iter().map(|step| step.at).chain(faults.link_changes().into_keys());
-        let mut phases: Vec<Nanos> = changes.chain([0]).ordered().collect();
+        let times = faults.steps().iter().map(|step| step.at).chain(faults.link_changes().into_keys());
+        let mut phases: Vec<Nanos> = times.chain([0]).ordered().collect();
         phases.dedup();
+        let resources = &framework.workload.resources;
+        let (mut changes, mut rooms) = (FxHashMap::<_, Vec<_>>::default(), FxHashMap::default());
+        for &NodeStep { at, node, step, .. } in faults.steps() {
+            let Step::ProblemChanged(problem) = step else { continue };
+            let room = Room::of(resources, &faults.problems()[problem as usize].container, node);
+            let before = rooms
+                .insert(node, room.clone())
+                .unwrap_or_else(|| Room::of(resources, &instance.container, node));
+            let has_less =
+                (0..resources.len()).any(|resource| room.amount(resource) < before.amount(resource));
+            let change = match (room.fits(&framework.host), has_less) {
+                (false, _) => Change::AllGo,
+                (true, true) => Change::SomeMayGo,
+                (true, false) => Change::AllStay,
+            };
+            changes.entry(node).or_default().push((at, change));
+        }
         let (faults, instance) = (Arc::clone(faults), Arc::clone(instance));
-        Self { framework: framework.clone(), faults, instance, phases, latest: Mutex::default() }
+        Self { framework: framework.clone(), faults, instance, phases, changes, latest: Mutex::default() }
     }
 
-    /// Whether a job cannot have run on a host from `started` to `ends`: the node has been down since the host was `granted`, has no room for
-    /// it any more, or was cut off all the time.
+    /// Whether a job cannot have run on a host from `started` to `ends`: the node has been down or without room for it since the host was
+    /// `granted`, or was cut off all the time. If the node has shrunk and been cut off ever since, nobody knows which of its hosts are left.
     pub fn is_silent(&self, node: ContainerId, [granted, started, ends]: [Nanos; 3]) -> bool {
-        let Framework { host, workload, .. } = &self.framework;
-        let [first, last] = [started, ends].map(|at| self.phases.partition_point(|from| *from <= at) - 1);
-        let is_drained =
-            |phase: &Phase| !Room::of(&workload.resources, &phase.problem.container, node).fits(host);
-        let is_cut_off = |phase: &Phase| !phase.reached.contains(node.index());
-        self.faults.is_down_during(node, granted, ends)
-            || self.holds_in(last, is_drained)
-            || (first..=last).rev().all(|phase| self.holds_in(phase, is_cut_off))
+        let phase = |at| self.phases.partition_point(|from| *from <= at) - 1;
+        let is_cut_off_from =
+            |from| (phase(from)..=phase(ends)).rev().all(|phase| !self.reaches(phase, node));
+        let changes = self.changes.get(&node).map_or(&[][..], Vec::as_slice);
+        // The last change before the grant counts too: it may have come while the grant was on its way.
+        let [first, end] = [granted, ends].map(|until| changes.partition_point(|(at, _)| *at <= until));
+        let is_gone = changes[first.saturating_sub(1)..end].iter().any(|(at, change)| match change {
+            Change::AllStay => false,
+            Change::SomeMayGo => is_cut_off_from(*at),
+            Change::AllGo => true,
+        });
+        is_gone || self.faults.is_down_during(node, granted, ends) || is_cut_off_from(started)
     }
 
-    /// Whether something is true of the phase at this position.
-    fn holds_in(&self, position: usize, holds: impl Fn(&Phase) -> bool) -> bool {
+    /// Whether the framework's entry reaches a node in the phase at this position.
+    fn reaches(&self, position: usize, node: ContainerId) -> bool {
         let (from, container, mut latest) =
             (self.phases[position], &self.instance.container, self.latest.lock());
         latest.take_if(|phase| phase.from != from);
-        holds(latest.get_or_insert_with(|| {
+        let phase = latest.get_or_insert_with(|| {
             let is_open = |link| {
                 !self.faults.is_cut(container, link, from, from)
                     && !self.faults.is_down(container.target(link), from)
             };
             let reached = container.by_hops(self.framework.entry, is_open).map(|(node, _)| node.index());
-            Phase { from, reached: reached.collect(), problem: Arc::clone(self.faults.problem(from)) }
-        }))
+            Phase { from, reached: reached.collect() }
+        });
+        phase.reached.contains(node.index())
     }
 }

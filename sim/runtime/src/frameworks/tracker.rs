@@ -132,6 +132,15 @@ impl FrameworkTracker {
         while let Some((at, framework)) = self.downs.front().copied().filter(|(at, _)| *at <= now) {
             self.downs.pop_front();
             let record = &mut self.records[framework];
+            // As everywhere, jobs end before the faults of the same moment.
+            let is_due = |job: &u32| {
+                let job = &record.jobs[*job as usize];
+                job.started
+                    .zip(job.job.runs)
+                    .is_some_and(|(started, runs)| started.saturating_add(runs) == at)
+            };
+            let due: Vec<u32> = record.open.keys().copied().filter(is_due).collect();
+            due.into_iter().for_each(|job| record.finished(job));
             for job in record.jobs.iter_mut().take_while(|job| job.job.arrives <= at) {
                 job.state = match job.state {
                     JobState::Running => JobState::Lost,
