@@ -7,13 +7,16 @@
 //!    have fewer demands.
 //! 2. Hitting sets. A stitching that meets some demands breaks others: a *correction*. Every conflict has at least one demand of
 //!    each correction. So the smallest set with a demand of each known correction is a lower bound. If it is a conflict, it is a
-//!    smallest one; if a stitching meets it, that gives another correction.
+//!    smallest one; if a stitching meets it, that gives another correction. This step is left out if lifting
+//!    demands can give a `spread` more places, and so rule out stitchings, or if there are many hundreds of demands.
 //!
 //! Source: A. Ignatiev, A. Previti, M. Liffiton, J. Marques-Silva, "Smallest MUS Extraction with Minimal Hitting Set
 //! Dualization", CP 2015, LNCS 9255, algorithm 2.
 
 mod hitting_set;
 mod lifting;
+
+use std::time::Duration;
 
 use huddle_problem::model::{Condition, Enforce, Instance, RequestId};
 use itertools::Itertools;
@@ -22,6 +25,12 @@ use super::exact::{self, Completion};
 use super::limits::{Limits, Meter};
 use hitting_set::HittingSet;
 use lifting::Lifting;
+
+/// Fewer demands than these are lifted one by one.
+const LEAST_BLOCK: usize = 32;
+
+/// With more demands than these, finding a single correction takes seconds.
+const MOST_CORRECTED: usize = 600;
 
 /// A restriction on complete stitchings.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -97,16 +106,25 @@ pub enum Finding {
 /// A step is a step of [`exact`], or one choice for a hitting set.
 pub fn find(instance: &Instance, limits: Limits) -> Finding {
     let demands = demands(instance);
-    let (lifting, corrections) = (Lifting::new(instance), HittingSet::new(demands.len()));
-    let mut search = ConflictSearch { lifting, demands, meter: Meter::new(limits), corrections };
+    let (mut lifting, corrections) = (Lifting::new(instance), HittingSet::new(demands.len()));
+    let has_corrections = demands.len() <= MOST_CORRECTED && lifting.is_monotone();
+    let mut search =
+        ConflictSearch { lifting, has_corrections, demands, meter: Meter::new(limits), corrections };
     let all: Vec<usize> = (0..search.demands.len()).collect();
     match search.ask(&all) {
         Answer::Met(_) => return Finding::Completable,
         Answer::Unknown => return Finding::Unknown,
         Answer::Unmet => {}
     }
-    let (kept, minimal) = search.delete(all);
-    let (kept, at_least) = if minimal { search.shrink(kept) } else { (kept, 0) };
+    let fewer = search.delete_blocks(all);
+    let (kept, minimal) = search.delete(fewer);
+    let (kept, at_least) = match (minimal, has_corrections) {
+        (true, true) => search.shrink(kept),
+        _ => {
+            let at_least = usize::from(minimal).min(kept.len());
+            (kept, at_least)
+        }
+    };
     let demands = kept.into_iter().map(|position| search.demands[position]).collect();
     Finding::Conflict(Conflict { demands, minimal, at_least })
 }
@@ -128,7 +146,7 @@ pub fn demands(instance: &Instance) -> Vec<Demand> {
 
 /// Whether some demands can be met together.
 enum Answer {
-    /// Yes, by a stitching that breaks these other demands.
+    /// Yes, by a stitching that breaks these other demands; they are left out if no corrections are used.
     Met(Vec<usize>),
     /// No.
     Unmet,
@@ -139,6 +157,8 @@ enum Answer {
 /// The state of the search. Sets of demands are ascending positions in `demands`.
 struct ConflictSearch<'a> {
     lifting: Lifting<'a>,
+    /// Whether corrections are used. They only hold if [`Lifting::is_monotone`].
+    has_corrections: bool,
     demands: Vec<Demand>,
     meter: Meter,
     /// The corrections found so far.
@@ -146,12 +166,21 @@ struct ConflictSearch<'a> {
 }
 
 impl ConflictSearch<'_> {
+    fn complete(&mut self, kept: &[usize]) -> Completion {
+        // Some answers take no step of the solver, which would not see the clock then.
+        if self.meter.time_left() == Some(Duration::ZERO) {
+            return Completion::Unknown;
+        }
+        let kept: Vec<Demand> = kept.iter().map(|position| self.demands[*position]).collect();
+        exact::complete(self.lifting.keeping(&kept), &mut self.meter)
+    }
+
     /// Checks whether these demands can be met together.
     fn ask(&mut self, kept: &[usize]) -> Answer {
-        let kept: Vec<Demand> = kept.iter().map(|position| self.demands[*position]).collect();
-        match exact::complete(self.lifting.keeping(&kept), &mut self.meter) {
+        match self.complete(kept) {
             Completion::Impossible => Answer::Unmet,
             Completion::Unknown => Answer::Unknown,
+            Completion::Possible(_) if !self.has_corrections => Answer::Met(Vec::new()),
             Completion::Possible(stitching) => {
                 let is_broken = |demand: &Demand| !self.lifting.keeping(&[*demand]).is_valid(&stitching);
                 Answer::Met(self.demands.iter().positions(is_broken).collect())
@@ -159,12 +188,27 @@ impl ConflictSearch<'_> {
         }
     }
 
+    /// Reduces a large conflict by lifting halves of it, then quarters, and so on. With thousands of copies, one by one would take minutes.
+    fn delete_blocks(&mut self, mut kept: Vec<usize>) -> Vec<usize> {
+        let mut size = kept.len() / 2;
+        while size >= LEAST_BLOCK {
+            for start in (0..kept.len()).step_by(size).rev() {
+                let rest = [&kept[..start], &kept[kept.len().min(start + size)..]].concat();
+                if self.complete(&rest) == Completion::Impossible {
+                    kept = rest;
+                }
+            }
+            size /= 2;
+        }
+        kept
+    }
+
     /// Reduces a conflict by deletion. Returns the remaining demands, and whether they are proven to be minimal.
     fn delete(&mut self, mut kept: Vec<usize>) -> (Vec<usize>, bool) {
-        let mut minimal = true;
+        let (mut minimal, before) = (true, kept.len());
         // Starts with conditions, because conflicts of the mapping are the easiest to understand.
         for demand in kept.clone().into_iter().rev() {
-            if self.corrections.needs(demand, &kept) {
+            if self.has_corrections && self.corrections.needs(demand, &kept) {
                 continue;
             }
             let rest = kept.iter().copied().filter(|other| *other != demand).collect_vec();
@@ -174,7 +218,8 @@ impl ConflictSearch<'_> {
                 Answer::Unknown => minimal = false,
             }
         }
-        (kept, minimal)
+        // A demand that was needed at its turn may not be needed any more.
+        if !self.has_corrections && kept.len() < before { self.delete(kept) } else { (kept, minimal) }
     }
 
     /// Looks for a smaller conflict with hitting sets. Returns the smallest one, and the fewest demands that any conflict can have.

@@ -2,9 +2,11 @@
 //!
 //! Lifting a demand must not make any stitching invalid. That is why a lifted comparison becomes soft instead of disappearing:
 //! a credits expression may need its term. For the same reason, a lifted expression becomes the constant 0.
+//!
+//! A `spread` is the exception. It counts the places that its request nodes may be on, so lifting a mapping or a condition can add empty ones.
 
 use huddle_problem::model::{
-    AttributeCondition, Condition, Credits, Enforce, Expression, Instance, Test, Value,
+    AttributeCondition, Composition, Condition, Credits, Enforce, Expression, Instance, Test, Value,
 };
 use itertools::Itertools;
 
@@ -24,10 +26,23 @@ impl<'a> Lifting<'a> {
         Self { instance, kinds: kinds.unique().cloned().collect(), lifted: instance.clone() }
     }
 
-    /// The instance with all other demands lifted.
+    /// Whether lifting demands only ever allows more: no hard `spread` gets other places.
+    pub fn is_monotone(&mut self) -> bool {
+        let spreads = |instance: &Instance| {
+            let hard = instance.composition_conditions().filter(|(_, it)| it.enforce == Enforce::Hard);
+            let spreads = hard.filter(|(_, it)| matches!(it.composition, Composition::Spread { .. }));
+            spreads
+                .map(|(position, it)| (Demand::Condition(position), it.composition.clone()))
+                .unzip::<_, _, Vec<_>, Vec<_>>()
+        };
+        let (demands, before) = spreads(self.instance);
+        demands.is_empty() || spreads(self.keeping(&demands)).1 == before
+    }
+
+    /// The instance with all but these demands lifted, which must be in ascending order.
     pub fn keeping(&mut self, demands: &[Demand]) -> &Instance {
         let (instance, lifted) = (self.instance, &mut self.lifted);
-        let keeps = |demand| demands.contains(&demand);
+        let keeps = |demand| demands.binary_search(&demand).is_ok();
         for ((request, node), lifted) in
             instance.request.ids().zip(&instance.request.nodes).zip(&mut lifted.request.nodes)
         {
@@ -50,6 +65,7 @@ impl<'a> Lifting<'a> {
             true => credits.clone(),
             false => Expression::parse("0").expect("a number is an expression"),
         });
+        lifted.find_places();
         lifted
     }
 }

@@ -127,6 +127,25 @@ fn the_result_is_a_conflict_and_no_smaller_set_of_demands_is_one() {
 }
 
 #[test]
+fn a_conflict_holds_and_is_minimal_if_a_spread_counts_the_places_that_its_own_demands_leave() {
+    let mix = Mix { nodes: 2..=5, requests: 2..=4, attribute_conditions: 1..=3, soft: 0.0, ..Mix::further() };
+    let mut checked = 0;
+    for instance in (0..2_000).map(|seed| random(seed, &mix)).filter(|it| !Lifting::new(it).is_monotone()) {
+        let Finding::Conflict(conflict) = find(&instance, Limits::NONE) else { continue };
+        let is_met = |demands: &[Demand]| {
+            let lifted = Lifting::new(&instance).keeping(demands).clone();
+            complete_stitchings(&instance).iter().any(|stitching| lifted.is_valid(stitching))
+        };
+        assert!(conflict.minimal && !is_met(&conflict.demands), "{conflict:?}");
+        let mut fewer =
+            conflict.demands.iter().copied().combinations(conflict.demands.len().saturating_sub(1));
+        assert!(conflict.demands.is_empty() || fewer.all(|fewer| is_met(&fewer)), "{conflict:?}");
+        checked += 1;
+    }
+    assert!(checked > 30, "{checked}");
+}
+
+#[test]
 #[ignore = "takes minutes; run by `just solvers`"]
 fn no_smaller_set_of_demands_is_a_conflict_in_thousands_of_instances() {
     let mix = Mix { nodes: 1..=7, requests: 1..=4, promoted: 0.5, capacity: 0.5, ..Mix::everything() };

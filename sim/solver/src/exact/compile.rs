@@ -216,7 +216,12 @@ impl<'a> ItemCondition<'a> {
         for place in &places {
             let by_item =
                 group(place.iter().map(|(column, _)| (program.columns[*column].item, (*column, 1))));
-            let in_use = by_item.into_iter().map(|terms| (program.add_row(0, terms), -1)).collect_vec();
+            let (most, items) = (most_together(self.instance, program, place), by_item.len() as i64);
+            let mut in_use = by_item.into_iter().map(|terms| (program.add_row(0, terms), -1)).collect_vec();
+            // Without this row, fractions of all items would share each place, and the bound would cost almost nothing.
+            if most < items {
+                in_use.push((program.add_row(0, place.iter().map(|(column, _)| (*column, 1))), -most));
+            }
             program.add_number(1, -weight, &in_use);
         }
         let any = program.add_row(0, places.iter().flatten().map(|(column, _)| (*column, -1)));
@@ -245,6 +250,30 @@ impl<'a> ItemCondition<'a> {
             }
         }
     }
+}
+
+/// At most so many of these columns can be chosen, by the room of their container nodes.
+fn most_together(instance: &Instance, program: &Program, terms: &Terms) -> i64 {
+    let columns = terms.iter().map(|(column, _)| &program.columns[*column]);
+    let on_node = |(node, items): (ContainerId, Vec<&Item>)| {
+        let room = instance.room(node);
+        let by_resource = room.lacking(items.iter().flat_map(|item| &item.demands)).map(|resource| {
+            let needs =
+                items.iter().map(|item| item.demands.iter().map(|demand| demand[resource]).sum::<u64>());
+            let rests = needs.sorted().scan(room.amount(resource), |rest, need| {
+                *rest = rest.checked_sub(need)?;
+                Some(())
+            });
+            rests.count()
+        });
+        by_resource.min().unwrap_or(items.len()) as i64
+    };
+    columns
+        .map(|column| (column.node, &program.items[column.item]))
+        .into_group_map()
+        .into_iter()
+        .map(on_node)
+        .sum()
 }
 
 fn limit_room(instance: &Instance, program: &mut Program) {
