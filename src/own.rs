@@ -18,6 +18,7 @@ use std::sync::{Arc, OnceLock};
 use huddle_sim::Registry;
 use huddle_sim::parameter::StrategySpec;
 use huddle_sim::random::combine;
+use huddle_sim::results::experiment::read_study;
 use huddle_sim::scenario::files::is_yaml;
 
 use crate::exit::{Failure, bail};
@@ -107,9 +108,25 @@ fn named(arguments: &[OsString]) -> BTreeSet<String> {
     for argument in arguments.iter().skip(1) {
         names.extend(names_in(&argument.to_string_lossy()));
         let text = scenario(Path::new(argument)).unwrap_or_default();
-        names.extend(text.lines().filter(|line| line.contains("strategy")).flat_map(names_in));
+        // Large scenarios are not read as studies.
+        let study = text.contains("vary").then(|| read_study(Path::new(argument)).ok()).flatten();
+        let of_study = study.iter().flat_map(|study| &study.scenarios).filter_map(|file| scenario(file));
+        of_study.chain([text]).for_each(|text| names.extend(about_strategies(&text).flat_map(names_in)));
     }
     names
+}
+
+/// The lines of YAML that mention a strategy, and those that belong to such a line. Descriptions and comments may name other classes.
+fn about_strategies(text: &str) -> impl Iterator<Item = &str> {
+    let mut outer = None;
+    text.lines().filter(|line| !line.trim().is_empty() && !line.trim_start().starts_with('#')).filter(
+        move |line| {
+            // The items of a list may start in the column of its key.
+            let indent = line.len() - line.trim_start_matches([' ', '-']).len();
+            outer = outer.filter(|outer| indent > *outer).or(line.contains("strategy").then_some(indent));
+            outer.is_some()
+        },
+    )
 }
 
 fn names_in(text: &str) -> Vec<String> {
@@ -143,6 +160,13 @@ mod tests {
         assert_eq!(found("bidding.strategy=mine.py:A,other.py:B"), ["mine.py:A", "other.py:B"]);
         assert_eq!(found("bidding: {strategy: {\"mine.py:Loudest\": {patience: 2}}}"), ["mine.py:Loudest"]);
         assert!(found("mine.py").is_empty() && found("a.yaml:b").is_empty() && found("x.py:").is_empty());
+    }
+
+    #[test]
+    fn names_are_found_below_a_key_for_strategies_but_not_in_comments_or_descriptions() {
+        let text = "# strategy: a.py:A\nbidding:\n  strategy:\n\n    b.py:B:\n      patience: 2\n  start: 0s\ndescription: c.py:C\n\
+            vary:\n  bidding.strategy:\n  - d.py:D\n";
+        assert_eq!(about_strategies(text).flat_map(names_in).collect::<Vec<_>>(), ["b.py:B", "d.py:D"]);
     }
 
     #[test]

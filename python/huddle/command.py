@@ -170,9 +170,9 @@ def _plain(value: Any) -> Any:
     raise TypeError(f"a scenario cannot contain {value!r}")
 
 
-def settings(values: Mapping[str, object]) -> list[str]:
+def settings(values: Iterable[tuple[str, object]]) -> list[str]:
     """Options that set fields of a scenario."""
-    return [f"--set={field}={yaml(value)}" for field, value in values.items()]
+    return [f"--set={field}={yaml(value)}" for field, value in values]
 
 
 def seed_options(seeds: int | Iterable[int]) -> list[str]:

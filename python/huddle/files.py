@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-import importlib.util
 import inspect
 import sys
 from pathlib import Path
+from types import ModuleType
 
 from huddle._huddle import Node
 from huddle.command import warn_of_shared_state
+
+# What each file said when it was loaded last.
+_SOURCES: dict[Path, bytes] = {}
 
 
 def load(name: str) -> tuple[type[Node], str, list[tuple[str, bool | int | float]]]:
@@ -32,23 +35,26 @@ def load(name: str) -> tuple[type[Node], str, list[tuple[str, bool | int | float
 
 
 def _module(file: Path) -> object:
-    """The module of a file. Its neighbours can be imported, as in a script."""
-    known = sys.modules.get(file.stem)
-    if known is not None and getattr(known, "__file__", None) == str(file):
+    """The module of a file as it is now. Its neighbours can be imported, as in a script."""
+    if not file.is_file():
+        raise FileNotFoundError(f"there is no file {file}")
+    source, known = file.read_bytes(), sys.modules.get(file.stem)
+    is_same_file = getattr(known, "__file__", None) == str(file)
+    if is_same_file and _SOURCES.setdefault(file, source) == source:
         return known
     # `pickle` finds the classes of messages by the name of their module.
-    name = file.stem if known is None else f"{file.stem}_{abs(hash(file)):x}"
-    spec = importlib.util.spec_from_file_location(name, file)
-    if spec is None or spec.loader is None or not file.is_file():
-        raise FileNotFoundError(f"there is no file {file}")
-    module = importlib.util.module_from_spec(spec)
+    name = file.stem if known is None or is_same_file else f"{file.stem}_{abs(hash(file)):x}"
+    module = ModuleType(name)
+    module.__file__ = str(file)
     sys.modules[name] = module
     sys.path.insert(0, str(file.parent))
     try:
-        spec.loader.exec_module(module)
+        # Not through `importlib`, whose cache misses changes within the same second.
+        exec(compile(source, file, "exec", dont_inherit=True), vars(module))
     except BaseException:
         del sys.modules[name]
         raise
     finally:
         sys.path.remove(str(file.parent))
+    _SOURCES[file] = source
     return module

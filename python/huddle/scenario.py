@@ -81,7 +81,7 @@ class Scenario:
         file = folder.path / "scenario.yaml"
         file.write_text("".join(f"{key}: {_yaml(value)}" for key, value in text.items()), encoding="utf-8")
         self._file = File(folder, file)
-        self._set: dict[str, str] = {}
+        self._set: list[tuple[str, str]] = []
         self._read()
 
     @classmethod
@@ -92,7 +92,7 @@ class Scenario:
         """
         self = cls.__new__(cls)
         file = Path(file).absolute()
-        self._nodes, self._file, self._set = {}, File(Folder(file.parent), file), {}
+        self._nodes, self._file, self._set = {}, File(Folder(file.parent), file), []
         self._named_files = {}
         self._read()
         return self
@@ -112,7 +112,7 @@ class Scenario:
         return self._file.path
 
     def _read(self) -> None:
-        self.name, self._text, graphs, files = _huddle.read(self._path(), [*self._set.items()])
+        self.name, self._strategy, self._text, graphs, files = _huddle.read(self._path(), self._set)
         self._named_files = {file: File(Folder(file.parent), file) for file in map(Path.absolute, files)}
         self._graphs = json.loads(graphs)
 
@@ -130,9 +130,10 @@ class Scenario:
         """
         other = type(self).__new__(type(self))
         other._nodes, other._file, other._named_files = self._nodes, self._file, {}
-        # Values are set in order, and one can be a part of another. So the newest come last.
-        other._set = {field: text for field, text in self._set.items() if field not in values}
-        other._set.update((field, yaml(self._named(value))) for field, value in values.items())
+        # Values are set in order: one can be a part of another, or add to it. So the newest come last.
+        new = {field: yaml(self._named(value)) for field, value in values.items()}
+        replaced = {field for field, text in new.items() if not text.lstrip().startswith("+")}
+        other._set = [(field, text) for field, text in self._set if field not in replaced] + [*new.items()]
         other._read()
         for path in self._named_files.keys() & other._named_files.keys():
             self._named_files[path].check()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
@@ -148,12 +149,19 @@ def sweep(
     Raises `StrategyError` if a strategy of your own raises an exception.
     """
     known, labels, folder = Strategies(), {}, Folder(output)
-    arguments = options(format="json", output=folder.path, name=scenario.name, problems=problems)
+    arguments = options(format="json", output=folder.path, problems=problems)
     arguments += scenario._arguments() + seed_options(seeds)
+    name = "-".join([scenario.name, "by", *(field.rpartition(".")[2] for field in vary)])
     if strategy is not None:
         if "bidding.strategy" in vary:
             raise ValueError("`bidding.strategy` varies, so `strategy` would not run; list it there")
-        arguments += settings({"bidding.strategy": known.add(strategy)})
+        chosen = known.add(strategy)
+        name += f"-with-{chosen}"
+        # As in `run`, the scenario's own strategy keeps its parameters.
+        if chosen != scenario._strategy or "bidding" in vary:
+            arguments += settings([("bidding.strategy", chosen)])
+    # Sweeps of other fields or strategies have other folders, so that none replaces this one.
+    arguments += options(name=re.sub(r"[^\w.-]+", "_", name))
     for field, values in vary.items():
         if field == "bidding.strategy" and not isinstance(values, str):
             labels = _labels(values, known)

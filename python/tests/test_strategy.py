@@ -604,3 +604,45 @@ def test_a_sweep_refuses_a_strategy_that_it_would_not_run(triangle):
         huddle.sweep(triangle, {"bidding.strategy": ["classic"]}, strategy=Loudest())
     with pytest.raises(ValueError, match="would replace it"):
         huddle.sweep(triangle, {"bidding": [{"start": "0ms"}]}, strategy=Loudest())
+
+
+def test_a_sweep_keeps_the_parameters_that_the_scenario_gives_to_its_strategy():
+    boosts = {"classic": {"assigned_boost": 1.0, "bid_boost": 1.0}}
+    tuned = huddle.Scenario.load(ROOT / "scenarios" / "never-settles.yaml").replace({"bidding.strategy": boosts})
+    swept = huddle.sweep(tuned, {"network.loss": [0]}, strategy="classic")
+    assert swept.runs["verdict"].to_pylist() == ["converged"]
+
+
+def test_a_file_that_was_edited_is_loaded_again(triangle, tmp_path):
+    def messages(text):
+        (tmp_path / "edited.py").write_text(text)
+        return triangle.run(strategy=f"{tmp_path}/edited.py:Loudest").metrics["messages"]
+
+    text = (EXAMPLES / "loudest.py").read_text()
+    twice = text.replace("self.broadcast(news)", "self.broadcast(news); self.broadcast(news)")
+    assert 2 * messages(text) == messages(twice)
+
+
+def test_a_sweep_of_other_fields_leaves_an_earlier_one_alone(triangle, tmp_path):
+    first = huddle.sweep(triangle, {"network.loss": [0]}, output=tmp_path)
+    huddle.sweep(triangle, {"network.latency": ["1ms"]}, strategy=Loudest(), output=tmp_path)
+    assert len(first.to_pandas()) == 1
+
+
+def test_differences_of_counts_can_be_negative_and_values_that_add_stay_apart_from_numbers(triangle):
+    runs = huddle.sweep(triangle, {"bidding.bid_boost": "+1,1"}, strategy="classic").to_pandas()
+    assert runs["bidding.bid_boost"].tolist() == ["+1", "1"]
+    assert (runs["stitched"] - runs["messages"]).max() < 0
+
+
+def test_a_value_adds_to_one_that_was_replaced_before(triangle):
+    added = triangle.replace({"network.latency": "100ms"}).replace({"network.latency": "+5ms"})
+    assert added.run().metrics == triangle.replace({"network.latency": "105ms"}).run().metrics
+
+
+def test_a_class_is_found_in_the_scenario_of_a_study(tmp_path):
+    name = f"{EXAMPLES}/loudest.py:Loudest"
+    text = (ROOT / "scenarios" / "triangle.yaml").read_text()
+    (tmp_path / "it.yaml").write_text(f"{text}\nbidding:\n  strategy:\n    {name}\n")
+    (tmp_path / "study.yaml").write_text("version: 1\nscenario: it.yaml\nvary: {network.loss: [0]}\n")
+    subprocess.run([*HUDDLE, "sweep", "--no-charts", "study.yaml"], cwd=tmp_path, check=True)

@@ -6,7 +6,7 @@
 //!
 //! let folder = tempfile::tempdir()?;
 //! let mut columns = Columns::<(u64, &str)>::new();
-//! columns.whole("seed", |(seed, _)| *seed);
+//! columns.seed(|(seed, _)| *seed);
 //! columns.text("verdict", |(_, verdict)| *verdict);
 //! columns.csv_and_parquet(folder.path(), "runs")?.write([(42, "converged")])?;
 //! assert_eq!(std::fs::read_to_string(folder.path().join("runs.csv"))?, "seed,verdict\n42,converged\n");
@@ -71,39 +71,46 @@ impl<'a, R> Columns<'a, R> {
         Self(Vec::new())
     }
 
-    /// Adds a column of whole numbers without sign.
+    /// Adds the column `seed`, which is unsigned in Parquet, since seeds use all 64 bits.
+    pub fn seed(&mut self, of: impl Fn(&R) -> u64 + 'a) {
+        let unsigned = LogicalType::Integer(IntType { bit_width: 64, is_signed: false });
+        self.add("seed", (Physical::INT64, Some(unsigned)), move |row| Cell::Whole(of(row)));
+    }
+
+    /// Adds a column of counts. They are signed in Parquet, since differences of unsigned numbers wrap around in pandas.
     pub fn whole<V: Into<Option<u64>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
-        self.add(name, Physical::INT64, move |row| of(row).into().map_or(Cell::Empty, Cell::Whole));
+        self.add(name, (Physical::INT64, None), move |row| of(row).into().map_or(Cell::Empty, Cell::Whole));
     }
 
     /// Adds a column of floating-point numbers.
     pub fn number<V: Into<Option<f64>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
-        self.add(name, Physical::DOUBLE, move |row| of(row).into().map_or(Cell::Empty, Cell::Number));
+        self.add(name, (Physical::DOUBLE, None), move |row| of(row).into().map_or(Cell::Empty, Cell::Number));
     }
 
     /// Adds a column of numbers that the CSV file shows as they are written here.
     pub fn literal(&mut self, name: &str, of: impl Fn(&R) -> String + 'a) {
         let cell = |text: String| text.parse().map_or(Cell::Empty, |number| Cell::Literal(number, text));
-        self.add(name, Physical::DOUBLE, move |row| cell(of(row)));
+        self.add(name, (Physical::DOUBLE, None), move |row| cell(of(row)));
     }
 
     /// Adds a column of `true` and `false`.
     pub fn truth<V: Into<Option<bool>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
-        self.add(name, Physical::BOOLEAN, move |row| of(row).into().map_or(Cell::Empty, Cell::Truth));
+        self.add(name, (Physical::BOOLEAN, None), move |row| of(row).into().map_or(Cell::Empty, Cell::Truth));
     }
 
     /// Adds a column of text.
     pub fn text<V: ToString>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
-        self.add(name, Physical::BYTE_ARRAY, move |row| Cell::Text(of(row).to_string()));
+        self.add(name, (Physical::BYTE_ARRAY, Some(LogicalType::String)), move |row| {
+            Cell::Text(of(row).to_string())
+        });
     }
 
-    fn add(&mut self, name: &str, physical: Physical, of: impl Fn(&R) -> Cell + 'a) {
-        let logical = match physical {
-            // Unsigned, because seeds use all 64 bits.
-            Physical::INT64 => Some(LogicalType::Integer(IntType { bit_width: 64, is_signed: false })),
-            Physical::BYTE_ARRAY => Some(LogicalType::String),
-            _ => None,
-        };
+    fn add(
+        &mut self,
+        name: &str,
+        (physical, logical): (Physical, Option<LogicalType>),
+        of: impl Fn(&R) -> Cell + 'a,
+    ) {
         let field = Type::primitive_type_builder(name, physical).with_logical_type(logical).build();
         self.0.push((field.expect("these types go together").into(), Box::new(of)));
     }
