@@ -18,6 +18,7 @@ use huddle_sim::learning::{Evolution, Learner, Training};
 use huddle_sim::metric::{self, Metrics};
 use huddle_sim::plan::Plan;
 use huddle_sim::report::study::{Lines, Panel, Places, Point, Series, StudyChart, Words};
+use huddle_sim::results::expectation::Judge;
 use huddle_sim::results::experiment::{Estimate, summary};
 use huddle_sim::results::parallel;
 use huddle_sim::runtime::Control;
@@ -174,7 +175,9 @@ impl Study {
         };
         let plans = ways.iter().map(plan).collect::<Result<Vec<Plan>, _>>()?;
         let run = |seed| {
-            let each = plans.iter().map(|plan| summary(&registry, plan, seed, &Control::default()));
+            let each = plans
+                .iter()
+                .map(|plan| summary(&registry, plan, seed, &Judge::new(plan), &Control::default()));
             each.map(|found| Ok(metric::read(&found?))).collect::<io::Result<Vec<Metrics>>>()
         };
         let runs = in_parallel(draws, run)?;

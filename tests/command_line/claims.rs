@@ -725,3 +725,26 @@ fn a_run_does_not_wait_for_a_framework_that_is_done_to_give_up() {
     let end = |strategy| summary(&text, &format!("--strategy {strategy}"))["ended_at_ms"].as_f64().unwrap();
     assert!((end("central") - end("contract_net")).abs() < 10e3);
 }
+
+#[test]
+fn a_conflict_with_a_spread_is_one_by_itself() {
+    let text = "version: 1\nname: it\nrequest: {nodes: {w: {type: s, replicas: 3}}}\nmapping: {s: h}\ncapacity: {attribute: slots}\n\
+        container: {nodes: {A: {type: h, zone: a, disk: ssd}, B: {type: h, zone: b, disk: ssd, slots: 0}, C: {type: h, zone: b, disk: hdd}}, \
+        edges: [[A, B], [A, C]]}\nconditions: [{spread: {nodes: [w], attribute: zone, skew: 1}}, {eq: {node: w, attribute: disk, value: ssd}}]";
+    // If any of them may be on C, zone b has room.
+    assert_eq!(compared(text, "--seeds 1 --with exact").matches("disk eq ssd for w-").count(), 3);
+}
+
+#[test]
+fn the_conflict_of_a_thousand_copies_names_one_of_them() {
+    let text = "version: 1\nname: it\ncontainer: {nodes: {A: {type: h, rank: 0}}}\nrequest: {nodes: {w: {type: s, replicas: 1000}}}\n\
+        mapping: {s: h}\nconditions: [{gte: {node: w, attribute: rank, value: 1}}]";
+    assert!(compared(text, "--seeds 1 --with greedy").contains("no stitching can meet: rank gte 1 for w-1 "));
+}
+
+#[test]
+fn the_optimum_is_proven_if_copies_would_rather_share_a_node_but_cannot() {
+    let text = "version: 1\nname: it\ncontainer: {generate: {topology: ring, nodes: 15}, attributes: {type: {cycle: [h]}}}\ncapacity: 1\n\
+        request: {nodes: {w: {type: s, replicas: 6}}}\nmapping: {s: h}\nconditions: [{same: {nodes: [w], enforce: soft}}]";
+    assert!(!compared(text, "--seeds 1 --with exact").contains("at most"));
+}

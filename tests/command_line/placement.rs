@@ -260,3 +260,92 @@ fn a_new_leader_does_not_spread_jobs_over_a_zone_that_it_has_not_heard_from() {
         events: [{at: 11s, leave: r, lasts: 1000s}, {at: 2000s, join: z}]\n";
     assert!(summary(text, "")["time_to_place_ms"]["p99"].as_f64().unwrap() < 30e3);
 }
+
+#[test]
+fn a_scheduler_on_a_node_is_obeyed_after_a_long_time_over_a_long_way_and_with_a_quick_takeover() {
+    let finished = |nodes: u32, parameters: &str, rest: &str| {
+        let text = format!(
+            "version: 1\nname: it\ncontainer: {{pools: {{n: {{count: {nodes}, cpu: 1}}}}, generate: {{topology: path}}}}\nresources: {{cpu: {{}}}}\n\
+            bidding: {{strategy: {{central: {{{parameters}}}}}}}\n{rest}"
+        );
+        let jobs = &summary(&text, "--record metrics")["jobs"];
+        assert_eq!(jobs["finished"], jobs["arrived"], "{parameters}");
+    };
+    let jobs = |each: &str, count: u32| {
+        format!(
+            "workload: {{jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{interval: {each}}}, until: {{jobs: {count}}}}}\n"
+        )
+    };
+    let restarts = "events: [{at: 19h, crash: n-0, lasts: 1min}, {at: 19.5h, crash: n-2, lasts: 1min}]";
+    finished(3, "at: n-0, heartbeat: 1", &(jobs("4h", 12) + restarts));
+    finished(300, "at: n-0", &jobs("1s", 100));
+    let crash = "workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 200s, running: [n-4]}}, until: {jobs: 1}}\n\
+        events: [{at: 100s, crash: n-4}]\nnetwork: {latency: {uniform: [1ms, 10ms]}}";
+    finished(5, "at: [n-0, n-1, n-2], takeover_after: 1", crash);
+}
+
+/// When the last of two jobs of a framework ends, in seconds. They run for 100 s on the two cores of `w`.
+fn end_of_framework(strategy: &str, events: &str) -> f64 {
+    let text = format!(
+        "version: 1\nname: it\ncontainer: {{nodes: {{e: {{cpu: 0}}, w: {{cpu: 2}}}}, edges: [[e, w]]}}\nresources: {{cpu: {{}}}}\nevents: [{events}]\n\
+        frameworks: {{a: {{host: {{cpu: 1}}, workload: {{jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 100s}}}}, arrivals: {{interval: 0s}}, until: {{jobs: 2}}}}}}}}"
+    );
+    let found = summary(&text, &format!("--strategy {strategy}"));
+    assert_eq!(found["frameworks"]["a"]["jobs"]["finished"], 2, "{found}");
+    found["ended_at_ms"].as_f64().unwrap() / 1e3
+}
+
+#[test]
+fn a_job_of_a_framework_does_not_finish_on_a_host_that_was_evicted_during_a_cut() {
+    let cut = "{at: 96s, partition: [w], lasts: 6s}";
+    assert!(end_of_framework("contract_net", cut) < 150.0);
+    for loss in ["attributes: {node: w, values: {cpu: 1}}", "drain: w, lasts: 1s"] {
+        assert!(end_of_framework("contract_net", &format!("{cut}, {{at: 97s, {loss}}}")) > 200.0, "{loss}");
+    }
+}
+
+#[test]
+fn a_job_of_a_framework_ends_before_its_entry_crashes_in_the_same_moment() {
+    assert_eq!(end_of_framework("central", "{at: 100s, crash: e}"), 100.0);
+}
+
+#[test]
+fn room_that_tasks_gave_back_before_they_started_is_no_second_copy() {
+    let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 12, cpu: 4}}, generate: {topology: path}}\nresources: {cpu: {}}\n\
+        workload: {jobs: {gang: {demand: {cpu: 2}, replicas: 4, together: true, where: [{diff: {}}]}, one: {demand: {cpu: 1}, priority: -1}}, \
+        until: {jobs: 12}, arrivals: {rate: 50}}\nbidding: {strategy: {contract_net: {reach: all}}}";
+    for seed in 0..20 {
+        let found = summary(text, &format!("--record metrics --seed {seed}"));
+        assert_eq!(found["disturbed"]["doubled"].as_u64().unwrap_or(0), 0, "{seed}");
+    }
+}
+
+#[test]
+fn a_job_can_wait_for_weeks_and_all_jobs_can_ask_for_any_amount() {
+    let jobs = "long: {demand: {cpu: 4}, replicas: 3, lifetime: 400h}";
+    let found =
+        on_two_nodes(jobs, "", "--strategy contract_net --record metrics --set workload.when_full=wait");
+    assert_eq!(found["jobs"]["finished"], 3);
+    let text = "version: 1\nname: it\ncontainer: {nodes: {a: {bytes: 1e9}}}\nresources: {bytes: {}}\n\
+        workload: {jobs: {j: {demand: {bytes: 1e9}}}, arrivals: {interval: 1s}, until: {jobs: 20000}}";
+    assert_eq!(summary(text, "--strategy central --record metrics")["requested"]["bytes"], 20_000.0);
+}
+
+#[test]
+fn too_many_resources_or_neighbours_are_refused() {
+    let refusal = |nodes: u32, resources: u32| {
+        let each =
+            |value| (0..resources).map(|number| format!("r{number}: {value}, ")).collect::<Vec<_>>().concat();
+        let text = format!(
+            "version: 1\nname: it\ncontainer: {{pools: {{n: {{{}count: {nodes}}}}}, generate: {{topology: star}}}}\nresources: {{{}}}\n\
+            workload: {{order: listed, jobs: {{j: {{demand: {{r0: 1}}}}}}}}\nbidding: {{strategy: contract_net}}",
+            each("1"),
+            each("{}")
+        );
+        Place::with(&[("it.yaml", &text)]).run("validate it.yaml").output
+    };
+    assert!(refusal(3, 257).contains("more than 256 resources") && !refusal(3, 256).contains("error"));
+    assert!(
+        refusal(65_537, 1).contains("more than 65,535 neighbours") && !refusal(65_536, 1).contains("error")
+    );
+}

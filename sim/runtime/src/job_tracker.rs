@@ -70,7 +70,7 @@ impl JobTracker {
     /// The state of a run before the first of these jobs has arrived.
     pub fn new(workload: &Arc<Workload>, container: &Container, jobs: &[Job]) -> Self {
         let nothing = vec![0; workload.resources.len()];
-        let load = Load { requested: nothing.clone(), allocated: nothing, ..Load::default() };
+        let load = Load { requested: vec![0; nothing.len()], allocated: nothing, ..Load::default() };
         Self {
             workload: Arc::clone(workload),
             jobs: jobs.iter().map(waiting).collect(),
@@ -391,7 +391,7 @@ impl JobTracker {
         self.load.arrived += 1;
         self.load.waiting += 1;
         for (resource, requested) in self.load.requested.iter_mut().enumerate() {
-            *requested = requested.saturating_add(kind.total(resource));
+            *requested += u128::from(kind.total(resource));
         }
     }
 

@@ -142,7 +142,14 @@ impl Registry {
         let (plans_ahead, is_live) =
             (workload.when_full == WhenFull::Backfill, plan.run.runtime == RuntimeKind::Live);
         let [runtime, strategy, when_full] = ["run.runtime", "bidding.strategy", "workload.when_full"];
-        if workload.kinds.is_empty() && is_live {
+        let container = &plan.instance.container;
+        // The way of a message is a list of positions among neighbours, of two bytes each.
+        let is_too_large = |node: &_| container.neighbours(*node).len() > usize::from(u16::MAX);
+        let sends_messages = !workload.kinds.is_empty() && !central::is_meant(plan);
+        if let Some(hub) = container.nodes().filter(|_| sends_messages).find(is_too_large) {
+            let refused = "has more than 65,535 neighbours, too many for messages about jobs";
+            Some((strategy, format!("{} {refused}; use `central` without `at`", container.name(hub))))
+        } else if workload.kinds.is_empty() && is_live {
             let refused =
                 "entities and their elections only run in virtual time, and there are no jobs to run live";
             Some((runtime, format!("{refused}; use --runtime virtual")))

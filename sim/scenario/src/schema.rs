@@ -232,7 +232,9 @@ fn read_conditioned(at: &At) -> (RequestChange, Option<request::RequestNames>) {
     if let (Some(types), Some(mapping)) = (at.types(), at.get("mapping").filter(|_| names.is_some())) {
         types.check(&mapping, &problem.request);
     }
-    problem.conditions.splice(0..0, at.optional("conditions", condition::read_all).unwrap_or_default());
+    problem
+        .conditions
+        .splice(0..0, at.optional("conditions", condition::read_of_request).unwrap_or_default());
     (problem, names)
 }
 

@@ -137,7 +137,7 @@ pub struct Load {
     /// The jobs that waited.
     pub waiting: u64,
     /// The demands of all jobs that had arrived, by resource, in millionths.
-    pub requested: Vec<u64>,
+    pub requested: Vec<u128>,
     /// The demands of the jobs that ran, by resource, in millionths.
     pub allocated: Vec<u64>,
     /// In a course, the mean of `running` until the next load.

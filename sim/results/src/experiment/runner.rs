@@ -26,7 +26,8 @@ use serde_json::{Value as Json, json};
 use super::results::{About, ConflictSummary, OptimumSummary, ProblemSummary, gist};
 use super::study::{RunIndex, Study, metrics_of};
 use super::{CandidatesSummary, Contender, Design, Levels, Run};
-use crate::summarise::{by_name, summarise};
+use crate::expectation::Judge;
+use crate::summarise::{by_name, summarise_by};
 
 /// The field that varies if strategies and solvers are compared.
 pub const CONTENDER: &str = "contender";
@@ -77,6 +78,8 @@ struct Task {
     plan: Plan,
     solver: Option<Box<dyn Solver>>,
     fingerprint: OnceLock<u64>,
+    /// All seeds share the optimum that expectations ask for.
+    judge: OnceLock<Judge>,
 }
 
 impl<'a> Runner<'a> {
@@ -265,7 +268,7 @@ impl<'a> Runner<'a> {
         if let Some(contender) = contender {
             (plan.bidding, solver) = contender.check(&plan, self.registry)?;
         }
-        Ok(Task { plan, solver, fingerprint: OnceLock::new() })
+        Ok(Task { plan, solver, fingerprint: OnceLock::new(), judge: OnceLock::new() })
     }
 
     fn contenders(&self, list: &str) -> Result<Vec<Contender>, Diagnostics> {
@@ -334,7 +337,10 @@ impl<'a> Runner<'a> {
                 };
                 solved(&problem, &exact.clone().filter(|_| is_exact).unwrap_or_else(solve), seed)
             }
-            None => summary(self.registry, plan, seed, control)?,
+            None => {
+                let judge = task.judge.get_or_init(|| Judge::new(plan).until(control.cancel_flag()));
+                summary(self.registry, plan, seed, judge, control)?
+            }
         };
         if summary["partial"] == true || (solver.is_some() && control.is_cancelled()) {
             return Ok(None);
@@ -498,11 +504,17 @@ fn timed(solve: impl FnOnce() -> Solved) -> (Solved, f64) {
 ///
 /// # Errors
 /// [`io::ErrorKind::InvalidInput`] if the plan cannot be run, otherwise what the system refused.
-pub fn summary(registry: &Registry, plan: &Plan, seed: u64, control: &Control) -> io::Result<Json> {
+pub fn summary(
+    registry: &Registry,
+    plan: &Plan,
+    seed: u64,
+    judge: &Judge,
+    control: &Control,
+) -> io::Result<Json> {
     let started = Instant::now();
     let outcome = registry.run(plan, seed, None, control)?;
     let measured = Measured::of(started.elapsed(), outcome.messages);
-    Ok(serde_json::to_value(summarise(plan, seed, &outcome, measured))?)
+    Ok(serde_json::to_value(summarise_by(judge, plan, seed, &outcome, measured))?)
 }
 
 /// What a solver found, with the keys of `summary.json`.

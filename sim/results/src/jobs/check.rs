@@ -6,7 +6,7 @@
 //! | `one_state` | every job ended in one state, and its times and nodes fit that state |
 //! | `nothing_leaks` | at the end, nodes lack exactly what running jobs hold; beyond a cut that never heals, a job may have another copy |
 //! | `placed_whole` | when a job starts, all of its tasks have room |
-//! | `never_twice` | no task has room on two nodes some time after the last fault, unless a scheduler on a node misses heartbeats; none of a job that may run at most once ever has |
+//! | `never_twice` | no task has room on two nodes some time after the last fault, unless a scheduler on a node misses heartbeats; none of a job that may run at most once ever has. Room that several tasks gave back before they could start does not count |
 //! | `stays_put` | a running job stops only when a node of it is gone or has less than before, takes a job of a higher priority, or when another copy runs |
 //! | `none_is_lost` | a job that runs or waits is only lost with most of the nodes that knew it, or with most servers of a control plane |
 //! | `fits_others` | a job that is placed starts only where its conditions on other jobs allow it, unless something has just failed |
@@ -27,6 +27,7 @@ use huddle_record::PropertySummary;
 use huddle_runtime::faults::{FaultTimeline, reliability, slow_hop};
 use itertools::Itertools;
 
+use super::disturbed::used_room;
 use crate::frameworks::jobs_on_own_hosts;
 
 /// A node and a resource; for one unit its position, too.
@@ -224,7 +225,7 @@ impl Checker<'_> {
     /// Room that is not given back is known to stay taken until `end`.
     fn never_twice(&self, end: Nanos) -> Result<(), String> {
         // Only what nodes have reported can overlap.
-        let lasting = self.outcome.reservations.iter().filter(|it| it.to != Some(it.from));
+        let lasting = used_room(self.workload, self.outcome).filter(|it| it.to != Some(it.from));
         let tasks = lasting.flat_map(|it| it.tasks.iter().map(move |(task, _)| ((it.job, *task), it)));
         for ((job, task), mut all) in tasks.into_group_map().into_iter().sorted_by_key(|(task, _)| *task) {
             all.sort_by_key(|reservation| reservation.from);

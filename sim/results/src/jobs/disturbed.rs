@@ -1,5 +1,6 @@
 //! Finds out what events did to jobs: which lost their node, how long it took until each ran again, and why some never did.
 
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::io;
 use std::path::Path;
@@ -7,6 +8,7 @@ use std::path::Path;
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::workload::Workload;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome, Reservation, Stay};
 use huddle_problem::workload::refusal::Refusal;
 use huddle_record::jobs::{DisturbanceSummary, Disturbed, MoveRecord, Unplaced};
@@ -27,7 +29,7 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     let schedule = FaultTimeline::new(plan, seed).ok()?;
     let (outages, reservations) = (&outcome.interrupted, outcome.all_reservations());
     let resources = workload(plan).resources.iter().map(|resource| &*resource.name).collect_vec();
-    let doubled = doubled(&reservations, outcome.ended_at);
+    let doubled = doubled(plan, outcome);
     let mut losses = news(&schedule, &plan.instance.container, &resources);
     losses.retain(|news| news.is_loss && news.at <= outcome.ended_at);
     // Each outage belongs to the last events before it, unless the job had to leave for a more important one.
@@ -105,9 +107,32 @@ fn statistics(outages: &[&Stay], doubled: &[(u32, Nanos, Nanos)]) -> Disturbance
     }
 }
 
+/// The room that nodes report, without that of failed attempts: a job of several tasks gives room back unused if another node refuses, and tries
+/// again before that news has arrived everywhere.
+pub(super) fn used_room<'o>(
+    workload: &'o Workload,
+    outcome: &'o JobsOutcome,
+) -> impl Iterator<Item = &'o Reservation> {
+    let has_tasks = |job: u32| workload.kinds[outcome.jobs[job as usize].job.kind as usize].demands.len() > 1;
+    let stays = LazyCell::new(move || {
+        outcome.stays().filter(|stay| has_tasks(stay.job)).into_group_map_by(|stay| stay.job)
+    });
+    outcome.reservations.iter().filter(move |it| {
+        let Some(to) = it.to.filter(|_| has_tasks(it.job)) else { return true };
+        let uses = |stay: &Stay| {
+            let is_here = |(task, _): &(u16, _)| stay.places[usize::from(*task)].node == it.node;
+            (it.from..=to).contains(&stay.started) && it.tasks.iter().all(is_here)
+        };
+        // Starts after the end of a job are not recorded.
+        let is_late = outcome.jobs[it.job as usize].ended.is_some_and(|ended| ended < to);
+        is_late || stays.get(&it.job).is_some_and(|stays| stays.iter().any(uses))
+    })
+}
+
 /// When jobs ran twice: one of their tasks had room on two nodes at once, from when until when.
-pub(super) fn doubled(reservations: &[Reservation], ended_at: Nanos) -> Vec<(u32, Nanos, Nanos)> {
-    let stays = reservations.iter().flat_map(|it| {
+pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Nanos)> {
+    let ended_at = outcome.ended_at;
+    let stays = used_room(workload(plan), outcome).flat_map(|it| {
         let to = it.to.unwrap_or(ended_at).min(ended_at);
         it.tasks.iter().map(move |(task, _)| ((it.job, *task), it.from, to))
     });

@@ -138,7 +138,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     let refused = outcome.jobs.iter().filter(|job| job.state.is_refused()).map(|job| job.job.arrives);
     let refused = refused.sorted_unstable().collect_vec();
     let refused = moments.clone().map(|at| refused.partition_point(|job| *job <= at) as u64).collect();
-    let doubled = doubled(&outcome.reservations, outcome.ended_at);
+    let doubled = doubled(plan, outcome);
     let run_twice = |at| doubled.iter().filter(|(_, from, to)| (*from..*to).contains(&at)).count() as u64;
     let twice = if doubled.is_empty() { Vec::new() } else { moments.map(run_twice).collect() };
     let copies = copies(outcome, doubled.iter().map(|(job, ..)| *job).collect());

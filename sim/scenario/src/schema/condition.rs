@@ -22,6 +22,29 @@ pub const LIST: Form = Form::List(&keys::OF_REQUEST, 0);
 /// A list of conditions of a job.
 pub const OF_JOB: Form = Form::List(&keys::OF_JOB, 0);
 
+/// The most pairs of request nodes that hard conditions relate. Strategies keep a list of them.
+const MOST_PAIRS: usize = 50_000_000;
+
+/// Reads the section of a request.
+pub fn read_of_request(at: &At) -> Option<Vec<Condition>> {
+    let conditions = read_all(at)?;
+    let pairs = conditions.iter().map(|condition| match condition {
+        Condition::Composition(CompositionCondition {
+            nodes,
+            composition: Composition::Diff | Composition::Share(_) | Composition::Nshare(_),
+            enforce: Enforce::Hard,
+        }) => nodes.len() * nodes.len().saturating_sub(1) / 2,
+        _ => 0,
+    });
+    if pairs.sum::<usize>() > MOST_PAIRS {
+        return at.on_key().fail(
+            format!("`diff`, `share` and `nshare` relate more than {MOST_PAIRS} pairs of request nodes"),
+            None,
+        );
+    }
+    Some(conditions)
+}
+
 /// Reads the section; conditions that do not fit are left out.
 pub fn read_all(at: &At) -> Option<Vec<Condition>> {
     let (mut conditions, mut related) = (Vec::new(), 0);

@@ -259,7 +259,7 @@ impl Events {
             );
         }
         let conditions =
-            At { requests: self.names.as_ref(), ..at }.optional("conditions", condition::read_all);
+            At { requests: self.names.as_ref(), ..at }.optional("conditions", condition::read_of_request);
         let latest = self.latest.as_mut()?;
         self.changed += latest.request.nodes.len() + latest.conditions.len();
         if self.changed > CHANGES_MAX {

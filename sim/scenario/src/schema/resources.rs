@@ -43,6 +43,10 @@ const UNFIT_MAX: usize = 50;
 
 /// Reads the section, and checks what nodes have.
 pub fn read(at: &At) -> Option<Vec<Resource>> {
+    // Where a task holds a unit, one byte says of which resource.
+    if let Some(extra) = at.each_entry().nth(usize::from(u8::MAX) + 1) {
+        return extra.on_key().fail("with this one there are more than 256 resources", None);
+    }
     at.read_entries(|entry| {
         let (name, in_units) =
             (entry.key(), entry.declared_fields().and_then(|at| at.field("units")) == Some(true));

@@ -142,7 +142,7 @@ impl Step<'_> {
         };
         let number = self.node.next_auction | lot;
         holding.turn(State::Collects(number), now);
-        holding.announced += 1;
+        holding.announced = holding.announced.saturating_add(1);
         holding.announced_at = now;
         self.open_auction(job, number);
     }
