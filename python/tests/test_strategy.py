@@ -608,7 +608,9 @@ def test_a_sweep_refuses_a_strategy_that_it_would_not_run(triangle):
 
 def test_a_sweep_keeps_the_parameters_that_the_scenario_gives_to_its_strategy():
     boosts = {"classic": {"assigned_boost": 1.0, "bid_boost": 1.0}}
-    tuned = huddle.Scenario.load(ROOT / "scenarios" / "never-settles.yaml").replace({"bidding.strategy": boosts})
+    tuned = huddle.Scenario.load(ROOT / "scenarios" / "never-settles.yaml").replace(
+        {"bidding.strategy": boosts}
+    )
     swept = huddle.sweep(tuned, {"network.loss": [0]}, strategy="classic")
     assert swept.runs["verdict"].to_pylist() == ["converged"]
 

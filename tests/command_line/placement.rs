@@ -349,3 +349,22 @@ fn too_many_resources_or_neighbours_are_refused() {
         refusal(65_537, 1).contains("more than 65,535 neighbours") && !refusal(65_536, 1).contains("error")
     );
 }
+
+#[test]
+fn a_run_that_would_take_centuries_is_cut_short() {
+    let jobs = "long: {demand: {cpu: 4}, replicas: 16, lifetime: 36000d}";
+    let place = Place::with(&[("it.yaml", &two_nodes(jobs, ""))]);
+    let found = place
+        .run("run --no-charts --format json it.yaml --strategy central --set workload.when_full=wait")
+        .json_lines()
+        .remove(0);
+    assert_eq!((&found["verdict"], &found["jobs"]["finished"]), (&"exhausted".into(), &4.into()));
+}
+
+#[test]
+fn a_missing_label_allows_all_nodes_unless_a_node_has_it() {
+    let text = "version: 1\nname: it\ncontainer: {nodes: {a: {cpu: 1, region: NA}, b: {cpu: 9, region: EU}}, edges: [[a, b]]}\nresources: {cpu: {}}\n\
+        workload: {file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: cpu}, where: {region: region}}}";
+    let place = Place::with(&[("it.yaml", text), ("jobs.csv", "cpu,region\n1,NA\n1,NA\n1,NULL\n1,NULL\n")]);
+    assert_eq!(place.run("run --no-charts --format json it.yaml").json_lines()[0]["jobs"]["running"], 3);
+}

@@ -389,7 +389,9 @@ impl Workload {
             Source::Kinds => self.kinds.iter().map(|kind| kind.weight * f64::from(kind.replicas)).collect(),
             Source::Listed(jobs) | Source::Shuffled(jobs) => {
                 let mut counts = vec![0.0; self.kinds.len()];
-                jobs.iter().for_each(|job| counts[job.kind as usize] += 1.0);
+                jobs.iter().for_each(|job| {
+                    counts[job.kind as usize] += f64::from(self.kinds[job.kind as usize].replicas)
+                });
                 counts
             }
         };

@@ -14,7 +14,7 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 use serde::Serialize;
 
-use super::results::{StudySummary, by_unit, do_seeds_matter, waiting_jobs};
+use super::results::{StudySummary, by_unit, do_seeds_matter, varied_seeds, waiting_jobs};
 use super::statistics::{Difference, Estimate, Spread, Test, hedges, holm};
 use super::{CONTENDER, Design, Run, Study};
 
@@ -115,7 +115,8 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
     let valid_pairs = valid.map(|_| pairs.iter().filter(are_valid).count() as u64);
     // All runs of jobs count as drawn, also those that cannot differ. Runs of requests that are drawn can only be equal by chance.
     let is_sample = (valid.is_some() && pairs.iter().any(|(first, second)| first.drawn || second.drawn))
-        || do_seeds_matter(study, pairs.iter().flat_map(|(one, other)| [*one, *other]));
+        || do_seeds_matter(study, pairs.iter().flat_map(|(one, other)| [*one, *other]))
+        || !pairs.iter().map(|(first, _)| varied_seeds(study, first.run)).all_equal();
     let metrics = study.metrics.iter().enumerate().filter_map(|(position, key)| {
         let metric = metric::find(key)?;
         let counts_always = metric.unit == Unit::Truth || is_only_spent(key, valid_pairs);
@@ -179,6 +180,11 @@ fn difference(study: &Study, metric: &Metric, pairs: &[Pair], is_sample: bool) -
 }
 
 impl Contrast {
+    /// Whether all pairs have the same problem and seed, so that nothing can be tested.
+    fn is_single(&self) -> bool {
+        self.pairs > 0 && self.metrics.values().all(|found| found.difference.estimate.runs == 1)
+    }
+
     /// The other value and the first one, as a reader knows them.
     pub fn names(&self) -> (String, String) {
         let name = |value: &str| match self.field.as_str() {
@@ -240,7 +246,7 @@ impl Contrast {
         let shown = match (certain.join(", "), list(&open)) {
             (certain, open) if certain.is_empty() && open.is_empty() => "no difference".to_owned(),
             (certain, open) if open.is_empty() => certain,
-            (certain, open) if certain.is_empty() && self.pairs == 1 => {
+            (certain, open) if certain.is_empty() && self.is_single() => {
                 format!("one run of each is too few to test {open}")
             }
             (certain, open) if certain.is_empty() => format!("no difference shown in {open}"),
@@ -330,7 +336,7 @@ impl StudySummary {
         }
         let tests = match &self.contrasts[..] {
             [] => "",
-            all if self.drawn && all.iter().all(|contrast| contrast.pairs == 1) => {
+            all if self.drawn && all.iter().all(Contrast::is_single) => {
                 ": one run of each is too few for a test"
             }
             _ => ": no test shows a difference",
@@ -341,7 +347,8 @@ impl StudySummary {
     /// The tests behind the contrasts, for a note; `None` without any.
     pub fn tests(&self) -> Option<String> {
         let tested = self.contrasts.iter().flat_map(|contrast| contrast.metrics.values());
-        let has = |test| tested.clone().any(|found| found.difference.test == test);
+        let has =
+            |test| tested.clone().any(|found| found.difference.test == test && found.difference.p.is_some());
         let tests = match (has(Test::PairedT) || has(Test::Sign), has(Test::McNemar)) {
             (_, true) => "Tests: Student's t for numbers, McNemar's for shares",
             (true, false) => "All tests are Student's t",

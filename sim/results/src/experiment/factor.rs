@@ -57,10 +57,15 @@ pub struct Decimal {
 }
 
 impl Factor {
+    /// Whether the field is a seed, so that its values are a random sample.
+    pub fn is_seed(&self) -> bool {
+        self.field.rsplit('.').next() == Some("seed")
+    }
+
     /// The values as numbers on an axis, with its unit: plain numbers, or durations in milliseconds. `None` for other values, for a
     /// range to draw from, and for seeds: a higher seed is not more of anything.
     pub fn quantities(&self) -> Option<(Vec<f64>, &'static str)> {
-        let values = self.levels.listed().filter(|_| self.field.rsplit('.').next() != Some("seed"))?;
+        let values = self.levels.listed().filter(|_| !self.is_seed())?;
         let milliseconds = |value: &String| Some(parse_duration(value).ok()? as f64 / 1e6);
         let times = || values.iter().map(milliseconds).collect::<Option<Vec<f64>>>();
         self.levels.numbers().map(|numbers| (numbers, "")).or_else(|| Some((times()?, "ms")))

@@ -352,12 +352,23 @@ pub(super) fn do_seeds_matter<'r>(study: &Study, mut runs: impl Iterator<Item = 
     differ || study.all_problems() > 1 || (is_drawn && count == first.len())
 }
 
-/// The mean of each unit of the sample: the problems or, if there is only one, the seeds.
-pub(super) fn by_unit(study: &Study, values: impl Iterator<Item = (u64, f64)>) -> Vec<f64> {
-    let mut units: BTreeMap<u64, (f64, f64)> = BTreeMap::new();
+/// The values that a run has in those fields that vary and are seeds.
+pub(super) fn varied_seeds(study: &Study, run: u64) -> Vec<String> {
+    let seeds = study.factors.iter().positions(Factor::is_seed);
+    seeds.map(|position| study.values(study.place(run).variant).swap_remove(position)).collect()
+}
+
+/// The mean of each unit of the sample: the problems; if there is only one, the values of seeds that vary as fields; or else the seeds of runs.
+pub(super) fn by_unit(study: &Study, values: impl Iterator<Item = (u64, f64)> + Clone) -> Vec<f64> {
+    let has_varied_seeds = !values.clone().map(|(run, _)| varied_seeds(study, run)).all_equal();
+    let mut units: BTreeMap<(u64, Vec<String>), (f64, f64)> = BTreeMap::new();
     for (run, value) in values {
         let place = study.place(run);
-        let unit = if study.all_problems() > 1 { place.problem } else { place.repetition };
+        let unit = match (study.all_problems() > 1, has_varied_seeds) {
+            (true, _) => (place.problem, Vec::new()),
+            (false, true) => (0, varied_seeds(study, run)),
+            (false, false) => (place.repetition, Vec::new()),
+        };
         let (sum, size) = units.entry(unit).or_default();
         (*sum, *size) = (*sum + value, *size + 1.0);
     }

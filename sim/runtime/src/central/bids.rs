@@ -24,12 +24,18 @@ pub(super) struct Bids {
     shared: Vec<Option<f64>>,
     /// For the first of all kinds that get the same bids: what nodes bid, by state; `None` until one is asked.
     known: Vec<Vec<Option<Option<Credits>>>>,
+    /// How many entries `known` has room for.
+    entries: usize,
     /// The node that is asked next: if not all are compared, they take turns.
     next: usize,
 }
 
 /// All is forgotten once there are so many more states than nodes.
 const FORMER_STATES_MAX: usize = 20_000;
+
+/// Or once there are so many entries, and [`ENTRIES_PER_NODE`] more for each node. In a measured trace, each job can be a kind of its own.
+const ENTRIES_MAX: usize = 4_000_000;
+const ENTRIES_PER_NODE: usize = 64;
 
 impl Bids {
     pub fn new(scorer: &Scorer, kinds: usize, rooms: &[Room]) -> Self {
@@ -40,6 +46,7 @@ impl Bids {
             nodes: BTreeMap::new(),
             shared: Vec::new(),
             known: vec![Vec::new(); kinds],
+            entries: 0,
             next: 0,
         };
         for (node, room) in rooms.iter().enumerate() {
@@ -70,10 +77,13 @@ impl Bids {
 
     /// Makes ready for the bids on a kind.
     fn prepare(&mut self, scorer: &Scorer, kind: usize, rooms: &[Room]) {
-        if self.numbers.len() > rooms.len() + FORMER_STATES_MAX {
+        if self.numbers.len() > rooms.len() + FORMER_STATES_MAX
+            || self.entries > ENTRIES_MAX + ENTRIES_PER_NODE * rooms.len()
+        {
             self.forget(scorer, rooms);
         }
         let known = &mut self.known[scorer.alike(kind)];
+        self.entries += self.numbers.len() - known.len();
         if scorer.varies_by_job() {
             known.clear();
         }

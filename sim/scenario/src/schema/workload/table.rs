@@ -23,7 +23,7 @@ section! {
         /// what a job needs of each resource, each as a formula
         demand: Vec<(usize, Expression)> = Map(&by("resources", Text, 1)).required()
             .such_as(&["{cpu: millicores / 1000}"]) => read_demands,
-        /// attributes that a node must have, each with the column of the values that fit, separated by `|`; an empty cell allows all nodes
+        /// attributes that a node must have, each with the column of the values that fit, separated by `|`; an empty cell allows all nodes, and so does `NA` or `NULL` unless a node has that value
         r#where: Vec<(String, usize)> = Map(&by("attributes", Text, 0))
             .such_as(&["{model: gpu_spec}"]) => read_restrictions,
         /// a formula: rows are kinds of jobs, drawn by this weight
@@ -106,7 +106,15 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
     }
     let names = heading.iter().map(str::to_owned).collect_vec();
     let columns = At { columns: &names, ..columns }.strictly(Columns::read)?;
-    Table { at, names: &names, resources: at.resources?, columns }.read(&text)
+    let of_nodes = |attribute: &str| {
+        at.container()
+            .into_iter()
+            .flat_map(|container| container.values(attribute))
+            .map(|(_, value)| value.to_string())
+            .collect()
+    };
+    let labels = columns.r#where.iter().map(|(attribute, _)| of_nodes(attribute)).collect();
+    Table { at, names: &names, resources: at.resources?, columns, labels }.read(&text)
 }
 
 /// The numbers in a line of the Standard Workload Format.
@@ -214,6 +222,8 @@ struct Table<'a> {
     names: &'a [String],
     resources: &'a [Resource],
     columns: Columns,
+    /// For each column of `where`, the values that nodes have. `NA` can be a region.
+    labels: Vec<HashSet<String>>,
 }
 
 /// Why a row gives no job.
@@ -302,7 +312,10 @@ impl Table<'_> {
             needs[*resource] =
                 demand(self.value(formula, row)?, &self.resources[*resource]).map_err(Unfit::Wrong)?;
         }
-        let cells = columns.r#where.iter().map(|(_, column)| row.get(*column).unwrap_or_default().to_owned());
+        let cells = columns.r#where.iter().zip(&self.labels).map(|((_, column), labels)| {
+            let cell = row.get(*column).filter(|cell| !is_missing(cell) || labels.contains(*cell));
+            cell.unwrap_or_default().to_owned()
+        });
         let worth = optional(&columns.worth)?;
         if let Some(worth) = worth.filter(|worth| !(0.0..=WORTH_MAX).contains(worth)) {
             return Err(Unfit::Wrong(format!(
