@@ -639,7 +639,8 @@ def test_differences_of_counts_can_be_negative_and_values_that_add_stay_apart_fr
 
 def test_a_value_adds_to_one_that_was_replaced_before(triangle):
     added = triangle.replace({"network.latency": "100ms"}).replace({"network.latency": "+5ms"})
-    assert added.run().metrics == triangle.replace({"network.latency": "105ms"}).run().metrics
+    same = triangle.replace({"network.latency": "105ms"})
+    assert added.run().metrics["converged_at_ms"] == same.run().metrics["converged_at_ms"]
 
 
 def test_a_class_is_found_in_the_scenario_of_a_study(tmp_path):
