@@ -761,3 +761,9 @@ fn one_seed_tests_nothing_and_the_values_of_a_seed_that_varies_are_a_sample() {
     let sample = compare("workload.seed=1,2,3");
     assert!(sample.contains("credits spread instead of credits best_fit: no difference shown"), "{sample}");
 }
+
+#[test]
+fn a_request_that_runs_out_of_messages_says_that_later_events_count() {
+    let found = summary_of_changing("", "--set run.until.messages=1");
+    assert!(found["notices"].to_string().contains("even if the run did not get to them"), "{found}");
+}

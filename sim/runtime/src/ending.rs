@@ -30,13 +30,17 @@ impl Ending {
             false => plan.jobs().is_none().then(|| time_is_up(plan)),
         };
         let limit = limit.filter(|_| is_cut_short);
+        let has_events = plan.jobs().is_none() && !plan.faults.is_empty();
+        let unreached = (is_cut_short && traffic.delivered >= most && has_events).then(|| {
+            "Its stitching is judged by what is left after all events, even if the run did not get to them.".to_owned()
+        });
         let overload = (is_cut_short && backlog > SECOND && backlog > slow_hop(plan)).then(|| {
             let backlog = milliseconds(backlog as f64 / MILLISECOND as f64);
             format!(
                 "The network is overloaded: at the end, the queue of a link or a node was {backlog} long."
             )
         });
-        limit.into_iter().chain(overload)
+        limit.into_iter().chain(unreached).chain(overload)
     }
 }
 

@@ -34,7 +34,7 @@ pub(super) fn keep(
     });
     let replaced: HashSet<usize> = replaced.map(|pod| pod.number).collect();
     let mut taken = HashSet::new();
-    for budget @ Object { metadata, spec, status, place, .. } in objects.budgets.values() {
+    for budget @ Object { metadata, spec, place, .. } in objects.budgets.values() {
         let Some(selector) = &spec.selector else { continue };
         let here = by_namespace.get(metadata.namespace()).into_iter().flatten().copied();
         let selected = here.filter(|pod| selector.matches(&pod.metadata.labels)).collect_vec();
@@ -51,46 +51,15 @@ pub(super) fn keep(
         let is_shared = live.filter(|pod| !taken.insert(pod.number)).count() > 0
             || covered.iter().any(|kind| is_to_come(kind) && !kind.owner.budgets.is_empty());
         let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
-        // What the controllers ask for counts, also if the budget covers only some of their pods.
-        let scale: usize = covered.iter().unique_by(|kind| kind.family).map(|kind| kind.scale).sum();
-        let wanted = match (&spec.min_available, &spec.max_unavailable) {
-            (Some(least), _) => least.of(scale),
-            (None, Some(most)) => scale.saturating_sub(most.of(scale)),
-            (None, None) => pods,
-        };
+        let wanted = wanted(spec, &covered).unwrap_or(pods);
         let blocks = why_blocked(budget, &covered, &selected, fixed);
         let blocks =
             blocks.or(is_shared.then_some("another budget covers the same pods")).filter(|_| pods > 0);
-        notices
-            .extend(blocks.map(|why| {
-                format!("{place}: the budget {} allows no eviction at all: {why}", metadata.name)
-            }));
         let spare = pods.saturating_sub(wanted);
-        if metadata.creation_timestamp.is_some()
-            && status.disruptions_allowed == Some(0)
-            && spare > 0
-            && blocks.is_none()
-        {
-            notices.push(format!(
-                "{place}: the budget {} allowed no eviction when it was saved; here, it can spare {spare} once all its pods are ready",
-                metadata.name
-            ));
-        }
-        if covered.len() > 1 {
-            let is_split = covered.iter().map(|kind| kind.family).all_equal();
-            let (name, covers) =
-                (&metadata.name, if is_split { SPLIT } else { "covers several kinds of pods" });
-            notices.push(format!(
-                "{place}: the budget {name} {covers}; where pods take the room of others, each kind alone can spare {spare}"
-            ));
-        }
-        let is_unhealthy = |pod: &&Pod| {
-            pod.status.phase == "Running"
-                && pod.metadata.deletion_timestamp.is_none()
-                && is_not_ready(&pod.status.conditions)
-        };
+        let remarks = remarks(budget, &covered, blocks, spare);
+        notices.extend(remarks.map(|remark| format!("{place}: the budget {} {remark}", metadata.name)));
         let keeps_unhealthy = (is_shared || spec.unhealthy_pod_eviction_policy != "AlwaysAllow")
-            && selected.iter().any(is_unhealthy);
+            && selected.iter().any(|pod| is_unhealthy(pod));
         for kind in covered {
             let known = kind.owner.budgets.entry(about.clone()).or_default();
             known.least = known.least.max(wanted.max(blocks.map_or(0, |_| pods)) as u64);
@@ -98,6 +67,40 @@ pub(super) fn keep(
             kind.available = kind.available.max(kind.replicas.saturating_sub(spare));
         }
     }
+}
+
+/// How many pods must stay up; `None` if the budget names no number.
+fn wanted(budget: &Budget, covered: &[&mut Kind]) -> Option<usize> {
+    // What the controllers ask for counts, also if the budget covers only some of their pods.
+    let scale: usize = covered.iter().unique_by(|kind| kind.family).map(|kind| kind.scale).sum();
+    let least = budget.min_available.as_ref().map(|least| least.of(scale));
+    least.or_else(|| Some(scale.saturating_sub(budget.max_unavailable.as_ref()?.of(scale))))
+}
+
+/// What a reader should know about a budget that `blocks` all evictions, or can `spare` so many pods.
+fn remarks(
+    Object { metadata, status, .. }: &Object<Budget, BudgetStatus>,
+    covered: &[&mut Kind],
+    blocks: Option<&str>,
+    spare: usize,
+) -> impl Iterator<Item = String> {
+    let was_used_up = metadata.creation_timestamp.is_some() && status.disruptions_allowed == Some(0);
+    let no_eviction = blocks.map(|why| format!("allows no eviction at all: {why}")).or_else(|| {
+        (was_used_up && spare > 0)
+            .then(|| format!("allowed no eviction when it was saved; here, it can spare {spare} once all its pods are ready"))
+    });
+    let is_split = covered.iter().map(|kind| kind.family).all_equal();
+    let covers = if is_split { SPLIT } else { "covers several kinds of pods" };
+    let several = (covered.len() > 1)
+        .then(|| format!("{covers}; where pods take the room of others, each kind alone can spare {spare}"));
+    no_eviction.into_iter().chain(several)
+}
+
+/// Whether a pod runs, but is not ready.
+fn is_unhealthy(pod: &Pod) -> bool {
+    pod.status.phase == "Running"
+        && pod.metadata.deletion_timestamp.is_none()
+        && is_not_ready(&pod.status.conditions)
 }
 
 /// Whether a selector matches the pods of a kind. `names` are those of all pods that it matches. Pods that are yet to be made or replaced go by
