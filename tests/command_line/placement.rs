@@ -297,8 +297,9 @@ fn end_of_framework(strategy: &str, events: &str) -> f64 {
 
 #[test]
 fn a_job_of_a_framework_does_not_finish_on_a_host_that_was_evicted_during_a_cut() {
-    let cut = "{at: 96s, partition: [w], lasts: 6s}";
-    assert!(end_of_framework("contract_net", cut) < 150.0);
+    let cut = "{at: 96s, partition: [w], lasts: 3900ms}";
+    let harmless = "{at: 97s, attributes: {node: w, values: {cpu: 2.5}}}, {at: 98s, attributes: {node: w, values: {cpu: 2}}}";
+    assert!(end_of_framework("contract_net", &format!("{cut}, {harmless}")) < 150.0);
     for loss in ["attributes: {node: w, values: {cpu: 1}}", "drain: w, lasts: 1s"] {
         assert!(end_of_framework("contract_net", &format!("{cut}, {{at: 97s, {loss}}}")) > 200.0, "{loss}");
     }

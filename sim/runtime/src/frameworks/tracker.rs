@@ -132,14 +132,15 @@ impl FrameworkTracker {
         while let Some((at, framework)) = self.downs.front().copied().filter(|(at, _)| *at <= now) {
             self.downs.pop_front();
             let record = &mut self.records[framework];
-            // As everywhere, jobs end before the faults of the same moment.
+            // As everywhere, jobs end before the faults of the same moment. If hosts may be gone unnoticed, only their framework could tell.
             let is_due = |job: &u32| {
                 let job = &record.jobs[*job as usize];
                 job.started
                     .zip(job.job.runs)
                     .is_some_and(|(started, runs)| started.saturating_add(runs) == at)
             };
-            let due: Vec<u32> = record.open.keys().copied().filter(is_due).collect();
+            let is_sure = self.frameworks.working.is_empty();
+            let due: Vec<u32> = record.open.keys().copied().filter(|job| is_sure && is_due(job)).collect();
             due.into_iter().for_each(|job| record.finished(job));
             for job in record.jobs.iter_mut().take_while(|job| job.job.arrives <= at) {
                 job.state = match job.state {
