@@ -107,7 +107,8 @@ pub enum Finding {
 pub fn find(instance: &Instance, limits: Limits) -> Finding {
     let demands = demands(instance);
     let (mut lifting, corrections) = (Lifting::new(instance), HittingSet::new(demands.len()));
-    let has_corrections = demands.len() <= MOST_CORRECTED && lifting.is_monotone();
+    let is_monotone = lifting.is_monotone();
+    let has_corrections = is_monotone && demands.len() <= MOST_CORRECTED;
     let mut search =
         ConflictSearch { lifting, has_corrections, demands, meter: Meter::new(limits), corrections };
     let all: Vec<usize> = (0..search.demands.len()).collect();
@@ -116,8 +117,15 @@ pub fn find(instance: &Instance, limits: Limits) -> Finding {
         Answer::Unknown => return Finding::Unknown,
         Answer::Unmet => {}
     }
-    let fewer = search.delete_blocks(all);
-    let (kept, minimal) = search.delete(fewer);
+    let mut kept = search.delete_blocks(all);
+    let minimal = loop {
+        let before = kept.len();
+        let minimal = search.delete(&mut kept);
+        // Otherwise a demand that was needed at its turn may not be needed any more.
+        if is_monotone || kept.len() == before {
+            break minimal;
+        }
+    };
     let (kept, at_least) = match (minimal, has_corrections) {
         (true, true) => search.shrink(kept),
         _ => {
@@ -203,23 +211,22 @@ impl ConflictSearch<'_> {
         kept
     }
 
-    /// Reduces a conflict by deletion. Returns the remaining demands, and whether they are proven to be minimal.
-    fn delete(&mut self, mut kept: Vec<usize>) -> (Vec<usize>, bool) {
-        let (mut minimal, before) = (true, kept.len());
+    /// Reduces a conflict by deletion. Returns whether the remaining demands are proven to be minimal.
+    fn delete(&mut self, kept: &mut Vec<usize>) -> bool {
+        let mut minimal = true;
         // Starts with conditions, because conflicts of the mapping are the easiest to understand.
         for demand in kept.clone().into_iter().rev() {
-            if self.has_corrections && self.corrections.needs(demand, &kept) {
+            if self.has_corrections && self.corrections.needs(demand, kept) {
                 continue;
             }
             let rest = kept.iter().copied().filter(|other| *other != demand).collect_vec();
             match self.ask(&rest) {
-                Answer::Unmet => kept = rest,
+                Answer::Unmet => *kept = rest,
                 Answer::Met(correction) => self.corrections.add(correction),
                 Answer::Unknown => minimal = false,
             }
         }
-        // A demand that was needed at its turn may not be needed any more.
-        if !self.has_corrections && kept.len() < before { self.delete(kept) } else { (kept, minimal) }
+        minimal
     }
 
     /// Looks for a smaller conflict with hitting sets. Returns the smallest one, and the fewest demands that any conflict can have.

@@ -26,17 +26,18 @@ impl<'a> Lifting<'a> {
         Self { instance, kinds: kinds.unique().cloned().collect(), lifted: instance.clone() }
     }
 
-    /// Whether lifting demands only ever allows more: no hard `spread` gets other places.
+    /// Whether lifting demands only ever allows more: no hard `spread` gets more places.
     pub fn is_monotone(&mut self) -> bool {
-        let spreads = |instance: &Instance| {
+        let spreads = |instance: &Instance| -> (Vec<Demand>, Vec<usize>) {
             let hard = instance.composition_conditions().filter(|(_, it)| it.enforce == Enforce::Hard);
-            let spreads = hard.filter(|(_, it)| matches!(it.composition, Composition::Spread { .. }));
-            spreads
-                .map(|(position, it)| (Demand::Condition(position), it.composition.clone()))
-                .unzip::<_, _, Vec<_>, Vec<_>>()
+            let places = hard.filter_map(|(position, it)| match &it.composition {
+                Composition::Spread { among, .. } => Some((Demand::Condition(position), among.count)),
+                _ => None,
+            });
+            places.unzip()
         };
-        let (demands, before) = spreads(self.instance);
-        demands.is_empty() || spreads(self.keeping(&demands)).1 == before
+        let (demands, places) = spreads(self.instance);
+        demands.is_empty() || spreads(self.keeping(&demands)).1 == places
     }
 
     /// The instance with all but these demands lifted, which must be in ascending order.

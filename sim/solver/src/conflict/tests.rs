@@ -130,7 +130,7 @@ fn the_result_is_a_conflict_and_no_smaller_set_of_demands_is_one() {
 fn a_conflict_holds_and_is_minimal_if_a_spread_counts_the_places_that_its_own_demands_leave() {
     let mix = Mix { nodes: 2..=5, requests: 2..=4, attribute_conditions: 1..=3, soft: 0.0, ..Mix::further() };
     let mut checked = 0;
-    for instance in (0..2_000).map(|seed| random(seed, &mix)).filter(|it| !Lifting::new(it).is_monotone()) {
+    for instance in (0..2_000).map(|seed| random(seed, &mix)) {
         let Finding::Conflict(conflict) = find(&instance, Limits::NONE) else { continue };
         let is_met = |demands: &[Demand]| {
             let lifted = Lifting::new(&instance).keeping(demands).clone();
@@ -140,7 +140,12 @@ fn a_conflict_holds_and_is_minimal_if_a_spread_counts_the_places_that_its_own_de
         let mut fewer =
             conflict.demands.iter().copied().combinations(conflict.demands.len().saturating_sub(1));
         assert!(conflict.demands.is_empty() || fewer.all(|fewer| is_met(&fewer)), "{conflict:?}");
-        checked += 1;
+        if conflict.is_smallest() && !conflict.demands.is_empty() {
+            let mut smaller = (0..conflict.demands.len())
+                .flat_map(|size| demands(&instance).into_iter().combinations(size));
+            assert!(smaller.all(|smaller| is_met(&smaller)), "{conflict:?}");
+        }
+        checked += usize::from(!Lifting::new(&instance).is_monotone());
     }
     assert!(checked > 30, "{checked}");
 }
