@@ -326,3 +326,65 @@ events: [{{at: 20s, partition: {{zone: a}}, lasts: 200s}}]
         tab.complains_of_nothing();
     }
 }
+
+/// A scenario in which jobs that need one `cpu` arrive each second.
+fn each_second(pools: &str, cpu: &str, workload: &str, rest: &str) -> &'static Run {
+    let text = format!(
+        "version: 1\nname: it\ncontainer: {{pools: {{{pools}}}, generate: {{topology: ring}}}}\nresources: {{cpu: {{{cpu}}}}}\n\
+        workload: {{jobs: {{j: {{demand: {{cpu: 1}}}}}}, arrivals: {{interval: 1s}}, {workload}}}\n{rest}"
+    );
+    Run::of(&text, "")
+}
+
+#[test]
+fn an_outage_ends_when_its_own_nodes_or_links_are_back() {
+    let events = "events: [{at: 2s, crash: n-0, lasts: 1s}, {at: 3s, crash: n-1, lasts: 1s}, \
+        {at: 5s, link_down: [n-1, n-2]}, {at: 6s, link_down: [n-2, n-3], lasts: 1s}]";
+    let run = each_second("n: {count: 4, cpu: 4}", "", "until: {jobs: 10}", events);
+    let replay: serde_json::Value =
+        serde_json::from_slice(&fs::read(run.folder.join("replay.json")).unwrap()).unwrap();
+    let losses = replay["stage"]["news"].as_array().unwrap().iter().filter(|news| news["is_loss"] == true);
+    let ends: Vec<_> = losses.map(|news| news["until"].as_u64().map(|micros| micros / 1_000_000)).collect();
+    assert_eq!(ends, [Some(3), Some(4), None, Some(7)]);
+}
+
+#[test]
+fn what_is_free_follows_nodes_that_change_their_units_their_size_or_fail_in_their_thousands() {
+    let Some(browser) = Browser::start() else { return };
+    let at_end = |run: &Run| {
+        let mut tab = browser.open(&run.page());
+        go(&mut tab, 1.0);
+        tab.complains_of_nothing();
+        (numbers(&mut tab), tab.value(TOLD).to_string())
+    };
+    let change = |node, cpu| format!("{{at: 0s, attributes: {{node: {node}, values: {{cpu: {cpu}}}}}}}");
+    let pools = "a: {count: 2, cpu: 0}, b: {count: 1, cpu: 4}";
+    let (told, _) = at_end(each_second(
+        pools,
+        "units: true",
+        "until: {jobs: 3}",
+        &format!("events: [{}]", change("a-0", 3)),
+    ));
+    assert_eq!(told[2], ("4".to_owned(), "cpu free, 4 of it on empty nodes".to_owned()));
+    let (told, _) =
+        at_end(each_second(pools, "", "until: {jobs: 40001}", &format!("events: [{}]", change("b-0", 2))));
+    assert_eq!(told[2].0, "50 %");
+    let pools = "a: {count: 10002, cpu: 1, zone: a}, b: {count: 10000, cpu: 1, zone: b}";
+    let (_, map) = at_end(each_second(pools, "", "until: {jobs: 3}", "events: [{at: 1s, crash: {zone: a}}]"));
+    assert!(!map.contains(" 0 down"), "{map}");
+}
+
+#[test]
+fn a_time_to_place_is_a_lower_bound_while_jobs_wait() {
+    let Some(browser) = Browser::start() else { return };
+    let has_bound = |jobs: u32| {
+        let run = each_second(
+            "n: {count: 3, cpu: 1}",
+            "",
+            &format!("when_full: wait, until: {{jobs: {jobs}}}"),
+            "",
+        );
+        browser.open(&run.page()).text("#figures").contains('≥')
+    };
+    assert!(has_bound(9) && !has_bound(3));
+}

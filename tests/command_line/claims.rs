@@ -750,7 +750,7 @@ fn the_optimum_is_proven_if_copies_would_rather_share_a_node_but_cannot() {
 }
 
 #[test]
-fn one_seed_tests_nothing_and_the_values_of_a_seed_that_varies_are_a_sample() {
+fn one_seed_tests_nothing_and_the_values_of_a_seed_that_varies_are_no_sample() {
     let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 4, cpu: 8}}, generate: {topology: ring}}\nresources: {cpu: {}}\n\
         workload: {jobs: {small: {demand: {cpu: 1}}, large: {demand: {cpu: 6}}}, arrivals: {rate: 1}, lifetime: {exponential: {mean: 9s}}, until: {jobs: 50}}";
     let compare = |other| {
@@ -759,7 +759,7 @@ fn one_seed_tests_nothing_and_the_values_of_a_seed_that_varies_are_a_sample() {
     let single = compare("workload.arrivals.rate=1,1000");
     assert!(single.contains("too few to test") && !single.contains("no difference shown"), "{single}");
     let sample = compare("workload.seed=1,2,3");
-    assert!(sample.contains("credits spread instead of credits best_fit: no difference shown"), "{sample}");
+    assert!(sample.contains("hold for these values of it only"), "{sample}");
 }
 
 #[test]

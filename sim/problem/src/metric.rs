@@ -412,6 +412,15 @@ pub fn find(key: &str) -> Option<&'static Metric> {
     METRICS.iter().find(|metric| metric.path(key).is_some())
 }
 
+/// If a metric is a time for which jobs have waited, the metric that counts those that still do.
+pub fn waiting_jobs(key: &str) -> Option<String> {
+    match key.split_once(".wait_s.") {
+        Some((framework, _)) => Some(format!("{framework}.jobs.waiting")),
+        None if key.starts_with("time_to_place_ms.") => Some("jobs.waiting".to_owned()),
+        None => key.ends_with("_outage_ms").then(|| "disturbed.waiting".to_owned()),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

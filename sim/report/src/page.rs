@@ -119,14 +119,16 @@ fn metrics(summary: &Summary) -> Vec<Value> {
     if values["jobs"]["finished"].as_u64() > Some(0) {
         values["requested"] = json!({});
     }
-    let described = |(key, value): (String, Option<f64>)| {
-        let metric = metric::find(&key)?;
-        let (name, unit, about) = (metric.label(&key), metric.unit.sign(), metric.about);
+    let all = metric::read(&values);
+    let described = |(key, value): (&String, &Option<f64>)| {
+        let metric = metric::find(key)?;
+        let (name, unit, about) = (metric.label(key), metric.unit.sign(), metric.about);
+        let is_open = metric::waiting_jobs(key).and_then(|jobs| *all.get(&jobs)?) > Some(0.0);
         Some(
-            json!({"key": key, "name": name, "value": value, "unit": unit, "about": about, "is_main": metric.is_main}),
+            json!({"key": key, "name": name, "value": value, "unit": unit, "about": about, "is_main": metric.is_main, "is_open": is_open}),
         )
     };
-    metric::read(&values).into_iter().filter_map(described).collect()
+    all.iter().filter_map(described).collect()
 }
 
 /// The end of a run, or its last sample if that is later, in microseconds.

@@ -94,6 +94,10 @@ function inUnit(value, unit) {
   }
 }
 
+/** While jobs still wait, a time of waiting is only a lower bound. */
+const atLeast = (isOpen) => (isOpen ? "≥ " : "");
+const figureText = ({ value, unit, is_open: isOpen }) => atLeast(isOpen && value !== null) + inUnit(value, unit);
+
 function counted(number, one) {
   return `${trimmed(number)} ${one}${number === 1 ? "" : "s"}`;
 }

@@ -94,9 +94,12 @@ function changeText(value, first) {
 }
 
 function showFigures() {
-  const row = (name, values, tell, isAmount) => [name, ...values.map((value, position) => differing(`${tell(value)}${position > 0 && isAmount ? changeText(value, values[0]) : ""}`, position > 0 && value !== values[0], "number"))];
+  const row = (name, values, tell, isAmount) => [name, ...values.map((value, position) => differing(`${tell(value, position)}${position > 0 && isAmount ? changeText(value, values[0]) : ""}`, position > 0 && value !== values[0], "number"))];
   const metrics = new Map(RUNS.flatMap(({ figures }) => figures.map((metric) => [metric.key, metric])));
-  const rows = [...metrics].map(([key, { name, unit }]) => row(name, RUNS.map(({ figures }) => figures.find((metric) => metric.key === key)?.value ?? null), (value) => inUnit(value, unit), unit !== "% of runs"));
+  const rows = [...metrics].map(([key, { name, unit }]) => {
+    const figures = RUNS.map((run) => run.figures.find((metric) => metric.key === key) ?? { value: null });
+    return row(name, figures.map(({ value }) => value), (_, position) => figureText(figures[position]), unit !== "% of runs" && !figures.some(({ is_open: isOpen }) => isOpen));
+  });
   rows.unshift(row("verdict", RUNS.map(({ verdict }) => verdict), String));
   byId("figures-note").textContent = "≠ and percentages compare with run A. – means no value, such as the time to converge of a run that did not. Measured times are left out.";
   byId("figures").append(sideBySide("Figures", "figure", rows, 0, true));

@@ -40,7 +40,7 @@ function showNumbers(numbers) {
 /** The metrics of the run. Those of frameworks stand in a table; a 0 is only told where it matters. */
 function showFigures() {
   const told = RUN.figures.filter(({ key, value, is_main: isMain }) => !key.startsWith("frameworks.") && value !== null && (isMain || value !== 0));
-  for (const { name, value, unit, about } of told) byId("figures").append(built("dt", { title: about }, name), element("dd", inUnit(value, unit)));
+  for (const figure of told) byId("figures").append(built("dt", { title: figure.about }, figure.name), element("dd", figureText(figure)));
 }
 
 let INSPECTED = { key: "", at: 0 };

@@ -78,9 +78,9 @@ function bandSeries() {
 const peakOf = ({ running, waiting }) => Math.max(1, ...running.map((count, sample) => count + waiting[sample]));
 
 function frameworkNumbers(time) {
-  const numbers = FRAMEWORKS.map(([name, { wait_s: waits }]) => {
+  const numbers = FRAMEWORKS.map(([name, { wait_s: waits, jobs }]) => {
     const course = RUN.frameworks[name], moment = Math.max(0, upTo(course.at, time) - 1), now = (key) => trimmed(course[key][moment] ?? 0);
-    return { name, now, waiting: course.waiting[moment] ?? 0, waits: waits?.mean ?? 0, mean: waits ? timeText(waits.mean * 1e6) : "–" };
+    return { name, now, waiting: course.waiting[moment] ?? 0, waits: waits?.mean ?? 0, mean: waits ? atLeast(jobs.waiting > 0) + timeText(waits.mean * 1e6) : "–" };
   });
   if (numbers.length === 1) {
     const [{ now, mean }] = numbers;
@@ -98,7 +98,7 @@ function jobNumbers(time) {
   const isOver = SUMMARY.jobs.finished > 0 && time >= RUN.end, mean = SUMMARY.allocated[main];
   const inUse = [percent(shareAt(time, MAP.resource)), `of all ${main} in use${isOver ? `; ${percent(mean)} on average over the run` : ""}`];
   if (OUTAGES.length > 0) {
-    const lost = outagesAt(time), again = MOVES.filter(({ at }) => at <= time), longest = Math.max(0, ...again.map(({ lost: since, at }) => at - since));
+    const lost = outagesAt(time), again = MOVES.filter(({ at }) => at <= time), longest = again.reduce((most, { lost: since, at }) => Math.max(most, at - since), 0);
     const how = again.length === 0 || MOVES.length < lost ? "" : `; ${again.length === lost ? "all" : trimmed(again.length)} ran again${longest > 0 ? ` within ${timeText(longest)}` : " at once"}`;
     const twice = COURSE.twice[sample] ?? 0, more = [[twice, "twice"], [waiting, "wait"]].filter(([count]) => count > 0).map(([count, what]) => `, ${trimmed(count)} ${what}`);
     return [[`${trimmed(running)}`, `of ${counted(arrived, JOB)} run${more.join("")}`], [trimmed(lost), `${lost === 1 ? "time" : "times"} a ${JOB} lost its node${how}`], inUse];
@@ -208,7 +208,7 @@ function inspectJob(job) {
   }
   const why = ["waiting", "lost"].includes(STATES[state]) && UNPLACED.find((one) => one.kind === STAGE.kinds[kind][0])?.why;
   if (why) parts.push(element("h3", "Why it has no place"), element("p", why, "small"));
-  if (IS_REFUSED[state]) {
+  if (IS_REFUSED[state] && STAGE.each === 1) {
     const { fitting, near } = missesOf(job);
     parts.push(element("h3", "The nearest misses"));
     if (fitting.length > 0) parts.push(element("p", `${counted(fitting.length, "node")} had room, but ${fitting.length === 1 ? "was" : "were"} not asked or ruled out by a condition: ${fitting.slice(0, 3).map((tile) => STAGE.names[tile]).join(", ")}${fitting.length > 3 ? ", …" : ""}.`, "small"));
@@ -309,15 +309,16 @@ function showFrameworks() {
   if (FRAMEWORKS.length === 0) return;
   const metrics = RUN.figures.filter(({ key, is_main: isMain }) => key.startsWith("frameworks.") && (isMain || /jobs\.(refused|lost)$/.test(key))), columns = [...new Set(metrics.map(({ name }) => name.split(": ").at(-1)))];
   const rows = FRAMEWORKS.map(([framework]) => [framework, ...columns.map((column) => {
-    const { value, unit } = metrics.find(({ name }) => name === `${framework}: ${column}`);
-    return inUnit(value, unit);
+    return figureText(metrics.find(({ name }) => name === `${framework}: ${column}`));
   })]);
   byId("tables").append(element("h3", "Frameworks"), framed("Frameworks", table(["framework", ...columns.map((column) => `#${column}`)], rows)),
     element("p", "The other figures are about hosts. Each is a job of the cluster that runs until its framework gives it back.", "muted small"));
 }
 
 function addJobCharts() {
-  const stroke = (position) => ({ color: COLORS[LINES[position]] }), shown = RESOURCES.slice(0, LINES.length);
+  const stroke = (position) => ({ color: COLORS[LINES[position]] }), use = (resource) => SUMMARY.allocated?.[resource] ?? 0;
+  const fullest = RESOURCES.toSorted((one, other) => use(other) - use(one)).slice(0, LINES.length), shown = RESOURCES.filter((resource) => fullest.includes(resource));
+  const of = (series, resource) => series[RESOURCES.indexOf(resource)];
   const named = (plot, names) => names.length > 1 && addNames(plot, names.map((name, position) => [name, COLORS[LINES[position]]]));
   for (const [name, { ratio: { target } }] of FRAMEWORKS) {
     const { at, means: course } = RUN.frameworks[name];
@@ -339,10 +340,10 @@ function addJobCharts() {
     over("jobs", ["running", "waiting"]);
   }
   if ((COURSE.at.length === 0 && !RUN.isLive) || !hasJobs || RESOURCES.length === 0) return;
-  addChart("Resources in use", "share of what all nodes have", 190, (plot) => {
+  addChart("Resources in use", `share of what all nodes have${shown.length < RESOURCES.length ? `; the ${shown.length} fullest of ${RESOURCES.length}` : ""}`, 190, (plot) => {
     named(plot, shown);
     axisUpwards(plot, 0, 1, percent);
-    shown.forEach((resource, position) => addLine(plot, COURSE.at, COURSE.means.allocated[position], stroke(position), (share) => `${resource} ${percent(share)}`));
+    shown.forEach((resource, position) => addLine(plot, COURSE.at, of(COURSE.means.allocated, resource), stroke(position), (share) => `${resource} ${percent(share)}`));
   });
   const most = Math.max(...COURSE.requested.map((shares) => shares.at(-1) ?? 0));
   if (SUMMARY.jobs.finished === 0 && SUMMARY.jobs.refused > 0 && FRAMEWORKS.length === 0) addChart("In use against asked for", "on the dashed line every job has found its nodes; what is missing was refused", 280, (plot) => {
@@ -351,7 +352,7 @@ function addJobCharts() {
     axisBelow(plot, most, (share) => `${percent(share)}${share === 0 ? " asked for" : ""}`);
     const full = Math.min(most, 1);
     draw(plot.inner, "line", { x1: plot.x(0), y1: plot.y(0), x2: plot.x(full), y2: plot.y(full), stroke: COLORS.frame, "stroke-dasharray": "5 4" });
-    shown.forEach((resource, position) => addLine(plot, COURSE.requested[position], COURSE.allocated[position], stroke(position), (share, sample) => `${resource}: ${percent(share)} in use, ${percent(COURSE.requested[position][sample])} asked for`, { isStraight: true, end: most }));
+    shown.forEach((resource, position) => addLine(plot, of(COURSE.requested, resource), of(COURSE.allocated, resource), stroke(position), (share, sample) => `${resource}: ${percent(share)} in use, ${percent(of(COURSE.requested, resource)[sample])} asked for`, { isStraight: true, end: most }));
   }, false);
   const longest = RUN.waits.at(-1)?.[0] ?? 0;
   if (longest > 0) addChart(JOB === "host" ? "Time to get a host" : "Time to place", `which share of the ${JOB}s that ran had started so long after their arrival`, 200, (plot) => {

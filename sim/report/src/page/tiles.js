@@ -85,10 +85,10 @@ const MOST = STAGE.amounts.slice();
 for (const [, tile, , amounts] of STAGE.turns) MOST[tile] = MOST[tile].map((most, resource) => Math.max(most, amounts[resource]));
 const TOTALS = RESOURCES.map((_, resource) => sumOf(MOST.map((amounts) => amounts[resource])));
 
-/** How many units no job uses, on nodes that are up. */
+/** How many units no job uses, on nodes that take jobs. */
 function wholeUnits({ units, states }) {
   let count = 0;
-  for (let tile = 0; tile < TILES; tile++) if (states[tile] !== "d") for (let unit = FIRST_UNITS[tile]; unit < FIRST_UNITS[tile + 1]; unit++) if (units[unit] < 1e-9) count++;
+  for (let tile = 0; tile < TILES; tile++) if (states[tile] === "u") for (let unit = FIRST_UNITS[tile]; unit < FIRST_UNITS[tile + 1]; unit++) if (units[unit] < 1e-9) count++;
   return count;
 }
 

@@ -14,7 +14,7 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 use serde::Serialize;
 
-use super::results::{StudySummary, by_unit, do_seeds_matter, varied_seeds, waiting_jobs};
+use super::results::{StudySummary, by_unit, do_seeds_matter};
 use super::statistics::{Difference, Estimate, Spread, Test, hedges, holm};
 use super::{CONTENDER, Design, Run, Study};
 
@@ -115,8 +115,7 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
     let valid_pairs = valid.map(|_| pairs.iter().filter(are_valid).count() as u64);
     // All runs of jobs count as drawn, also those that cannot differ. Runs of requests that are drawn can only be equal by chance.
     let is_sample = (valid.is_some() && pairs.iter().any(|(first, second)| first.drawn || second.drawn))
-        || do_seeds_matter(study, pairs.iter().flat_map(|(one, other)| [*one, *other]))
-        || !pairs.iter().map(|(first, _)| varied_seeds(study, first.run)).all_equal();
+        || do_seeds_matter(study, pairs.iter().flat_map(|(one, other)| [*one, *other]));
     let metrics = study.metrics.iter().enumerate().filter_map(|(position, key)| {
         let metric = metric::find(key)?;
         let counts_always = metric.unit == Unit::Truth || is_only_spent(key, valid_pairs);
@@ -124,7 +123,7 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
         let found =
             found.filter_map(|(one, other)| Some((one.run, one.values[position]?, other.values[position]?)));
         let found = difference(study, metric, &found.collect_vec(), is_sample)?;
-        let waiting = waiting_jobs(key).and_then(|jobs| study.position(&jobs));
+        let waiting = metric::waiting_jobs(key).and_then(|jobs| study.position(&jobs));
         let waits = |run: &Run| waiting.is_some_and(|position| run.values[position] > Some(0.0));
         let has_waiting = pairs.iter().any(|(one, other)| waits(one) || waits(other));
         Some((key.clone(), MetricContrast { has_waiting, ..found }))
@@ -321,7 +320,12 @@ impl StudySummary {
             let [one, other] = [found.to, found.from].map(|value| metric.unit.text(value));
             let some = (found.compared < contrast.pairs).then(|| of_runs(found.compared, contrast.pairs));
             let some = some.map(|runs| format!(" in {runs}")).unwrap_or_default();
-            return format!("{}{some}: {one} with {to}, {other} with {from}", found.name(metric, key));
+            let is_pooled = self.contrasts.iter().any(|other| other.field != contrast.field);
+            let pooled = if is_pooled { ", on average" } else { "" };
+            return format!(
+                "{}{some}: {one} with {to}, {other} with {from}{pooled}",
+                found.name(metric, key)
+            );
         }
         if let [only] = self.variants.as_slice() {
             let main = only.metrics.iter().filter_map(|(key, found)| {

@@ -57,7 +57,7 @@ pub struct Decimal {
 }
 
 impl Factor {
-    /// Whether the field is a seed, so that its values are a random sample.
+    /// Whether the field is a seed.
     pub fn is_seed(&self) -> bool {
         self.field.rsplit('.').next() == Some("seed")
     }

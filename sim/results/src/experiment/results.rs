@@ -276,15 +276,6 @@ impl Results {
     }
 }
 
-/// If a metric is a time for which jobs have waited, the metric that counts those that still do.
-pub(super) fn waiting_jobs(key: &str) -> Option<String> {
-    match key.split_once(".wait_s.") {
-        Some((framework, _)) => Some(format!("{framework}.jobs.waiting")),
-        None if key.starts_with("time_to_place_ms.") => Some("jobs.waiting".to_owned()),
-        None => key.ends_with("_outage_ms").then(|| "disturbed.waiting".to_owned()),
-    }
-}
-
 impl VariantSummary {
     /// How many runs, or of several `problems` how many of these, have a metric: `2 of 12`. `None` if all do, or none. A run that does not converge has
     /// no time to converge, so the mean is that of the others.
@@ -296,7 +287,7 @@ impl VariantSummary {
 
     /// Whether a metric is a time for which jobs have waited, and some still wait, so that it would have become longer.
     pub fn has_waiting(&self, key: &str) -> bool {
-        waiting_jobs(key)
+        metric::waiting_jobs(key)
             .and_then(|jobs| self.metrics.get(&jobs))
             .is_some_and(|waiting| waiting.spread.most > 0.0)
     }
@@ -352,23 +343,12 @@ pub(super) fn do_seeds_matter<'r>(study: &Study, mut runs: impl Iterator<Item = 
     differ || study.all_problems() > 1 || (is_drawn && count == first.len())
 }
 
-/// The values that a run has in those fields that vary and are seeds.
-pub(super) fn varied_seeds(study: &Study, run: u64) -> Vec<String> {
-    let seeds = study.factors.iter().positions(Factor::is_seed);
-    seeds.map(|position| study.values(study.place(run).variant).swap_remove(position)).collect()
-}
-
-/// The mean of each unit of the sample: the problems; if there is only one, the values of seeds that vary as fields; or else the seeds of runs.
-pub(super) fn by_unit(study: &Study, values: impl Iterator<Item = (u64, f64)> + Clone) -> Vec<f64> {
-    let has_varied_seeds = !values.clone().map(|(run, _)| varied_seeds(study, run)).all_equal();
-    let mut units: BTreeMap<(u64, Vec<String>), (f64, f64)> = BTreeMap::new();
+/// The mean of each unit of the sample: the problems or, if there is only one, the seeds.
+pub(super) fn by_unit(study: &Study, values: impl Iterator<Item = (u64, f64)>) -> Vec<f64> {
+    let mut units: BTreeMap<u64, (f64, f64)> = BTreeMap::new();
     for (run, value) in values {
         let place = study.place(run);
-        let unit = match (study.all_problems() > 1, has_varied_seeds) {
-            (true, _) => (place.problem, Vec::new()),
-            (false, true) => (0, varied_seeds(study, run)),
-            (false, false) => (place.repetition, Vec::new()),
-        };
+        let unit = if study.all_problems() > 1 { place.problem } else { place.repetition };
         let (sum, size) = units.entry(unit).or_default();
         (*sum, *size) = (*sum + value, *size + 1.0);
     }

@@ -25,7 +25,7 @@ use serde_json::{Value as Json, json};
 
 use super::results::{About, ConflictSummary, OptimumSummary, ProblemSummary, gist};
 use super::study::{RunIndex, Study, metrics_of};
-use super::{CandidatesSummary, Contender, Design, Levels, Run};
+use super::{CandidatesSummary, Contender, Design, Factor, Levels, Run};
 use crate::expectation::Judge;
 use crate::summarise::{by_name, summarise_by};
 
@@ -189,6 +189,11 @@ impl<'a> Runner<'a> {
         let position = |key: &String| METRICS.iter().position(|metric| metric.path(key).is_some());
         self.study.metrics = metrics.into_iter().unique().sorted_by_key(position).collect();
         self.about.notices.extend(is_mixed.then(|| ACKNOWLEDGED.to_owned()));
+        let varies_seed = |factor: &Factor| factor.is_seed() && factor.levels.len() != Some(1);
+        let has_fixed_seeds = self.study.design == Design::Grid
+            && self.study.factors.len() > 1
+            && self.study.factors.iter().any(varies_seed);
+        self.about.notices.extend(has_fixed_seeds.then(|| FIXED_SEEDS.to_owned()));
         self.about.notices.extend(keeps_at.then(|| KEEPS_AT.to_owned()));
         Ok(())
     }
@@ -485,6 +490,9 @@ impl<K: PartialEq, V: Clone> Cache<K, V> {
 /// A strategy keeps the parameters that the scenario gives it, and this one changes what it is.
 const KEEPS_AT: &str = "`central` is a scheduler on a node here, since it keeps the `at` of the scenario. For the one that sends no \
                         messages, add `--set bidding.strategy=central`";
+
+const FIXED_SEEDS: &str = "A seed varies like any other field, so the differences hold for these values of it only. To learn what holds for \
+                           all seeds, leave that field out and use `--seeds` or `--problems`.";
 
 const ACKNOWLEDGED: &str = "Part of the differences in messages and bytes is no effect of what varies: nodes acknowledge what they receive only where \
                             messages can be lost, or nodes and links can fail, however rarely.";

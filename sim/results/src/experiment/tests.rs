@@ -449,7 +449,7 @@ fn only_fields_with_an_influence_are_named_in_the_headline() {
     study.factors.push(Factor { field: "network.loss".to_owned(), levels: Levels::List(losses) });
     let found =
         results(&study, |variant, seed| vec![Some(f64::from(variant < 2)), Some((seed % 5) as f64 + 50.0)]);
-    assert_eq!(found.summary.headline(&[]), "valid: 0 % with classic, 100 % with coalition");
+    assert_eq!(found.summary.headline(&[]), "valid: 0 % with classic, 100 % with coalition, on average");
 }
 
 #[test]

@@ -118,14 +118,14 @@ pub(super) fn used_room<'o>(
         outcome.stays().filter(|stay| has_tasks(stay.job)).into_group_map_by(|stay| stay.job)
     });
     outcome.reservations.iter().filter(move |it| {
-        let Some(to) = it.to.filter(|_| has_tasks(it.job)) else { return true };
+        let to = it.to.unwrap_or(Nanos::MAX);
         let uses = |stay: &Stay| {
             let is_here = |(task, _): &(u16, _)| stay.places[usize::from(*task)].node == it.node;
             (it.from..=to).contains(&stay.started) && it.tasks.iter().all(is_here)
         };
         // Starts after the end of a job are not recorded.
         let is_late = outcome.jobs[it.job as usize].ended.is_some_and(|ended| ended < to);
-        is_late || stays.get(&it.job).is_some_and(|stays| stays.iter().any(uses))
+        !has_tasks(it.job) || is_late || stays.get(&it.job).is_some_and(|stays| stays.iter().any(uses))
     })
 }
 

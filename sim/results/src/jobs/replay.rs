@@ -7,7 +7,7 @@ use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome, Stay};
 use huddle_problem::workload::{Demand, Kind, Room, Workload};
 use huddle_record::jobs::{Attribute, Incident, Replay, Stage, StayLine};
-use huddle_runtime::faults::{FaultTimeline, Step, news};
+use huddle_runtime::faults::{FaultNotice, FaultTimeline, Step, news};
 use itertools::Itertools;
 
 use super::disturbed::doubled;
@@ -54,17 +54,26 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
         let spans = schedule.as_ref()?.cuts(container, container.link(edge.from, edge.to)?);
         Some(spans.iter().map(move |(from, to)| (position, micros(*from), end(*to))))
     });
+    let amounts: Vec<Vec<f64>> = container.nodes().collect_vec().chunks(each).map(sums).collect();
+    let turns = schedule.as_ref().map_or_else(Vec::new, |schedule| turns(schedule, plan, each));
+    // Each unit has a fixed place on the map, and a number on its own node.
+    let keeps_units = |resource: &usize| {
+        let keeps = |(_, tile, _, has): &(_, u32, _, Vec<f64>)| {
+            has[*resource] == amounts[*tile as usize][*resource] || has.iter().all(|amount| *amount == 0.0)
+        };
+        each == 1 && turns.iter().all(keeps)
+    };
     Stage {
         cuts: cuts.flatten().sorted_by_key(|(_, from, _)| *from).take(MOST_CUTS).collect(),
-        divided: workload.resources.iter().position(|resource| resource.in_units),
+        divided: workload.resources.iter().position(|resource| resource.in_units).filter(keeps_units),
         each,
         names: firsts.iter().map(|node| container.name(*node).to_owned()).collect(),
-        amounts: container.nodes().collect_vec().chunks(each).map(sums).collect(),
+        amounts,
         attributes: attributes.filter_map(|name| attribute(container, &firsts, name)).collect(),
         links: edges.iter().map(|edge| (edge.from.0, edge.to.0)).collect(),
         kinds: workload.kinds.iter().map(kind).collect(),
         news: schedule.as_ref().map_or_else(Vec::new, |schedule| told(schedule, container, &resources)),
-        turns: schedule.filter(|_| each == 1).map_or_else(Vec::new, |schedule| turns(&schedule, plan)),
+        turns,
         resources: resources.into_iter().map(str::to_owned).collect(),
     }
 }
@@ -89,44 +98,56 @@ fn attribute(container: &Container, nodes: &[ContainerId], name: &str) -> Option
 
 /// What happens, and when everything that it takes away is back.
 fn told(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> Vec<Incident> {
-    let (steps, links) = (schedule.steps(), schedule.link_changes());
-    let until = |at: Nanos| -> Option<Nanos> {
-        let hit = steps.iter().filter(|step| step.at == at).map(|step| step.node).unique().collect_vec();
-        if hit.is_empty() {
-            return links.iter().find(|(later, (_, mended))| **later > at && *mended > 0).map(|(at, _)| *at);
+    let returns = schedule.steps().iter().filter(|step| !matches!(step.step, Step::Down { .. }));
+    let returns = returns.map(|step| (step.node, step.at)).into_group_map();
+    let until = |FaultNotice { at, nodes, .. }: &FaultNotice| -> Option<Nanos> {
+        if nodes.is_empty() {
+            return schedule.links_return(*at);
         }
-        let returns = steps.iter().filter(|step| step.at > at && !matches!(step.step, Step::Down { .. }));
-        hit.iter()
-            .try_fold(0, |last, node| Some(returns.clone().find(|step| step.node == *node)?.at.max(last)))
+        nodes
+            .iter()
+            .try_fold(0, |last, node| Some(last.max(*returns.get(node)?.iter().find(|later| *later > at)?)))
     };
     let all = news(schedule, container, resources).into_iter().take(MOST_NEWS);
     let told = all.map(|news| Incident {
         at: micros(news.at),
-        what: news.text,
         is_loss: news.is_loss,
-        until: news.is_loss.then(|| until(news.at)).flatten().map(micros),
+        until: news.is_loss.then(|| until(&news)).flatten().map(micros),
+        what: news.text,
     });
     told.collect()
 }
 
-/// When nodes stop, return, or have other amounts.
-fn turns(schedule: &FaultTimeline, plan: &Plan) -> Vec<(u64, u32, char, Vec<f64>)> {
+/// When tiles of `each` nodes stop, return, or have other amounts. A tile that is partly down has what its other nodes have.
+fn turns(schedule: &FaultTimeline, plan: &Plan, each: usize) -> Vec<(u64, u32, char, Vec<f64>)> {
     let (workload, container) = (workload(plan), &plan.instance.container);
     let at_start = |node| (schedule.is_present_at_start(node), amounts(workload, container, node));
     let mut known = container.nodes().map(at_start).collect_vec();
-    let absent = known.iter().zip(0..).filter(|((is_up, _), _)| !is_up);
-    let mut turns = absent.map(|((_, has), node)| (0, node, 'd', has.clone())).collect_vec();
-    for step in schedule.steps() {
-        let (is_up, has) = &mut known[step.node.index()];
-        match step.step {
-            Step::Down { .. } => *is_up = false,
-            Step::Up { .. } => *is_up = true,
-            Step::ProblemChanged(problem) => {
-                *has = amounts(workload, &schedule.problems()[problem as usize].container, step.node);
+    let turn = |at: Nanos, tile: usize, known: &[(bool, Vec<f64>)]| {
+        let nodes = &known[tile * each..known.len().min((tile + 1) * each)];
+        let is_down = nodes.iter().all(|(is_up, _)| !is_up);
+        let sum = |resource| {
+            nodes.iter().filter(|(is_up, _)| *is_up || is_down).map(|(_, has)| has[resource]).sum()
+        };
+        let has: Vec<f64> = (0..workload.resources.len()).map(sum).collect();
+        let when_up = if has.iter().all(|amount| *amount == 0.0) { 'c' } else { 'u' };
+        (micros(at), tile as u32, if is_down { 'd' } else { when_up }, has)
+    };
+    let absent = known.iter().positions(|(is_up, _)| !is_up).map(|node| node / each).dedup();
+    let mut turns = absent.map(|tile| turn(0, tile, &known)).collect_vec();
+    for steps in schedule.steps().chunk_by(|one, other| one.at == other.at) {
+        for step in steps {
+            let (is_up, has) = &mut known[step.node.index()];
+            match step.step {
+                Step::Down { .. } => *is_up = false,
+                Step::Up { .. } => *is_up = true,
+                Step::ProblemChanged(problem) => {
+                    *has = amounts(workload, &schedule.problems()[problem as usize].container, step.node);
+                }
             }
         }
-        let when_up = if has.iter().all(|amount| *amount == 0.0) { 'c' } else { 'u' };
-        turns.push((micros(step.at), step.node.0, if *is_up { when_up } else { 'd' }, has.clone()));
+        let tiles = steps.iter().map(|step| step.node.index() / each).unique();
+        turns.extend(tiles.map(|tile| turn(steps[0].at, tile, &known)));
     }
     turns
 }
@@ -240,13 +261,17 @@ fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Stay>) -> Vec<(u64, 
     let mut used = vec![vec![0.0; tiles]; resources];
     let mut changes = changes.into_iter().sorted_by_key(|(at, ..)| *at).peekable();
     let moments = (0..=steps).map(|step| (u128::from(outcome.ended_at) * step / steps) as Nanos);
+    let (mut turns, mut amounts) = (stage.turns.iter().peekable(), stage.amounts.iter().collect_vec());
     let moment = |moment: Nanos| {
+        while let Some((_, tile, _, has)) = turns.next_if(|(at, ..)| *at <= micros(moment)) {
+            amounts[*tile as usize] = has;
+        }
         while let Some((_, tile, resource, amount)) = changes.next_if(|(at, ..)| *at <= moment) {
             used[resource][tile as usize] += amount;
         }
         let share = |(used, has): (&f64, &f64)| if *has > 0.0 { used / has } else { 0.0 };
         let of = |resource: usize| {
-            let has = stage.amounts.iter().map(|amounts| &amounts[resource]);
+            let has = amounts.iter().map(|amounts| &amounts[resource]);
             // Sums of fractions are a little off.
             let shares = used[resource].iter().zip(has).map(share).map(|share| (share * 1e9).round() / 1e9);
             shares.map(Replay::letter).collect()

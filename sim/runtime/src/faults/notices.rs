@@ -18,6 +18,8 @@ pub struct FaultNotice {
     pub text: String,
     /// Whether something is taken away that jobs may have been using.
     pub is_loss: bool,
+    /// To which nodes it happens; none if it happens to links.
+    pub nodes: Vec<ContainerId>,
 }
 
 /// What happens to a node, in the order in which it is told.
@@ -108,7 +110,7 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
             let (who, is_one, count) = named(container, &nodes, resources, is_hit);
             let [one, many] = change.words();
             let text = format!("{who} {}{count}", if is_one { one } else { many });
-            all.push(FaultNotice { at, text, is_loss: change.is_loss() });
+            all.push(FaultNotice { at, text, is_loss: change.is_loss(), nodes });
         }
     }
     for (at, (failed, mended)) in schedule.link_changes() {
@@ -120,7 +122,7 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
                     1 => format!("1 link {}", words[0]),
                     _ => format!("{links} links {}", words[1]),
                 };
-                all.push(FaultNotice { at, text, is_loss });
+                all.push(FaultNotice { at, text, is_loss, nodes: Vec::new() });
             }
         }
     }

@@ -117,6 +117,12 @@ impl FaultTimeline {
         changes
     }
 
+    /// When the last of the links that fail at a moment works again; `None` if one never does.
+    pub fn links_return(&self, at: Nanos) -> Option<Nanos> {
+        let spans = self.links.values().flat_map(Outages::spans).filter(|(start, _)| *start == at);
+        spans.map(|(_, end)| *end).max().filter(|end| *end < Nanos::MAX)
+    }
+
     /// When a node is down.
     pub fn outages(&self, node: ContainerId) -> Vec<(Nanos, Nanos)> {
         self.nodes.get(&node).map(|outages| outages.spans().to_vec()).unwrap_or_default()
