@@ -365,13 +365,13 @@ fn what_is_free_follows_nodes_that_change_their_units_their_size_or_fail_in_thei
         "until: {jobs: 3}",
         &format!("events: [{}]", change("a-0", 3)),
     ));
-    assert_eq!(told[2], ("4".to_owned(), "cpu free, 4 of it on empty nodes".to_owned()));
+    assert_eq!(told[2], ("4".to_owned(), "cpu free, 4 of it as whole units".to_owned()));
     let (told, _) =
         at_end(each_second(pools, "", "until: {jobs: 40001}", &format!("events: [{}]", change("b-0", 2))));
     assert_eq!(told[2].0, "50 %");
     let pools = "a: {count: 10002, cpu: 1, zone: a}, b: {count: 10000, cpu: 1, zone: b}";
     let (_, map) = at_end(each_second(pools, "", "until: {jobs: 3}", "events: [{at: 1s, crash: {zone: a}}]"));
-    assert!(!map.contains(" 0 down"), "{map}");
+    assert!(map.contains("5,001 tiles down"), "{map}");
 }
 
 #[test]

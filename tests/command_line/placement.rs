@@ -287,7 +287,7 @@ fn a_scheduler_on_a_node_is_obeyed_after_a_long_time_over_a_long_way_and_with_a_
 /// When the last of two jobs of a framework ends, in seconds. They run for 100 s on the two cores of `w`.
 fn end_of_framework(strategy: &str, events: &str) -> f64 {
     let text = format!(
-        "version: 1\nname: it\ncontainer: {{nodes: {{e: {{cpu: 0}}, w: {{cpu: 2}}}}, edges: [[e, w]]}}\nresources: {{cpu: {{}}}}\nevents: [{events}]\n\
+        "version: 1\nname: it\ncontainer: {{nodes: {{e: {{cpu: 0}}, w: {{cpu: 2, disk: 2}}}}, edges: [[e, w]]}}\nresources: {{cpu: {{}}, disk: {{}}}}\nevents: [{events}]\n\
         frameworks: {{a: {{host: {{cpu: 1}}, workload: {{jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 100s}}}}, arrivals: {{interval: 0s}}, until: {{jobs: 2}}}}}}}}"
     );
     let found = summary(&text, &format!("--strategy {strategy}"));
@@ -297,11 +297,19 @@ fn end_of_framework(strategy: &str, events: &str) -> f64 {
 
 #[test]
 fn a_job_of_a_framework_does_not_finish_on_a_host_that_was_evicted_during_a_cut() {
-    let cut = "{at: 96s, partition: [w], lasts: 3900ms}";
-    let harmless = "{at: 97s, attributes: {node: w, values: {cpu: 2.5}}}, {at: 98s, attributes: {node: w, values: {cpu: 2}}}";
+    let cut = "{at: 96s, partition: [w], lasts: 6s}";
+    let harmless = "{at: 97s, attributes: {node: w, values: {disk: 1}}}";
     assert!(end_of_framework("contract_net", &format!("{cut}, {harmless}")) < 150.0);
     for loss in ["attributes: {node: w, values: {cpu: 1}}", "drain: w, lasts: 1s"] {
         assert!(end_of_framework("contract_net", &format!("{cut}, {{at: 97s, {loss}}}")) > 200.0, "{loss}");
+    }
+}
+
+#[test]
+fn a_job_of_a_framework_runs_only_once_more_after_its_node_has_shrunk_or_was_drained() {
+    for loss in ["attributes: {node: w, values: {cpu: 1}}", "drain: w, lasts: 60s"] {
+        let events = format!("{{at: 50s, {loss}}}");
+        assert!(end_of_framework("contract_net --set run.until.time=1h", &events) < 250.0, "{loss}");
     }
 }
 

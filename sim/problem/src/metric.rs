@@ -225,7 +225,7 @@ static GROUPS: &[Group] = &[
         metric("resumed", "resumed jobs", Count, Neither, "how often a job ran again after it had lost its node"),
         main("lost", "jobs lost for good", Count, Less, "how many interrupted jobs found no other node"),
         main("waiting", "interrupted jobs that wait", Count, Less, "how many interrupted jobs still waited at the end"),
-        main("median_outage_ms", "median outage", Milliseconds, Less, "half of the outages were at most so long").or_none("there was none"),
+        main("median_outage_ms", "median outage", Milliseconds, Less, "half of the outages that ended were at most so long").or_none("there was none"),
         main("longest_outage_ms", "longest outage", Milliseconds, Less, "the longest outage; one that has not ended counts with its length so far").or_none("there was none"),
         metric("doubled", "jobs that ran twice", Count, Less, "how many jobs ran on two nodes at once"),
         main("doubled_ms", "time of running twice", Milliseconds, Less, "for how long they did, all together"),
@@ -417,7 +417,7 @@ pub fn waiting_jobs(key: &str) -> Option<String> {
     match key.split_once(".wait_s.") {
         Some((framework, _)) => Some(format!("{framework}.jobs.waiting")),
         None if key.starts_with("time_to_place_ms.") => Some("jobs.waiting".to_owned()),
-        None => key.ends_with("_outage_ms").then(|| "disturbed.waiting".to_owned()),
+        None => key.ends_with("longest_outage_ms").then(|| "disturbed.waiting".to_owned()),
     }
 }
 

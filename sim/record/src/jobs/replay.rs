@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 pub struct Stage {
     /// The names of the resources.
     pub resources: Vec<String>,
-    /// The first resource that comes in whole units, such as GPUs; none if their number changes, or tiles have several nodes.
+    /// The first resource that comes in whole units, such as GPUs; none if tiles have several nodes.
     pub divided: Option<usize>,
     /// The number of nodes of a tile.
     pub each: usize,

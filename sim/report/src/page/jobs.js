@@ -149,7 +149,7 @@ function lacking(tile, demand, { has, used, units }) {
     if (wanted === 0) return [];
     let free = has[tile][resource] - used[resource][tile];
     if (resource === STAGE.divided && units) {
-      const own = Array.from(units.subarray(FIRST_UNITS[tile], FIRST_UNITS[tile + 1]), (held) => 1 - held);
+      const own = Array.from(units.subarray(FIRST_UNITS[tile], endOfUnits({ has }, tile)), (held) => 1 - held);
       free = wanted > 1 ? own.filter((room) => room > 1 - 1e-6).length : Math.max(0, ...own);
     }
     return wanted - free > 1e-6 ? [[resource, wanted, Math.max(free, 0)]] : [];
@@ -165,6 +165,9 @@ function nearestMisses(job) {
   return { fitting: lacks.filter(([, missing]) => missing.length === 0).map(([tile]) => tile), near: misses.sort((one, other) => one[2] - other[2]).slice(0, 5) };
 }
 
+/** What several nodes have free together says nothing about a job. */
+const hasMisses = (state) => IS_REFUSED[state] && STAGE.each === 1;
+
 /** The job under the pointer. */
 const POINTED = { job: null };
 const MISSES = { job: null, found: null };
@@ -179,7 +182,7 @@ const lackText = (missing) => missing.map(([resource, wanted, free]) => `${round
 /** What became of a job, for the pointer: of a refused one, the nearest misses. */
 function jobHint(job) {
   const [kind, , , state] = JOBS[job], lines = [`job ${trimmed(job)}: ${worded(STATES[state])}`, `needs ${needs(kind)}`];
-  if (!IS_REFUSED[state]) return lines.join("\n");
+  if (!hasMisses(state)) return lines.join("\n");
   const { near } = missesOf(job);
   return [...lines, `nearest misses at ${timeText(refusedAt(job), AXIS.end, 4)}:`, ...near.slice(0, 3).map(([tile, missing]) => `${STAGE.names[tile]} lacked ${lackText(missing)}`)].join("\n");
 }
@@ -208,7 +211,7 @@ function inspectJob(job) {
   }
   const why = ["waiting", "lost"].includes(STATES[state]) && UNPLACED.find((one) => one.kind === STAGE.kinds[kind][0])?.why;
   if (why) parts.push(element("h3", "Why it has no place"), element("p", why, "small"));
-  if (IS_REFUSED[state] && STAGE.each === 1) {
+  if (hasMisses(state)) {
     const { fitting, near } = missesOf(job);
     parts.push(element("h3", "The nearest misses"));
     if (fitting.length > 0) parts.push(element("p", `${counted(fitting.length, "node")} had room, but ${fitting.length === 1 ? "was" : "were"} not asked or ruled out by a condition: ${fitting.slice(0, 3).map((tile) => STAGE.names[tile]).join(", ")}${fitting.length > 3 ? ", …" : ""}.`, "small"));
@@ -379,14 +382,14 @@ const VIEWER = {
     const job = POINTED.job ?? VIEW.job;
     if (!JOBS[job]) return [];
     const [, , , state, stays] = JOBS[job], { time } = CLOCK;
-    if (IS_REFUSED[state]) return missesOf(job).near.map(([tile]) => tile);
+    if (hasMisses(state)) return missesOf(job).near.map(([tile]) => tile);
     return stays.filter(([from, to]) => from <= time && (to === null || to > time)).flatMap(([, , places]) => places.map(([tile]) => tile));
   },
   inspect: (time) => (VIEW.job !== null && JOBS[VIEW.job] ? inspectJob(VIEW.job) : VIEW.node !== null ? inspectTile(VIEW.node, time) : inspectAll(time)),
   told(time) {
     const scene = sceneAt(time), down = scene.states.filter((state) => state === "d").length;
     const groups = !isSeen(time) ? [MAP_IS_MISSING] : (MAP.laid?.heads ?? []).map(({ group }) => `${group.name}: ${groupText(group, scene)}`);
-    return `${counted(SUMMARY.nodes, "node")} at ${momentText(time)}${MAP.by === "nothing" ? "" : ` by ${MAP.by}`}, ${down} down; ${percent(shareAt(time, MAP.resource))} of ${RESOURCES[MAP.resource]} in use. ${groups.slice(0, 20).join("; ")}`;
+    return `${counted(SUMMARY.nodes, "node")} at ${momentText(time)}${MAP.by === "nothing" ? "" : ` by ${MAP.by}`}, ${tilesText(down)} down; ${percent(shareAt(time, MAP.resource))} of ${RESOURCES[MAP.resource]} in use. ${groups.slice(0, 20).join("; ")}`;
   },
   choices: () => [["Nodes", "n", STAGE.names]],
   change: "Event",

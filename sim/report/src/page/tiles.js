@@ -35,10 +35,16 @@ const MOVES = JOBS.flatMap(([, , , state, stays], job) => stays.toSorted(byEnd).
 const kindColor = (kind) => RUN.palette[!HAS_KINDS || kind === 0 ? 0 : CAN_BE_DIVIDED ? (kind % (RUN.palette.length - 1)) + 1 : kind];
 /** The letters of levels, as shares. */
 const SHARES = new Map([...RUN.letters].map((letter, level) => [letter, level / (RUN.letters.length - 1)]));
+/** The most that each node ever has of each resource, and what that is together. Shares refer to this, as in the summary. */
+const MOST = STAGE.amounts.slice();
+for (const [, tile, , amounts] of STAGE.turns) MOST[tile] = MOST[tile].map((most, resource) => Math.max(most, amounts[resource]));
+const TOTALS = RESOURCES.map((_, resource) => sumOf(MOST.map((amounts) => amounts[resource])));
 /** The first unit of each tile, if the resource on show comes in units. */
 const FIRST_UNITS = new Int32Array(TILES + 1);
-if (STAGE.divided !== null) STAGE.amounts.forEach((amounts, tile) => (FIRST_UNITS[tile + 1] = FIRST_UNITS[tile] + Math.round(amounts[STAGE.divided])));
-const CAN_BE_DIVIDED = STAGE.divided !== null && JOBS.length > 0 && STAGE.amounts.every((amounts) => amounts[STAGE.divided] <= MOST_UNITS);
+if (STAGE.divided !== null) MOST.forEach((amounts, tile) => (FIRST_UNITS[tile + 1] = FIRST_UNITS[tile] + Math.round(amounts[STAGE.divided])));
+const CAN_BE_DIVIDED = STAGE.divided !== null && JOBS.length > 0 && MOST.every((amounts) => amounts[STAGE.divided] <= MOST_UNITS);
+/** Where the units end that a tile has in a scene. */
+const endOfUnits = ({ has }, tile) => FIRST_UNITS[tile] + Math.round(has[tile][STAGE.divided]);
 const isDivided = () => CAN_BE_DIVIDED && MAP.resource === STAGE.divided;
 
 /** Free room in divided nodes comes in crumbs, which must be seen. */
@@ -80,17 +86,16 @@ function sceneAt(time) {
   return (SCENE = scene);
 }
 
-/** The most that each node ever has of each resource, and what that is together. Shares refer to this, as in the summary. */
-const MOST = STAGE.amounts.slice();
-for (const [, tile, , amounts] of STAGE.turns) MOST[tile] = MOST[tile].map((most, resource) => Math.max(most, amounts[resource]));
-const TOTALS = RESOURCES.map((_, resource) => sumOf(MOST.map((amounts) => amounts[resource])));
-
 /** How many units no job uses, on nodes that take jobs. */
-function wholeUnits({ units, states }) {
+function wholeUnits(scene) {
+  const { units, states } = scene;
   let count = 0;
-  for (let tile = 0; tile < TILES; tile++) if (states[tile] === "u") for (let unit = FIRST_UNITS[tile]; unit < FIRST_UNITS[tile + 1]; unit++) if (units[unit] < 1e-9) count++;
+  for (let tile = 0; tile < TILES; tile++) if (states[tile] === "u") for (let unit = FIRST_UNITS[tile]; unit < endOfUnits(scene, tile); unit++) if (units[unit] < 1e-9) count++;
   return count;
 }
+
+/** A number of tiles, which are not nodes in a large container. */
+const tilesText = (count) => (STAGE.each === 1 ? `${count}` : counted(count, "tile"));
 
 /** "96 cpu, 8 gpu" */
 const amountsText = (amounts) => amounts.map((amount, resource) => (amount > 0 ? `${trimmed(amount, 2)} ${RESOURCES[resource]}` : "")).filter(Boolean).join(", ") || "nothing";
@@ -127,7 +132,7 @@ function nameWidth(name) {
 /** The shape of a tile with this side: of a divided one, of each unit; units stand in two rows. */
 function shapeOf(side) {
   if (!isDivided()) return { high: side, wide: () => side };
-  return { high: 2 * side + 4, wide: (tile) => Math.max(1, Math.ceil(STAGE.amounts[tile][MAP.resource] / 2)) * side + 4 };
+  return { high: 2 * side + 4, wide: (tile) => Math.max(1, Math.ceil(MOST[tile][MAP.resource] / 2)) * side + 4 };
 }
 
 /** Puts groups side by side, each about `ratio` times as wide as high. */
@@ -181,11 +186,12 @@ function middleOf(tile) {
 }
 
 /** Each unit is a square, filled as far as jobs use it. Small ones have no gaps, so that every light spot in a node is free room. */
-function paintUnits(context, { units, unitKinds, states }) {
+function paintUnits(context, scene) {
+  const { units, unitKinds, states } = scene;
   const { side, at } = MAP.laid, gap = side > 7 ? 1 : 0, pixels = sharpness(), areas = new Map([freeColor(), ...STAGE.kinds.map((_, kind) => kindColor(kind))].map((color) => [color, []]));
   const free = areas.get(freeColor()), used = STAGE.kinds.map((_, kind) => areas.get(kindColor(kind)));
   for (let tile = 0; tile < TILES; tile++) {
-    const first = FIRST_UNITS[tile], end = FIRST_UNITS[tile + 1], [left, top] = at[tile], held = units[first], color = used[unitKinds[first]];
+    const first = FIRST_UNITS[tile], end = endOfUnits(scene, tile), [left, top] = at[tile], held = units[first], color = used[unitKinds[first]];
     if (states[tile] === "d") continue;
     if (first === end) {
       strokeBox(context, [left + 0.5, top + 0.5, side - 1, 2 * side - 1], COLORS.free, 1);
@@ -305,7 +311,7 @@ function groupUse({ tiles }, { used, states }) {
 }
 
 const groupText = (group, scene) => {
-  const { share, down, drained } = groupUse(group, scene), closed = down > 0 ? `${down} down` : drained > 0 ? `${drained} drained` : null;
+  const { share, down, drained } = groupUse(group, scene), closed = down > 0 ? `${tilesText(down)} down` : drained > 0 ? `${tilesText(drained)} drained` : null;
   return down === group.tiles.length ? "down" : [share === null ? null : percent(share), closed].filter(Boolean).join(", ");
 };
 

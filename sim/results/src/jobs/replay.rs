@@ -54,26 +54,17 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
         let spans = schedule.as_ref()?.cuts(container, container.link(edge.from, edge.to)?);
         Some(spans.iter().map(move |(from, to)| (position, micros(*from), end(*to))))
     });
-    let amounts: Vec<Vec<f64>> = container.nodes().collect_vec().chunks(each).map(sums).collect();
-    let turns = schedule.as_ref().map_or_else(Vec::new, |schedule| turns(schedule, plan, each));
-    // Each unit has a fixed place on the map, and a number on its own node.
-    let keeps_units = |resource: &usize| {
-        let keeps = |(_, tile, _, has): &(_, u32, _, Vec<f64>)| {
-            has[*resource] == amounts[*tile as usize][*resource] || has.iter().all(|amount| *amount == 0.0)
-        };
-        each == 1 && turns.iter().all(keeps)
-    };
     Stage {
         cuts: cuts.flatten().sorted_by_key(|(_, from, _)| *from).take(MOST_CUTS).collect(),
-        divided: workload.resources.iter().position(|resource| resource.in_units).filter(keeps_units),
+        divided: workload.resources.iter().position(|resource| resource.in_units).filter(|_| each == 1),
         each,
         names: firsts.iter().map(|node| container.name(*node).to_owned()).collect(),
-        amounts,
+        amounts: container.nodes().collect_vec().chunks(each).map(sums).collect(),
         attributes: attributes.filter_map(|name| attribute(container, &firsts, name)).collect(),
         links: edges.iter().map(|edge| (edge.from.0, edge.to.0)).collect(),
         kinds: workload.kinds.iter().map(kind).collect(),
         news: schedule.as_ref().map_or_else(Vec::new, |schedule| told(schedule, container, &resources)),
-        turns,
+        turns: schedule.map_or_else(Vec::new, |schedule| turns(&schedule, plan, each)),
         resources: resources.into_iter().map(str::to_owned).collect(),
     }
 }

@@ -7,10 +7,10 @@ use huddle_problem::framework::Framework;
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
+use huddle_problem::workload::Room;
 use parking_lot::Mutex;
 use rustc_hash::FxHashMap;
 
-use super::hosts_on;
 use crate::faults::{FaultTimeline, NodeStep, Step};
 
 /// Which hosts of one framework work, and when.
@@ -20,8 +20,8 @@ pub struct WorkingHosts {
     instance: Arc<Instance>,
     /// When each phase begins. Nothing fails or returns within a phase.
     phases: Vec<Nanos>,
-    /// When events change a node, each time with the number of hosts that fit there from then on.
-    changes: FxHashMap<ContainerId, Vec<(Nanos, u32)>>,
+    /// What events do to the room of each node.
+    changes: FxHashMap<ContainerId, Vec<(Nanos, Change)>>,
     /// The phase that was looked at last. Without it, every job would search the whole container.
     latest: Mutex<Option<Phase>>,
 }
@@ -31,38 +31,55 @@ struct Phase {
     reached: FixedBitSet,
 }
 
+/// What an event does to the hosts on its node.
+#[derive(Clone, Copy)]
+enum Change {
+    AllStay,
+    SomeMayGo,
+    AllGo,
+}
+
 impl WorkingHosts {
     pub fn new(framework: &Framework, instance: &Arc<Instance>, faults: &Arc<FaultTimeline>) -> Self {
         let times = faults.steps().iter().map(|step| step.at).chain(faults.link_changes().into_keys());
         let mut phases: Vec<Nanos> = times.chain([0]).ordered().collect();
         phases.dedup();
-        let mut changes = FxHashMap::<_, Vec<_>>::default();
+        let resources = &framework.workload.resources;
+        let (mut changes, mut rooms) = (FxHashMap::<_, Vec<_>>::default(), FxHashMap::default());
         for &NodeStep { at, node, step, .. } in faults.steps() {
-            if let Step::ProblemChanged(problem) = step {
-                let hosts = hosts_on(framework, &faults.problems()[problem as usize].container, node);
-                changes.entry(node).or_default().push((at, hosts));
-            }
+            let Step::ProblemChanged(problem) = step else { continue };
+            let room = Room::of(resources, &faults.problems()[problem as usize].container, node);
+            let before = rooms
+                .insert(node, room.clone())
+                .unwrap_or_else(|| Room::of(resources, &instance.container, node));
+            let mut needed = (0..resources.len()).filter(|resource| framework.host[*resource] > 0);
+            let has_less = needed.any(|resource| room.amount(resource) < before.amount(resource));
+            let change = match (room.fits(&framework.host), has_less) {
+                (false, _) => Change::AllGo,
+                (true, true) => Change::SomeMayGo,
+                (true, false) => Change::AllStay,
+            };
+            changes.entry(node).or_default().push((at, change));
         }
         let (faults, instance) = (Arc::clone(faults), Arc::clone(instance));
         Self { framework: framework.clone(), faults, instance, phases, changes, latest: Mutex::default() }
     }
 
-    /// Whether a job cannot have run on a host from `started` to `ends`: the node has been down since the host was `granted`, has been too
-    /// small for all hosts that the framework has there, or was cut off all the time. `held` counts those that were granted up to a time.
-    pub fn is_silent(
-        &self,
-        node: ContainerId,
-        [granted, started, ends]: [Nanos; 3],
-        held: impl Fn(Nanos) -> usize,
-    ) -> bool {
+    /// Whether a job cannot have run on a host from `started` to `ends`: the node has been down or without room for it since the host was
+    /// `granted`, or was cut off all the time. If the node has shrunk and been cut off ever since, nobody knows which of its hosts are left.
+    pub fn is_silent(&self, node: ContainerId, [granted, started, ends]: [Nanos; 3]) -> bool {
+        let phase = |at| self.phases.partition_point(|from| *from <= at) - 1;
+        let is_cut_off_from =
+            |from| (phase(from)..=phase(ends)).rev().all(|phase| !self.reaches(phase, node));
         let changes = self.changes.get(&node).map_or(&[][..], Vec::as_slice);
         // The last change before the grant counts too: it may have come while the grant was on its way.
         let [first, end] = [granted, ends].map(|until| changes.partition_point(|(at, _)| *at <= until));
-        let is_too_small = |(at, most): &(Nanos, u32)| held(granted.max(*at)) > *most as usize;
-        let phase = |at| self.phases.partition_point(|from| *from <= at) - 1;
-        self.faults.is_down_during(node, granted, ends)
-            || changes[first.saturating_sub(1)..end].iter().any(is_too_small)
-            || (phase(started)..=phase(ends)).rev().all(|phase| !self.reaches(phase, node))
+        let is_gone = changes[first.saturating_sub(1)..end].iter().any(|(at, change)| match change {
+            Change::AllStay => false,
+            Change::SomeMayGo => is_cut_off_from(*at),
+            Change::AllGo => true,
+        });
+        is_gone || self.faults.is_down_during(node, granted, ends) || is_cut_off_from(started)
     }
 
     /// Whether the framework's entry reaches a node in the phase at this position.

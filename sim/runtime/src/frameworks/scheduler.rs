@@ -264,14 +264,7 @@ impl Scheduler {
             let started = at - self.jobs()[job as usize].0.runs.unwrap_or(0);
             let is_silent = |host: &u32| {
                 let known = self.frameworks.working.get(self.number).zip(self.nodes.get(host));
-                known.is_some_and(|(hosts, (node, since))| {
-                    let kept = self
-                        .nodes
-                        .iter()
-                        .filter(|(host, (on, _))| on == node && !orders.contains(&Order::GiveBack(**host)));
-                    let held = |until| kept.clone().filter(|(_, (_, since))| *since <= until).count();
-                    hosts.is_silent(*node, [*since, started, at], held)
-                })
+                known.is_some_and(|(hosts, (node, since))| hosts.is_silent(*node, [*since, started, at]))
             };
             let silent: Vec<u32> = self.running[&job].iter().copied().filter(is_silent).collect();
             if silent.is_empty() {
