@@ -199,3 +199,25 @@ fn what_is_blessed_comes_with_the_notices_that_may_explain_it() {
     let ended = place.run("test --bless two.yaml");
     assert!(ended.output.contains("notices") && ended.output.contains("`rank`"), "{ended:?}");
 }
+
+#[test]
+fn nothing_is_blessed_that_would_make_the_scenario_invalid() {
+    let text = "version: 1\nname: it\ncontainer: {nodes: {A: {type: a}, B: {type: a}}, edges: [[A, B]]}\nmapping: {t: a}\n\
+        request: {nodes: {x: {type: t}, y: {type: t}}}\nconditions: [{diff: {nodes: [x, y], enforce: soft, weight: 3}}]\n\
+        bidding: {strategy: cbba}\nexpect: {optimality: {at_least: 0.9}}\n";
+    let place = Place::with(&[("it.yaml", text)]);
+    let ended = place.run("test --bless it.yaml");
+    assert!(ended.code != Some(0) && read(&place, "it.yaml") == text, "{ended:?}");
+}
+
+#[test]
+fn a_bound_on_outages_moves_even_if_some_runs_have_none() {
+    let text = "version: 1\nname: it\ncontainer: {nodes: {A: {cpu: 4}, B: {cpu: 4}}, edges: [[A, B]]}\nresources: {cpu: {}}\n\
+        workload: {jobs: {a: {demand: {cpu: 3}, lifetime: 10s}}, arrivals: {interval: 1ms}, until: {jobs: 2}, when_full: wait}\n\
+        events: [{rate: 0.1, until: 10s, crash: any, lasts: 1s}]\nrun: {repeat: 6}\nexpect: {disturbed: {longest_outage_ms: {at_most: 5}}}\n";
+    let place = Place::with(&[("it.yaml", text)]);
+    assert_eq!(
+        ["test", "test --bless", "test"].map(|it| place.run(&format!("{it} it.yaml")).code),
+        [1, 0, 0].map(Some)
+    );
+}

@@ -767,3 +767,18 @@ fn a_request_that_runs_out_of_messages_says_that_later_events_count() {
     let found = summary_of_changing("", "--set run.until.messages=1");
     assert!(found["notices"].to_string().contains("even if the run did not get to them"), "{found}");
 }
+
+#[test]
+fn nothing_is_added_to_a_time_limit_that_jobs_do_not_have() {
+    let place = Place::with(&[("it.yaml", &two_nodes("j: {demand: {cpu: 1}}", ""))]);
+    assert_eq!(place.run("run it.yaml --set run.until.time=+10min").code, Some(2));
+}
+
+#[test]
+fn every_host_that_starts_has_arrived_in_the_table_of_events() {
+    let place = Place::with(&[("it.yaml", QUEUES)]);
+    assert_eq!(place.run("run --no-charts --events csv --strategy contract_net it.yaml").code, Some(0));
+    let folder = fs::read_dir(place.path("output")).unwrap().next().unwrap().unwrap().path();
+    let events = fs::read_to_string(folder.join("seed0-contract_net-virtual/events.csv")).unwrap();
+    assert!((1..=events.matches("job_arrived").count()).contains(&events.matches("job_started").count()));
+}

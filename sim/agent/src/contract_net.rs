@@ -658,7 +658,10 @@ impl ContractNet {
                 Alarm::Auction(number) => step.ask_again(number),
             },
             JobInput::Message(from, message) => step.receive(from, message),
-            JobInput::Take(job) => step.take_charge(job),
+            JobInput::Take(job) => {
+                step.world.tell(job, JobEvent::Arrived);
+                step.take_charge(job);
+            }
             JobInput::GiveBack(job) => step.give_back_host(job),
         }
         step.next_turns();

@@ -143,7 +143,8 @@ fn apply_one(root: &mut Node, edit: &Edit, strategies: &[StrategySpec], mark: Ma
         return Ok(());
     }
     let name = given.and_then(|given| given.text().or(given.entries().first().map(|(name, _)| &*name.text)));
-    let usual = if root.get("request").is_some() { Bidding::default() } else { Bidding::of_jobs() };
+    let has_request = root.get("request").is_some();
+    let usual = if has_request { Bidding::default() } else { Bidding::of_jobs() };
     let strategy = name.map_or(usual.strategy, str::to_owned);
     if let Some(parameter) = parameter(&edit.path, strategies) {
         path = ["bidding", "strategy", &strategy, parameter].map(Segment::Key).into();
@@ -161,7 +162,9 @@ fn apply_one(root: &mut Node, edit: &Edit, strategies: &[StrategySpec], mark: Ma
         return Ok(());
     }
     let is_added = edit.value.trim_start().starts_with('+');
-    *target = if is_added { sum(target, value, default(&path, strategies))? } else { value };
+    // Only a request has a time limit by default.
+    let default = || default(&path, strategies).filter(|_| has_request || edit.path != "run.until.time");
+    *target = if is_added { sum(target, value, default())? } else { value };
     Ok(())
 }
 

@@ -101,11 +101,23 @@ fn replace_file(root: &mut Node, path: &Path, container: &Container) {
 
 /// Whether a graph can be written into a scenario: it is small enough, and no edge has an attribute whose name means something else there.
 pub(super) fn fits_inline(container: &Container) -> bool {
-    let mut attributes = container.edges().iter().flat_map(|edge| edge.attributes.keys());
-    let values = || container.attributes().flat_map(|name| container.values(name)).count();
+    let of_edges = || {
+        container
+            .edges()
+            .iter()
+            .flat_map(|edge| edge.attributes.iter())
+            .map(|(name, value)| (name.as_str(), value))
+    };
+    let of_nodes = |name| container.values(name).map(move |(_, value)| (name, value));
+    let values = || container.attributes().flat_map(of_nodes).chain(of_edges());
+    let ends = container.edges().iter().flat_map(|edge| [edge.from, edge.to]);
+    let names = container.nodes().chain(ends).map(|node| container.name(node).len());
+    let bytes = names.chain(values().map(|(name, value)| name.len() + value.to_string().len()));
     container.len() + container.edges().len() <= INLINED_MAX
-        && values() + attributes.clone().count() <= INLINED_VALUES_MAX
-        && !attributes.any(|name| ["from", "to", "directed"].contains(&name.as_str()))
+        && values().count() <= INLINED_VALUES_MAX
+        // Quotes and indentation take room too.
+        && bytes.sum::<usize>() as u64 <= crate::source::BYTES_MAX / 4
+        && !of_edges().any(|(name, _)| ["from", "to", "directed"].contains(&name))
 }
 
 fn inlined(container: &Container) -> [(&'static str, Node); 2] {

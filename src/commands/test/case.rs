@@ -7,12 +7,13 @@ use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::plan::{Plan, Quota};
 use huddle_sim::record::{ExpectationSummary, Summary};
 use huddle_sim::results::expectation::{Judge, Tally, bless};
-use huddle_sim::scenario::{Overrides, source};
+use huddle_sim::scenario::{Overrides, load_text, source};
 use serde::Serialize;
 use similar::TextDiff;
 
-use crate::exit::{Exit, Failure, ensure};
+use crate::exit::{Exit, Failure, bail, ensure};
 use crate::load::load;
+use crate::own::registry;
 use crate::pipeline::{Pipeline, last_seed};
 use crate::{files, shell};
 
@@ -189,6 +190,10 @@ impl Case {
         let text = str::from_utf8(original).map_err(|_| Failure::input("the file is not UTF-8 text"))?;
         let blessed = bless(text, plan, &self.tally).map_err(Failure::input)?;
         let Some(blessed) = blessed else { return Ok(String::new()) };
+        if let Err(all) = load_text(&blessed, &self.file, &Overrides::default(), &registry().specs()) {
+            let findings = all.findings().iter().map(|it| format!("{}: {}", it.field, it.message));
+            bail!("the new expectations would not be valid: {}", findings.take(1).collect::<String>());
+        }
         let is_unchanged = std::fs::read(&self.file).is_ok_and(|now| now == original);
         ensure!(is_unchanged, "the file has changed during the test; bless it again");
         files::replace(&self.file, &blessed)?;

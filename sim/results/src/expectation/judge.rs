@@ -149,7 +149,10 @@ fn is_met(name: &str, expected: Expected, found: Option<f64>, is_calm: bool) -> 
         Expected::Within(range) => {
             let bounds = [("at_least", range.at_least), ("at_most", range.at_most)];
             let given = bounds.into_iter().filter_map(|(key, bound)| Some((key.to_owned(), number(bound?))));
-            (Json::Object(given.collect()), found.map_or(Json::Null, number))
+            (
+                Json::Object(given.collect()),
+                found.or(is_undisturbed.then_some(0.0)).map_or(Json::Null, number),
+            )
         }
     };
     ExpectationSummary { name: name.to_owned(), ok, expected, found }
