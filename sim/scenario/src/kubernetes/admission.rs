@@ -21,6 +21,9 @@ const OS: &str = "kubernetes.io/os";
 /// The labels that have the name of a pod's Job.
 const JOB_NAMES: [&str; 2] = ["job-name", "batch.kubernetes.io/job-name"];
 
+/// Those that tell Jobs apart, also of the same name.
+const JOB_IDS: [&str; 2] = ["controller-uid", "batch.kubernetes.io/controller-uid"];
+
 /// Fills in what is missing in all templates, and in pods that nobody has made yet. Templates get the namespace and the place of their
 /// controllers.
 pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
@@ -42,6 +45,15 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         }
         if kind == "Job" {
             template.metadata.labels.extend(JOB_NAMES.map(|label| (label.to_owned(), name.clone())));
+        }
+        for label in chain(JOB_NAMES, JOB_IDS).filter(|_| kind == "Job" || kind == "CronJob") {
+            if template.spec.label_keys().any(|key| key == label) {
+                template
+                    .metadata
+                    .labels
+                    .entry(label.to_owned())
+                    .or_insert_with(|| format!("{kind} {namespace}/{name}"));
+            }
         }
         pin(&mut template.spec);
         template
@@ -185,7 +197,11 @@ fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
             own.requests = overlaid(&[&defaults, &own.limits, &own.requests]);
             own.limits = overlaid(&[&limit.max, &limit.default, &own.limits]);
             broken.extend(above(&own.requests, &own.limits).or_else(|| out_of_bounds(own, limit)));
+            broken.extend(above(&own.limits, &spec.resources.limits));
         }
+        let of_containers =
+            PodSpec { overhead: Amounts::new(), resources: Resources::default(), ..spec.clone() };
+        broken.extend(above(&of_containers.requests(), &spec.resources.requests));
     }
     for limit in of("Pod") {
         let mut whole = PodSpec { overhead: Amounts::new(), ..spec.clone() };

@@ -38,8 +38,6 @@ pub(super) struct Node<'o> {
 impl<'o> Node<'o> {
     fn new(Object { metadata, spec, status, .. }: &'o Machine) -> Self {
         let mut labels = metadata.labels.clone();
-        labels
-            .extend(metadata.labels.iter().map(|(label, value)| (current(label).to_owned(), value.clone())));
         labels.entry(HOSTNAME.to_owned()).or_insert_with(|| metadata.name.clone());
         let (mut taints, is_ready) = (spec.taints.clone(), !is_not_ready(&status.conditions));
         // The cluster adds these taints by itself, but a file may lack them.
@@ -133,7 +131,7 @@ impl<'o> Cluster<'o> {
     /// Labels that pods ask for, zones and regions, and those that divide the nodes into groups.
     fn useful_labels(&self, objects: &Objects) -> BTreeSet<&str> {
         let asked = objects.pods_and_templates().flat_map(|pod| pod.spec.labels_of_nodes());
-        let asked: BTreeSet<&str> = asked.map(|label| current(label)).chain([ZONE, REGION]).collect();
+        let asked: BTreeSet<&str> = asked.map(String::as_str).chain([ZONE, REGION]).collect();
         let mut values: BTreeMap<&str, Vec<&String>> = BTreeMap::new();
         for (label, value) in self.nodes.iter().flat_map(|node| &node.labels) {
             values.entry(label).or_default().push(value);
@@ -141,7 +139,7 @@ impl<'o> Cluster<'o> {
         values.retain(|label, values| {
             let divides = !values.iter().all_unique()
                 && (values.len() < self.nodes.len() || !values.iter().all_equal());
-            *label != HOSTNAME && current(label) == *label && (divides || asked.contains(label))
+            *label != HOSTNAME && (divides && current(label) == *label || asked.contains(label))
         });
         values.into_keys().collect()
     }
@@ -166,7 +164,7 @@ impl<'o> Cluster<'o> {
 
     /// The attribute that a label became; `None` for the name of the node itself.
     pub fn attribute(&self, label: &str) -> Option<&str> {
-        self.labels.get(current(label)).map(String::as_str)
+        self.labels.get(label).map(String::as_str)
     }
 
     /// The same or, if no node has the label, a name that stands for nothing else.
@@ -204,7 +202,7 @@ impl<'o> Cluster<'o> {
     }
 }
 
-/// The present name of a label.
+/// The present name of a label. Only for volumes does Kubernetes take both for the same.
 pub(super) fn current(label: &str) -> &str {
     match label {
         "beta.kubernetes.io/arch" => "kubernetes.io/arch",
@@ -221,11 +219,12 @@ pub(super) fn short(name: &str) -> &str {
     name.rsplit('/').next().unwrap_or(name)
 }
 
-/// For each full name the short one where that is clear and not taken, otherwise the full one.
+/// For each full name the short one where that is clear and not taken, otherwise the full one. Old names of labels stay full.
 pub(super) fn names(full: BTreeSet<&str>, taken: &[&str]) -> BTreeMap<String, String> {
-    let uses = full.iter().map(|name| short(name)).counts();
+    let is_current = |name: &str| current(name) == name;
+    let uses = full.iter().filter(|name| is_current(name)).map(|name| short(name)).counts();
     let shown = |name: &str| match short(name) {
-        brief if uses[brief] == 1 && !taken.contains(&brief) => brief.to_owned(),
+        brief if is_current(name) && uses[brief] == 1 && !taken.contains(&brief) => brief.to_owned(),
         _ if taken.contains(&name) => format!("label:{name}"),
         _ => name.to_owned(),
     };

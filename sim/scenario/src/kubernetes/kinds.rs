@@ -227,10 +227,15 @@ fn place_fixed<'o>(
     let template = family.model();
     // Such pods tolerate what Kubernetes itself finds wrong with a node, unless they need its network.
     let bears = |taint: &Taint| {
-        let fault = taint.key.strip_prefix("node.kubernetes.io/");
-        fault.is_some_and(|fault| fault != "network-unavailable" || template.spec.host_network)
-            || !taint.is_hard()
-            || template.spec.tolerates(taint)
+        let is_borne = match (taint.key.strip_prefix("node.kubernetes.io/"), &*taint.effect) {
+            (Some("not-ready" | "unreachable"), "NoExecute") => true,
+            (Some("disk-pressure" | "memory-pressure" | "pid-pressure" | "unschedulable"), "NoSchedule") => {
+                true
+            }
+            (Some("network-unavailable"), "NoSchedule") => template.spec.host_network,
+            _ => false,
+        };
+        is_borne || !taint.is_hard() || template.spec.tolerates(taint)
     };
     let needs = demand(template);
     // It can take the room of lower priorities only. That of pods like its own is taken off the node.

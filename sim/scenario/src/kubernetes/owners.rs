@@ -139,7 +139,17 @@ fn may_own(kind: &str, controller: &Controller, pod: &Pod) -> bool {
     let (selector, owner) = (&controller.spec.selector, pod.metadata.controller());
     // The ReplicaSets of a Deployment also select by the hash. A running pod that was written by hand needs none.
     let is_by_hand = pod.metadata.creation_timestamp.is_none() && pod.spec.is_bound();
-    (kind != "Deployment" || is_by_hand || pod.metadata.labels.contains_key(HASH))
+    // Charts give their test pods the same labels. A StatefulSet knows its pods by name, and a DaemonSet makes each for one node.
+    let is_like_its_own = match kind {
+        "Deployment" => pod.metadata.labels.contains_key(HASH),
+        "StatefulSet" => {
+            let (set, number) = pod.metadata.name.rsplit_once('-').unwrap_or_default();
+            set == controller.metadata.name && number.parse::<u32>().is_ok()
+        }
+        "DaemonSet" => owner.is_some() || pod.spec.is_bound(),
+        _ => true,
+    };
+    (is_like_its_own || is_by_hand)
         && owner
             .is_none_or(|owner| owner.kind == kind || (owner.kind == "ReplicaSet" && kind == "Deployment"))
         && !selector.is_empty()

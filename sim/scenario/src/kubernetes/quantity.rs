@@ -54,7 +54,8 @@ impl Quantity {
         }
         let millionths =
             self.0.saturating_mul(1000).saturating_add(if is_supply { MIB - 1 } else { 0 }) / MIB;
-        millionths as f64 / 1e6
+        // A pod that asks for a single one still needs a node that has some.
+        millionths.max(self.0.signum()) as f64 / 1e6
     }
 }
 

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::workload::refusal::{TAINT, VOLUMES};
 use itertools::Itertools;
 
-use super::cluster::{Cluster, HOSTNAME, Node, current, names};
+use super::cluster::{Cluster, HOSTNAME, names};
 use super::kinds::{Kind, Workload};
 use super::object::{Expression, NodeTerm, PreferredNodes, Taint};
 use super::objects::Objects;
@@ -187,9 +187,7 @@ impl Writer<'_, '_> {
 
     /// A condition on a label.
     fn label(&mut self, expression @ Expression { key, operator, values }: &Expression, weight: Option<f64>) {
-        // Attributes have the present names of labels, but a pod that asks for an old name needs nodes with that one.
-        let has_other = |node: &Node| node.labels.get(key) != node.labels.get(current(key));
-        if current(key) == HOSTNAME || (current(key) != key && self.cluster.nodes.iter().any(has_other)) {
+        if key == HOSTNAME {
             return self.marked("fits", &self.cluster.which(|node| expression.matches(&node.labels)), weight);
         }
         let is_known = self.cluster.attribute(key).is_some();

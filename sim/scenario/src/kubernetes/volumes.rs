@@ -295,7 +295,8 @@ fn suits(volume: &Volume, [_, namespace, name]: &Identity, Object { spec, .. }: 
 fn reaches(node: &Node, Object { metadata, spec, .. }: &Volume) -> bool {
     let mut places = metadata.labels.iter().filter(|(label, _)| [ZONE, REGION].contains(&current(label)));
     let is_in = |(label, values): (&String, &String)| {
-        node.labels.get(current(label)).is_none_or(|own| values.split("__").any(|value| value == own))
+        let own = node.labels.get(label).or(node.labels.get(current(label)));
+        own.is_none_or(|own| values.split("__").any(|value| value == own))
     };
     places.all(is_in) && node.meets_any(&spec.node_affinity.required)
 }

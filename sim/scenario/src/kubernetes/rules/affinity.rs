@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{Writer, condition};
 use crate::directory::Owner;
-use crate::kubernetes::cluster::{HOSTNAME, current, short};
+use crate::kubernetes::cluster::{HOSTNAME, short};
 use crate::kubernetes::object::{Affinity, Labels, PodTerm, PreferredPods, Selector};
 use crate::kubernetes::objects::NAMESPACE_NAME;
 
@@ -81,7 +81,7 @@ impl Writer<'_, '_> {
 
     /// Whether each node is near one of these, by the topology of a term; `None` if none is.
     fn near(&mut self, nodes: &[usize], term: &PodTerm) -> Option<Vec<bool>> {
-        let label = current(&term.topology_key);
+        let label = &term.topology_key;
         let domains: BTreeSet<_> =
             nodes.iter().filter_map(|node| self.cluster.nodes[*node].labels.get(label)).collect();
         if domains.is_empty() {
@@ -126,7 +126,7 @@ impl Writer<'_, '_> {
         let must_be_near = is_near && weight.is_none();
         let [near, apart] = match self.cluster.attribute(label) {
             _ if kinds.is_empty() && !must_be_near => return,
-            _ if current(label) == HOSTNAME => ["same", "diff"],
+            _ if label == HOSTNAME => ["same", "diff"],
             Some(_) => ["share", "nshare"],
             None if must_be_near => return self.needs_label(label),
             None => return,

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 
 use super::{Writer, condition};
-use crate::kubernetes::cluster::{HOSTNAME, Node, ZONE, current};
+use crate::kubernetes::cluster::{HOSTNAME, Node, ZONE};
 use crate::kubernetes::kinds::Kind;
 use crate::kubernetes::object::{Labels, SOFT, Spread, has_all};
 use crate::writing::text;
@@ -24,7 +24,7 @@ impl Writer<'_, '_> {
         let (soft, hard): (Vec<_>, Vec<_>) =
             spec.topology_spread_constraints.iter().partition(|spread| !spread.is_hard());
         for constraints in [hard, soft] {
-            let labels = constraints.iter().map(|constraint| current(&constraint.topology_key)).collect_vec();
+            let labels = constraints.iter().map(|constraint| constraint.topology_key.as_str()).collect_vec();
             for constraint in constraints {
                 // Unlike elsewhere, an empty selector counts no pods.
                 let selector = constraint.label_selector.as_ref().filter(|selector| !selector.is_empty());
@@ -77,7 +77,7 @@ impl Writer<'_, '_> {
     /// A condition on how many copies more than elsewhere a place has. Places are those of the nodes that count: by default, those that
     /// selectors and affinity allow, whatever their taints. They also need all of these `labels`.
     fn spread(&mut self, constraint: &Spread, kinds: &[usize], labels: &[&str], anywhere: bool) {
-        let (label, is_soft) = (current(&constraint.topology_key), !constraint.is_hard());
+        let (label, is_soft) = (constraint.topology_key.as_str(), !constraint.is_hard());
         let counts = |node: &Node| {
             (constraint.node_affinity_policy == "Ignore" || node.is_selected_by(self.kind.spec))
                 && (constraint.counts_tainted_nodes() || node.is_tolerated_by(self.kind.spec))
