@@ -743,13 +743,6 @@ fn the_conflict_of_a_thousand_copies_names_one_of_them() {
 }
 
 #[test]
-fn the_optimum_is_proven_if_copies_would_rather_share_a_node_but_cannot() {
-    let text = "version: 1\nname: it\ncontainer: {generate: {topology: ring, nodes: 15}, attributes: {type: {cycle: [h]}}}\ncapacity: 1\n\
-        request: {nodes: {w: {type: s, replicas: 6}}}\nmapping: {s: h}\nconditions: [{same: {nodes: [w], enforce: soft}}]";
-    assert!(!compared(text, "--seeds 1 --with exact").contains("at most"));
-}
-
-#[test]
 fn one_seed_tests_nothing_and_the_values_of_a_seed_that_varies_are_no_sample() {
     let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 4, cpu: 8}}, generate: {topology: ring}}\nresources: {cpu: {}}\n\
         workload: {jobs: {small: {demand: {cpu: 1}}, large: {demand: {cpu: 6}}}, arrivals: {rate: 1}, lifetime: {exponential: {mean: 9s}}, until: {jobs: 50}}";

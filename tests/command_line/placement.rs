@@ -320,10 +320,11 @@ fn a_job_of_a_framework_ends_before_its_entry_crashes_in_the_same_moment() {
 
 #[test]
 fn room_that_tasks_gave_back_before_they_started_is_no_second_copy() {
-    let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 12, cpu: 4}}, generate: {topology: path}}\nresources: {cpu: {}}\n\
-        workload: {jobs: {gang: {demand: {cpu: 2}, replicas: 4, together: true, where: [{diff: {}}]}, one: {demand: {cpu: 1}, priority: -1}}, \
-        until: {jobs: 12}, arrivals: {rate: 50}}\nbidding: {strategy: {contract_net: {reach: all}}}";
-    for seed in 0..20 {
+    let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 12, cpu: 4}}, generate: {topology: ring}}\nresources: {cpu: {}}\n\
+        workload: {jobs: {gang: {demand: {cpu: 3}, replicas: 3, together: true}, one: {demand: {cpu: 2}, priority: -1}}, \
+        until: {jobs: 8}, arrivals: {rate: 200}}\nbidding: {strategy: {contract_net: {reach: all}}}\ncredits: random\n\
+        network: {latency: {uniform: [1ms, 30ms]}}";
+    for seed in 0..5 {
         let found = summary(text, &format!("--record metrics --seed {seed}"));
         assert_eq!(found["disturbed"]["doubled"].as_u64().unwrap_or(0), 0, "{seed}");
     }

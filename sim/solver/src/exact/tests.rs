@@ -1,6 +1,6 @@
 use huddle_problem::model::{
-    AttributeCondition, Composition, CompositionCondition, Condition, ContainerBuilder, Enforce, Ordering,
-    Request, RequestId, RequestNode, Test, Value,
+    AttributeCondition, Capacity, Composition, CompositionCondition, Condition, ContainerBuilder, Enforce,
+    Ordering, Request, RequestId, RequestNode, Test, Value,
 };
 
 use super::*;
@@ -106,6 +106,18 @@ fn the_lowest_of_many_equal_hosts_are_found_in_few_steps() {
     assert_eq!(solved.status(), Status::Optimal { lowest: true });
     let lowest: Vec<_> = (0..14).map(|position| Some(ContainerId(position * 20))).collect();
     assert_eq!(solved.stitching().entries(), lowest);
+}
+
+#[test]
+fn the_optimum_is_proven_in_few_steps_if_request_nodes_would_rather_share_a_host_but_cannot() {
+    let mut instance = Instance { capacity: Some(Capacity::Uniform(1)), ..hosts(&[1.0; 15], 1, 6, &[]) };
+    let (nodes, enforce) = ((0..6).map(RequestId).collect(), Enforce::Soft(Credits::ONE));
+    instance.conditions.push(Condition::Composition(CompositionCondition {
+        nodes,
+        composition: Composition::Same,
+        enforce,
+    }));
+    assert_eq!(solve(&instance, Limits::steps(2_000)).status(), Status::Optimal { lowest: true });
 }
 
 #[test]
