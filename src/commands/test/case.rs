@@ -8,6 +8,7 @@ use huddle_sim::plan::{Plan, Quota};
 use huddle_sim::record::{ExpectationSummary, Summary};
 use huddle_sim::results::expectation::{Judge, Tally, bless};
 use huddle_sim::scenario::{Overrides, load_text, source};
+use itertools::Itertools;
 use serde::Serialize;
 use similar::TextDiff;
 
@@ -191,8 +192,8 @@ impl Case {
         let blessed = bless(text, plan, &self.tally).map_err(Failure::input)?;
         let Some(blessed) = blessed else { return Ok(String::new()) };
         if let Err(all) = load_text(&blessed, &self.file, &Overrides::default(), &registry().specs()) {
-            let findings = all.findings().iter().map(|it| format!("{}: {}", it.field, it.message));
-            bail!("the new expectations would not be valid: {}", findings.take(1).collect::<String>());
+            let findings = all.findings().iter().map(|it| format!("{}: {}", it.field, it.message)).join("; ");
+            bail!("the new expectations would not be valid: {findings}");
         }
         let is_unchanged = std::fs::read(&self.file).is_ok_and(|now| now == original);
         ensure!(is_unchanged, "the file has changed during the test; bless it again");

@@ -929,3 +929,27 @@ fn a_request_of_one_counts_even_if_another_node_has_a_billion() {
     );
     assert!(!all_fit(cluster, &[&web]));
 }
+
+#[test]
+fn the_old_label_of_a_zone_counts_for_volumes_and_for_choices_unless_other_nodes_have_the_present_one() {
+    let with_old = |nodes: usize| {
+        let mut cluster = Cluster::with(&["a", "b"], 1).deploy("web", cores("3"), &["a-0"]);
+        for (node, zone) in cluster.items.iter_mut().zip(["a", "b"]).take(nodes) {
+            node["metadata"]["labels"] = serde_json::json!({"failure-domain.beta.kubernetes.io/zone": zone});
+        }
+        cluster
+    };
+    let place = with_old(2).place();
+    let imported = place.run("import cluster.json").output;
+    assert!(imported.contains("zone: a") && !imported.contains("have the old label"), "{imported}");
+    assert!(with_old(1).place().run("ask pending -f cluster.json").output.contains("have the old label"));
+    let pod = controller(
+        "Deployment",
+        "db",
+        "cpu: 1",
+        ["", "volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]"],
+    );
+    let claim = object("v1", "PersistentVolumeClaim", "data", "spec: {volumeName: disk}");
+    let volume = "---\n{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk, labels: {topology.kubernetes.io/zone: c}}}\n";
+    assert!(!all_fit(with_old(2), &[&pod, &claim, volume]));
+}

@@ -194,7 +194,8 @@ function paintUnits(context, scene) {
     const first = FIRST_UNITS[tile], end = endOfUnits(scene, tile), [left, top] = at[tile], held = units[first], color = used[unitKinds[first]];
     if (states[tile] === "d") continue;
     if (first === end) {
-      strokeBox(context, [left + 0.5, top + 0.5, side - 1, 2 * side - 1], COLORS.free, 1);
+      // A drained node keeps its width.
+      strokeBox(context, [left + 0.5, top + 0.5, boxOf(tile)[2] - 1, 2 * side - 1], states[tile] === "c" && FIRST_UNITS[tile + 1] > first ? COLORS.muted : COLORS.free, 1);
       continue;
     }
     // Most nodes are all free or all in use: one rectangle is painted faster than many.

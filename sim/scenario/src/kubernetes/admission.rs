@@ -190,18 +190,23 @@ fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
         |kind| ranges.clone().flat_map(|range| &range.spec.limits).filter(move |limit| limit.r#type == kind);
     // The API server does this before containers get any defaults.
     spec.resources.requests = spec.requests_as_a_whole();
-    let mut broken = Vec::new();
+    let of_containers = |spec: &PodSpec| {
+        PodSpec { overhead: Amounts::new(), resources: Resources::default(), ..spec.clone() }.requests()
+    };
+    // A pod with limits of its own requests what its containers did until now, unless it says more.
+    let mut derived = if spec.resources.limits.is_empty() { Amounts::new() } else { of_containers(spec) };
+    derived.retain(|resource, _| ["cpu", "memory"].contains(&resource.as_str()));
+    let (most, mut broken) = (overlaid(&[&derived, &spec.resources.requests]), Vec::new());
     for limit in of("Container") {
         let defaults = overlaid(&[&limit.min, &limit.max, &limit.default, &limit.default_request]);
         for own in chain(&mut spec.containers, &mut spec.init_containers).map(|each| &mut each.resources) {
             own.requests = overlaid(&[&defaults, &own.limits, &own.requests]);
             own.limits = overlaid(&[&limit.max, &limit.default, &own.limits]);
             broken.extend(above(&own.requests, &own.limits).or_else(|| out_of_bounds(own, limit)));
-            broken.extend(above(&own.limits, &spec.resources.limits));
         }
-        let of_containers =
-            PodSpec { overhead: Amounts::new(), resources: Resources::default(), ..spec.clone() };
-        broken.extend(above(&of_containers.requests(), &spec.resources.requests));
+        let mut limits = spec.containers.iter().map(|each| &each.resources.limits);
+        broken.extend(limits.find_map(|own| above(own, &spec.resources.limits)));
+        broken.extend(above(&of_containers(spec), &most));
     }
     for limit in of("Pod") {
         let mut whole = PodSpec { overhead: Amounts::new(), ..spec.clone() };

@@ -51,6 +51,17 @@ impl<'o> Node<'o> {
         Self { name: &metadata.name, labels, taints, is_ready, amounts, marks: Vec::new() }
     }
 
+    /// The labels that it has by their old names only.
+    fn only_old_labels(&self) -> impl Iterator<Item = &String> {
+        self.labels.keys().filter(|label| !self.labels.contains_key(current(label)))
+    }
+
+    /// Its zone or region, by the present or the old name of that label.
+    pub fn place(&self, label: &str) -> Option<&String> {
+        let old = || self.labels.iter().find(|(own, _)| current(own) == label).map(|(_, value)| value);
+        self.labels.get(label).or_else(old)
+    }
+
     /// Whether it meets all of a term. A term without any demand fits no node.
     pub fn meets(&self, NodeTerm { match_expressions, match_fields }: &NodeTerm) -> bool {
         let fields = || Labels::from([("metadata.name".to_owned(), self.name.to_owned())]);
@@ -124,6 +135,7 @@ impl<'o> Cluster<'o> {
         cluster.in_bytes = in_bytes.unique().cloned().collect();
         let taken = cluster.resources.values().map(String::as_str).collect_vec();
         cluster.labels = names(cluster.useful_labels(objects), &taken);
+        cluster.notice_old_labels(notices);
         cluster.notice_annotations(objects, notices);
         cluster
     }
@@ -131,7 +143,8 @@ impl<'o> Cluster<'o> {
     /// Labels that pods ask for, zones and regions, and those that divide the nodes into groups.
     fn useful_labels(&self, objects: &Objects) -> BTreeSet<&str> {
         let asked = objects.pods_and_templates().flat_map(|pod| pod.spec.labels_of_nodes());
-        let asked: BTreeSet<&str> = asked.map(String::as_str).chain([ZONE, REGION]).collect();
+        let asked: BTreeSet<&str> = asked.map(String::as_str).collect();
+        let only_old: BTreeSet<&String> = self.nodes.iter().flat_map(Node::only_old_labels).collect();
         let mut values: BTreeMap<&str, Vec<&String>> = BTreeMap::new();
         for (label, value) in self.nodes.iter().flat_map(|node| &node.labels) {
             values.entry(label).or_default().push(value);
@@ -139,7 +152,9 @@ impl<'o> Cluster<'o> {
         values.retain(|label, values| {
             let divides = !values.iter().all_unique()
                 && (values.len() < self.nodes.len() || !values.iter().all_equal());
-            *label != HOSTNAME && (divides && current(label) == *label || asked.contains(label))
+            let is_copy = current(label) != *label && !only_old.iter().any(|old| old == label);
+            let is_telling = !is_copy && (divides || [ZONE, REGION].contains(&current(label)));
+            *label != HOSTNAME && (is_telling || asked.contains(label))
         });
         values.into_keys().collect()
     }
@@ -159,6 +174,19 @@ impl<'o> Cluster<'o> {
             let more = if count == 1 { String::new() } else { format!(", here and in {} more", count - 1) };
             let advice = "Kubernetes does not count it; if your scheduler does, add it to `demand`";
             notices.push(format!("{place}: the annotation {name} looks like a request{more}. {advice}"));
+        }
+    }
+
+    /// Tells of nodes that a choice by the present name of a label would miss.
+    fn notice_old_labels(&self, notices: &mut Vec<String>) {
+        let old = self.nodes.iter().flat_map(|node| node.only_old_labels().map(|label| (label, node.name)));
+        for (label, node) in
+            old.unique_by(|(label, _)| *label).filter(|(label, _)| self.labels.contains_key(current(label)))
+        {
+            let present = current(label);
+            notices.push(format!(
+                "nodes such as {node} have the old label {label}, but not {present}; choices and rules by that label leave them out"
+            ));
         }
     }
 
@@ -219,9 +247,9 @@ pub(super) fn short(name: &str) -> &str {
     name.rsplit('/').next().unwrap_or(name)
 }
 
-/// For each full name the short one where that is clear and not taken, otherwise the full one. Old names of labels stay full.
+/// For each full name the short one where that is clear and not taken, otherwise the full one. The old name of a label gives way to the present one.
 pub(super) fn names(full: BTreeSet<&str>, taken: &[&str]) -> BTreeMap<String, String> {
-    let is_current = |name: &str| current(name) == name;
+    let is_current = |name: &str| current(name) == name || !full.contains(current(name));
     let uses = full.iter().filter(|name| is_current(name)).map(|name| short(name)).counts();
     let shown = |name: &str| match short(name) {
         brief if is_current(name) && uses[brief] == 1 && !taken.contains(&brief) => brief.to_owned(),

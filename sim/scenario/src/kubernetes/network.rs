@@ -28,7 +28,7 @@ pub(super) type Link = ([usize; 2], Option<&'static str>);
 pub(super) fn links(cluster: &Cluster) -> Vec<Link> {
     let mut zones: IndexMap<_, Vec<usize>> = IndexMap::new();
     for (position, node) in cluster.nodes.iter().enumerate() {
-        zones.entry([REGION, ZONE].map(|label| node.labels.get(label))).or_default().push(position);
+        zones.entry([REGION, ZONE].map(|label| node.place(label))).or_default().push(position);
     }
     let (zones, mut links) = (Vec::from_iter(zones), Vec::new());
     for [([one, _], from), ([other, _], to)] in pairs(&zones, LINKED_ZONES) {
