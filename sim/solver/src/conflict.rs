@@ -121,7 +121,7 @@ pub fn find(instance: &Instance, limits: Limits) -> Finding {
     let minimal = loop {
         let before = kept.len();
         let minimal = search.delete(&mut kept);
-        // Otherwise a demand that was needed at its turn may not be needed any more.
+        // If lifting can rule out stitchings, a demand that was needed at its turn may not be needed any more.
         if is_monotone || kept.len() == before {
             break minimal;
         }

@@ -123,8 +123,9 @@ pub(super) fn used_room<'o>(
             let is_here = |(task, _): &(u16, _)| stay.places[usize::from(*task)].node == it.node;
             (it.from..=to).contains(&stay.started) && it.tasks.iter().all(is_here)
         };
-        // Starts after the end of a job are not recorded.
-        let is_late = outcome.jobs[it.job as usize].ended.is_some_and(|ended| ended < to);
+        // Once a job has finished, further starts are not recorded.
+        let record = &outcome.jobs[it.job as usize];
+        let is_late = record.state == JobState::Finished && record.ended < Some(to);
         !has_tasks(it.job) || is_late || stays.get(&it.job).is_some_and(|stays| stays.iter().any(uses))
     })
 }
