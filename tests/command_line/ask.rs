@@ -1,5 +1,6 @@
 //! `huddle ask`: the answers to questions about clusters.
 
+mod controllers;
 mod objects;
 
 use std::path::Path;

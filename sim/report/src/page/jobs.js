@@ -311,9 +311,7 @@ function showUnplaced() {
 function showFrameworks() {
   if (FRAMEWORKS.length === 0) return;
   const metrics = RUN.figures.filter(({ key, is_main: isMain }) => key.startsWith("frameworks.") && (isMain || /jobs\.(refused|lost)$/.test(key))), columns = [...new Set(metrics.map(({ name }) => name.split(": ").at(-1)))];
-  const rows = FRAMEWORKS.map(([framework]) => [framework, ...columns.map((column) => {
-    return figureText(metrics.find(({ name }) => name === `${framework}: ${column}`));
-  })]);
+  const rows = FRAMEWORKS.map(([framework]) => [framework, ...columns.map((column) => figureText(metrics.find(({ name }) => name === `${framework}: ${column}`)))]);
   byId("tables").append(element("h3", "Frameworks"), framed("Frameworks", table(["framework", ...columns.map((column) => `#${column}`)], rows)),
     element("p", "The other figures are about hosts. Each is a job of the cluster that runs until its framework gives it back.", "muted small"));
 }

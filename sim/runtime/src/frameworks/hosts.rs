@@ -15,7 +15,8 @@ use crate::faults::{FaultTimeline, NodeStep, Step};
 
 /// Which hosts of one framework work, and when.
 pub struct WorkingHosts {
-    framework: Framework,
+    /// Where the framework runs.
+    entry: ContainerId,
     faults: Arc<FaultTimeline>,
     instance: Arc<Instance>,
     /// When each phase begins. Nothing fails or returns within a phase.
@@ -62,7 +63,7 @@ impl WorkingHosts {
             changes.entry(node).or_default().push((at, change));
         }
         let (faults, instance) = (Arc::clone(faults), Arc::clone(instance));
-        Self { framework: framework.clone(), faults, instance, phases, changes, latest: Mutex::default() }
+        Self { entry: framework.entry, faults, instance, phases, changes, latest: Mutex::default() }
     }
 
     /// Whether a job cannot have run on a host from `started` to `ends`: the node has been down or without room for it since the host was
@@ -92,7 +93,7 @@ impl WorkingHosts {
                 !self.faults.is_cut(container, link, from, from)
                     && !self.faults.is_down(container.target(link), from)
             };
-            let reached = container.by_hops(self.framework.entry, is_open).map(|(node, _)| node.index());
+            let reached = container.by_hops(self.entry, is_open).map(|(node, _)| node.index());
             Phase { from, reached: reached.collect() }
         });
         phase.reached.contains(node.index())
