@@ -4,7 +4,7 @@ use std::sync::atomic::Ordering;
 
 use huddle_agent::contract_net::JobInput;
 use huddle_agent::{Input, Timer, World};
-use huddle_problem::plan::Nanos;
+use huddle_problem::plan::{Nanos, SECOND};
 use serde::{Deserialize, Serialize};
 
 use super::journal::Entry;
@@ -98,6 +98,8 @@ impl Seat {
             }
         }
         let next = self.schedulers.iter().filter_map(|scheduler| scheduler.next(now)).min();
+        // Timers cannot be taken back, and a live run waits for the last one in real time.
+        let next = next.map(|next| if auctions.is_live { next.min(now + SECOND) } else { next });
         if let Some(next) = next.filter(|next| *next < self.wakes || self.wakes <= now) {
             self.wakes = next;
             outside.world.wake_after(next - now, Timer(OWN));

@@ -3,7 +3,7 @@
 use huddle_agent::contract_net::{ContractNet, Reliability};
 use huddle_agent::control_plane::ControlPlane;
 use huddle_agent::{HEADER_BYTES, Timing};
-use huddle_problem::plan::{MILLISECOND, Nanos, Plan, SECOND};
+use huddle_problem::plan::{MILLISECOND, Nanos, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::sample_distribution;
 
 use super::timeline::FaultTimeline;
@@ -19,6 +19,9 @@ const FALSE_ALARM: f64 = 1e-3;
 /// The chance that two living neighbours have not found each other again when probing ends, or that a message is not acknowledged
 /// in half the longest time that the run may take.
 const NEVER: f64 = 1e-9;
+
+/// How much longer than its latencies a round trip can take in a live run: each delay ends up to two milliseconds late.
+const LATE_WHEN_LIVE: Nanos = 6 * MILLISECOND;
 
 /// The most that the time between two attempts grows.
 const MOST_BACKOFF: u64 = 16;
@@ -55,7 +58,8 @@ pub fn slow_hop(plan: &Plan) -> Nanos {
 /// can fall silent.
 pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
     let round_trip = longest_way(plan).saturating_mul(2).saturating_add(sending(plan, HEADER_BYTES.into()));
-    let retry = round_trip.saturating_add(MILLISECOND).min(LONGEST_RETRY);
+    let spare = if plan.run.runtime == RuntimeKind::Live { LATE_WHEN_LIVE } else { MILLISECOND };
+    let retry = round_trip.saturating_add(spare).min(LONGEST_RETRY);
     let loss = plan.network.impairment.worst_loss();
     let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEVER);
     let retry_most = (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MOST_BACKOFF));

@@ -1,7 +1,8 @@
 //! A container node as an actor: it handles whatever arrives as it would in simulated time, and sends what that schedules.
 //!
 //! An actor always wakes up a little late. But jobs arrive, nodes fail and leases end at fixed times, and agents rely on their order. So a
-//! node keeps an *agenda* of its start, its faults and the timers of jobs. It handles what is due there first, at the planned time.
+//! node keeps an *agenda* of its start, its faults, the timers of jobs, and the end of the processing of a message. It handles what is due
+//! there first, at the planned time.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -95,7 +96,12 @@ impl Node {
         for scheduled in std::mem::take(&mut nodes.scheduled) {
             let Key { at: due, receiver, .. } = scheduled.key;
             // Timers of gossip wait in the mailbox, so that a busy node tells more news at once.
-            if matches!(scheduled.event, Pending::Timer(..)) && environment.plan.workload().is_some() {
+            let is_planned = match scheduled.event {
+                Pending::Timer(..) => environment.plan.workload().is_some(),
+                Pending::Processed(_) => true,
+                _ => false,
+            };
+            if is_planned {
                 add_task(&mut self.agenda, due, Task::Event(scheduled));
                 run.send(node, Arrival(None), due.saturating_sub(now));
             } else {
