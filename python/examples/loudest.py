@@ -25,7 +25,7 @@ class Loudest(huddle.Node):
 
     def hear(self, bids):
         """Merges bids, and passes on what was new."""
-        news = {request: bid for request, bid in bids.items() if bid > self.best.get(request, (0, ""))}
+        news = {key: bid for key, bid in bids.items() if key not in self.best or bid > self.best[key]}
         if news:
             self.best.update(news)
             self.broadcast(news)

@@ -19,9 +19,10 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
+use std::sync::Arc;
 
 use huddle_problem::event::{Event, EventKind, Observer};
-use huddle_problem::model::{ContainerId, Credits, RequestId};
+use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Nanos, Plan};
@@ -34,6 +35,8 @@ type Bid = (ContainerId, RequestId, Credits);
 /// Observes a run, and checks each invariant with one function.
 #[derive(Debug, Default)]
 pub struct Properties {
+    /// The problem at the end, for its names.
+    problem: Arc<Instance>,
     /// The nodes that must agree at the end, if the strategy promises that.
     must_agree: Option<Judged>,
     incarnations: BTreeMap<ContainerId, u16>,
@@ -60,12 +63,11 @@ impl Properties {
     /// When the faults of the plan cannot be carried out.
     pub fn new(plan: &Plan, seed: u64, spec: &StrategySpec) -> io::Result<Self> {
         let container = &plan.instance.container;
-        let judged = match plan.runs_smoothly() {
-            true => Judged::all(container),
-            false => FaultTimeline::new(plan, seed)?.judged().clone(),
-        };
+        let faults = (!plan.runs_smoothly()).then(|| FaultTimeline::new(plan, seed)).transpose()?;
+        let judged = faults.as_ref().map_or_else(|| Judged::all(container), |faults| faults.judged().clone());
+        let problem = Arc::clone(faults.as_ref().map_or(&plan.instance, FaultTimeline::final_problem));
         let fingerprints = vec![None; container.len()];
-        Ok(Self { must_agree: spec.one_outcome.then_some(judged), fingerprints, ..Self::default() })
+        Ok(Self { problem, must_agree: spec.one_outcome.then_some(judged), fingerprints, ..Self::default() })
     }
 
     /// Judges only these nodes, if faults come from a schedule and not from the plan.
@@ -88,8 +90,21 @@ impl Properties {
         broken.into_iter().map(|(name, why)| PropertySummary::new(name, why.map_or(Ok(()), Err))).collect()
     }
 
+    /// The name of a container node, or its number if a faulty strategy has made it up.
+    fn node(&self, node: ContainerId) -> String {
+        let container = &self.problem.container;
+        if node.index() < container.len() { container.name(node).to_owned() } else { node.to_string() }
+    }
+
+    /// The same for a request node.
+    fn request(&self, request: RequestId) -> String {
+        let found = self.problem.request.nodes.get(request.index());
+        found.map_or_else(|| request.to_string(), |found| found.name.to_string())
+    }
+
     fn claim_without_bid(&self) -> Option<String> {
-        let ((holder, request, credits), node) = self.unfounded.first_key_value()?;
+        let (&(holder, request, credits), &node) = self.unfounded.first_key_value()?;
+        let (node, holder, request) = (self.node(node), self.node(holder), self.request(request));
         Some(format!(
             "node {node} names {holder} for {request} with {credits} credits, which {holder} never bid"
         ))
@@ -98,6 +113,7 @@ impl Properties {
     /// What contradicts the end of the run.
     fn false_silence(&self, outcome: &Outcome) -> Option<String> {
         if let Some(((from, to), count)) = self.in_flight.iter().find(|(_, count)| **count != 0) {
+            let (from, to) = (self.node(*from), self.node(*to));
             return Some(format!(
                 "from node {from} to {to}, {count} more messages were sent than arrived or were lost"
             ));
@@ -117,6 +133,7 @@ impl Properties {
             let mut states = nodes.iter().filter_map(|node| Some((node, self.fingerprints[node.index()]?)));
             let (first, state) = states.next()?;
             let (other, _) = states.find(|(_, other)| *other != state)?;
+            let (first, other) = (self.node(*first), self.node(*other));
             Some(format!("nodes {first} and {other} of one component have different shared states"))
         })
     }
@@ -124,6 +141,7 @@ impl Properties {
     fn change_bid(&mut self, node: ContainerId, request: RequestId, version: u32) {
         let version = (self.incarnations.get(&node).copied().unwrap_or(0), version);
         if let Some(before) = self.versions.insert((node, request), version).filter(|old| *old >= version) {
+            let (node, request) = (self.node(node), self.request(request));
             self.fallen.get_or_insert(format!(
                 "node {node} bids on {request} with version {version:?} after {before:?}"
             ));
@@ -133,6 +151,7 @@ impl Properties {
     fn restart(&mut self, node: ContainerId, now: u16) {
         let before = self.incarnations.insert(node, now).unwrap_or(0);
         if now < before {
+            let node = self.node(node);
             self.fallen.get_or_insert(format!("the incarnation of node {node} falls from {before} to {now}"));
         }
         // A new incarnation starts with an empty state.

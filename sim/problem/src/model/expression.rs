@@ -95,7 +95,7 @@ impl Expression {
     ///
     /// The value may be infinite or NaN, for example after a division by zero.
     pub fn evaluate(&self, container: &Container, node: ContainerId, base: f64) -> Option<f64> {
-        self.evaluate_with(base, |name| container.attribute(node, name).and_then(Value::number))
+        self.evaluate_with(base, |name| container.attribute(node, name).and_then(Value::in_formula))
     }
 
     /// The value of the formula, where `value` says what each name stands for. `None` as in [`evaluate`](Self::evaluate).

@@ -226,7 +226,7 @@ impl Instance {
                 format!("{name} does not meet the condition"),
             ),
             NoBid::MissingInExpression => {
-                (None, "credits".into(), format!("{name} lacks an attribute that `credits` needs"))
+                (None, "credits".into(), format!("{name} lacks a number that `credits` needs"))
             }
             NoBid::OutOfRange => (None, "credits".into(), format!("the credits of {name} are out of range")),
             // All that a node holds is judged together.

@@ -37,6 +37,11 @@ impl Value {
         }
     }
 
+    /// The value as a formula reads it: true is 1 and false is 0; `None` for strings.
+    pub fn in_formula(&self) -> Option<f64> {
+        if let Self::Boolean(is) = self { Some(f64::from(*is)) } else { self.number() }
+    }
+
     /// The value as text; `None` if it is not a string.
     pub fn as_text(&self) -> Option<&str> {
         match self {

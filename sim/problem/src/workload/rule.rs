@@ -191,7 +191,8 @@ impl Scorer {
     /// The bits of all numbers that a formula can read from a node, apart from what is free.
     fn inputs(&self, formula: &Expression, node: ContainerId) -> Vec<u64> {
         let container = &self.instance.container;
-        let attributes = formula.attributes().iter().map(|name| container.attribute(node, name)?.number());
+        let attributes =
+            formula.attributes().iter().map(|name| container.attribute(node, name)?.in_formula());
         let kinds = self.workload.kinds.iter().filter(|kind| !kind.conditions.is_empty());
         let bases = kinds.flat_map(|kind| kind.request.ids().map(|task| kind.base(container, node, task)));
         attributes.chain(bases).map(|number| number.map_or(u64::MAX, f64::to_bits)).collect()
@@ -350,7 +351,7 @@ impl Scorer {
                 let resource = resources.iter().position(|resource| *resource.name == *free)?;
                 Some(room.amount(resource) as f64 / WHOLE as f64)
             }
-            None => self.instance.container.attribute(node, name).and_then(Value::number),
+            None => self.instance.container.attribute(node, name).and_then(Value::in_formula),
         };
         let credits = tasks.iter().map(|task| {
             let base = self.workload.kinds[kind].base(

@@ -63,7 +63,7 @@ fn describe(instance: &Instance, node: ContainerId, request: RequestId, reason: 
             Condition::Attribute(condition) => failed(instance, node, condition),
             Condition::Composition(_) => instance.describe_condition(*position),
         },
-        NoBid::MissingInExpression => "lacks an attribute that `credits` needs".to_owned(),
+        NoBid::MissingInExpression => "lacks a number that `credits` needs".to_owned(),
         NoBid::OutOfRange => "credits out of range".to_owned(),
         NoBid::TooLittle(position) => format!("too little {}", instance.resources[*position].name),
         NoBid::NoCapacity => "capacity 0".to_owned(),

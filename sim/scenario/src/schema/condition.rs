@@ -208,6 +208,5 @@ fn read_test(at: &At) -> Option<Test> {
 
 /// Reads the formula for credits; findings point into it.
 pub fn read_credits(at: &At) -> Option<Expression> {
-    at.formula()
-        .inspect(|formula| formula.attributes().iter().for_each(|name| at.notice_attribute(name, "credits")))
+    at.formula().inspect(|formula| formula.attributes().iter().for_each(|name| at.notice_input(name)))
 }

@@ -97,6 +97,21 @@ impl<'a> At<'a> {
             self.findings.notice(format!("{}: {NO_ATTRIBUTE} {} of `{user}`", self.path(), quoted(name)));
         }
     }
+
+    /// Adds a notice if the formula for credits cannot read an attribute: no container node has it, or it is text.
+    pub(super) fn notice_input(&self, name: &str) {
+        self.notice_attribute(name, "credits");
+        let Some(container) = self.container() else { return };
+        if let Some((node, text)) =
+            container.values(name).find_map(|(node, value)| Some((node, value.as_text()?)))
+        {
+            let [name, node, text] = [name, container.name(node), text].map(quoted);
+            self.findings.notice(format!(
+                "{}: {name} of the node {node} is the text {text}, which counts as missing",
+                self.path()
+            ));
+        }
+    }
 }
 
 /// What is said of an unknown attribute, before its name.

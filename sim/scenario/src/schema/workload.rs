@@ -234,7 +234,7 @@ pub fn read_rule(at: &At, workload: &Workload) -> Option<Rule> {
             Some(free) => {
                 _ = at.find("unknown resource", free, resources.iter().map(|resource| &*resource.name))
             }
-            None => at.notice_attribute(attribute, "credits"),
+            None => at.notice_input(attribute),
         }
     }
     Some(Rule::Formula(Box::new(formula)))

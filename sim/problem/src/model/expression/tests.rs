@@ -72,13 +72,13 @@ fn a_missing_attribute_makes_the_result_missing_unless_there_is_a_default() {
         "if(1, 2, none)",
         "if(0, none, 2)",
         "name",
-        "gpu + 1",
         "or(none, name)",
         "none + 1 / 0",
     ] {
         assert_eq!(evaluate(source), None, "{source}");
     }
     assert_eq!(evaluate("or(none, 3) + coalesce(name, none, cpu) + or(cpu, none)"), Some(11.0));
+    assert_eq!(evaluate("gpu + 1"), Some(2.0), "true is not missing");
 }
 
 #[test]
