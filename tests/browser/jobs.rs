@@ -224,6 +224,21 @@ fn entities_move_and_change_their_leader_with_the_slider() {
     tab.complains_of_nothing();
 }
 
+#[test]
+fn entities_obey_a_leader_that_has_no_place() {
+    let Some(browser) = Browser::start() else { return };
+    let text = CARS
+        .replace("nodes: {", "nodes: {cloud: {type: server}, ")
+        .replace("[[w, e]]", "[[w, e], [w, cloud]]");
+    let run = Run::of(&text.replace("leaders: [w, e]", "leaders: [cloud]"), "");
+    let mut tab = browser.open(&run.page());
+    go(&mut tab, 0.5);
+    assert_eq!(numbers(&mut tab)[1].0, "1 of 1");
+    tab.choose("#look", "car");
+    assert!(tab.text("#inspector").contains("obeys\ncloud"));
+    tab.complains_of_nothing();
+}
+
 /// Two hosts' worth of jobs for a framework that takes as many hosts as it needs.
 const QUEUE: &str = "\
 version: 1

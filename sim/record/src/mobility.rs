@@ -3,7 +3,7 @@
 //! ```text
 //! summary.json   hand-offs and figures, beside those of jobs
 //! terms.csv      whom each entity obeyed, and when
-//! map.json       all nodes and entities at one moment, and how they move
+//! map.json       where nodes are, how entities move, and who leads
 //! ```
 
 use serde::{Deserialize, Serialize};
@@ -63,33 +63,29 @@ pub struct TermRecord {
     pub to_ms: f64,
 }
 
-/// All nodes and entities at one moment.
+/// What a page needs to draw nodes and entities.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct MapRecord {
-    /// When, in milliseconds.
+    /// The moment that is shown first, in milliseconds.
     pub at_ms: f64,
-    /// The nodes that stand somewhere.
+    /// The nodes that stand somewhere, or lead.
     pub nodes: Vec<Spot>,
     /// The links between them, by position.
     pub links: Vec<(usize, usize)>,
-    /// The entities that are on their way.
-    pub entities: Vec<Spot>,
-    /// How strongly an entity hears the best node of a cluster: positions of both, and the strength compared with the best of all, from 0
-    /// to 1.
-    pub affinities: Vec<(usize, usize, f64)>,
     /// Where each entity goes; thinned if there are too many points.
     #[serde(default)]
     pub ways: Vec<Way>,
+    /// If this is above 1, there are too many points, and only one in so many entities has its trips.
+    #[serde(default)]
+    pub drawn_every: usize,
     /// Which nodes have which leader over time: each change with its time in microseconds, and the positions of both nodes.
     #[serde(default)]
     pub leaders: Vec<(u64, u32, Option<u32>)>,
 }
 
 impl MapRecord {
-    /// The most points of all ways together.
-    pub const MOST_POINTS: usize = 60_000;
-    /// The most changes of leaders.
-    pub const MOST_CHANGES: usize = 60_000;
+    /// About the most points of all ways together.
+    pub const MOST_POINTS: usize = 100_000;
 }
 
 /// Where an entity goes.
@@ -103,17 +99,15 @@ pub struct Way {
     pub trips: Vec<Vec<(u64, f64, f64)>>,
 }
 
-/// A node or an entity on the map.
+/// A node on the map.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Spot {
     /// Its name.
     pub name: String,
-    /// Metres to the east.
-    pub x: f64,
+    /// Metres to the east; `None` for a leader that has no place.
+    pub x: Option<f64>,
     /// Metres to the north.
-    pub y: f64,
-    /// Its leader.
-    pub leader: Option<String>,
+    pub y: Option<f64>,
 }
 
 /// Entities that move, and whom they obeyed.

@@ -1,11 +1,10 @@
 //! Figures and files of entities that move, and of the clusters that they obey.
 
-use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-use huddle_problem::mobility::{Clusters, Entity, HandOff, Mobility, MobilityOutcome, Signal};
-use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::mobility::{Clusters, Entity, HandOff, Mobility, MobilityOutcome, WayPoint};
+use huddle_problem::model::Container;
 use huddle_problem::plan::Nanos;
 use huddle_record::file::{write_json, write_rows};
 use huddle_record::mobility::*;
@@ -13,10 +12,11 @@ use itertools::Itertools;
 
 use crate::milliseconds;
 
-/// Clusters that an entity hears less strongly than this, compared with the best, are left out of the map: with few entities, and with
-/// more than [`FEW`], whose lines would hide each other.
-const FAINT: [f64; 2] = [0.05, 0.6];
-const FEW: usize = 10;
+/// Points of a way that are nearer to each other than this share of the map's size are hard to tell apart.
+const NEAR: f64 = 1.0 / 400.0;
+
+/// The most that this can be in metres, since one wrong point of a trace can make the map huge.
+const NEAR_MAX: f64 = 30.0;
 
 /// Summarises what became of entities.
 pub fn summarise(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) -> MobilitySummary {
@@ -85,70 +85,67 @@ fn moment(mobility: &Mobility, outcome: &MobilityOutcome) -> Nanos {
 }
 
 fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) -> MapRecord {
-    let at = moment(mobility, outcome);
-    let clusters = outcome.clusters.partition_point(|clusters| clusters.from <= at);
-    let leader_of = &outcome.clusters[clusters.max(1) - 1].leader_of;
-    let spot = |name: &str, (x, y), leader: Option<ContainerId>| {
-        let leader = leader.map(|leader| container.name(leader).to_owned());
-        Spot { name: name.to_owned(), x, y, leader }
-    };
-    let placed = container.nodes().zip(&mobility.places);
-    let placed: Vec<_> = placed.filter_map(|(node, place)| Some((node, (*place)?))).collect();
-    let mut position = vec![None; container.len()];
-    placed.iter().enumerate().for_each(|(number, (node, _))| position[node.index()] = Some(number));
-    let mut map = MapRecord { at_ms: milliseconds(at), ..MapRecord::default() };
-    for (node, place) in &placed {
-        map.nodes.push(spot(container.name(*node), (place.x, place.y), leader_of[node.index()]));
-    }
-    map.ways = ways(&mobility.entities);
-    map.leaders = leaders_over_time(outcome, &position);
-    let ends = container.edges().iter().map(|edge| (position[edge.from.index()], position[edge.to.index()]));
-    map.links = ends.filter_map(|(from, to)| Some((from?, to?))).collect();
-    let faint = FAINT[usize::from(mobility.entities.len() > FEW)];
-    for (entity, terms) in mobility.entities.iter().zip(&outcome.terms).filter(|(it, _)| it.is_there(at)) {
-        let place = entity.place(at);
-        let heard = placed.iter().enumerate().filter_map(|(number, (node, mast))| {
-            let distance = place.distance(*mast);
-            (distance <= mobility.obedience.range).then_some(())?;
-            Some((leader_of[node.index()]?, number, distance.max(1.0)))
-        });
-        let heard: Vec<(ContainerId, usize, f64)> = heard.collect();
-        let nearest = heard.iter().map(|(.., distance)| *distance).fold(f64::MAX, f64::min);
-        // The best node of each cluster.
-        let mut best: BTreeMap<ContainerId, (usize, f64)> = BTreeMap::new();
-        for (leader, number, distance) in heard {
-            let strength = match mobility.obedience.signal {
-                Signal::Distance => nearest / distance,
-                Signal::PathLoss(exponent) => libm::pow(nearest / distance, exponent),
-            };
-            if strength >= faint && best.get(&leader).is_none_or(|(_, known)| strength > *known) {
-                best.insert(leader, (number, strength));
-            }
+    let mut leads = vec![false; container.len()];
+    let leaders = outcome.clusters.iter().flat_map(|clusters| clusters.leader_of.iter().flatten());
+    leaders.for_each(|leader| leads[leader.index()] = true);
+    let (mut nodes, mut position) = (Vec::new(), vec![None; container.len()]);
+    for (node, place) in container.nodes().zip(&mobility.places) {
+        if place.is_some() || leads[node.index()] {
+            position[node.index()] = Some(nodes.len());
+            let (x, y) = place.map(|place| (place.x, place.y)).unzip();
+            nodes.push(Spot { name: container.name(node).to_owned(), x, y });
         }
-        let lines = best.into_values().map(|(node, strength)| (map.entities.len(), node, strength));
-        map.affinities.extend(lines);
-        let leader = terms.iter().find(|term| (term.from..term.to).contains(&at)).map(|term| term.leader);
-        map.entities.push(spot(&entity.name, (place.x, place.y), leader));
     }
-    map
+    let ends = container.edges().iter().map(|edge| (position[edge.from.index()], position[edge.to.index()]));
+    let (ways, drawn_every) = ways(&mobility.entities);
+    MapRecord {
+        at_ms: milliseconds(moment(mobility, outcome)),
+        nodes,
+        links: ends.filter_map(|(from, to)| Some((from?, to?))).collect(),
+        ways,
+        drawn_every,
+        leaders: leaders_over_time(outcome, &position),
+    }
 }
 
-/// The ways of entities. If they have too many points, of each trip only every second, third, ... and the last one.
-fn ways(entities: &[Entity]) -> Vec<Way> {
-    let points: usize = entities.iter().map(|entity| entity.way.len()).sum();
-    let every = points.div_ceil(MapRecord::MOST_POINTS).max(1);
+/// The ways of entities. If they have too many points, those near the one before are left out. If that is not enough, only every second,
+/// third, ... entity has its trips; that number is returned, too. To leave out more points would put entities where they never were.
+fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
+    let points = || entities.iter().flat_map(|entity| &entity.way);
+    let size = |of: fn(&WayPoint) -> f64| {
+        points().map(of).minmax().into_option().map_or(0.0, |(low, high)| high - low)
+    };
+    let is_thinned = points().count() > MapRecord::MOST_POINTS;
+    let size = size(|point| point.place.x).max(size(|point| point.place.y));
+    let near = is_thinned.then_some(NEAR_MAX.min(NEAR * size));
     let way = |entity: &Entity| {
-        let near = entity.way.chunk_by(|from, to| to.at - from.at <= entity.longest_leg);
-        let trips = near.filter(|trip| trip.len() > 1).map(|trip| {
-            let kept =
-                trip.iter().step_by(every).chain(trip.last().filter(|_| (trip.len() - 1) % every != 0));
+        let trips = entity.way.chunk_by(|from, to| to.at - from.at <= entity.longest_leg);
+        let trips = trips.filter(|trip| trip.len() > 1).map(|trip| {
             // Centimetres are enough.
             let rounded = |metres: f64| (metres * 100.0).round() / 100.0;
+            let kept = thinned(trip, near).into_iter();
             kept.map(|point| (point.at / 1_000, rounded(point.place.x), rounded(point.place.y))).collect()
         });
         Way { name: entity.name.to_string(), kind: entity.kind.to_string(), trips: trips.collect() }
     };
-    entities.iter().map(way).collect()
+    let mut ways = entities.iter().map(way).collect_vec();
+    let points: usize = ways.iter().flat_map(|way| &way.trips).map(Vec::len).sum();
+    let every = points.div_ceil(MapRecord::MOST_POINTS).clamp(1, ways.len().max(1));
+    ways.chunks_mut(every).flat_map(|chunk| &mut chunk[1..]).for_each(|way| way.trips.clear());
+    (ways, every)
+}
+
+/// A trip without the points that are `near` the last one that is kept, unless the entity then leaves for a farther one.
+fn thinned(trip: &[WayPoint], near: Option<f64>) -> Vec<&WayPoint> {
+    let mut kept = vec![&trip[0]];
+    for (point, next) in trip[1..].iter().tuple_windows() {
+        let last = kept[kept.len() - 1].place;
+        if near.is_none_or(|near| last.distance(point.place).max(last.distance(next.place)) > near) {
+            kept.push(point);
+        }
+    }
+    kept.extend(trip.last());
+    kept
 }
 
 /// Every change of a node's leader, by time. Both are positions on the map.
@@ -162,6 +159,21 @@ fn leaders_over_time(outcome: &MobilityOutcome, position: &[Option<usize>]) -> V
             changes.push((from / 1_000, place as u32, leader.map(|leader| leader as u32)));
         }
     }
-    changes.truncate(MapRecord::MOST_CHANGES);
     changes
+}
+
+#[cfg(test)]
+mod tests {
+    use huddle_problem::mobility::Point;
+
+    use super::*;
+
+    #[test]
+    fn a_thinned_trip_keeps_its_turns_and_the_end_of_a_stop() {
+        let points = [0.0, 1.0, 2.0, 1.0, 500.0, 0.0].into_iter().zip(0..);
+        let trip = points.map(|(x, at)| WayPoint { at, place: Point { x, y: 0.0 } }).collect_vec();
+        let kept = |near| thinned(&trip, near).iter().map(|point| point.at).collect_vec();
+        assert_eq!(kept(Some(10.0)), [0, 3, 4, 5]);
+        assert_eq!(kept(None), [0, 1, 2, 3, 4, 5]);
+    }
 }

@@ -28,6 +28,12 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
             }
         }
         all.order_by_key(|term| term.from);
+        // A term goes on if only the way to the leader changes.
+        all.dedup_by(|next, last| {
+            let goes_on = next.leader == last.leader && next.from <= last.to.saturating_add(1);
+            last.to = if goes_on { last.to.max(next.to) } else { last.to };
+            goes_on
+        });
         all
     };
     entities.iter().zip(own).enumerate().map(with_relays).collect()

@@ -33,6 +33,7 @@ struct Moved<'r> {
     nodes: &'r [Spot],
     links: &'r [(usize, usize)],
     ways: &'r [Way],
+    drawn_every: usize,
     leaders: &'r [(u64, u32, Option<u32>)],
     /// Positions of an entity and of its leader, from when, and until when.
     terms: Vec<(usize, usize, u64, u64)>,
@@ -139,6 +140,7 @@ impl<'r> Moved<'r> {
             let (entity, leader) = (entities.get(&*term.entity)?, positions.get(&*term.leader)?);
             Some((*entity, *leader, micros(term.from_ms), micros(term.to_ms)))
         });
-        Self { nodes, links, ways, leaders, terms: terms.collect(), colors: leaders::colors(moved) }
+        let (drawn_every, colors) = (moved.map.drawn_every, leaders::colors(moved));
+        Self { nodes, links, ways, drawn_every, leaders, terms: terms.collect(), colors }
     }
 }

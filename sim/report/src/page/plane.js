@@ -14,21 +14,26 @@ const KIND = (PLANE?.ways.every(({ kind }) => kind === PLANE.ways[0].kind) && PL
 const HOW_MANY = PLANE && `${trimmed(PLANE.ways.length)} ${PLANE.ways.length === 1 ? KIND : SOME}`;
 const leaderColor = (leader) => (leader === null || leader === undefined ? COLORS.frame : PLANE.colors[leader]);
 
+/** The ends of the map in metres. A few far points of ways, such as errors in a trace, are left out if they would make all else small. */
+const EXTENT = PLANE && (() => {
+  const placed = PLANE.nodes.filter(({ x }) => x !== null).map(({ x, y }) => [x, y]), points = PLANE.ways.flatMap(({ trips }) => trips.flat());
+  const sorted = [1, 2].map((axis) => Float64Array.from(points, (point) => point[axis]).sort());
+  const ends = (without) => sorted.map((values, axis) => placed.reduce(([low, high], node) => [Math.min(low, node[axis]), Math.max(high, node[axis])], [values[without] ?? Infinity, values.at(-1 - without) ?? -Infinity]));
+  const [all, most] = [ends(0), ends(Math.floor(points.length / 100))], size = (box) => Math.max(...box.map(([low, high]) => high - low)), isCut = size(most) < size(all) / 1.5;
+  return { box: isCut ? most : all, isCut };
+})();
+
 /** Fits the plane into the canvas, with the same scale in both directions. */
 function surveyPlane(canvas) {
   const width = canvas.clientWidth;
   if (GROUND.width === width) return;
-  const xs = [], ys = [], add = (x, y) => (xs.push(x), ys.push(y));
-  for (const { x, y } of PLANE.nodes) add(x, y);
-  for (const { trips } of PLANE.ways) for (const trip of trips) for (const [, x, y] of trip) add(x, y);
-  const ends = (values) => values.reduce(([low, high], value) => [Math.min(low, value), Math.max(high, value)], [Infinity, -Infinity]);
-  const [[west, east], [south, north]] = [ends(xs), ends(ys)], border = 30, most = width < NARROW ? 460 : 560;
+  const [[west, east], [south, north]] = EXTENT.box, border = 30, most = width < NARROW ? 460 : 560;
   const scale = Math.min((width - 2 * border) / Math.max(east - west, 1), (most - 2 * border) / Math.max(north - south, 1)), height = Math.max((north - south) * scale + 2 * border, 190);
   const left = (width - (east - west) * scale) / 2, top = (height - (north - south) * scale) / 2;
   const place = (x, y) => [left + (x - west) * scale, top + (north - y) * scale];
-  Object.assign(GROUND, { width, height, scale, place, at: PLANE.nodes.map(({ x, y }) => place(x, y)) });
+  Object.assign(GROUND, { width, height, scale, place, at: PLANE.nodes.map(({ x, y }) => (x === null ? null : place(x, y))) });
   canvas.style.height = `${Math.round(height)}px`;
-  GROUND.areas = PLANE.nodes.length > MOST_AREAS ? [] : GROUND.at.map((own) => GROUND.at.reduce((area, other) => (other === own ? area : nearer(area, own, other)), [[0, 0], [width, 0], [width, height], [0, height]]));
+  GROUND.areas = PLANE.nodes.length > MOST_AREAS ? [] : GROUND.at.map((own) => own && GROUND.at.reduce((area, other) => (!other || other === own ? area : nearer(area, own, other)), [[0, 0], [width, 0], [width, height], [0, height]]));
 }
 
 /** The part of a convex area that is nearer to one point than to another. */
@@ -78,7 +83,7 @@ function paintAreas(context, leaders, down) {
   for (const leader of new Set(leaders)) {
     context.beginPath();
     areas.forEach((area, node) => {
-      if (leaders[node] !== leader || !isLed(node)) return;
+      if (!area || leaders[node] !== leader || !isLed(node)) return;
       traceLine(context, area);
       context.closePath();
     });
@@ -92,10 +97,11 @@ function paintPlane(canvas, time, span) {
   surveyPlane(canvas);
   const { context } = prepared(canvas), { at } = GROUND, leaders = leadersAt(time), down = DOWN(time), isCrowded = PLANE.nodes.length > 200;
   paintAreas(context, leaders, down);
-  paintLines(context, PLANE.links.map(([from, to]) => [at[from], at[to]]), COLORS.edge, 1);
+  paintLines(context, PLANE.links.map(([from, to]) => [at[from], at[to]]).filter(([from, to]) => from && to), COLORS.edge, 1);
   const trips = PLANE.ways[VIEW.entity]?.trips ?? [];
   paintLines(context, trips.map((trip) => trip.map(([, x, y]) => GROUND.place(x, y))), COLORS.muted, 1);
   PLANE.nodes.forEach(({ name }, node) => {
+    if (!at[node]) return;
     const size = isCrowded ? 2 : 4, disc = (radius, color) => paintDisc(context, at[node], radius, color);
     if (leaders[node] === node && !down.has(name)) disc(size * 2.1, COLORS.ink), disc(size * 2.1 - 1.5, COLORS.paper);
     disc(size, down.has(name) ? COLORS.paper : leaderColor(leaders[node]));
@@ -106,7 +112,7 @@ function paintPlane(canvas, time, span) {
     if (!place) return;
     const leader = termAt(entity, time)?.leader ?? null, size = PLANE.ways.length > 200 ? 2 : 4.5;
     const square = (half, color) => fillBox(context, [place[0] - half, place[1] - half, 2 * half, 2 * half], color);
-    if (leader !== null && PLANE.ways.length <= MOST_NAMED) faded(context, 0.7, () => paintLines(context, [[place, at[leader]]], leaderColor(leader), 1.6));
+    if (at[leader] && PLANE.ways.length <= MOST_NAMED) faded(context, 0.7, () => paintLines(context, [[place, at[leader]]], leaderColor(leader), 1.6));
     square(size + 1.5, VIEW.entity === entity ? COLORS.dot : COLORS.ink);
     square(size, leaderColor(leader));
   });
@@ -120,7 +126,8 @@ function paintPlane(canvas, time, span) {
 
 /** Names leaders and, if they are few, entities, where nothing else is written. */
 function paintPlaneNames(context, leaders, down) {
-  const named = PLANE.nodes.flatMap(({ name }, node) => (leaders[node] === node || down.has(name) ? [[name, GROUND.at[node], 600]] : []));
+  const label = (name, node) => (GROUND.at[node] ? [name, GROUND.at[node], 600] : [`led by ${name}`, GROUND.at.find((place, other) => place && leaders[other] === node), 600]);
+  const named = PLANE.nodes.flatMap(({ name }, node) => (leaders[node] === node || down.has(name) ? [label(name, node)] : [])).filter(([, place]) => place);
   if (PLANE.ways.length <= 12) GROUND.moving.forEach((place, entity) => place && named.push([PLANE.ways[entity].name, place, 400]));
   if (named.length > MOST_NAMED) return;
   const taken = [];
@@ -194,7 +201,11 @@ const PLANE_VIEWER = {
     return found < 0 ? `This run has no ${kind} “${name}”, which the link names.` : "";
   },
   legend() {
-    byId("legend").replaceChildren(...["Discs are nodes, with a ring if they lead.", `Squares are ${SOME}, in the colour of the leader that they obey.`, "The area around a node has the colour of its leader."].map((text) => element("li", text)));
+    const lacking = [
+      PLANE.nodes.some(({ x }) => x === null) && "Leaders without a place are not drawn.", EXTENT.isCut && "A few ways leave the map.",
+      PLANE.drawn_every > 1 && `The ways are too long for one page: only one in ${trimmed(PLANE.drawn_every)} ${SOME} is drawn, and counted as on its way.`,
+    ];
+    byId("legend").replaceChildren(...["Discs are nodes, with a ring if they lead.", `Squares are ${SOME}, in the colour of the leader that they obey.`, "The area around a node has the colour of its leader.", ...lacking.filter(Boolean)].map((text) => element("li", text)));
   },
   begin() {
     const order = TERMS.map((_, entity) => entity).sort((one, other) => TERMS[other].length - TERMS[one].length || one - other).slice(0, 40).sort((one, other) => one - other);

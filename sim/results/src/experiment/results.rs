@@ -27,7 +27,8 @@ const RUNS_KEPT_MAX: u64 = 200_000;
 const VARIANTS_LISTED_MAX: usize = 10_000;
 
 const ALL_EQUAL: &str = "all runs of a variant came out equal, so there are no intervals. Either nothing depends on the seed, or too few seeds \
-                         were tried. For random latencies, use `--set network.latency=\"{uniform: [1ms, 10ms]}\"`";
+                         were tried. For random latencies, use `--set network.latency=\"{uniform: [1ms, 10ms]}\"`; for other graphs \
+                         or walks, `compare --problems`";
 
 /// The results of a study.
 #[derive(Clone, Debug)]
