@@ -69,17 +69,12 @@ pub struct Now {
     pub at: u64,
     /// The share of live nodes with the most common view of their component.
     pub agreement: f64,
-    live: u32,
-    views: usize,
     welfare: f64,
     stitched: usize,
     /// The holder of each request node.
     holders: Vec<Option<String>>,
     /// Messages sent.
     pub sent: u64,
-    delivered: u64,
-    lost: u64,
-    bytes: u64,
     in_flight: u64,
 }
 
@@ -109,15 +104,10 @@ impl RunStatus {
         self.now = Some(Now {
             at: micros(glimpse.at),
             agreement: glimpse.agreement(),
-            live: glimpse.live,
-            views: glimpse.views,
             welfare: glimpse.welfare.to_f64(),
             stitched: glimpse.stitched,
             holders: holders(problem, &glimpse.holders),
             sent: glimpse.traffic.sent,
-            delivered: glimpse.traffic.delivered,
-            lost: glimpse.traffic.lost,
-            bytes: glimpse.traffic.bytes,
             in_flight: glimpse.traffic.in_flight(),
         });
     }
@@ -141,15 +131,10 @@ impl RunStatus {
         self.now = Some(Now {
             at: micros(outcome.ended_at),
             agreement: request.agreement,
-            live: request.components.iter().map(|component| component.nodes as u32).sum(),
-            views: last.map_or(0, |last| last.views),
             welfare: best.map_or(0.0, |best| best.welfare.to_f64()),
             stitched: best.map_or(0, |best| best.stitching.stitched()),
             holders: holders(&request.problem, best.map_or(&[], |best| best.stitching.entries())),
             sent: outcome.messages,
-            delivered: (outcome.messages + outcome.doubled).saturating_sub(outcome.lost + in_flight),
-            lost: outcome.lost,
-            bytes: outcome.bytes,
             in_flight,
         });
     }

@@ -7,7 +7,7 @@ use std::time::SystemTime;
 use huddle_sim::Registry;
 use huddle_sim::plan::{MILLISECOND, Nanos, Plan, SECOND};
 use huddle_sim::scenario::{self, Overrides};
-use huddle_sim::workload::Workload;
+use huddle_sim::workload::{Job, Resource, WHOLE, WhenFull, Workload};
 use parking_lot::Mutex;
 use serde::Deserialize;
 use tokio::sync::watch;
@@ -150,9 +150,30 @@ fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
     let of_jobs = jobs.map(|job| job.arrives.saturating_add(job.runs.unwrap_or(0)));
     let faults = plan.faults.events.iter().map(|event| event.at.saturating_add(event.lasts.unwrap_or(0)));
     let ends = faults.chain(plan.faults.churn.iter().map(|churn| churn.until));
-    let ends = ends.chain(of_jobs).max().filter(|ends| *ends > 0)?.min(plan.run.until.time);
+    let ends = ends
+        .chain(of_jobs)
+        .chain(time_in_queue(plan, workload))
+        .max()
+        .filter(|ends| *ends > 0)?
+        .min(plan.run.until.time);
     let mut paces = std::iter::successors(Some(MILLISECOND / 10), |pace| Some(pace * 10));
     paces.find(|pace| ends / pace <= 60 || *pace == FASTEST_PACE)
+}
+
+/// How long jobs take together if they fill the scarcest resource; `None` unless they wait for it.
+fn time_in_queue(plan: &Plan, workload: &Workload) -> Option<Nanos> {
+    (workload.when_full != WhenFull::Refuse).then_some(())?;
+    let container = &plan.instance.container;
+    let jobs = workload.jobs(container, plan.run.seed);
+    let time = |(position, resource): (usize, &Resource)| {
+        let all: f64 = container.values(&resource.name).filter_map(|(_, amount)| amount.number()).sum();
+        let held = |job: &Job| {
+            let tasks = workload.kinds[job.kind as usize].demands.iter();
+            tasks.map(|demand| demand[position] as f64).sum::<f64>() * job.runs.unwrap_or(0) as f64
+        };
+        (all > 0.0).then(|| (jobs.iter().map(held).sum::<f64>() / (all * WHOLE as f64)) as Nanos)
+    };
+    workload.resources.iter().enumerate().filter_map(time).max()
 }
 
 #[cfg(test)]
@@ -171,5 +192,17 @@ mod tests {
             let seconds = outcome.ended_at / pace;
             assert!((5..120).contains(&seconds), "{name} takes {seconds} s");
         }
+    }
+
+    #[test]
+    fn a_long_queue_takes_about_a_minute_to_watch() {
+        let text = "version: 1\nname: queue\ncontainer: {nodes: {a: {cpu: 2}}}\nresources: {cpu: {}}
+workload: {jobs: {w: {demand: {cpu: 1}, lifetime: 1h}}, until: {jobs: 200}, when_full: wait}";
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("queue.yaml");
+        std::fs::write(&file, text).unwrap();
+        let plan = scenario::load(&file, &Overrides::default(), &Registry::default().specs()).unwrap();
+        let pace = pace_to_watch(&plan, plan.workload().unwrap()).expect("it has a pace");
+        assert!((6..=60).contains(&(100 * 3_600_000 * MILLISECOND / pace)), "{pace}");
     }
 }

@@ -49,7 +49,7 @@ function showControl({ phase, is_stopping: isStopping, pace }) {
   for (const id of ["pause", "step", "stop"]) byId(id).setAttribute("aria-disabled", String(isStopping));
   if (byId("pace") !== document.activeElement) byId("pace").value = pace === null ? "" : pace;
   byId("control-note").textContent = !isRunning || RUN.about.only_moves ? "" : canBePaused
-    ? `A step goes on to ${hasJobs ? "the next change of a job" : "the next sample: the next moment at which views may have changed"}. Stop ends the run early and records its state.`
+    ? `A step goes on to ${hasJobs ? "the next change of a job" : "the next sample: the next moment at which views may have changed"}. Stop ends the run early, after a few more events, and records its state.`
     : "A run of the live runtime happens in wall-clock time and cannot be paused. Stop ends it early and records its state.";
   // The controls disappear with the focus; the link to the report gets it once the run is recorded.
   if (isRunning) LIVE.hasFocus = false;
@@ -60,14 +60,15 @@ function showControl({ phase, is_stopping: isStopping, pace }) {
 }
 
 /** The state of a request: samples, and who holds what. */
-function takeRequest({ now, trail, reassignments }) {
-  const { course } = RUN;
+function takeRequest({ phase, now, trail, reassignments }) {
+  // A long trail is thinned, so it may lack the present. The next message cuts this point off again.
+  const { course } = RUN, present = ["running", "paused"].includes(phase) ? [[now.at, now.agreement, now.welfare, now.sent, now.in_flight]] : [], points = [...trail.points, ...present];
   ["at", "agreement", "welfare", "messages", "in_flight"].forEach((name, column) => {
     course[name].length = trail.from;
-    course[name].push(...trail.points.map((point) => point[column]));
+    course[name].push(...points.map((point) => point[column]));
   });
   course.stitched.length = trail.from;
-  course.stitched.push(...trail.points.map(() => now.stitched));
+  course.stitched.push(...points.map(() => now.stitched));
   const change = (at, request, name) => {
     const held = HOLDERS[request], last = held?.at.length - 1;
     if (!held || (held.name[last] ?? null) === name || at < held.at[last]) return;

@@ -26,28 +26,33 @@ pub struct Course<T> {
     samples: Thinned<Sample<T>>,
     /// Each value summed over time.
     sums: Vec<u128>,
+    /// Whether the state has changed in the present moment.
+    is_changed: bool,
 }
 
 impl<T: State> Course<T> {
     /// An empty course of at most `most` states like this one.
     pub fn new(like: &T, most: usize) -> Self {
-        Self { samples: Thinned::new(most), sums: like.values().map(|_| 0).collect() }
+        Self { samples: Thinned::new(most), sums: like.values().map(|_| 0).collect(), is_changed: false }
     }
 
     /// Whether no state was sampled yet.
     pub fn is_empty(&self) -> bool {
-        self.samples.total() == 0
+        self.samples.total() == 0 && !self.is_changed
     }
 
     /// A state has lasted until `now`.
     pub fn pass(&mut self, state: &T, now: Nanos) {
         let time = u128::from(now.saturating_sub(state.at()));
+        if time > 0 && std::mem::take(&mut self.is_changed) {
+            self.samples.push_with(|| (state.clone(), self.sums.clone()));
+        }
         self.sums.iter_mut().zip(state.values()).for_each(|(sum, value)| *sum += time * u128::from(value));
     }
 
-    /// The state has changed.
-    pub fn sample(&mut self, state: &T) {
-        self.samples.push_with(|| (state.clone(), self.sums.clone()));
+    /// The state has changed. Only the last state of a moment is kept, so that a burst does not use up the rows.
+    pub fn sample(&mut self) {
+        self.is_changed = true;
     }
 
     /// The present state with its means since time 0. At that time, they are 0.

@@ -105,6 +105,8 @@ struct Steering {
     since: Option<(Instant, Nanos)>,
     /// Simulated time at the last call.
     passed: Nanos,
+    /// How far the pace had come when a pause last ended a wait.
+    waited: Nanos,
 }
 
 #[derive(Debug, Default)]
@@ -145,7 +147,7 @@ impl Follower {
     fn seeing(is_held: bool, see: Callback) -> Self {
         let mode = if is_held { Mode::Held } else { Mode::Running };
         Self {
-            steering: Mutex::new(Steering { mode, pace: None, since: None, passed: 0 }),
+            steering: Mutex::new(Steering { mode, pace: None, since: None, passed: 0, waited: 0 }),
             steered: Condvar::new(),
             seen: Mutex::default(),
             last_sight: Mutex::default(),
@@ -291,8 +293,8 @@ impl Follower {
         while place != PausePoint::Unstoppable
             && let (Mode::Running, Some(pace)) = (steering.mode, steering.pace)
         {
-            let passed = steering.passed;
-            let (since, from) = *steering.since.get_or_insert_with(|| (Instant::now(), passed));
+            let (passed, waited) = (steering.passed, steering.waited);
+            let (since, from) = *steering.since.get_or_insert_with(|| (Instant::now(), passed.max(waited)));
             let seconds = at.saturating_sub(from) as f64 / pace.max(1) as f64;
             let due = Duration::try_from_secs_f64(seconds).unwrap_or(Duration::MAX);
             let rest = due.saturating_sub(since.elapsed());
@@ -304,7 +306,8 @@ impl Follower {
                 None => drop(self.steered.wait_for(&mut steering, rest.min(PATIENCE))),
             }
             if steering.mode == Mode::Held {
-                reached = passed;
+                let paced = (since.elapsed().as_secs_f64() * pace as f64) as Nanos;
+                (reached, steering.waited) = (passed, from.saturating_add(paced).min(at));
             }
         }
         steering.passed = reached;

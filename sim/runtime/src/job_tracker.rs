@@ -488,7 +488,7 @@ impl JobTracker {
 
     /// Adds the present load to the course of the run.
     pub fn sample(&mut self) {
-        self.course.sample(&self.load);
+        self.course.sample();
     }
 
     /// The present state, for those who follow the run.

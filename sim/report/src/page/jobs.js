@@ -401,9 +401,11 @@ const VIEWER = {
   repaint: () => AUCTION.record && paintAuction(),
   legend() {
     const legend = byId("legend"), kinds = HAS_KINDS && STAGE.kinds.length > 1 && JOBS.length > 0 ? STAGE.kinds.map(([name], kind) => [name, kindColor(kind)]) : [["in use", kindColor(0)]];
-    const sample = (color) => built("span", { class: "sample", style: color ? `background: ${color}` : `box-shadow: inset 0 0 0 1px ${COLORS.free}` });
-    const without = STAGE.amounts.some((amounts) => amounts[MAP.resource] === 0) ? [[`has no ${RESOURCES[MAP.resource]}`, null]] : [];
-    legend.replaceChildren(...[...kinds, ["free", freeColor()], ...without].map(([name, color]) => built("li", {}, sample(color), element("span", name))));
+    const sample = (color, outline) => built("span", { class: "sample", style: color ? `background: ${color}` : `box-shadow: inset 0 0 0 1px ${outline}` });
+    const without = STAGE.amounts.some((amounts) => amounts[MAP.resource] === 0) ? [[`has no ${RESOURCES[MAP.resource]}`, null, COLORS.free]] : [];
+    // Large tiles say so themselves.
+    const drained = HAS_DRAINS && (isDivided() || !IS_FEW) ? [["drained", null, COLORS.muted]] : [];
+    legend.replaceChildren(...[...kinds, ["free", freeColor()], ...without, ...drained].map(([name, ...colors]) => built("li", {}, sample(...colors), element("span", name))));
   },
   begin() {
     addChoice("by", "Group nodes by", GROUPINGS.map(([name]) => [name, name]), MAP.by, (name) => (MAP.by = name));

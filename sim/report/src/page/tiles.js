@@ -229,7 +229,7 @@ function paintFillings(context, { used, has, states, parts }) {
   const boxes = STAGE.names.map((_, tile) => boxOf(tile)), amount = (tile) => has[tile][MAP.resource];
   context.fillStyle = COLORS.free;
   boxes.forEach((box, tile) => amount(tile) > 0 && states[tile] !== "d" && context.fillRect(...box));
-  boxes.forEach(([x, y, wide, high], tile) => amount(tile) === 0 && states[tile] !== "d" && strokeBox(context, [x + 0.5, y + 0.5, wide - 1, high - 1], COLORS.free, 1));
+  boxes.forEach(([x, y, wide, high], tile) => amount(tile) === 0 && states[tile] !== "d" && strokeBox(context, [x + 0.5, y + 0.5, wide - 1, high - 1], states[tile] === "c" ? COLORS.muted : COLORS.free, 1));
   const filled = new Float64Array(TILES);
   (parts ?? [used[MAP.resource]]).forEach((held, kind) => {
     context.fillStyle = kindColor(kind);

@@ -114,6 +114,8 @@ fn turns(schedule: &FaultTimeline, plan: &Plan, each: usize) -> Vec<(u64, u32, c
     let (workload, container) = (workload(plan), &plan.instance.container);
     let at_start = |node| (schedule.is_present_at_start(node), amounts(workload, container, node));
     let mut known = container.nodes().map(at_start).collect_vec();
+    let has_any = |amounts: &[f64]| amounts.iter().any(|amount| *amount > 0.0);
+    let can_drain = known.chunks(each).map(|nodes| nodes.iter().any(|(_, has)| has_any(has))).collect_vec();
     let turn = |at: Nanos, tile: usize, known: &[(bool, Vec<f64>)]| {
         let nodes = &known[tile * each..known.len().min((tile + 1) * each)];
         let is_down = nodes.iter().all(|(is_up, _)| !is_up);
@@ -121,7 +123,7 @@ fn turns(schedule: &FaultTimeline, plan: &Plan, each: usize) -> Vec<(u64, u32, c
             nodes.iter().filter(|(is_up, _)| *is_up || is_down).map(|(_, has)| has[resource]).sum()
         };
         let has: Vec<f64> = (0..workload.resources.len()).map(sum).collect();
-        let when_up = if has.iter().all(|amount| *amount == 0.0) { 'c' } else { 'u' };
+        let when_up = if can_drain[tile] && !has_any(&has) { 'c' } else { 'u' };
         (micros(at), tile as u32, if is_down { 'd' } else { when_up }, has)
     };
     let absent = known.iter().positions(|(is_up, _)| !is_up).map(|node| node / each).dedup();
