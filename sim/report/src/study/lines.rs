@@ -13,7 +13,7 @@ use crate::style::{self, LABEL};
 /// The height of a plot.
 pub(super) const HEIGHT: f64 = 150.0;
 /// Maximum width of the names of series.
-const NAME_WIDTH: f64 = 70.0;
+pub(super) const NAME_WIDTH: f64 = 70.0;
 /// Distance between the marks of series at the same name, if there is room.
 const BESIDE: f64 = 9.0;
 

@@ -10,7 +10,7 @@ use itertools::Itertools;
 use serde::Deserialize;
 
 use super::lines::HEIGHT;
-use super::results::{Column, Shape, caveats, lines, shape};
+use super::results::{Column, Shape, caveats, lines, shape, unnamed_field};
 use crate::charts::{self, ChartError};
 use crate::figure::{FigureError, UNITS_PER_MM};
 use crate::geometry::{Area, point};
@@ -160,7 +160,13 @@ impl Paper {
         let width = width_mm * units_per_mm;
         let mut scene = Scene { title: panel.name.clone(), width, ..Scene::default() };
         scene.text(&panel.name, point(0.0, 7.0), LABEL);
-        lines.draw_panel(&mut scene, panel, Area::new(0.0, 23.0, width, 23.0 + HEIGHT), width * 0.4 - 20.0);
+        let mut top = 23.0;
+        if let Some(field) = unnamed_field(&self.results, fields.1) {
+            let field = LABEL.shorten(&self.name(field), width);
+            scene.text(&field, point(width - LABEL.width(&field), top), LABEL);
+            top += 14.0;
+        }
+        lines.draw_panel(&mut scene, panel, Area::new(0.0, top, width, top + HEIGHT), width * 0.4 - 20.0);
         let (height, height_mm) = (scene.height.ceil(), scene.height.ceil() / units_per_mm);
         let (own, asked) = (
             format!("\"{width}\" height=\"{height}\""),
@@ -391,6 +397,13 @@ mod tests {
             svg(r#"{"a": ["16", "4", "8"], "b": ["2s", "1s"]}"#, &[0.6, 0.5, 0.2, 0.1, 0.4, 0.3]),
             svg(r#"{"a": ["4", "8", "16"], "b": ["1s", "2s"]}"#, &[0.1, 0.2, 0.3, 0.4, 0.5, 0.6])
         );
+    }
+
+    #[test]
+    fn a_figure_names_both_of_its_fields() {
+        let paper = grid(r#"{"loss": ["1", "2"], "delay": ["1", "2"]}"#, &[0.1, 0.2, 0.3, 0.4], &[]);
+        let svg = paper.svg("optimality", 88.0, 8.0).unwrap();
+        assert!(svg.contains("loss") && svg.contains("delay"), "{svg}");
     }
 
     #[test]

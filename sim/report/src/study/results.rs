@@ -5,14 +5,16 @@ use std::path::{Path, PathBuf};
 use huddle_problem::metric::{Metric, Unit};
 use huddle_record::GraphRecord;
 use huddle_results::experiment::{Design, Factor, Results, Run, StudySummary, VariantSummary};
+use indexmap::IndexMap;
 use itertools::Itertools;
 
+use super::lines::NAME_WIDTH;
 use super::{Grid, HeatMap, HeatMaps, Lines, Panel, Places, Point, Series, StudyChart, Words};
 use crate::chart::{candidates, ecdf};
 use crate::charts::{self, ChartError};
 use crate::geometry::{greatest, range};
 use crate::scene::Scene;
-use crate::style::MOST_SERIES;
+use crate::style::{LABEL, MOST_SERIES};
 use crate::wording::{counted, time_unit};
 
 /// Maximum number of variants in a chart.
@@ -28,12 +30,18 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
     let study = match shape(results) {
         Some(Shape::Lines { along, series }) => {
             let reading = "Each panel has its own scale; shares of runs range from 0 to 100 %.";
-            let (columns, mut words) = differing(results, reading);
+            let each =
+                unnamed_field(results, series).map(|field| format!("Each colour is a value of {field}."));
+            let (columns, mut words) =
+                differing(results, &each.iter().map(String::as_str).chain([reading]).join(" "));
+            let letters = letters(&results.study.factors);
+            words.notes.splice(..0, letters.iter().map(|(name, letter)| format!("{letter} is {name}.")));
+            let name = |own: &str| letters.get(own).map_or_else(|| own.to_owned(), char::to_string);
             if results.summary.drawn && results.study.runs_each() > 1 {
                 let intervals = "Bands and bars: 95 % intervals, after Wilson for shares of runs and after Student for means.";
-                words.notes.insert(0, intervals.to_owned());
+                words.notes.insert(letters.len(), intervals.to_owned());
             }
-            Some(Lines { words, ..lines(results, (along, series), &columns, &str::to_owned) }.compose())
+            Some(Lines { words, ..lines(results, (along, series), &columns, &name) }.compose())
         }
         Some(Shape::HeatMaps) => Some(heat_maps(results).compose()),
         None => None,
@@ -315,6 +323,23 @@ pub(super) fn lines(
     };
     let parameter = with_unit(&name(&factor.field), unit);
     Lines { words: Words::default(), parameter, places, panels: columns.iter().map(panel).collect() }
+}
+
+/// The field that has a line for each value, unless its values say what they are.
+pub(super) fn unnamed_field(results: &Results, series: Option<usize>) -> Option<&str> {
+    let field = results.study.factors[series?].field.as_str();
+    (!["contender", "bidding.strategy"].contains(&field)).then_some(field)
+}
+
+/// Letters that stand for long values, if a field has one that could not be recognised when it is cut to fit.
+fn letters(factors: &[Factor]) -> IndexMap<String, char> {
+    let long = factors.iter().flat_map(|factor| {
+        let (_, all) = values(factor);
+        let is_needed = all.iter().any(|name| LABEL.width(&short(name, &all)) > 2.0 * NAME_WIDTH);
+        all.into_iter().filter(move |name| is_needed && LABEL.width(name) > NAME_WIDTH)
+    });
+    let long = long.unique().collect_vec();
+    if long.len() > 26 { IndexMap::new() } else { long.into_iter().zip('A'..='Z').collect() }
 }
 
 /// The key of a value such as `{fixed: 40}` if no other has it, or the settings of a contender if all have the same strategy: the whole name
