@@ -775,3 +775,49 @@ fn every_host_that_starts_has_arrived_in_the_table_of_events() {
     let events = fs::read_to_string(folder.join("seed0-contract_net-virtual/events.csv")).unwrap();
     assert!((1..=events.matches("job_arrived").count()).contains(&events.matches("job_started").count()));
 }
+
+#[test]
+fn a_formula_reads_true_as_one_and_tells_of_text() {
+    let nodes = "A: {type: a, ssd: false}, B: {type: a, ssd: true}, C: {type: a, ssd: fast}";
+    let text = format!(
+        "version: 1\nname: it\ncontainer: {{nodes: {{{nodes}}}, edges: [[A, B], [B, C]]}}
+request: {{nodes: {{x: {{type: a}}}}}}\nmapping: {{a: a}}\ncredits: 1 + 10 * ssd"
+    );
+    let summary = summary(&text, "");
+    assert_eq!((&summary["stitching"]["x"], &summary["welfare"]), (&"B".into(), &11.0.into()));
+    assert!(summary["notices"].to_string().contains("`ssd` of the node `C` is the text `fast`"), "{summary}");
+}
+
+#[test]
+fn a_live_run_of_frameworks_ends_when_its_work_is_done() {
+    let text = "\
+version: 1
+name: it
+container: {nodes: {A: {cpu: 2}, B: {cpu: 2}}, edges: [[A, B]]}
+resources: {cpu: {}}
+frameworks:
+  batch:
+    workload: {jobs: {w: {demand: {cpu: 1}, lifetime: 100ms}}, until: {jobs: 3}}
+    host: {cpu: 1}
+    control: greedy
+bidding: {strategy: {contract_net: {reach: all}}}
+";
+    // It once waited for a day.
+    let place = Place::with(&[("it.yaml", text)]);
+    place
+        .huddle("run --no-charts --runtime live it.yaml")
+        .timeout(std::time::Duration::from_secs(60))
+        .assert()
+        .success();
+}
+
+#[test]
+fn contenders_with_long_names_get_letters_in_the_chart() {
+    let names = [1, 2].map(|boost| format!("classic:bid_boost={boost}:assigned_boost=1"));
+    let place = Place::with(&[("it.yaml", TWO_GROUPS)]);
+    let ended =
+        place.run(&format!("compare --format json --seeds 1 --with {},coalition it.yaml", names.join(",")));
+    let folder = ended.json_lines()[0]["output"].as_str().unwrap().to_owned();
+    let chart = fs::read_to_string(place.path(&folder).join("study.svg")).unwrap();
+    assert!(chart.contains(&format!("B is {}.", names[1])) && !chart.contains('…'), "{chart}");
+}

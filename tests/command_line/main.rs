@@ -2,6 +2,7 @@
 
 mod ask;
 mod bless;
+mod changes;
 mod check;
 mod claims;
 mod compare;

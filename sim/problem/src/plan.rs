@@ -38,6 +38,9 @@ pub const MILLISECOND: Nanos = 1_000_000;
 /// Nanoseconds in a second.
 pub const SECOND: Nanos = 1_000_000_000;
 
+/// The time limit of jobs if their scenario has none: almost 300 years. After that, sums of times could overflow.
+pub const LONGEST_RUN: Nanos = Nanos::MAX / 2;
+
 /// A checked scenario.
 #[derive(Clone, Debug, Default)]
 pub struct Plan {

@@ -34,7 +34,7 @@ pub struct Summary {
     /// Number of shortcuts: additional links that an overlay gives to gossip.
     #[serde(default)]
     pub shortcuts: usize,
-    /// Number of connected parts of the container.
+    /// Number of connected parts of the container; for a request, of those that faults leave at the end.
     #[serde(default)]
     pub components: usize,
     /// `converged`, `disagreement`, `oscillating` or `exhausted`; for jobs, `completed` or `exhausted`.
@@ -274,6 +274,9 @@ pub struct Disturbance {
     pub node: Option<String>,
     /// Number of links; 0 for a node.
     pub links: usize,
+    /// If links fail, when the last of them works again, in milliseconds; absent if one does not before the run ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until_ms: Option<f64>,
 }
 
 /// What happens to a node or to links.

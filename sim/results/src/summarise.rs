@@ -59,6 +59,9 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
         measured,
         ..planned(plan, seed, outcome.ended_at)
     };
+    if let Placed::Request(request) = &outcome.placed {
+        summary.components = request.components.len();
+    }
     summary.expectations = judge.judge(plan, outcome, &summary);
     if judge.is_cut_short(plan) {
         summary.partial = true;
@@ -169,8 +172,11 @@ fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disturbance> {
         .chain(problems)
         .filter(|(at, ..)| *at <= ended_at);
     let name = |node: Option<ContainerId>| node.map(|node| plan.instance.container.name(node).to_owned());
-    let named =
-        |(at, what, node, links)| Disturbance { at_ms: milliseconds(at), what, node: name(node), links };
+    let named = |(at, what, node, links)| {
+        let until = (what == Change::Fail).then(|| schedule.links_return(at)).flatten();
+        let until_ms = until.filter(|until| *until <= ended_at).map(milliseconds);
+        Disturbance { at_ms: milliseconds(at), what, node: name(node), links, until_ms }
+    };
     all.sorted_by_key(|(at, ..)| *at).take(Summary::MOST_DISTURBANCES).map(named).collect()
 }
 

@@ -2,7 +2,7 @@
 
 use huddle_agent::Footprint;
 use huddle_problem::outcome::Cycle;
-use huddle_problem::plan::{MILLISECOND, Nanos, Plan, SECOND};
+use huddle_problem::plan::{LONGEST_RUN, MILLISECOND, Nanos, Plan, SECOND};
 use huddle_problem::wording::{counted, milliseconds};
 use serde::{Deserialize, Serialize};
 
@@ -46,6 +46,9 @@ impl Ending {
 
 /// Says that a run has reached its time limit.
 pub fn time_is_up(plan: &Plan) -> String {
+    if plan.run.until.time == LONGEST_RUN {
+        return "The run stopped after almost 300 years, the longest time that can be simulated.".to_owned();
+    }
     stopped_at(&milliseconds(plan.run.until.time as f64 / MILLISECOND as f64), "time")
 }
 

@@ -328,7 +328,11 @@ impl<S: Insight> Nodes<S> {
                     }
                     disturb(self, Disturbance::Resumed);
                 }
-                self.step(strategy, environment, (node, now), Input::Start);
+                // A node must not bid on an old problem. Hearing of the new one starts it, too.
+                let faults = environment.faults.as_ref().filter(|_| environment.plan.workload().is_none());
+                if !faults.is_some_and(|faults| faults.tells_of_problem(node, now)) {
+                    self.step(strategy, environment, (node, now), Input::Start);
+                }
             }
         }
     }

@@ -124,8 +124,10 @@ pub struct Tracker {
     /// The nodes that the next sample looks at: those that are watched, and the others.
     changed: Vec<ContainerId>,
     changed_unwatched: Vec<ContainerId>,
-    /// Whether a watched node went down since the last sample.
-    lost_views: bool,
+    /// When links between components fail for good, from the next such moment on.
+    splits: VecDeque<Nanos>,
+    /// Whether a phase has ended since the last sample, so that other views may count now.
+    is_new_phase: bool,
     decisions: FxHashMap<u64, Arc<Decision>>,
     /// How many decisions took all steps of a sample.
     costly: u32,
@@ -166,16 +168,17 @@ impl Tracker {
             covers_unwatched: false,
             changed: Vec::new(),
             changed_unwatched: Vec::new(),
-            lost_views: false,
+            splits: VecDeque::new(),
+            is_new_phase: false,
             decisions: FxHashMap::default(),
             costly: 0,
-            holders: Holders::new(&instance.request, &instance.request),
+            holders: Holders::new(&instance.request, instance.request.len()),
             last_view_change: 0,
             view_changes: 0,
         }
     }
 
-    /// The same for a run whose problem may change before it ends, at `end` at the latest.
+    /// The same for a run whose problem and links may change before it ends, at `end` at the latest.
     #[must_use]
     pub fn changing(self, faults: &FaultTimeline, end: Nanos) -> Self {
         let (problems, changes) = (faults.problems(), faults.problem_changes());
@@ -183,7 +186,8 @@ impl Tracker {
         let earlier =
             changes.iter().zip(before).map(|((at, _), before)| (*at, Arc::clone(&problems[before])));
         let earlier = earlier.take_while(|(at, _)| *at <= end).collect();
-        Self { holders: Holders::new(&problems[0].request, &self.instance.request), earlier, ..self }
+        let holders = Holders::new(&problems[0].request, self.instance.request.len());
+        Self { holders, earlier, splits: faults.splits(end).into(), ..self }
     }
 
     /// The problem at a moment, if it is not yet the last one.
@@ -195,15 +199,9 @@ impl Tracker {
     pub fn enter(&mut self, at: Nanos, node: ContainerId, change: ViewChange) {
         let TrackedNode { is_judged, is_watched, is_changed, .. } = self.nodes[node.index()];
         let is_up = self.nodes[node.index()].is_up();
-        let mut is_other_problem = false;
-        while let Some((_, before)) = self.earlier.pop_front_if(|(until, _)| *until <= at) {
-            let after = self.earlier.front().map_or(&self.instance, |(_, problem)| problem);
-            self.holders.change(&before.request, &after.request);
-            is_other_problem = true;
-        }
-        if is_other_problem || !matches!(change, ViewChange::State(_)) {
-            // What most nodes have settled on counts, before nodes crash or return, or the problem changes.
-            self.samples.end_phase(|| self.views.leading_hashes());
+        self.pass_time(at);
+        if !matches!(change, ViewChange::State(_)) {
+            self.end_phase();
         }
         match change {
             ViewChange::State(fingerprint) if is_up => {
@@ -217,7 +215,6 @@ impl Tracker {
                 self.nodes[node.index()].is_changed = false;
                 self.set_view(node, None);
                 self.live -= u32::from(is_watched);
-                self.lost_views |= is_watched;
                 if is_changed {
                     self.changed.retain(|changed| *changed != node);
                     self.changed_unwatched.retain(|changed| *changed != node);
@@ -233,6 +230,23 @@ impl Tracker {
             }
             _ => {}
         }
+    }
+
+    /// Takes note of what has happened to the problem and to links until a moment.
+    fn pass_time(&mut self, at: Nanos) {
+        while self.earlier.pop_front_if(|(until, _)| *until <= at).is_some() {
+            self.holders.change(&self.earlier.front().map_or(&self.instance, |(_, problem)| problem).request);
+            self.end_phase();
+        }
+        while self.splits.pop_front_if(|split| *split <= at).is_some() {
+            self.end_phase();
+        }
+    }
+
+    /// What most nodes have settled on counts, before nodes crash or return, the container splits, or the problem changes.
+    fn end_phase(&mut self) {
+        self.samples.end_phase(|| self.views.leading_hashes());
+        self.is_new_phase = true;
     }
 
     /// Adds a node to the next sample, if its view counts.
@@ -264,7 +278,8 @@ impl Tracker {
     /// Whether to sample between the last event, at `now`, and the next one. That is so if something changed and time
     /// passes a multiple of the interval.
     pub fn is_due(&self, now: Nanos, next: Nanos) -> bool {
-        (self.has_changes() || self.lost_views) && next >= self.next_due(now)
+        let is_split = self.splits.front().is_some_and(|split| *split <= now);
+        (self.has_changes() || self.is_new_phase || is_split) && next >= self.next_due(now)
     }
 
     /// The earliest time of a next event before which a sample can be due, if something changes at `now`.
@@ -303,8 +318,9 @@ impl Tracker {
     /// # Errors
     /// Those of `decide`.
     pub fn sample(&mut self, at: Nanos, traffic: Traffic, decide: Decide<'_>) -> io::Result<()> {
+        self.pass_time(at);
         self.look(SAMPLE_STEPS, decide)?;
-        self.lost_views = false;
+        self.is_new_phase = false;
         self.holders.settle();
         let (welfare, stitched, leading) = self.views.leading(self.earlier_at(at));
         if stitched > 0 && leading > self.live / 2 {

@@ -256,8 +256,7 @@ pub fn read_problem(
 fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
     // Without a limit, a run goes on until all jobs have ended.
     let limit = at.node.get("run").and_then(|run| run.get("until")?.get("time")).map(|_| plan.run.until.time);
-    // After almost 300 years, sums of times could overflow.
-    plan.run.until.time = limit.unwrap_or(Nanos::MAX / 2);
+    plan.run.until.time = limit.unwrap_or(huddle_problem::plan::LONGEST_RUN);
     let mobility = at.optional("entities", |at| clusters::read(at, limit)).map(Arc::new);
     let frameworks = at.optional("frameworks", |at| frameworks::read_all(at, limit)).unwrap_or_default();
     let mut workload = match at.get("workload") {

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_problem::event::EventKind;
-use huddle_problem::model::{Container, ContainerId, Credits, Instance, RequestId, Stitching, Value};
+use huddle_problem::model::{Container, ContainerId, Credits, Instance, LinkId, RequestId, Stitching, Value};
 use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec, Takes};
 use huddle_problem::plan::{Bidding, Nanos};
 use huddle_problem::random::combine;
@@ -64,7 +64,7 @@ impl QRouting {
         let goal = instance.container.name(Self::goal(&instance.container, bidding));
         instance
             .request
-            .ids()
+            .requested()
             .find(|last| instance.request.name(*last) == goal)
             .is_none_or(|last| last == step)
     }
@@ -105,8 +105,9 @@ impl QRouting {
     pub fn new(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
         let container = &instance.container;
         let discount = bidding.parameters.get("discount").and_then(Value::number).unwrap_or(DISCOUNT);
-        let step =
-            |node| instance.request.ids().find(|step| instance.request.name(*step) == container.name(node));
+        let step = |node| {
+            instance.request.requested().find(|step| instance.request.name(*step) == container.name(node))
+        };
         Self {
             discount,
             start: Self::node(container, bidding, "start").unwrap_or(ContainerId(0)),
@@ -120,15 +121,17 @@ impl QRouting {
         self.instance.container.neighbours(node).iter().copied()
     }
 
-    /// The row of a node, by the rows of others that it knows. Nobody leaves the goal.
+    /// The row of a node, by the rows of others that it knows. Nobody leaves the goal, and no way takes a shortcut of an overlay.
     fn row(&self, &RoutingAgent { node, ref rows, ref heard }: &RoutingAgent) -> Row {
-        let expected = |(next, is_heard): (ContainerId, &bool)| {
+        let container = &self.instance.container;
+        let expected = |(link, is_heard): (LinkId, &bool)| {
+            let (next, is_open) = (container.target(link), *is_heard && !container.is_shortcut(link));
             let is_goal = next == self.goal;
             let after = rows.get(&next).filter(|_| !is_goal).map_or(&[][..], |(_, row)| row);
             let reward = if is_goal { 1.0 } else { 0.0 };
-            if *is_heard { learned(reward, self.discount, after.iter().copied()) } else { 0.0 }
+            if is_open { learned(reward, self.discount, after.iter().copied()) } else { 0.0 }
         };
-        if node == self.goal { Row::new() } else { self.neighbours(node).zip(heard).map(expected).collect() }
+        if node == self.goal { Row::new() } else { container.links(node).zip(heard).map(expected).collect() }
     }
 
     /// Learns from what is known; returns whether the own row has changed.

@@ -40,7 +40,7 @@ impl Validator {
         self.applies_to(container, node).then(|| self.edges.saturating_sub(container.incoming(node)))
     }
 
-    /// The first container node over its limit, in a sentence; `None` if the stitching passes.
+    /// The first container node over its limit, in a sentence; `None` if the stitching passes. Nodes that are gone for good do not count.
     pub fn broken_by(&self, stitching: &Stitching, container: &Container) -> Option<String> {
         let mut incoming: Vec<u32> = container.nodes().map(|node| container.incoming(node)).collect();
         for (_, node) in stitching.stitches() {
@@ -48,7 +48,7 @@ impl Validator {
         }
         let is_over =
             |node: &ContainerId| incoming[node.index()] > self.edges && self.applies_to(container, *node);
-        let over = container.nodes().find(is_over)?;
+        let over = container.nodes().filter(|node| container.component_of(*node).is_some()).find(is_over)?;
         let (name, count, most) = (container.name(over), incoming[over.index()], self.edges);
         let rank = self.rank.map_or(String::new(), |rank| format!(" while its rank is at least {rank}"));
         Some(format!("node {name} has {count} incoming edges, at most {most} are allowed{rank}"))

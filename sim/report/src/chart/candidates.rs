@@ -86,7 +86,8 @@ pub fn layers(summary: &StudySummary, graph: &GraphRecord) -> Option<Scene> {
     };
     let reading = "Request nodes above, the container graph below; dotted lines are stitches.";
     let mut scene = heading::begin(&title, &which(summary), reading);
-    let mut notes = stitching::draw(&mut scene, graph, &stitches, LAYOUT_SEED, &BTreeSet::new());
+    let mut notes =
+        stitching::draw(&mut scene, graph, &stitches, LAYOUT_SEED, (&BTreeSet::new(), &BTreeSet::new()));
     notes.push(format!("The candidate is {}.", verdict(best)));
     Some(heading::end(scene, notes.into_iter().chain(faults(best))))
 }

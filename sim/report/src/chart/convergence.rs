@@ -101,7 +101,7 @@ fn notes(summary: &Summary) -> Vec<String> {
     }
     if summary.components > 1 {
         notes.push(format!(
-            "The container has {} components. Agreement is measured within each; welfare is that of the view that most nodes hold.",
+            "The container ends with {} components. Agreement is measured within each; welfare is that of the view that most nodes hold.",
             count(summary.components)
         ));
     }

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use huddle_record::{Disturbance, Summary};
+use huddle_record::{Change, Disturbance, Summary};
 use itertools::Itertools;
 
 use crate::geometry::point;
 use crate::plot::Plot;
 use crate::scene::Scene;
 use crate::style;
-use crate::wording::{count, time};
+use crate::wording::{count, counted, time};
 
 /// The most disturbances that a note names.
 const MOST_NAMED: usize = 6;
@@ -34,27 +34,47 @@ pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disturbance]) {
 pub fn note(summary: &Summary) -> Option<String> {
     let all = &summary.disturbances;
     let named = all.iter().take(MOST_NAMED).map(|one| format!("{one} at {}", time(one.at_ms)));
-    let more = (all.len() > MOST_NAMED).then(|| format!("and {} more", count(all.len() - MOST_NAMED)));
+    let more = (all.len() > MOST_NAMED).then(|| match is_whole(all) {
+        true => format!("and {} more", count(all.len() - MOST_NAMED)),
+        false => format!("and more; only the first {} are drawn", count(all.len())),
+    });
     (!all.is_empty())
         .then(|| format!("Vertical grey lines (dashed: a return): {}.", named.chain(more).join(", ")))
 }
 
-/// The nodes that are down in the end.
+/// Whether a list is too short to have been cut.
+fn is_whole(disturbances: &[Disturbance]) -> bool {
+    disturbances.len() < Summary::MOST_DISTURBANCES
+}
+
+/// The nodes that are down in the end; none if the list does not reach that far.
 pub fn stopped(disturbances: &[Disturbance]) -> BTreeSet<&str> {
-    let latest = disturbances.iter().rev().unique_by(|one| one.node.as_deref());
+    let latest =
+        disturbances.iter().rev().filter(|_| is_whole(disturbances)).unique_by(|one| one.node.as_deref());
     latest.filter(|one| one.what.is_loss()).filter_map(|one| one.node.as_deref()).collect()
+}
+
+/// Says how many links are down in the end, for a chart that draws all of them; `None` if all work, or if that is not known.
+pub fn links_down(disturbances: &[Disturbance]) -> Option<String> {
+    let links = |what| disturbances.iter().filter(|one| one.what == what).map(|one| one.links).sum::<usize>();
+    let down = links(Change::Fail).saturating_sub(links(Change::Work));
+    (down > 0 && is_whole(disturbances))
+        .then(|| format!("The edges include {} that failed and did not return.", counted(down, "link")))
 }
 
 #[cfg(test)]
 mod tests {
-    use huddle_record::Change;
-
     use super::*;
 
     #[test]
     fn nodes_that_have_not_returned_are_down_in_the_end() {
-        let change =
-            |at_ms, what, node: &str| Disturbance { at_ms, what, node: Some(node.to_owned()), links: 0 };
+        let change = |at_ms, what, node: &str| Disturbance {
+            at_ms,
+            what,
+            node: Some(node.to_owned()),
+            links: 0,
+            until_ms: None,
+        };
         let all = [
             change(2.0, Change::Crashes, "A"),
             change(3.0, Change::Continues, "A"),

@@ -117,7 +117,9 @@ fn notes(course: &CourseRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<Stri
         "There was never a full placement, so the bars count the reassignments between samples.";
     let placed =
         "Reassignments are counted after the first full placement, when every request node had a holder.";
+    let apart = "The container ends with several components. Each has its own holders; the bands show those that most nodes name.";
     let notes = [
+        (summary.components > 1, apart),
         (course.requests.len() > MOST_ROWS, left_out.as_str()),
         (rows.iter().any(Row::is_sliced), sliced),
         (rows.iter().flat_map(|row| unseen_reassignments(row.request)).any(|unseen| unseen > 0), unseen),

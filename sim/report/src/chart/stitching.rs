@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_record::{GraphRecord, Recording, Summary};
 use indexmap::IndexMap;
+use itertools::Itertools;
 
 use super::disturbances;
 use crate::geometry::point;
@@ -62,21 +63,31 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     };
     let reading = format!("Request nodes above, the container graph below; dotted lines are {which}.");
     let mut scene = heading::begin_run(summary, &title(summary, &stitches), &reading);
-    let notes =
-        draw(&mut scene, graph, &stitches, summary.seed, &disturbances::stopped(&summary.disturbances));
+    let request = summary.request();
+    let unstitched = BTreeSet::from_iter(&request.unstitched);
+    let is_withdrawn = |name: &String| {
+        request.request_nodes_ever.is_some()
+            && !request.stitching.contains_key(name)
+            && !unstitched.contains(name)
+    };
+    let withdrawn = graph.request.iter().positions(|node| is_withdrawn(&node.name)).collect();
+    let stopped = disturbances::stopped(&summary.disturbances);
+    let mut notes = draw(&mut scene, graph, &stitches, summary.seed, (&stopped, &withdrawn));
+    notes.extend(disturbances::links_down(&summary.disturbances));
     Some(heading::end(scene, notes))
 }
 
-/// Draws both graphs, the stitches and the legend. `stopped` names container nodes that are down. Returns notes on what is left out.
+/// Draws both graphs, the stitches and the legend. `stopped` names container nodes that are down, and `withdrawn` has the positions of
+/// request nodes that are no longer requested. Returns notes on what is left out.
 pub fn draw(
     scene: &mut Scene,
     graph: &GraphRecord,
     stitches: &Stitches,
     seed: u64,
-    stopped: &BTreeSet<&str>,
+    (stopped, withdrawn): (&BTreeSet<&str>, &BTreeSet<usize>),
 ) -> Vec<String> {
     let drawing = Drawing::new(graph, &stitches.holders(), &FORMAT, seed);
-    let mut rows = request::Rows::reserve(scene, graph, stitches);
+    let mut rows = request::Rows::reserve(scene, graph, stitches, withdrawn);
     // Leave room for labels below, more if nodes are large.
     let area = scene.row(drawing.height + if drawing.is_small() { 66.0 } else { 50.0 });
     let mut drawing = drawing.stitched(stitches, area, 20.0);
@@ -102,12 +113,9 @@ pub fn draw(
     } else if drawing.lacks_edges {
         notes.push(format!("Of {all_edges}, {edges} are drawn."));
     }
-    if graph.request.len() > request::MOST {
-        notes.push(format!(
-            "{} of {} are drawn.",
-            request::MOST,
-            counted(graph.request.len(), "request node")
-        ));
+    let requested = graph.request.len() - withdrawn.len();
+    if requested > request::MOST {
+        notes.push(format!("{} of {} are drawn.", request::MOST, counted(requested, "request node")));
     }
     if drawing.types.others > 0 {
         notes.push(format!("The {} rarest types share one shape.", count(drawing.types.others)));

@@ -91,19 +91,22 @@ const DISTURBANCES = SUMMARY.disturbances ?? [];
 /** Disturbances in which something is lost, and those in which it returns. */
 const LOSSES = ["crashes", "leaves", "fail"], RETURNS = ["starts", "continues", "work"];
 /** What is gone for a while, for the band. */
-const OUTAGES = DISTURBANCES.flatMap(({ at_ms: at, what, node, links }, position) => {
+const OUTAGES = DISTURBANCES.flatMap(({ at_ms: at, what, node, links, until_ms: mended }, position) => {
   if (!LOSSES.includes(what)) return [];
-  const back = DISTURBANCES.slice(position + 1).find((later) => later.node === node && RETURNS.includes(later.what));
-  return [{ at: at * 1e3, until: back ? back.at_ms * 1e3 : null, what: node ? `${node} ${what}` : `${counted(links, "link")} ${links === 1 ? "fails" : "fail"}` }];
+  const back = node ? DISTURBANCES.slice(position + 1).find((later) => later.node === node && RETURNS.includes(later.what))?.at_ms : mended;
+  return [{ at: at * 1e3, until: back === undefined ? null : back * 1e3, what: node ? `${node} ${what}` : `${counted(links, "link")} ${links === 1 ? "fails" : "fail"}` }];
 });
 
-/** The spans of time, in microseconds, in which a node's bid stands: not while the node is down, nor later if it lost its memory. */
+/** The spans of time, in microseconds, in which a node's bid stands: not while the node is down, nor later if it lost its memory. When the problem changes, all bid anew. */
 function standingSpans(node, from, to) {
   const spans = [[from, to]];
   let isStanding = true;
   for (const { at_ms, what, node: other } of DISTURBANCES) {
     const at = at_ms * 1e3;
-    if (other !== node || at <= from || at >= to) continue;
+    if (at <= from || at >= to) continue;
+    // Other components may never hear of the change.
+    if (what === "problem" && SUMMARY.components <= 1) return spans.map(([start, end]) => [start, Math.min(end, at)]);
+    if (other !== node) continue;
     if (LOSSES.includes(what) && isStanding) [spans[spans.length - 1][1], isStanding] = [at, false];
     else if (what === "continues" && !isStanding) isStanding = spans.push([at, to]) > 0;
   }

@@ -117,6 +117,20 @@ impl FaultTimeline {
         changes
     }
 
+    /// When the links between the components that are [judged](Self::judged) have failed last, up to `end` and in time order.
+    pub fn splits(&self, end: Nanos) -> Vec<Nanos> {
+        let mut splits = BTreeSet::new();
+        for (link, outages) in &self.links {
+            let container = &self.problems[0].container;
+            let [one, other] =
+                [*link, container.reverse(*link)].map(|it| self.judged.component_of(container.target(it)));
+            if one.zip(other).is_some_and(|(one, other)| one != other) {
+                splits.extend(outages.spans().iter().map(|(start, _)| *start).rfind(|start| *start <= end));
+            }
+        }
+        Vec::from_iter(splits)
+    }
+
     /// When the last of the links that fail at a moment works again; `None` if one never does.
     pub fn links_return(&self, at: Nanos) -> Option<Nanos> {
         let spans = self.links.values().flat_map(Outages::spans).filter(|(start, _)| *start == at);
@@ -155,6 +169,16 @@ impl FaultTimeline {
             }
         }
         changes
+    }
+
+    /// Whether the last thing that happens to a node at a moment is that it hears of a changed problem.
+    pub fn tells_of_problem(&self, node: ContainerId, at: Nanos) -> bool {
+        let so_far = &self.steps[..self.steps.partition_point(|step| step.at <= at)];
+        let mut now = so_far.iter().rev().take_while(|step| step.at == at);
+        self.problems.len() > 1
+            && now
+                .find(|step| step.node == node)
+                .is_some_and(|last| matches!(last.step, Step::ProblemChanged(_)))
     }
 
     /// The problem as changes have left it at a moment.

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use huddle_problem::model::{ContainerId, Request, Stitching};
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
 /// Everything is by request node.
 #[derive(Debug)]
@@ -13,36 +13,28 @@ pub struct Holders {
     /// The holders at the last call of [`settle`](Self::settle).
     pub present: Vec<Option<ContainerId>>,
     pub flips: Vec<u64>,
-    /// Whether a request node is removed before the end of the run.
-    leaves: Vec<bool>,
+    /// Whether a request node is not requested now.
+    is_absent: Vec<bool>,
     /// Whether a request node is added after the start of the run.
     comes: Vec<bool>,
-    /// Whether a request node has had a holder.
+    /// Whether a request node has had a holder since it was requested.
     was_held: Vec<bool>,
     /// Whether flips are counted: all request nodes have had a holder at the same time, except for those that come or have left.
     pub are_counted: bool,
 }
 
 impl Holders {
-    /// For a run with these requests at its start and at its end.
-    pub fn new(first: &Request, last: &Request) -> Self {
-        let requests = last.len();
-        let [comes, leaves] = [first, last].map(|request| {
-            let mut is_absent = vec![true; requests];
-            request.requested().for_each(|there| is_absent[there.index()] = false);
-            is_absent
-        });
+    /// For a run that starts with this request, and has so many request nodes in all.
+    pub fn new(first: &Request, requests: usize) -> Self {
         let (named, present) = (vec![FxHashMap::default(); requests], vec![None; requests]);
-        let was_held = vec![false; requests];
-        Self { named, present, flips: vec![0; requests], leaves, comes, was_held, are_counted: false }
+        let (is_absent, was_held) = (absent(first, requests), vec![false; requests]);
+        let comes = is_absent.clone();
+        Self { named, present, flips: vec![0; requests], is_absent, comes, was_held, are_counted: false }
     }
 
-    /// The request changes. A request node that is removed for good needs no holder any more, even if it never had one.
-    pub fn change(&mut self, before: &Request, after: &Request) {
-        let stay: FxHashSet<_> = after.requested().collect();
-        for gone in before.requested().filter(|request| !stay.contains(request)) {
-            self.was_held[gone.index()] |= self.leaves[gone.index()];
-        }
+    /// The request changes. A request node that is removed needs no holder any more, and losing it is no flip.
+    pub fn change(&mut self, request: &Request) {
+        self.is_absent = absent(request, self.is_absent.len());
     }
 
     /// Updates the counts when the view of a node changes. A node that is down has none.
@@ -71,11 +63,20 @@ impl Holders {
         for (request, named) in self.named.iter().enumerate() {
             let most =
                 named.iter().max_by_key(|(node, count)| (**count, Reverse(**node))).map(|(node, _)| *node);
-            let was_held = self.was_held[request];
+            let is_requested = !self.is_absent[request];
+            let was_held = self.was_held[request] && is_requested;
             self.flips[request] += u64::from(self.are_counted && was_held && most != self.present[request]);
-            (self.present[request], self.was_held[request]) = (most, was_held || most.is_some());
-            is_full &= most.is_some() || self.comes[request] || self.leaves[request] && was_held;
+            (self.present[request], self.was_held[request]) =
+                (most, was_held || is_requested && most.is_some());
+            is_full &= most.is_some() || self.comes[request] || !is_requested;
         }
         self.are_counted |= is_full;
     }
+}
+
+/// For each of so many request nodes, whether a request leaves it out.
+fn absent(request: &Request, requests: usize) -> Vec<bool> {
+    let mut is_absent = vec![true; requests];
+    request.requested().for_each(|there| is_absent[there.index()] = false);
+    is_absent
 }

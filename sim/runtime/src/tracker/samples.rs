@@ -1,7 +1,8 @@
 //! The samples of a run. Each has a log of how many nodes of each component hold which view, so that its agreement can be computed later.
 //!
-//! Whenever nodes crash or return, a *phase* ends. Nodes agree if they hold the view that most nodes of their component hold at the
-//! end of the phase: what survivors settle on counts, not what they settle on once the others are back.
+//! Whenever nodes crash or return, the problem changes, or the container splits for good, a *phase* ends. Nodes agree if they hold the view
+//! that most nodes of their component hold at the end of the phase: what survivors settle on counts, not what they settle on once the
+//! others are back.
 //!
 //! Only changes are logged. In components of more than 4,096 nodes, views held by fewer than one node in 4,096 are left
 //! out. Otherwise a million nodes that each start with their own view would fill the log.

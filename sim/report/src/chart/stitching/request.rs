@@ -1,5 +1,7 @@
 //! The request nodes in the `stitching` chart: in rows above the container, with their edges and stitches.
 
+use std::collections::BTreeSet;
+
 use huddle_record::GraphRecord;
 use itertools::Itertools;
 use plotters::style::Color as _;
@@ -42,13 +44,19 @@ pub struct Rows<'a> {
 
 impl<'a> Rows<'a> {
     /// Adds room for the request nodes. If there are too many, those that are not stitched get their share of it.
-    pub fn reserve(scene: &mut Scene, graph: &'a GraphRecord, stitches: &Stitches) -> Self {
-        let (stitched, others): (Vec<_>, Vec<_>) =
-            stitches.0.iter().copied().enumerate().partition(|(_, holder)| holder.is_some());
-        let others_drawn = (others.len() * MOST).div_ceil(stitches.0.len().max(MOST));
+    pub fn reserve(
+        scene: &mut Scene,
+        graph: &'a GraphRecord,
+        stitches: &Stitches,
+        withdrawn: &BTreeSet<usize>,
+    ) -> Self {
+        let requested =
+            stitches.0.iter().copied().enumerate().filter(|(request, _)| !withdrawn.contains(request));
+        let (stitched, others): (Vec<_>, Vec<_>) = requested.partition(|(_, holder)| holder.is_some());
+        let others_drawn = (others.len() * MOST).div_ceil((stitched.len() + others.len()).max(MOST));
         let order: Vec<_> = stitched.into_iter().take(MOST - others_drawn).chain(others).take(MOST).collect();
         let rows = order.len().div_ceil(PER_ROW);
-        let arcs = if rows == 1 && order.len() > 2 && !graph.request_edges.is_empty() { ARCS } else { 0.0 };
+        let arcs = if order.len() > 2 && !graph.request_edges.is_empty() { ARCS } else { 0.0 };
         let area = scene.row(if rows == 0 { 0.0 } else { arcs + rows as f64 * ROW + 40.0 });
         let slots = order.len().div_ceil(rows.max(1)) as f64 + if rows > 1 { 0.5 } else { 0.0 };
         Self { graph, order, rows, slot: area.width() / slots, y: area.top + arcs + 34.0 }
@@ -68,7 +76,7 @@ impl<'a> Rows<'a> {
         point(style::MARGIN + self.slot * (column + 0.5 + shift), self.y + row * ROW)
     }
 
-    /// Draws request edges: straight, or as arcs above the names of the nodes in between.
+    /// Draws request edges: as arcs above the names of the nodes in between if both ends are in one row, and else around other nodes.
     pub fn draw_edges(&self, scene: &mut Scene) {
         let position = |request: u32| self.order.iter().position(|(drawn, _)| *drawn == request as usize);
         for (from, to) in
@@ -76,9 +84,15 @@ impl<'a> Rows<'a> {
         {
             let [left, right] = [from.min(to), from.max(to)].map(|end| self.place(end));
             let (apart, up) = (from.abs_diff(to), point(0.0, RADIUS + 20.0));
-            let line = match self.rows == 1 && apart > 1 {
-                true => bent(left - up, right - up, -ARCS.min(12.0 + 6.0 * apart as f64)),
-                false => vec![left, right],
+            // Arcs of a lower row must stay below the nodes of the row above.
+            let highest = if from % self.rows == 0 { ARCS } else { ROW - 2.0 * RADIUS - 24.0 };
+            let line = match apart % self.rows == 0 && apart > self.rows {
+                true => bent(left - up, right - up, -highest.min(12.0 + 6.0 * (apart / self.rows) as f64)),
+                false => {
+                    let others = (0..self.order.len()).filter(|other| ![from, to].contains(other));
+                    let obstacles = others.map(|other| Area::around(self.place(other), RADIUS + 2.0));
+                    avoiding(left, right, &obstacles.collect_vec())
+                }
             };
             scene.line(line, 1.5, style::FRAME);
         }

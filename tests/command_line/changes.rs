@@ -1,0 +1,118 @@
+//! What runs of a request say if nodes and links fail for good, or the problem changes.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use crate::place::Place;
+
+/// A triangle, and `D` attached to `A`. `D` bids most, then `A`.
+const KITE: &str = "\
+version: 1
+name: kite
+container:
+  nodes: {A: {type: s, c: 9}, B: {type: s, c: 7}, C: {type: s, c: 3}, D: {type: s, c: 20}}
+  edges: [[A, B], [B, C], [C, A], [D, A]]
+request: {nodes: {x: {type: t}}}
+mapping: {t: s}
+credits: c
+network: {latency: 5ms}
+";
+
+/// The folder of a run.
+struct Run(Place);
+
+impl Run {
+    fn of(text: &str) -> Self {
+        let place = Place::with(&[("it.yaml", text)]);
+        let ended = place.run("run --events csv it.yaml");
+        assert_eq!(ended.code, Some(0), "{ended:?}");
+        Self(place)
+    }
+
+    fn with_events(events: &str) -> Self {
+        Self::of(&format!("{KITE}events: {events}"))
+    }
+
+    fn file(&self, name: &str) -> String {
+        fs::read_to_string(self.0.path("output/kite/seed0-coalition-virtual").join(name)).unwrap()
+    }
+
+    fn summary(&self) -> Value {
+        serde_json::from_str(&self.file("summary.json")).unwrap()
+    }
+
+    /// The agreement of the last sample up to a time.
+    fn agreement(&self, at_ms: f64) -> f64 {
+        let timeline = self.file("timeline.csv");
+        let cell = |row: &str, column| row.split(',').nth(column).unwrap().parse::<f64>().unwrap();
+        cell(timeline.lines().skip(1).take_while(|row| cell(row, 0) <= at_ms).last().unwrap(), 1)
+    }
+}
+
+#[test]
+fn nodes_do_not_agree_while_they_name_a_holder_that_is_down_for_good() {
+    let run = Run::with_events("[{at: 1s, crash: D}]");
+    assert_eq!([900.0, 1_050.0, 9_000.0].map(|at| run.agreement(at)), [1.0, 0.0, 1.0]);
+}
+
+#[test]
+fn nodes_agree_until_the_container_splits_for_good() {
+    let run = Run::with_events("[{at: 1s, link_down: [A, D]}]");
+    assert_eq!([900.0, 1_150.0, 9_000.0].map(|at| run.agreement(at)), [1.0, 0.25, 1.0]);
+    assert_eq!(run.summary()["components"], 2);
+    assert!(run.file("stitching.svg").contains("1 link that failed"));
+}
+
+#[test]
+fn each_failure_of_links_has_its_own_end() {
+    let run = Run::with_events("[{at: 1s, link_down: [A, D]}, {at: 2s, link_down: [B, C], lasts: 200ms}]");
+    let disturbances = &run.summary()["disturbances"];
+    assert_eq!([&disturbances[0]["until_ms"], &disturbances[1]["until_ms"]], [&Value::Null, &json!(2_200.0)]);
+}
+
+#[test]
+fn a_request_node_that_is_withdrawn_is_neither_reassigned_nor_drawn() {
+    let events = "events: [{at: 1s, request: {nodes: {x: {type: t}}}}]";
+    // Only `D` bids, so nothing else can move.
+    let text = KITE.replace("D: {type: s", "D: {type: u").replace("{t: s}", "{t: u}") + events;
+    let run = Run::of(&text.replacen("{x: {type: t}}", "{x: {type: t}, brief: {type: t}}", 1));
+    assert_eq!(run.summary()["flips"], 0);
+    assert!(run.file("stability.svg").contains("brief") && !run.file("stitching.svg").contains("brief"));
+}
+
+#[test]
+fn a_node_that_joins_bids_only_on_the_present_problem() {
+    let run = Run::with_events("[{at: 1s, attributes: {node: D, values: {c: 1}}}, {at: 2s, join: D}]");
+    let explained = run.0.run("explain output/kite").output;
+    assert!(explained.contains(" D ") && !explained.contains("20"), "{explained}");
+}
+
+#[test]
+fn validators_skip_nodes_that_are_gone_for_good() {
+    let passes = |events: &str| {
+        let run = Run::with_events(&format!("{events}\nvalidate: {{max_incoming_edges: {{s: 2}}}}"));
+        run.summary()["validators"][0]["ok"].as_bool().unwrap()
+    };
+    assert!(passes("[{at: 1s, leave: A}]"));
+    assert!(!passes("[{at: 1s, leave: A, lasts: 1s}]"));
+}
+
+#[test]
+fn a_learned_way_takes_neither_shortcuts_nor_withdrawn_steps() {
+    let way = |more: &str| {
+        let text = format!(
+            "version: 1
+name: way
+container: {{nodes: {{a: {{type: s}}, b: {{type: s}}, c: {{type: s}}, d: {{type: s}}}}, edges: [[a, b], [b, c], [c, d]]}}
+request: {{nodes: {{b: {{type: t}}, c: {{type: t}}, d: {{type: t}}}}}}
+mapping: {{t: s}}
+bidding: {{strategy: q_routing}}
+{more}"
+        );
+        crate::claims::summary(&text, "")["stitching"].clone()
+    };
+    let shortcuts = "network: {overlay: {topology: random_regular, degree: 3}}";
+    assert_eq!(way(shortcuts), json!({"b": "a", "c": "b", "d": "c"}));
+    assert_eq!(way("events: [{at: 1s, request: {nodes: {d: {type: t}}}}]"), json!({"d": "c"}));
+}
