@@ -99,6 +99,27 @@ fn validators_skip_nodes_that_are_gone_for_good() {
 }
 
 #[test]
+fn a_seed_with_which_all_nodes_crash_is_a_result() {
+    let run = Run::with_events("[{rate: 100, until: 1s, crash: any}]");
+    let summary = run.summary();
+    assert_eq!((&summary["complete"], &summary["components"]), (&json!(false), &json!(0)));
+    assert!(summary["notices"].to_string().contains("No container node is alive"), "{summary}");
+    for command in ["explain output/kite", "compare --seeds 2 it.yaml"] {
+        assert_eq!(run.0.run(command).code, Some(0), "{command}");
+    }
+}
+
+#[test]
+fn the_latency_of_shortcuts_does_not_concern_a_limit_between_request_nodes() {
+    let request =
+        "{nodes: {x: {type: t}, y: {type: t}}, edges: [{from: x, to: y, latency: {at_most: 20ms}}]}";
+    let overlay =
+        "{latency: 5ms, overlay: {topology: random_regular, degree: 3, latency: {exponential: {mean: 9ms}}}}";
+    let text = KITE.replace("{nodes: {x: {type: t}}}", request).replace("{latency: 5ms}", overlay);
+    assert_eq!(Run::of(&text).summary()["valid"], true);
+}
+
+#[test]
 fn a_learned_way_takes_neither_shortcuts_nor_withdrawn_steps() {
     let way = |more: &str| {
         let text = format!(

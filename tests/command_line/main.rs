@@ -34,3 +34,4 @@ mod serving;
 mod streams;
 mod sweep;
 mod test;
+mod waits;

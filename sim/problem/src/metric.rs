@@ -206,7 +206,7 @@ static GROUPS: &[Group] = &[
         metric("too_large", "jobs too large", Count, Less, "they would not fit on the nodes that they may run on even if nothing else ran; only `central` without `at` knows this, and others count them in `no_room` or let them wait"),
         metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down, or went down with them before they had started"),
     ]),
-    Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs do not count", &[
+    Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs and those that are `running` at the start do not count", &[
         main("median", "time to place", Milliseconds, Less, "of half of the jobs").or_none(NO_JOB),
         main("p99", "time to place 99 %", Milliseconds, Less, "of 99 % of the jobs").or_none(NO_JOB),
         metric("mean", "mean time to place", Milliseconds, Less, "the mean").or_none(NO_JOB),
@@ -256,7 +256,7 @@ static GROUPS: &[Group] = &[
     ]),
 ];
 
-const NO_JOB: &str = "no job started";
+const NO_JOB: &str = "no job had to be placed, all were refused, or too many wait for ever";
 const SILENT: &str = "nothing is sent";
 
 /// Solvers have no such time.

@@ -47,10 +47,13 @@ pub struct JobsSummary {
     /// What running jobs hold, as a share of what all nodes have, by resource: at the end if no job that ran has a run time, otherwise the mean
     /// over time.
     pub allocated: IndexMap<String, f64>,
+    /// Whether that is the share at the end.
+    #[serde(default)]
+    pub allocated_is_final: bool,
     /// The share of the worth of all jobs that those had which ran; left out if all jobs are worth the same.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earned: Option<f64>,
-    /// Milliseconds from arrival to start, or so far; `null` if no job started or waits.
+    /// Milliseconds from arrival to start, or so far; `null` if no job was placed or waits.
     pub time_to_place_ms: Option<Quantiles>,
     /// Messages sent by jobs arrived.
     pub messages_per_job: f64,

@@ -265,7 +265,9 @@ fn notices_of(outcome: &RequestOutcome, plan: &Plan) -> Vec<String> {
     let conditions = outcome.problem.conditions.len();
     let few = (conditions > most_conditions)
         .then(|| format!("`conditions` lists the first {most_conditions} of {conditions} conditions"));
-    chain!(out_of_range, cut, few).collect()
+    let is_dead = parts == 0 && !outcome.problem.container.is_empty();
+    let dead = is_dead.then(|| "No container node is alive at the end, so nothing is stitched.".to_owned());
+    chain!(out_of_range, cut, few, dead).collect()
 }
 
 #[cfg(test)]

@@ -94,7 +94,7 @@ pub fn run(
     let below = control.unfollowed();
     let mut plan = plan.clone();
     plan.bidding.start = Start::All(Distribution::Constant(0));
-    let outcome = match plan.run.runtime {
+    let mut outcome = match plan.run.runtime {
         RuntimeKind::Virtual => {
             virtual_time::run_event_by_event(&*auctions, &plan, seed, observer, &below, |_| {})
         }
@@ -117,10 +117,10 @@ pub fn run(
     let is_complete = !outcome.partial
         && last_arrival <= plan.run.until.time
         && (outcome.verdict != Verdict::Exhausted || are_over());
+    // The return of a node causes no event either.
+    let last_step = schedule.as_ref().and_then(|it| it.steps().last()).map_or(0, |step| step.at);
     if is_complete {
         auctions.job_tracker().forget(plan.run.until.time, |_, _| true);
-        // The return of a node causes no event either.
-        let last_step = schedule.as_ref().and_then(|it| it.steps().last()).map_or(0, |step| step.at);
         // A framework that waits in vain does nothing to hosts, but the run lasts until it gives up, as under `central`.
         let gave_up_at = auctions.framework_tracker.lock().gave_up_at;
         auctions
@@ -135,9 +135,17 @@ pub fn run(
         // Jobs run and wait until the time limit, however long ago the last message came.
         let is_time_up = !outcome.partial && outcome.delivered < plan.run.until.messages;
         let end = if is_time_up { plan.run.until.time } else { outcome.ended_at };
-        auctions.job_tracker().forget(end, is_gone);
-        auctions.job_tracker().pass_time(end);
+        let mut job_tracker = auctions.job_tracker();
+        job_tracker.forget(end, is_gone);
+        // The idle time after the last job would lower all means, although it does not count in a run that is completed.
+        let is_idle =
+            is_time_up && plan.frameworks().is_empty() && last_step <= end && job_tracker.are_over();
+        job_tracker.pass_time(if is_idle { last_step } else { end });
+        outcome.notices.extend(is_idle.then(|| IDLE_AT_LIMIT.to_owned()));
     }
+    outcome
+        .notices
+        .extend(schedule.as_ref().and_then(|schedule| crate::faults::longer_lease(&plan, schedule)));
     control.end_jobs(|| JobsGlimpse { at: outcome.ended_at, ..auctions.glimpse() });
     let Auctions { job_tracker, trace, framework_tracker, frameworks, links, .. } =
         Arc::into_inner(auctions).expect("the run is over");
@@ -153,6 +161,9 @@ pub fn run(
     let found = JobsOutcome { auctions, frameworks: outcomes, refusals, busiest_link, ..found };
     Ok(Outcome { verdict, ended_at: found.ended_at, placed: Placed::Jobs(Box::new(found)), ..outcome })
 }
+
+const IDLE_AT_LIMIT: &str = "All jobs had ended before the time limit, but nodes were still watching each other. Raise `run.until.time` to \
+                             see that no job runs again.";
 
 struct Auctions {
     net: Protocol,

@@ -317,13 +317,13 @@ impl Central<'_> {
     fn refuse(&mut self, job: usize, state: JobState) {
         let kind = self.kind_of(job);
         if self.refusals[kind].is_none() {
-            self.refusals[kind] = Some(self.refusal(kind));
+            self.refusals[kind] = Some(self.refusal(kind, false));
         }
         self.job_tracker.refused(job, state);
     }
 
-    /// What is wrong with all nodes for a kind now.
-    fn refusal(&self, kind: usize) -> Refusal {
+    /// What is wrong with all nodes for a kind now. Only a job that `waits` can be held up by others.
+    fn refusal(&self, kind: usize, waits: bool) -> Refusal {
         let nodes = Nodes {
             container: &self.instance.container,
             before: &self.problems.first().unwrap_or(&self.instance).container,
@@ -331,7 +331,7 @@ impl Central<'_> {
             is_up: &|node| self.is_up[node.index()],
         };
         let refusal = Refusal::new(self.workload, &self.scorer, kind, &nodes, &self.tallies[kind]);
-        let is_behind = self.first().is_some_and(|first| self.kind_of(first as usize) != kind);
+        let is_behind = waits && self.first().is_some_and(|first| self.kind_of(first as usize) != kind);
         match self.workload.kinds[kind].demands.len() {
             _ if is_behind => refusal.with_open_nodes("with room, but an earlier job comes first"),
             1 => refusal,
@@ -348,7 +348,7 @@ impl Central<'_> {
             self.waiting.values().flatten().chain(&self.aside).map(|job| self.kind_of(*job as usize));
         let waiting: BTreeSet<usize> = waiting.chain(self.queue.kinds()).collect_one_by_one();
         for kind in waiting {
-            self.refusals[kind] = Some(self.refusal(kind));
+            self.refusals[kind] = Some(self.refusal(kind, true));
         }
     }
 

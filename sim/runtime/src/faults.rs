@@ -21,4 +21,4 @@ mod timing;
 pub use notices::{FaultNotice, news};
 pub use survivors::Judged;
 pub use timeline::{FaultTimeline, NodeStep, Step};
-pub use timing::{reliability, slow_hop, timing};
+pub use timing::{longer_lease, reliability, slow_hop, timing};

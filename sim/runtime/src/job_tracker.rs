@@ -486,6 +486,11 @@ impl JobTracker {
         self.load.waiting -= 1;
     }
 
+    /// Whether all jobs have arrived, and none of them runs or waits.
+    pub fn are_over(&self) -> bool {
+        self.load.arrived == self.jobs.len() as u64 && self.load.running + self.load.waiting == 0
+    }
+
     /// Adds the present load to the course of the run.
     pub fn sample(&mut self) {
         self.course.sample();

@@ -92,9 +92,12 @@ fn allocated(summary: &JobsSummary) -> impl Iterator<Item = String> {
     let width = summary.allocated.keys().map(|name| name.chars().count()).max().unwrap_or(0);
     summary.allocated.iter().zip(summary.requested.values()).map(move |((name, allocated), requested)| {
         // Where jobs leave, the sum of all demands says nothing.
-        let asked =
-            only_if(summary.counts.finished == 0, format!(" (jobs asked for {})", percent(*requested)));
-        format!("{:<width$}  {:>7}{asked}", printable(name), percent(*allocated))
+        let asked = if summary.allocated_is_final {
+            format!("(jobs asked for {})", percent(*requested))
+        } else {
+            "on average".to_owned()
+        };
+        format!("{:<width$}  {:>7} {asked}", printable(name), percent(*allocated))
     })
 }
 

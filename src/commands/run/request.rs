@@ -58,7 +58,7 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
     let converged = request.converged_at_ms.map(|at| format!("converged at {}, ", milliseconds(at)));
     let ended = match request.quiescent_at_ms {
         Some(at) => format!("quiescent at {}", milliseconds(at)),
-        None => format!("ended at {} before quiescence", milliseconds(summary.ended_at_ms)),
+        None => format!("last event at {}, not quiescent", milliseconds(summary.ended_at_ms)),
     };
     rows.add("times", [converged.unwrap_or_default() + &ended]);
     rows.add("cycle", request.cycle.iter().flat_map(cycle_rows));

@@ -5,8 +5,9 @@ use std::sync::{Arc, OnceLock};
 
 use huddle_problem::metric;
 use huddle_problem::model::{Credits, Instance};
-use huddle_problem::outcome::{Outcome, Placed, RequestOutcome};
+use huddle_problem::outcome::{Outcome, Placed, RequestOutcome, Verdict};
 use huddle_problem::plan::{Expected, ExpectedStitching, ExpectedValidators, Plan};
+use huddle_record::jobs::Quantiles;
 use huddle_record::{ExpectationSummary, Summary, ValidatorSummary};
 use huddle_solver::{Limits, Status, exact};
 use itertools::Itertools;
@@ -63,6 +64,15 @@ impl Judge {
         if is_open {
             // An outage that has not ended is within no bounds.
             metrics.insert("disturbed.longest_outage_ms".to_owned(), None);
+        }
+        if let (Placed::Jobs(found), Some(workload), Verdict::Completed) =
+            (&outcome.placed, plan.workload(), outcome.verdict)
+            && let Some(Quantiles { median, p99, mean }) = crate::jobs::time_to_place(workload, found, None)
+        {
+            // Nor is the wait of a job that never starts.
+            for (key, wait) in [("median", Some(median)), ("p99", Some(p99)), ("mean", mean)] {
+                metrics.insert(format!("time_to_place_ms.{key}"), wait.filter(|wait| wait.is_finite()));
+            }
         }
         let judged = |(key, expected): &(String, _)| {
             is_met(key, *expected, *metrics.get(key).unwrap_or(&None), is_calm)

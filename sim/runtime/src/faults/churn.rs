@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use huddle_problem::model::{Container, ContainerId};
-use huddle_problem::order::Order;
+use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::faults::{Churn, ChurnKind, Fault, FaultEvent};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::random::{Purpose, below, draw, exponential, sample_distribution};
+use itertools::Itertools;
 
 /// Limits for all entries of a scenario together: drawn faults, and nodes cut off by drawn partitions.
 pub const MOST_DRAWN: usize = 1_000_000;
@@ -50,19 +51,27 @@ pub fn faults(
 ) -> Result<Vec<FaultEvent>, String> {
     let mut events = Vec::new();
     let mut at = churn.from as f64;
-    let mut candidates: Vec<ContainerId> =
+    let nodes: Vec<ContainerId> =
         if churn.nodes.is_empty() { container.nodes().collect() } else { churn.nodes.clone() };
-    if matches!(churn.kind, ChurnKind::Link) {
-        candidates.retain(|node| !container.neighbours(*node).is_empty());
-    }
+    // Each link is as likely as any other, however many links its ends have. A node is a pair with itself.
+    let candidates: Vec<(ContainerId, ContainerId)> = match churn.kind {
+        ChurnKind::Link => {
+            let ends = |node: &ContainerId| {
+                let node = *node;
+                container.neighbours(node).iter().map(move |other| (node.min(*other), node.max(*other)))
+            };
+            nodes.iter().flat_map(ends).ordered().dedup().collect()
+        }
+        _ => nodes.iter().map(|node| (*node, *node)).collect(),
+    };
     for number in 0.. {
         let bits = |what: u64| draw(seed, Purpose::Churn, entry as u64, number << 3 | what);
         at += exponential(bits(0)) * SECOND as f64 / churn.per_second;
         if at >= churn.until as f64 || candidates.is_empty() {
             break;
         }
-        let node = candidates[below(candidates.len() as u64, bits(1)) as usize];
-        let fault = fault(&churn.kind, node, container, bits(2));
+        let drawn = candidates[below(candidates.len() as u64, bits(1)) as usize];
+        let fault = fault(&churn.kind, drawn, container, bits(2));
         allowance.take(&fault)?;
         let lasts = churn.lasts.as_ref().map(|lasts| sample_distribution(lasts, bits(3)));
         events.push(FaultEvent { at: at as Nanos, fault, lasts });
@@ -70,16 +79,18 @@ pub fn faults(
     Ok(events)
 }
 
-/// The fault at a drawn node.
-fn fault(kind: &ChurnKind, node: ContainerId, container: &Container, bits: u64) -> Fault {
+/// The fault at a drawn node, or of the link to its `neighbour`.
+fn fault(
+    kind: &ChurnKind,
+    (node, neighbour): (ContainerId, ContainerId),
+    container: &Container,
+    bits: u64,
+) -> Fault {
     match kind {
         ChurnKind::Crash { memory: false } => Fault::Crash(node),
         ChurnKind::Crash { memory: true } => Fault::Pause(node),
         ChurnKind::Leave => Fault::Leave(node),
-        ChurnKind::Link => {
-            let neighbours = container.neighbours(node);
-            Fault::LinkDown(node, neighbours[below(neighbours.len() as u64, bits) as usize])
-        }
+        ChurnKind::Link => Fault::LinkDown(node, neighbour),
         ChurnKind::Partition { hops } => Fault::Partition(within(container, node, *hops)),
         ChurnKind::Attribute { name, values } => {
             let value = values[below(values.len() as u64, bits) as usize].clone();
@@ -101,6 +112,19 @@ fn within(container: &Container, node: ContainerId, hops: u32) -> Vec<ContainerI
 mod tests {
     use super::*;
     use huddle_problem::model::ContainerBuilder;
+
+    #[test]
+    fn all_links_fail_equally_often() {
+        // A link to a leaf was once drawn three times as often as the one between the two hubs.
+        let mut builder = ContainerBuilder::default();
+        let nodes: Vec<ContainerId> = (0..10).map(|node| builder.node(format!("n{node}"))).collect();
+        (1..10).for_each(|node| builder.undirected(nodes[usize::from(node > 5)], nodes[node]));
+        let (kind, nodes) = (ChurnKind::Link, Vec::new());
+        let churn = Churn { per_second: 9_000.0, from: 0, until: SECOND, kind, lasts: None, nodes };
+        let events = faults(&churn, 0, &builder.build(), 7, &mut Allowance::default()).unwrap();
+        let counts = events.iter().counts_by(|event| format!("{:?}", event.fault));
+        assert!(counts.len() == 9 && counts.values().all(|count| (880..1_120).contains(count)), "{counts:?}");
+    }
 
     fn drawn(kind: ChurnKind, mut allowance: Allowance) -> Result<usize, String> {
         let mut builder = ContainerBuilder::default();

@@ -59,7 +59,7 @@ impl FaultTimeline {
     /// Draws the schedule of a run with this seed.
     ///
     /// # Errors
-    /// `InvalidInput` if too many faults are drawn, if no node is left to judge a request, or if the problem changes or a node restarts
+    /// `InvalidInput` if too many faults are drawn, if listed faults leave no node to judge a request, or if the problem changes or a node restarts
     /// too often.
     pub fn new(plan: &Plan, seed: u64) -> io::Result<Self> {
         super::draft::timeline(plan, seed).map_err(|message| {

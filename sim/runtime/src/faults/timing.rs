@@ -5,6 +5,7 @@ use huddle_agent::control_plane::ControlPlane;
 use huddle_agent::{HEADER_BYTES, Timing};
 use huddle_problem::plan::{MILLISECOND, Nanos, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::sample_distribution;
+use huddle_problem::wording::milliseconds;
 
 use super::timeline::FaultTimeline;
 use crate::durations::Durations;
@@ -50,6 +51,13 @@ pub fn slow_hop(plan: &Plan) -> Nanos {
     longest_way(plan).saturating_add(turn.saturating_mul(LONG_QUEUE))
 }
 
+/// The time after which an answer is overdue, also over the slowest link.
+fn long_round_trip(plan: &Plan) -> Nanos {
+    let round_trip = longest_way(plan).saturating_mul(2).saturating_add(sending(plan, HEADER_BYTES.into()));
+    let spare = if plan.run.runtime == RuntimeKind::Live { LATE_WHEN_LIVE } else { MILLISECOND };
+    round_trip.saturating_add(spare).min(LONGEST_RETRY)
+}
+
 /// The time-outs of all agents of a run.
 ///
 /// A message is sent again after a long round trip, once everything sent before has left: agents know how long their own links are
@@ -57,9 +65,7 @@ pub fn slow_hop(plan: &Plan) -> Nanos {
 /// the last fault, when all living neighbours have found each other again with near certainty. Then probing ends, so that the run
 /// can fall silent.
 pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
-    let round_trip = longest_way(plan).saturating_mul(2).saturating_add(sending(plan, HEADER_BYTES.into()));
-    let spare = if plan.run.runtime == RuntimeKind::Live { LATE_WHEN_LIVE } else { MILLISECOND };
-    let retry = round_trip.saturating_add(spare).min(LONGEST_RETRY);
+    let retry = long_round_trip(plan);
     let loss = plan.network.impairment.worst_loss();
     let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEVER);
     let retry_most = (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MOST_BACKOFF));
@@ -107,7 +113,7 @@ const LEASES_AFTER_LOSS: u64 = 42;
 
 /// What nodes do under these faults, so that no job is lost.
 pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
-    let round_trip = timing(plan, schedule).retry;
+    let round_trip = long_round_trip(plan);
     let loss = plan.network.impairment.worst_loss();
     let parameters = &plan.bidding.parameters;
     let has_servers = ControlPlane::is_meant(parameters);
@@ -133,6 +139,18 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
         until,
         suspects_until: until - spare,
     }
+}
+
+/// A notice if the leases of `contract_net` matter in a run, and slow links make them longer than the strategy says.
+pub fn longer_lease(plan: &Plan, schedule: &FaultTimeline) -> Option<String> {
+    let Reliability { lease, round_trip, has_outages, .. } = reliability(plan, schedule);
+    let parameters = &plan.bidding.parameters;
+    let asked = (has_outages && !ControlPlane::is_meant(parameters)).then(|| ContractNet::lease(parameters));
+    let [lease, asked, round_trip] = [lease, asked.filter(|asked| *asked < lease)?, round_trip]
+        .map(|time| milliseconds(time as f64 / MILLISECOND as f64));
+    Some(format!(
+        "A lease lasts {lease} instead of {asked}: at least {ROUND_TRIPS_PER_LEASE} round trips over the slowest link, which can take {round_trip} each."
+    ))
 }
 
 /// Number of messages of which all are lost with at most this chance.

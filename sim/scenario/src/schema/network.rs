@@ -148,8 +148,8 @@ pub fn is_near(condition: &Condition) -> bool {
 
 /// Refuses latencies without a largest value, if a condition needs one.
 pub fn check_latencies(at: &At, network: &Network, conditions: &[Condition]) -> Option<()> {
-    links(at.container().filter(|_| conditions.iter().any(is_near))?)
-        .find(|link| network.most_latency(*link).is_none())?;
+    let container = at.container().filter(|_| conditions.iter().any(is_near))?;
+    links(container).find(|link| !container.is_shortcut(*link) && network.most_latency(*link).is_none())?;
     let message = "an edge of the request limits the latency, but here it has no largest value";
     at.fail(message, "such as `5ms` or `{uniform: [1ms, 10ms]}`")
 }

@@ -1,0 +1,77 @@
+//! The figures of jobs: which waits count, and over which time.
+
+use serde_json::Value;
+
+use crate::claims::summary;
+use crate::place::Place;
+
+/// Two nodes with one core each, and this workload.
+fn cluster(workload: &str) -> String {
+    format!(
+        "version: 1
+name: it
+container: {{nodes: {{A: {{cpu: 1}}, B: {{cpu: 1}}}}, edges: [[A, B]]}}
+resources: {{cpu: {{}}}}
+workload: {workload}
+"
+    )
+}
+
+const BRIEF: &str = "{jobs: {w: {demand: {cpu: 1}, lifetime: 10s}}, until: {jobs: 2}}";
+
+#[test]
+fn a_time_limit_after_the_last_job_does_not_lower_the_mean_allocation() {
+    let text = cluster(BRIEF) + "bidding: {strategy: {central: {at: A}}}\nnetwork: {loss: 0.01}";
+    let [limited, whole] = ["--set run.until.time=100s", ""].map(|options| summary(&text, options));
+    assert_eq!(limited["allocated"], whole["allocated"]);
+    assert!(limited["notices"].to_string().contains("All jobs had ended"), "{limited}");
+}
+
+#[test]
+fn jobs_that_never_start_meet_no_limit_of_the_wait() {
+    let code = |jobs: u32, key: &str| {
+        let text = cluster(&format!(
+            "{{jobs: {{w: {{demand: {{cpu: 1}}}}}}, until: {{jobs: {jobs}}}, when_full: wait}}"
+        ));
+        let text = format!("{text}expect: {{time_to_place_ms: {{{key}: {{at_most: 200}}}}}}");
+        Place::with(&[("it.yaml", &text)]).run("run --no-charts it.yaml").code
+    };
+    assert_eq!(
+        [code(2, "p99"), code(3, "median"), code(3, "p99"), code(5, "median")],
+        [0, 0, 1, 1].map(Some)
+    );
+}
+
+#[test]
+fn jobs_that_run_from_the_start_have_no_time_to_place() {
+    let kinds = "old: {demand: {cpu: 1}, lifetime: 60s, replicas: 2, running: [A, B], weight: 0}, new: {demand: {cpu: 1}}";
+    let text = cluster(&format!("{{jobs: {{{kinds}}}, until: {{jobs: 3}}, when_full: wait}}"));
+    assert_eq!(summary(&text, "")["time_to_place_ms"]["median"], 60_000.0);
+}
+
+#[test]
+fn jobs_that_follow_each_other_in_unix_time_do_not_overlap() {
+    let row = |job: u64| {
+        format!("{}.{},{}.{},2\n", 1_714_564_800 + job, job % 10, 1_714_564_801 + job, (job + 1) % 10)
+    };
+    let table = format!("start,end,cpu\n{}", (0..9).map(row).collect::<String>());
+    let text =
+        cluster("{file: jobs.csv, columns: {arrival: start, lifetime: end - start, demand: {cpu: cpu}}}");
+    let place =
+        Place::with(&[("it.yaml", &text.replace("A: {cpu: 1}", "A: {cpu: 2}")), ("jobs.csv", &table)]);
+    let ended = place.run("run --no-charts --format json it.yaml");
+    assert_eq!(
+        ended.json_lines().first().map(|it| &it["jobs"]["finished"]),
+        Some(&Value::from(9)),
+        "{ended:?}"
+    );
+}
+
+#[test]
+fn a_lease_that_slow_links_make_longer_gets_a_notice() {
+    let text = cluster(BRIEF) + "bidding: {strategy: contract_net}\nevents: [{at: 1s, crash: B, lasts: 1s}]";
+    let notices =
+        |latency| summary(&text, &format!("--set network.latency={latency}"))["notices"].to_string();
+    assert!(notices("100ms").contains("A lease lasts 51.46 s instead of 10 s"), "{}", notices("100ms"));
+    assert!(!notices("10ms").contains("lease"));
+}
