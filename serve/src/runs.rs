@@ -5,9 +5,10 @@ use std::sync::Arc;
 use std::time::SystemTime;
 
 use huddle_sim::Registry;
+use huddle_sim::model::Container;
 use huddle_sim::plan::{MILLISECOND, Nanos, Plan, SECOND};
 use huddle_sim::scenario::{self, Overrides};
-use huddle_sim::workload::{Job, Resource, WHOLE, WhenFull, Workload};
+use huddle_sim::workload::{Job, WhenFull, Workload};
 use parking_lot::Mutex;
 use serde::Deserialize;
 use tokio::sync::watch;
@@ -146,34 +147,27 @@ fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
     let (container, seed) = (&plan.instance.container, plan.run.seed);
     let frameworks = plan.frameworks().iter().enumerate();
     let lists = frameworks.map(|(number, framework)| framework.jobs(number, container, seed));
-    let jobs = lists.chain([workload.jobs(container, seed)]).flatten();
+    let own = workload.jobs(container, seed);
+    let in_queue = time_in_queue(workload, &own, container);
+    let jobs = lists.chain([own]).flatten();
     let of_jobs = jobs.map(|job| job.arrives.saturating_add(job.runs.unwrap_or(0)));
     let faults = plan.faults.events.iter().map(|event| event.at.saturating_add(event.lasts.unwrap_or(0)));
     let ends = faults.chain(plan.faults.churn.iter().map(|churn| churn.until));
-    let ends = ends
-        .chain(of_jobs)
-        .chain(time_in_queue(plan, workload))
-        .max()
-        .filter(|ends| *ends > 0)?
-        .min(plan.run.until.time);
+    let ends = ends.chain(of_jobs).chain(in_queue).max().filter(|ends| *ends > 0)?.min(plan.run.until.time);
     let mut paces = std::iter::successors(Some(MILLISECOND / 10), |pace| Some(pace * 10));
     paces.find(|pace| ends / pace <= 60 || *pace == FASTEST_PACE)
 }
 
 /// How long jobs take together if they fill the scarcest resource; `None` unless they wait for it.
-fn time_in_queue(plan: &Plan, workload: &Workload) -> Option<Nanos> {
-    (workload.when_full != WhenFull::Refuse).then_some(())?;
-    let container = &plan.instance.container;
-    let jobs = workload.jobs(container, plan.run.seed);
-    let time = |(position, resource): (usize, &Resource)| {
-        let all: f64 = container.values(&resource.name).filter_map(|(_, amount)| amount.number()).sum();
+fn time_in_queue(workload: &Workload, jobs: &[Job], container: &Container) -> Option<Nanos> {
+    let time = |resource| {
         let held = |job: &Job| {
-            let tasks = workload.kinds[job.kind as usize].demands.iter();
-            tasks.map(|demand| demand[position] as f64).sum::<f64>() * job.runs.unwrap_or(0) as f64
+            workload.kinds[job.kind as usize].total(resource) as f64 * job.runs.unwrap_or(0) as f64
         };
-        (all > 0.0).then(|| (jobs.iter().map(held).sum::<f64>() / (all * WHOLE as f64)) as Nanos)
+        let all = Some(workload.total(resource, container)).filter(|all| *all > 0)?;
+        Some((jobs.iter().map(held).sum::<f64>() / all as f64) as Nanos)
     };
-    workload.resources.iter().enumerate().filter_map(time).max()
+    (0..workload.resources.len()).filter_map(time).max().filter(|_| workload.when_full != WhenFull::Refuse)
 }
 
 #[cfg(test)]

@@ -61,7 +61,8 @@ fn nodes_agree_until_the_container_splits_for_good() {
     let run = Run::with_events("[{at: 1s, link_down: [A, D]}]");
     assert_eq!([900.0, 1_150.0, 9_000.0].map(|at| run.agreement(at)), [1.0, 0.25, 1.0]);
     assert_eq!(run.summary()["components"], 2);
-    assert!(run.file("stitching.svg").contains("1 link that failed"));
+    assert_eq!(Run::with_events("[{at: 1s, link_down: [A, D]}, {at: 3s, crash: D}]").agreement(900.0), 1.0);
+    assert!(run.file("stitching.svg").contains("1 link failed"));
 }
 
 #[test]
@@ -103,6 +104,7 @@ fn a_seed_with_which_all_nodes_crash_is_a_result() {
     let run = Run::with_events("[{rate: 100, until: 1s, crash: any}]");
     let summary = run.summary();
     assert_eq!((&summary["complete"], &summary["components"]), (&json!(false), &json!(0)));
+    assert_eq!((&summary["verdict"], &summary["converged_at_ms"]), (&json!("disagreement"), &Value::Null));
     assert!(summary["notices"].to_string().contains("No container node is alive"), "{summary}");
     for command in ["explain output/kite", "compare --seeds 2 it.yaml"] {
         assert_eq!(run.0.run(command).code, Some(0), "{command}");

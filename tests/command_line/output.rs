@@ -244,7 +244,10 @@ fn a_run_whose_request_loses_a_node_is_recorded_with_all_nodes_and_can_be_read()
     let folder = place.path("output/gone/seed0-coalition-virtual");
     let summary: serde_json::Value =
         serde_json::from_slice(&fs::read(folder.join("summary.json")).unwrap()).unwrap();
-    assert_eq!((&summary["request_nodes"], &summary["request_nodes_ever"]), (&1.into(), &2.into()));
+    assert_eq!(
+        (&summary["request_nodes"], summary["withdrawn"].as_array().map(Vec::len)),
+        (&1.into(), Some(1))
+    );
     for command in ["report", "explain"] {
         let ended = place.run(&format!("{command} output/gone/seed0-coalition-virtual"));
         assert_eq!(ended.code, Some(0), "{ended:?}");

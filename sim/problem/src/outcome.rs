@@ -16,7 +16,7 @@ named! {
     pub enum Verdict {
         /// The run is quiescent, and all nodes of each component agree.
         Converged = "converged",
-        /// The run is quiescent, but nodes of a component disagree.
+        /// The run is quiescent, but nodes of a component disagree, or no node is left.
         Disagreement = "disagreement",
         /// The run repeats the same states for ever.
         Oscillating = "oscillating",

@@ -53,6 +53,9 @@ pub struct JobsSummary {
     /// The share of the worth of all jobs that those had which ran; left out if all jobs are worth the same.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earned: Option<f64>,
+    /// How many jobs were `running` when the run started. They have no time to place.
+    #[serde(default)]
+    pub running_at_start: usize,
     /// Milliseconds from arrival to start, or so far; `null` if no job was placed or waits.
     pub time_to_place_ms: Option<Quantiles>,
     /// Messages sent by jobs arrived.
@@ -277,6 +280,7 @@ impl JobsRecording {
             .waits_ms
             .extend(jobs.iter().filter_map(|(_, arrives, started)| Some((*started)? - arrives)));
         recording.waits_ms.sort_by(f64::total_cmp);
+        recording.waits_ms.drain(..summary.running_at_start.min(recording.waits_ms.len()));
         let path = folder.join(Replay::FILE_NAME);
         recording.replay = read_json(&path)?;
         if let listed @ 1.. = recording.replay.jobs.len() {

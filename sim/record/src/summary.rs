@@ -96,10 +96,9 @@ pub struct RequestSummary {
     pub auction: String,
     /// Number of request nodes at the end of the run.
     pub request_nodes: usize,
-    /// Number of request nodes that were ever requested, if some were removed during the run; the run's files name all of
-    /// them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub request_nodes_ever: Option<usize>,
+    /// The request nodes that were removed during the run; the run's other files name them, too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub withdrawn: Vec<String>,
     /// Whether every request node is stitched.
     pub complete: bool,
     /// Whether every hard condition holds.
@@ -227,7 +226,7 @@ impl Summary {
     /// Number of request nodes in the run's other files.
     pub fn request_nodes_named(&self) -> usize {
         match &self.placed {
-            PlacedSummary::Request(request) => request.request_nodes_ever.unwrap_or(request.request_nodes),
+            PlacedSummary::Request(request) => request.request_nodes + request.withdrawn.len(),
             PlacedSummary::Jobs(_) => 0,
         }
     }

@@ -18,7 +18,7 @@ use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation};
 use huddle_problem::workload::refusal::{Check, Refusal};
-use huddle_problem::workload::{Demand, Job, Rule, WHOLE, WhenFull, Workload};
+use huddle_problem::workload::{Demand, Rule, WHOLE, WhenFull, Workload};
 use huddle_record::Summary;
 use huddle_record::file::write_file;
 use huddle_record::jobs::*;
@@ -84,6 +84,7 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
         }),
         allocated_is_final: runs_on,
         earned: workload.has_worth().then(|| outcome.earned(workload)),
+        running_at_start: running_at_start(workload, outcome),
         time_to_place_ms: time_to_place(workload, outcome, Some(outcome.ended_at)),
         messages_per_job: messages as f64 / outcome.jobs.len().max(1) as f64,
         kbit_per_s: kbit_per_s.filter(|_| lasted > 0),
@@ -254,6 +255,16 @@ fn first_starts(outcome: &JobsOutcome) -> Vec<Option<Nanos>> {
     starts
 }
 
+/// How many jobs were `running` when the run started. Their waits are 0.
+fn running_at_start(workload: &Workload, outcome: &JobsOutcome) -> usize {
+    if workload.kinds.iter().all(|kind| kind.running.is_empty()) {
+        return 0;
+    }
+    let at_once = first_starts(outcome).into_iter().zip(&outcome.jobs).filter(|(start, _)| *start == Some(0));
+    let kinds = at_once.counts_by(|(_, record)| record.job.kind as usize);
+    kinds.into_iter().map(|(kind, jobs)| jobs.min(workload.kinds[kind].running.len())).sum()
+}
+
 /// Jobs that still wait count with their wait until a moment, or for ever: without them, a queue that grows without end would look short.
 /// Jobs that are `running` when the run starts do not count, since nobody has placed them.
 pub(crate) fn time_to_place(
@@ -261,17 +272,13 @@ pub(crate) fn time_to_place(
     outcome: &JobsOutcome,
     until: Option<Nanos>,
 ) -> Option<Quantiles> {
-    let mut running = workload.kinds.iter().map(|kind| kind.running.len()).collect_vec();
     let waits = first_starts(outcome).into_iter().zip(&outcome.jobs).filter_map(|(start, record)| {
-        let Job { arrives, kind, .. } = record.job;
-        if start == Some(0) && running[kind as usize] > 0 {
-            running[kind as usize] -= 1;
-            return None;
-        }
+        let arrives = record.job.arrives;
         let wait = start.or(until).map_or(f64::INFINITY, |end| milliseconds(end.saturating_sub(arrives)));
         (start.is_some() || record.state == JobState::Waiting).then_some(wait)
     });
-    let waits = waits.sorted_unstable_by(f64::total_cmp).collect_vec();
+    let waits =
+        waits.sorted_unstable_by(f64::total_cmp).skip(running_at_start(workload, outcome)).collect_vec();
     let mean = Some(waits.iter().sum::<f64>() / waits.len() as f64);
     Some(Quantiles { median: percentile(&waits, 50)?, p99: percentile(&waits, 99)?, mean })
 }

@@ -81,7 +81,7 @@ impl Properties {
             vec![("versions_rise", self.fallen.clone()), ("claims_are_bid", self.claim_without_bid())];
         if matches!(outcome.verdict, Verdict::Converged | Verdict::Disagreement) {
             broken.push(("silence_is_real", self.false_silence(outcome)));
-            if let Some(judged) = &self.must_agree {
+            if let Some(judged) = self.must_agree.as_ref().filter(|judged| judged.nodes() > 0) {
                 let views = "nodes of one component end with different views".to_owned();
                 broken.push(("one_outcome", (outcome.verdict == Verdict::Disagreement).then_some(views)));
                 broken.push(("shared_state_is_equal", self.different_states(judged)));

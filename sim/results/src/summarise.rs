@@ -119,11 +119,11 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, whole: &Outcome) -> 
     };
     let unstitched = instance.request.requested().filter(|request| stitching.get(*request).is_none());
     let unstitched = names(instance, unstitched.filter(is_needed));
-    let request_nodes = instance.request.requested().count();
+    let is_withdrawn = |request: &RequestId| !instance.request.nodes[request.index()].is_requested();
     RequestSummary {
         auction: plan.bidding.auction.name().to_owned(),
-        request_nodes,
-        request_nodes_ever: Some(instance.request.len()).filter(|ever| *ever != request_nodes),
+        request_nodes: instance.request.requested().count(),
+        withdrawn: names(instance, instance.request.ids().filter(is_withdrawn)),
         complete: unstitched.is_empty(),
         valid: violations.is_empty(),
         stitching: by_name(instance, &stitching),

@@ -23,7 +23,10 @@ type Sample<T> = (T, Vec<u128>);
 
 /// States over time.
 pub struct Course<T> {
+    /// The last state of each moment, so that a burst does not use up the rows.
     samples: Thinned<Sample<T>>,
+    /// The states at time 0: to study packing, all jobs may arrive then.
+    at_start: Thinned<Sample<T>>,
     /// Each value summed over time.
     sums: Vec<u128>,
     /// Whether the state has changed in the present moment.
@@ -33,7 +36,8 @@ pub struct Course<T> {
 impl<T: State> Course<T> {
     /// An empty course of at most `most` states like this one.
     pub fn new(like: &T, most: usize) -> Self {
-        Self { samples: Thinned::new(most), sums: like.values().map(|_| 0).collect(), is_changed: false }
+        let (samples, at_start) = (Thinned::new(most), Thinned::new(most));
+        Self { samples, at_start, sums: like.values().map(|_| 0).collect(), is_changed: false }
     }
 
     /// Whether no state was sampled yet.
@@ -50,9 +54,12 @@ impl<T: State> Course<T> {
         self.sums.iter_mut().zip(state.values()).for_each(|(sum, value)| *sum += time * u128::from(value));
     }
 
-    /// The state has changed. Only the last state of a moment is kept, so that a burst does not use up the rows.
-    pub fn sample(&mut self) {
+    /// The state has changed.
+    pub fn sample(&mut self, state: &T) {
         self.is_changed = true;
+        if state.at() == 0 {
+            self.at_start.push_with(|| (state.clone(), self.sums.clone()));
+        }
     }
 
     /// The present state with its means since time 0. At that time, they are 0.
@@ -62,9 +69,11 @@ impl<T: State> Course<T> {
 
     /// At most `most` earlier states and the present one, each with its means.
     pub fn rows(&self, now: &T, most: usize) -> Vec<T> {
-        // With a power of two, the rows stay the same while the run goes on, so that a live chart does not flicker.
-        let every = self.samples.items().len().div_ceil(most).next_power_of_two();
-        let mut samples: Vec<_> = self.samples.items().iter().step_by(every).collect();
+        let (at_start, later) = (self.at_start.items(), self.samples.items());
+        let mut samples =
+            Vec::from_iter(some_of(at_start, if later.len() > 1 { most / 4 } else { most - 1 }));
+        samples.pop_if(|last| later.first() == Some(*last));
+        samples.extend(some_of(later, most - samples.len()));
         let last = (now.clone(), self.sums.clone());
         if samples.last() != Some(&&last) {
             samples.push(&last);
@@ -79,4 +88,10 @@ impl<T: State> Course<T> {
         };
         samples.iter().copied().zip(next).map(with_means).collect()
     }
+}
+
+/// At most so many of some items, evenly. With a power of two between them, they stay the same while the run goes on, so that a live chart
+/// does not flicker.
+fn some_of<T>(items: &[T], most: usize) -> impl Iterator<Item = &T> {
+    items.iter().step_by(items.len().div_ceil(most.max(1)).next_power_of_two())
 }

@@ -493,7 +493,7 @@ impl JobTracker {
 
     /// Adds the present load to the course of the run.
     pub fn sample(&mut self) {
-        self.course.sample();
+        self.course.sample(&self.load);
     }
 
     /// The present state, for those who follow the run.

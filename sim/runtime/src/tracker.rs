@@ -420,8 +420,11 @@ impl Tracker {
         if let Some(last) = course.samples.last_mut().filter(|_| self.covers_unwatched) {
             (last.agreement, course.watched) = (agreement, Some(self.live as usize));
         }
+        let is_any_left = !components.is_empty() || self.nodes.is_empty();
         let verdict = match ending {
-            Ending::Silent if components.iter().all(|component| component.agreement == 1.0) => {
+            Ending::Silent
+                if is_any_left && components.iter().all(|component| component.agreement == 1.0) =>
+            {
                 Verdict::Converged
             }
             Ending::Silent => Verdict::Disagreement,

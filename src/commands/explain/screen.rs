@@ -92,6 +92,9 @@ fn conflict(shortfall: &Shortfall) -> String {
     match shortfall {
         Shortfall::Possible => format!("{stitched}, so this stitching is not the best"),
         Shortfall::Unknown => format!("whether {stitched} was not decided in time"),
+        Shortfall::Conflict { demands, .. } if demands.is_empty() => {
+            "no container node is there to hold it".to_owned()
+        }
         Shortfall::Conflict { demands, smallest } => {
             let fewest = only_if(*smallest, " (the smallest conflict)");
             format!("with the other stitches, these demands conflict{fewest}: {}", printable(&list(demands)))

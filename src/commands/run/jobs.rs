@@ -166,7 +166,7 @@ fn effect(event: &DisturbanceSummary, noun: &str) -> String {
 }
 
 fn placing(summary: &JobsSummary, noun: &str) -> String {
-    let times = summary.waits(milliseconds).unwrap_or_else(|| format!("no {noun} started"));
+    let times = summary.waits(milliseconds).unwrap_or_else(|| format!("no {noun} was placed"));
     times
         + &only_if(
             summary.counts.arrived > 0,

@@ -116,6 +116,7 @@ fn why_unstitched(
         let (elsewhere, _) = rule_out(problem, outside.into_iter(), request);
         let mut reasons = ruled_out.iter().map(|one| format!("{} {}", count(one.nodes as u64), one.reason));
         return match elsewhere.is_empty() {
+            true if inside.is_empty() => "no container node is there to hold it".to_owned(),
             true => format!("0 of {} can hold it: {}", nodes(&inside), reasons.join(", ")),
             false => {
                 format!("{} could hold it, but only in another component of the container", nodes(&elsewhere))

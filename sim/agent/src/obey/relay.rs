@@ -28,13 +28,7 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
             }
         }
         all.order_by_key(|term| term.from);
-        // A term goes on if only the way to the leader changes.
-        all.dedup_by(|next, last| {
-            let goes_on = next.leader == last.leader && next.from <= last.to.saturating_add(1);
-            last.to = if goes_on { last.to.max(next.to) } else { last.to };
-            goes_on
-        });
-        all
+        joined(all)
     };
     entities.iter().zip(own).enumerate().map(with_relays).collect()
 }
@@ -89,12 +83,17 @@ fn contacts(
         }
     }
     // A link can last over several legs.
-    found.dedup_by(|next, last| {
+    joined(found)
+}
+
+/// Terms in time order, as one where the same leader goes on.
+fn joined(mut terms: Vec<Term>) -> Vec<Term> {
+    terms.dedup_by(|next, last| {
         let goes_on = next.leader == last.leader && next.from <= last.to + 1;
         last.to = if goes_on { next.to.max(last.to) } else { last.to };
         goes_on
     });
-    found
+    terms
 }
 
 /// The legs of an entity within a span of time, cut to it.

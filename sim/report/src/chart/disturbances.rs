@@ -59,7 +59,7 @@ pub fn links_down(disturbances: &[Disturbance]) -> Option<String> {
     let links = |what| disturbances.iter().filter(|one| one.what == what).map(|one| one.links).sum::<usize>();
     let down = links(Change::Fail).saturating_sub(links(Change::Work));
     (down > 0 && is_whole(disturbances))
-        .then(|| format!("The edges include {} that failed and did not return.", counted(down, "link")))
+        .then(|| format!("{} failed and did not return; all edges are drawn.", counted(down, "link")))
 }
 
 #[cfg(test)]

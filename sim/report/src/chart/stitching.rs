@@ -63,14 +63,8 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     };
     let reading = format!("Request nodes above, the container graph below; dotted lines are {which}.");
     let mut scene = heading::begin_run(summary, &title(summary, &stitches), &reading);
-    let request = summary.request();
-    let unstitched = BTreeSet::from_iter(&request.unstitched);
-    let is_withdrawn = |name: &String| {
-        request.request_nodes_ever.is_some()
-            && !request.stitching.contains_key(name)
-            && !unstitched.contains(name)
-    };
-    let withdrawn = graph.request.iter().positions(|node| is_withdrawn(&node.name)).collect();
+    let withdrawn = BTreeSet::from_iter(&summary.request().withdrawn);
+    let withdrawn = graph.request.iter().positions(|node| withdrawn.contains(&node.name)).collect();
     let stopped = disturbances::stopped(&summary.disturbances);
     let mut notes = draw(&mut scene, graph, &stitches, summary.seed, (&stopped, &withdrawn));
     notes.extend(disturbances::links_down(&summary.disturbances));

@@ -103,9 +103,10 @@ function standingSpans(node, from, to) {
   let isStanding = true;
   for (const { at_ms, what, node: other } of DISTURBANCES) {
     const at = at_ms * 1e3;
-    if (at <= from || at >= to) continue;
-    // Other components may never hear of the change.
-    if (what === "problem" && SUMMARY.components <= 1) return spans.map(([start, end]) => [start, Math.min(end, at)]);
+    // The times of bids are cut to whole microseconds.
+    if (at < from + 1 || at >= to) continue;
+    // Nodes that are cut off do not hear of the change.
+    if (what === "problem" && SUMMARY.components <= 1 && !OUTAGES.some((gone) => gone.at <= at && at < (gone.until ?? Infinity))) return spans.map(([start, end]) => [start, Math.min(end, at)]);
     if (other !== node) continue;
     if (LOSSES.includes(what) && isStanding) [spans[spans.length - 1][1], isStanding] = [at, false];
     else if (what === "continues" && !isStanding) isStanding = spans.push([at, to]) > 0;

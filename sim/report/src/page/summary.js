@@ -2,7 +2,7 @@
 
 const MEANS = {
   converged: "No more messages were sent, and all live nodes of each component agree on the stitching.",
-  disagreement: "No more messages were sent, but nodes of the same component disagree on the stitching.",
+  disagreement: "No more messages were sent, but nodes of the same component disagree on the stitching, or no node is left.",
   oscillating: "The state of the run repeats, so it would continue forever.",
   exhausted: "The run reached a limit before it had a result.",
 };

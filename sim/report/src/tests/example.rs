@@ -260,7 +260,7 @@ impl Run {
         let request = RequestSummary {
             auction: "english".into(),
             request_nodes: self.requests as usize,
-            request_nodes_ever: None,
+            withdrawn: Vec::new(),
             complete: true,
             valid: true,
             stitching: self.highest.iter().enumerate().filter_map(held).collect(),

@@ -69,9 +69,14 @@ impl Judge {
             (&outcome.placed, plan.workload(), outcome.verdict)
             && let Some(Quantiles { median, p99, mean }) = crate::jobs::time_to_place(workload, found, None)
         {
-            // Nor is the wait of a job that never starts.
+            // The wait of a job that never starts is within no upper bound.
             for (key, wait) in [("median", Some(median)), ("p99", Some(p99)), ("mean", mean)] {
-                metrics.insert(format!("time_to_place_ms.{key}"), wait.filter(|wait| wait.is_finite()));
+                let key = format!("time_to_place_ms.{key}");
+                let is_lower_bound =
+                    |(own, expected): &(String, Expected)| *own == key && expected.is_met(Some(f64::MAX));
+                if !expect.metrics.iter().any(is_lower_bound) {
+                    metrics.insert(key, wait.filter(|wait| wait.is_finite()));
+                }
             }
         }
         let judged = |(key, expected): &(String, _)| {

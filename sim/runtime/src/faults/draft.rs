@@ -238,6 +238,9 @@ impl<'a> Draft<'a> {
             self.add_step(node, Step::Up { memory });
             self.told.remove(&node);
             self.tell(node);
+            if self.told.contains(&node) {
+                self.timeline.told_at_start.insert((self.timeline.last, node));
+            }
         }
     }
 

@@ -47,6 +47,7 @@ pub struct FaultTimeline {
     /// By the lower of the two directed links of a pair.
     pub(super) links: BTreeMap<LinkId, Outages>,
     pub(super) problems: Vec<Arc<Instance>>,
+    pub(super) told_at_start: BTreeSet<(Nanos, ContainerId)>,
     pub(super) last: Nanos,
     pub(super) judged: Judged,
     pub(super) left: Arc<Instance>,
@@ -117,14 +118,14 @@ impl FaultTimeline {
         changes
     }
 
-    /// When the links between the components that are [judged](Self::judged) have failed last, up to `end` and in time order.
+    /// When links have failed that lead out of a component that is [judged](Self::judged), and are still down at `end`. In time order.
     pub fn splits(&self, end: Nanos) -> Vec<Nanos> {
         let mut splits = BTreeSet::new();
         for (link, outages) in &self.links {
             let container = &self.problems[0].container;
             let [one, other] =
                 [*link, container.reverse(*link)].map(|it| self.judged.component_of(container.target(it)));
-            if one.zip(other).is_some_and(|(one, other)| one != other) {
+            if one != other && outages.overlap(end.min(Self::END), end.min(Self::END)) {
                 splits.extend(outages.spans().iter().map(|(start, _)| *start).rfind(|start| *start <= end));
             }
         }
@@ -171,14 +172,9 @@ impl FaultTimeline {
         changes
     }
 
-    /// Whether the last thing that happens to a node at a moment is that it hears of a changed problem.
+    /// Whether a node that comes up at a moment hears of a changed problem right after that.
     pub fn tells_of_problem(&self, node: ContainerId, at: Nanos) -> bool {
-        let so_far = &self.steps[..self.steps.partition_point(|step| step.at <= at)];
-        let mut now = so_far.iter().rev().take_while(|step| step.at == at);
-        self.problems.len() > 1
-            && now
-                .find(|step| step.node == node)
-                .is_some_and(|last| matches!(last.step, Step::ProblemChanged(_)))
+        self.told_at_start.contains(&(at, node))
     }
 
     /// The problem as changes have left it at a moment.

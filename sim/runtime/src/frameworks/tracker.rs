@@ -177,7 +177,7 @@ impl FrameworkTracker {
         }
         record.ratio.pass(&record.last, now, controller.target());
         record.course.pass(&record.last, now);
-        record.course.sample();
+        record.course.sample(&moment);
         record.last = moment;
     }
 

@@ -385,9 +385,9 @@ impl Table<'_> {
         let unread = without().find(|name| !is_missing(cell(name)));
         let value = formula.evaluate_with(0.0, |name| numbers.iter().find(|(own, _)| *own == name)?.1);
         let value = value.filter(|value| value.is_finite() && unread.is_none());
-        // Dates are large numbers of seconds, and so are Unix times.
+        // Dates are large numbers of seconds, and so are Unix times. Their fractions are not exact.
         let has_moments = names.iter().any(|name| cell(name).contains(':') && moment(cell(name)).is_some())
-            || numbers.iter().any(|(_, number)| *number > Some(CALENDAR));
+            || numbers.iter().any(|(_, number)| number.is_some_and(|it| it > CALENDAR && it.fract() != 0.0));
         let value = if has_moments { value.map(in_micros) } else { value };
         value.ok_or_else(|| match unread.or_else(|| without().next()) {
             _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
