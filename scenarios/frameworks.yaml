@@ -3,7 +3,8 @@
 # A batch queue from a log runs beside a service whose load rises and falls once a day. Both take hosts when jobs wait, and give
 # them back after ten idle minutes. A node takes one to three minutes until jobs can run on it.
 #
-# Look at: report.html. The hosts of the service follow its wave, and the batch queue uses what is left.
+# Look at: report.html. The hosts of the service follow its wave. The batch queue stays at its maximum of 45, so at the peak the
+# service gets only the 35 that are left.
 # Try: `huddle compare scenarios/frameworks.yaml --vary frameworks.batch.control=greedy,"{fixed: 40}","{backlog: {maximum: 40}}"`
 # sets waiting times against hosts. With `--set frameworks.service.idle=10s` the service pays for every start again.
 version: 1

@@ -12,7 +12,7 @@
 # table counts the jobs of the trace that need the same.
 version: 1
 name: gpu-cluster
-description: 10,800 jobs find their place on 1,213 nodes without a scheduler
+description: 10,865 jobs look for a place on 1,213 nodes without a scheduler
 container:
   pools:
     g2-96-8: {count: 549, model: G2, cpu: 96, gpu: 8}

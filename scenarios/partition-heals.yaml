@@ -3,7 +3,8 @@
 # A bid is 1 + cores, and both tasks must share a site. Site s is worth 6 + 5 = 11 and site r only 9, so s wins while
 # all nodes are connected. From 1 s to 4 s the two sites cannot hear each other, and the left side uses site r.
 #
-# Look at: the charts `convergence` (agreement falls to a half, then recovers) and `stability`.
+# Look at: the charts `convergence` and `stability`. Agreement is a half during the cut. It drops to 0 for a moment when
+# nodes notice the start and the end of the cut.
 # Try: delete the event `heal: true`. The sides stay apart, and each is judged: see `parts` in summary.json.
 version: 1
 name: partition-heals

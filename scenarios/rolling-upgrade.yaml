@@ -3,8 +3,7 @@
 # Before a node goes down, it is drained: it takes no jobs any more, and those that run there are placed again at once. Then it is down for ten
 # seconds, and returns empty.
 #
-# Look at: the screen, or the head of the report: jobs find their next node within milliseconds, or seconds if the node where they had arrived
-# is gone.
+# Look at: the screen, or the head of the report: jobs find their next node in less than a tenth of a second.
 # Try: half of all nodes at once: `--set "events=[{at: 10s, upgrade: {nodes: {zone: [a, b, c]}, at_once: 6, takes: 10s}}]"`.
 # With 8 at once, room runs out, and some jobs wait until nodes return. The nodes that are left fall apart, so some jobs also run twice.
 version: 1

@@ -2,7 +2,7 @@
 #
 # The container is a Barabasi-Albert graph: a few hubs with many links, and many nodes with few.
 #
-# Look at: `messages_per_edge` and `retained_max` in summary.json. Every node bids, yet no node keeps more than a few
+# Look at: `messages_per_edge` and `retained_max` in summary.json. Every node bids, yet no node keeps more than 23
 # bids.
 # Try: add front to the `diff`. More bids can then matter; compare `retained_max`, `bytes` and time. For a larger
 # network: `--set container.generate.nodes=100000 --record metrics`.

@@ -3,7 +3,7 @@
 # Three nodes bid on three request nodes; `first` and `second` must be on different nodes (`diff`).
 #
 # Look at: `huddle check scenarios/triangle.yaml`. It proves that every run ends with the same outcome. With `--losses
-# 1` this is proven even if any one message is lost, with `--crashes 1` even if any one node crashes.
+# 1` this is proven even if any one message is lost. With `--crashes 1`, each set of surviving nodes has one outcome.
 # Try: `huddle check --strategy classic scenarios/triangle.yaml` finds an order in which the published rule ends
 # differently, and saves it. `huddle run --strategy classic --schedule FILE` replays it with charts.
 version: 1

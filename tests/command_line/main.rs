@@ -34,4 +34,5 @@ mod serving;
 mod streams;
 mod sweep;
 mod test;
+mod unused;
 mod waits;

@@ -160,6 +160,12 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     let no_heartbeats = is_silent.then(|| {
         "Nothing can fail in this run, so nodes send no heartbeats. In a real cluster, these would add to the traffic.".to_owned()
     });
+    let container = &plan.instance.container;
+    let is_apart = container.len() > 1 && container.directed_links() == 0 && !outcome.jobs.is_empty();
+    let no_links = (is_apart && !huddle_runtime::central::is_meant(plan)).then(|| {
+        "The container has no edges, so no message can travel. `container.generate` links its nodes."
+            .to_owned()
+    });
     let is_in_line = workload(plan).when_full == WhenFull::Wait && !workload(plan).overtaking;
     let overtakes =
         ControlPlane::is_meant(&plan.bidding.parameters) && is_in_line && workload(plan).kinds.len() > 1;
@@ -184,6 +190,7 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         beyond_reach(plan, outcome),
         no_preemption,
         no_heartbeats,
+        no_links,
         overtakes,
         unseen_by_clusters(plan)
     )

@@ -138,7 +138,7 @@ impl<'t> Findings<'t> {
     }
 
     /// The known name with the fewest edits from `name`, if those are few; the first of equals.
-    fn nearest<'n>(&self, name: &str, known: impl Iterator<Item = &'n str>) -> Option<&'n str> {
+    pub(crate) fn nearest<'n>(&self, name: &str, known: impl Iterator<Item = &'n str>) -> Option<&'n str> {
         let length = name.chars().count();
         known
             .take(COMPARED_MAX.saturating_sub(self.compared.get()))

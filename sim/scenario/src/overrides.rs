@@ -124,8 +124,20 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
     let numbered = edits.iter().enumerate();
     for (position, edit) in numbered.sorted_by_key(|(_, edit)| parameter(&edit.path, strategies).is_some()) {
         let mark = Mark { origin: position as u16 + 1, ..Mark::default() };
+        let keys = |root: &Node| {
+            let entries = root.get(&edit.path).into_iter().flat_map(Node::entries);
+            entries.map(|(key, _)| key.text.clone()).collect_vec()
+        };
+        let before = keys(root);
         if let Err((message, hint)) = apply_one(root, edit, strategies, mark) {
             findings.refuse(&Spot { mark, field: edit.path.clone() }, message, hint);
+        }
+        // It is easy to write a nested mapping, and to expect that it changes only the keys that it has.
+        let (after, section) = (keys(root), &edit.path);
+        if let Some((gone, new)) = before.iter().find(|key| !after.contains(key)).zip(after.first()) {
+            findings.notice(format!(
+                "setting all of `{section}` removes `{section}.{gone}`; set `{section}.{new}` to keep it"
+            ));
         }
     }
 }

@@ -28,6 +28,7 @@ mod resources;
 mod section;
 pub mod topology;
 mod types;
+mod unused;
 mod validate;
 mod workload;
 
@@ -154,6 +155,9 @@ section! {
 pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Option<Plan> {
     let at = At { strategies, ..At::root(root, findings) };
     at.refuse_duplicate_keys();
+    if root.get("vary").is_some() && root.get("container").is_none() {
+        return at.fail("this is a study, not a scenario", "give it to `huddle sweep`");
+    }
     let at = at.fields(&SCENARIO)?;
     at.required("version", read_version);
     let (name, description) = (at.required("name", read_name), at.field("description"));
@@ -283,7 +287,10 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
         event::check_running(&events, &faults, &workload.kinds);
     }
     resources::check(at, &faults);
-    workload.iter().for_each(|workload| workload::notice_overfull_nodes(at, workload));
+    if let Some(workload) = &workload {
+        workload::notice_overfull_nodes(at, workload);
+        unused::notice(at, workload);
+    }
     for kind in workload.iter().flat_map(|workload| &workload.kinds) {
         at.optional("network", |at| network::check_latencies(at, &plan.network, &kind.conditions));
     }

@@ -47,10 +47,13 @@ pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<
     Some(())
 }
 
-/// Adds a notice for each attribute that has a number in quotes among numbers, and one if the labels of nodes are the names of others.
+/// Adds a notice for each attribute that has a number in quotes or with a unit among numbers, and one if the labels of nodes are the names of others.
 pub fn notice_lookalikes(container: &Container, at: &At) {
-    let is_quoted =
-        |value: &Value| value.as_text().is_some_and(|text| text.parse().is_ok_and(f64::is_finite));
+    let is_quoted = |value: &Value| {
+        value.as_text().is_some_and(|text| {
+            text.parse().is_ok_and(f64::is_finite) || text.starts_with(|first: char| first.is_ascii_digit())
+        })
+    };
     for attribute in container.attributes() {
         let values = || container.values(attribute);
         let found = values()

@@ -115,7 +115,13 @@ fn read_composition(at: &At) -> Option<Composition> {
                 }
             }
             let among = at.form.key("over").and_then(|_| read_places(at)).unwrap_or_default();
-            Composition::Spread { attribute: attribute(), skew: at.field("skew")?, values, among }
+            let attribute: Option<String> = attribute();
+            // Some places may well be empty, but hardly all.
+            let has = |name: &&String| {
+                at.container().is_none_or(|it| it.values(name).any(|(_, own)| values.contains(own)))
+            };
+            attribute.iter().filter(|name| !has(name)).for_each(|name| at.notice_values(name, &values));
+            Composition::Spread { attribute, skew: at.field("skew")?, values, among }
         }
     })
 }

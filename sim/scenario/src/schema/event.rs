@@ -293,6 +293,7 @@ impl Events {
 /// New values by attribute; `None` removes one.
 fn read_changes(at: &At) -> Option<BTreeMap<String, Option<Value>>> {
     at.read_entries(|entry| {
+        at.notice_new_attribute(entry.key());
         Some((entry.key().to_owned(), if entry.is_null() { None } else { Some(entry.value()?) }))
     })
 }

@@ -98,6 +98,25 @@ impl<'a> At<'a> {
         }
     }
 
+    /// Adds a notice about the first of some values of an attribute that no container node has.
+    pub(super) fn notice_values(&self, name: &str, values: &[Value]) {
+        let Some(container) = self.container() else { return };
+        if let Some(value) = values.iter().find(|value| container.values(name).all(|(_, own)| own != *value))
+        {
+            let [name, value] = [name, &value.to_string()].map(quoted);
+            self.findings.notice(format!("{}: no container node has {value} as its {name}", self.path()));
+        }
+    }
+
+    /// Adds a notice if an event sets a new attribute whose name looks like a misspelt old one.
+    pub(super) fn notice_new_attribute(&self, name: &str) {
+        let known = self.container().filter(|_| self.lacks(name)).map(Container::attributes);
+        if let Some(near) = known.and_then(|known| self.findings.nearest(name, known)) {
+            let [name, near] = [name, near].map(quoted);
+            self.findings.notice(format!("{}: {name} is a new attribute; did you mean {near}?", self.path()));
+        }
+    }
+
     /// Adds a notice if the formula for credits cannot read an attribute: no container node has it, or it is text.
     pub(super) fn notice_input(&self, name: &str) {
         self.notice_attribute(name, "credits");
@@ -155,6 +174,7 @@ pub fn read_nodes(at: &At) -> Option<Vec<ContainerId>> {
             };
             entry.refuse(format!("no container node has this {}", quoted(name)), hint);
         }
+        entry.notice_values(name, &values);
         found.retain(|node| container.attribute(*node, name).is_some_and(|value| values.contains(value)));
     }
     if found.is_empty() && at.findings.count() == before {

@@ -212,7 +212,9 @@ fn read_single(at: &At, demand: Demand, names: &IndexSet<&str>, kind: &mut Kind)
     }
     for entry in at.each_entry() {
         entry.check_attribute(entry.key());
-        kind.conditions.push(fits(entry.key(), entry.one_or_more_values()));
+        let values = entry.one_or_more_values();
+        crate::schema::comparable::check(entry.key(), &Test::In(values.clone()), Enforce::Hard, &entry);
+        kind.conditions.push(fits(entry.key(), values));
     }
 }
 

@@ -1,0 +1,48 @@
+//! What a scenario says in vain gets a notice.
+
+use crate::claims::summary;
+use crate::place::Place;
+
+const JOBS: &str = "\
+version: 1
+name: it
+container: {nodes: {A: {cores: 2, speed: 1, zone: a}, B: {cores: 2, speed: 9, zone: b}}}
+resources: {cores: {}}
+workload: {jobs: {web: {demand: {cores: 1}}, db: {demand: {cores: 1}}}, order: listed}
+";
+
+#[test]
+fn a_field_without_effect_is_named() {
+    let notices = |options: &str| summary(JOBS, options)["notices"].to_string();
+    assert_eq!(notices(""), "[]");
+    let fast = "--set workload.jobs.web.where=[{\"gte\":{\"attribute\":\"speed\",\"value\":5,\"enforce\":\"soft\"}}]";
+    assert_eq!(notices(&format!("{fast} --set credits=base")), "[]");
+    let event = |what: &str| format!("--set events=[{{\"at\":\"1s\",{what}}}]");
+    for (options, expected) in [
+        (fast, "only counts in a formula with `base`"),
+        (&format!("{fast} --set credits=speed"), "as part of `base`"),
+        ("--set credits=least_allocated", "`cpu` and `memory`"),
+        ("--set workload.jobs.web.weight=9", "whatever its `weight`"),
+        ("--set network.latency=5ms", "`central` sends no messages"),
+        ("--strategy contract_net", "no message can travel"),
+        ("--set workload.jobs.web.where.speed=fast", "compares `speed` with strings"),
+        ("--set container.nodes.A.speed=2GHz", "while other nodes have numbers"),
+        (&event(r#""crash":{"zone":["a","bb"]}"#), "no container node has `bb` as its `zone`"),
+        (&event(r#""attributes":{"node":"A","values":{"core":0}}"#), "did you mean `cores`?"),
+        (
+            r#"--set workload={"jobs":{"web":{"demand":{"cores":1}}},"until":{"jobs":1}}"#,
+            "removes `workload.order`",
+        ),
+    ] {
+        assert!(notices(options).contains(expected), "{options}: {}", notices(options));
+    }
+}
+
+#[test]
+fn a_study_is_not_read_as_a_scenario_and_draws_only_with_problems() {
+    let study = "version: 1\nscenario: it.yaml\nvary: {credits: [spread, random]}\ndraw: workload.seed";
+    let place = Place::with(&[("it.yaml", JOBS), ("study.yaml", study)]);
+    let error = place.run("run study.yaml").error;
+    assert!(error.contains("huddle sweep") && !error.contains("container"), "{error}");
+    assert!(place.run("sweep study.yaml").error.contains("`problems`"));
+}
