@@ -84,9 +84,12 @@ fn a_request_node_that_is_withdrawn_is_neither_reassigned_nor_drawn() {
 
 #[test]
 fn a_node_that_joins_bids_only_on_the_present_problem() {
-    let run = Run::with_events("[{at: 1s, attributes: {node: D, values: {c: 1}}}, {at: 2s, join: D}]");
-    let explained = run.0.run("explain output/kite").output;
-    assert!(explained.contains(" D ") && !explained.contains("20"), "{explained}");
+    for joins in ["1s", "2s"] {
+        let change = "{at: 1s, attributes: {node: D, values: {c: 1}}}";
+        let run = Run::with_events(&format!("[{{at: {joins}, join: D}}, {change}]"));
+        let explained = run.0.run("explain output/kite").output;
+        assert!(explained.contains(" D ") && !explained.contains("20"), "{explained}");
+    }
 }
 
 #[test]

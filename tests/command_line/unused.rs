@@ -23,26 +23,21 @@ fn a_field_without_effect_is_named() {
         (&format!("{fast} --set credits=speed"), "as part of `base`"),
         ("--set credits=least_allocated", "`cpu` and `memory`"),
         ("--set workload.jobs.web.weight=9", "whatever its `weight`"),
-        ("--set network.latency=5ms", "`central` sends no messages"),
         ("--strategy contract_net", "no message can travel"),
         ("--set workload.jobs.web.where.speed=fast", "compares `speed` with strings"),
         ("--set container.nodes.A.speed=2GHz", "while other nodes have numbers"),
         (&event(r#""crash":{"zone":["a","bb"]}"#), "no container node has `bb` as its `zone`"),
         (&event(r#""attributes":{"node":"A","values":{"core":0}}"#), "did you mean `cores`?"),
-        (
-            r#"--set workload={"jobs":{"web":{"demand":{"cores":1}}},"until":{"jobs":1}}"#,
-            "removes `workload.order`",
-        ),
+        (r#"--set network.latency=5ms --set network={"loss":0}"#, "removes `network.latency`"),
     ] {
         assert!(notices(options).contains(expected), "{options}: {}", notices(options));
     }
 }
 
 #[test]
-fn a_study_is_not_read_as_a_scenario_and_draws_only_with_problems() {
-    let study = "version: 1\nscenario: it.yaml\nvary: {credits: [spread, random]}\ndraw: workload.seed";
+fn a_study_is_not_read_as_a_scenario() {
+    let study = "version: 1\nscenario: it.yaml\nvary: {credits: [spread, random]}";
     let place = Place::with(&[("it.yaml", JOBS), ("study.yaml", study)]);
     let error = place.run("run study.yaml").error;
     assert!(error.contains("huddle sweep") && !error.contains("container"), "{error}");
-    assert!(place.run("sweep study.yaml").error.contains("`problems`"));
 }

@@ -70,8 +70,7 @@ impl<T: State> Course<T> {
     /// At most `most` earlier states and the present one, each with its means.
     pub fn rows(&self, now: &T, most: usize) -> Vec<T> {
         let (at_start, later) = (self.at_start.items(), self.samples.items());
-        let mut samples =
-            Vec::from_iter(some_of(at_start, if later.len() > 1 { most / 4 } else { most - 1 }));
+        let mut samples = Vec::from_iter(some_of(at_start, most.saturating_sub(later.len()).max(most / 4)));
         samples.pop_if(|last| later.first() == Some(*last));
         samples.extend(some_of(later, most - samples.len()));
         let last = (now.clone(), self.sums.clone());

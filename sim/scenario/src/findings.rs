@@ -100,7 +100,10 @@ impl<'t> Findings<'t> {
 
     /// Adds a sentence that the user should read although nothing is wrong.
     pub fn notice(&self, sentence: String) {
-        self.notices.borrow_mut().push(sentence);
+        let mut notices = self.notices.borrow_mut();
+        if notices.last() != Some(&sentence) {
+            notices.push(sentence);
+        }
     }
 
     /// A place in words, for messages that refer to another place of the same text.

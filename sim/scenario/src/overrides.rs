@@ -125,7 +125,10 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
     for (position, edit) in numbered.sorted_by_key(|(_, edit)| parameter(&edit.path, strategies).is_some()) {
         let mark = Mark { origin: position as u16 + 1, ..Mark::default() };
         let keys = |root: &Node| {
-            let entries = root.get(&edit.path).into_iter().flat_map(Node::entries);
+            // The keys of other sections can exclude each other.
+            let section =
+                root.get(&edit.path).filter(|_| ["network", "bidding", "run"].contains(&&*edit.path));
+            let entries = section.into_iter().flat_map(Node::entries);
             entries.map(|(key, _)| key.text.clone()).collect_vec()
         };
         let before = keys(root);

@@ -84,7 +84,7 @@ pub static STUDY: Section = Section {
         .or("1"),
     ],
     others: None,
-    rules: &[Rule::With("draw", &["problems"])],
+    rules: &[],
 };
 
 static SET: Map = Map { from: "dotted paths of fields", to: Form::Anything, least: 0 };

@@ -238,9 +238,6 @@ impl<'a> Draft<'a> {
             self.add_step(node, Step::Up { memory });
             self.told.remove(&node);
             self.tell(node);
-            if self.told.contains(&node) {
-                self.timeline.told_at_start.insert((self.timeline.last, node));
-            }
         }
     }
 
@@ -300,6 +297,11 @@ impl<'a> Draft<'a> {
         let problem = self.timeline.problems.len() as u32 - 1;
         if problem > 0 && !self.causes.contains_key(&Outage::Node(node)) && self.told.insert(node) {
             self.add_step(node, Step::ProblemChanged(problem));
+            let FaultTimeline { nodes, told_at_start, last: now, .. } = &mut self.timeline;
+            if nodes.get(&node).and_then(|outages| outages.spans().last()).is_some_and(|(_, end)| end == now)
+            {
+                told_at_start.insert((*now, node));
+            }
         }
     }
 

@@ -120,7 +120,10 @@ fn read_composition(at: &At) -> Option<Composition> {
             let has = |name: &&String| {
                 at.container().is_none_or(|it| it.values(name).any(|(_, own)| values.contains(own)))
             };
-            attribute.iter().filter(|name| !has(name)).for_each(|name| at.notice_values(name, &values));
+            attribute
+                .iter()
+                .filter(|name| !values.is_empty() && !has(name))
+                .for_each(|name| at.notice_values(name, &values));
             Composition::Spread { attribute, skew: at.field("skew")?, values, among }
         }
     })

@@ -110,10 +110,11 @@ impl<'a> At<'a> {
 
     /// Adds a notice if an event sets a new attribute whose name looks like a misspelt old one.
     pub(super) fn notice_new_attribute(&self, name: &str) {
-        let known = self.container().filter(|_| self.lacks(name)).map(Container::attributes);
+        let known =
+            self.container().map(Container::attributes).filter(|known| !known.clone().contains(&name));
         if let Some(near) = known.and_then(|known| self.findings.nearest(name, known)) {
             let [name, near] = [name, near].map(quoted);
-            self.findings.notice(format!("{}: {name} is a new attribute; did you mean {near}?", self.path()));
+            self.findings.notice(format!("events: {name} is a new attribute; did you mean {near}?"));
         }
     }
 

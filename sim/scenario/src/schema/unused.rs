@@ -14,16 +14,14 @@ pub fn notice(at: &At, workload: &Workload) {
     let is_scored = resources.iter().any(|resource| ["cpu", "memory"].contains(&&*resource.name));
     let mut weights = kinds.iter().map(|kind| kind.weight).filter(|weight| *weight > 0.0);
     let is_listed = at.get("workload").is_some_and(|at| at.has("jobs")) && !matches!(source, Source::Kinds);
-    let is_central = !at.has("bidding") && !at.has("entities");
     let all = [
         (
             is_kubernetes && !is_scored,
             "credits: this rule only looks at the resources `cpu` and `memory`, so full and empty nodes bid alike",
         ),
-        (is_listed && !weights.all_equal(), "workload.order: each kind comes once, whatever its `weight`"),
         (
-            is_central && at.has("network"),
-            "network: it has no effect, since `central` sends no messages; `bidding.strategy` names others",
+            is_listed && !weights.all_equal(),
+            "workload.order: all kinds come equally often, whatever its `weight`",
         ),
     ];
     all.into_iter()
