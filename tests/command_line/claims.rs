@@ -821,3 +821,20 @@ fn contenders_with_long_names_get_letters_in_the_chart() {
     let chart = fs::read_to_string(place.path(&folder).join("study.svg")).unwrap();
     assert!(chart.contains(&format!("B is {}.", names[1])) && !chart.contains('…'), "{chart}");
 }
+
+#[test]
+fn a_term_goes_on_if_an_entity_hears_its_leader_through_another_one() {
+    let text = "\
+version: 1
+name: it
+container: {nodes: {mast: {x: 0, y: 0}}}
+entities:
+  near: {way: [[0s, 200, 0], [60s, 200, 1]]}
+  leaving: {way: [[0s, 250, 0], [60s, 350, 0]]}
+clusters: {leaders: all, range: 300 m, relay: 200 m}
+";
+    let place = Place::with(&[("it.yaml", text)]);
+    assert_eq!(place.run("run --no-charts it.yaml").code, Some(0));
+    let terms = fs::read_to_string(place.path("output/it/seed0-central-virtual/terms.csv")).unwrap();
+    assert!(terms.contains("leaving,mast,0.0,60000.0"), "{terms}");
+}

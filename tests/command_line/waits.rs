@@ -78,7 +78,7 @@ fn a_lease_that_slow_links_make_longer_gets_a_notice() {
 
 #[test]
 fn a_burst_at_the_start_has_its_rows_and_leaves_room_for_later_ones() {
-    let text = cluster("{jobs: {w: {demand: {cpu: 0.0002}}}, until: {jobs: 9000}, when_full: wait}");
+    let text = cluster("{jobs: {w: {demand: {cpu: 0.0002}}}, until: {jobs: 9001}, when_full: wait}");
     let place = Place::with(&[("it.yaml", &(text + "events: [{at: 20s, crash: B, lasts: 40s}]"))]);
     assert_eq!(place.run("run --no-charts it.yaml").code, Some(0));
     let load = std::fs::read_to_string(place.path("output/it/seed0-central-virtual/load.csv")).unwrap();
@@ -86,4 +86,13 @@ fn a_burst_at_the_start_has_its_rows_and_leaves_room_for_later_ones() {
         |at_ms: f64| load.lines().filter(|row| row.split(',').next().unwrap().parse() == Ok(at_ms)).count();
     assert!(rows(0.0) > 100);
     assert_eq!([rows(20_000.0), rows(60_000.0)], [1, 1]);
+}
+
+#[test]
+fn a_node_without_resources_is_not_drained_after_a_restart() {
+    let text = cluster(BRIEF).replace("B: {cpu: 1}", "B: {}") + "events: [{at: 1s, crash: B, lasts: 1s}]";
+    let place = Place::with(&[("it.yaml", &text)]);
+    assert_eq!(place.run("run --no-charts it.yaml").code, Some(0));
+    let replay = std::fs::read_to_string(place.path("output/it/seed0-central-virtual/replay.json")).unwrap();
+    assert!(replay.contains(r#"[2000000,1,"u""#), "{replay}");
 }
