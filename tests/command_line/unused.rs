@@ -1,4 +1,4 @@
-//! What a scenario says in vain gets a notice.
+//! Fields that have no effect get a notice.
 
 use crate::claims::summary;
 use crate::place::Place;

@@ -260,7 +260,7 @@ impl Workload {
     pub const MOST_JOBS: u64 = 50_000_000;
 
     /// The resources that the scores of Kubernetes look at, each with the name of what jobs count as there.
-    pub(crate) const SCORED: [[&str; 2]; 2] = [["cpu", "cpu, as counted"], ["memory", "memory, as counted"]];
+    pub const SCORED: [[&str; 2]; 2] = [["cpu", "cpu, as counted"], ["memory", "memory, as counted"]];
 
     /// What nodes have of the latter, which limits nothing.
     pub(crate) const UNLIMITED: u64 = u64::MAX / 2;
@@ -306,7 +306,7 @@ impl Workload {
     /// them.
     #[must_use]
     pub fn with_counts(self: &Arc<Self>) -> Arc<Self> {
-        let is_scored = matches!(self.rule, Rule::LeastAllocated | Rule::MostAllocated);
+        let is_scored = self.rule.is_of_kubernetes();
         if !is_scored || self.kinds.iter().all(|kind| kind.counts_as.is_none()) {
             return Arc::clone(self);
         }

@@ -73,6 +73,7 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
         busiest: [from, to].map(|node| container.name(node).to_owned()),
     });
     let entities = plan.mobility().zip(outcome.mobility.as_ref());
+    let running_at_start = running_at_start(workload, outcome);
     JobsSummary {
         counts: counts(states()),
         refused: RefusedCounts { no_room, too_large, entry_down },
@@ -84,8 +85,8 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
         }),
         allocated_is_final: runs_on,
         earned: workload.has_worth().then(|| outcome.earned(workload)),
-        running_at_start: running_at_start(workload, outcome),
-        time_to_place_ms: time_to_place(workload, outcome, Some(outcome.ended_at)),
+        running_at_start,
+        time_to_place_ms: time_to_place(outcome, running_at_start, Some(outcome.ended_at)),
         messages_per_job: messages as f64 / outcome.jobs.len().max(1) as f64,
         kbit_per_s: kbit_per_s.filter(|_| lasted > 0),
         awards: ReservationCounts { made: outcome.awards.made, refused: outcome.awards.refused },
@@ -275,8 +276,8 @@ fn running_at_start(workload: &Workload, outcome: &JobsOutcome) -> usize {
 /// Jobs that still wait count with their wait until a moment, or for ever: without them, a queue that grows without end would look short.
 /// Jobs that are `running` when the run starts do not count, since nobody has placed them.
 pub(crate) fn time_to_place(
-    workload: &Workload,
     outcome: &JobsOutcome,
+    running_at_start: usize,
     until: Option<Nanos>,
 ) -> Option<Quantiles> {
     let waits = first_starts(outcome).into_iter().zip(&outcome.jobs).filter_map(|(start, record)| {
@@ -284,8 +285,7 @@ pub(crate) fn time_to_place(
         let wait = start.or(until).map_or(f64::INFINITY, |end| milliseconds(end.saturating_sub(arrives)));
         (start.is_some() || record.state == JobState::Waiting).then_some(wait)
     });
-    let waits =
-        waits.sorted_unstable_by(f64::total_cmp).skip(running_at_start(workload, outcome)).collect_vec();
+    let waits = waits.sorted_unstable_by(f64::total_cmp).skip(running_at_start).collect_vec();
     let mean = Some(waits.iter().sum::<f64>() / waits.len() as f64);
     Some(Quantiles { median: percentile(&waits, 50)?, p99: percentile(&waits, 99)?, mean })
 }

@@ -116,8 +116,8 @@ fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
         points().map(of).minmax().into_option().map_or(0.0, |(low, high)| high - low)
     };
     let is_thinned = points().count() > MapRecord::MOST_POINTS;
-    let size = size(|point| point.place.x).max(size(|point| point.place.y));
-    let near = is_thinned.then_some(NEAR_MAX.min(NEAR * size));
+    let near =
+        is_thinned.then(|| NEAR_MAX.min(NEAR * size(|point| point.place.x).max(size(|point| point.place.y))));
     let way = |entity: &Entity| {
         let trips = entity.way.chunk_by(|from, to| to.at - from.at <= entity.longest_leg);
         let trips = trips.filter(|trip| trip.len() > 1).map(|trip| {

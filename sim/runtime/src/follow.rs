@@ -43,8 +43,6 @@ pub struct Glimpse {
     pub live: u32,
     /// How many of these hold the most common view of their part, if that view stitches anything.
     pub agreeing: u32,
-    /// Number of different views.
-    pub views: usize,
     /// Welfare of the most common view.
     pub welfare: Credits,
     /// Number of request nodes stitched in the most common view.

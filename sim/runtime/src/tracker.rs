@@ -309,8 +309,8 @@ impl Tracker {
         let leading = self.views.leading_by_component().into_values();
         let agreeing =
             leading.filter(|(view, _)| view.stitching.stitched() > 0).map(|(_, count)| count).sum();
-        let (live, views, holders) = (self.live, self.views.distinct(), self.holders().to_vec());
-        Glimpse { at, live, agreeing, views, welfare, stitched, holders, traffic }
+        let (live, holders) = (self.live, self.holders().to_vec());
+        Glimpse { at, live, agreeing, welfare, stitched, holders, traffic }
     }
 
     /// Takes a sample of the present states.

@@ -100,10 +100,7 @@ impl<'t> Findings<'t> {
 
     /// Adds a sentence that the user should read although nothing is wrong.
     pub fn notice(&self, sentence: String) {
-        let mut notices = self.notices.borrow_mut();
-        if notices.last() != Some(&sentence) {
-            notices.push(sentence);
-        }
+        self.notices.borrow_mut().push(sentence);
     }
 
     /// A place in words, for messages that refer to another place of the same text.
@@ -123,9 +120,9 @@ impl<'t> Findings<'t> {
         self.count() == 0
     }
 
-    /// The findings and the notices.
+    /// The findings, and each notice once.
     pub fn finish(self) -> (Vec<Finding>, Vec<String>) {
-        (self.list.into_inner(), self.notices.into_inner())
+        (self.list.into_inner(), self.notices.into_inner().into_iter().unique().collect())
     }
 
     /// The hint for an unknown name: the nearest known one, and what fits, unless that is too much to list.

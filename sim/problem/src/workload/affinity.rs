@@ -14,8 +14,8 @@ use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::Workload;
 use super::relation::Relation;
-use super::{Rule, Workload};
 use crate::model::{Composition, Container, ContainerId, Credits, Enforce};
 use crate::random::combine;
 use points::Wish;
@@ -110,7 +110,7 @@ impl Affinities {
         container: &Container,
         may_run: impl Fn(usize, ContainerId) -> bool,
     ) -> Self {
-        let has_points = matches!(workload.rule, Rule::LeastAllocated | Rule::MostAllocated);
+        let has_points = workload.rule.is_of_kubernetes();
         let mut known: FxHashMap<Option<&str>, Arc<Places>> = FxHashMap::default();
         let mut kinds: Vec<Vec<Affinity>> = Vec::with_capacity(workload.kinds.len());
         let mirrored = if has_points { points::mirrored(&workload.kinds) } else { Vec::new() };

@@ -51,6 +51,11 @@ pub enum Rule {
 }
 
 impl Rule {
+    /// Whether it gives the scores of the Kubernetes scheduler.
+    pub fn is_of_kubernetes(&self) -> bool {
+        matches!(self, Self::LeastAllocated | Self::MostAllocated)
+    }
+
     /// The names of the rules that have one.
     pub const NAMES: [&str; 6] =
         ["random", "best_fit", "spread", "least_allocated", "most_allocated", "fragmentation"];

@@ -34,13 +34,13 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
                 unnamed_field(results, series).map(|field| format!("Each colour is a value of {field}."));
             let (columns, mut words) =
                 differing(results, &each.iter().map(String::as_str).chain([reading]).join(" "));
+            if results.summary.drawn && results.study.runs_each() > 1 {
+                let intervals = "Bands and bars: 95 % intervals, after Wilson for shares of runs and after Student for means.";
+                words.notes.insert(0, intervals.to_owned());
+            }
             let letters = letters(&results.study.factors);
             words.notes.splice(..0, letters.iter().map(|(name, letter)| format!("{letter} is {name}.")));
             let name = |own: &str| letters.get(own).map_or_else(|| own.to_owned(), char::to_string);
-            if results.summary.drawn && results.study.runs_each() > 1 {
-                let intervals = "Bands and bars: 95 % intervals, after Wilson for shares of runs and after Student for means.";
-                words.notes.insert(letters.len(), intervals.to_owned());
-            }
             Some(Lines { words, ..lines(results, (along, series), &columns, &name) }.compose())
         }
         Some(Shape::HeatMaps) => Some(heat_maps(results).compose()),

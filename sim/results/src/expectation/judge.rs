@@ -65,9 +65,10 @@ impl Judge {
             // An outage that has not ended is within no bounds.
             metrics.insert("disturbed.longest_outage_ms".to_owned(), None);
         }
-        if let (Placed::Jobs(found), Some(workload), Verdict::Completed) =
-            (&outcome.placed, plan.workload(), outcome.verdict)
-            && let Some(Quantiles { median, p99, mean }) = crate::jobs::time_to_place(workload, found, None)
+        if let (Placed::Jobs(found), Verdict::Completed) = (&outcome.placed, outcome.verdict)
+            && summary.jobs().counts.waiting > 0
+            && let Some(Quantiles { median, p99, mean }) =
+                crate::jobs::time_to_place(found, summary.jobs().running_at_start, None)
         {
             // The wait of a job that never starts is within no upper bound.
             for (key, wait) in [("median", Some(median)), ("p99", Some(p99)), ("mean", mean)] {

@@ -327,7 +327,7 @@ impl<'a> Draft<'a> {
         let is_alive = |node| !timeline.is_down(node, end);
         let carries = |link: LinkId| !timeline.is_cut(container, link, end, end);
         let judged = Judged::survivors(container, is_alive, carries);
-        // What becomes of jobs and entities can be said even if no node is left. If that depends on the seed, it is a result and no mistake.
+        // What becomes of jobs and entities can be said even if no node is left. If that depends on the seed, it is a result and not a mistake.
         let is_mistake = matches!(plan.work, Work::Request) && plan.faults.churn.is_empty();
         if judged.components().is_empty() && !container.is_empty() && is_mistake {
             return Err(

@@ -65,7 +65,6 @@ mod tests {
             at,
             live: 4,
             agreeing: 1,
-            views: 1,
             welfare: Credits::default(),
             stitched: 0,
             holders: Vec::new(),

@@ -32,7 +32,7 @@ impl Holders {
         Self { named, present, flips: vec![0; requests], is_absent, comes, was_held, are_counted: false }
     }
 
-    /// The request changes. A request node that is removed needs no holder any more, and losing it is no flip.
+    /// The request changes. A request node that is removed needs no holder any more, and losing it is not a flip.
     pub fn change(&mut self, request: &Request) {
         self.is_absent = absent(request, self.is_absent.len());
     }

@@ -117,13 +117,12 @@ fn read_composition(at: &At) -> Option<Composition> {
             let among = at.form.key("over").and_then(|_| read_places(at)).unwrap_or_default();
             let attribute: Option<String> = attribute();
             // Some places may well be empty, but hardly all.
-            let has = |name: &&String| {
-                at.container().is_none_or(|it| it.values(name).any(|(_, own)| values.contains(own)))
-            };
-            attribute
-                .iter()
-                .filter(|name| !values.is_empty() && !has(name))
-                .for_each(|name| at.notice_values(name, &values));
+            if let Some((name, container)) = attribute.as_deref().zip(at.container())
+                && !values.is_empty()
+                && !container.values(name).any(|(_, own)| values.contains(own))
+            {
+                at.notice_values(name, &values);
+            }
             Composition::Spread { attribute, skew: at.field("skew")?, values, among }
         }
     })

@@ -1,41 +1,35 @@
-//! Notices about what a scenario of jobs says in vain: it is valid, but has no effect with the other settings.
+//! Notices about fields of a scenario of jobs that are valid, but have no effect with the other settings.
 //!
-//! These are no errors, since a comparison may well try the same jobs under a rule or a strategy for which they matter.
+//! These are not errors, since a comparison may well try the same jobs under a rule or a strategy for which they matter.
 
 use huddle_problem::model::{Composition, Condition, Enforce, Test};
-use huddle_problem::workload::{Kind, Relation, Rule, Source, Workload};
+use huddle_problem::workload::{Kind, Relation, Resource, Rule, Source, Workload};
 
 use super::prelude::*;
 
 /// Adds the notices for a workload; `at` is the whole scenario.
 pub fn notice(at: &At, workload: &Workload) {
     let Workload { rule, kinds, resources, source, .. } = workload;
-    let is_kubernetes = matches!(rule, Rule::LeastAllocated | Rule::MostAllocated);
-    let is_scored = resources.iter().any(|resource| ["cpu", "memory"].contains(&&*resource.name));
+    let is_scored = |resource: &Resource| Workload::SCORED.iter().any(|[name, _]| *resource.name == **name);
+    if rule.is_of_kubernetes() && !resources.iter().any(is_scored) {
+        let why =
+            "this rule only looks at the resources `cpu` and `memory`, so full and empty nodes bid alike";
+        at.findings.notice(format!("credits: {why}"));
+    }
     let mut weights = kinds.iter().map(|kind| kind.weight).filter(|weight| *weight > 0.0);
     let is_listed = at.get("workload").is_some_and(|at| at.has("jobs")) && !matches!(source, Source::Kinds);
-    let all = [
-        (
-            is_kubernetes && !is_scored,
-            "credits: this rule only looks at the resources `cpu` and `memory`, so full and empty nodes bid alike",
-        ),
-        (
-            is_listed && !weights.all_equal(),
-            "workload.order: all kinds come equally often, whatever its `weight`",
-        ),
-    ];
-    all.into_iter()
-        .filter(|(applies, _)| *applies)
-        .for_each(|(_, notice)| at.findings.notice(notice.to_owned()));
-    if let Some((kind, what)) =
-        kinds.iter().find_map(|kind| Some((kind, ignored_wish(kind, rule, is_kubernetes)?)))
-    {
+    if is_listed && !weights.all_equal() {
+        at.findings.notice(
+            "workload.order: each kind comes as often as any other, whatever its `weight`".to_owned(),
+        );
+    }
+    if let Some((kind, what)) = kinds.iter().find_map(|kind| Some((kind, ignored_wish(kind, rule)?))) {
         at.findings.notice(format!("credits: {} has {what}", quoted(&kind.name)));
     }
 }
 
 /// A soft condition of a kind that does not count under a rule, in words.
-fn ignored_wish(kind: &Kind, rule: &Rule, is_kubernetes: bool) -> Option<&'static str> {
+fn ignored_wish(kind: &Kind, rule: &Rule) -> Option<&'static str> {
     let mut soft = kind.conditions.iter().filter_map(|condition| match condition {
         Condition::Attribute(condition) if condition.enforce != Enforce::Hard => Some(&condition.test),
         _ => None,
@@ -50,7 +44,7 @@ fn ignored_wish(kind: &Kind, rule: &Rule, is_kubernetes: bool) -> Option<&'stati
         _ if soft.any(|test| matches!(test, Test::Compare { .. })) => {
             Some("a soft `gt`, `gte`, `lt` or `lte`, which only counts in a formula with `base`")
         }
-        _ => (is_kubernetes && kind.relations.iter().any(is_limit))
+        _ => (rule.is_of_kubernetes() && kind.relations.iter().any(is_limit))
             .then_some("a soft `at_most`, which the scores of Kubernetes do not know"),
     }
 }
