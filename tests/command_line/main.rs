@@ -13,6 +13,7 @@ mod explain;
 mod figure;
 mod generate;
 mod graph_files;
+mod groups;
 mod hostile;
 mod import;
 mod interrupt;

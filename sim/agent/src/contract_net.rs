@@ -841,8 +841,10 @@ impl Step<'_> {
             // A job that arrived in the moment of a crash is not announced again.
             self.skip_arrivals(self.now + u64::from(self.node.incarnation > 0));
             self.expect_arrival();
-            let held: Vec<u32> = self.node.held.keys().copied().collect();
-            held.into_iter().for_each(|job| self.rest(job));
+            // If the node was drained in this very moment, its jobs have timers already.
+            let running = self.node.held.iter().filter(|(_, holding)| holding.runs());
+            let running: Vec<u32> = running.map(|(job, _)| *job).collect();
+            running.into_iter().for_each(|job| self.rest(job));
             self.watch_again();
         }
     }

@@ -5,7 +5,8 @@
 //!
 //! With outages, coordinating is a job itself. It needs no room, and is always in the claim log, so that everybody knows the coordinator. If its node
 //! is lost, another one claims it, and all nodes tell which jobs of the group they hold. After a cut, both sides have a coordinator; the older
-//! one stays. If two running jobs then exclude each other, it looks for another place for the younger one.
+//! one stays. If two running jobs then exclude each other, it looks for another place for the younger one. Jobs that have run side by side
+//! rightly stay, even if a condition would now keep one of them from starting there.
 //!
 //! Jobs that run already when the run starts are here, too.
 
@@ -43,6 +44,8 @@ pub struct Group {
     /// Those that wait for their turn, first come first.
     queue: BTreeSet<u32>,
     members: BTreeMap<u32, Member>,
+    /// The running jobs that are known not to exclude each other, each with the `born` and the holder of its claim.
+    accepted: BTreeSet<(u32, u32, ContainerId)>,
     /// A running job that an older one excludes, and when to look for another place for it.
     misplaced: Option<(u32, Nanos)>,
 }
@@ -161,6 +164,16 @@ impl Step<'_> {
         }
     }
 
+    /// Claims to coordinate the group of a job if nobody is known to, and returns whether it did. The node at which the group arrived may
+    /// have been down, or lost before anybody heard of it. If there is a coordinator after all, it objects.
+    pub(super) fn claim_group(&mut self, job: u32) -> bool {
+        let Some(group) = self.net.group(job).filter(|_| self.coordinator(job).is_none()) else {
+            return false;
+        };
+        self.claim(FIRST + group, Holding::coordinates(self.node.id, 1, self.now).claim);
+        true
+    }
+
     /// The node that coordinates the group of a job, if claims say so.
     pub(super) fn coordinator(&self, job: u32) -> Option<ContainerId> {
         let group = self.net.group(job)?;
@@ -212,6 +225,7 @@ impl Step<'_> {
         let members = &mut known.members;
         if members.get(&job).is_none_or(|known| claim.is_news_to(&known.claim)) {
             members.insert(job, Member { claim, ends, heard: self.now });
+            self.accept(job, claim, group);
             self.try_others_again(job, group);
         }
     }
@@ -301,17 +315,38 @@ impl Step<'_> {
         }
     }
 
+    /// Notes that a job has started rightly beside those of its group that are known to run now.
+    fn accept(&mut self, job: u32, claim: Claim, group: u32) {
+        if !self.net.has_outages() {
+            return;
+        }
+        let (places, is_right) =
+            (self.places(job, group), !self.is_excluded(job, claim.holder, &self.others(job)));
+        let accepted = &mut self.node.groups.entry(group).or_default().accepted;
+        // One that is out of sight may come back, and has not been heeded.
+        accepted.retain(|(other, ..)| places.contains_key(other));
+        accepted.extend(is_right.then_some((job, claim.born, claim.holder)));
+    }
+
     /// A running job that an older one of its group excludes, since both sides of a cut have placed one.
-    fn misplaced(&self, group: u32) -> Option<u32> {
-        let mut places: Vec<(u32, Claim)> = self.places(u32::MAX, group).into_iter().collect();
-        places.order_by_key(|(job, claim)| (claim.born, *job));
-        let mut older: Vec<(u32, ContainerId)> = Vec::new();
-        let is_excluded = |(job, claim): &(u32, Claim)| {
-            let is_excluded = self.is_excluded(*job, claim.holder, &older);
-            older.push((self.net.job(*job).kind, claim.holder));
-            is_excluded
+    fn misplaced(
+        &self,
+        places: &[(u32, Claim)],
+        accepted: &BTreeSet<(u32, u32, ContainerId)>,
+    ) -> Option<u32> {
+        let is_accepted = |(job, claim): &(u32, Claim)| accepted.contains(&(*job, claim.born, claim.holder));
+        let is_settled = |(job, claim): &(u32, Claim)| claim.born == 1 && self.net.settled.contains_key(job);
+        let is_misplaced = |position: &usize| {
+            let own @ (job, claim) = &places[*position];
+            let is_excluded_by = |counts: &dyn Fn(&(u32, Claim)) -> bool| {
+                let older = places[..*position].iter().filter(|older| counts(older));
+                let older: Vec<_> =
+                    older.map(|(job, claim)| (self.net.job(*job).kind, claim.holder)).collect();
+                counts(own) && self.is_excluded(*job, claim.holder, &older)
+            };
+            is_excluded_by(&|_| true) && !is_excluded_by(&is_accepted) && !is_excluded_by(&is_settled)
         };
-        places.into_iter().find(is_excluded).map(|(job, _)| job)
+        (0..places.len()).find(is_misplaced).map(|position| places[position].0)
     }
 
     /// Whether other jobs keep a job away from a node. Conditions that bring jobs together count only when one is placed.
@@ -322,8 +357,15 @@ impl Step<'_> {
 
     /// Looks for another place for a job that an older one has excluded for a whole lease.
     fn separate(&mut self, group: u32) {
-        let (now, misplaced) = (self.now, self.misplaced(group));
+        let mut places: Vec<(u32, Claim)> = self.places(u32::MAX, group).into_iter().collect();
+        places.order_by_key(|(job, claim)| (claim.born, *job));
+        let mut accepted = std::mem::take(&mut self.node.groups.entry(group).or_default().accepted);
+        let (now, misplaced) = (self.now, self.misplaced(&places, &accepted));
+        if misplaced.is_none() {
+            accepted = places.iter().map(|(job, claim)| (*job, claim.born, claim.holder)).collect();
+        }
         let known = self.node.groups.entry(group).or_default();
+        known.accepted = accepted;
         let since = known.misplaced.filter(|(job, _)| Some(*job) == misplaced);
         known.misplaced = since.or(misplaced.map(|job| (job, now + self.net.lease)));
         if let Some((job, at)) = &mut known.misplaced

@@ -273,12 +273,44 @@ impl Checker<'_> {
                 || self.has_lost_disks(ended)
                 || (has_leases || has_copy || self.has_servers())
                     && self.plan.network.impairment.worst_loss() > 0.0
-                || !self.network.is_settled(ended) && (needs_others || has_copy);
+                || !self.network.is_settled(ended) && (needs_others || has_copy)
+                || self.is_separated(stay);
             if !has_reason {
                 return Err(format!("at {} ms, job {job} loses its place for no reason", ms(ended)));
             }
         }
         Ok(())
+    }
+
+    /// Whether a stay has ended where other jobs keep it away, after an outage in which they may have come together. It ends only when there is
+    /// room elsewhere, which may be much later.
+    fn is_separated(&self, stay: &Stay) -> bool {
+        use Composition::{AtMost, Diff, Nshare};
+        let (kind, number) = (self.kind(stay.job), self.outcome.jobs[stay.job as usize].job.kind);
+        let others = |kinds: &[u32]| {
+            // Another one may have ended while the order to move was on its way.
+            let since = stay.ended.saturating_sub(self.network.patience);
+            let runs = |it: &Stay| it.job != stay.job && it.started <= stay.ended && it.ended > since;
+            let is_meant = |it: &Stay| kinds.contains(&self.outcome.jobs[it.job as usize].job.kind);
+            self.outcome.stays().filter(|it| runs(it) && is_meant(it)).map(|it| it.places[0].node).collect()
+        };
+        let view = Neighbours {
+            container: self.network.container_at(stay.ended),
+            kind,
+            number,
+            node: stay.places[0].node,
+            others: &others,
+            overtaking: &|_| Vec::new(),
+            uncertain: &|_| Vec::new(),
+            in_reach: None,
+            is_down: &|_| false,
+        };
+        let keeps_away = |it: &&Relation| {
+            it.enforce == Enforce::Hard && matches!(it.composition, Diff | Nshare(_) | AtMost { .. })
+        };
+        let was_calm =
+            self.network.settled.iter().any(|(from, to)| *from <= stay.started && stay.ended < *to);
+        !was_calm && kind.relations.iter().filter(keeps_away).any(|relation| !view.allows(relation, &[]))
     }
 
     fn none_is_lost(&self) -> Result<(), String> {

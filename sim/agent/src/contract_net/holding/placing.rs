@@ -122,7 +122,7 @@ impl Step<'_> {
             holding.turn(State::Pauses, now);
             holding.bids.clear();
             self.publish(job, claim);
-            if self.is_late() {
+            if !self.claim_group(job) && self.is_late() {
                 return self.wait_for_ever(job);
             }
             return self.wake(job, now + self.net.lease);
