@@ -89,7 +89,11 @@ fn signals() -> io::Result<Vec<tokio::signal::windows::CtrlC>> {
 
 fn end_long_steps() {
     std::thread::sleep(PATIENCE);
-    drop(SAVING.write());
+    // What follows the saving gets some time, too.
+    while SAVING.is_locked() {
+        drop(SAVING.write());
+        std::thread::sleep(PATIENCE);
+    }
     console::message("the step under way takes too long: it is given up, and nothing more is saved\n");
     std::process::exit(Exit::Interrupted.code().into());
 }

@@ -38,6 +38,12 @@ impl Pipeline {
         self.control.is_cancelled()
     }
 
+    /// Whether no more runs begin. Several processes agree on it, so all must ask.
+    pub fn is_over(&self) -> bool {
+        // If a process is lost, the next run says so.
+        self.control.cancel_together().unwrap_or_else(|_| self.is_interrupted())
+    }
+
     /// The exit of the command, unless it was interrupted.
     pub fn exit(&self, exit: Exit) -> Exit {
         if self.is_interrupted() { Exit::Interrupted } else { exit }
@@ -57,7 +63,7 @@ impl Pipeline {
             ended = result.and_then(&mut take);
             if ended.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         };
-        in_order(count, threads, || self.is_interrupted(), work, take);
+        in_order(count, threads, || self.is_over(), work, take);
         if ended.is_err() {
             self.progress.end();
         }

@@ -241,9 +241,10 @@ impl Arguments {
         // All variants take turns, so that an interrupted comparison is about all of them.
         let number = |turn: u64| turn % variants * study.runs_each() + turn / variants;
         let work = |turn| Ok(runner.run(number(turn), &pipeline.control)?);
-        let (mut runs, mut interrupted) = (Vec::new(), 0);
+        let mut runs = Vec::new();
+        let mut folder =
+            RunFolder::create(&self.results.output, &study.name, &self.folder_name(study, plan))?;
         pipeline.run(count, threads(plan, count, self.parallel), work, |run| {
-            interrupted += u64::from(run.is_none());
             runs.extend(run);
             pipeline.progress.count(&study.name, runs.len() as u64, count);
             Ok(())
@@ -254,7 +255,7 @@ impl Arguments {
         }
         runs.sort_by_key(|run| run.run);
         let _saving = interrupt::saving();
-        let folder = RunFolder::create(&self.results.output, &study.name, &self.folder_name(study, plan))?;
+        let interrupted = count - runs.len() as u64;
         let candidates = self.candidates.unwrap_or(12).into();
         let conflict_limit = limit(self.conflict_limit, 10).until(pipeline.control.cancel_flag());
         let (problem, graph) = runner.problem(conflict_limit, candidates)?.unzip();
@@ -265,6 +266,10 @@ impl Arguments {
         }
         if plan.jobs().is_some() && variants > 1 && !pipeline.is_interrupted() && !self.results.no_charts {
             write_page(&runner, pipeline, folder.path())?;
+        }
+        if pipeline.is_interrupted() {
+            // The page or the search for a conflict may be missing, even if no run is.
+            folder.mark_interrupted();
         }
         finish(&results, folder, &self.results, verbosity, console)
     }
@@ -286,7 +291,7 @@ impl Arguments {
     }
 }
 
-/// Records the first run of the first two variants, and shows them side by side.
+/// Records the first run of the first two variants, and shows them side by side, unless they are cut short.
 fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(), Failure> {
     let (study, scratch) = (runner.study(), tempfile::tempdir_in(folder)?);
     let compared = |variant: u64| -> Result<Compared, Failure> {
@@ -306,7 +311,7 @@ fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(),
     });
     let differing = Differing { fields: fields.collect(), more: 0 };
     let page = comparison::html(&[compared(0)?, compared(1)?], Some(&differing));
-    files::write(&folder.join(comparison::FILE_NAME), &page)
+    if pipeline.is_interrupted() { Ok(()) } else { files::write(&folder.join(comparison::FILE_NAME), &page) }
 }
 
 /// The names of variants as a part of a folder's name. Characters that some system refuses are replaced. A changed or long

@@ -152,7 +152,7 @@ pub fn run(mut arguments: Arguments, verbosity: Verbosity, console: &mut Console
     }
     let session =
         Session { arguments: &arguments, verbosity, pipeline: &pipeline, team: team.as_ref(), schedule };
-    let mut plans = plans.into_iter().take_while(|_| !pipeline.is_interrupted());
+    let mut plans = plans.into_iter().take_while(|_| !pipeline.is_over());
     let exit = plans.try_fold(Exit::Done, |exit, (_, plan)| Ok(exit.max(session.run(plan, console)?)));
     let exit = exit.map_err(|failure: Failure| failure.keep_schedule(&arguments.results.output));
     let exit = exit.map(|exit| pipeline.exit(exit));

@@ -90,8 +90,7 @@ fn heading(summary: &StudySummary) -> String {
     let StudySummary { variants_total: variants, problems, interrupted, ref about, .. } = *summary;
     let variants = only_if(variants != 1, format!(" of {}", counted(variants, "variant")));
     let problems = only_if(problems > 1, format!(" on {} problems", count(problems)));
-    let cut =
-        only_if(interrupted > 0, format!("; {} interrupted and not counted", counted(interrupted, "run")));
+    let cut = only_if(interrupted > 0, format!("; interrupted before {} more had ended", count(interrupted)));
     let (name, runs) = (styled_name(STRONG, &summary.name), counted(summary.runs, "run"));
     format!("{name}: {runs}{variants}{problems} from seed {}; {}{cut}", about.first_seed, about.runtime)
 }

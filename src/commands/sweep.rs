@@ -182,8 +182,9 @@ pub fn sweep(arguments: &Arguments, verbosity: Verbosity, console: &mut Console)
         (done.map_err(|failure| failure.keep_schedule(&results.output))?, todo.done() + todo.len());
     if done < all {
         let runs = format!("{} of {} runs", count(done), count(all));
+        let without = only_if(arguments.fresh, " without --fresh".to_owned());
         console::message(&format!(
-            "{runs} are in {}; to resume, run the same command again\n",
+            "{runs} are in {}; to resume, run the same command again{without}\n",
             path.display()
         ));
         return Ok(Exit::Interrupted);

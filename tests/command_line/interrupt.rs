@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use itertools::Itertools;
 
-use crate::place::{LONG, Place, Running};
+use crate::place::{LONG, Place, Running, TWO_GROUPS};
 
 /// Starts a long run and waits until it is under way.
 fn start(place: &Place, arguments: &str) -> Running {
@@ -16,8 +16,12 @@ fn start(place: &Place, arguments: &str) -> Running {
 
 /// Starts a command and waits until shortly after it has logged these words.
 fn run_until(place: &Place, arguments: &str, words: &str) -> Running {
-    let mut process = place.huddle_process(arguments);
-    let mut running = Running(process.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap());
+    wait_for(place.huddle_process(arguments).stdout(Stdio::piped()), words)
+}
+
+/// The same for a process that is set up already.
+fn wait_for(process: &mut std::process::Command, words: &str) -> Running {
+    let mut running = Running(process.stderr(Stdio::piped()).spawn().unwrap());
     let mut error = BufReader::new(running.0.stderr.take().unwrap());
     let mut line = String::new();
     while !line.contains(words) {
@@ -151,4 +155,26 @@ fn two_signals_at_once_count_as_one() {
     ["STOP", "INT", "TERM", "CONT"].into_iter().for_each(|signal| running.signal(signal));
     assert_eq!(running.ended().code, Some(130));
     assert!(place.path("output/long/seed0-coalition-virtual/summary.json").exists());
+}
+
+#[test]
+fn runs_that_have_not_begun_count_as_missing_and_replace_no_earlier_study() {
+    let place = Place::with(&[("it.yaml", TWO_GROUPS)]);
+    for command in ["run --repeat 100000 --record summary", "compare --with greedy --seeds 100000"] {
+        let interrupted = || {
+            let mut process =
+                place.huddle_process(&format!("{command} -v --no-charts --format json it.yaml"));
+            let output = place.path("printed");
+            process.stdout(std::fs::File::create(&output).unwrap());
+            let running = wait_for(&mut process, "begins");
+            running.interrupt();
+            assert_eq!({ running }.wait().code(), Some(130));
+            let printed = std::fs::read_to_string(output).unwrap();
+            serde_json::from_str::<serde_json::Value>(printed.lines().last().unwrap()).unwrap()
+        };
+        let (first, second) = (interrupted(), interrupted());
+        let runs = |key: &str| first["study"][key].as_u64().unwrap();
+        assert_eq!(runs("runs") + runs("interrupted"), 100_000, "{command}");
+        assert!(second["output"].as_str().unwrap().ends_with("virtual-interrupted"), "{}", second["output"]);
+    }
 }

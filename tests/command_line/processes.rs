@@ -512,3 +512,21 @@ fn two_machines_find_what_one_finds_and_end_within_seconds_when_their_cable_is_c
     eprintln!("noticed after {:?}", begun.elapsed());
     assert_no_folder(&place);
 }
+
+#[test]
+fn an_interrupt_between_two_runs_loses_no_process() {
+    for _ in 0..3 {
+        let (place, _) = place(2);
+        let arguments = "run -q --no-charts --repeat 100000 two-groups.yaml --hosts hosts --process";
+        let (other, first) =
+            (start(&place, &format!("{arguments} 1")), start(&place, &format!("{arguments} 0")));
+        let begun = Instant::now();
+        while fs::read_dir(place.path("output/two-groups")).map_or(0, Iterator::count) < 9
+            && begun.elapsed() < SECONDS
+        {
+            thread::sleep(Duration::from_millis(5));
+        }
+        other.interrupt();
+        assert_eq!((other.ended().code, first.ended().code), (Some(130), Some(130)));
+    }
+}

@@ -80,7 +80,7 @@ impl RunFolder {
 
     /// Says that the results are incomplete. They then replace no earlier ones, but get the name `<run>-interrupted`.
     pub fn mark_interrupted(&mut self) {
-        if self.target.exists() {
+        if self.target.exists() && self.target.file_name() == self.content.file_name() {
             self.target.as_mut_os_string().push("-interrupted");
         }
     }

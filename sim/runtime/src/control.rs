@@ -110,7 +110,10 @@ impl Control {
     }
 
     /// Cancels the run if any process was cancelled, and returns whether one was. All must call it.
-    pub(crate) fn cancel_together(&self) -> io::Result<bool> {
+    ///
+    /// # Errors
+    /// If a process is lost.
+    pub fn cancel_together(&self) -> io::Result<bool> {
         let is_cancelled = match self.peers() {
             Some(peers) => gather(peers, || self.is_cancelled())?.contains(&true),
             None => self.is_cancelled(),

@@ -25,7 +25,7 @@ use tempfile::TempDir;
 
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::options::duration;
-use crate::{console, own};
+use crate::{console, interrupt, own};
 
 /// Tells a process that was started by another one its number and the address of process 0 behind a colon.
 const STARTED: &str = "HUDDLE_STARTED_AS";
@@ -88,7 +88,7 @@ impl Division {
             bail!("{}: a live run cannot be divided among processes; use --runtime virtual", file.display());
         }
         for (file, _) in plans.iter().filter(|(_, plan)| own == 0 && central::is_meant(plan)) {
-            let reason = "`central` sends no messages, so every process simulates the whole run";
+            let reason = "`central` sends no messages, so every process simulates the whole run, and it has no checkpoints";
             console::message(&format!("notice: {}: {reason}\n", console::printable_path(file)));
         }
         let listener = (own == 0 && self.hosts.is_none()).then(Meeting::listen_here).transpose()?;
@@ -178,6 +178,8 @@ impl Team {
                  build of huddle. They are kept until this run is over.\n"
             ));
         }
+        // Joining the events of all processes belongs to saving, and takes the longer the more there are.
+        let _saving = interrupt::saving();
         let saved = Arc::new(Saved { peers, checkpoints });
         let result = run(&control.clone().among(saved.clone()))?;
         // Process 0 writes the results. Until it is done, all must be able to resume.
@@ -192,9 +194,9 @@ impl Team {
 
     /// Ends the work together: every process ends as process 0 does.
     pub fn finish(self, result: Result<Exit, Failure>, control: &Control) -> Result<Exit, Failure> {
-        let result = result.and_then(|exit| match exit {
-            Exit::Interrupted => Ok(exit),
-            exit => Ok(Exit::of(self.connection.part(exit.code())?)),
+        let result = result.and_then(|exit| {
+            control.cancel_together()?;
+            Ok(Exit::of(self.connection.part(exit.code())?))
         });
         // Processes that were started here end as soon as they notice.
         self.connection.close();

@@ -67,7 +67,7 @@ pub fn compose(results: &Results, courses: &BTreeMap<u64, CourseRecord>) -> Opti
         ));
     }
     if interrupted > 0 {
-        notes.push(format!("{} more were interrupted and are not included.", count(interrupted)));
+        notes.push(format!("The command was interrupted before {} more had ended.", count(interrupted)));
     }
     Some(heading::end(scene, notes))
 }

@@ -57,11 +57,10 @@ impl Repetition {
         Self { study, known, drawn: plan.draws_from_seed(), runs: Vec::new(), outcomes: IndexMap::new() }
     }
 
-    /// Adds a run, by the contents of its `summary.json`. An interrupted one is only counted.
+    /// Adds a run, by the contents of its `summary.json`. An interrupted one is left out.
     pub fn add(&mut self, summary: &impl Serialize) {
         let summary = serde_json::to_value(summary).unwrap_or_default();
         if summary["partial"] == true {
-            self.known.interrupted += 1;
             return;
         }
         let run = Run::of(&summary, &self.study.metrics);
@@ -101,8 +100,9 @@ impl Repetition {
     /// When a file cannot be written; the error names it.
     pub fn results(&self, folder: Option<&Path>) -> io::Result<Results> {
         let outcomes = self.outcomes.values().sorted_by_key(|outcome| std::cmp::Reverse(outcome.runs));
-        let known =
-            StudySummary { outcomes: outcomes.take(OUTCOMES_MAX).cloned().collect(), ..self.known.clone() };
+        let outcomes = outcomes.take(OUTCOMES_MAX).cloned().collect();
+        let interrupted = self.study.seeds.saturating_sub(self.runs.len() as u64);
+        let known = StudySummary { outcomes, interrupted, ..self.known.clone() };
         Results::of(&self.study, self.runs.iter().cloned().map(Ok), known, folder)
     }
 }

@@ -80,7 +80,7 @@ pub struct StudySummary {
     pub seeds: u64,
     /// Number of finished runs; all statistics are over these.
     pub runs: u64,
-    /// Number of interrupted runs.
+    /// Number of runs that are missing after an interrupt: they were cut short, or had not begun.
     pub interrupted: u64,
     /// Whether any run depends on its seed. If none does, there are no intervals.
     pub drawn: bool,
