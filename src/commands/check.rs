@@ -101,7 +101,7 @@ pub struct Arguments {
     /// The most messages and acknowledgements that may be lost in a run; nodes then gossip as on a lossy network
     #[arg(long, value_name = "NUMBER", default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=16))]
     losses: u8,
-    /// The most crashes in a run, each at any time and noticed by each neighbour at any later time
+    /// The most crashes in a run, each at any time (with jobs: in the first half of a lease) and noticed by each neighbour at any later time
     #[arg(long, value_name = "NUMBER", default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=16))]
     crashes: u8,
     /// Crashed nodes restart at any later time, without memory; otherwise they stay away

@@ -248,3 +248,17 @@ fn a_search_whose_schedules_do_not_end_is_no_success() {
     let ended = place.run("check never.yaml --set bidding.auction.dutch.duration=50ms --random 1");
     assert!(ended.code == Some(1) && ended.output.contains("did not end"), "{ended:?}");
 }
+
+#[test]
+fn jobs_that_fill_a_node_exactly_or_wait_rightly_are_no_counterexamples() {
+    let preempts =
+        "low: {demand: {cpu: 4.1}, replicas: 2, running: [A, B]}, high: {demand: {cpu: 4.1}, priority: 1}";
+    for jobs in ["big: {demand: {cpu: 4.1}}", preempts] {
+        let text = format!(
+            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 4.1}}, B: {{cpu: 4.1}}}}, edges: [[A, B]]}}, resources: {{cpu: {{}}}},
+            workload: {{order: listed, jobs: {{{jobs}}}}}, bidding: {{strategy: contract_net}}}}"
+        );
+        let ended = Place::with(&[("it.yaml", &text)]).run("check it.yaml");
+        assert_eq!(ended.code, Some(0), "{jobs}: {ended:?}");
+    }
+}

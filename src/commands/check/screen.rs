@@ -149,8 +149,11 @@ impl Screen<'_> {
             false => at_most(losses, ["loss", "losses"], " of messages or acknowledgements"),
         };
         let after_crash = match (restarts, crashes) {
+            (false, _) if has_jobs => " without restart; faults only in the first half of a lease",
             (false, _) => " without restart",
-            _ if has_jobs => " with or without a restart within two leases",
+            _ if has_jobs => {
+                " with or without a restart within two leases; faults only in the first half of a lease"
+            }
             (true, 1) => ", followed by a restart without memory",
             (true, _) => ", each followed by a restart without memory",
         };

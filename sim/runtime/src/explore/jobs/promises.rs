@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 
 use huddle_agent::contract_net::{JobEvent, Tasks};
-use huddle_problem::model::{Container, ContainerId, RequestId, Value};
+use huddle_problem::model::{Container, ContainerId, RequestId};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Held, Job, Kind, Resource, WHOLE, WhenFull, Workload};
@@ -52,6 +52,8 @@ pub struct Promises<'a> {
     fates: SmallVec<[Fate; 8]>,
     /// By job.
     stages: SmallVec<[Stage; 8]>,
+    /// The jobs that had to make room for others, in rising order.
+    preempted: SmallVec<[u32; 4]>,
     /// The nodes that look after each job while it waits.
     keepers: SmallVec<[(u32, ContainerId); 4]>,
     /// By node, its incarnation and whether it is down.
@@ -63,7 +65,7 @@ pub struct Promises<'a> {
 /// Leaves out what follows from the states of the nodes.
 impl Hash for Promises<'_> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        (&self.fates, &self.stages, self.settles_until).hash(state);
+        (&self.fates, &self.stages, &self.preempted, self.settles_until).hash(state);
         self.nodes.iter().for_each(|(_, is_down)| is_down.hash(state));
     }
 }
@@ -71,9 +73,21 @@ impl Hash for Promises<'_> {
 impl<'a> Promises<'a> {
     pub fn new(workload: &'a Workload, container: &'a Container, jobs: &'a [Job], lease: Nanos) -> Self {
         let (fates, nodes) = (smallvec![Fate::Waits; jobs.len()], smallvec![(0, false); container.len()]);
-        let (stages, (held, keepers, settles_until)) =
+        let (stages, (held, preempted, keepers, settles_until)) =
             (smallvec![Stage::New; jobs.len()], Default::default());
-        Self { workload, container, jobs, lease, held, fates, stages, keepers, nodes, settles_until }
+        Self {
+            workload,
+            container,
+            jobs,
+            lease,
+            held,
+            fates,
+            stages,
+            preempted,
+            keepers,
+            nodes,
+            settles_until,
+        }
     }
 
     /// Enters a job that runs from the start. The neighbours of its node know it, so it must not be lost.
@@ -157,12 +171,16 @@ impl<'a> Promises<'a> {
                 self.keepers.retain(|keeper| *keeper != (job, id));
                 self.stages[job as usize] = self.stages[job as usize].max(Stage::HandedOver);
             }
+            JobEvent::Preempted => {
+                if let Err(position) = self.preempted.binary_search(&job) {
+                    self.preempted.insert(position, job);
+                }
+            }
             JobEvent::Arrived
             | JobEvent::Waits
             | JobEvent::Denied
             | JobEvent::Interrupted
-            | JobEvent::Outbid
-            | JobEvent::Preempted => {}
+            | JobEvent::Outbid => {}
         }
         None
     }
@@ -203,7 +221,8 @@ impl<'a> Promises<'a> {
         must_be_kept && self.keepers.iter().all(|(other, _)| *other != job)
     }
 
-    /// Whether a job may wait for ever: the workload lets jobs wait, and it is not plain that its entry or a neighbour of that has room.
+    /// Whether a job may wait for ever: the workload lets jobs wait or it was preempted, and it is not plain that its entry or a neighbour
+    /// of that has room.
     fn may_wait(&self, job: u32) -> bool {
         let (kind, entry) = (self.kind(job), self.jobs[job as usize].entry);
         let needs_units =
@@ -220,7 +239,8 @@ impl<'a> Promises<'a> {
                 && with_job.too_much(*node).is_none()
         };
         let mut near = self.container.neighbours(entry).iter().chain([&entry]);
-        self.workload.when_full != WhenFull::Refuse && !(is_plain && near.any(has_room))
+        (self.workload.when_full != WhenFull::Refuse || self.preempted.contains(&job))
+            && !(is_plain && near.any(has_room))
     }
 
     fn kind(&self, job: u32) -> &Kind {
@@ -270,8 +290,8 @@ impl<'a> Promises<'a> {
                     }
                 }
             }
-            let has = self.container.attribute(id, &resource.name).and_then(Value::number).unwrap_or(0.0);
-            let is_too_much = taken as f64 > has * WHOLE as f64 || units.values().any(|taken| *taken > WHOLE);
+            let has = self.workload.amount(number, self.container, id);
+            let is_too_much = taken > has || units.values().any(|taken| *taken > WHOLE);
             is_too_much
                 .then(|| format!("{} gives more {} than it has", self.container.name(id), resource.name))
         })
