@@ -131,10 +131,9 @@ pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
     let earlier = against.as_deref().map(read_answer).transpose()?;
     let pipeline = Pipeline::start(false)?;
     let (plan, directory) = read_cluster(files, question.interest(), &pipeline.registry)?;
-    let of_cluster = plan.notices.clone();
     let cluster = Cluster::new(plan, directory, &pipeline.registry, &pipeline.control)?;
     // The screen shows only the first notices, so those about the question come first.
-    let notices = Vec::from_iter(question.left_out(&cluster).into_iter().chain(of_cluster));
+    let notices = Vec::from_iter(question.left_out(&cluster).into_iter().chain(cluster.notices().to_vec()));
     let answer = match question.answer(&cluster).map_err(Failure::Input)? {
         Err(error) if error.kind() == io::ErrorKind::Interrupted => return Ok(Exit::Interrupted),
         answer => Answer { question: question.as_asked(), ..answer? },

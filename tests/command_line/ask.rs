@@ -740,3 +740,22 @@ fn changes_name_other_nodes_that_can_go_and_other_workloads_that_go_down() {
         assert!(ended.output.contains(line), "{ended:?}");
     }
 }
+
+#[test]
+fn a_pod_stands_for_the_next_pod_of_its_controller() {
+    let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
+    // A rollout has begun.
+    cluster.items[2]["spec"]["template"]["spec"] = cores("2");
+    let place = cluster.place();
+    assert_eq!(answer(&place, "fit pod/web-5d-0"), answer(&place, "fit deploy/web"));
+}
+
+#[test]
+fn jobs_that_come_and_go_count_as_far_as_they_are_there_at_once() {
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}, B: {cpu: 4}}}, resources: {cpu: {}},
+        workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, lifetime: 3s, until: {jobs: 100}}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let ended = place.run("ask fit web -f it.yaml");
+    assert!(ended.output.contains("5 more") && ended.output.contains("3 of 100"), "{ended:?}");
+    assert_eq!(place.run("ask lose A -f it.yaml").code, Some(0));
+}

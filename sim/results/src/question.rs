@@ -55,7 +55,7 @@ use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Bidding, Limits, Nanos, Network, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::{Purpose, draw};
-use huddle_problem::wording::counted;
+use huddle_problem::wording::{count, counted, milliseconds};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::{Job, WhenFull, Workload};
 use huddle_runtime::{Control, Registry};
@@ -109,8 +109,32 @@ impl Variant {
     }
 }
 
+/// When a job ends if it starts at once. One that takes no time is still there when it arrives.
+fn ends(job: &Job) -> Option<Nanos> {
+    job.runs.map(|runs| job.arrives.saturating_add(runs.max(1)))
+}
+
+/// The last moment at which jobs that start at once need the most: the sum of their shares of all resources.
+fn fullest_moment(jobs: &[Job], workload: &Workload, container: &Container) -> Nanos {
+    let totals =
+        (0..workload.resources.len()).map(|resource| workload.total(resource, container)).collect_vec();
+    // Sums of whole numbers do not drift.
+    let share = |job: &Job| -> i128 {
+        let needs = |resource| i128::from(workload.kinds[job.kind as usize].total(resource)) << 32;
+        totals.iter().enumerate().map(|(resource, total)| needs(resource) / i128::from(*total).max(1)).sum()
+    };
+    let ended = jobs.iter().filter_map(|job| Some((ends(job)?, false, -share(job))));
+    let changes = jobs.iter().map(|job| (job.arrives, true, share(job))).chain(ended).sorted_unstable();
+    let loads = changes.scan(0, |load, (at, arrives, change)| {
+        *load += change;
+        Some(arrives.then_some((*load, at)))
+    });
+    loads.flatten().max().map_or(0, |(_, at)| at)
+}
+
 impl<'a> Cluster<'a> {
-    /// The cluster that a plan describes. What would happen to it in a run is left out.
+    /// The cluster that a plan describes. What would happen to it in a run is left out. If jobs come and go, it has those of the moment at
+    /// which they need the most.
     ///
     /// # Errors
     /// [`io::ErrorKind::InvalidInput`] if the plan has no jobs of its own.
@@ -127,7 +151,19 @@ impl<'a> Cluster<'a> {
         };
         let jobs = workload.jobs(&plan.instance.container, plan.run.seed).into_iter();
         let is_there = |job: &Job| !directory.owners[&*workload.kinds[job.kind as usize].name].is_planned;
-        let jobs = jobs.filter(is_there).map(|job| Job { arrives: 0, runs: None, ..job }).collect();
+        let mut jobs = jobs.filter(is_there).collect_vec();
+        let (all, at) = (jobs.len() as u64, fullest_moment(&jobs, workload, &plan.instance.container));
+        jobs.retain(|job| job.arrives <= at && ends(job).is_none_or(|end| end > at));
+        if jobs.len() as u64 != all {
+            let (time, there) = (milliseconds(crate::milliseconds(at)), count(jobs.len() as u64));
+            let notice = format!(
+                "jobs come and go, so this is about the moment at which they need the most: {there} of {} are there at {time}, \
+                 if none has to wait",
+                counted(all, "job")
+            );
+            plan.notices.insert(0, notice);
+        }
+        let jobs = jobs.into_iter().map(|job| Job { arrives: 0, runs: None, ..job }).collect();
         (plan.bidding, plan.network, plan.faults) =
             (Bidding::of_jobs(), Network::default(), Faults::default());
         plan.run.runtime = RuntimeKind::Virtual;
@@ -135,6 +171,11 @@ impl<'a> Cluster<'a> {
         let workload = plan.workload_mut();
         (workload.when_full, workload.overtaking) = (WhenFull::Wait, true);
         Ok(Self { registry, control, directory, plan, jobs })
+    }
+
+    /// What the user should know about how the cluster was read.
+    pub fn notices(&self) -> &[String] {
+        &self.plan.notices
     }
 
     /// The nodes.

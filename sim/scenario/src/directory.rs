@@ -180,7 +180,7 @@ impl Directory {
         Err(format!("nothing is in the namespace {}{hint}; {empty}", quoted(name)))
     }
 
-    /// The kinds of jobs of one object, given as `deployment/checkout` or by its name alone.
+    /// The kinds of jobs of one object, given as `deployment/checkout` or by its name alone. A pod stands for its controller.
     ///
     /// # Errors
     /// When there is none, or several objects have this name.
@@ -211,7 +211,9 @@ impl Directory {
         };
         match found.clone().find(|(_, owner)| !owner.is(first)) {
             Some((_, other)) => Err(format!("{} can be {first} or {other}", quoted(object))),
-            None => Ok(found.map(|(kind, _)| kind.as_str()).collect()),
+            None => {
+                Ok(self.owners.iter().filter(|(_, it)| it.is(first)).map(|(kind, _)| kind.as_str()).collect())
+            }
         }
     }
 }

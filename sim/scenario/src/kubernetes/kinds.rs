@@ -157,7 +157,8 @@ pub(super) fn gather<'o>(
         if family.has_outdated_pods(kind) && wanted <= family.pods.len() {
             family.controller.take_if(|it| it.spec.paused);
         }
-        let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name));
+        let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name))
+            || family.pods.iter().any(|pod| interest == Interest::More(&pod.metadata.name));
         let replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
         let made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
         notices.extend(differences(&family, owner, wanted, &made, &selected, cluster));
