@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use huddle_sim::agent::strategy::QRouting;
+use huddle_sim::plan::RuntimeKind;
 use huddle_sim::record::Recording;
 use huddle_sim::results::RunWriter;
 use huddle_sim::results::explanation::{Explainer, Settings};
@@ -70,7 +71,7 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
     let Arguments { run, assignments, rivals, format, .. } = arguments;
     let folder = match run_folder(run) {
         Err(_) if run.is_file() => {
-            return jobs::explain(&load_one(run, None, assignments.clone())?, arguments, console);
+            return jobs::explain(&load_one(run, None, assignments.clone())?, None, arguments, console);
         }
         found => found?,
     };
@@ -83,7 +84,11 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
             !recording.summary.partial,
             "this run was interrupted; only the jobs of a whole run can be explained"
         );
-        return jobs::explain(&plan, arguments, console);
+        ensure!(
+            plan.run.runtime != RuntimeKind::Live,
+            "jobs are explained by running them again, and a live run never repeats; use a run with --runtime virtual"
+        );
+        return jobs::explain(&plan, Some(&recording), arguments, console);
     }
     ensure!(
         recording.summary.strategy != QRouting::NAME,

@@ -511,3 +511,20 @@ fn charts_and_the_graph_have_accurate_labels() {
     tab.press("Home");
     assert!(tab.value(label).as_str().unwrap().contains("at 0: w held by nobody"));
 }
+
+#[test]
+fn a_link_is_dashed_only_while_it_is_down() {
+    let Some(browser) = Browser::start() else { return };
+    let scenario =
+        "{version: 1, name: cut, container: {nodes: {A: {type: s}, B: {type: s}}, edges: [[A, B]]},
+        request: {nodes: {x: {type: t}}}, mapping: {t: s}, events: [{at: 1s, link_down: [A, B], lasts: 1s}]}";
+    let mut tab = browser.open(&Run::of(scenario, "--record metrics").page());
+    let mut picture = |share: f64| {
+        crate::jobs::go(&mut tab, share);
+        tab.value("document.getElementById('map').toDataURL()")
+    };
+    let [before, during, after] = [0.1, 0.5, 0.9].map(&mut picture);
+    assert!(before == after && before != during);
+    assert!(tab.text("#legend").contains("link is down"));
+    tab.complains_of_nothing();
+}

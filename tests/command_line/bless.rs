@@ -221,3 +221,25 @@ fn a_bound_on_outages_moves_even_if_some_runs_have_none() {
         [1, 0, 0].map(Some)
     );
 }
+
+#[test]
+fn an_outage_without_an_end_meets_no_expectation_and_is_not_blessed() {
+    for expected in ["null", "{at_most: 30000}"] {
+        let text = format!(
+            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 1}}}}}}, resources: {{cpu: {{}}}}, events: [{{at: 10s, crash: A}}],
+            workload: {{order: listed, jobs: {{web: {{demand: {{cpu: 1}}}}}}}}, expect: {{disturbed: {{longest_outage_ms: {expected}}}}}}}"
+        );
+        let place = Place::with(&[("it.yaml", &text)]);
+        let ended = place.run("test --bless it.yaml");
+        assert!(ended.code == Some(1) && format!("{ended:?}").contains("has not ended"), "{ended:?}");
+        assert_eq!(read(&place, "it.yaml"), text);
+    }
+}
+
+#[test]
+fn the_scenarios_of_recorded_runs_are_neither_tested_nor_blessed() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    assert_eq!(place.run("run --no-charts two.yaml --set container.nodes.Y.rank=0").code, Some(1));
+    let ended = place.run("test .");
+    assert!(ended.code == Some(0) && !ended.output.contains("scenario.yaml"), "{ended:?}");
+}

@@ -142,3 +142,13 @@ bidding: {{strategy: q_routing}}
     assert_eq!(way(shortcuts), json!({"b": "a", "c": "b", "d": "c"}));
     assert_eq!(way("events: [{at: 1s, request: {nodes: {d: {type: t}}}}]"), json!({"d": "c"}));
 }
+
+#[test]
+fn a_link_that_is_named_at_a_rate_is_the_only_one_that_fails() {
+    let run = Run::with_events("[{rate: 20, until: 1s, link_down: [A, B], lasts: 10ms}]");
+    let graph: Value = serde_json::from_str(&run.file("graph.json")).unwrap();
+    let cuts = graph["cuts"].as_array().unwrap();
+    assert!(cuts.len() > 5 && cuts.iter().all(|cut| cut[0] == 0 && cut[2].is_u64()), "{cuts:?}");
+    assert!(!run.file("stitching.svg").contains("link is down"));
+    assert!(Run::with_events("[{at: 1s, link_down: [A, B]}]").file("stitching.svg").contains("link is down"));
+}

@@ -41,3 +41,12 @@ fn a_study_is_not_read_as_a_scenario() {
     let error = place.run("run study.yaml").error;
     assert!(error.contains("huddle sweep") && !error.contains("container"), "{error}");
 }
+
+#[test]
+fn the_mapping_of_a_job_must_name_types_that_nodes_have() {
+    let job = "{request: {nodes: {x: {type: t, demand: {cores: 1}}}}, mapping: {t: [edge, clud]}}";
+    let text = JOBS.replace("zone: a", "type: edge").replace("zone: b", "type: cloud");
+    let text = text.replacen("{demand: {cores: 1}}", job, 1);
+    let error = Place::with(&[("it.yaml", &text)]).run("run it.yaml").error;
+    assert!(error.contains("unknown container type `clud`") && error.contains("`cloud`"), "{error}");
+}

@@ -96,3 +96,12 @@ fn a_node_without_resources_is_not_drained_after_a_restart() {
     let replay = std::fs::read_to_string(place.path("output/it/seed0-central-virtual/replay.json")).unwrap();
     assert!(replay.contains(r#"[2000000,1,"u""#), "{replay}");
 }
+
+#[test]
+fn hosts_that_crash_together_with_their_framework_are_lost() {
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 4, cpu: 1}}}, resources: {cpu: {}},
+        frameworks: {batch: {host: {cpu: 1}, control: greedy, workload: {jobs: {j: {demand: {cpu: 1}}}, lifetime: 100s, until: {jobs: 4}}}},
+        events: [{at: 50s, crash: [n-0, n-1]}]}";
+    let found = summary(text, "");
+    assert_eq!((&found["disturbed"]["lost"], &found["jobs"]["finished"]), (&2.into(), &2.into()));
+}

@@ -226,7 +226,7 @@ static GROUPS: &[Group] = &[
         main("lost", "jobs lost for good", Count, Less, "how many interrupted jobs found no other node"),
         main("waiting", "interrupted jobs that wait", Count, Less, "how many interrupted jobs still waited at the end"),
         main("median_outage_ms", "median outage", Milliseconds, Less, "half of the outages that ended were at most so long").or_none("there was none"),
-        main("longest_outage_ms", "longest outage", Milliseconds, Less, "the longest outage; one that has not ended counts with its length so far").or_none("there was none"),
+        main("longest_outage_ms", "longest outage", Milliseconds, Less, "the longest outage; one that has not ended counts with its length so far, and meets no expectation").or_none("there was none"),
         metric("doubled", "jobs that ran twice", Count, Less, "how many jobs ran on two nodes at once"),
         main("doubled_ms", "time of running twice", Milliseconds, Less, "for how long they did, all together"),
         metric("repeated", "jobs done again", Count, Less, "how many jobs ran again although they had finished, since nobody else had heard of it"),

@@ -16,15 +16,38 @@ impl GraphRecord {
     /// Maximum number of container nodes; a larger graph is not recorded.
     pub const MOST_NODES: usize = 200_000;
 
+    /// Maximum number of failures of links; later ones are not recorded.
+    pub const MOST_CUTS: usize = 20_000;
+
     /// The record of an instance; `None` if its container has more than [`GraphRecord::MOST_NODES`] nodes.
     pub fn of(instance: &Instance) -> Option<Self> {
         (instance.container.len() <= Self::MOST_NODES).then(|| Self {
             container: instance.container.nodes().map(|node| container_node(instance, node)).collect(),
             container_edges: instance.container.edges().iter().map(|edge| (edge.from.0, edge.to.0)).collect(),
             container_shortcuts: instance.container.shortcuts().map(|(from, to)| (from.0, to.0)).collect(),
+            cuts: Vec::new(),
             request: instance.request.nodes.iter().map(|node| request_node(instance, node)).collect(),
             request_edges: instance.request.edges.iter().map(|(from, to)| (from.0, to.0)).collect(),
         })
+    }
+
+    /// The edges of the container, and then its shortcuts.
+    pub fn links(&self) -> impl Iterator<Item = (u32, u32)> {
+        self.container_edges.iter().chain(&self.container_shortcuts).copied()
+    }
+
+    /// The ends of each link that fails, from when it is down, and until when.
+    pub fn cut_links(&self) -> impl Iterator<Item = ((u32, u32), u64, Option<u64>)> {
+        let links: Vec<_> = self.links().collect();
+        self.cuts.iter().filter_map(move |(link, from, to)| Some((*links.get(*link)?, *from, *to)))
+    }
+
+    /// Writes the graphs as compact JSON.
+    ///
+    /// # Errors
+    /// When the file cannot be written; the error names it.
+    pub fn write(&self, folder: &Path) -> io::Result<()> {
+        write_file(&folder.join(Self::FILE_NAME), |file| writeln!(file, "{}", serde_json::to_string(self)?))
     }
 
     /// The notice to the user if the graph is too large to be recorded.
@@ -60,17 +83,6 @@ impl GraphRecord {
             Some(format!("{kind} [{from}, {to}] names a node that does not exist"))
         })
     }
-}
-
-/// Writes the graphs of an instance as compact JSON, unless the container is too large.
-///
-/// # Errors
-/// When the file cannot be written; the error names it.
-pub fn write_graph(folder: &Path, instance: &Instance) -> io::Result<()> {
-    let Some(graph) = GraphRecord::of(instance) else { return Ok(()) };
-    write_file(&folder.join(GraphRecord::FILE_NAME), |file| {
-        writeln!(file, "{}", serde_json::to_string(&graph)?)
-    })
 }
 
 fn container_node(instance: &Instance, node: ContainerId) -> GraphNode {
@@ -115,7 +127,7 @@ mod tests {
     fn a_graph_reads_back_as_it_was_recorded() {
         let folder = tempfile::tempdir().unwrap();
         let instance = samples::instance();
-        write_graph(folder.path(), &instance).unwrap();
+        GraphRecord::of(&instance).unwrap().write(folder.path()).unwrap();
         let text = std::fs::read_to_string(folder.path().join(GraphRecord::FILE_NAME)).unwrap();
         let graph: GraphRecord = serde_json::from_str(&text).unwrap();
         assert_eq!(Some(&graph), GraphRecord::of(&instance).as_ref());

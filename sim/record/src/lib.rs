@@ -32,7 +32,6 @@ mod traffic;
 pub use events::{EventFormat, EventLog};
 pub use file::ReadError;
 pub use folder::RunFolder;
-pub use graph::write_graph;
 pub use recording::*;
 pub use summary::*;
 pub use timeline::write_timeline;

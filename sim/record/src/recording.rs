@@ -47,11 +47,17 @@ pub struct GraphRecord {
     /// Additional links for gossip, as positions in `container`, each pair once.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub container_shortcuts: Vec<(u32, u32)>,
+    /// When links were down in a run of a request. Their positions count edges first, and then shortcuts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cuts: Vec<Cut>,
     /// Request nodes in order.
     pub request: Vec<GraphNode>,
     /// Request edges as positions in `request`.
     pub request_edges: Vec<(u32, u32)>,
 }
+
+/// A link is down: its position, from when, and until when (`None` if it stays down), in microseconds.
+pub type Cut = (usize, u64, Option<u64>);
 
 /// A node of either graph.
 #[derive(Clone, Debug, Default, PartialEq, serde::Serialize, serde::Deserialize)]

@@ -119,6 +119,9 @@ fn metrics(summary: &Summary) -> Vec<Value> {
     if values["jobs"]["finished"].as_u64() > Some(0) {
         values["requested"] = json!({});
     }
+    if summary.has_jobs() && !summary.jobs().has_jobs() {
+        (values["jobs"], values["messages_per_job"]) = (Value::Null, Value::Null);
+    }
     let all = metric::read(&values);
     let described = |(key, value): (&String, &Option<f64>)| {
         let metric = metric::find(key)?;

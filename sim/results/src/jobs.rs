@@ -13,16 +13,16 @@ use huddle_agent::contract_net::{ContractNet, MOST_HOPS};
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::mobility::Leaders;
 use huddle_problem::model::ContainerId;
-use huddle_problem::outcome::Verdict;
+use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation};
 use huddle_problem::workload::refusal::{Check, Refusal};
 use huddle_problem::workload::{Demand, Rule, WHOLE, WhenFull, Workload};
-use huddle_record::Summary;
 use huddle_record::file::write_file;
 use huddle_record::jobs::*;
 use huddle_record::table::Columns;
+use huddle_record::{Recording, Summary};
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
@@ -95,6 +95,14 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
         frameworks: frameworks::summarise(plan.frameworks(), outcome),
         ..planned(workload)
     }
+}
+
+/// Whether a run of jobs has ended as a recorded one did, as far as the recording tells.
+pub fn repeats(recorded: &Recording, plan: &Plan, outcome: &Outcome) -> bool {
+    let (summary, jobs) = (&recorded.summary, &recorded.jobs.replay.jobs);
+    summary.messages == outcome.messages
+        && summary.jobs().counts == counts(outcome.jobs().jobs.iter().map(|job| job.state))
+        && (jobs.is_empty() || *jobs == replay::replay(plan, summary.seed, outcome.jobs()).jobs)
 }
 
 fn total(amounts: &[Demand], resource: usize) -> u64 {
@@ -230,8 +238,16 @@ fn unheard(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     if !ControlPlane::is_meant(&plan.bidding.parameters) || plan.network.impairment.worst_loss() == 0.0 {
         return None;
     }
+    // Such a job waits for its old node, however long the run goes on.
+    let is_once = |job: &JobRecord| workload(plan).kinds[job.job.kind as usize].at_most_once;
+    let stays = outcome.interrupted.iter().map(|stay| stay.job as usize);
+    let held_back =
+        stays.filter(|job| is_once(&outcome.jobs[*job])).collect::<std::collections::BTreeSet<_>>();
     let waiting = outcome.jobs.iter().positions(|job| job.state == JobState::Waiting);
-    let jobs = waiting.filter(|job| outcome.refusal(*job).is_some_and(has_room)).count();
+    let jobs = waiting
+        .filter(|job| !held_back.contains(job))
+        .filter(|job| outcome.refusal(*job).is_some_and(has_room))
+        .count();
     (jobs > 0).then(|| {
         format!(
             "Nodes may have room for {} that still waited at the end. Messages get lost, and heartbeats and elections stop some \

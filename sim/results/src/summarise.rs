@@ -9,7 +9,7 @@ use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Violati
 use huddle_problem::outcome::{ComponentOutcome, Cycle, Outcome, Placed, RequestOutcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_record::*;
-use huddle_runtime::faults::Step;
+use huddle_runtime::faults::{FaultTimeline, Step};
 use huddle_scenario::out_of_range;
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
@@ -40,7 +40,8 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
             let is_close = !plan.frameworks().is_empty()
                 && plan.run.until.time.saturating_sub(outcome.ended_at) < SECOND;
             let is_at_rest = (outcome.verdict == Verdict::Completed && !is_close) || outcome.messages == 0;
-            let properties = jobs::properties(plan, seed, found, is_at_rest);
+            let properties =
+                if section.has_jobs() { jobs::properties(plan, seed, found, is_at_rest) } else { Vec::new() };
             let notices = jobs::notices(plan, outcome.verdict, found);
             (PlacedSummary::Jobs(Box::new(section)), properties, notices)
         }
@@ -83,7 +84,8 @@ pub fn begun(plan: &Plan, seed: u64) -> Recording {
     section.request_nodes = request.len();
     let course = |id| RequestCourse { name: request.name(id).to_owned(), ..RequestCourse::default() };
     let course = CourseRecord { requests: request.ids().map(course).collect(), ..CourseRecord::default() };
-    Recording { course: Some(course), graph: GraphRecord::of(&plan.instance), ..recording }
+    let graph = crate::graph_with_cuts(plan, &plan.instance, seed, FaultTimeline::END);
+    Recording { course: Some(course), graph, ..recording }
 }
 
 /// What follows from the plan and the seed alone, up to a time.

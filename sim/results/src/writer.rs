@@ -29,7 +29,7 @@ use huddle_problem::model::{ContainerId, Request};
 use huddle_problem::outcome::{Outcome, Placed};
 use huddle_problem::plan::{Plan, RecordLevel};
 use huddle_record::file::{write_file, write_json};
-use huddle_record::{EventFormat, EventLog, GraphRecord, Recording, Summary, write_graph, write_timeline};
+use huddle_record::{EventFormat, EventLog, GraphRecord, Recording, Summary, write_timeline};
 
 use crate::explanation::reasons;
 use crate::property::Properties;
@@ -80,7 +80,8 @@ impl RunWriter {
         write_file(&folder.join(Self::SCENARIO_FILE_NAME), |file| file.write_all(plan.source.as_bytes()))?;
         match &outcome.placed {
             Placed::Request(request) => {
-                write_graph(folder, &request.problem)?;
+                let graph = crate::graph_with_cuts(plan, &request.problem, summary.seed, outcome.ended_at);
+                graph.map(|graph| graph.write(folder)).transpose()?;
                 if self.level >= RecordLevel::Metrics {
                     write_timeline(folder, &request.problem, &request.course)?;
                 }
@@ -94,7 +95,7 @@ impl RunWriter {
                     // Entities look for leaders with a request of their own.
                     instance.to_mut().request = Request::default();
                 }
-                write_graph(folder, &instance)?;
+                GraphRecord::of(&instance).map(|graph| graph.write(folder)).transpose()?;
                 if self.level >= RecordLevel::Metrics {
                     jobs::write(folder, plan, found, &summary)?;
                 }

@@ -472,10 +472,23 @@ impl Central<'_> {
         self.give_back(host);
     }
 
+    /// The framework of a host is gone. The host is lost if its node goes down with these steps, and otherwise goes back to the cluster.
+    fn abandon(&mut self, host: usize, steps: &[NodeStep]) {
+        let node = self.job_tracker.jobs[host].places[0].node;
+        if !steps.iter().any(|it| it.node == node && matches!(it.step, Step::Down { .. })) {
+            return self.release(host);
+        }
+        self.give_back(host);
+        self.job_tracker.interrupt(host);
+        self.job_tracker.refused(host, JobState::Lost);
+        let (kind, why) = (self.kind_of(host), "they went down together with their framework".to_owned());
+        self.refusals[kind].get_or_insert(Refusal { held: Some(why), ..Refusal::default() });
+    }
+
     /// Something happens to nodes, to all of them at once. Their frameworks end or begin, and others may lose hosts.
     fn change(&mut self, now: Nanos) {
         let steps: Vec<NodeStep> = self.steps.iter().take_while(|step| step.at == now).copied().collect();
-        for NodeStep { node, step, .. } in steps {
+        for &NodeStep { node, step, .. } in &steps {
             for number in 0..self.schedulers.len() {
                 if self.frameworks.all[number].entry != node {
                     continue;
@@ -483,7 +496,7 @@ impl Central<'_> {
                 if let Step::Down { .. } = step {
                     let scheduler = self.schedulers[number].take();
                     let hosts: Vec<u32> = scheduler.iter().flat_map(Scheduler::hosts).collect();
-                    hosts.into_iter().for_each(|host| self.release(host as usize));
+                    hosts.into_iter().for_each(|host| self.abandon(host as usize, &steps));
                 }
                 if let Step::Up { .. } = step {
                     self.schedulers[number] = Some(Scheduler::new(&self.frameworks, number, now, false));
@@ -641,7 +654,11 @@ impl Central<'_> {
             let Some((_, line)) = self.first_in_line().filter(|(job, _)| self.start(*job as usize)) else {
                 break;
             };
-            self.waiting.entry(line).or_default().pop_front();
+            let jobs = self.waiting.entry(line).or_default();
+            jobs.pop_front();
+            if jobs.is_empty() {
+                self.waiting.remove(&line);
+            }
         }
         self.backfill();
     }

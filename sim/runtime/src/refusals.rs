@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::HashMap;
 
+use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation};
@@ -74,6 +75,10 @@ pub fn refusals(
             )
         } else if is_late || !is_complete {
             refusal.with_open_nodes(Refusal::ROOM_AT_THE_END)
+        } else if workload.kinds[kind].at_most_once && ControlPlane::is_meant(&plan.bidding.parameters) {
+            refusal.with_open_nodes(
+                "with room, but out of reach, or the job waits until its old node is heard again",
+            )
         } else if workload.kinds[kind].demands.len() > 1 && !workload.kinds[kind].at_most_once {
             refusal.with_open_nodes("with room for a task, but the tasks do not all fit in reach")
         } else {

@@ -63,6 +63,7 @@ JobID|JobName|Submit|Start|End|Timelimit|AllocCPUS|NNodes|ReqMem|State
 41.batch|batch||2024-02-29T00:00:00|2024-02-29T01:00:00||8|1||COMPLETED
 42|b|2024-02-29T00:00:10|2024-02-29T00:01:00|Unknown|UNLIMITED|4|1|512M|RUNNING
 43|c|2024-03-01T00:00:00|2024-03-01T00:00:00|2024-03-01T00:00:00|05:00|1|1|0|CANCELLED by 7
+44|d|2024-03-01T00:00:00|2024-03-01T00:00:09|2024-03-01T00:00:09|05:00|0|9|0|CANCELLED by 7
 ";
     let columns = "{demand: {cpu: AllocCPUS / NNodes}, parts: NNodes, arrival: Submit, lifetime: End - Start, estimate: Timelimit}";
     let plan =
@@ -84,7 +85,9 @@ JobID|JobName|Submit|Start|End|Timelimit|AllocCPUS|NNodes|ReqMem|State
         })
         .collect();
     assert_eq!(found, [(0, Some(3_600), Some(93_600), 2, 8), (86_410, Some(0), Some(300), 1, 1)]);
-    assert!(plan.notices.iter().any(|notice| notice.contains(": 1 (`42`)")), "{:?}", plan.notices);
+    for left_out in [": 1 (`42`)", "take no time are left out: 1 (`44`)"] {
+        assert!(plan.notices.iter().any(|notice| notice.contains(left_out)), "{:?}", plan.notices);
+    }
 }
 
 #[test]

@@ -7,6 +7,8 @@ use std::sync::Arc;
 use huddle_sim::agent::contract_net::ContractNet;
 use huddle_sim::model::{ContainerId, Instance};
 use huddle_sim::plan::{Nanos, Plan, SECOND};
+use huddle_sim::record::Recording;
+use huddle_sim::results::repeats;
 use huddle_sim::runtime::Control;
 use huddle_sim::runtime::faults::FaultTimeline;
 use huddle_sim::workload::outcome::{JobRecord, JobsOutcome, Stay};
@@ -28,8 +30,14 @@ const LOSSES: usize = 3;
 /// The most jobs of a kind that are explained.
 const OF_KIND: usize = 10;
 
-/// Runs the scenario and explains these jobs, given by their numbers from 0 as in `jobs.csv`, or by their kind.
-pub fn explain(plan: &Plan, arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
+/// Runs the scenario and explains these jobs, given by their numbers from 0 as in `jobs.csv`, or by their kind. The run must
+/// end as the `recorded` one did.
+pub fn explain(
+    plan: &Plan,
+    recorded: Option<&Recording>,
+    arguments: &Arguments,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let Arguments { run, requests: names, alternatives, limit, .. } = arguments;
     let Some(workload) = &plan.workload().map(Workload::with_counts) else {
         bail!("{} has no workload; run the scenario first, then name the folder of the run", run.display());
@@ -38,6 +46,11 @@ pub fn explain(plan: &Plan, arguments: &Arguments, console: &mut Console) -> Res
     refuse_given(true, &of_requests, "other stitchings are searched for requests, and this run has jobs")?;
     ensure!(!workload.kinds.is_empty(), "this run has no jobs, so there is nothing to explain");
     let outcome = registry().run(plan, plan.run.seed, None, &Control::default())?;
+    ensure!(
+        recorded.is_none_or(|recorded| repeats(recorded, plan, &outcome)),
+        "jobs are explained by running them again, but this run now ends differently: a file that its scenario names has changed, \
+         or huddle has; run the scenario again"
+    );
     let (jobs, schedule) = (&outcome.jobs().jobs, FaultTimeline::new(plan, plan.run.seed)?);
     ensure!(!jobs.is_empty(), "this run has no jobs, so there is nothing to explain");
     let numbers = format!("their numbers from 0 to {}", count(jobs.len() as u64 - 1));

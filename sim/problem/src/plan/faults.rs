@@ -202,8 +202,10 @@ pub enum ChurnKind {
     },
     /// A node leaves.
     Leave,
-    /// A link fails.
+    /// A link at one of the nodes fails.
     Link,
+    /// The link between these two nodes fails.
+    OneLink(ContainerId, ContainerId),
     /// The nodes near a random node are cut off from the others.
     Partition {
         /// The greatest distance of these nodes from the random one.

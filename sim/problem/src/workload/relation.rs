@@ -11,6 +11,8 @@
 //! | `at_most` | where, with this one, no more than `count` run |
 //! | `spread` | where, with this one, no more than `skew` more run than in the place with the fewest |
 //!
+//! The job itself counts only if it is of one of the kinds that the condition names.
+//!
 //! Of several conditions that ask for the same jobs nearby, a job is the first of its like only if none of them sees another one.
 //!
 //! A soft condition rules nothing out. A place with `n` of the others, where the fullest one has `most`, is worth `weight · n / most` credits more

@@ -27,9 +27,9 @@ pub struct Stage {
     pub attributes: Vec<Attribute>,
     /// Links between tiles, if there are few.
     pub links: Vec<(u32, u32)>,
-    /// When they are down: the position of a link, from when, and until when (`None` if it stays down).
+    /// When they are down.
     #[serde(default)]
-    pub cuts: Vec<(usize, u64, Option<u64>)>,
+    pub cuts: Vec<crate::Cut>,
     /// What jobs need: the name of each kind, and the amounts for each of its parts.
     pub kinds: Vec<(String, Vec<Vec<f64>>)>,
     /// What happens to nodes and links, by time.

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use huddle_record::{Change, Disturbance, Summary};
+use huddle_record::{Disturbance, Summary};
 use itertools::Itertools;
 
 use crate::geometry::point;
 use crate::plot::Plot;
 use crate::scene::Scene;
 use crate::style;
-use crate::wording::{count, counted, time};
+use crate::wording::{count, time};
 
 /// The most disturbances that a note names.
 const MOST_NAMED: usize = 6;
@@ -54,17 +54,10 @@ pub fn stopped(disturbances: &[Disturbance]) -> BTreeSet<&str> {
     latest.filter(|one| one.what.is_loss()).filter_map(|one| one.node.as_deref()).collect()
 }
 
-/// Says how many links are down in the end, for a chart that draws all of them; `None` if all work, or if that is not known.
-pub fn links_down(disturbances: &[Disturbance]) -> Option<String> {
-    let links = |what| disturbances.iter().filter(|one| one.what == what).map(|one| one.links).sum::<usize>();
-    let down = links(Change::Fail).saturating_sub(links(Change::Work));
-    (down > 0 && is_whole(disturbances))
-        .then(|| format!("{} failed and did not return; all edges are drawn.", counted(down, "link")))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use huddle_record::Change;
 
     #[test]
     fn nodes_that_have_not_returned_are_down_in_the_end() {

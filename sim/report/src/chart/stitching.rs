@@ -8,6 +8,7 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::disturbances;
+use crate::adjacency::renumbered;
 use crate::geometry::point;
 use crate::scene::Scene;
 use crate::wording::{count, counted};
@@ -66,8 +67,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     let withdrawn = BTreeSet::from_iter(&summary.request().withdrawn);
     let withdrawn = graph.request.iter().positions(|node| withdrawn.contains(&node.name)).collect();
     let stopped = disturbances::stopped(&summary.disturbances);
-    let mut notes = draw(&mut scene, graph, &stitches, summary.seed, (&stopped, &withdrawn));
-    notes.extend(disturbances::links_down(&summary.disturbances));
+    let notes = draw(&mut scene, graph, &stitches, summary.seed, (&stopped, &withdrawn));
     Some(heading::end(scene, notes))
 }
 
@@ -107,6 +107,10 @@ pub fn draw(
     } else if drawing.lacks_edges {
         notes.push(format!("Of {all_edges}, {edges} are drawn."));
     }
+    let down = graph.cut_links().filter(|(.., until)| until.is_none());
+    let down = renumbered(&down.map(|(ends, ..)| ends).collect_vec(), Some).len();
+    notes.extend((down > 0).then(|| format!("{} failed and did not return.", counted(down, "link"))));
+    notes.extend(cuts_note(graph));
     let requested = graph.request.len() - withdrawn.len();
     if requested > request::MOST {
         notes.push(format!("{} of {} are drawn.", request::MOST, counted(requested, "request node")));
@@ -115,6 +119,13 @@ pub fn draw(
         notes.push(format!("The {} rarest types share one shape.", count(drawing.types.others)));
     }
     notes
+}
+
+/// Says that not all failures of links are known; `None` if they are.
+pub fn cuts_note(graph: &GraphRecord) -> Option<String> {
+    let most = GraphRecord::MOST_CUTS;
+    (graph.cuts.len() >= most)
+        .then(|| format!("Links that fail after the first {} failures are drawn as working.", count(most)))
 }
 
 fn title(summary: &Summary, stitches: &Stitches) -> String {

@@ -215,6 +215,7 @@ fn graph() -> impl Strategy<Value = GraphRecord> {
             container,
             container_edges,
             container_shortcuts: Vec::new(),
+            cuts: Vec::new(),
             request,
             request_edges,
         },

@@ -102,6 +102,7 @@ function showFigures() {
   });
   rows.unshift(row("verdict", RUNS.map(({ verdict }) => verdict), String));
   byId("figures-note").textContent = "≠ and percentages compare with run A. – means no value, such as the time to converge of a run that did not. Measured times are left out.";
+  if ([...metrics.keys()].some((key) => key.startsWith("frameworks."))) byId("figures-note").append(" Figures about jobs count hosts, unless they name a framework.");
   byId("figures").append(sideBySide("Figures", "figure", rows, 0, true));
 }
 

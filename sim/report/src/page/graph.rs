@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::groups;
 use crate::adjacency::{renumbered, thinned};
-use crate::chart::stitching::positions;
+use crate::chart::stitching::{cuts_note, positions};
 use crate::layout;
 use crate::shape::Types;
 
@@ -79,6 +79,9 @@ impl<'r> Graph<'r> {
             "edges": thinned(&edges, MOST_EDGES).collect_vec(),
             "edges_total": edges.len(),
             "shortcuts": (!shortcuts.is_empty()).then(|| thinned(&shortcuts, MOST_EDGES).collect_vec()),
+            // A line between groups stands for many links, of which some may work.
+            "cuts": graph.cut_links().filter(|_| !is_grouped).collect_vec(),
+            "cuts_note": cuts_note(graph),
             "requests": graph.request.iter().map(|node| json!({"name": node.name, "kind": node.kind})).collect_vec(),
             "request_edges": graph.request_edges,
             "kinds": types.own,

@@ -35,6 +35,7 @@ function showLegend() {
   });
   if (PAINT.kinds.length > MOST_KINDS) legend.append(element("li", `and ${counted(PAINT.kinds.length - MOST_KINDS, "more value")} of ${PAINT.name}`));
   if (GRAPH.shortcuts) line("overlay shortcut", "butt", COLORS.edge, 1, SHORTCUT_DASH);
+  if (GRAPH.cuts.length > 0) line("link is down", "butt", COLORS.ink, 1.5, CUT_DASH);
   ring("holds a request node", 6.5, COLORS.stitch, 3);
   line("stitch, in the view of most nodes", "round", COLORS.stitch, 2.6, STITCH_DASH);
   if (DIVERGENT.length > 0) line(`final stitch, ${HEADLINE_TEXT}`, "butt", COLORS.stitch, 1.4, DIVERGENT_DASH);

@@ -45,18 +45,20 @@ function paintBy(name) {
 
 /** Dashed lines for shortcuts, which are not edges. */
 const SHORTCUT_DASH = [3, 4];
+const CUT_DASH = [4, 4];
 const STITCH_DASH = [0.5, 5.5];
+
+const edgeWidth = () => (PLACES.length <= 60 ? 1.5 : GRAPH.edges.length <= 600 ? 1 : 0.6);
 
 /** Edges only change with size, zoom and colours, so they are painted once and copied. */
 function edgeLayer() {
   const key = [FRAME.width, FRAME.height, ZOOM.zoom, ZOOM.x, ZOOM.y, COLORS.edge, sharpness()].join(" ");
   if (EDGE_LAYER && EDGE_LAYER.key === key) return EDGE_LAYER.canvas;
   const canvas = element("canvas"), { context } = prepared(canvas, FRAME.width, FRAME.height);
-  const wide = PLACES.length <= 60 ? 1.5 : GRAPH.edges.length <= 600 ? 1 : 0.6;
   // Many lines together are as dark as few.
   context.globalAlpha = Math.min(1, Math.max(0.15, (900 * ZOOM.zoom) / GRAPH.edges.length));
-  paintLines(context, GRAPH.edges.map((ends) => ends.map(seen)), COLORS.edge, wide);
-  paintLines(context, (GRAPH.shortcuts ?? []).map((ends) => ends.map(seen)), COLORS.edge, wide, SHORTCUT_DASH);
+  paintLines(context, GRAPH.edges.map((ends) => ends.map(seen)), COLORS.edge, edgeWidth());
+  paintLines(context, (GRAPH.shortcuts ?? []).map((ends) => ends.map(seen)), COLORS.edge, edgeWidth(), SHORTCUT_DASH);
   EDGE_LAYER = { key, canvas };
   return canvas;
 }
@@ -75,6 +77,9 @@ function paintGraph(canvas, time, span) {
   context.rect(0, FRAME.top - 14, width, height - FRAME.top + 14);
   context.clip();
   context.drawImage(edgeLayer(), 0, 0, width, height);
+  const cut = GRAPH.cuts.filter(([, from, to]) => from <= time && (to ?? Infinity) > time).map(([ends]) => ends.map(seen));
+  paintLines(context, cut, COLORS.paper, edgeWidth() + 1);
+  paintLines(context, cut, COLORS.ink, edgeWidth(), CUT_DASH);
   // Nodes are above messages, which would bury dense clusters.
   paintMessages(context, time);
   paintNodes(context, time, held);

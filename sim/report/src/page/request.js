@@ -56,6 +56,7 @@ function notes() {
     notes.push(`The replay shows the holders in the view of most live nodes. The reported stitching is ${HEADLINE_TEXT}. Its final holders of ${names.join(", ")}${more > 0 ? ` and ${trimmed(more)} more` : ""} are different, and drawn as dashed lines`);
   }
   if (GRAPH.grouped) notes.push(`The container has ${trimmed(SUMMARY.nodes)} nodes, too many to show each of them. Each mark is a group of neighbouring nodes, with their number and the shape of the central node. There are ${trimmed(PLACES.length)} groups.`);
+  if (!GRAPH.grouped) notes.push(GRAPH.cuts_note);
   if (GRAPH.edges.length < GRAPH.edges_total) notes.push(`${trimmed(GRAPH.edges.length)} of ${trimmed(GRAPH.edges_total)} lines between them are drawn.`);
   if (!TRAFFIC) notes.push(RUN.isLive ? "" : "Bids and messages were not recorded (--record events records them).");
   else {

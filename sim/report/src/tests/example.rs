@@ -234,6 +234,7 @@ impl Run {
             container: (0..self.nodes).map(node).collect(),
             container_edges: edges,
             container_shortcuts: Vec::new(),
+            cuts: Vec::new(),
             request: (0..self.requests).map(requested).collect(),
             request_edges: (1..self.requests).map(|request| (request - 1, request)).collect(),
         };

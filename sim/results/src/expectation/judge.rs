@@ -61,10 +61,6 @@ impl Judge {
         let is_any = |key: &str| metrics.get(key).is_some_and(|count| *count > Some(0.0));
         let (is_calm, is_open) =
             (!is_any("disturbed.interrupted"), is_any("disturbed.waiting") || is_any("disturbed.lost"));
-        if is_open {
-            // An outage that has not ended is within no bounds.
-            metrics.insert("disturbed.longest_outage_ms".to_owned(), None);
-        }
         if let (Placed::Jobs(found), Verdict::Completed) = (&outcome.placed, outcome.verdict)
             && summary.jobs().counts.waiting > 0
             && let Some(Quantiles { median, p99, mean }) =
@@ -81,7 +77,12 @@ impl Judge {
             }
         }
         let judged = |(key, expected): &(String, _)| {
-            is_met(key, *expected, *metrics.get(key).unwrap_or(&None), is_calm)
+            let judged = is_met(key, *expected, *metrics.get(key).unwrap_or(&None), is_calm);
+            // An outage that has not ended is within no bounds, and `null` does not fit it either.
+            match is_open && key == "disturbed.longest_outage_ms" {
+                true => ExpectationSummary { ok: false, found: json!("one that has not ended"), ..judged },
+                false => judged,
+            }
         };
         let (truths, numbers): (Vec<_>, Vec<_>) =
             expect.metrics.iter().partition(|(_, expected)| matches!(expected, Expected::Is(_)));

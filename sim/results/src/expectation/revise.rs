@@ -98,6 +98,9 @@ fn common(name: &str, found: &Found, plan: &Plan, runs: u64) -> Vec<Revision> {
 fn bounds(name: &str, found: &Found, runs: u64) -> Revision {
     let path = metric::find(name).and_then(|metric| metric.path(name)).unwrap_or(vec![name.to_owned()]);
     match (found.bounds, found.absent) {
+        _ if found.ranked().any(|one| one.value.is_string()) => {
+            Err(format!("an outage has not ended, so no `{name}` fits; remove it"))
+        }
         (None, _) if metric::find(name).is_some_and(|metric| metric.absent.is_none()) => {
             Err(format!("runs of this scenario have no `{name}`; remove it"))
         }

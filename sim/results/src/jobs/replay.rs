@@ -12,12 +12,10 @@ use itertools::Itertools;
 
 use super::disturbed::doubled;
 use super::{in_units, workload};
-use crate::fault_timeline;
+use crate::{cuts, fault_timeline};
 
 /// The most links that are drawn.
 const MOST_LINKS: usize = 400;
-/// The most failures of links that are drawn.
-const MOST_CUTS: usize = 20_000;
 /// An attribute with more values does not divide the nodes into groups.
 const MOST_VALUES: usize = 40;
 /// The most news of a run.
@@ -50,18 +48,15 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
     let demand = |demand: &Demand| demand.iter().copied().map(in_units).collect();
     let kind = |kind: &Kind| (kind.name.to_string(), kind.demands.iter().map(demand).collect());
     let edges = if container.edges().len() <= MOST_LINKS { container.edges() } else { &[] };
-    let cuts = edges.iter().enumerate().filter_map(|(position, edge)| {
-        let spans = schedule.as_ref()?.cuts(container, container.link(edge.from, edge.to)?);
-        Some(spans.iter().map(move |(from, to)| (position, micros(*from), end(*to))))
-    });
+    let links = edges.iter().map(|edge| (edge.from.0, edge.to.0));
     Stage {
-        cuts: cuts.flatten().sorted_by_key(|(_, from, _)| *from).take(MOST_CUTS).collect(),
+        cuts: cuts(schedule.as_ref(), container, links.clone(), FaultTimeline::END),
         divided: workload.resources.iter().position(|resource| resource.in_units).filter(|_| each == 1),
         each,
         names: firsts.iter().map(|node| container.name(*node).to_owned()).collect(),
         amounts: container.nodes().collect_vec().chunks(each).map(sums).collect(),
         attributes: attributes.filter_map(|name| attribute(container, &firsts, name)).collect(),
-        links: edges.iter().map(|edge| (edge.from.0, edge.to.0)).collect(),
+        links: links.collect(),
         kinds: workload.kinds.iter().map(kind).collect(),
         news: schedule.as_ref().map_or_else(Vec::new, |schedule| told(schedule, container, &resources)),
         turns: schedule.map_or_else(Vec::new, |schedule| turns(&schedule, plan, each)),

@@ -62,6 +62,7 @@ pub fn faults(
             };
             nodes.iter().flat_map(ends).ordered().dedup().collect()
         }
+        ChurnKind::OneLink(from, to) => vec![(from, to)],
         _ => nodes.iter().map(|node| (*node, *node)).collect(),
     };
     for number in 0.. {
@@ -90,7 +91,7 @@ fn fault(
         ChurnKind::Crash { memory: false } => Fault::Crash(node),
         ChurnKind::Crash { memory: true } => Fault::Pause(node),
         ChurnKind::Leave => Fault::Leave(node),
-        ChurnKind::Link => Fault::LinkDown(node, neighbour),
+        ChurnKind::Link | ChurnKind::OneLink(..) => Fault::LinkDown(node, neighbour),
         ChurnKind::Partition { hops } => Fault::Partition(within(container, node, *hops)),
         ChurnKind::Attribute { name, values } => {
             let value = values[below(values.len() as u64, bits) as usize].clone();

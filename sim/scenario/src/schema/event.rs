@@ -46,7 +46,7 @@ section! {
         "drain" = NODES.such_as(&["B", "{zone: [a, b]}"]),
         /// nodes are drained, go down and return, some at a time
         "upgrade" = Upgrade::FORM.such_as(&["{nodes: {zone: a}, takes: 30s}"]),
-        /// the link between two nodes fails, both ways; at a rate one at these nodes, or at `any`
+        /// the link between two nodes fails, both ways; at a rate also one of the links at a node, at several, or at `any`
         "link_down" = Any(&[LINK, ContainerId::FORM, NODE_LIST, SELECTOR]).such_as(&["[A, B]"]),
         /// the link between two nodes works again
         "link_up" = LINK.such_as(&["[A, B]"]),
@@ -303,6 +303,11 @@ fn read_churn(event: &Event, entry: &At, at: &At) -> Option<Churn> {
     let (kind, nodes) = match at.key() {
         "crash" => (ChurnKind::Crash { memory: event.memory }, read_any(at)?),
         "leave" => (ChurnKind::Leave, read_any(at)?),
+        // Two nodes name their link, as they do in an event at a time.
+        "link_down" if at.is_list() && at.items().count() == 2 => {
+            let (from, to) = entry.link(at.both(ContainerId::read)?)?;
+            (ChurnKind::OneLink(from, to), Vec::new())
+        }
         "link_down" => (ChurnKind::Link, read_any(at)?),
         "partition" if at.has("hops") => ((AROUND.read)(at)?, Vec::new()),
         "partition" => {

@@ -159,6 +159,9 @@ pub fn read(at: &At, subject: Subject) -> Option<Expectations> {
             (_, Subject::Jobs(_), Of::Request) => {
                 at.on_key().refuse(format!("`{key}` is about a request, not jobs"), None)
             }
+            (_, _, Of::Clusters) if !at.document().has("entities") => {
+                at.on_key().refuse(format!("`{key}` is about `entities`, and there are none"), None)
+            }
             ("stitching", ..) => expect.stitching = each(&at, read_stitching),
             ("validators", Subject::Request(known), _) => {
                 expect.validators = known.and_then(|known| read_validators(&at, known))

@@ -67,6 +67,8 @@ pub struct Drawing<'a> {
     pub nodes: Vec<Node<'a>>,
     /// Positions in `nodes`.
     pub edges: Vec<Edge>,
+    /// The links that are down in the end, in rising order.
+    cut: Vec<Edge>,
     /// Whether there were too many edges to draw all.
     pub lacks_edges: bool,
     /// From the highest node to the lowest.
@@ -83,10 +85,12 @@ impl<'a> Drawing<'a> {
     pub fn new(graph: &'a GraphRecord, holders: &BTreeSet<usize>, format: &Format, seed: u64) -> Self {
         let chosen = excerpt::choose(graph, holders, format, seed);
         let records: Vec<&GraphNode> = chosen.iter().map(|node| &graph.container[*node]).collect();
-        let all_edges = renumbered(&graph.container_edges, |node| {
-            Some(chosen.binary_search(&(node as usize)).ok()? as u32)
-        });
+        let number = |node: u32| Some(chosen.binary_search(&(node as usize)).ok()? as u32);
+        let all_edges = renumbered(&graph.container_edges, number);
+        let cut = graph.cut_links().filter(|(.., until)| until.is_none()).map(|(ends, ..)| ends);
+        let mut cut = renumbered(&cut.collect_vec(), number);
         let edges: Vec<Edge> = thinned(&all_edges, MOST_EDGES).copied().collect();
+        cut.retain(|link| edges.binary_search(link).is_ok());
         let loops: BTreeSet<_> = graph.container_edges.iter().filter(|(from, to)| from == to).collect();
         let layout = layout::of(&records, &edges, format.size.x / format.size.y, seed);
         let fit = |room: f64, need: f64| (room / need.max(1e-9)).min(format.longest_edge);
@@ -114,6 +118,7 @@ impl<'a> Drawing<'a> {
             nodes: nodes.collect(),
             lacks_edges: edges.len() < all_edges.len(),
             edges,
+            cut,
             height: layout.height * down,
             types: Types::of(records.iter().map(|node| node.kind.as_str())),
             attribute,
@@ -156,7 +161,12 @@ impl<'a> Drawing<'a> {
             ..=600 => 1.0,
             _ => 0.5,
         };
-        self.lines().for_each(|line| scene.line(line, width, EDGE));
+        for (line, edge) in self.lines().zip(&self.edges) {
+            match self.cut.binary_search(edge) {
+                Ok(_) => draw_cut(scene, line, width),
+                Err(_) => scene.line(line, width, EDGE),
+            }
+        }
         for Node { at, radius, .. } in self.nodes.iter().filter(|node| node.has_loop) {
             let centre = *at + point(*radius, -radius);
             scene.disc(centre, radius + width, EDGE);
@@ -253,6 +263,11 @@ impl<'a> Drawing<'a> {
                 draw_stopped(scene, 0, key.centre(), 6.0);
             });
         }
+        if !self.cut.is_empty() {
+            legend.add("link is down", 30.0, |scene, key| {
+                draw_cut(scene, [key.left, key.right].map(|x| point(x, key.centre().y)), 1.5);
+            });
+        }
         if let Some((low, high)) = self.amounts {
             let name = LABEL.shorten(self.attribute, 150.0);
             let ends = [format!("{name} {}", amount(low)), amount(high)];
@@ -276,6 +291,11 @@ impl<'a> Drawing<'a> {
                 .add(&meaning, 12.0, |scene, key| shape::draw(scene, shape, key.centre(), 5.0, style::MUTED));
         }
     }
+}
+
+/// Draws a link that is down. It is black, since stitches are red.
+fn draw_cut(scene: &mut Scene, line: [Point; 2], width: f64) {
+    scene.dashes(line, 4.0, width, style::INK);
 }
 
 /// Draws the ring around a holder.

@@ -83,9 +83,9 @@ pub const OF_JOB: Form = declare! {
         "share" = Section(&BESIDE_BY_ATTRIBUTE).such_as(&["{jobs: [db], attribute: zone}"]),
         /// where none of the others runs, by an attribute
         "nshare" = Section(&BESIDE_BY_ATTRIBUTE).such_as(&["{attribute: rack}"]),
-        /// where, with this one, at most `count` run
+        /// where at most `count` of the `jobs` run, with this one if it is among them
         "at_most" = Section(&FEW).such_as(&["{attribute: rack, count: 2}"]),
-        /// where, with this one, at most `skew` more run than in the place with the fewest
+        /// where at most `skew` more of the `jobs` run than in the place with the fewest, with this one if it is among them
         "spread" = Section(&EVENLY).such_as(&["{attribute: zone, skew: 1}"]),
     }
     Single;

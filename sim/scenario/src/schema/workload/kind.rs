@@ -231,6 +231,9 @@ fn read_tasks(at: &At, kind: &mut Kind) -> Option<()> {
     kind.demands = nodes.iter_mut().map(|node| std::mem::take(&mut node.demand)).collect();
     kind.demands.iter_mut().for_each(|demand| demand.resize(at.resources.map_or(0, <[_]>::len), 0));
     kind.request = Request { nodes, edges: Vec::new() };
+    if let (Some(types), Some(mapping)) = (at.types(), at.get("mapping")) {
+        types.check(&mapping, &kind.request);
+    }
     let at = At { requests: Some(&names), ..*at };
     kind.conditions = at.optional("conditions", condition::read_all).unwrap_or_default();
     kind.conditions.extend(request::read_edges(&inner, &mut kind.request, &names));

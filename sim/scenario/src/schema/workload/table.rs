@@ -232,6 +232,8 @@ enum Unfit {
     Wrong(String),
     /// Nobody knows how long the job ran.
     Unknown,
+    /// The job got nothing, for no time. Slurm lists jobs like this that were cancelled while they waited.
+    Idle,
 }
 
 /// What tells kinds apart: the demand, the cells that restrict nodes, the bits of the worth, and the number of tasks.
@@ -241,7 +243,7 @@ impl Table<'_> {
     fn read(&self, text: &str) -> Option<JobList> {
         let (is_weighted, has_times) = (self.columns.weight.is_some(), self.columns.arrival.is_some());
         let mut list = JobList { is_weighted, has_times, ..JobList::default() };
-        let (mut known, mut unknown, mut wrong) = (HashMap::new(), Vec::new(), Vec::new());
+        let (mut known, mut left_out, mut wrong) = (HashMap::new(), Vec::new(), Vec::new());
         // Each job with the time of its arrival, and its line.
         let mut jobs = Vec::new();
         let column = self.names.iter().position(|name| name.starts_with("JobID"));
@@ -273,13 +275,14 @@ impl Table<'_> {
             } else {
                 self.job(&row, &mut list, &mut known)
             };
+            let name = || if id.is_empty() { format!("line {line}") } else { id.into() };
             match job {
                 Ok((job, arrives)) => {
                     jobs.push((job, arrives, line));
                     list.ids.extend(column.map(|_| id.into()));
                 }
-                Err(Unfit::Unknown) => unknown
-                    .push((UNKNOWN_RUN, if id.is_empty() { format!("line {line}") } else { id.into() })),
+                Err(Unfit::Unknown) => left_out.push((UNKNOWN_RUN, name())),
+                Err(Unfit::Idle) => left_out.push(("that need nothing and take no time", name())),
                 Err(Unfit::Wrong(why)) => wrong.extend((wrong.len() < REFUSED_MAX).then_some((line, why))),
             }
         }
@@ -293,7 +296,7 @@ impl Table<'_> {
         }
         wrong.iter().for_each(|(line, why)| self.at.refuse(format!("line {line} of the table: {why}"), None));
         list.kinds.retain(|kind| kind.weight > 0.0);
-        finish(&self.at, Some(list).filter(|_| wrong.is_empty())?, "table", &unknown)
+        finish(&self.at, Some(list).filter(|_| wrong.is_empty())?, "table", &left_out)
     }
 
     /// Reads a row: a job, and when it arrives in seconds. A kind that is not `known` is added.
@@ -336,6 +339,9 @@ impl Table<'_> {
             )));
         }
         let runs = optional(&columns.lifetime)?.map(|runs| time(runs, "runs")).transpose()?;
+        if runs == Some(0) && needs.iter().all(|amount| *amount == 0) {
+            return Err(Unfit::Idle);
+        }
         // A job without a limit may run for ever.
         let estimate = match optional(&columns.estimate) {
             Err(Unfit::Unknown) => Some(Nanos::MAX),
