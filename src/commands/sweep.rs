@@ -53,7 +53,7 @@ Values of --vary:
 Output:
   Every run is appended to output/NAME/journal/ when it ends. To resume an
   interrupted sweep, run the same command again; with more --seeds, only the new
-  ones are run. After the last run, the folder
+  ones are run, unless it is a --shard. After the last run, the folder
   output/NAME/sweep/ contains:
     runs.csv, runs.parquet   a row for each run, with the fields that vary
     variants.csv             means and 95 % intervals of each combination

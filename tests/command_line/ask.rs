@@ -756,6 +756,18 @@ fn jobs_that_come_and_go_count_as_far_as_they_are_there_at_once() {
         workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, lifetime: 3s, until: {jobs: 100}}}";
     let place = Place::with(&[("it.yaml", scenario)]);
     let ended = place.run("ask fit web -f it.yaml");
-    assert!(ended.output.contains("5 more") && ended.output.contains("3 of 100"), "{ended:?}");
+    assert!(ended.output.contains("5 more") && ended.output.contains("come and go"), "{ended:?}");
     assert_eq!(place.run("ask lose A -f it.yaml").code, Some(0));
+}
+
+#[test]
+fn the_fullest_moment_is_that_of_the_scarcest_resource_and_has_no_jobs_that_have_ended() {
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4, memory: 4}, B: {cpu: 4, memory: 4, gpu: 1}}},
+        resources: {cpu: {}, memory: {}, gpu: {}}, workload: {order: listed, arrivals: {interval: 10s}, lifetime: 1ms, jobs: {
+        first: {demand: {cpu: 0.1}},         old: {demand: {cpu: 3, memory: 3}, replicas: 2, running: [A, B]}, train: {demand: {gpu: 1}}}}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let ended = place.run("ask lose B -f it.yaml");
+    assert!(ended.code == Some(1) && ended.output.contains("train"), "{ended:?}");
+    let ended = place.run("ask pending -f it.yaml");
+    assert!(ended.output.contains("no node yet") && ended.output.contains("`first`"), "{ended:?}");
 }

@@ -109,6 +109,9 @@ fn a_seed_with_which_all_nodes_crash_is_a_result() {
     assert_eq!((&summary["complete"], &summary["components"]), (&json!(false), &json!(0)));
     assert_eq!((&summary["verdict"], &summary["converged_at_ms"]), (&json!("disagreement"), &Value::Null));
     assert!(summary["notices"].to_string().contains("No container node is alive"), "{summary}");
+    assert!(
+        ["convergence.svg", "stability.svg"].iter().all(|chart| run.file(chart).contains("No node is left"))
+    );
     for command in ["explain output/kite", "compare --seeds 2 it.yaml"] {
         assert_eq!(run.0.run(command).code, Some(0), "{command}");
     }

@@ -123,9 +123,11 @@ fn jobs_are_not_explained_if_their_run_does_not_repeat() {
     let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 2}}}, resources: {cpu: {}},
         workload: {file: jobs.csv, columns: {demand: {cpu: cores}, arrival: at}}}";
     let place = Place::with(&[("it.yaml", scenario), ("jobs.csv", "at,cores\n0,1\n2,1\n")]);
-    place.run("run --no-charts it.yaml");
-    assert_eq!(place.run("explain output/it 1").code, Some(0));
-    std::fs::write(place.path("jobs.csv"), "at,cores\n0,1\n7,1\n").unwrap();
-    let ended = place.run("explain output/it 1");
-    assert!(ended.code == Some(2) && ended.error.contains("ends differently"), "{ended:?}");
+    for (level, row) in [("metrics", "7,1"), ("summary", "7,0.5")] {
+        place.run(&format!("run --no-charts --record {level} it.yaml"));
+        assert_eq!(place.run("explain output/it 1").code, Some(0));
+        std::fs::write(place.path("jobs.csv"), format!("at,cores\n0,1\n{row}\n")).unwrap();
+        let ended = place.run("explain output/it 1");
+        assert!(ended.code == Some(2) && ended.error.contains("ends differently"), "{ended:?}");
+    }
 }

@@ -49,4 +49,12 @@ fn the_mapping_of_a_job_must_name_types_that_nodes_have() {
     let text = text.replacen("{demand: {cores: 1}}", job, 1);
     let error = Place::with(&[("it.yaml", &text)]).run("run it.yaml").error;
     assert!(error.contains("unknown container type `clud`") && error.contains("`cloud`"), "{error}");
+    summary(&format!("{text}events: [{{at: 1s, attributes: {{node: B, values: {{type: clud}}}}}}]"), "");
+}
+
+#[test]
+fn nested_fields_of_a_study_get_one_error_with_their_path() {
+    let study = "version: 1\nscenario: it.yaml\nvary: {network: {latency: [1ms, 2ms]}}";
+    let error = Place::with(&[("it.yaml", JOBS), ("study.yaml", study)]).run("sweep study.yaml").error;
+    assert!(error.matches("error:").count() == 1 && error.contains("`network.latency`"), "{error}");
 }

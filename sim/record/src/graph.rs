@@ -36,10 +36,11 @@ impl GraphRecord {
         self.container_edges.iter().chain(&self.container_shortcuts).copied()
     }
 
-    /// The ends of each link that fails, from when it is down, and until when.
+    /// The ends of each link that fails, the lower one first, from when it is down, and until when. Parallel edges are one link.
     pub fn cut_links(&self) -> impl Iterator<Item = ((u32, u32), u64, Option<u64>)> {
-        let links: Vec<_> = self.links().collect();
-        self.cuts.iter().filter_map(move |(link, from, to)| Some((*links.get(*link)?, *from, *to)))
+        let links: Vec<_> = self.links().map(|(from, to)| (from.min(to), from.max(to))).collect();
+        let cuts = self.cuts.iter().filter_map(|(link, from, to)| Some((*links.get(*link)?, *from, *to)));
+        cuts.collect::<std::collections::BTreeSet<_>>().into_iter()
     }
 
     /// Writes the graphs as compact JSON.

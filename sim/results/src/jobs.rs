@@ -100,8 +100,10 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
 /// Whether a run of jobs has ended as a recorded one did, as far as the recording tells.
 pub fn repeats(recorded: &Recording, plan: &Plan, outcome: &Outcome) -> bool {
     let (summary, jobs) = (&recorded.summary, &recorded.jobs.replay.jobs);
-    summary.messages == outcome.messages
-        && summary.jobs().counts == counts(outcome.jobs().jobs.iter().map(|job| job.state))
+    let again = summarise(plan, summary.seed, outcome.jobs(), outcome.messages, outcome.bytes);
+    // Fractions may change a little when they are written and read.
+    let again = serde_json::to_string(&again).and_then(|text| serde_json::from_str::<JobsSummary>(&text));
+    again.is_ok_and(|again| again == *summary.jobs())
         && (jobs.is_empty() || *jobs == replay::replay(plan, summary.seed, outcome.jobs()).jobs)
 }
 

@@ -114,22 +114,53 @@ fn ends(job: &Job) -> Option<Nanos> {
     job.runs.map(|runs| job.arrives.saturating_add(runs.max(1)))
 }
 
-/// The last moment at which jobs that start at once need the most: the sum of their shares of all resources.
+/// The last moment at which jobs that start at once need the largest share of some resource. Their other shares decide ties.
 fn fullest_moment(jobs: &[Job], workload: &Workload, container: &Container) -> Nanos {
     let totals =
         (0..workload.resources.len()).map(|resource| workload.total(resource, container)).collect_vec();
-    // Sums of whole numbers do not drift.
-    let share = |job: &Job| -> i128 {
-        let needs = |resource| i128::from(workload.kinds[job.kind as usize].total(resource)) << 32;
-        totals.iter().enumerate().map(|(resource, total)| needs(resource) / i128::from(*total).max(1)).sum()
-    };
-    let ended = jobs.iter().filter_map(|job| Some((ends(job)?, false, -share(job))));
-    let changes = jobs.iter().map(|job| (job.arrives, true, share(job))).chain(ended).sorted_unstable();
-    let loads = changes.scan(0, |load, (at, arrives, change)| {
-        *load += change;
-        Some(arrives.then_some((*load, at)))
+    let ended = jobs.iter().filter_map(|job| Some((ends(job)?, -1, job.kind)));
+    let changes = jobs.iter().map(|job| (job.arrives, 1, job.kind)).chain(ended).sorted_unstable();
+    let mut needed = vec![0; totals.len()];
+    let loads = changes.filter_map(|(at, sign, kind): (_, i128, _)| {
+        for (resource, needed) in needed.iter_mut().enumerate() {
+            *needed += sign * i128::from(workload.kinds[kind as usize].total(resource));
+        }
+        let shares =
+            needed.iter().zip(&totals).map(|(needed, total)| (needed << 20) / i128::from(*total).max(1));
+        (sign > 0).then(|| (shares.clone().max(), shares.sum::<i128>(), at))
     });
-    loads.flatten().max().map_or(0, |(_, at)| at)
+    loads.max().map_or(0, |(.., at)| at)
+}
+
+/// Leaves out the jobs that are not there at the fullest moment, and says so in a notice.
+fn keep_fullest(jobs: &mut Vec<Job>, plan: &mut Plan) {
+    let Some(workload) = plan.workload() else { return };
+    let (all, at) = (jobs.len() as u64, fullest_moment(jobs, workload, &plan.instance.container));
+    let is_there = |job: &Job| job.arrives <= at && ends(job).is_none_or(|end| end > at);
+    if jobs.iter().all(is_there) {
+        return;
+    }
+    let (by_kind, mut absent) = (jobs.iter().into_group_map_by(|job| job.kind as usize), Vec::new());
+    for (number, kind) in plan.workload_mut().kinds.iter_mut().enumerate() {
+        let Some(own) = by_kind.get(&number) else { continue };
+        absent.extend((!own.iter().copied().any(is_there)).then(|| format!("`{}`", kind.name)));
+        // The first jobs of a kind are those that run from the start.
+        let mut first = own.iter().copied();
+        kind.running.retain(|_| first.next().is_some_and(is_there));
+    }
+    jobs.retain(is_there);
+    let absent = match absent.as_slice() {
+        [] => String::new(),
+        [only] => format!("; no job of {only} is among them"),
+        [first, more @ ..] => {
+            format!("; no job of {first} or of {} is among them", counted(more.len() as u64, "more kind"))
+        }
+    };
+    let (time, there, all) =
+        (milliseconds(crate::milliseconds(at)), count(jobs.len() as u64), counted(all, "job"));
+    let moment = "jobs come and go, so this is only about the moment at which they need the most";
+    plan.notices
+        .insert(0, format!("{moment}: {there} of {all} are there at {time}, if none has to wait{absent}"));
 }
 
 impl<'a> Cluster<'a> {
@@ -152,17 +183,7 @@ impl<'a> Cluster<'a> {
         let jobs = workload.jobs(&plan.instance.container, plan.run.seed).into_iter();
         let is_there = |job: &Job| !directory.owners[&*workload.kinds[job.kind as usize].name].is_planned;
         let mut jobs = jobs.filter(is_there).collect_vec();
-        let (all, at) = (jobs.len() as u64, fullest_moment(&jobs, workload, &plan.instance.container));
-        jobs.retain(|job| job.arrives <= at && ends(job).is_none_or(|end| end > at));
-        if jobs.len() as u64 != all {
-            let (time, there) = (milliseconds(crate::milliseconds(at)), count(jobs.len() as u64));
-            let notice = format!(
-                "jobs come and go, so this is about the moment at which they need the most: {there} of {} are there at {time}, \
-                 if none has to wait",
-                counted(all, "job")
-            );
-            plan.notices.insert(0, notice);
-        }
+        keep_fullest(&mut jobs, &mut plan);
         let jobs = jobs.into_iter().map(|job| Job { arrives: 0, runs: None, ..job }).collect();
         (plan.bidding, plan.network, plan.faults) =
             (Bidding::of_jobs(), Network::default(), Faults::default());

@@ -70,12 +70,13 @@ fn search(folder: &Path, files: &mut Vec<PathBuf>) -> Result<(), walkdir::Error>
     let is_hidden = |path: &Path| {
         path != folder && path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"."))
     };
-    // A recorded run has a copy of its scenario, which must stay as it is.
-    let is_run = |path: &Path| {
-        path != folder && ["summary.json", "scenario.yaml"].iter().all(|file| path.join(file).is_file())
+    // Results include schedules, and copies of scenarios that must stay as they were run.
+    let has_results = |path: &Path| {
+        let is_run = || ["summary.json", "scenario.yaml"].iter().all(|file| path.join(file).is_file());
+        path != folder && (path.ends_with("output") || is_run())
     };
     let entries = WalkDir::new(folder).follow_links(true).sort_by_file_name().into_iter();
-    for entry in entries.filter_entry(|entry| !is_hidden(entry.path()) && !is_run(entry.path())) {
+    for entry in entries.filter_entry(|entry| !is_hidden(entry.path()) && !has_results(entry.path())) {
         let path = entry.map(DirEntry::into_path).or_else(|error| broken_link(&error).ok_or(error))?;
         // Broken links come as errors, so the filter above has not seen them.
         if is_yaml(&path) && !path.is_dir() && !is_hidden(&path) {

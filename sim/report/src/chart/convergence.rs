@@ -56,6 +56,7 @@ fn title(summary: &Summary) -> String {
     let share = percent(request.agreement);
     match (summary.verdict.as_str(), request.converged_at_ms.map(time), request.quiescent_at_ms.map(time)) {
         _ if summary.partial => format!("Interrupted after {ended}, at an agreement of {share}"),
+        _ if summary.components == 0 => super::NO_NODE_LEFT.to_owned(),
         ("converged", Some(agreed), Some(silent)) => {
             format!("Agreement after {agreed}, silent after {silent}")
         }

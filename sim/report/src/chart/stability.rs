@@ -81,6 +81,9 @@ fn title(summary: &Summary, course: &CourseRecord) -> String {
     if requests.is_empty() {
         return "There are no request nodes".to_owned();
     }
+    if summary.components == 0 {
+        return super::NO_NODE_LEFT.to_owned();
+    }
     if requests.iter().all(|request| request.holder.iter().all(Option::is_none)) {
         return "No request node ever had a holder".to_owned();
     }

@@ -8,7 +8,6 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::disturbances;
-use crate::adjacency::renumbered;
 use crate::geometry::point;
 use crate::scene::Scene;
 use crate::wording::{count, counted};
@@ -107,8 +106,7 @@ pub fn draw(
     } else if drawing.lacks_edges {
         notes.push(format!("Of {all_edges}, {edges} are drawn."));
     }
-    let down = graph.cut_links().filter(|(.., until)| until.is_none());
-    let down = renumbered(&down.map(|(ends, ..)| ends).collect_vec(), Some).len();
+    let down = graph.cut_links().filter(|(.., until)| until.is_none()).count();
     notes.extend((down > 0).then(|| format!("{} failed and did not return.", counted(down, "link"))));
     notes.extend(cuts_note(graph));
     let requested = graph.request.len() - withdrawn.len();

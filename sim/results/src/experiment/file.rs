@@ -231,6 +231,10 @@ fn read_factors(at: &At) -> Vec<Factor> {
 fn read_levels(at: &At) -> Option<Levels> {
     let levels = match &at.node.content {
         Content::List(_) => Levels::list(at.list()?.map(|value| as_yaml(&value)).collect()),
+        Content::Map(entries) if !entries.is_empty() && !LEVELS.names().any(|key| at.has(key)) => {
+            let hint = format!("join the keys with dots, as in `{}.{}`", at.key(), entries[0].0.text);
+            return at.fail("expected a list of values, or a range with `from` or `between`", &*hint);
+        }
         Content::Map(_) => {
             let fields = at.fields(&LEVELS)?;
             if let Some(between) = fields.get("between") {

@@ -46,8 +46,20 @@ impl Types {
     }
 
     /// Refuses requested types that no container node can take, and container types that do not exist. A type
-    /// that nobody requests is only a notice.
+    /// that nobody requests is only a notice. Nothing is refused if events change the types of nodes.
     pub fn check(&self, mapping: &At, request: &Request) {
+        let sets_type = |change: At| {
+            change.get("values").is_some_and(|values| values.has(TYPE_ATTRIBUTE))
+                || change
+                    .get("attribute")
+                    .is_some_and(|at| at.node.content == Content::Text(TYPE_ATTRIBUTE.into()))
+        };
+        let document = mapping.document();
+        let events = document.get("events");
+        if events.iter().flat_map(At::one_or_more).any(|event| event.get("attributes").is_some_and(sets_type))
+        {
+            return;
+        }
         let requested: HashSet<String> = request.nodes.iter().map(|node| node.kind.to_string()).collect();
         for entry in mapping.each_entry() {
             let fits = entry.one_or_more().into_iter().filter_map(|at| Some((at, at.node.content.value()?)));
