@@ -54,3 +54,16 @@ fn jobs_that_a_cut_has_brought_together_part_as_soon_as_there_is_room() {
     let found = run(jobs, &format!("{{at: 10s, partition: [a], lasts: 60s}}, {LATE}"), 0);
     assert_eq!((&found["jobs"]["running"], &found["disturbed"]["interrupted"]), (&2.into(), &1.into()));
 }
+
+#[test]
+fn a_job_tries_again_if_its_room_was_only_reserved_for_tasks_that_did_not_start() {
+    let text = "{version: 1, name: it, resources: {cpu: {}}, bidding: {strategy: {contract_net: {reach: 2}}},
+        container: {pools: {a: {count: 1, cpu: 4}, b: {count: 1, cpu: 2}, c: {count: 3, cpu: 4}}, generate: {topology: complete}},
+        workload: {jobs: {one: {demand: {cpu: 4}}, all: {demand: {cpu: 4}, replicas: 4, together: true}}, arrivals: {interval: 4ms},
+        when_full: wait, until: {jobs: 3}}, network: {latency: {uniform: [1ms, 10ms]}}}";
+    // With these seeds, it once waited beside empty nodes.
+    for seed in [274, 526, 1_461] {
+        let found = summary(text, &format!("--seed {seed}"));
+        assert!(found["unplaced"].as_array().unwrap().iter().all(|it| it["kind"] == "all"), "{found}");
+    }
+}

@@ -102,7 +102,7 @@ pub enum Outlook {
     Same,
     /// A node has not answered, but may be there.
     MoreAnswers,
-    /// A node will have more room once a job there ends.
+    /// A node may have more room later, such as when a job there ends.
     MoreRoom,
 }
 
@@ -133,7 +133,7 @@ impl Step<'_> {
             None => self.net.own_bids(self.node, id.job),
         };
         // Even a node that bids may have too little room for all tasks, or be ruled out by other jobs.
-        let outlook = if self.has_jobs_that_end() { Outlook::MoreRoom } else { Outlook::Same };
+        let outlook = if self.may_get_room() { Outlook::MoreRoom } else { Outlook::Same };
         let auctions = &mut self.node.auctions;
         let auction = Auction {
             level: 0,
@@ -149,9 +149,12 @@ impl Step<'_> {
         auctions.all.push(self.now, id, auction)
     }
 
-    /// Whether there will be more room here once a job ends. Only jobs that wait for room need to know.
-    fn has_jobs_that_end(&self) -> bool {
-        self.net.has_waiting_jobs() && self.node.tenancies.keys().any(|job| self.net.job(*job).runs.is_some())
+    /// Whether there may be more room here later, since a job ends or does not start after all. Only jobs that wait for room need to know.
+    fn may_get_room(&self) -> bool {
+        let mut tenancies = self.node.tenancies.iter();
+        self.net.has_waiting_jobs()
+            && tenancies
+                .any(|(job, tenancy)| self.net.job(*job).runs.is_some() || tenancy.unsure_until > self.now)
     }
 
     /// Asks all neighbours that can learn something new.

@@ -64,12 +64,21 @@ pub struct Tenancy {
     version: u32,
     until: Nanos,
     is_running: bool,
+    /// Until then, the other tasks of its job may fail to get room, and this room is given back. 0 for a job of one task.
+    pub unsure_until: Nanos,
 }
 
 impl Tenancy {
     /// Room for a job that its own node holds.
     pub fn own(holder: ContainerId, tasks: Tasks) -> Self {
-        Self { tasks, holder: (holder, Route::new()), version: 1, until: Nanos::MAX, is_running: true }
+        Self {
+            tasks,
+            holder: (holder, Route::new()),
+            version: 1,
+            until: Nanos::MAX,
+            is_running: true,
+            unsure_until: 0,
+        }
     }
 }
 
@@ -233,7 +242,11 @@ impl Step<'_> {
         self.world.tell(job, JobEvent::Reserved(tasks.clone()));
         let held = tasks.iter().map(|(_, held)| held.clone()).collect();
         let holder = (from, back.clone());
-        self.node.tenancies.insert(job, Tenancy { tasks, holder, version, until, is_running: false });
+        let unsure_until =
+            if self.net.kind(job).demands.len() > 1 { self.now + self.net.lease / 4 } else { 0 };
+        self.node
+            .tenancies
+            .insert(job, Tenancy { tasks, holder, version, until, is_running: false, unsure_until });
         self.expect_renewal(job);
         // They look for other places only now, so that they do not take back this one.
         victims.into_iter().for_each(|(victim, holder, version)| self.evict(victim, holder, version));
