@@ -105,3 +105,41 @@ fn hosts_that_crash_together_with_their_framework_are_lost() {
     let found = summary(text, "");
     assert_eq!((&found["disturbed"]["lost"], &found["jobs"]["finished"]), (&2.into(), &2.into()));
 }
+
+/// Frameworks with these jobs on 64 nodes.
+fn frameworks(jobs: &[&str], rest: &str) -> String {
+    let one = |(number, jobs)| {
+        format!(
+            "f{number}: {{host: {{cpu: 1}}, workload: {{order: listed, arrivals: {{interval: 1s}}, jobs: {{{jobs}}}}}}}"
+        )
+    };
+    let all = Vec::from_iter(jobs.iter().enumerate().map(one)).join(", ");
+    format!(
+        "{{version: 1, name: it, container: {{pools: {{n: {{count: 64, cpu: 1}}}}, generate: {{topology: random_regular, degree: 4}}}},
+        resources: {{cpu: {{}}}}, frameworks: {{{all}}}, {rest}}}"
+    )
+}
+
+#[test]
+fn a_job_that_no_longer_fits_after_a_crash_does_not_stop_the_queue_of_its_framework() {
+    let jobs =
+        "wide: {demand: {cpu: 64}, lifetime: 1min}, small: {replicas: 5, demand: {cpu: 1}, lifetime: 1min}";
+    for (at, fate) in [("0s", "refused"), ("30s", "lost")] {
+        let found = summary(&frameworks(&[jobs], &format!("events: [{{at: {at}, crash: n-9}}]")), "");
+        let jobs = &found["frameworks"]["f0"]["jobs"];
+        assert_eq!((&jobs["finished"], &jobs[fate]), (&5.into(), &1.into()), "{jobs}");
+    }
+}
+
+#[test]
+fn two_frameworks_that_each_need_most_nodes_soon_take_turns() {
+    let wide = "wide: {demand: {cpu: 60}, replicas: 2, lifetime: 10min}";
+    let text = frameworks(
+        &[wide, wide],
+        "bidding: {strategy: {contract_net: {reach: all}}}, network: {latency: 20ms}",
+    );
+    for seed in 0..2 {
+        let ended_at = summary(&text, &format!("--seed {seed}"))["ended_at_ms"].as_f64().unwrap();
+        assert!(ended_at < 3_600_000.0, "seed {seed}: {ended_at}");
+    }
+}

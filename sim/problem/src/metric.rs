@@ -204,7 +204,7 @@ static GROUPS: &[Group] = &[
     Group("refused", Section::Jobs, "how many jobs were refused for each reason", &[
         metric("no_room", "jobs without room", Count, Less, "no node had room, or none has the attributes that they ask for"),
         metric("too_large", "jobs too large", Count, Less, "they would not fit on the nodes that they may run on even if nothing else ran; only `central` without `at` knows this, and others count them in `no_room` or let them wait"),
-        metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down, or went down with them before they had started"),
+        metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down, or the nodes or servers that knew them went down before they had started"),
     ]),
     Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs and those that are `running` at the start do not count", &[
         main("median", "time to place", Milliseconds, Less, "of half of the jobs").or_none(NO_JOB),

@@ -36,6 +36,8 @@ pub struct Frameworks {
     pub queues: Vec<Arc<[(Job, u32)]>>,
     /// For each framework, how many hosts there would be if all nodes in reach were empty, and as large as they ever get.
     pub most: Vec<u32>,
+    /// The same for the nodes as they are after the last fault.
+    most_in_the_end: Vec<u32>,
     pub seed: u64,
     /// For each framework, which hosts work; empty if nothing fails, or if frameworks know of it at once.
     working: Vec<WorkingHosts>,
@@ -68,14 +70,23 @@ impl Frameworks {
             let jobs = framework.jobs(number, container, seed).into_iter();
             jobs.map(|job| (job, framework.hosts_for(job.kind as usize))).collect()
         };
-        let most = |framework: &Framework| {
-            let hosts =
-                |node| problems.iter().map(|it| hosts_on(framework, &it.container, node)).max().unwrap_or(0);
+        let in_reach = |framework: &Framework, hosts: &dyn Fn(ContainerId) -> u32| {
             let Some(reach) = reach else { return container.nodes().map(hosts).fold(0, u32::saturating_add) };
             let near =
                 container.by_hops(framework.entry, |_| true).take_while(|(_, hops)| *hops <= reach.into());
             near.map(|(node, _)| hosts(node)).fold(0, u32::saturating_add)
         };
+        let most = |framework| {
+            in_reach(framework, &|node| {
+                problems.iter().map(|it| hosts_on(framework, &it.container, node)).max().unwrap_or(0)
+            })
+        };
+        let most_in_the_end = |framework| {
+            let last = faults.map_or(container, |faults| &faults.final_problem().container);
+            let is_gone = |node| faults.is_some_and(|faults| faults.is_down(node, FaultTimeline::END));
+            in_reach(framework, &|node| if is_gone(node) { 0 } else { hosts_on(framework, last, node) })
+        };
+        let most_in_the_end = plan.frameworks().iter().map(most_in_the_end).collect();
         let last_event = faults.map_or(0, FaultTimeline::last);
         let faults =
             faults.filter(|_| reach.is_some() && !plan.frameworks().is_empty()).cloned().map(Arc::new);
@@ -84,6 +95,7 @@ impl Frameworks {
             queues: plan.frameworks().iter().enumerate().map(queue).collect(),
             most: plan.frameworks().iter().map(most).collect(),
             all: plan.jobs().map(|jobs| Arc::clone(&jobs.frameworks)).unwrap_or_default(),
+            most_in_the_end,
             seed,
             last_event,
             working: plan.frameworks().iter().filter_map(working).collect(),

@@ -65,6 +65,8 @@ pub struct Scheduler {
     next_step: Nanos,
     /// The pause after the last refusal; `None` if the last host was granted.
     pause: Option<Nanos>,
+    /// When it began to give back hosts that are too few for its first job; `None` if it has got one since.
+    yields_since: Option<Nanos>,
     /// It takes no host earlier.
     pauses_until: Nanos,
     /// When something last happened to a job, or it got more hosts than it had since then.
@@ -99,6 +101,7 @@ impl Scheduler {
             wanted: 0,
             next_step: now,
             pause: None,
+            yields_since: None,
             pauses_until: 0,
             active: now,
             most_held: 0,
@@ -156,7 +159,7 @@ impl Scheduler {
     pub fn granted(&mut self, host: u32, node: ContainerId, now: Nanos) {
         self.asked.remove(&host);
         self.nodes.insert(host, (node, now));
-        self.pause = None;
+        (self.pause, self.yields_since) = (None, None);
         let startup = &self.frameworks.all[self.number].startup;
         let bits = draw(self.frameworks.seed, Purpose::Startup, self.number as u64, host.into());
         self.starting.insert((now + sample_distribution(startup, bits), host));
@@ -300,11 +303,17 @@ impl Scheduler {
     fn start_jobs(&mut self, most: u32, now: Nanos, note: &mut impl FnMut(usize, Note)) {
         while let Some(job) = self.waiting.front().copied().filter(|_| !self.is_stuck) {
             let (description, needs) = self.jobs()[job as usize];
-            if self.idle.len() < needs as usize || self.busy.saturating_add(needs) > most {
+            let fits = now < self.frameworks.last_event || !self.is_first_too_large();
+            if fits && (self.idle.len() < needs as usize || self.busy.saturating_add(needs) > most) {
                 break;
             }
             self.waiting.pop_front();
             self.needed -= needs;
+            if !fits {
+                note(self.number, Note::TooLarge(job));
+                self.active = now;
+                continue;
+            }
             // Hosts that have been idle for long can be given back soon.
             let hosts: Vec<u32> =
                 (0..needs).filter_map(|_| self.idle.pop_last()).map(|(_, host)| host).collect();
@@ -316,6 +325,11 @@ impl Scheduler {
                 self.ends.insert((now.saturating_add(runs), job));
             }
         }
+    }
+
+    /// Whether the first waiting job needs more hosts than faults leave in the end. It would hold up all others for ever.
+    fn is_first_too_large(&self) -> bool {
+        self.queue().next > self.frameworks.most_in_the_end[self.number]
     }
 
     fn queue(&self) -> Queue {
@@ -374,8 +388,9 @@ impl Scheduler {
             orders.push(Order::GiveBack(host));
         }
         if hoards && !orders.is_empty() {
-            // Whoever comes back first gets all.
-            let bits = draw(self.frameworks.seed, Purpose::Pause, self.number as u64, now);
+            // Whoever comes back first gets all. Hosts may fall due one by one, and the longest of many draws would be alike for all.
+            let since = *self.yields_since.get_or_insert(now);
+            let bits = draw(self.frameworks.seed, Purpose::Pause, self.number as u64, since);
             self.pauses_until = self.pauses_until.max(now + 1 + below(patience.max(PAUSE), bits));
         }
         if self.pauses_until <= now {
@@ -406,6 +421,7 @@ impl Scheduler {
             self.controller().interval().map(|_| self.next_step),
             (self.lacks() > 0).then_some(self.pauses_until),
             self.gives_up_at(),
+            self.is_first_too_large().then_some(self.frameworks.last_event),
         ];
         times.into_iter().flatten().filter(|at| *at > now).min()
     }

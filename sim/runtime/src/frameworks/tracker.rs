@@ -24,6 +24,8 @@ pub enum Note {
     Finished(u32),
     /// A job has lost a host, and waits again.
     Interrupted(u32),
+    /// A waiting job needs more hosts than there will ever be again. It is refused, or lost if it has run before.
+    TooLarge(u32),
     /// It no longer waits for hosts.
     GaveUp,
     /// The state from now on.
@@ -122,6 +124,11 @@ impl FrameworkTracker {
             Note::Started { job, hosts } => self.records[framework].started(job, hosts, now),
             Note::Finished(job) => self.records[framework].finished(job),
             Note::Interrupted(job) => self.records[framework].interrupted(job, now),
+            Note::TooLarge(job) => {
+                let record = &mut self.records[framework];
+                let has_run = record.stints.iter().any(|stint| stint.job == job);
+                record.jobs[job as usize].state = if has_run { JobState::Lost } else { JobState::TooLarge };
+            }
             Note::GaveUp => self.gave_up_at = self.gave_up_at.max(now),
             Note::State { queue, held, wanted } => self.sample(framework, now, &queue, held, wanted),
         }
