@@ -771,3 +771,16 @@ fn the_fullest_moment_is_that_of_the_scarcest_resource_and_has_no_jobs_that_have
     let ended = place.run("ask pending -f it.yaml");
     assert!(ended.output.contains("no node yet") && ended.output.contains("`first`"), "{ended:?}");
 }
+
+#[test]
+fn a_job_that_fits_nowhere_neither_chooses_the_moment_nor_is_forgotten() {
+    let scenario =
+        "{version: 1, name: it, container: {nodes: {A: {cpu: 4}, B: {cpu: 4}}}, resources: {cpu: {}},
+        workload: {order: listed, arrivals: {interval: 10s}, jobs: {
+        huge: {demand: {cpu: 7}, lifetime: 1s}, web: {demand: {cpu: 3}, replicas: 2}}}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    for (question, named) in [("lose B", "web"), ("pending", "huge")] {
+        let ended = place.run(&format!("ask {question} -f it.yaml"));
+        assert!(ended.code == Some(1) && ended.output.contains(named), "{ended:?}");
+    }
+}

@@ -51,13 +51,13 @@ use std::collections::BTreeSet;
 use std::io;
 use std::ops::ControlFlow;
 
-use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
+use huddle_problem::model::{Composition, Container, ContainerId, Enforce, RequestId};
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Bidding, Limits, Nanos, Network, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::wording::{count, counted, milliseconds};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
-use huddle_problem::workload::{Job, WhenFull, Workload};
+use huddle_problem::workload::{Demand, Job, Kind, Relation, WhenFull, Workload};
 use huddle_runtime::{Control, Registry};
 use huddle_scenario::directory::{Directory, Owner};
 use indexmap::IndexMap;
@@ -132,11 +132,40 @@ fn fullest_moment(jobs: &[Job], workload: &Workload, container: &Container) -> N
     loads.max().map_or(0, |(.., at)| at)
 }
 
+/// Whether each task of a kind fits some empty node, and all nodes together have enough for all of them.
+fn fits_empty_nodes(kind: &Kind, workload: &Workload, container: &Container) -> bool {
+    let fits = |(demand, task): (&Demand, u32)| {
+        let takes = |node| {
+            kind.base(container, node, RequestId(task)).is_some()
+                && workload.room(container, node).fits(demand)
+        };
+        container.nodes().any(takes)
+    };
+    let is_enough = |resource| kind.total(resource) <= workload.total(resource, container);
+    (0..workload.resources.len()).all(is_enough) && kind.demands.iter().zip(0..).all(fits)
+}
+
 /// Leaves out the jobs that are not there at the fullest moment, and says so in a notice.
 fn keep_fullest(jobs: &mut Vec<Job>, plan: &mut Plan) {
     let Some(workload) = plan.workload() else { return };
-    let (all, at) = (jobs.len() as u64, fullest_moment(jobs, workload, &plan.instance.container));
-    let is_there = |job: &Job| job.arrives <= at && ends(job).is_none_or(|end| end > at);
+    if jobs.iter().all(|job| job.runs.is_none()) {
+        return;
+    }
+    let container = &plan.instance.container;
+    let fits = workload.kinds.iter().map(|kind| fits_empty_nodes(kind, workload, container)).collect_vec();
+    let placed = jobs.iter().filter(|job| fits[job.kind as usize]).copied().collect_vec();
+    let (all, at) = (jobs.len() as u64, fullest_moment(&placed, workload, container));
+    let is_near = |it: &&Relation| matches!(it.composition, Composition::Same | Composition::Share(_));
+    let relations = workload.kinds.iter().flat_map(|kind| &kind.relations).filter(is_near);
+    let needed: BTreeSet<u32> = relations.flat_map(|relation| relation.kinds.iter().copied()).collect();
+    let is_present = |job: &Job| job.arrives <= at && ends(job).is_none_or(|end| end > at);
+    let present: BTreeSet<u32> = jobs.iter().filter(|job| is_present(job)).map(|job| job.kind).collect();
+    // A kind that fits nowhere, or that others need nearby, stays with its first job.
+    let stays =
+        |job: &&Job| !present.contains(&job.kind) && (!fits[job.kind as usize] || needed.contains(&job.kind));
+    let staying: BTreeSet<_> =
+        jobs.iter().filter(stays).unique_by(|job| job.kind).map(|job| (job.kind, job.arrives)).collect();
+    let is_there = |job: &Job| is_present(job) || staying.contains(&(job.kind, job.arrives));
     if jobs.iter().all(is_there) {
         return;
     }

@@ -21,6 +21,7 @@ use huddle_problem::framework::Framework;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::{Job, Room};
+use rustc_hash::FxHashSet;
 
 use self::hosts::WorkingHosts;
 use crate::faults::FaultTimeline;
@@ -36,7 +37,7 @@ pub struct Frameworks {
     pub queues: Vec<Arc<[(Job, u32)]>>,
     /// For each framework, how many hosts there would be if all nodes in reach were empty, and as large as they ever get.
     pub most: Vec<u32>,
-    /// The same for the nodes as they are after the last fault.
+    /// The same for the nodes and links as they are after the last fault; no limit without faults.
     most_in_the_end: Vec<u32>,
     pub seed: u64,
     /// For each framework, which hosts work; empty if nothing fails, or if frameworks know of it at once.
@@ -81,10 +82,18 @@ impl Frameworks {
                 problems.iter().map(|it| hosts_on(framework, &it.container, node)).max().unwrap_or(0)
             })
         };
-        let most_in_the_end = |framework| {
-            let last = faults.map_or(container, |faults| &faults.final_problem().container);
-            let is_gone = |node| faults.is_some_and(|faults| faults.is_down(node, FaultTimeline::END));
-            in_reach(framework, &|node| if is_gone(node) { 0 } else { hosts_on(framework, last, node) })
+        let most_in_the_end = |framework: &Framework| {
+            let (Some(faults), end) = (faults, FaultTimeline::END) else { return u32::MAX };
+            let works = |link| {
+                !faults.is_cut(container, link, end, end) && !faults.is_down(container.target(link), end)
+            };
+            let joined: FxHashSet<_> =
+                container.by_hops(framework.entry, works).map(|(node, _)| node).collect();
+            // Only auctions need links.
+            let is_left =
+                |node| if reach.is_some() { joined.contains(&node) } else { !faults.is_down(node, end) };
+            let last = &faults.final_problem().container;
+            in_reach(framework, &|node| if is_left(node) { hosts_on(framework, last, node) } else { 0 })
         };
         let most_in_the_end = plan.frameworks().iter().map(most_in_the_end).collect();
         let last_event = faults.map_or(0, FaultTimeline::last);

@@ -242,8 +242,7 @@ impl Step<'_> {
         self.world.tell(job, JobEvent::Reserved(tasks.clone()));
         let held = tasks.iter().map(|(_, held)| held.clone()).collect();
         let holder = (from, back.clone());
-        let unsure_until =
-            if self.net.kind(job).demands.len() > 1 { self.now + self.net.lease / 4 } else { 0 };
+        let unsure_until = if self.net.kind(job).demands.len() > 1 { self.now + self.net.lease } else { 0 };
         self.node
             .tenancies
             .insert(job, Tenancy { tasks, holder, version, until, is_running: false, unsure_until });

@@ -389,9 +389,11 @@ impl Scheduler {
         }
         if hoards && !orders.is_empty() {
             // Whoever comes back first gets all. Hosts may fall due one by one, and the longest of many draws would be alike for all.
+            // The pause after a refusal is alike, too, so the random one comes on top.
+            let from = if self.yields_since.is_none() { self.pauses_until.max(now) } else { now };
             let since = *self.yields_since.get_or_insert(now);
             let bits = draw(self.frameworks.seed, Purpose::Pause, self.number as u64, since);
-            self.pauses_until = self.pauses_until.max(now + 1 + below(patience.max(PAUSE), bits));
+            self.pauses_until = self.pauses_until.max(from + 1 + below(patience.max(PAUSE), bits));
         }
         if self.pauses_until <= now {
             // After a refusal, one host shows whether there is room again.

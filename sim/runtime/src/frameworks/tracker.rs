@@ -6,7 +6,7 @@ use std::sync::Arc;
 use huddle_problem::framework::{FrameworkOutcome, Moment, Queue, QueuedJob, RatioCourse, Stint};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::JobState;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
 use super::Frameworks;
@@ -47,6 +47,8 @@ struct FrameworkRecord {
     stints: Vec<Stint>,
     /// The present stint of each running job.
     open: FxHashMap<u32, usize>,
+    /// The jobs that have lost a host while they ran.
+    disturbed: FxHashSet<u32>,
     course: Course<Moment>,
     last: Moment,
     ratio: Ratio,
@@ -89,6 +91,7 @@ impl FrameworkTracker {
                 .collect(),
             stints: Vec::new(),
             open: FxHashMap::default(),
+            disturbed: FxHashSet::default(),
             course: Course::new(&Moment::default(), FrameworkOutcome::MOST_MOMENTS),
             last: Moment::default(),
             ratio: Ratio {
@@ -126,7 +129,7 @@ impl FrameworkTracker {
             Note::Interrupted(job) => self.records[framework].interrupted(job, now),
             Note::TooLarge(job) => {
                 let record = &mut self.records[framework];
-                let has_run = record.stints.iter().any(|stint| stint.job == job);
+                let has_run = record.disturbed.contains(&job);
                 record.jobs[job as usize].state = if has_run { JobState::Lost } else { JobState::TooLarge };
             }
             Note::GaveUp => self.gave_up_at = self.gave_up_at.max(now),
@@ -228,6 +231,7 @@ impl FrameworkRecord {
     fn interrupted(&mut self, job: u32, now: Nanos) {
         let record = &mut self.jobs[job as usize];
         (record.state, record.started) = (JobState::Waiting, None);
+        self.disturbed.insert(job);
         if let Some(stint) = self.open.remove(&job) {
             self.stints[stint].to = Some(now);
         }

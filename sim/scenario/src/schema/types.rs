@@ -46,25 +46,16 @@ impl Types {
     }
 
     /// Refuses requested types that no container node can take, and container types that do not exist. A type
-    /// that nobody requests is only a notice. Nothing is refused if events change the types of nodes.
+    /// that nobody requests is only a notice. Types that events give to nodes count, too.
     pub fn check(&self, mapping: &At, request: &Request) {
-        let sets_type = |change: At| {
-            change.get("values").is_some_and(|values| values.has(TYPE_ATTRIBUTE))
-                || change
-                    .get("attribute")
-                    .is_some_and(|at| at.node.content == Content::Text(TYPE_ATTRIBUTE.into()))
-        };
-        let document = mapping.document();
-        let events = document.get("events");
-        if events.iter().flat_map(At::one_or_more).any(|event| event.get("attributes").is_some_and(sets_type))
-        {
-            return;
-        }
+        let later = set_by_events(&mapping.document());
         let requested: HashSet<String> = request.nodes.iter().map(|node| node.kind.to_string()).collect();
         for entry in mapping.each_entry() {
             let fits = entry.one_or_more().into_iter().filter_map(|at| Some((at, at.node.content.value()?)));
-            let is_known =
-                |value: &Value| self.0.get(&value.to_string()).is_some_and(|types| types.contains(value));
+            let is_known = |value: &Value| {
+                later.contains(value)
+                    || self.0.get(&value.to_string()).is_some_and(|types| types.contains(value))
+            };
             let (known, unknown): (Vec<_>, Vec<_>) = fits.partition(|(_, value)| is_known(value));
             let kind = quoted(&entry.key_of_value());
             for (at, value) in &unknown {
@@ -99,4 +90,18 @@ impl Types {
             self.0.get(&text).map(|others| format!(" as {article} {kind}, which is no {}", others[0].kind()));
         quoted(&text) + &note.unwrap_or_default()
     }
+}
+
+/// The types that the events of a scenario give to nodes, at a time or at a rate.
+fn set_by_events(scenario: &At) -> Vec<Value> {
+    let (events, mut types) = (scenario.get("events"), Vec::new());
+    for event in events.iter().flat_map(At::one_or_more) {
+        let Some(change) = event.get("attributes") else { continue };
+        let Some(values) = change.get("values") else { continue };
+        let named = change.get("attribute").and_then(|at| at.node.content.value());
+        let is_drawn = named.is_some_and(|name| name.to_string() == TYPE_ATTRIBUTE);
+        let set = if is_drawn { Some(values) } else { values.get(TYPE_ATTRIBUTE) };
+        types.extend(set.iter().flat_map(At::one_or_more).filter_map(|at| at.node.content.value()));
+    }
+    types
 }
