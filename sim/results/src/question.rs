@@ -42,6 +42,7 @@ mod answer;
 mod fit;
 mod lose;
 mod map;
+mod moment;
 mod pending;
 mod shrink;
 mod upgrade;
@@ -51,13 +52,13 @@ use std::collections::BTreeSet;
 use std::io;
 use std::ops::ControlFlow;
 
-use huddle_problem::model::{Composition, Container, ContainerId, Enforce, RequestId};
+use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Bidding, Limits, Nanos, Network, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::{Purpose, draw};
-use huddle_problem::wording::{count, counted, milliseconds};
+use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
-use huddle_problem::workload::{Demand, Job, Kind, Relation, WhenFull, Workload};
+use huddle_problem::workload::{Job, WhenFull, Workload};
 use huddle_runtime::{Control, Registry};
 use huddle_scenario::directory::{Directory, Owner};
 use indexmap::IndexMap;
@@ -109,89 +110,6 @@ impl Variant {
     }
 }
 
-/// When a job ends if it starts at once. One that takes no time is still there when it arrives.
-fn ends(job: &Job) -> Option<Nanos> {
-    job.runs.map(|runs| job.arrives.saturating_add(runs.max(1)))
-}
-
-/// The last moment at which jobs that start at once need the largest share of some resource. Their other shares decide ties.
-fn fullest_moment(jobs: &[Job], workload: &Workload, container: &Container) -> Nanos {
-    let totals =
-        (0..workload.resources.len()).map(|resource| workload.total(resource, container)).collect_vec();
-    let ended = jobs.iter().filter_map(|job| Some((ends(job)?, -1, job.kind)));
-    let changes = jobs.iter().map(|job| (job.arrives, 1, job.kind)).chain(ended).sorted_unstable();
-    let mut needed = vec![0; totals.len()];
-    let loads = changes.filter_map(|(at, sign, kind): (_, i128, _)| {
-        for (resource, needed) in needed.iter_mut().enumerate() {
-            *needed += sign * i128::from(workload.kinds[kind as usize].total(resource));
-        }
-        let shares =
-            needed.iter().zip(&totals).map(|(needed, total)| (needed << 20) / i128::from(*total).max(1));
-        (sign > 0).then(|| (shares.clone().max(), shares.sum::<i128>(), at))
-    });
-    loads.max().map_or(0, |(.., at)| at)
-}
-
-/// Whether each task of a kind fits some empty node, and all nodes together have enough for all of them.
-fn fits_empty_nodes(kind: &Kind, workload: &Workload, container: &Container) -> bool {
-    let fits = |(demand, task): (&Demand, u32)| {
-        let takes = |node| {
-            kind.base(container, node, RequestId(task)).is_some()
-                && workload.room(container, node).fits(demand)
-        };
-        container.nodes().any(takes)
-    };
-    let is_enough = |resource| kind.total(resource) <= workload.total(resource, container);
-    (0..workload.resources.len()).all(is_enough) && kind.demands.iter().zip(0..).all(fits)
-}
-
-/// Leaves out the jobs that are not there at the fullest moment, and says so in a notice.
-fn keep_fullest(jobs: &mut Vec<Job>, plan: &mut Plan) {
-    let Some(workload) = plan.workload() else { return };
-    if jobs.iter().all(|job| job.runs.is_none()) {
-        return;
-    }
-    let container = &plan.instance.container;
-    let fits = workload.kinds.iter().map(|kind| fits_empty_nodes(kind, workload, container)).collect_vec();
-    let placed = jobs.iter().filter(|job| fits[job.kind as usize]).copied().collect_vec();
-    let (all, at) = (jobs.len() as u64, fullest_moment(&placed, workload, container));
-    let is_near = |it: &&Relation| matches!(it.composition, Composition::Same | Composition::Share(_));
-    let relations = workload.kinds.iter().flat_map(|kind| &kind.relations).filter(is_near);
-    let needed: BTreeSet<u32> = relations.flat_map(|relation| relation.kinds.iter().copied()).collect();
-    let is_present = |job: &Job| job.arrives <= at && ends(job).is_none_or(|end| end > at);
-    let present: BTreeSet<u32> = jobs.iter().filter(|job| is_present(job)).map(|job| job.kind).collect();
-    // A kind that fits nowhere, or that others need nearby, stays with its first job.
-    let stays =
-        |job: &&Job| !present.contains(&job.kind) && (!fits[job.kind as usize] || needed.contains(&job.kind));
-    let staying: BTreeSet<_> =
-        jobs.iter().filter(stays).unique_by(|job| job.kind).map(|job| (job.kind, job.arrives)).collect();
-    let is_there = |job: &Job| is_present(job) || staying.contains(&(job.kind, job.arrives));
-    if jobs.iter().all(is_there) {
-        return;
-    }
-    let (by_kind, mut absent) = (jobs.iter().into_group_map_by(|job| job.kind as usize), Vec::new());
-    for (number, kind) in plan.workload_mut().kinds.iter_mut().enumerate() {
-        let Some(own) = by_kind.get(&number) else { continue };
-        absent.extend((!own.iter().copied().any(is_there)).then(|| format!("`{}`", kind.name)));
-        // The first jobs of a kind are those that run from the start.
-        let mut first = own.iter().copied();
-        kind.running.retain(|_| first.next().is_some_and(is_there));
-    }
-    jobs.retain(is_there);
-    let absent = match absent.as_slice() {
-        [] => String::new(),
-        [only] => format!("; no job of {only} is among them"),
-        [first, more @ ..] => {
-            format!("; no job of {first} or of {} is among them", counted(more.len() as u64, "more kind"))
-        }
-    };
-    let (time, there, all) =
-        (milliseconds(crate::milliseconds(at)), count(jobs.len() as u64), counted(all, "job"));
-    let moment = "jobs come and go, so this is only about the moment at which they need the most";
-    plan.notices
-        .insert(0, format!("{moment}: {there} of {all} are there at {time}, if none has to wait{absent}"));
-}
-
 impl<'a> Cluster<'a> {
     /// The cluster that a plan describes. What would happen to it in a run is left out. If jobs come and go, it has those of the moment at
     /// which they need the most.
@@ -212,7 +130,7 @@ impl<'a> Cluster<'a> {
         let jobs = workload.jobs(&plan.instance.container, plan.run.seed).into_iter();
         let is_there = |job: &Job| !directory.owners[&*workload.kinds[job.kind as usize].name].is_planned;
         let mut jobs = jobs.filter(is_there).collect_vec();
-        keep_fullest(&mut jobs, &mut plan);
+        moment::keep_fullest(&mut jobs, &mut plan);
         let jobs = jobs.into_iter().map(|job| Job { arrives: 0, runs: None, ..job }).collect();
         (plan.bidding, plan.network, plan.faults) =
             (Bidding::of_jobs(), Network::default(), Faults::default());
