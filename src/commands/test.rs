@@ -52,7 +52,7 @@ Exit codes of a test:
 /// Arguments of `huddle test`.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// Scenario files, and folders to search for *.yaml and *.yml
+    /// Scenario files, and folders to search for *.yaml and *.yml (without `output` and recorded runs in them)
     #[arg(value_name = "PATH", default_value = "scenarios")]
     paths: Vec<PathBuf>,
     /// Test only scenarios with this text in their path; can be given several times, to test those with any of the texts

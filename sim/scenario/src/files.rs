@@ -29,7 +29,7 @@ pub enum FindError {
 }
 
 /// Finds scenario files, each once, those of a folder in alphabetical order. If there are filters, only files whose path
-/// contains one of them. Symbolic links are followed.
+/// contains one of them. Symbolic links are followed. Within a folder, hidden files, `output` and recorded runs are skipped.
 ///
 /// # Errors
 /// When a folder cannot be searched, or nothing is found.
