@@ -654,11 +654,7 @@ impl Central<'_> {
             let Some((_, line)) = self.first_in_line().filter(|(job, _)| self.start(*job as usize)) else {
                 break;
             };
-            let jobs = self.waiting.entry(line).or_default();
-            jobs.pop_front();
-            if jobs.is_empty() {
-                self.waiting.remove(&line);
-            }
+            self.waiting.entry(line).or_default().pop_front();
         }
         self.backfill();
     }
