@@ -78,7 +78,8 @@ impl RunFolder {
         &self.target
     }
 
-    /// Says that the results are incomplete. They then replace no earlier ones, but get the name `<run>-interrupted`.
+    /// Says that the results are incomplete. They then replace no earlier ones, but get the name `<run>-interrupted`. A second call
+    /// changes nothing.
     pub fn mark_interrupted(&mut self) {
         if self.target.exists() && self.target.file_name() == self.content.file_name() {
             self.target.as_mut_os_string().push("-interrupted");

@@ -1,5 +1,6 @@
 //! `graph.json`: the container and request graphs by name, so that charts need only the run's folder.
 
+use std::collections::BTreeSet;
 use std::io::{self, Write};
 use std::path::Path;
 
@@ -38,9 +39,17 @@ impl GraphRecord {
 
     /// The ends of each link that fails, the lower one first, from when it is down, and until when. Parallel edges are one link.
     pub fn cut_links(&self) -> impl Iterator<Item = ((u32, u32), u64, Option<u64>)> {
-        let links: Vec<_> = self.links().map(|(from, to)| (from.min(to), from.max(to))).collect();
-        let cuts = self.cuts.iter().filter_map(|(link, from, to)| Some((*links.get(*link)?, *from, *to)));
-        cuts.collect::<std::collections::BTreeSet<_>>().into_iter()
+        let cuts = self.cuts.iter().filter_map(|&(link, from, until)| {
+            let shortcut = || self.container_shortcuts.get(link - self.container_edges.len());
+            let &(one, other) = self.container_edges.get(link).or_else(shortcut)?;
+            Some(((one.min(other), one.max(other)), from, until))
+        });
+        BTreeSet::from_iter(cuts).into_iter()
+    }
+
+    /// The ends of the links that are down at the end of the run.
+    pub fn links_down(&self) -> Vec<(u32, u32)> {
+        self.cut_links().filter(|(.., until)| until.is_none()).map(|(ends, ..)| ends).collect()
     }
 
     /// Writes the graphs as compact JSON.

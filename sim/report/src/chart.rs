@@ -11,4 +11,4 @@ pub mod stability;
 pub mod stitching;
 
 /// The title of charts over time if all nodes have stopped for good.
-const NO_NODE_LEFT: &str = "No node is left at the end, and only those that are left are followed";
+const NO_NODE_LEFT: &str = "No node is left at the end, and this chart shows only survivors";

@@ -284,8 +284,11 @@ impl Step<'_> {
     /// The kinds and nodes of the jobs of its group that run, as far as this node knows.
     pub(super) fn others(&self, job: u32) -> Vec<(u32, ContainerId)> {
         let Some(group) = self.net.group(job) else { return Vec::new() };
-        let places = self.places(job, group).into_iter();
-        places.map(|(other, claim)| (self.net.job(other).kind, claim.holder)).collect()
+        self.kinds_and_nodes(&self.places(job, group))
+    }
+
+    fn kinds_and_nodes(&self, places: &BTreeMap<u32, Claim>) -> Vec<(u32, ContainerId)> {
+        places.iter().map(|(job, claim)| (self.net.job(*job).kind, claim.holder)).collect()
     }
 
     /// Whether jobs that run here keep a job away.
@@ -320,8 +323,8 @@ impl Step<'_> {
         if !self.net.has_outages() {
             return;
         }
-        let (places, is_right) =
-            (self.places(job, group), !self.is_excluded(job, claim.holder, &self.others(job)));
+        let places = self.places(job, group);
+        let is_right = !self.is_excluded(job, claim.holder, &self.kinds_and_nodes(&places));
         let accepted = &mut self.node.groups.entry(group).or_default().accepted;
         // One that is out of sight may come back, and has not been heeded.
         accepted.retain(|(other, ..)| places.contains_key(other));

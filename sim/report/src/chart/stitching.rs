@@ -106,7 +106,7 @@ pub fn draw(
     } else if drawing.lacks_edges {
         notes.push(format!("Of {all_edges}, {edges} are drawn."));
     }
-    let down = graph.cut_links().filter(|(.., until)| until.is_none()).count();
+    let down = graph.links_down().len();
     notes.extend((down > 0).then(|| format!("{} failed and did not return.", counted(down, "link"))));
     notes.extend(cuts_note(graph));
     let requested = graph.request.len() - withdrawn.len();

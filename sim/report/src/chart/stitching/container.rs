@@ -87,8 +87,7 @@ impl<'a> Drawing<'a> {
         let records: Vec<&GraphNode> = chosen.iter().map(|node| &graph.container[*node]).collect();
         let number = |node: u32| Some(chosen.binary_search(&(node as usize)).ok()? as u32);
         let all_edges = renumbered(&graph.container_edges, number);
-        let cut = graph.cut_links().filter(|(.., until)| until.is_none()).map(|(ends, ..)| ends);
-        let mut cut = renumbered(&cut.collect_vec(), number);
+        let mut cut = renumbered(&graph.links_down(), number);
         let edges: Vec<Edge> = thinned(&all_edges, MOST_EDGES).copied().collect();
         cut.retain(|link| edges.binary_search(link).is_ok());
         let loops: BTreeSet<_> = graph.container_edges.iter().filter(|(from, to)| from == to).collect();
