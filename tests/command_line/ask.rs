@@ -769,7 +769,7 @@ fn the_fullest_moment_is_that_of_the_scarcest_resource_and_has_no_jobs_that_have
     let ended = place.run("ask lose B -f it.yaml");
     assert!(ended.code == Some(1) && ended.output.contains("train"), "{ended:?}");
     let ended = place.run("ask pending -f it.yaml");
-    assert!(ended.output.contains("no node yet") && ended.output.contains("`first`"), "{ended:?}");
+    assert!(ended.output.contains("no node yet"), "{ended:?}");
 }
 
 #[test]
@@ -782,5 +782,89 @@ fn a_job_that_fits_nowhere_neither_chooses_the_moment_nor_is_forgotten() {
     for (question, named) in [("lose B", "web"), ("pending", "huge")] {
         let ended = place.run(&format!("ask {question} -f it.yaml"));
         assert!(ended.code == Some(1) && ended.output.contains(named), "{ended:?}");
+    }
+}
+
+#[test]
+fn a_node_cannot_go_if_a_job_of_another_time_fits_nowhere_else() {
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 8}, B: {cpu: 4, gpu: 2}, C: {cpu: 8}}},
+        resources: {cpu: {}, gpu: {}}, workload: {order: listed, arrivals: {interval: 10s}, lifetime: 1s, jobs: {
+        train: {demand: {gpu: 0.1}}, web: {demand: {cpu: 8}}}}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let ended = place.run("ask lose B -f it.yaml");
+    assert!(ended.code == Some(1) && ended.output.contains("train"), "{ended:?}");
+    assert_eq!(place.run("ask lose A -f it.yaml").code, Some(0));
+    let ended = place.run("ask shrink -f it.yaml");
+    assert!(ended.output.contains("1 of 3 nodes can go"), "{ended:?}");
+}
+
+#[test]
+fn cordoned_nodes_are_the_first_to_go() {
+    let mut cluster = Cluster::with(&["new", "old"], 1).deploy("web", cores("1"), &["old-0"]);
+    cluster.items[1]["spec"] = serde_json::json!({"unschedulable": true});
+    let ended = cluster.place().run("ask shrink -f cluster.json --format json");
+    assert_eq!(ended.json_lines()[0]["cases"][0]["groups"][0]["names"], serde_json::json!(["old-0"]));
+}
+
+#[test]
+fn what_shrink_finds_also_holds_if_the_objects_come_in_another_order() {
+    let cluster = |turn: usize| {
+        let mut cluster = Cluster::with(&["a"], 30);
+        for number in (0..60).map(|number| (number * turn) % 60) {
+            let (spec, node) =
+                (cores(&format!("{}m", 200 + number * 731 % 1700)), format!("a-{}", number / 2));
+            cluster = cluster.deploy(&format!("app{}", number * turn % 60), spec, &[&node]);
+        }
+        cluster.place()
+    };
+    let ended = cluster(1).run("ask shrink -f cluster.json --format json");
+    let names = ended.json_lines()[0]["cases"][0]["groups"][0]["names"].as_array().unwrap().clone();
+    assert!(names.len() >= 5, "{names:?}");
+    let names = Vec::from_iter(names.iter().filter_map(Value::as_str)).join(" ");
+    for turn in [7, 11, 13] {
+        assert_eq!(answer(&cluster(turn), &format!("lose {names}")).1, Some(0), "{turn}");
+    }
+}
+
+#[test]
+fn the_pods_of_a_node_that_is_not_ready_count_when_it_is_lost() {
+    for (other, code) in [("1", 0), ("3", 1)] {
+        let cluster = Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-1"]);
+        let mut cluster = cluster.deploy("db", cores(other), &["a-0"]);
+        cluster.items[1]["status"]["conditions"] =
+            serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+        let ended = cluster.place().run("ask lose a-1 -f cluster.json");
+        assert!(ended.code == Some(code) && ended.output.contains(" 1 pod "), "{ended:?}");
+    }
+}
+
+#[test]
+fn a_pod_of_a_stateful_set_waits_for_its_node_until_that_is_deleted() {
+    let mut cluster = Cluster::with(&["a"], 2);
+    cluster.items[1]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+    let mut spec = cores("1");
+    spec["nodeName"] = "a-1".into();
+    let owners = serde_json::json!([{"kind": "StatefulSet", "name": "db", "controller": true}]);
+    cluster.items.push(serde_json::json!({
+        "apiVersion": "v1", "kind": "Pod", "metadata": {"name": "db-0", "ownerReferences": owners}, "spec": spec,
+    }));
+    let place = cluster.place();
+    let ended = place.run("ask pending -f cluster.json");
+    assert!(ended.code == Some(1) && ended.output.contains("is not replaced"), "{ended:?}");
+    assert_eq!(place.run("ask lose a-1 -f cluster.json").code, Some(0));
+}
+
+#[test]
+fn an_answer_names_a_daemon_set_that_has_no_pod_left() {
+    let mut cluster = Cluster::with(&["edge", "main"], 1).deploy("web", cores("1"), &["main-0"]);
+    let mut spec = cores("1");
+    spec["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "edge"});
+    cluster.items.push(serde_json::json!({
+        "apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": "ingress"}, "spec": {"template": {"spec": spec}},
+    }));
+    let place = cluster.place();
+    for (question, is_named) in [("shrink", true), ("lose edge-0", true), ("lose main-0", false)] {
+        let (text, _) = answer(&place, question);
+        assert_eq!(text.contains("no pod of daemonset/ingress -n default is left"), is_named, "{text}");
     }
 }

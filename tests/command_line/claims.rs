@@ -838,3 +838,32 @@ clusters: {leaders: all, range: 300 m, relay: 200 m}
     let terms = fs::read_to_string(place.path("output/it/seed0-central-virtual/terms.csv")).unwrap();
     assert!(terms.contains("leaving,mast,0.0,60000.0"), "{terms}");
 }
+
+#[test]
+fn a_change_of_leader_at_the_end_of_a_way_is_no_hand_off() {
+    let text =
+        "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}, b: {x: 500, y: 0}}, edges: [[a, b]]},
+        entities: {car: {way: [[0s, 0, 0], [40s, 100, 0]]}}, clusters: {leaders: all, time_to_trigger: 5s},
+        events: [{at: 30s, crash: a, lasts: 5s}]}";
+    let ended = Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
+    assert!(ended.output.contains("car obeys b after a from 30.2 s on"), "{ended:?}");
+}
+
+#[test]
+fn a_validator_counts_the_edges_of_a_type_that_an_event_sets() {
+    let text = "{version: 1, name: it, container: {nodes: {a: {type: x}, b: {type: x}}, edges: [[a, b]]},
+        request: {nodes: {r: {type: t}}}, mapping: {t: y}, validate: {max_incoming_edges: {y: 1}},
+        events: [{at: 1s, attributes: {node: b, values: {type: y}}}],
+        expect: {stitching: {r: b}, validators: {max_incoming_edges.y: false}}}";
+    let ended = Place::with(&[("it.yaml", text)]).run("test it.yaml");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+}
+
+#[test]
+fn a_verdict_that_such_a_run_never_has_is_refused() {
+    for (text, verdict) in [(APART, "completed"), (STUCK, "converged")] {
+        let place = Place::with(&[("it.yaml", &format!("{text}expect: {{verdict: {verdict}}}\n"))]);
+        let ended = place.run("validate it.yaml");
+        assert!(ended.code == Some(2) && format!("{ended:?}").contains("never has the verdict"), "{ended:?}");
+    }
+}

@@ -94,6 +94,8 @@ impl Listener {
             }
         }
         traveller.lose_leader(now);
+        // A change at the very moment at which the way ends is no hand-off.
+        traveller.terms.retain(|term| term.from < term.to);
         traveller.terms
     }
 

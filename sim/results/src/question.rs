@@ -50,7 +50,7 @@ mod upgrade;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::io;
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 
 use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
@@ -89,6 +89,8 @@ pub struct Cluster<'a> {
     plan: Plan,
     /// All of them are there from the start, and stay.
     jobs: Vec<Job>,
+    /// The kinds whose jobs are only there at other times.
+    absent: Vec<usize>,
 }
 
 /// What is different from the cluster as it is, and the order in which its pods are placed.
@@ -130,7 +132,7 @@ impl<'a> Cluster<'a> {
         let jobs = workload.jobs(&plan.instance.container, plan.run.seed).into_iter();
         let is_there = |job: &Job| !directory.owners[&*workload.kinds[job.kind as usize].name].is_planned;
         let mut jobs = jobs.filter(is_there).collect_vec();
-        moment::keep_fullest(&mut jobs, &mut plan);
+        let absent = moment::keep_fullest(&mut jobs, &mut plan);
         let jobs = jobs.into_iter().map(|job| Job { arrives: 0, runs: None, ..job }).collect();
         (plan.bidding, plan.network, plan.faults) =
             (Bidding::of_jobs(), Network::default(), Faults::default());
@@ -138,7 +140,7 @@ impl<'a> Cluster<'a> {
         plan.run.until = Limits { time: Nanos::MAX, ..Limits::default() };
         let workload = plan.workload_mut();
         (workload.when_full, workload.overtaking) = (WhenFull::Wait, true);
-        Ok(Self { registry, control, directory, plan, jobs })
+        Ok(Self { registry, control, directory, plan, jobs, absent })
     }
 
     /// What the user should know about how the cluster was read.
@@ -223,19 +225,22 @@ impl<'a> Cluster<'a> {
     /// gives `None`.
     fn in_orders<T: Send>(
         &self,
-        orders: u64,
+        orders: Range<u64>,
         variant: impl Fn(u64) -> Variant + Sync,
         see: impl Fn(&JobsOutcome) -> Option<T> + Sync,
     ) -> io::Result<Vec<T>> {
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
-        let work = |order| self.run(&Variant { order, ..variant(order) }).map(|outcome| see(&outcome));
+        let work = |number| {
+            let order = orders.start + number;
+            self.run(&Variant { order, ..variant(order) }).map(|outcome| see(&outcome))
+        };
         let mut all = Vec::new();
         let take = |seen: io::Result<Option<T>>| {
             let goes_on = matches!(seen, Ok(Some(_)));
             all.extend(seen.transpose());
             if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         };
-        in_order(orders, threads, || false, work, take);
+        in_order(orders.end - orders.start, threads, || false, work, take);
         all.into_iter().collect()
     }
 
@@ -304,6 +309,16 @@ impl<'a> Cluster<'a> {
             }
         }
         Ok(None)
+    }
+
+    /// The kinds of other times that fit nowhere without these nodes, even if all others are empty.
+    fn stranded(&self, gone: &[ContainerId]) -> impl Iterator<Item = usize> {
+        let (workload, container) = (self.workload(), self.container());
+        let gone: BTreeSet<_> = gone.iter().collect();
+        let left = container.nodes().filter(|node| !gone.contains(node)).collect_vec();
+        let fits =
+            move |kind: &usize| moment::fits_empty_nodes(&workload.kinds[*kind], workload, container, &left);
+        self.absent.iter().copied().filter(move |kind| !fits(kind))
     }
 
     /// How many pods run already. They are the first jobs of each run.

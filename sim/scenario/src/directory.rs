@@ -26,6 +26,10 @@ pub struct Directory {
     pub nodes: Vec<Labels>,
     /// The positions of the nodes that are not ready.
     pub not_ready: BTreeSet<usize>,
+    /// The positions of the nodes that are cordoned.
+    pub cordoned: BTreeSet<usize>,
+    /// Each DaemonSet, as it is given to `kubectl`, with the positions of the nodes on which it has pods.
+    pub daemons: BTreeMap<String, BTreeSet<usize>>,
     /// What the jobs of each kind belong to, by the name of the kind.
     pub owners: BTreeMap<String, Owner>,
     /// The namespaces that are declared, or have pods or controllers.
@@ -53,6 +57,8 @@ pub struct Owner {
     pub not_ready: Vec<usize>,
     /// The positions of those for which the scheduler of the cluster has found no node.
     pub unschedulable: Vec<usize>,
+    /// The positions of those whose node is not ready or is in no file, with its name. Here, they look for another one.
+    pub homeless: Vec<(usize, String)>,
     /// The disruption budgets that cover these pods. One that covers this object and no other has the name of the object.
     pub budgets: BTreeMap<String, Budget>,
     /// How many more pods it can lose, if it is a Job that fails with the next one.

@@ -129,6 +129,8 @@ fn convert(sources: &[Source], name: &str, interest: Interest) -> Result<(Adopte
         namespaces: used.chain(objects.namespaces.keys()).cloned().collect(),
         in_mebibytes: bytes.map(|(_, name)| name).collect(),
         not_ready: cluster.nodes.iter().positions(|node| !node.is_ready).collect(),
+        cordoned: cluster.nodes.iter().positions(cluster::Node::is_cordoned).collect(),
+        daemons: workload.daemons,
         nodes: cluster.nodes.into_iter().map(|node| node.labels).collect(),
         owners: workload.kinds.into_iter().map(|kind| (kind.name, kind.owner)).collect(),
         missing: objects.missing(),

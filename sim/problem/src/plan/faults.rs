@@ -2,7 +2,7 @@
 //!
 //! The runtime draws times and targets from the seed of each run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::{Distribution, Nanos};
@@ -87,6 +87,20 @@ pub struct Faults {
 }
 
 impl Faults {
+    /// The nodes that are not there at the start, since their first listed event is to join after time 0.
+    pub fn absent(&self) -> BTreeSet<ContainerId> {
+        use Fault::{Crash, Join, Leave, Pause, Restart};
+        let mut first = BTreeMap::new();
+        for event in &self.events {
+            if let Join(node) | Crash(node) | Pause(node) | Leave(node) | Restart { node, .. } = event.fault {
+                let known: &mut &FaultEvent = first.entry(node).or_insert(event);
+                *known = std::cmp::min_by_key(*known, event, |event| event.at);
+            }
+        }
+        first.retain(|_, event| event.at > 0 && matches!(event.fault, Join(_)));
+        first.into_keys().collect()
+    }
+
     /// The changes of the request, in the order of the events.
     pub fn requests(&self) -> impl Iterator<Item = &RequestChange> {
         self.events.iter().filter_map(|event| match &event.fault {

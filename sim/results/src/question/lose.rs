@@ -4,13 +4,13 @@ use std::io;
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::wording::counted;
-use huddle_problem::workload::outcome::JobsOutcome;
+use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use itertools::Itertools;
 
 use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, worst};
 
 /// Takes the nodes of one place after the other away, such as those of each zone, and sees which pods do not run again. Pods that waited
-/// before do not count. Lost nodes count as deleted; the answer also says what waits until they are.
+/// before do not count, but those on a lost node that was not ready do. Lost nodes count as deleted; the answer also says what waits until they are.
 ///
 /// # Errors
 /// When the question was interrupted.
@@ -18,8 +18,13 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
     // The orders that end alike are those of the place with the fewest.
     let (mut cases, mut alike) = (Vec::new(), vec![true; ORDERS as usize]);
     let mut most_preempted = 0;
-    let see = |outcome: &JobsOutcome| {
-        let (displaced, gone) = cluster.displaced(outcome);
+    let see = |outcome: &JobsOutcome, nodes: &[ContainerId]| {
+        let (mut displaced, mut gone) = cluster.displaced(outcome);
+        for job in homeless(cluster, outcome, nodes) {
+            gone.extend(
+                (displaced.insert(job) && outcome.jobs[job].state != JobState::Running).then_some(job),
+            );
+        }
         let preempted = outcome.interrupted.iter().filter(|stay| stay.is_preempted && stay.ended >= CHANGE);
         Some((
             gone.len(),
@@ -30,16 +35,27 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
     };
     for (name, nodes) in places {
         let variant = Variant::without(nodes);
-        let seen = cluster.in_orders(ORDERS, |_| variant.clone(), see)?;
+        let seen = cluster.in_orders(0..ORDERS, |_| variant.clone(), |outcome| see(outcome, nodes))?;
         let (order, (gone, displaced, preempted, groups)) = worst(&seen, |(gone, ..)| *gone);
         most_preempted = most_preempted.max(*preempted as u64);
         let here = seen.iter().map(|(other, ..)| other == gone).collect();
         alike = std::cmp::min_by_key(alike, here, |alike| alike.iter().filter(|is| **is).count());
-        let mut numbers = vec![("nodes", nodes.len()), ("pods", *displaced), ("lost", *gone)];
+        // One job stands for each kind that comes at another time.
+        let stranded = cluster.stranded(nodes).map(|kind| Group {
+            of: cluster.owner(kind).to_string(),
+            count: 1,
+            total: 1,
+            why: "comes at another time, and fits none of the other nodes".to_owned(),
+            ..Group::default()
+        });
+        let stranded = stranded.collect_vec();
+        let (pods, lost) = (displaced + stranded.len(), gone + stranded.len());
+        let mut numbers = vec![("nodes", nodes.len()), ("pods", pods), ("lost", lost)];
         if cluster.directory().owners.values().any(|owner| owner.counts_lost_nodes) {
             numbers.push((HELD, held_back(cluster, nodes, order, groups)?));
         }
-        cases.push(Case::new(name, *gone == 0, &numbers, groups.clone(), Variant { order, ..variant }));
+        let groups = [groups.clone(), stranded].concat();
+        cases.push(Case::new(name, lost == 0, &numbers, groups, Variant { order, ..variant }));
     }
     let mut sentence = sentence(&cases);
     if most_preempted > 0 {
@@ -56,7 +72,33 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
         );
     }
     sentence.extend(places.iter().find_map(|(name, nodes)| without_control_plane(cluster, name, nodes)));
+    sentence.extend(places.iter().find_map(|(name, nodes)| without_daemons(cluster, name, nodes)));
     cluster.answer(["lose", "lost"], sentence, cases, &alike)
+}
+
+/// The jobs of pods that are bound to those of these nodes that are not ready.
+fn homeless(cluster: &Cluster, outcome: &JobsOutcome, nodes: &[ContainerId]) -> Vec<usize> {
+    let is_lost = |name: &str| cluster.container().find(name).is_some_and(|node| nodes.contains(&node));
+    let is_homeless = |(record, number): (&JobRecord, usize)| {
+        let owner = cluster.owner(record.job.kind as usize);
+        owner.homeless.iter().any(|(position, node)| *position == number && is_lost(node))
+    };
+    if !nodes.iter().any(|node| cluster.directory.not_ready.contains(&node.index())) {
+        return Vec::new();
+    }
+    outcome.jobs.iter().zip(cluster.copies(outcome).1).positions(is_homeless).collect()
+}
+
+/// Says so if some DaemonSet has all its pods on these nodes.
+pub(super) fn without_daemons(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -> Option<String> {
+    let lost = nodes.iter().map(|node| node.index()).collect();
+    let mut gone = cluster.directory.daemons.iter().filter(|(_, nodes)| nodes.is_subset(&lost));
+    let (first, _) = gone.next()?;
+    let more = match gone.count() {
+        0 => String::new(),
+        more => format!(" or of {}", counted(more as u64, "other DaemonSet")),
+    };
+    Some(format!(" Without {name}, no pod of {first}{more} is left."))
 }
 
 /// Says so if the control plane stops without these nodes.

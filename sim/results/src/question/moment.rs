@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use huddle_problem::model::{Composition, Container, RequestId};
+use huddle_problem::model::{Composition, Container, ContainerId, RequestId};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::wording::{count, counted, milliseconds};
 use huddle_problem::workload::{Demand, Job, Kind, Relation, Workload};
@@ -33,27 +33,42 @@ fn fullest_moment(jobs: &[Job], workload: &Workload, container: &Container) -> N
     loads.max().map_or(0, |(.., at)| at)
 }
 
-/// Whether each task of a kind fits some empty node, and all nodes together have enough for all of them.
-fn fits_empty_nodes(kind: &Kind, workload: &Workload, container: &Container) -> bool {
+/// Whether each task of a kind fits one of some nodes if they are empty, and together they have enough for all tasks.
+pub fn fits_empty_nodes(
+    kind: &Kind,
+    workload: &Workload,
+    container: &Container,
+    nodes: &[ContainerId],
+) -> bool {
     let fits = |(demand, task): (&Demand, u32)| {
         let takes = |node| {
             kind.base(container, node, RequestId(task)).is_some()
                 && workload.room(container, node).fits(demand)
         };
-        container.nodes().any(takes)
+        nodes.iter().copied().any(takes)
     };
-    let is_enough = |resource| kind.total(resource) <= workload.total(resource, container);
+    let is_enough = |resource| {
+        let mut amounts = nodes.iter().map(|node| workload.amount(resource, container, *node));
+        let mut missing = kind.total(resource);
+        missing == 0
+            || amounts.any(|amount| {
+                missing = missing.saturating_sub(amount);
+                missing == 0
+            })
+    };
     (0..workload.resources.len()).all(is_enough) && kind.demands.iter().zip(0..).all(fits)
 }
 
-/// Leaves out the jobs that are not there at the fullest moment, and says so in a notice of the plan.
-pub fn keep_fullest(jobs: &mut Vec<Job>, plan: &mut Plan) {
-    let Some(workload) = plan.workload() else { return };
-    if jobs.iter().all(|job| job.runs.is_none()) {
-        return;
-    }
+/// Leaves out the jobs that are not there at the fullest moment, and says so in a notice of the plan. Returns the kinds that have no
+/// job left.
+pub fn keep_fullest(jobs: &mut Vec<Job>, plan: &mut Plan) -> Vec<usize> {
+    let Some(workload) = plan.workload().filter(|_| jobs.iter().any(|job| job.runs.is_some())) else {
+        return Vec::new();
+    };
     let container = &plan.instance.container;
-    let fits = workload.kinds.iter().map(|kind| fits_empty_nodes(kind, workload, container)).collect_vec();
+    let nodes = container.nodes().collect_vec();
+    let fits =
+        workload.kinds.iter().map(|kind| fits_empty_nodes(kind, workload, container, &nodes)).collect_vec();
     let placed = jobs.iter().filter(|job| fits[job.kind as usize]).copied().collect_vec();
     let (all, at) = (jobs.len() as u64, fullest_moment(&placed, workload, container));
     let is_near = |it: &&Relation| matches!(it.composition, Composition::Same | Composition::Share(_));
@@ -68,27 +83,20 @@ pub fn keep_fullest(jobs: &mut Vec<Job>, plan: &mut Plan) {
         jobs.iter().filter(stays).unique_by(|job| job.kind).map(|job| (job.kind, job.arrives)).collect();
     let is_there = |job: &Job| is_present(job) || staying.contains(&(job.kind, job.arrives));
     if jobs.iter().all(is_there) {
-        return;
+        return Vec::new();
     }
     let (by_kind, mut absent) = (jobs.iter().into_group_map_by(|job| job.kind as usize), Vec::new());
     for (number, kind) in plan.workload_mut().kinds.iter_mut().enumerate() {
         let Some(own) = by_kind.get(&number) else { continue };
-        absent.extend((!own.iter().copied().any(is_there)).then(|| format!("`{}`", kind.name)));
+        absent.extend((!own.iter().copied().any(is_there)).then_some(number));
         // The first jobs of a kind are those that run from the start.
         let mut first = own.iter().copied();
         kind.running.retain(|_| first.next().is_some_and(is_there));
     }
     jobs.retain(is_there);
-    let absent = match absent.as_slice() {
-        [] => String::new(),
-        [only] => format!("; no job of {only} is among them"),
-        [first, more @ ..] => {
-            format!("; no job of {first} or of {} is among them", counted(more.len() as u64, "more kind"))
-        }
-    };
     let (time, there, all) =
         (milliseconds(crate::milliseconds(at)), count(jobs.len() as u64), counted(all, "job"));
     let moment = "jobs come and go, so this is only about the moment at which they need the most";
-    plan.notices
-        .insert(0, format!("{moment}: {there} of {all} are there at {time}, if none has to wait{absent}"));
+    plan.notices.insert(0, format!("{moment}: {there} of {all} are there at {time}, if none has to wait"));
+    absent
 }

@@ -5,16 +5,21 @@
 
 use std::cmp::Reverse;
 use std::io;
+use std::ops::Range;
 
 use fixedbitset::FixedBitSet;
 use huddle_problem::model::{Composition, ContainerId, Enforce, RequestId};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::refusal::TAINT;
+use huddle_scenario::directory::Directory;
 use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::{Answer, Case, Cluster, Group, ORDERS, Variant};
+
+/// In so many more orders the result of the search is tried.
+const FRESH_ORDERS: u64 = 40;
 
 /// Finds nodes that can go together. One node of each of the places in `keep` stays, if possible one without a taint. So does the
 /// control plane. If the search is interrupted, the answer has the nodes that were found until then.
@@ -26,7 +31,11 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let keep = &keep.iter().map(|place| without_taints(cluster, place)).collect_vec();
     let needs = Needs::new(cluster, &before);
     let nodes = cluster.container().nodes().filter(|node| !needs.stay.contains(node.index()));
-    let nodes = nodes.sorted_by_cached_key(|node| (needs.used(&before, *node), Reverse(*node)));
+    // Nodes that take no new pods go first.
+    let Directory { not_ready, cordoned, .. } = cluster.directory();
+    let is_open = |node: &ContainerId| [not_ready, cordoned].map(|closed| !closed.contains(&node.index()));
+    let nodes =
+        nodes.sorted_by_cached_key(|node| (is_open(node), needs.used(&before, *node), Reverse(*node)));
     let is_alive = |place: &&Vec<ContainerId>| place.iter().any(|node| needs.stay.contains(node.index()));
     let places = keep.iter().filter(|place| !is_alive(place)).count();
     let least = (needs.stay.count_ones(..) + needs.least().max(places)).max(1);
@@ -34,8 +43,9 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let (mut gone, mut blocks) = (Vec::new(), vec![nodes.as_slice()]);
     while let Some(block) = blocks.pop() {
         let tried = [&gone, block].concat();
-        let may_run = tried.len() < all && needs.fit_without(&tried, keep);
-        match if may_run { runs_without(cluster, &tried) } else { Ok(false) } {
+        let may_run =
+            tried.len() < all && needs.fit_without(&tried, keep) && cluster.stranded(&tried).next().is_none();
+        match if may_run { runs_without(cluster, &tried, 0..ORDERS) } else { Ok(false) } {
             Ok(true) => gone = tried,
             Ok(false) if block.len() == 1 => {}
             Ok(false) => {
@@ -46,6 +56,10 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
             Err(error) => return Err(error),
         }
     }
+    let orders = match confirm(cluster, &mut gone) {
+        Err(_) if cluster.control.is_cancelled() => ORDERS,
+        orders => orders?,
+    };
     let left = all - gone.len();
     let mut sentence = match gone.len() {
         0 if all == 1 => "No node can go: the only one is needed.".to_owned(),
@@ -74,6 +88,13 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
             " Until these nodes are deleted, topology spread constraints hold back {pods}, so a drain may get stuck."
         );
     }
+    sentence.extend(super::lose::without_daemons(cluster, "these nodes", &gone));
+    let stays = |node: &&usize| !gone.contains(&ContainerId::at(**node)) && !needs.stay.contains(**node);
+    if let nodes @ 1.. = cordoned.iter().filter(stays).count() as u64
+        && !gone.is_empty()
+    {
+        sentence += &format!(" This keeps {}.", counted(nodes, "cordoned node"));
+    }
     let waiting = before.jobs.iter().filter(|record| record.state != JobState::Running).count();
     if waiting > 0 && !gone.is_empty() {
         let pods = counted(waiting as u64, "waiting pod");
@@ -87,7 +108,7 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let group = Group { of: "nodes".to_owned(), count, total, names, ..Group::default() };
     let numbers = [("nodes", all), ("needed", left), ("bound", least)];
     let case = Case::new("cluster", true, &numbers, vec![group], Variant::without(&gone));
-    cluster.answer(["shrink", "not needed"], sentence, vec![case], &[true; ORDERS as usize])
+    cluster.answer(["shrink", "not needed"], sentence, vec![case], &vec![true; orders as usize])
 }
 
 /// The nodes that have no taint and are not cordoned, or else those that are ready, or else all.
@@ -99,10 +120,24 @@ fn without_taints(cluster: &Cluster, nodes: &[ContainerId]) -> Vec<ContainerId> 
     nodes.iter().copied().max_set_by_key(|node| (is_ready(node), is_open(node)))
 }
 
-/// Whether everything runs without these nodes, in whatever order pods are placed.
-fn runs_without(cluster: &Cluster, gone: &[ContainerId]) -> io::Result<bool> {
+/// Whether everything runs without these nodes in all of these orders of pods.
+fn runs_without(cluster: &Cluster, gone: &[ContainerId], orders: Range<u64>) -> io::Result<bool> {
     let all_run = |outcome: &JobsOutcome| cluster.displaced(outcome).1.is_empty().then_some(());
-    Ok(cluster.in_orders(ORDERS, |_| Variant::without(gone), all_run)?.len() == ORDERS as usize)
+    Ok(cluster.in_orders(orders.clone(), |_| Variant::without(gone), all_run)?.len() == orders.count())
+}
+
+/// The search goes on until its own orders barely pass, so others often fail. This puts back the nodes that went last, until
+/// everything also runs in orders that were never tried. Returns in how many orders it then ran.
+fn confirm(cluster: &Cluster, gone: &mut Vec<ContainerId>) -> io::Result<u64> {
+    let mut fresh = ORDERS..ORDERS + FRESH_ORDERS;
+    while !gone.is_empty() {
+        if runs_without(cluster, gone, fresh.clone())? && runs_without(cluster, gone, 0..ORDERS)? {
+            return Ok(ORDERS + FRESH_ORDERS);
+        }
+        gone.pop();
+        fresh = fresh.end..fresh.end + FRESH_ORDERS;
+    }
+    Ok(ORDERS)
 }
 
 /// What nodes have, and what pods need that can only run on some of them.

@@ -102,7 +102,7 @@ impl Copies {
 /// start with the nodes that have most of its copies counts, too.
 ///
 /// # Errors
-/// When all nodes would be down at once, or the question was interrupted.
+/// When the question was interrupted.
 pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     let variant = |order: u64, first: &[ContainerId]| {
         let mut nodes: Vec<ContainerId> = cluster.container().nodes().collect();
@@ -116,7 +116,7 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     };
     let mut variants = (0..ORDERS).map(|order| variant(order, &[])).collect_vec();
     let see = |outcome: &JobsOutcome| Some(copies(cluster, outcome));
-    let mut seen = cluster.in_orders(ORDERS, |order| variants[order as usize].clone(), see)?;
+    let mut seen = cluster.in_orders(0..ORDERS, |order| variants[order as usize].clone(), see)?;
     // A no needs a run that shows it.
     let missed = (0..).zip(&seen).find_map(|(order, all)| {
         let mut kept = all.values().filter(|copies| !copies.has_broken_budget());
@@ -147,7 +147,7 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     let budgets = all.values().filter(|copies| copies.has_broken_budget()).count();
     let owners = || all.values().filter(|copies| copies.is_owner);
     let workloads = owners().count();
-    let down = owners().filter(|copies| copies.least == 0).count();
+    let down = owners().filter(|copies| copies.least == 0 && copies.all > 0).count();
     let gone = gone(worst);
     let has_budgets = all.values().any(|copies| copies.budget.is_some());
     let well = if has_budgets { "no disruption budget is broken" } else { "all pods run again" };

@@ -44,8 +44,7 @@ pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
         );
     }
     moments.order_by_key(|(at, ..)| *at);
-    let listed = moments.iter().filter(|(_, number, _)| *number < plan.faults.events.len());
-    let mut draft = Draft::new(plan, listed.map(|(at, number, _)| (*at, &events[*number].fault)));
+    let mut draft = Draft::new(plan);
     for (at, number, is_end) in moments {
         draft.timeline.last = at;
         let fault = &events[number].fault;
@@ -83,21 +82,13 @@ struct Draft<'a> {
 }
 
 impl<'a> Draft<'a> {
-    /// The beginning of a run with these listed faults, in time order. A node whose first one is to join after time 0 is absent.
-    fn new<'f>(plan: &'a Plan, faults: impl Iterator<Item = (Nanos, &'f Fault)>) -> Self {
+    /// The beginning of a run.
+    fn new(plan: &'a Plan) -> Self {
         let mut timeline =
             FaultTimeline { problems: vec![Arc::clone(&plan.instance)], ..FaultTimeline::default() };
-        let mut seen = FxHashSet::default();
-        for (at, fault) in faults {
-            use Fault::{Crash, Join, Leave, Pause, Restart};
-            if let Join(node) | Crash(node) | Pause(node) | Leave(node) | Restart { node, .. } = fault
-                && seen.insert(*node)
-                && matches!(fault, Join(_))
-                && at > 0
-            {
-                timeline.absent.insert(*node);
-                timeline.nodes.entry(*node).or_default().begin(0);
-            }
+        for node in plan.faults.absent() {
+            timeline.absent.insert(node);
+            timeline.nodes.entry(node).or_default().begin(0);
         }
         Self {
             plan,

@@ -51,6 +51,10 @@ impl<'o> Node<'o> {
         Self { name: &metadata.name, labels, taints, is_ready, amounts, marks: Vec::new() }
     }
 
+    pub fn is_cordoned(&self) -> bool {
+        self.taints.iter().any(|taint| taint.key == UNSCHEDULABLE)
+    }
+
     /// The labels that it has by their old names only.
     fn only_old_labels(&self) -> impl Iterator<Item = &String> {
         self.labels.keys().filter(|label| !self.labels.contains_key(current(label)))

@@ -39,6 +39,8 @@ pub(super) struct Workload<'o> {
     pub kinds: Vec<Kind<'o>>,
     /// Pods that never leave their nodes (those of a DaemonSet, and static pods): one of each sort, and the nodes with such pods.
     pub fixed: Vec<(&'o Pod, Vec<usize>)>,
+    /// See [`Directory::daemons`](crate::directory::Directory).
+    pub daemons: BTreeMap<String, BTreeSet<usize>>,
 }
 
 /// Pods that are alike.
@@ -118,7 +120,7 @@ pub(super) fn gather<'o>(
         .filter(|pod| !pod.has_ended())
         .filter_map(|pod| Some((cluster.node_of(&pod.spec)?, pod)))
         .into_group_map();
-    let (mut kinds, mut fixed) = (Vec::new(), Vec::new());
+    let (mut kinds, mut fixed, mut daemons) = (Vec::new(), Vec::new(), BTreeMap::new());
     notices.extend(displaced(objects));
     let is_single =
         |([kind, ..], family): &(&Identity, &Family)| kind == "Pod" && family.model().spec.is_bound();
@@ -129,10 +131,15 @@ pub(super) fn gather<'o>(
     let is_fixed = |kind: &str| kind == "DaemonSet" || kind == "Node";
     let on_each_node = families.iter().filter(|([kind, ..], _)| is_fixed(kind));
     // Where room is short, those of a higher priority get it.
-    for ([.., name], family) in
+    for ([kind, namespace, name], family) in
         on_each_node.sorted_by_key(|(_, family)| Reverse(family.model().spec.priority.unwrap_or(0)))
     {
-        fixed.extend(place_fixed((name, family), &used, cluster, notices));
+        let placed = place_fixed((name, family), &used, cluster, notices);
+        if kind == "DaemonSet" && !placed.is_empty() {
+            let nodes = placed.iter().flat_map(|(_, nodes)| nodes).copied();
+            daemons.insert(format!("daemonset/{name} -n {namespace}"), nodes.collect());
+        }
+        fixed.extend(placed);
     }
     for (number, (owner, mut family)) in families.into_iter().enumerate() {
         let owner @ [kind, _, name] = &owner;
@@ -159,7 +166,15 @@ pub(super) fn gather<'o>(
         }
         let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name))
             || family.pods.iter().any(|pod| interest == Interest::More(&pod.metadata.name));
-        let replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
+        let mut replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
+        // Other questions are about what happens once such a node is gone.
+        if kind == "StatefulSet" && matches!(interest, Interest::Waiting(_)) {
+            let is_held =
+                |it: &&mut Replica| it.state == State::Made && is_on_silent_node(it.pod, objects, cluster);
+            for Replica { reach, .. } in replicas.iter_mut().filter(is_held) {
+                reach.held = Some("is not replaced while its node is not ready".to_owned());
+            }
+        }
         let made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
         notices.extend(differences(&family, owner, wanted, &made, &selected, cluster));
         kinds.extend(made);
@@ -171,7 +186,7 @@ pub(super) fn gather<'o>(
     budgets::keep(objects, &mut kinds, &fixed, notices);
     notices.extend(make_room(&kinds, cluster));
     name_apart(&mut kinds);
-    Workload { kinds, fixed }
+    Workload { kinds, fixed, daemons }
 }
 
 /// Notices on pods that have a node in the cluster, or are about to get one, but not here.
@@ -366,10 +381,16 @@ fn is_ordered(kind: &str, controller: &Controller) -> bool {
 
 /// Whether a pod is being deleted on a node that is not ready. That goes on until the node answers, or is deleted itself.
 fn is_stuck(pod: &Identity, objects: &Objects, cluster: &Cluster) -> bool {
-    objects.pods.get(pod).is_some_and(|Object { metadata, spec, .. }| {
-        let is_known = objects.machines.values().any(|node| node.metadata.name == spec.node_name);
-        metadata.deletion_timestamp.is_some() && is_known && cluster.node_of(spec).is_none()
+    let pod = objects.pods.get(pod);
+    pod.is_some_and(|pod| {
+        pod.metadata.deletion_timestamp.is_some() && is_on_silent_node(pod, objects, cluster)
     })
+}
+
+/// Whether the node of a pod is there, but not ready.
+fn is_on_silent_node(Object { spec, .. }: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
+    cluster.node_of(spec).is_none()
+        && objects.machines.contains_key(&identity("Node", "default", &spec.node_name))
 }
 
 /// What the cluster will make of the requests of a template, as far as its pods tell. It adds what it added to the newest one. If all are
@@ -454,6 +475,7 @@ fn kinds_of<'o>(
         let spreads = pod.spec.topology_spread_constraints.iter().filter(|spread| spread.is_hard());
         let (counting, honouring): (Vec<_>, Vec<_>) =
             spreads.partition(|spread| spread.counts_tainted_nodes());
+        let homeless = made.clone().enumerate().filter(|(_, it)| it.node.is_none() && it.pod.spec.is_bound());
         let owner = Owner {
             kind: kind.to_lowercase(),
             namespace: family.model().metadata.namespace().to_owned(),
@@ -465,6 +487,7 @@ fn kinds_of<'o>(
                 .iter()
                 .positions(|it| it.node.is_none() && it.pod.is_unschedulable())
                 .collect(),
+            homeless: homeless.map(|(position, it)| (position, it.pod.spec.node_name.clone())).collect(),
             budgets: BTreeMap::new(),
             retries: family.retries(kind),
             is_planned: count == 0,

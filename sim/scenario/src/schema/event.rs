@@ -159,16 +159,8 @@ pub fn time_of(event: &Node) -> Nanos {
 
 /// Refuses jobs that run from the start on a node that joins later.
 pub(super) fn check_running(at: &At, faults: &Faults, kinds: &[Kind]) {
-    use Fault::{Crash, Join, Leave, Pause, Restart};
-    let changes = faults.events.iter().filter_map(|event| match event.fault {
-        Join(node) => Some((node, (event.at, true))),
-        Crash(node) | Leave(node) | Pause(node) | Restart { node, .. } => Some((node, (event.at, false))),
-        _ => None,
-    });
-    let first =
-        changes.into_grouping_map().reduce(|first, _, other| if other.0 < first.0 { other } else { first });
-    let is_absent = |node| first.get(node).is_some_and(|(at, joins)| *joins && *at > 0);
-    for kind in kinds.iter().filter(|kind| kind.running.iter().any(is_absent)) {
+    let absent = faults.absent();
+    for kind in kinds.iter().filter(|kind| kind.running.iter().any(|node| absent.contains(node))) {
         let message = format!("jobs of {} are `running` on a node that joins later", quoted(&kind.name));
         at.on_key().refuse(message, "name only nodes that are there from the start");
     }

@@ -151,7 +151,7 @@ pub fn read(at: &At, subject: Subject) -> Option<Expectations> {
         let key = at.key();
         let metric = METRICS.iter().find(|metric| metric.key.split('.').next() == Some(key));
         match (key, subject, metric.map_or(Of::Request, |metric| metric.section)) {
-            ("verdict", ..) => expect.verdict = each(&at, |at| Some(Verdict::read(at)?.to_string())),
+            ("verdict", ..) => expect.verdict = each(&at, |at| read_verdict(at, subject)),
             ("runs", ..) => expect.runs = read_quota(&at).unwrap_or_default(),
             (_, Subject::Request(_), Of::Jobs | Of::Frameworks | Of::Clusters) => {
                 at.on_key().refuse(format!("`{key}` is about the jobs of a workload"), None);
@@ -172,8 +172,24 @@ pub fn read(at: &At, subject: Subject) -> Option<Expectations> {
     Some(expect)
 }
 
+/// Reads a verdict that such a run can have.
+fn read_verdict(at: &At, subject: Subject) -> Option<String> {
+    let verdict = Verdict::read(at)?;
+    let (of, fits) = match (subject, verdict) {
+        (Subject::Request(_), Verdict::Completed) => ("a request", "converged"),
+        (Subject::Jobs(_), Verdict::Converged | Verdict::Disagreement | Verdict::Oscillating) => {
+            ("jobs or entities", "completed")
+        }
+        _ => return Some(verdict.to_string()),
+    };
+    at.fail(
+        format!("a run of {of} never has the verdict `{verdict}`"),
+        Some(format!("if all goes well, it is `{fits}`")),
+    )
+}
+
 /// One value, or a list of values of which one fits.
-fn each<T>(at: &At, read: fn(&At) -> Option<T>) -> Option<Vec<T>> {
+fn each<T>(at: &At, read: impl Fn(&At) -> Option<T>) -> Option<Vec<T>> {
     Some(at.one_or_more().iter().filter_map(read).collect())
 }
 

@@ -20,12 +20,15 @@ impl Types {
         Self(types)
     }
 
-    /// The types whose text is the key of `at`, or a finding.
-    pub fn named(&self, at: &At) -> Option<&Vec<Value>> {
+    /// The types whose text is the key of `at`, or a finding. Types that events give to nodes count, too.
+    pub fn named(&self, at: &At) -> Option<Vec<Value>> {
         let key = at.key_of_value();
-        let unknown =
-            || at.on_key().fail(format!("unknown container type {}", quoted(&key)), self.hint(&key, at));
-        self.0.get(&key).or_else(unknown)
+        let later = set_by_events(&at.document()).into_iter().filter(|value| value.to_string() == key);
+        let named = self.0.get(&key).into_iter().flatten().cloned().chain(later).unique().collect_vec();
+        if named.is_empty() {
+            return at.on_key().fail(format!("unknown container type {}", quoted(&key)), self.hint(&key, at));
+        }
+        Some(named)
     }
 
     fn hint(&self, name: &str, at: &At) -> Option<String> {

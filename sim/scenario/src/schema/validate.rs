@@ -58,13 +58,8 @@ pub fn read(at: &At) -> Option<Vec<Validator>> {
                 entry.integer().map(|edges| Validator { edges, ..ANY })
             };
             let Some((limit, types)) = limit.zip(at.types()) else { continue };
-            validators.extend(
-                types
-                    .named(&entry)
-                    .into_iter()
-                    .flatten()
-                    .map(|kind| Validator { kind: kind.clone(), ..limit }),
-            );
+            validators
+                .extend(types.named(&entry).into_iter().flatten().map(|kind| Validator { kind, ..limit }));
         }
     }
     Some(validators)
