@@ -58,7 +58,7 @@ pub struct Arguments {
     /// Of a study: the size of letters in points
     #[arg(long, value_name = "POINTS", default_value_t = 8.0, value_parser = points)]
     letters: f64,
-    /// Of a study: another name for a field, a metric or a value
+    /// Of a study: another name for a field, a metric or a value. A share that is shown as a gap, such as "cpu not allocated", is then shown as itself
     #[arg(long = "name", value_name = "OLD=NEW", value_parser = renamed)]
     names: Vec<(String, String)>,
     /// What to write; a chart can only become a PDF

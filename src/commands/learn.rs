@@ -179,9 +179,12 @@ impl Trainer<'_> {
         shows_progress: bool,
     ) -> Result<(Vec<f64>, Vec<Round>), Failure> {
         let pairs = (TRIES / 2).min(episodes / 8).max(2);
-        let mut learner = Evolution::new(self.training.settings(), pairs as usize, seed);
         let (all_rounds, start) = ((episodes / (2 * pairs)).max(1), vec![0.0; self.training.settings()]);
-        let (mut best, mut rounds) = ((self.checked(&start)?, start.clone()), Vec::new());
+        let (mut best, mut rounds) = ((f64::MIN, start.clone()), Vec::new());
+        for settings in self.training.starts() {
+            self.keep_better(&mut best, &settings)?;
+        }
+        let mut learner = Evolution::new(start.len(), pairs as usize, seed).starting_at(best.1.clone());
         for round in 1..=all_rounds {
             let tries = chain(learner.tries(), [learner.settings().to_vec(), start.clone()]);
             let rewards = self.rewards(tries.map(|settings| (self.rule(&settings), round - 1)))?;
@@ -192,10 +195,7 @@ impl Trainer<'_> {
             learner.learn(tried);
             rounds.push(Round { episodes: round * 2 * pairs, gain: learned - untrained });
             if round.is_multiple_of(all_rounds.div_ceil(CHECKS)) || round == all_rounds {
-                let reward = self.checked(learner.settings())?;
-                if reward > best.0 && !self.pipeline.is_interrupted() {
-                    best = (reward, learner.settings().to_vec());
-                }
+                self.keep_better(&mut best, learner.settings())?;
             }
             if shows_progress {
                 let highest = percent(tried.iter().copied().fold(f64::MIN, f64::max));
@@ -204,18 +204,22 @@ impl Trainer<'_> {
             }
         }
         self.pipeline.progress.end();
-        // An interrupt can come before anything that was learned has been tried.
-        let is_untried = rounds.len() as u64 <= all_rounds.div_ceil(CHECKS) && self.pipeline.is_interrupted();
-        Ok((if is_untried { learner.settings().to_vec() } else { best.1 }, rounds))
+        // After an interrupt, the last check may be long ago.
+        Ok((if self.pipeline.is_interrupted() { learner.settings().to_vec() } else { best.1 }, rounds))
     }
 
     fn rule(&self, settings: &[f64]) -> Rule {
         Rule::Learned(Arc::new(self.training.table(settings)))
     }
 
-    /// The mean reward of settings on draws of jobs that are not learned from.
-    fn checked(&self, settings: &[f64]) -> Result<f64, Failure> {
-        Ok(mean(&self.rewards((0..CHECK_DRAWS).map(|draw| (self.rule(settings), u64::MAX / 2 - draw)))?))
+    /// Replaces the best settings and their mean reward if others do better on draws of jobs that are not learned from.
+    fn keep_better(&self, best: &mut (f64, Vec<f64>), settings: &[f64]) -> Result<(), Failure> {
+        let reward =
+            mean(&self.rewards((0..CHECK_DRAWS).map(|draw| (self.rule(settings), u64::MAX / 2 - draw)))?);
+        if reward > best.0 {
+            *best = (reward, settings.to_vec());
+        }
+        Ok(())
     }
 
     /// The rewards of episodes, each with a rule and the number of its draw of jobs. After an interrupt, some are missing.

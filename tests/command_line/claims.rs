@@ -867,3 +867,36 @@ fn a_verdict_that_such_a_run_never_has_is_refused() {
         assert!(ended.code == Some(2) && format!("{ended:?}").contains("never has the verdict"), "{ended:?}");
     }
 }
+
+#[test]
+fn the_timeline_of_a_live_run_has_the_last_change_when_it_happened() {
+    let text = "{version: 1, name: it, container: {nodes: {A: {type: s}, B: {type: s}, C: {type: s}}, edges: [[A, B], [B, C]]},
+        request: {nodes: {x: {type: t}}}, mapping: {t: s}, network: {latency: 5ms}, events: [{at: 200ms, crash: A}]}";
+    let place = Place::with(&[("it.yaml", text)]);
+    let ended = place.run("run --no-charts --runtime live --format json it.yaml");
+    let converged = ended.json_lines()[0]["converged_at_ms"].as_f64().expect("it converges");
+    let timeline = fs::read_to_string(place.path("output/it/seed0-coalition-live/timeline.csv")).unwrap();
+    let rows = timeline.lines().skip(1).map(|row| Vec::from_iter(row.split(',').take(2)));
+    let mut until_then = rows.filter(|row| row[0].parse::<f64>().unwrap() <= converged + 100.0);
+    assert_eq!(until_then.by_ref().last().unwrap()[1], "1", "{converged}: {timeline}");
+}
+
+#[test]
+fn busy_nodes_are_not_taken_for_dead_after_a_crash() {
+    let text =
+        "{version: 1, name: it, request: {nodes: {x: {type: t, replicas: 3}}}, mapping: {t: a}, capacity: 1,
+        container: {generate: {topology: barabasi_albert, nodes: 300, m: 2}, seed: 1,
+            attributes: {type: {constant: a}, rank: {uniform_int: [0, 10000]}}},
+        conditions: [{gte: {node: x, attribute: rank, value: 0}}],
+        network: {latency: 5ms, processing: 5ms}, events: [{at: 5s, crash: n20}]}";
+    assert_eq!(summary(text, "")["verdict"], "converged");
+}
+
+#[test]
+fn all_nodes_learn_which_places_count_for_spread() {
+    let text = "{version: 1, name: it, request: {nodes: {web: {type: t, replicas: 3}}}, mapping: {t: s},
+        container: {nodes: {A: {type: s, zone: a, up: 1}, B: {type: s, zone: b, up: 0}}, edges: [[A, B]]},
+        conditions: [{eq: {node: web, attribute: up, value: 1}}, {spread: {nodes: [web], attribute: zone, skew: 1}}],
+        events: [{at: 1s, crash: B}, {at: 2s, attributes: {node: B, values: {up: 1}}}]}";
+    assert_eq!(summary(text, "")["valid"], true);
+}

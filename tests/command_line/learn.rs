@@ -125,3 +125,37 @@ fn a_table_that_knows_one_of_two_tasks_knows_half_of_the_job() {
     let ended = place.run(&format!("run slot.yaml --set credits.learned=learned.json {other}"));
     assert!(ended.error.contains("knows only 50 %"), "{ended:?}");
 }
+
+/// The reward of a rule in the table that `learn` prints, in percent.
+fn reward(output: &str, rule: &str) -> f64 {
+    let row = output.lines().find_map(|line| line.strip_prefix(&format!("  {rule} "))).expect(output);
+    row.split_whitespace().next().unwrap().parse().unwrap()
+}
+
+#[test]
+fn a_rule_gains_nothing_from_refusing_long_jobs() {
+    // Nodes that spread the short jobs have no room for a long one.
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 20, cpu: 8, gpu: 0}}}, resources: {cpu: {}, gpu: {}},
+        workload: {arrivals: {rate: 8}, until: {jobs: 1000}, jobs: {
+            short: {weight: 200, demand: {cpu: 1}, lifetime: {exponential: {mean: 10s}}},
+            long: {weight: 1, demand: {cpu: 8}, lifetime: 1000s}, nowhere: {demand: {gpu: 1}, lifetime: 1s}}}}";
+    let output = Place::with(&[("it.yaml", text)]).run("learn it.yaml --episodes 4").output;
+    assert!(output.contains("cpu allocated"), "{output}");
+    assert!(reward(&output, "best_fit") > 2.0 * reward(&output, "spread"), "{output}");
+}
+
+#[test]
+fn an_idle_cluster_learns_to_refuse_nothing() {
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 40, cpu: 8, mem: 16}}}, resources: {cpu: {}, mem: {}},
+        workload: {arrivals: {rate: 1}, lifetime: 5s, until: {jobs: 100}, jobs: {
+            a: {weight: 3, worth: 1, demand: {cpu: 1, mem: 2}}, b: {worth: 100, demand: {cpu: 8, mem: 4}}}}}";
+    let output = Place::with(&[("it.yaml", text)]).run("learn it.yaml --episodes 4").output;
+    assert!(reward(&output, "untrained") < 99.0 && reward(&output, "learned") == 100.0, "{output}");
+}
+
+#[test]
+fn the_map_of_an_earlier_table_does_not_stay_beside_one_without_a_map() {
+    let place = Place::with(&[("slot.yaml", ONE_SLOT), ("learned.svg", "<svg/>")]);
+    assert_eq!(place.run("learn slot.yaml --episodes 4").code, Some(0));
+    assert!(!place.path("learned.svg").exists());
+}

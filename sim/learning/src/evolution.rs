@@ -34,6 +34,11 @@ impl Evolution {
         let (centre, deviations) = (vec![0.0; settings], vec![1.0; settings]);
         Self { seed, round: 0, pairs: pairs.max(2), centre, deviations, tries: Vec::new() }
     }
+
+    /// The same, but it starts from these settings and not from 0.
+    pub fn starting_at(self, centre: Vec<f64>) -> Self {
+        Self { centre, ..self }
+    }
 }
 
 impl Learner for Evolution {

@@ -31,6 +31,9 @@ const TRAIT_STEP: f64 = 0.5;
 /// The least multiple of the mean, so that jobs that need nothing of a resource count, too.
 const TRAIT_LEAST: f64 = 0.1;
 
+/// So many prices are tried at the start, each a tenth of the one before.
+const PRICES: usize = 4;
+
 impl Training {
     /// Learns on from a table. The plan must have a workload; its network does not matter, since one scheduler places the jobs of all
     /// episodes.
@@ -63,6 +66,16 @@ impl Training {
             + usize::from(self.base.price.is_some())
     }
 
+    /// Settings to start from: first those of 0, then the same with ever lower prices. Where the price is far too high, all tries
+    /// near it refuse the same jobs, and a learner sees no way out.
+    pub fn starts(&self) -> Vec<Vec<f64>> {
+        let mut starts = vec![vec![0.0; self.settings()]; if self.base.price.is_some() { PRICES } else { 1 }];
+        for (start, tenths) in starts.iter_mut().zip(0..) {
+            start[self.settings() - 1] = f64::from(-tenths) * std::f64::consts::LN_10;
+        }
+        starts
+    }
+
     /// The table that settings stand for. Settings of 0 give the one from which learning started.
     pub fn table(&self, settings: &[f64]) -> Learned {
         let (exponent, settings) = settings.split_at(1);
@@ -89,7 +102,11 @@ impl Training {
         let workload = Workload { seed: None, rule, ..Workload::clone(workload) };
         plan.work = workload.into();
         let outcome = central::run(&plan, draw(self.seed, Purpose::Learning, round, 0), control)?;
-        Ok(self.reward(outcome.jobs()))
+        // A rule must not gain from a shorter episode by refusing long jobs.
+        let mut outcome = outcome.into_jobs();
+        let ends = outcome.jobs.iter().map(|it| it.job.arrives.saturating_add(it.job.runs.unwrap_or(0)));
+        outcome.extend_to(ends.max().unwrap_or(0).min(plan.run.until.time).max(outcome.ended_at));
+        Ok(self.reward(&outcome))
     }
 
     /// What a learner tries to raise: the share of all worth that ran, or else the share of the scarcest resource that jobs hold: at the end
@@ -133,7 +150,10 @@ fn scarcest(plan: &Plan) -> usize {
     let asked = |resource: &usize| {
         let wanted =
             workload.kinds.iter().zip(&shares).map(|(kind, share)| share * kind.total(*resource) as f64);
-        wanted.sum::<f64>() / workload.total(*resource, &plan.instance.container).max(1) as f64
+        match workload.total(*resource, &plan.instance.container) {
+            0 => 0.0,
+            total => wanted.sum::<f64>() / total as f64,
+        }
     };
     let resources = 0..workload.resources.len();
     resources.rev().max_by(|one, other| asked(one).total_cmp(&asked(other))).unwrap_or(0)

@@ -9,7 +9,7 @@ use huddle_sim::plan::Plan;
 use huddle_sim::report::study::{
     Grid, HeatMap, HeatMaps, Lines, Panel, Places, Point, Series, StudyChart, Words,
 };
-use huddle_sim::workload::{Learned, Room, Rule, Scorer, Workload};
+use huddle_sim::workload::{Learned, Room, Rule, Scorer, WhenFull, Workload};
 
 use super::Round;
 use crate::exit::Failure;
@@ -25,10 +25,15 @@ pub fn draw(plan: &Plan, table: &Learned, rounds: &[Round], output: &Path) -> Re
     let folder = drafts.path();
     let name = output.file_stem().unwrap_or_default().to_string_lossy();
     let mut files = Vec::new();
-    if let Some(map) = map(plan, table) {
+    let map = map(plan, table);
+    if let Some(map) = &map {
         files.extend(map.draw(folder, &name).map_err(Failure::system)?);
     }
     files.extend(curve(plan, rounds).draw(folder, &format!("{name}-reward")).map_err(Failure::system)?);
+    // Without a map, that of an earlier table would pass for this one's.
+    for end in ["svg", "png"].into_iter().filter(|_| map.is_none()) {
+        _ = std::fs::remove_file(output.with_file_name(format!("{name}.{end}")));
+    }
     for file in &mut files {
         let picture = std::fs::read(&file).map_err(|error| Failure::cannot("read", file, &error))?;
         *file = output.with_file_name(file.file_name().unwrap_or_default());
@@ -102,7 +107,11 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
             which: format!("learned on {}", plan.name),
             reading: format!(
                 "A bid is what the node loses with a job. –: it has no room{}.",
-                if table.price.is_some() { ", or keeps it for better jobs" } else { "" }
+                if table.price.is_some() && workload.when_full == WhenFull::Refuse {
+                    ", or keeps it for better jobs"
+                } else {
+                    ""
+                }
             ),
             notes: Vec::new(),
         },
@@ -125,7 +134,10 @@ fn curve(plan: &Plan, rounds: &[Round]) -> Lines {
             notes: Vec::new(),
         },
         parameter: "episodes".to_owned(),
-        places: Places::Numbers(rounds.iter().map(|round| round.episodes as f64).collect()),
+        // A round tries what was learned before it.
+        places: Places::Numbers(
+            rounds.iter().map(|round| (round.episodes - rounds[0].episodes) as f64).collect(),
+        ),
         panels: vec![Panel {
             name: format!("{}, percentage points more than at the start", reward_in_words(plan)),
             is_share: false,

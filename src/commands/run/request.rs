@@ -29,6 +29,7 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
     let at_limit = request.decision_budget_exhausted || request.retention_capped;
     let cut_short = match summary.verdict == Verdict::Converged.name() {
         true => at_limit.then_some("the search ended at a limit"),
+        false if request.agreement >= 1.0 => Some("the run was cut short"),
         false => Some("the nodes had not agreed when the run ended"),
     };
     let unstitched = request.unstitched.iter().map(|name| {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_agent::contract_net::ContractNet;
-use huddle_problem::model::{Container, ContainerId, Instance, LinkId, Value};
+use huddle_problem::model::{Composition, Condition, Container, ContainerId, Instance, LinkId, Value};
 use huddle_problem::order::Order;
 use huddle_problem::plan::faults::Fault;
 use huddle_problem::plan::{Nanos, Plan, Work};
@@ -154,7 +154,12 @@ impl<'a> Draft<'a> {
                 self.tell(node);
                 // Bids for jobs do not say where a node is. Whoever awards a job looks that up.
                 let relates = |name: &String| self.plan.workload().is_some_and(|it| it.relates_by(name));
-                if self.plan.bidding.strategy == ContractNet::spec().name && values.keys().any(relates) {
+                let is_looked_up =
+                    self.plan.bidding.strategy == ContractNet::spec().name && values.keys().any(relates);
+                // Neither do bids for a request say which places count for `spread`.
+                let is_spread = |condition: &Condition| matches!(condition, Condition::Composition(it) if matches!(it.composition, Composition::Spread { .. }));
+                let mut conditions = self.timeline.problems.last().into_iter().flat_map(|it| &it.conditions);
+                if is_looked_up || conditions.any(is_spread) {
                     self.container.nodes().for_each(|node| self.tell(node));
                 }
             }

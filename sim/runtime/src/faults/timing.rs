@@ -77,6 +77,8 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
     let longest = detector.lost_after.map_or(Nanos::MAX, |lost_after| lost_after / 2);
     let interval = detector.interval.unwrap_or(PROBE_INTERVAL.max(silence).min(longest));
     let patience = interval.saturating_mul(2 + rounds(loss, FALSE_ALARM)).saturating_add(silence);
+    // After a fault, all nodes send their bids again, and probes wait behind these in the queue of a node with many neighbours.
+    let patience = patience.saturating_add(processing(plan).saturating_mul(LONG_QUEUE / 2));
     let lost_after = detector.lost_after.unwrap_or(patience);
     let watched = schedule.has_outages();
     // The last probes of a node that has failed are still on their way, however short the user's `lost_after` is.

@@ -15,6 +15,7 @@ use crate::ending::{Ended, Ending};
 use crate::follow::PausePoint;
 use crate::nodes::Report;
 use crate::tracker::{ChangedState, Tracker};
+use crate::traffic::Traffic;
 
 /// Time between two reports of progress.
 const PROGRESS_INTERVAL: Nanos = 100 * MILLISECOND;
@@ -34,8 +35,8 @@ pub struct Recorder<'a> {
     tracker: Tracker,
     /// By node, the last snapshot that it has reported.
     snapshots: Vec<Option<AnyValue>>,
-    /// Time of the last change that the tracker has seen.
-    latest: Nanos,
+    /// Time of the last change that the tracker has seen, and the traffic until then.
+    latest: (Nanos, Traffic),
     /// Time spent on samples so far.
     sampling: Nanos,
 }
@@ -43,7 +44,14 @@ pub struct Recorder<'a> {
 impl<'a> Recorder<'a> {
     pub fn new(run: &'a Run, observer: Option<&'a mut dyn Observer>) -> Self {
         let snapshots = run.environment.container().nodes().map(|_| None).collect();
-        Self { run, observer, tracker: run.environment.tracker(), snapshots, latest: 0, sampling: 0 }
+        Self {
+            run,
+            observer,
+            tracker: run.environment.tracker(),
+            snapshots,
+            latest: Default::default(),
+            sampling: 0,
+        }
     }
 
     /// Waits until the run is over, and calls `looked` after each look at the log.
@@ -83,6 +91,9 @@ impl<'a> Recorder<'a> {
     pub fn finish(mut self, ending: Ending) -> io::Result<Outcome> {
         let (entries, Status { at, traffic, footprints, .. }) = self.run.log.read(Duration::ZERO)?;
         self.record(entries)?;
+        if self.tracker.has_changes() && self.latest.0 < at {
+            self.sample()?;
+        }
         let at = if ending == Ending::Cancelled { at.max(self.run.now()) } else { at };
         let mut notices = self.run.strategy.notices();
         notices.extend(ending.notices(&traffic, footprints.backlog, &self.run.environment.plan));
@@ -95,20 +106,24 @@ impl<'a> Recorder<'a> {
             if let Some(observer) = &mut self.observer {
                 notes.into_iter().try_for_each(|event| observer.observe(&Event { at, ..event }))?;
             }
-            let Some((_, node, _)) = changes.first() else { continue };
             // States that a node holds only between two samples are never decided.
             let is_affordable = self.sampling <= SAMPLING_FREE + at / SAMPLING_SHARE;
-            if is_affordable && self.tracker.is_due(self.latest, at) {
-                let begun = Instant::now();
-                self.tracker.sample(self.latest, traffic, &mut |states| {
-                    Ok(decide(self.run, &self.snapshots, states))
-                })?;
-                self.sampling += begun.elapsed().as_nanos() as Nanos;
+            if is_affordable && self.tracker.is_due(self.latest.0, at) {
+                self.sample()?;
             }
-            self.latest = at;
+            let Some((_, node, _)) = changes.first() else { continue };
+            self.latest = (at, traffic);
             self.snapshots[node.index()] = snapshot;
             changes.into_iter().for_each(|(_, node, change)| self.tracker.enter(at, node, change));
         }
+        Ok(())
+    }
+
+    /// Takes a sample at the time of the last change.
+    fn sample(&mut self) -> io::Result<()> {
+        let (begun, (at, traffic)) = (Instant::now(), self.latest);
+        self.tracker.sample(at, traffic, &mut |states| Ok(decide(self.run, &self.snapshots, states)))?;
+        self.sampling += begun.elapsed().as_nanos() as Nanos;
         Ok(())
     }
 }
