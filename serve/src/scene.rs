@@ -52,14 +52,16 @@ impl Scene {
         let moved = |it: &Move| {
             (it.job, it.kind, micros(it.lost), it.settled.map(micros), tile(it.from), it.to.map(tile))
         };
-        json!({
+        let mut picture = json!({
             "at": micros(seen.at),
             "course": self.course(),
             // For each resource, a letter for each tile: how much of it is in use.
             "levels": levels,
             // Job, kind, when it lost its node, when it ran again or was given up, where it was, where it is.
             "moves": seen.moves.iter().map(moved).collect::<Vec<_>>(),
-        })
+        });
+        self.jobs().for_each(|(state, jobs)| picture[state] = jobs.into());
+        picture
     }
 
     /// The run so far, as the columns that a report has.

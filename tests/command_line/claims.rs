@@ -441,7 +441,7 @@ fn a_comparison_says_if_a_variant_only_stopped_earlier() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let screen = place.run("compare two.yaml --no-charts --seeds 2 --vary run.until.time=60s,1ms").output;
     let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(screen.contains("in 2 of 2 runs, one of the two stopped at a limit"), "{screen}");
+    assert!(screen.contains("in 2 of 2 runs, at least one of the two stopped at a limit"), "{screen}");
 }
 
 #[test]
@@ -888,8 +888,9 @@ fn busy_nodes_are_not_taken_for_dead_after_a_crash() {
         container: {generate: {topology: barabasi_albert, nodes: 300, m: 2}, seed: 1,
             attributes: {type: {constant: a}, rank: {uniform_int: [0, 10000]}}},
         conditions: [{gte: {node: x, attribute: rank, value: 0}}],
-        network: {latency: 5ms, processing: 5ms}, events: [{at: 5s, crash: n20}]}";
-    assert_eq!(summary(text, "")["verdict"], "converged");
+        network: {latency: 5ms, processing: 5ms}, events: [{at: 30s, crash: n20}]}";
+    let converged = summary(text, "--set run.until.time=1h")["converged_at_ms"].as_f64().unwrap();
+    assert!(converged < 60e3, "{converged}");
 }
 
 #[test]
@@ -899,4 +900,32 @@ fn all_nodes_learn_which_places_count_for_spread() {
         conditions: [{eq: {node: web, attribute: up, value: 1}}, {spread: {nodes: [web], attribute: zone, skew: 1}}],
         events: [{at: 1s, crash: B}, {at: 2s, attributes: {node: B, values: {up: 1}}}]}";
     assert_eq!(summary(text, "")["valid"], true);
+}
+
+/// Large jobs wait for a node that small ones keep busy.
+const QUEUE: &str = "{version: 1, name: it, resources: {cpu: {}},
+    container: {pools: {m: {count: 6, cpu: 8}}, generate: {topology: ring}},
+    workload: {jobs: {small: {demand: {cpu: 1}}, big: {demand: {cpu: 6}}}, arrivals: {rate: 2}, lifetime: 10s, until: {jobs: 60}, when_full: wait}}";
+
+/// What `compare` prints about [`QUEUE`], in one line.
+fn comparison(options: &str) -> String {
+    let ended =
+        Place::with(&[("it.yaml", QUEUE)]).run(&format!("compare it.yaml --seeds 5 --no-charts {options}"));
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    Vec::from_iter(ended.output.split_whitespace()).join(" ")
+}
+
+#[test]
+fn a_run_without_an_outage_is_compared_with_one_that_has_some() {
+    let output = comparison(r#"--strategy contract_net --vary events=[],[{"at":"20s","crash":"m-0"}]"#);
+    assert!(output.contains("longest outage +") || output.contains("longest outage so far +"), "{output}");
+}
+
+#[test]
+fn a_comparison_says_what_its_figures_are_about() {
+    let output = comparison("--with central,contract_net --vary credits=best_fit,spread");
+    assert!(output.contains("on average over credits") && output.contains("keeps jobs in line"), "{output}");
+    let output = comparison("--with contract_net:reach=1,contract_net:reach=3 --set run.until.messages=100");
+    assert!(output.contains("at least one of the two stopped"), "{output}");
+    assert!(output.contains("(contract_net:reach=1, seed 0)"), "{output}");
 }

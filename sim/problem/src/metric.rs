@@ -207,7 +207,7 @@ static GROUPS: &[Group] = &[
         metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down, or the nodes or servers that knew them went down before they had started"),
     ]),
     Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs and those that are `running` at the start do not count", &[
-        main("median", "time to place", Milliseconds, Less, "of half of the jobs").or_none(NO_JOB),
+        main("median", "median time to place", Milliseconds, Less, "of half of the jobs").or_none(NO_JOB),
         main("p99", "time to place 99 %", Milliseconds, Less, "of 99 % of the jobs").or_none(NO_JOB),
         metric("mean", "mean time to place", Milliseconds, Less, "the mean").or_none(NO_JOB),
     ]),

@@ -178,10 +178,10 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
             .to_owned()
     });
     let is_in_line = workload(plan).when_full == WhenFull::Wait && !workload(plan).overtaking;
-    let overtakes =
-        ControlPlane::is_meant(&plan.bidding.parameters) && is_in_line && workload(plan).kinds.len() > 1;
-    let overtakes = overtakes.then(|| {
-        "A scheduler on a node starts any job that fits, as with `overtaking: true`, even if an earlier one waits.".to_owned()
+    let has_no_line = !huddle_runtime::central::is_meant(plan) && plan.frameworks().is_empty();
+    let overtakes = (has_no_line && is_in_line && workload(plan).kinds.len() > 1).then(|| {
+        "Any job that fits starts, as with `overtaking: true`, even if an earlier one waits. Only `central` without `at` keeps jobs in line."
+            .to_owned()
     });
     let outbid = (outcome.awards.outbid > 0).then(|| {
         format!(

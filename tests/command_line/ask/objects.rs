@@ -317,7 +317,7 @@ fn pods_of_which_none_is_ready_stop_an_upgrade_unless_their_budget_lets_them_go(
     };
     let (kept, gone) = (upgrade("IfHealthyBudget"), upgrade("AlwaysAllow"));
     assert!(kept.0.contains("no copy is ready") && kept.1 == Some(1), "{kept:?}");
-    assert!(gone.0.contains("1 of 1 workload has no copy up") && gone.1 == Some(0), "{gone:?}");
+    assert!(gone.0.contains("3 pods are not ready") && gone.1 == Some(0), "{gone:?}");
 }
 
 #[test]

@@ -39,8 +39,11 @@ pub struct Contrast {
     pub pairs: u64,
     /// Number of pairs in which both stitchings are valid; `null` for jobs.
     pub valid_pairs: Option<u64>,
-    /// Number of pairs in which just one of the two runs stopped at a limit.
+    /// Number of pairs in which just one of the two runs stopped at a limit, or both did after different numbers of jobs.
     pub cut_pairs: u64,
+    /// The other fields that vary. All figures are means over their values.
+    #[serde(skip)]
+    pub others: Vec<String>,
     /// Each metric that at least one pair has.
     pub metrics: IndexMap<String, MetricContrast>,
 }
@@ -130,7 +133,14 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
     });
     let [field, from, to] = names.map(String::clone);
     let is_cut = |run: &Run| run.verdict == Verdict::Exhausted.name();
-    let cut_pairs = pairs.iter().filter(|(one, other)| is_cut(one) != is_cut(other)).count() as u64;
+    let arrived = study.position("jobs.arrived");
+    let cut_at = |run: &Run| is_cut(run).then(|| arrived.and_then(|position| run.values[position]));
+    let cut_pairs = pairs.iter().filter(|(one, other)| cut_at(one) != cut_at(other)).count() as u64;
+    let others = study
+        .factors
+        .iter()
+        .filter(|it| it.field != field && it.levels.listed().is_some_and(|levels| levels.len() > 1));
+    let others = others.map(|factor| factor.field.clone()).collect();
     Contrast {
         field,
         from,
@@ -138,6 +148,7 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
         pairs: pairs.len() as u64,
         valid_pairs,
         cut_pairs,
+        others,
         metrics: metrics.collect(),
     }
 }
@@ -255,9 +266,18 @@ impl Contrast {
             self.valid_pairs.filter(|valid| *valid < self.pairs).map(|valid| of_runs(valid, self.pairs));
         let valid = valid.map(|runs| format!("; compared in the {runs} in which both are valid"));
         let cut = (self.cut_pairs > 0).then(|| of_runs(self.cut_pairs, self.pairs));
-        let cut =
-            cut.map(|runs| format!("; in {runs}, one of the two stopped at a limit before it was done"));
-        format!("{to} instead of {from}: {shown}{}{}", valid.unwrap_or_default(), cut.unwrap_or_default())
+        let cut = cut.map(|runs| {
+            format!("; in {runs}, at least one of the two stopped at a limit before it was done")
+        });
+        let pooled = match self.others.is_empty() {
+            true => String::new(),
+            false => format!(", on average over {}", list(&self.others)),
+        };
+        format!(
+            "{to} instead of {from}{pooled}: {shown}{}{}",
+            valid.unwrap_or_default(),
+            cut.unwrap_or_default()
+        )
     }
 }
 
@@ -320,8 +340,7 @@ impl StudySummary {
             let [one, other] = [found.to, found.from].map(|value| metric.unit.text(value));
             let some = (found.compared < contrast.pairs).then(|| of_runs(found.compared, contrast.pairs));
             let some = some.map(|runs| format!(" in {runs}")).unwrap_or_default();
-            let is_pooled = self.contrasts.iter().any(|other| other.field != contrast.field);
-            let pooled = if is_pooled { ", on average" } else { "" };
+            let pooled = if contrast.others.is_empty() { "" } else { ", on average" };
             return format!(
                 "{}{some}: {one} with {to}, {other} with {from}{pooled}",
                 found.name(metric, key)

@@ -182,9 +182,19 @@ impl StudySummary {
     /// Adds a variant with its runs.
     fn add(&mut self, study: &Study, variant: VariantSummary, runs: &[Run]) {
         self.runs += variant.runs;
-        for notice in runs.iter().flat_map(|run| run.notices.split_terminator('\t')) {
-            if self.about.notices.iter().all(|known| gist(known) != gist(notice)) {
-                self.about.notices.push(notice.to_owned());
+        for run in runs {
+            for notice in run.notices.split_terminator('\t') {
+                let own = gist(notice);
+                if self.about.notices.iter().any(|known| gist(known).starts_with(&own)) {
+                    continue;
+                }
+                // Its numbers can be different in other runs.
+                let which = match study.variants() {
+                    _ if own == notice => String::new(),
+                    1 => format!(" (seed {})", run.seed),
+                    _ => format!(" ({}, seed {})", variant.name, run.seed),
+                };
+                self.about.notices.push(format!("{notice}{which}"));
             }
         }
         self.drawn |= do_seeds_matter(study, runs.iter());

@@ -43,13 +43,11 @@ impl Run {
         // Two outcomes are equal only if the stitchings of all parts are.
         let parts: String = list("parts").iter().map(|part| part["stitching"].to_string()).sorted().collect();
         let expectations = list("expectations");
-        // Where nothing could disturb jobs, none was lost. Only the lengths of outages are missing.
-        let is_calm = summary["jobs"].is_object() && summary["disturbed"].is_null();
-        let is_zero = |key: &str| {
-            is_calm
-                && key.starts_with("disturbed.")
-                && metric::find(key).is_some_and(|it| it.absent.is_none())
-        };
+        // Where nothing disturbed jobs, none was lost or down. Only the median of their outages is missing.
+        let interrupted = summary["disturbed"]["interrupted"].as_u64().unwrap_or(0);
+        let is_calm = summary["jobs"].is_object() && interrupted == 0;
+        let is_zero =
+            |key: &str| is_calm && key.starts_with("disturbed.") && key != "disturbed.median_outage_ms";
         Self {
             run: 0,
             seed: summary["seed"].as_u64().unwrap_or_default(),

@@ -428,8 +428,8 @@ fn a_sentence_says_if_a_wait_seems_short_while_jobs_still_wait() {
         let values = |variant: u64| [[waiting, 5.0], [0.0, 50.0]][variant as usize].map(Some).to_vec();
         results(&study, |variant, _| values(variant)).summary.contrasts[0].sentence()
     };
-    assert_eq!(sentence(0.0), "far instead of near: time to place +45 ms");
-    assert_eq!(sentence(84.0), "far instead of near: waiting jobs −84, time to place so far +45 ms");
+    assert_eq!(sentence(0.0), "far instead of near: median time to place +45 ms");
+    assert_eq!(sentence(84.0), "far instead of near: waiting jobs −84, median time to place so far +45 ms");
 }
 
 #[test]
