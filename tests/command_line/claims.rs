@@ -929,3 +929,10 @@ fn a_comparison_says_what_its_figures_are_about() {
     assert!(output.contains("at least one of the two stopped"), "{output}");
     assert!(output.contains("(contract_net:reach=1, seed 0)"), "{output}");
 }
+
+#[test]
+fn a_job_runs_twice_if_its_second_copy_starts_as_the_run_ends() {
+    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {a: {cpu: 4}, b: {cpu: 4}}, edges: [[a, b]]},
+        workload: {jobs: {web: {demand: {cpu: 4}, running: [b]}}, order: listed}, events: [{at: 1s, partition: [b]}]}";
+    assert_eq!(summary(text, "--set bidding.strategy.central.at=a")["disturbed"]["doubled"], 1);
+}

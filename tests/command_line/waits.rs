@@ -143,3 +143,49 @@ fn two_frameworks_that_each_need_most_nodes_soon_take_turns() {
         assert!(ended_at < 3_600_000.0, "seed {seed}: {ended_at}");
     }
 }
+
+/// When the last job of a list starts under backfilling, in seconds, and the one before it. They arrive a second apart.
+fn last_starts(nodes: &str, jobs: &str, events: &str) -> [f64; 2] {
+    let text = format!(
+        "{{version: 1, name: it, resources: {{cpu: {{}}}}, container: {{nodes: {{{nodes}}}}}, events: [{events}],
+        workload: {{jobs: {{{jobs}}}, order: listed, arrivals: {{interval: 1s}}, when_full: backfill}}}}"
+    );
+    let place = Place::with(&[("it.yaml", &text)]);
+    let ended = place.run("run --no-charts --strategy central it.yaml");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    let mut table = csv::Reader::from_path(place.path("output/it/seed0-central-virtual/jobs.csv")).unwrap();
+    let column = table.headers().unwrap().iter().position(|name| name == "started_ms").unwrap();
+    let starts = table.records().map(|row| row.unwrap()[column].parse::<f64>().unwrap() / 1e3);
+    *Vec::from_iter(starts).last_chunk().unwrap()
+}
+
+#[test]
+fn backfilling_does_not_delay_a_job_that_waits_for_a_node_to_return() {
+    let wide = "wide: {demand: {cpu: 4}, replicas: 2, together: true, lifetime: 60s}";
+    for (lifetime, start) in [("10h", 70.0), ("5s", 1.0)] {
+        for fault in ["drain", "crash"] {
+            let jobs = format!("{wide}, later: {{demand: {{cpu: 1}}, lifetime: {lifetime}}}");
+            let starts = last_starts(
+                "a: {cpu: 4}, b: {cpu: 4}",
+                &jobs,
+                &format!("{{at: 0s, {fault}: b, lasts: 10s}}"),
+            );
+            assert_eq!(starts, [10.0, start], "{fault}");
+        }
+    }
+}
+
+#[test]
+fn backfilling_does_not_start_a_long_job_that_the_first_one_must_avoid() {
+    let jobs = "noisy: {demand: {cpu: 1}, lifetime: 10s},
+        db: {demand: {cpu: 1}, lifetime: 10s, where: [{diff: {jobs: [noisy, more]}}]}, more: {demand: {cpu: 1}, lifetime: 1h}";
+    assert_eq!(last_starts("a: {cpu: 8}", jobs, "")[0], 10.0);
+}
+
+#[test]
+fn backfilling_uses_what_the_first_job_leaves_of_its_own_nodes() {
+    let jobs = "run: {demand: {cpu: 1}, lifetime: 1h},
+        wide: {request: {nodes: {x: {demand: {cpu: 4}}, y: {demand: {cpu: 4}}}}, conditions: [{diff: {nodes: [x, y]}}], lifetime: 1h},
+        small: {demand: {cpu: 1}, lifetime: 2h}";
+    assert_eq!(last_starts("a: {cpu: 4}, b: {cpu: 8}", jobs, ""), [3600.0, 2.0]);
+}

@@ -235,7 +235,7 @@ static GROUPS: &[Group] = &[
     Group("requested", Section::Jobs, "what all jobs asked for of each resource, as a share of what all nodes have", &[
         metric("*", "requested", Share, Neither, "of this resource").at_least(0.0),
     ]),
-    Group("allocated", Section::Jobs, "the share of each resource that jobs hold: in the end if no job that ran has a run time, and otherwise the mean over time. A run that refuses long jobs ends earlier, which can raise that mean", &[
+    Group("allocated", Section::Jobs, "the share of each resource that jobs hold: in the end if no job that ran has a run time, and otherwise the mean over time. A run that refuses long jobs ends earlier, which can raise that mean. A job that runs twice counts once", &[
         main("*", "allocated", Share, More, "of this resource").with_gap("not allocated"),
     ]),
     Group("", Section::Jobs, "", &[

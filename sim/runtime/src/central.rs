@@ -332,10 +332,13 @@ impl Central<'_> {
         };
         let refusal = Refusal::new(self.workload, &self.scorer, kind, &nodes, &self.tallies[kind]);
         let is_behind = waits && self.first().is_some_and(|first| self.kind_of(first as usize) != kind);
-        match self.workload.kinds[kind].demands.len() {
-            _ if is_behind => refusal.with_open_nodes("with room, but an earlier job comes first"),
-            1 => refusal,
-            _ if self.search(0, kind, &self.rooms, &self.is_up).is_cut_short => refusal.with_open_nodes(
+        let has_tasks = self.workload.kinds[kind].demands.len() > 1;
+        match has_tasks.then(|| self.search(0, kind, &self.rooms, &self.is_up)) {
+            found if is_behind && found.as_ref().is_none_or(|found| found.places.is_some()) => {
+                refusal.with_open_nodes("with room, but an earlier job comes first")
+            }
+            None => refusal,
+            Some(found) if found.is_cut_short => refusal.with_open_nodes(
                 "with room for a task; the search for all tasks took too long, and found nothing",
             ),
             _ => refusal.with_open_nodes("with room for a task, but the tasks do not all fit"),

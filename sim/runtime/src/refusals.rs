@@ -68,7 +68,12 @@ pub fn refusals(
             refusal.with_open_nodes("with room for a task, but all nodes together are too small")
         } else if let Some(at) = last_refused.get(&kind).filter(|_| !waits[kind]) {
             let refusal = refusal_at(plan, outcome, schedule, &reservations, kind, *at);
-            refusal.with_open_nodes("with room when the last was refused")
+            refusal.with_open_nodes(match ControlPlane::is_meant(&plan.bidding.parameters) {
+                true => {
+                    "with room when the last was refused, which the scheduler may have given away already"
+                }
+                false => "with room when the last was refused",
+            })
         } else if !waits[kind] && !found_no_room[kind] && is_complete {
             refusal.with_open_nodes(
                 "with room at the end of the run, but nobody looks after these jobs any more",

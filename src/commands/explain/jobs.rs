@@ -5,14 +5,15 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
 use huddle_sim::agent::contract_net::ContractNet;
+use huddle_sim::agent::control_plane::ControlPlane;
 use huddle_sim::model::{ContainerId, Instance};
 use huddle_sim::plan::{Nanos, Plan, SECOND};
 use huddle_sim::record::Recording;
 use huddle_sim::results::repeats;
-use huddle_sim::runtime::Control;
 use huddle_sim::runtime::faults::FaultTimeline;
+use huddle_sim::runtime::{Control, central};
 use huddle_sim::workload::outcome::{JobRecord, JobsOutcome, Stay};
-use huddle_sim::workload::{Room, Rule, Scorer, Workload};
+use huddle_sim::workload::{Room, Rule, Scorer, WhenFull, Workload};
 use itertools::{Either, Itertools};
 use serde_json::json;
 
@@ -266,11 +267,24 @@ impl<'a> Moment<'a> {
         let own =
             bids.iter().find(|(node, _)| record.places.first().is_some_and(|place| place.node == *node));
         let is_outbid = node.is_some() && own.is_none_or(|(_, credits)| *credits < bids[0].1);
-        let late = "  These bids are those at its start. When it was placed, nodes had other room, or not all were compared.\n";
-        format!(
-            "{head}\n  {nodes} {verb}; the best:\n{}{ruled_out}{}",
-            aligned(&table, 1),
-            only_if(is_outbid, late.to_owned())
-        )
+        let why = match (node, workload.when_full) {
+            (Some(_), _) if !is_outbid => "",
+            (Some(_), WhenFull::Backfill) => {
+                "  Better nodes may have been kept for the first job that waited.\n"
+            }
+            (Some(_), _) => {
+                "  These bids are those at its start. When it was placed, nodes had other room, or not all were compared.\n"
+            }
+            (None, WhenFull::Wait | WhenFull::Backfill)
+                if central::is_meant(plan) && !workload.overtaking =>
+            {
+                "  Jobs wait in line, so an earlier one may have come first.\n"
+            }
+            (None, _) if ControlPlane::is_meant(&plan.bidding.parameters) => {
+                "  The scheduler may have given this room away already.\n"
+            }
+            (None, _) => "",
+        };
+        format!("{head}\n  {nodes} {verb}; the best:\n{}{ruled_out}{why}", aligned(&table, 1))
     }
 }

@@ -139,7 +139,10 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
     }
     if disturbed.doubled > 0 {
         let (jobs, time) = (counted(disturbed.doubled, "job"), milliseconds(disturbed.doubled_ms));
-        rows.push(format!("{jobs} ran on two nodes at once, for {time} all together"));
+        rows.push(match disturbed.doubled_ms > 0.0 {
+            true => format!("{jobs} ran on two nodes at once, for {time} all together"),
+            false => format!("{jobs} began to run on two nodes at once as the run ended"),
+        });
     }
     if disturbed.repeated > 0 {
         let jobs = counted(disturbed.repeated, "job");

@@ -134,14 +134,15 @@ pub(super) fn used_room<'o>(
 pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Nanos)> {
     let ended_at = outcome.ended_at;
     let stays = used_room(workload(plan), outcome).flat_map(|it| {
-        let to = it.to.unwrap_or(ended_at).min(ended_at);
+        // The start of a second copy can be the last thing that happens.
+        let to = it.to.unwrap_or(Nanos::MAX);
         it.tasks.iter().map(move |(task, _)| ((it.job, *task), it.from, to))
     });
     let (mut doubled, mut last) = (Vec::new(), ((u32::MAX, 0), 0));
     for (task, from, to) in stays.sorted_unstable() {
         let known = if last.0 == task { last.1 } else { 0 };
-        if known.min(to) > from {
-            doubled.push((task.0, from, known.min(to)));
+        if known.min(to) > from && from <= ended_at {
+            doubled.push((task.0, from, known.min(to).min(ended_at)));
         }
         last = (task, known.max(to));
     }

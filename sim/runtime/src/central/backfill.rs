@@ -9,11 +9,12 @@
 //!        ▒ short ▒     │ first waiting job             `short` ends before that, and starts now
 //! ```
 //!
-//! Conditions on where other jobs run are not foreseen: the reservation only looks at room.
+//! The reservation only looks at room. So a job that the first one must avoid starts only if it should have ended by then.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use huddle_problem::model::Enforce;
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::placement::Place;
@@ -21,6 +22,7 @@ use huddle_problem::workload::{Job, Room, WhenFull};
 use rustc_hash::FxHashSet;
 
 use super::Central;
+use crate::faults::Step;
 
 /// When the first waiting job will start, and what nodes have free then.
 struct Reservation {
@@ -39,11 +41,13 @@ impl Central<'_> {
         };
         let (now, first) = (self.job_tracker.load.at, first as usize);
         let mut reservation = self.reservation(first);
-        // If no end of a job helps the first one, a node that returns may. A job without end must not take its room until then.
+        // If no end of a job helps the first one, a node that returns may. Jobs that take its room must have ended by then.
         let has_time = reservation.at < Nanos::MAX;
         let is_up = if has_time { self.is_up.clone() } else { self.will_be_up() };
         if !has_time {
             self.add_coming_room(&mut reservation.rooms);
+            let mut may_help = self.steps.iter().filter(|step| !matches!(step.step, Step::Down { .. }));
+            reservation.at = may_help.next().map_or(Nanos::MAX, |step| step.at);
         }
         let can_start = has_time || self.has_room(first, self.kind_of(first), &reservation.rooms, &is_up);
         // Which node it will get is not known if it waits for a label.
@@ -58,12 +62,16 @@ impl Central<'_> {
             if job == first || without_room.contains(&kind) || needs_label && ends == Nanos::MAX {
                 return false;
             }
+            let can_yield = central.may_preempt(first) && central.is_below(kind, central.kind_of(first));
+            let can_delay = can_start && !can_yield && (ends > reservation.at || ends == Nanos::MAX);
+            if can_delay && central.avoids(central.kind_of(first), kind) {
+                return false;
+            }
             let Some(mut places) = central.find(job, kind) else {
                 without_room.insert(kind);
                 return false;
             };
-            let can_yield = central.may_preempt(first) && central.is_below(kind, central.kind_of(first));
-            if can_start && !can_yield && (ends > reservation.at || ends == Nanos::MAX) {
+            if can_delay {
                 let mut rest = central.without(&reservation.rooms, kind, &places);
                 if !central.has_room(first, central.kind_of(first), &rest, &is_up) {
                     central.return_places(kind, &places);
@@ -114,14 +122,28 @@ impl Central<'_> {
         rest
     }
 
-    /// The best places for a job on other nodes than those that the first one will take of `rooms`. Jobs that depend on others get none.
+    /// Whether a hard condition of one of two kinds can keep it away from jobs of the other.
+    fn avoids(&self, one: usize, other: usize) -> bool {
+        [(one, other), (other, one)].into_iter().any(|(one, other)| {
+            let mut hard = self.workload.kinds[one].relations.iter().filter(|it| it.enforce == Enforce::Hard);
+            hard.any(|it| it.composition.counts_places() && it.kinds.contains(&(other as u32)))
+        })
+    }
+
+    /// The best places for a job in what the first one will leave of `rooms`. Jobs that depend on others get none, and those of several
+    /// tasks none on its nodes.
     fn beside(&self, job: usize, first: usize, rooms: &[Room], will_be_up: &[bool]) -> Option<Vec<Place>> {
         let kind = Some(self.kind_of(job)).filter(|kind| self.scorer.affinities().is_plain(*kind))?;
-        let mut is_spare = self.is_up.clone();
-        for place in self.search(first, self.kind_of(first), rooms, will_be_up).places? {
-            is_spare[place.node.index()] = false;
+        let taken = self.search(first, self.kind_of(first), rooms, will_be_up).places?;
+        let (mut is_spare, rest) = (self.is_up.clone(), self.without(rooms, self.kind_of(first), &taken));
+        for node in taken.iter().map(|place| place.node.index()) {
+            is_spare[node] &=
+                matches!(&self.workload.kinds[kind].demands[..], [only] if rest[node].fits(only));
         }
-        self.search(job, kind, &self.rooms, &is_spare).places
+        let places = self.search(job, kind, &self.rooms, &is_spare).places?;
+        // It may get other units than those that are left over.
+        let rest = self.without(rooms, kind, &places);
+        self.has_room(first, self.kind_of(first), &rest, will_be_up).then_some(places)
     }
 
     fn reservation(&self, job: usize) -> Reservation {
