@@ -927,7 +927,7 @@ fn a_comparison_says_what_its_figures_are_about() {
     assert!(output.contains("on average over credits") && output.contains("keeps jobs in line"), "{output}");
     let output = comparison("--with contract_net:reach=1,contract_net:reach=3 --set run.until.messages=100");
     assert!(output.contains("at least one of the two stopped"), "{output}");
-    assert!(output.contains("(contract_net:reach=1, seed 0)"), "{output}");
+    assert!(output.contains("(first seen with contract_net:reach=1, seed 0)"), "{output}");
 }
 
 #[test]

@@ -131,3 +131,21 @@ fn jobs_are_not_explained_if_their_run_does_not_repeat() {
         assert!(ended.code == Some(2) && ended.error.contains("ends differently"), "{ended:?}");
     }
 }
+
+#[test]
+fn a_job_of_several_tasks_is_explained_task_by_task() {
+    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {a: {cpu: 4}, b: {cpu: 2}}},
+        workload: {order: listed, jobs: {pair: {request: {nodes: {x: {demand: {cpu: 3}}, y: {demand: {cpu: 2}}}}},
+            late: {demand: {cpu: 1}, replicas: 2, together: true}}}}";
+    let place = Place::with(&[("it.yaml", text)]);
+    let [pair, late] = &place.run("explain it.yaml pair late --format json").json_lines()[..] else {
+        panic!()
+    };
+    let tasks = serde_json::json!([
+        {"task": "x", "node": "a", "nodes_with_room": 1}, {"task": "y", "node": "b", "nodes_with_room": 2},
+    ]);
+    assert_eq!(pair["tasks"], tasks);
+    assert_eq!(late["tasks"][1]["nodes_with_room"], 1);
+    let output = place.run("explain it.yaml late").output;
+    assert!(output.contains("the tasks do not all fit"), "{output}");
+}

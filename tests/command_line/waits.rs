@@ -189,3 +189,16 @@ fn backfilling_uses_what_the_first_job_leaves_of_its_own_nodes() {
         small: {demand: {cpu: 1}, lifetime: 2h}";
     assert_eq!(last_starts("a: {cpu: 4}, b: {cpu: 8}", jobs, ""), [3600.0, 2.0]);
 }
+
+#[test]
+fn backfilling_starts_a_job_that_the_first_one_needs_in_its_zone_but_not_on_its_node() {
+    let jobs = "replica: {demand: {cpu: 1}, where: [{share: {jobs: [db], attribute: zone}}, {diff: {jobs: [db]}}]}, db: {demand: {cpu: 1}}";
+    assert_eq!(last_starts("a: {cpu: 4, zone: z}, b: {cpu: 4, zone: z}", jobs, ""), [1.0, 1.0]);
+}
+
+#[test]
+fn backfilling_goes_on_during_faults_that_do_not_matter_to_the_first_job() {
+    let jobs = "wide: {demand: {cpu: 4}, replicas: 2, together: true, lifetime: 60s}, short: {demand: {cpu: 2}, lifetime: 900s}";
+    let events = "{at: 0s, crash: b, lasts: 1000s}, {at: 200s, crash: c, lasts: 5s}";
+    assert_eq!(last_starts("a: {cpu: 4}, b: {cpu: 4}, c: {cpu: 1}", jobs, events), [1000.0, 1.0]);
+}

@@ -50,7 +50,7 @@ mod upgrade;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::io;
-use std::ops::{ControlFlow, Range};
+use std::ops::ControlFlow;
 
 use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
@@ -225,13 +225,14 @@ impl<'a> Cluster<'a> {
     /// gives `None`.
     fn in_orders<T: Send>(
         &self,
-        orders: Range<u64>,
+        orders: impl IntoIterator<Item = u64>,
         variant: impl Fn(u64) -> Variant + Sync,
         see: impl Fn(&JobsOutcome) -> Option<T> + Sync,
     ) -> io::Result<Vec<T>> {
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
+        let orders = Vec::from_iter(orders);
         let work = |number| {
-            let order = orders.start + number;
+            let order = orders[number as usize];
             self.run(&Variant { order, ..variant(order) }).map(|outcome| see(&outcome))
         };
         let mut all = Vec::new();
@@ -240,7 +241,7 @@ impl<'a> Cluster<'a> {
             all.extend(seen.transpose());
             if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         };
-        in_order(orders.end - orders.start, threads, || false, work, take);
+        in_order(orders.len() as u64, threads, || false, work, take);
         all.into_iter().collect()
     }
 

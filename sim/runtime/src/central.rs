@@ -381,6 +381,11 @@ impl Central<'_> {
         near.map(|relation| &relation.kinds[..]).filter(move |kinds| !kinds.contains(&(kind as u32)))
     }
 
+    /// Whether some job runs for each condition that keeps a kind near others.
+    fn has_neighbours(&self, kind: usize) -> bool {
+        self.needed_nearby(kind).all(|kinds| kinds.iter().any(|kind| self.running[*kind as usize] > 0))
+    }
+
     /// The waiting job whose turn it is, without `overtaking`.
     fn first(&self) -> Option<u32> {
         self.first_in_line().map(|(job, _)| job)
@@ -388,10 +393,8 @@ impl Central<'_> {
 
     /// The same with its line.
     fn first_in_line(&self) -> Option<(u32, Line)> {
-        let any_runs = |kinds: &[u32]| kinds.iter().any(|kind| self.running[*kind as usize] > 0);
         let heads = self.waiting.iter().filter_map(|(line, jobs)| Some((*jobs.front()?, *line)));
-        let mut heads =
-            heads.filter(|(_, (_, kind))| kind.is_none_or(|kind| self.needed_nearby(kind).all(any_runs)));
+        let mut heads = heads.filter(|(_, (_, kind))| kind.is_none_or(|kind| self.has_neighbours(kind)));
         let first @ (_, (priority, _)) = heads.next()?;
         Some(heads.take_while(|(_, (other, _))| *other == priority).fold(first, Ord::min))
     }

@@ -13,6 +13,7 @@ use huddle_sim::results::repeats;
 use huddle_sim::runtime::faults::FaultTimeline;
 use huddle_sim::runtime::{Control, central};
 use huddle_sim::workload::outcome::{JobRecord, JobsOutcome, Stay};
+use huddle_sim::workload::refusal::Refusal;
 use huddle_sim::workload::{Room, Rule, Scorer, WhenFull, Workload};
 use itertools::{Either, Itertools};
 use serde_json::json;
@@ -69,12 +70,13 @@ pub fn explain(
     // A scorer takes long to make, and most runs have one problem throughout.
     let mut scorers = HashMap::new();
     for job in wanted {
-        let is_single = kind(&jobs[job]).demands.len() == 1;
-        ensure!(is_single, "job {job} has several tasks; only jobs of one task can be explained");
         let moment = Moment::before(job, outcome.jobs(), plan, workload, &schedule);
         let scorer = || Scorer::new(workload, moment.problem, plan.run.seed);
         let scorer = scorers.entry(Arc::as_ptr(moment.problem)).or_insert_with(scorer);
-        console.result(&moment.explain(scorer, arguments.rivals, arguments.format))?;
+        console.result(&match kind(&jobs[job]).demands.len() {
+            1 => moment.explain(scorer, arguments.rivals, arguments.format),
+            _ => moment.explain_tasks(scorer, outcome.jobs().refusal(job), arguments.format),
+        })?;
     }
     Ok(Exit::Done)
 }
@@ -165,9 +167,64 @@ impl<'a> Moment<'a> {
         Some(all.take_while(|(_, hops)| *hops <= reach).map(|(node, _)| node).collect())
     }
 
+    /// What became of the job, in one line.
+    fn head(&self) -> String {
+        let (Self { job, record, left, .. }, container) = (self, &self.problem.container);
+        let (name, state) = (&self.workload.kinds[record.job.kind as usize].name, record.state.name());
+        let seconds = |at: Nanos| decimal(at as f64 / SECOND as f64, 3);
+        let at = seconds(record.job.arrives);
+        let on = match &record.places[..] {
+            [only] => format!(" on {}", container.name(only.node)),
+            _ => String::new(),
+        };
+        let waited = record
+            .started
+            .map(|started| started.saturating_sub(left.map_or(record.job.arrives, |stay| stay.ended)));
+        let waited = waited.filter(|waited| *waited >= SECOND);
+        let waited =
+            waited.map_or(String::new(), |it| format!(" and waited {}", milliseconds(it as f64 / 1e6)));
+        let left = left.map_or(String::new(), |stay| {
+            let what = if stay.is_preempted { "was evicted from" } else { "lost" };
+            format!(", {what} {} after {} s", container.name(stay.places[0].node), seconds(stay.ended))
+        });
+        printable(&format!("job {job} ({name}) arrived after {at} s{left}{waited}: {state}{on}"))
+    }
+
+    /// For a job of several tasks: where each went, and how many nodes had room for it alone. `refusal` is that of its kind.
+    fn explain_tasks(&self, scorer: &Scorer, refusal: Option<&Refusal>, format: Format) -> String {
+        let (Self { job, record, down, rooms, .. }, container) = (self, &self.problem.container);
+        let number = record.job.kind as usize;
+        let (kind, why) = (&self.workload.kinds[number], refusal.map(Refusal::to_string));
+        let tasks = kind.request.nodes.iter().zip(&kind.demands).enumerate().map(|(task, (own, demand))| {
+            let has_room = |node: &ContainerId| {
+                !down.contains(node)
+                    && scorer.may_run(number, task, *node)
+                    && rooms[node.index()].fits(demand)
+            };
+            let node = record.places.get(task).map(|place| container.name(place.node));
+            (&*own.name, node, container.nodes().filter(has_room).count() as u64)
+        });
+        if format == Format::Json {
+            let tasks = tasks
+                .map(|(task, node, nodes)| json!({"task": task, "node": node, "nodes_with_room": nodes}));
+            let (tasks, state) = (tasks.collect_vec(), record.state.name());
+            return json_line(
+                &json!({"job": job, "kind": &*kind.name, "state": state, "tasks": tasks, "why": why}),
+            );
+        }
+        let mut table = vec![heads(&["task", "node", "nodes with room for it alone"])];
+        table.extend(
+            tasks.map(|(task, node, nodes)| {
+                vec![printable(task), printable(node.unwrap_or("–")), count(nodes)]
+            }),
+        );
+        let why = why.map(|why| format!("  no place for jobs of this kind: {}\n", printable(&why)));
+        format!("{}\n{}{}", self.head(), aligned(&table, 2), why.unwrap_or_default())
+    }
+
     /// The best bids, and the nodes that a condition on other jobs ruled out.
     fn explain(&self, scorer: &Scorer, rivals: usize, format: Format) -> String {
-        let Self { plan, workload, job, record, left, victims, problem, down, rooms, tasks, .. } = self;
+        let Self { plan, workload, job, record, victims, problem, down, rooms, tasks, .. } = self;
         let (kind, kinds, container) = (record.job.kind as usize, &workload.kinds, &problem.container);
         let is_up = |node: ContainerId| !down.contains(&node);
         let view = scorer.affinities().view(kind, &scorer.affinities().tally(kind, tasks), is_up);
@@ -215,20 +272,7 @@ impl<'a> Moment<'a> {
                 "out_of_reach": out_of_reach, "down": down.len(), "without_bid": unwilling, "preempted": victims,
             }));
         }
-        let seconds = |at: Nanos| decimal(at as f64 / SECOND as f64, 3);
-        let at = seconds(record.job.arrives);
-        let on = node.map_or(String::new(), |node| format!(" on {node}"));
-        let waited = record
-            .started
-            .map(|started| started.saturating_sub(left.map_or(record.job.arrives, |stay| stay.ended)));
-        let waited = waited.filter(|waited| *waited >= SECOND);
-        let waited =
-            waited.map_or(String::new(), |it| format!(" and waited {}", milliseconds(it as f64 / 1e6)));
-        let left = left.map_or(String::new(), |stay| {
-            let what = if stay.is_preempted { "was evicted from" } else { "lost" };
-            format!(", {what} {} after {} s", container.name(stay.places[0].node), seconds(stay.ended))
-        });
-        let head = printable(&format!("job {job} ({name}) arrived after {at} s{left}{waited}: {state}{on}"));
+        let head = self.head();
         let named = ruled_out.iter().map(|(node, condition)| format!("{} (`{condition}`)", printable(node)));
         let named = at_most(rivals, named, |_| "...".to_owned()).join(", ");
         let ruled_out =

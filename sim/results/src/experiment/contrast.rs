@@ -21,6 +21,9 @@ use super::{CONTENDER, Design, Run, Study};
 /// What runs spend. One that stops early spends less.
 const SPENT: [&str; 2] = ["messages", "bytes"];
 
+/// What a title about jobs names before all else: whether they run at all.
+const FIRST_OF_JOBS: [&str; 5] = ["disturbed.lost", "jobs.waiting", "earned", "allocated.", "refused_share"];
+
 /// Whether a metric is only compared because runs spend it whether their result is valid or not. To spend less on invalid results is no merit.
 fn is_only_spent(key: &str, valid_pairs: Option<u64>) -> bool {
     valid_pairs == Some(0) && SPENT.contains(&key)
@@ -140,7 +143,7 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
         .factors
         .iter()
         .filter(|it| it.field != field && it.levels.listed().is_some_and(|levels| levels.len() > 1));
-    let others = others.map(|factor| factor.field.clone()).collect();
+    let others = others.map(|factor| short(&factor.field).to_owned()).collect();
     Contrast {
         field,
         from,
@@ -199,7 +202,7 @@ impl Contrast {
     pub fn names(&self) -> (String, String) {
         let name = |value: &str| match self.field.as_str() {
             CONTENDER | "bidding.strategy" => value.to_owned(),
-            field => format!("{} {value}", field.rsplit('.').next().unwrap_or(field)),
+            field => format!("{} {value}", short(field)),
         };
         (name(&self.to), name(&self.from))
     }
@@ -284,6 +287,11 @@ impl Contrast {
 /// So many figures are named in a sentence. Each framework adds several.
 const MOST_NAMED: usize = 12;
 
+/// The last key of a field.
+fn short(field: &str) -> &str {
+    field.rsplit('.').next().unwrap_or(field)
+}
+
 /// `3 of 20 runs`.
 fn of_runs(some: u64, all: u64) -> String {
     format!("{} of {}", count(some), counted(all, "run"))
@@ -320,11 +328,10 @@ impl StudySummary {
     pub fn headline(&self, keys: &[&str]) -> String {
         let is_asked = |key: &str| keys.is_empty() || keys.contains(&key);
         let shown = self.contrasts.iter().flat_map(|contrast| {
-            let metrics = contrast
-                .metrics
-                .iter()
-                .enumerate()
-                .map(move |(rank, (key, found))| (rank, key, found, contrast));
+            let metrics = contrast.metrics.iter().enumerate().map(move |(rank, (key, found))| {
+                let urgency = FIRST_OF_JOBS.iter().position(|first| key.starts_with(first));
+                ((urgency.unwrap_or(usize::MAX), rank), key, found, contrast)
+            });
             metrics.filter(|(_, key, found, contrast)| {
                 let is_cut = contrast.cut_pairs > 0 && SPENT.contains(&key.as_str());
                 is_asked(key) && found.is_certain() && !is_only_spent(key, contrast.valid_pairs) && !is_cut

@@ -191,8 +191,8 @@ impl StudySummary {
                 // Its numbers can be different in other runs.
                 let which = match study.variants() {
                     _ if own == notice => String::new(),
-                    1 => format!(" (seed {})", run.seed),
-                    _ => format!(" ({}, seed {})", variant.name, run.seed),
+                    1 => format!(" (first seen with seed {})", run.seed),
+                    _ => format!(" (first seen with {}, seed {})", variant.name, run.seed),
                 };
                 self.about.notices.push(format!("{notice}{which}"));
             }

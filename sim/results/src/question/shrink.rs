@@ -5,7 +5,6 @@
 
 use std::cmp::Reverse;
 use std::io;
-use std::ops::Range;
 
 use fixedbitset::FixedBitSet;
 use huddle_problem::model::{Composition, ContainerId, Enforce, RequestId};
@@ -40,26 +39,10 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let places = keep.iter().filter(|place| !is_alive(place)).count();
     let least = (needs.stay.count_ones(..) + needs.least().max(places)).max(1);
     let all = cluster.container().len();
-    let (mut gone, mut blocks) = (Vec::new(), vec![nodes.as_slice()]);
-    while let Some(block) = blocks.pop() {
-        let tried = [&gone, block].concat();
-        let may_run =
-            tried.len() < all && needs.fit_without(&tried, keep) && cluster.stranded(&tried).next().is_none();
-        match if may_run { runs_without(cluster, &tried, 0..ORDERS) } else { Ok(false) } {
-            Ok(true) => gone = tried,
-            Ok(false) if block.len() == 1 => {}
-            Ok(false) => {
-                let (first, second) = block.split_at(block.len().div_ceil(2));
-                blocks.extend([second, first]);
-            }
-            Err(_) if cluster.control.is_cancelled() && !gone.is_empty() => break,
-            Err(error) => return Err(error),
-        }
-    }
-    let orders = match confirm(cluster, &mut gone) {
-        Err(_) if cluster.control.is_cancelled() => ORDERS,
-        orders => orders?,
+    let may_go = |tried: &[ContainerId]| {
+        tried.len() < all && needs.fit_without(tried, keep) && cluster.stranded(tried).next().is_none()
     };
+    let (gone, orders) = confirmed(cluster, nodes.collect(), may_go)?;
     let left = all - gone.len();
     let mut sentence = match gone.len() {
         0 if all == 1 => "No node can go: the only one is needed.".to_owned(),
@@ -108,7 +91,7 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let group = Group { of: "nodes".to_owned(), count, total, names, ..Group::default() };
     let numbers = [("nodes", all), ("needed", left), ("bound", least)];
     let case = Case::new("cluster", true, &numbers, vec![group], Variant::without(&gone));
-    cluster.answer(["shrink", "not needed"], sentence, vec![case], &vec![true; orders as usize])
+    cluster.answer(["shrink", "not needed"], sentence, vec![case], &vec![true; orders])
 }
 
 /// The nodes that have no taint and are not cordoned, or else those that are ready, or else all.
@@ -120,24 +103,62 @@ fn without_taints(cluster: &Cluster, nodes: &[ContainerId]) -> Vec<ContainerId> 
     nodes.iter().copied().max_set_by_key(|node| (is_ready(node), is_open(node)))
 }
 
-/// Whether everything runs without these nodes in all of these orders of pods.
-fn runs_without(cluster: &Cluster, gone: &[ContainerId], orders: Range<u64>) -> io::Result<bool> {
-    let all_run = |outcome: &JobsOutcome| cluster.displaced(outcome).1.is_empty().then_some(());
-    Ok(cluster.in_orders(orders.clone(), |_| Variant::without(gone), all_run)?.len() == orders.count())
+/// Those of some nodes that can go, and the number of orders in which everything ran without them.
+///
+/// A search goes on until its own orders barely pass, so others often fail. Its result is therefore tried in new orders. If one fails, the
+/// search is done again among the nodes found, with that order too.
+fn confirmed(
+    cluster: &Cluster,
+    mut gone: Vec<ContainerId>,
+    may_go: impl Fn(&[ContainerId]) -> bool,
+) -> io::Result<(Vec<ContainerId>, usize)> {
+    let (mut orders, mut next) = (Vec::from_iter(0..ORDERS), ORDERS);
+    loop {
+        gone = search(cluster, &gone, &orders, &may_go)?;
+        if gone.is_empty() {
+            return Ok((gone, ORDERS as usize));
+        }
+        let fresh = Vec::from_iter(next..next + FRESH_ORDERS);
+        match first_failure(cluster, &gone, &fresh) {
+            Ok(None) => return Ok((gone, orders.len() + fresh.len())),
+            Ok(Some(order)) => orders.insert(0, order),
+            Err(_) if cluster.control.is_cancelled() => return Ok((gone, orders.len())),
+            Err(error) => return Err(error),
+        }
+        next += FRESH_ORDERS;
+    }
 }
 
-/// The search goes on until its own orders barely pass, so others often fail. This puts back the nodes that went last, until
-/// everything also runs in orders that were never tried. Returns in how many orders it then ran.
-fn confirm(cluster: &Cluster, gone: &mut Vec<ContainerId>) -> io::Result<u64> {
-    let mut fresh = ORDERS..ORDERS + FRESH_ORDERS;
-    while !gone.is_empty() {
-        if runs_without(cluster, gone, fresh.clone())? && runs_without(cluster, gone, 0..ORDERS)? {
-            return Ok(ORDERS + FRESH_ORDERS);
+/// Takes nodes away in blocks, as long as everything runs in all of these orders. `may_go` is a quick test.
+fn search(
+    cluster: &Cluster,
+    nodes: &[ContainerId],
+    orders: &[u64],
+    may_go: impl Fn(&[ContainerId]) -> bool,
+) -> io::Result<Vec<ContainerId>> {
+    let (mut gone, mut blocks) = (Vec::new(), vec![nodes]);
+    while let Some(block) = blocks.pop() {
+        let tried = [&gone, block].concat();
+        let runs = || Ok(may_go(&tried) && first_failure(cluster, &tried, orders)?.is_none());
+        match runs() {
+            Ok(true) => gone = tried,
+            Ok(false) if block.len() <= 1 => {}
+            Ok(false) => {
+                let (first, second) = block.split_at(block.len().div_ceil(2));
+                blocks.extend([second, first]);
+            }
+            Err(_) if cluster.control.is_cancelled() && !gone.is_empty() => break,
+            Err(error) => return Err(error),
         }
-        gone.pop();
-        fresh = fresh.end..fresh.end + FRESH_ORDERS;
     }
-    Ok(ORDERS)
+    Ok(gone)
+}
+
+/// The first of some orders of pods in which not everything runs without these nodes.
+fn first_failure(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> io::Result<Option<u64>> {
+    let all_run = |outcome: &JobsOutcome| cluster.displaced(outcome).1.is_empty().then_some(());
+    let passed = cluster.in_orders(orders.iter().copied(), |_| Variant::without(gone), all_run)?;
+    Ok(orders.get(passed.len()).copied())
 }
 
 /// What nodes have, and what pods need that can only run on some of them.

@@ -14,7 +14,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use huddle_problem::model::Enforce;
+use huddle_problem::model::{ContainerId, Enforce};
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::placement::Place;
@@ -22,7 +22,7 @@ use huddle_problem::workload::{Job, Room, WhenFull};
 use rustc_hash::FxHashSet;
 
 use super::Central;
-use crate::faults::Step;
+use crate::faults::{NodeStep, Step};
 
 /// When the first waiting job will start, and what nodes have free then.
 struct Reservation {
@@ -44,12 +44,10 @@ impl Central<'_> {
         // If no end of a job helps the first one, a node that returns may. Jobs that take its room must have ended by then.
         let has_time = reservation.at < Nanos::MAX;
         let is_up = if has_time { self.is_up.clone() } else { self.will_be_up() };
-        if !has_time {
-            self.add_coming_room(&mut reservation.rooms);
-            let mut may_help = self.steps.iter().filter(|step| !matches!(step.step, Step::Down { .. }));
-            reservation.at = may_help.next().map_or(Nanos::MAX, |step| step.at);
-        }
-        let can_start = has_time || self.has_room(first, self.kind_of(first), &reservation.rooms, &is_up);
+        let can_start = has_time || self.wait_for_nodes(first, &mut reservation, &is_up);
+        // Jobs that the first one needs nearby must start, and so must all others if nothing else will make way for it.
+        let needed: Vec<u32> = self.needed_nearby(self.kind_of(first)).flatten().copied().collect();
+        let keeps_away = reservation.at < Nanos::MAX && self.has_neighbours(self.kind_of(first));
         // Which node it will get is not known if it waits for a label.
         let needs_label = !can_start
             && self.will_be_opened(self.kind_of(first))
@@ -64,7 +62,11 @@ impl Central<'_> {
             }
             let can_yield = central.may_preempt(first) && central.is_below(kind, central.kind_of(first));
             let can_delay = can_start && !can_yield && (ends > reservation.at || ends == Nanos::MAX);
-            if can_delay && central.avoids(central.kind_of(first), kind) {
+            if can_delay
+                && keeps_away
+                && !needed.contains(&(kind as u32))
+                && central.avoids(central.kind_of(first), kind)
+            {
                 return false;
             }
             let Some(mut places) = central.find(job, kind) else {
@@ -97,6 +99,33 @@ impl Central<'_> {
         if is_watched {
             self.admit_waiting();
         }
+    }
+
+    /// Plans with the nodes that will return or grow, and returns whether a job then has room. If so, the reservation is for the first such moment.
+    fn wait_for_nodes(&self, job: usize, reservation: &mut Reservation, will_be_up: &[bool]) -> bool {
+        let (kind, mut rooms, mut is_up) = (self.kind_of(job), reservation.rooms.clone(), self.is_up.clone());
+        self.add_coming_room(&mut reservation.rooms);
+        if !self.has_room(job, kind, &reservation.rooms, will_be_up) {
+            return false;
+        }
+        let grows = |node: ContainerId, problem: u32| {
+            let container = &self.problems[problem as usize].container;
+            let mut resources = 0..self.workload.resources.len();
+            resources
+                .any(|it| self.workload.amount(it, container, node) > self.empty[node.index()].amount(it))
+        };
+        let enough = self.steps.iter().find(|NodeStep { node, step, .. }| {
+            match *step {
+                Step::Up { .. } if !is_up[node.index()] => is_up[node.index()] = true,
+                Step::ProblemChanged(problem) if grows(*node, problem) => {
+                    rooms[node.index()] = reservation.rooms[node.index()].clone();
+                }
+                _ => return false,
+            }
+            self.has_room(job, kind, &rooms, &is_up)
+        });
+        reservation.at = enough.map_or(Nanos::MAX, |step| step.at);
+        true
     }
 
     /// Gives the nodes that will grow their largest room, without what jobs hold for ever.
