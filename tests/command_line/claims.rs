@@ -917,7 +917,7 @@ fn comparison(options: &str) -> String {
 
 #[test]
 fn a_run_without_an_outage_is_compared_with_one_that_has_some() {
-    let output = comparison(r#"--strategy contract_net --vary events=[],[{"at":"20s","crash":"m-0"}]"#);
+    let output = comparison(r#"--with contract_net --vary events=[],[{"at":"20s","crash":"m-0"}]"#);
     assert!(output.contains("longest outage +") || output.contains("longest outage so far +"), "{output}");
 }
 
