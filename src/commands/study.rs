@@ -138,7 +138,7 @@ fn tables(Results { study, summary, .. }: &Results, variants: &[VariantSummary])
     let width = |column: &[String]| column.iter().map(|cell| cell.chars().count()).max().unwrap_or(0) + 2;
     let (mut tables, mut room) = (Vec::<Vec<Vec<String>>>::new(), 0);
     for (_, key, metric) in study.main_metrics() {
-        if !variants.iter().any(|variant| variant.metrics.contains_key(key)) {
+        if !variants.iter().any(|variant| is_shown(variant, key)) {
             continue;
         }
         let cell = |variant| mean(summary, variant, (key, metric));
@@ -151,6 +151,12 @@ fn tables(Results { study, summary, .. }: &Results, variants: &[VariantSummary])
         tables.last_mut().into_iter().flatten().zip(column).for_each(|(row, cell)| row.push(cell));
     }
     tables.iter().map(|table| aligned(table, 1) + "\n").collect()
+}
+
+/// Whether a variant has a metric that is worth showing. Those about outages are not if no job was interrupted.
+fn is_shown(variant: &VariantSummary, key: &str) -> bool {
+    let is_calm = variant.metrics.get("disturbed.interrupted").is_some_and(|found| found.spread.most == 0.0);
+    variant.metrics.contains_key(key) && !(is_calm && key.starts_with("disturbed."))
 }
 
 /// The mean with its interval, and how many runs or problems have the metric unless all do.
@@ -166,7 +172,8 @@ fn mean(summary: &StudySummary, variant: &VariantSummary, (key, metric): (&str, 
 fn distribution(variant: &VariantSummary, summary: &StudySummary) -> String {
     let mut table = vec![heads(&["", "mean", "median", "90 % up to", "range"])];
     table.extend(variant.metrics.iter().filter_map(|(key, MetricSummary { spread, .. })| {
-        let metric = metric::find(key).filter(|metric| metric.is_main || metric.key == "flips")?;
+        let metric = metric::find(key).filter(|metric| metric.is_main || metric.key == "flips");
+        let metric = metric.filter(|_| is_shown(variant, key))?;
         let text = |value| metric.unit.text(value);
         let range = format!("{} to {}", text(spread.least), text(spread.most));
         let spread = [text(spread.median), text(spread.ninth_decile), range];

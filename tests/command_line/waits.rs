@@ -202,3 +202,16 @@ fn backfilling_goes_on_during_faults_that_do_not_matter_to_the_first_job() {
     let events = "{at: 0s, crash: b, lasts: 1000s}, {at: 200s, crash: c, lasts: 5s}";
     assert_eq!(last_starts("a: {cpu: 4}, b: {cpu: 4}, c: {cpu: 1}", jobs, events), [1000.0, 1.0]);
 }
+
+#[test]
+fn a_job_of_a_framework_keeps_its_wait_when_it_is_lost() {
+    for events in ["{at: 150s, crash: head}", "{at: 140s, crash: w, lasts: 60s}, {at: 150s, crash: head}"] {
+        let text = format!(
+            "{{version: 1, name: it, container: {{nodes: {{head: {{}}, w: {{cpu: 1}}}}, edges: [[head, w]]}}, resources: {{cpu: {{}}}},
+            events: [{events}], frameworks: {{f: {{entry: head, host: {{cpu: 1}}, workload: {{
+            jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 100s}}}}, arrivals: {{interval: 1s}}, until: {{jobs: 2}}}}}}}}}}"
+        );
+        let found = &summary(&text, "--strategy central")["frameworks"]["f"];
+        assert!(found["jobs"]["lost"] == 1 && found["wait_s"]["p99"] == 99.0, "{found}");
+    }
+}

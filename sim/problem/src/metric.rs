@@ -206,7 +206,7 @@ static GROUPS: &[Group] = &[
         metric("too_large", "jobs too large", Count, Less, "they would not fit on the nodes that they may run on even if nothing else ran; only `central` without `at` knows this, and others count them in `no_room` or let them wait"),
         metric("entry_down", "jobs whose entry was down", Count, Less, "the node at which they arrived was down, or the nodes or servers that knew them went down before they had started"),
     ]),
-    Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs and those that are `running` at the start do not count", &[
+    Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs and those that are `running` at the start do not count. One that still waits counts with its wait so far, but for `expect` it waits for ever if the run is completed", &[
         main("median", "median time to place", Milliseconds, Less, "of half of the jobs").or_none(NO_JOB),
         main("p99", "time to place 99 %", Milliseconds, Less, "of 99 % of the jobs").or_none(NO_JOB),
         metric("mean", "mean time to place", Milliseconds, Less, "the mean").or_none(NO_JOB),

@@ -152,13 +152,13 @@ impl FrameworkTracker {
             let is_sure = self.frameworks.working.is_empty();
             let due: Vec<u32> = record.open.keys().copied().filter(|job| is_sure && is_due(job)).collect();
             due.into_iter().for_each(|job| record.finished(job));
-            for job in record.jobs.iter_mut().take_while(|job| job.job.arrives <= at) {
+            for (job, number) in record.jobs.iter_mut().take_while(|job| job.job.arrives <= at).zip(0..) {
                 job.state = match job.state {
                     JobState::Running => JobState::Lost,
+                    JobState::Waiting if record.disturbed.contains(&number) => JobState::Lost,
                     JobState::Waiting => JobState::EntryDown,
                     state => state,
                 };
-                job.started = job.started.filter(|_| job.state == JobState::Finished);
             }
             for stint in std::mem::take(&mut record.open).into_values() {
                 record.stints[stint].to = Some(at);
@@ -196,6 +196,11 @@ impl FrameworkTracker {
         self.follow(ended_at);
         let close = |(mut record, framework): (FrameworkRecord, &huddle_problem::framework::Framework)| {
             record.ratio.pass(&record.last, ended_at, framework.controller.target());
+            // A job that was lost while it waited to run again keeps its last start.
+            for Stint { job, from, .. } in &record.stints {
+                let job = &mut record.jobs[*job as usize];
+                job.started = if job.state == JobState::Lost { Some(*from) } else { job.started };
+            }
             record.jobs.truncate(record.jobs.partition_point(|job| job.job.arrives <= ended_at));
             let mut course = record.course.rows(&record.last, FrameworkOutcome::MOST_MOMENTS);
             let mut until = ended_at;
