@@ -403,3 +403,15 @@ fn a_time_to_place_is_a_lower_bound_while_jobs_wait() {
     };
     assert!(has_bound(9) && !has_bound(3));
 }
+
+#[test]
+fn a_long_run_does_not_show_old_hosts_of_a_framework_that_is_down() {
+    let Some(browser) = Browser::start() else { return };
+    let text =
+        QUEUE.replace("jobs: 12", "jobs: 5000") + "events: [{at: 50007s, crash: node-0, lasts: 20000s}]\n";
+    let run = Run::of(&text, "");
+    let mut tab = browser.open(&run.page());
+    go(&mut tab, 0.6);
+    let told = numbers(&mut tab);
+    assert_eq!(told[1].0.trim_start_matches("≈ "), "0", "{told:?}");
+}

@@ -215,3 +215,21 @@ fn a_job_of_a_framework_keeps_its_wait_when_it_is_lost() {
         assert!(found["jobs"]["lost"] == 1 && found["wait_s"]["p99"] == 99.0, "{found}");
     }
 }
+
+#[test]
+fn a_run_lasts_until_a_time_limit_that_falls_between_two_ways() {
+    let text = "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}}}, clusters: {leaders: all},
+        entities: {early: {way: [[0s, 0, 0], [100s, 9, 0]]}, late: {way: [[200s, 0, 0], [300s, 9, 0]]}}}";
+    let found = summary(text, "--set run.until.time=150s");
+    assert!(found["ended_at_ms"] == 150e3 && found["notices"].to_string().contains("limit"), "{found}");
+}
+
+#[test]
+fn a_host_that_goes_down_with_its_framework_has_not_looked_for_another_node() {
+    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: [[a, b]]}, resources: {cpu: {}},
+        frameworks: {f: {entry: a, host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 100s}}, until: {jobs: 1}}}},
+        events: [{at: 50s, crash: a}]}";
+    let found =
+        summary(text, "--strategy central")["disturbed"]["events"][0]["unplaced"][0]["why"].to_string();
+    assert!(found.contains("its framework"), "{found}");
+}

@@ -189,8 +189,8 @@ static GROUPS: &[Group] = &[
     ]),
     Group("frameworks.*.ratio", Section::Frameworks, "the ratio that its controller looks at, while jobs wait", &[
         metric("mean", "ratio", Number, Neither, "the mean over time").or_none("no job ever waited"),
-        metric("overshoot", "overshoot", Share, Less, "how far it goes beyond the target, as a share of the target").or_none("it never reached it").at_least(0.0),
-        metric("settling_s", "settling time", Seconds, Less, "seconds until it stays within 10 % of the target").or_none("it did not"),
+        main("overshoot", "overshoot", Share, Less, "how far it goes beyond the target, as a share of the target").or_none("it never reached it").at_least(0.0),
+        main("settling_s", "settling time", Seconds, Less, "seconds until it stays within 10 % of the target").or_none("it did not"),
         metric("steady_error", "steady error", Number, Neither, "the target minus the mean in the last quarter of the run").or_none("no job waited then").at_least(f64::NEG_INFINITY),
     ]),
     Group("jobs", Section::Jobs, "how many jobs ended in each state", &[

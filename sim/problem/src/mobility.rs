@@ -227,8 +227,6 @@ pub struct MobilityOutcome {
     pub jobs_kept: usize,
     /// Messages of the election.
     pub messages: u64,
-    /// Bytes of the election.
-    pub bytes: u64,
 }
 
 impl MobilityOutcome {

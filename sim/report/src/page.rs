@@ -120,7 +120,9 @@ fn metrics(summary: &Summary) -> Vec<Value> {
         values["requested"] = json!({});
     }
     if summary.has_jobs() && !summary.jobs().has_jobs() {
-        (values["jobs"], values["messages_per_job"]) = (Value::Null, Value::Null);
+        for key in ["jobs", "messages_per_job", "messages", "bytes", "disturbed"] {
+            values[key] = Value::Null;
+        }
     }
     let all = metric::read(&values);
     let described = |(key, value): (&String, &Option<f64>)| {

@@ -78,7 +78,6 @@ pub fn run(plan: &Plan, mobility: &Mobility, seed: u64, control: &Control) -> io
         clusters,
         jobs_kept: 0,
         messages: history.messages,
-        bytes: history.bytes,
     })
 }
 

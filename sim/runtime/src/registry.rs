@@ -222,7 +222,8 @@ impl Registry {
             if mobility.is_cut || found.partial {
                 found.verdict = Verdict::Exhausted;
             }
-            found.ended_at = found.ended_at.max(mobility.ends());
+            found.ended_at =
+                found.ended_at.max(if mobility.is_cut { plan.run.until.time } else { mobility.ends() });
             if let Placed::Jobs(jobs) = &mut found.placed {
                 jobs.extend_to(found.ended_at);
                 jobs.mobility = Some(MobilityOutcome { jobs_kept: kept, ..outcome });

@@ -77,10 +77,20 @@ function bandSeries() {
 /** The most jobs that ran or waited at a step of the band. */
 const peakOf = ({ running, waiting }) => Math.max(1, ...running.map((count, sample) => count + waiting[sample]));
 
+/** The state of a framework at a time. A long run keeps only some of its changes; between those, there is only a mean, marked with ≈. */
+function frameworkAt(name, time) {
+  const course = RUN.frameworks[name], moment = Math.max(0, upTo(course.at, time) - 1), mean = (key) => course.means[key][moment] ?? 0;
+  const isKnown = (key) => mean(key) === (course[key][moment] ?? 0), isSteady = isKnown("waiting") && isKnown("running");
+  const now = (key) => (isKnown(key) ? "" : "≈ ") + trimmed(mean(key), 0), ratio = (isSteady ? course : course.means).ratio[moment] ?? null;
+  return { now, isSteady, waiting: mean("waiting"), ratio: ratio === null ? "nothing pending" : (isSteady ? "" : "≈ ") + rounded(ratio) };
+}
+
+/** The positions of the links that are down. */
+const cutsAt = (time) => new Set(STAGE.cuts.filter(([, from, to]) => from <= time && (to ?? Infinity) > time).map(([link]) => link));
+
 function frameworkNumbers(time) {
   const numbers = FRAMEWORKS.map(([name, { wait_s: waits, jobs }]) => {
-    const course = RUN.frameworks[name], moment = Math.max(0, upTo(course.at, time) - 1), now = (key) => trimmed(course[key][moment] ?? 0);
-    return { name, now, waiting: course.waiting[moment] ?? 0, waits: waits?.mean ?? 0, mean: waits ? atLeast(jobs.waiting > 0) + timeText(waits.mean * 1e6) : "–" };
+    return { name, ...frameworkAt(name, time), waits: waits?.mean ?? 0, mean: waits ? atLeast(jobs.waiting > 0) + timeText(waits.mean * 1e6) : "–" };
   });
   if (numbers.length === 1) {
     const [{ now, mean }] = numbers;
@@ -88,7 +98,7 @@ function frameworkNumbers(time) {
   }
   const slowest = numbers.reduce((one, other) => (other.waits > one.waits ? other : one));
   const queues = numbers.length === 2 ? numbers.map(({ name, now, mean }) => [now("waiting"), `waiting in ${name}; the mean wait is ${mean}`])
-    : [[trimmed(numbers.reduce((sum, { waiting }) => sum + waiting, 0)), `waiting in ${numbers.length} frameworks`], [slowest.mean, `the longest mean wait, in ${slowest.name}`]];
+    : [[(numbers.every(({ isSteady }) => isSteady) ? "" : "≈ ") + trimmed(numbers.reduce((sum, { waiting }) => sum + waiting, 0), 0), `waiting in ${numbers.length} frameworks`], [slowest.mean, `the longest mean wait, in ${slowest.name}`]];
   return [...queues, [percent(shareAt(time, MAP.resource)), `of all ${RESOURCES[MAP.resource]} in use`]];
 }
 
@@ -256,8 +266,8 @@ function inspectAll(time) {
   const counts = Object.entries(countsAt(time)).map(([name, count]) => [`${JOB}s ${name}`, count]);
   if (hasJobs && FRAMEWORKS.length === 0) parts.push(facts(counts.filter(([, count]) => count > 0).map(([name, count]) => [name, trimmed(count)])));
   for (const [name] of FRAMEWORKS) {
-    const course = RUN.frameworks[name], moment = Math.max(0, upTo(course.at, time) - 1), now = (key) => trimmed(course[key][moment] ?? 0), ratio = course.ratio[moment] ?? null;
-    parts.push(element("h3", name), facts([["hosts held", now("held")], ["hosts wanted", now("wanted")], ["jobs running", now("running")], ["jobs waiting", now("waiting")], ["running by pending", ratio === null ? "nothing pending" : rounded(ratio)]]));
+    const { now, ratio } = frameworkAt(name, time);
+    parts.push(element("h3", name), facts([["hosts held", now("held")], ["hosts wanted", now("wanted")], ["jobs running", now("running")], ["jobs waiting", now("waiting")], ["ratio", ratio]]));
   }
   const news = STAGE.news.filter(({ at }) => at <= time).slice(-MOST_LISTED).reverse();
   if (news.length > 0) parts.push(element("h3", "What happened"), table(["at", "event"], news.map(({ at, what }) => [linkedCell(timeText(at, at, 4), () => go(at)), what]), STAGE.news.filter(({ at }) => at <= time).length));
@@ -334,7 +344,7 @@ function addJobCharts() {
     if (target !== null && course.ratio.some((value) => value !== null)) addChart(`${name}: ratio`, `the controller tries to reach ${trimmed(target)}, the dashed line`, 130, (plot) => {
       axisUpwards(plot, 0, Math.min(4 * target, Math.max(target * 1.2, ...course.ratio)));
       draw(plot.inner, "line", { x1: 0, x2: plot.width, y1: plot.y(target), y2: plot.y(target), stroke: COLORS.line2, "stroke-dasharray": "5 4", "stroke-width": 1.5 });
-      addLine(plot, at, course.ratio, stroke(0), (value) => `${rounded(value)} running by pending jobs`);
+      addLine(plot, at, course.ratio, stroke(0), (value) => `ratio ${rounded(value)}`);
     });
     // A framework can want far more than there is, which would flatten what it holds.
     over("hosts", ["held", "wanted"], Math.ceil(2 * Math.max(1, ...course.held)));

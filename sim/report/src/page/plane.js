@@ -97,7 +97,11 @@ function paintPlane(canvas, time, span) {
   surveyPlane(canvas);
   const { context } = prepared(canvas), { at } = GROUND, leaders = leadersAt(time), down = DOWN(time), isCrowded = PLANE.nodes.length > 200;
   paintAreas(context, leaders, down);
-  paintLines(context, PLANE.links.map(([from, to]) => [at[from], at[to]]).filter(([from, to]) => from && to), COLORS.edge, 1);
+  const cut = new Set([...cutsAt(time)].map((link) => JSON.stringify(STAGE.links[link].map((node) => STAGE.names[node]))));
+  for (const isCut of [false, true]) {
+    const links = PLANE.links.filter((ends) => (cut.size > 0 && cut.has(JSON.stringify(ends.map((node) => PLANE.nodes[node].name)))) === isCut);
+    paintLines(context, links.map(([from, to]) => [at[from], at[to]]).filter(([from, to]) => from && to), isCut ? COLORS.bad : COLORS.edge, 1, isCut ? [4, 3] : []);
+  }
   const trips = PLANE.ways[VIEW.entity]?.trips ?? [];
   paintLines(context, trips.map((trip) => trip.map(([, x, y]) => GROUND.place(x, y))), COLORS.muted, 1);
   PLANE.nodes.forEach(({ name }, node) => {

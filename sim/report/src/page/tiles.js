@@ -244,7 +244,7 @@ function paintFillings(context, { used, has, states, parts }) {
 
 /** A large tile shows each job, the links of its node, and its name. */
 function paintLarge(context, scene) {
-  const cut = new Set(STAGE.cuts.filter(([, from, to]) => from <= scene.time && (to ?? Infinity) > scene.time).map(([link]) => link));
+  const cut = cutsAt(scene.time);
   for (const isCut of [false, true]) {
     context.beginPath();
     STAGE.links.forEach(([from, to], link) => cut.has(link) === isCut && scene.states[from] !== "d" && scene.states[to] !== "d" && curve(context, middleOf(from), middleOf(to)));

@@ -71,9 +71,12 @@ impl StudyChart for HeatMaps {
 }
 
 impl HeatMap {
-    /// The lowest and the highest value of the scale.
+    /// The lowest and the highest value of the scale. They differ by at least a tenth, so that values that are nearly equal look so.
     fn range(&self) -> Option<(f64, f64)> {
-        if self.is_share { Some((0.0, 1.0)) } else { range(self.cells.iter().flatten().copied()) }
+        let (low, high) =
+            if self.is_share { (0.0, 1.0) } else { range(self.cells.iter().flatten().copied())? };
+        let more = (low.abs().max(high.abs()) / 10.0 - (high - low)).max(0.0) / 2.0;
+        Some((low - more, high + more))
     }
 
     /// A value in a cell or at the end of the scale.

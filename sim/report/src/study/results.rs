@@ -241,15 +241,18 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
         .filter(|(_, key, _)| variants.iter().any(|variant| variant.metrics.contains_key(*key)))
         .map(|(_, key, metric)| Column::of(key, metric, variants))
         .partition(|column| column.is_telling(variants));
-    let same = same.into_iter().filter_map(|Column { key, metric, .. }| {
-        let value = metric.unit.text(mean(variants.first()?, key)?);
-        Some(format!("{}: {value} with every variant, so it has no panel.", metric.label(key)))
+    let figures = same.iter().filter_map(|Column { key, metric, .. }| {
+        Some(format!("{} ({})", metric.label(key), metric.unit.text(mean(variants.first()?, key)?)))
     });
-    let mut same = same.collect_vec();
-    if same.len() > MOST_PANELS / 2 {
-        same =
-            vec![format!("{} figures are the same with every variant, so they have no panels.", same.len())];
-    }
+    let mut same = match &figures.collect_vec()[..] {
+        [] => Vec::new(),
+        few if few.len() <= MOST_PANELS / 2 => {
+            vec![format!("The same with every variant, so without a panel: {}.", few.join(", "))]
+        }
+        many => {
+            vec![format!("{} figures are the same with every variant, so they have no panels.", many.len())]
+        }
+    };
     if differing.len() > MOST_PANELS {
         let more = counted((differing.len() - MOST_PANELS) as u64, "more figure");
         same.push(format!(

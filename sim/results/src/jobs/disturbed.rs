@@ -52,7 +52,7 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     let listed = listed.sorted_by_key(|(news, _)| news[0].at).map(|(news, hit)| DisturbanceSummary {
         at_ms: milliseconds(news[0].at),
         what: news.iter().map(|news| &news.text).join("; "),
-        unplaced: unplaced(plan, outcome, hit, why),
+        unplaced: unplaced(plan, outcome, &schedule, hit, why),
         ..statistics(hit, &doubled)
     });
     let total = statistics(&outages.iter().collect_vec(), &doubled);
@@ -173,13 +173,16 @@ pub(super) fn write_moves(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> 
 fn unplaced(
     plan: &Plan,
     outcome: &JobsOutcome,
+    schedule: &FaultTimeline,
     outages: &[&Stay],
     why: impl Fn(usize, Option<Nanos>) -> String,
 ) -> Vec<Unplaced> {
     let mut kinds: IndexMap<(usize, bool), (u64, Option<Nanos>)> = IndexMap::new();
     for stay in outages.iter().filter(|stay| stay.resumed().is_none()) {
         let record = &outcome.jobs[stay.job as usize];
-        let is_forgotten = record.state == JobState::Lost && stay.settled.is_none();
+        let framework = plan.frameworks().get(record.job.kind as usize);
+        let is_orphan = framework.is_some_and(|framework| schedule.is_down(framework.entry, stay.ended));
+        let is_forgotten = record.state == JobState::Lost && (stay.settled.is_none() || is_orphan);
         kinds.entry((record.job.kind as usize, is_forgotten)).or_insert((0, stay.settled)).0 += 1;
     }
     let forgotten = if !plan.frameworks().is_empty() {

@@ -23,7 +23,6 @@ pub struct History {
     /// By time. At time 0, nodes may repeat the leader that they have at the start.
     pub changes: Vec<Change>,
     pub messages: u64,
-    pub bytes: u64,
 }
 
 /// A node has another leader.
@@ -75,7 +74,6 @@ impl History {
                 return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
             }
             history.messages += outcome.messages;
-            history.bytes += outcome.bytes;
             io::Result::Ok(log.0)
         };
         let mut first = Plan { faults: Faults::default(), ..plan.clone() };
