@@ -4,7 +4,7 @@ use std::io;
 
 use huddle_problem::plan::Plan;
 use huddle_problem::random::{Purpose, draw};
-use huddle_problem::workload::outcome::JobsOutcome;
+use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::{Learned, Row, Rule, Workload};
 use huddle_runtime::{Control, central};
 
@@ -104,7 +104,8 @@ impl Training {
         let outcome = central::run(&plan, draw(self.seed, Purpose::Learning, round, 0), control)?;
         // A rule must not gain from a shorter episode by refusing long jobs.
         let mut outcome = outcome.into_jobs();
-        let ends = outcome.jobs.iter().map(|it| it.job.arrives.saturating_add(it.job.runs.unwrap_or(0)));
+        let possible = outcome.jobs.iter().filter(|it| it.state != JobState::TooLarge);
+        let ends = possible.map(|it| it.job.arrives.saturating_add(it.job.runs.unwrap_or(0)));
         outcome.extend_to(ends.max().unwrap_or(0).min(plan.run.until.time).max(outcome.ended_at));
         Ok(self.reward(&outcome))
     }

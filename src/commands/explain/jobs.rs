@@ -185,7 +185,12 @@ impl<'a> Moment<'a> {
             waited.map_or(String::new(), |it| format!(" and waited {}", milliseconds(it as f64 / 1e6)));
         let left = left.map_or(String::new(), |stay| {
             let what = if stay.is_preempted { "was evicted from" } else { "lost" };
-            format!(", {what} {} after {} s", container.name(stay.places[0].node), seconds(stay.ended))
+            let node = stay.places.iter().map(|place| place.node).all_equal_value();
+            format!(
+                ", {what} {} after {} s",
+                node.map_or("a node", |node| container.name(node)),
+                seconds(stay.ended)
+            )
         });
         printable(&format!("job {job} ({name}) arrived after {at} s{left}{waited}: {state}{on}"))
     }

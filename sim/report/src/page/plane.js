@@ -207,6 +207,7 @@ const PLANE_VIEWER = {
   legend() {
     const lacking = [
       PLANE.nodes.some(({ x }) => x === null) && "Leaders without a place are not drawn.", EXTENT.isCut && "A few ways leave the map.",
+      STAGE.cuts.length > 0 && "Red, dashed links are down.",
       PLANE.drawn_every > 1 && `The ways are too long for one page: only one in ${trimmed(PLANE.drawn_every)} ${SOME} is drawn, and counted as on its way.`,
     ];
     byId("legend").replaceChildren(...["Discs are nodes, with a ring if they lead.", `Squares are ${SOME}, in the colour of the leader that they obey.`, "The area around a node has the colour of its leader.", ...lacking.filter(Boolean)].map((text) => element("li", text)));

@@ -21,8 +21,9 @@ use super::{CONTENDER, Design, Run, Study};
 /// What runs spend. One that stops early spends less.
 const SPENT: [&str; 2] = ["messages", "bytes"];
 
-/// What a title about jobs names before all else: whether they run at all.
-const FIRST_OF_JOBS: [&str; 5] = ["disturbed.lost", "jobs.waiting", "earned", "allocated.", "refused_share"];
+/// What a title about jobs names before all else: whether they run at all, and how soon.
+const FIRST_OF_JOBS: [&str; 6] =
+    ["disturbed.lost", "jobs.waiting", "earned", "refused_share", "time_to_place_ms.", "allocated."];
 
 /// Whether a metric is only compared because runs spend it whether their result is valid or not. To spend less on invalid results is no merit.
 fn is_only_spent(key: &str, valid_pairs: Option<u64>) -> bool {

@@ -42,7 +42,7 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let may_go = |tried: &[ContainerId]| {
         tried.len() < all && needs.fit_without(tried, keep) && cluster.stranded(tried).next().is_none()
     };
-    let (gone, orders) = confirmed(cluster, nodes.collect(), may_go)?;
+    let (gone, alike) = confirmed(cluster, nodes.collect(), may_go)?;
     let left = all - gone.len();
     let mut sentence = match gone.len() {
         0 if all == 1 => "No node can go: the only one is needed.".to_owned(),
@@ -91,7 +91,7 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let group = Group { of: "nodes".to_owned(), count, total, names, ..Group::default() };
     let numbers = [("nodes", all), ("needed", left), ("bound", least)];
     let case = Case::new("cluster", true, &numbers, vec![group], Variant::without(&gone));
-    cluster.answer(["shrink", "not needed"], sentence, vec![case], &vec![true; orders])
+    cluster.answer(["shrink", "not needed"], sentence, vec![case], &alike)
 }
 
 /// The nodes that have no taint and are not cordoned, or else those that are ready, or else all.
@@ -103,7 +103,7 @@ fn without_taints(cluster: &Cluster, nodes: &[ContainerId]) -> Vec<ContainerId> 
     nodes.iter().copied().max_set_by_key(|node| (is_ready(node), is_open(node)))
 }
 
-/// Those of some nodes that can go, and the number of orders in which everything ran without them.
+/// Those of some nodes that can go, and for each order that was tried whether everything ran without them.
 ///
 /// A search goes on until its own orders barely pass, so others often fail. Its result is therefore tried in new orders. If one fails, the
 /// search is done again among the nodes found, with that order too.
@@ -111,18 +111,23 @@ fn confirmed(
     cluster: &Cluster,
     mut gone: Vec<ContainerId>,
     may_go: impl Fn(&[ContainerId]) -> bool,
-) -> io::Result<(Vec<ContainerId>, usize)> {
+) -> io::Result<(Vec<ContainerId>, Vec<bool>)> {
     let (mut orders, mut next) = (Vec::from_iter(0..ORDERS), ORDERS);
     loop {
-        gone = search(cluster, &gone, &orders, &may_go)?;
+        let found = search(cluster, &gone, &orders, &may_go);
+        if cluster.control.is_cancelled() && next > ORDERS {
+            // What was found before is nearly right, and fails only in the newest order.
+            return Ok((gone, (0..orders.len()).map(|order| order > 0).collect()));
+        }
+        gone = found?;
         if gone.is_empty() {
-            return Ok((gone, ORDERS as usize));
+            return Ok((gone, vec![true; ORDERS as usize]));
         }
         let fresh = Vec::from_iter(next..next + FRESH_ORDERS);
         match first_failure(cluster, &gone, &fresh) {
-            Ok(None) => return Ok((gone, orders.len() + fresh.len())),
+            Ok(None) => return Ok((gone, vec![true; orders.len() + fresh.len()])),
             Ok(Some(order)) => orders.insert(0, order),
-            Err(_) if cluster.control.is_cancelled() => return Ok((gone, orders.len())),
+            Err(_) if cluster.control.is_cancelled() => return Ok((gone, vec![true; orders.len()])),
             Err(error) => return Err(error),
         }
         next += FRESH_ORDERS;

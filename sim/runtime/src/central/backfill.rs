@@ -103,7 +103,7 @@ impl Central<'_> {
 
     /// Plans with the nodes that will return or grow, and returns whether a job then has room. If so, the reservation is for the first such moment.
     fn wait_for_nodes(&self, job: usize, reservation: &mut Reservation, will_be_up: &[bool]) -> bool {
-        let (kind, mut rooms, mut is_up) = (self.kind_of(job), reservation.rooms.clone(), self.is_up.clone());
+        let (kind, before) = (self.kind_of(job), reservation.rooms.clone());
         self.add_coming_room(&mut reservation.rooms);
         if !self.has_room(job, kind, &reservation.rooms, will_be_up) {
             return false;
@@ -114,17 +114,28 @@ impl Central<'_> {
             resources
                 .any(|it| self.workload.amount(it, container, node) > self.empty[node.index()].amount(it))
         };
-        let enough = self.steps.iter().find(|NodeStep { node, step, .. }| {
-            match *step {
-                Step::Up { .. } if !is_up[node.index()] => is_up[node.index()] = true,
-                Step::ProblemChanged(problem) if grows(*node, problem) => {
-                    rooms[node.index()] = reservation.rooms[node.index()].clone();
-                }
-                _ => return false,
-            }
-            self.has_room(job, kind, &rooms, &is_up)
+        let helpful = self.steps.iter().filter(|NodeStep { node, step, .. }| match *step {
+            Step::Up { .. } => !self.is_up[node.index()],
+            Step::ProblemChanged(problem) => grows(*node, problem),
+            Step::Down { .. } => false,
         });
-        reservation.at = enough.map_or(Nanos::MAX, |step| step.at);
+        let helpful = Vec::from_iter(helpful);
+        // Room only grows along these steps, so few of them need a search.
+        let is_too_early = |last: &&NodeStep| {
+            let (mut rooms, mut is_up) = (before.clone(), self.is_up.clone());
+            for NodeStep { node, step, .. } in helpful.iter().take_while(|step| step.at <= last.at) {
+                match step {
+                    Step::Up { .. } => is_up[node.index()] = true,
+                    _ => rooms[node.index()] = reservation.rooms[node.index()].clone(),
+                }
+            }
+            !self.has_room(job, kind, &rooms, &is_up)
+        };
+        let enough = helpful.get(helpful.partition_point(is_too_early)).copied();
+        // A label may let it start earlier.
+        let change = self.steps.iter().find(|it| matches!(it.step, Step::ProblemChanged(_)));
+        let steps = enough.into_iter().chain(change.filter(|_| self.will_be_opened(kind)));
+        reservation.at = steps.map(|step| step.at).min().unwrap_or(Nanos::MAX);
         true
     }
 

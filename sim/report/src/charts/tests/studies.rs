@@ -68,7 +68,7 @@ fn the_charts_of_a_study_are_named_after_what_tests_have_shown() {
     assert_eq!(names, ["study.svg", "study.png", "ecdf.svg", "ecdf.png"]);
     let svg = std::fs::read_to_string(&files[0]).unwrap();
     assert!(svg.contains("of the optimum: 98 % with cbba, 100 % with coalition"), "{}", &svg[..400]);
-    assert!(svg.contains("gap to the optimum, %") && svg.contains("converged: 100 % with every variant"));
+    assert!(svg.contains("gap to the optimum, %") && svg.contains("without a panel: converged (100 %)"));
 }
 
 /// Samples with this number of reassignments before the run converges.
