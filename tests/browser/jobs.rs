@@ -415,3 +415,23 @@ fn a_long_run_does_not_show_old_hosts_of_a_framework_that_is_down() {
     let told = numbers(&mut tab);
     assert_eq!(told[1].0.trim_start_matches("≈ "), "0", "{told:?}");
 }
+
+#[test]
+fn a_page_of_very_many_jobs_counts_only_the_nodes_that_were_lost_until_then() {
+    let Some(browser) = Browser::start() else { return };
+    // Each crash interrupts the one job that runs for ever.
+    let crashes = Vec::from_iter(
+        (0..100).map(|number| format!("{{at: {}s, crash: a, lasts: 1s}}", 200 + 410 * number)),
+    );
+    let text = format!(
+        "{{version: 1, name: it, container: {{nodes: {{a: {{gpu: 1}}, b: {{cpu: 1}}}}}}, resources: {{cpu: {{}}, gpu: {{}}}},
+        events: [{}], workload: {{order: listed, when_full: wait, overtaking: true, jobs: {{
+        stays: {{demand: {{gpu: 1}}}}, short: {{demand: {{cpu: 1}}, lifetime: 1s, replicas: 41000}}}}}}}}",
+        crashes.join(", ")
+    );
+    let run = Run::of(&text, "");
+    let mut tab = browser.open(&run.page());
+    go(&mut tab, 0.8);
+    assert_eq!(numbers(&mut tab)[1].0, "80");
+    tab.complains_of_nothing();
+}

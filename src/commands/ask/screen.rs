@@ -68,14 +68,16 @@ fn group(group: &Group, counted: &str, most_names: usize) -> String {
 }
 
 /// How sure the answer is, and what could change it.
-pub fn sure(Answer { orders, alike, missing, .. }: &Answer, notices: &[String]) -> Vec<String> {
+pub fn sure(Answer { question, orders, alike, missing, .. }: &Answer, notices: &[String]) -> Vec<String> {
     let mut lines = vec![match orders {
         1 => "The order in which pods are placed does not change this.".to_owned(),
         _ if orders == alike => format!("Pods were placed in {orders} orders, and all end like this."),
         _ => {
             let end = if *alike == 1 { "ends" } else { "end" };
+            // Only an interrupted search gives an answer that some order speaks against.
+            let others = if question.starts_with("shrink") { "worse" } else { "better" };
             format!(
-                "Pods were placed in {orders} orders, and {alike} of them {end} like this. Others end better."
+                "Pods were placed in {orders} orders, and {alike} of them {end} like this. Others end {others}."
             )
         }
     }];

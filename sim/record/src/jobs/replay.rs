@@ -34,6 +34,9 @@ pub struct Stage {
     pub kinds: Vec<(String, Vec<Vec<f64>>)>,
     /// What happens to nodes and links, by time.
     pub news: Vec<Incident>,
+    /// How many later ones are left out.
+    #[serde(default)]
+    pub more_news: usize,
     /// When a tile changes: its state from then on (`u` up, `d` down, `c` closed, as it is drained), and what it has.
     pub turns: Vec<(u64, u32, char, Vec<f64>)>,
 }
@@ -90,6 +93,9 @@ pub struct Replay {
     /// If there are no jobs above: moments from the start to the end, and for each resource a letter for each tile, which says how much of it
     /// is in use.
     pub levels: Vec<(u64, Vec<String>)>,
+    /// If there are no jobs above: moments at which jobs lost their node, each with how often they had by then.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub outages: Vec<(u64, u64)>,
     /// How many jobs had been refused of those that had arrived by each moment of `load.csv`.
     pub refused: Vec<u64>,
     /// How many jobs ran on two nodes at once at each of these moments; empty if none ever did.

@@ -29,14 +29,19 @@ function isSeen(time) {
 /** How often jobs had lost a node. Large and live runs do not list every time. */
 function outagesAt(time) {
   if (JOBS.length > 0) return MOVES.filter(({ lost }) => lost <= time).length;
-  if (RUN.isLive) return COURSE.outages?.[sampleAt(time)] ?? 0;
-  const { interrupted = 0, events = [] } = SUMMARY.disturbed ?? {};
-  return interrupted - sumOf(events.filter((event) => event.at_ms * 1e3 > time).map((event) => event.interrupted));
+  return (RUN.isLive ? COURSE.outages?.[sampleAt(time)] : RUN.replay.outages?.findLast(([at]) => at <= time)?.[1]) ?? 0;
 }
 
-/** How many jobs have arrived, run, wait and were refused. Large and live runs only know that of the last sample. */
+/** "≈ " if a large run has changed since the last state that it has kept, so that only means and the map tell what it was like. */
+function roughly(time) {
+  if (JOBS.length > 0 || RUN.isLive) return "";
+  const sample = sampleAt(time), { means } = COURSE, pairs = [[COURSE.running, means.running], [COURSE.waiting, means.waiting], ...COURSE.allocated.map((shares, resource) => [shares, means.allocated[resource]])];
+  return pairs.every(([values, mean]) => values[sample] === mean[sample]) ? "" : "≈ ";
+}
+
+/** How many jobs have arrived, run, wait and were refused. Large and live runs only know that of the last sample, or its means. */
 function countsAt(time) {
-  if (JOBS.length === 0) return Object.fromEntries(["arrived", "running", "waiting", "refused"].map((name) => [name, COURSE[name][sampleAt(time)] ?? 0]));
+  if (JOBS.length === 0) return Object.fromEntries(["arrived", "running", "waiting", "refused"].map((name) => [name, Math.round(((roughly(time) && COURSE.means[name]) || COURSE[name])[sampleAt(time)] ?? 0)]));
   const counts = { arrived: upTo(ARRIVED_AT, time), running: 0, waiting: 0, refused: upTo(REFUSED_AT, time) };
   for (let job = 0; job < counts.arrived; job++) {
     const stays = JOBS[job][4];
@@ -47,7 +52,7 @@ function countsAt(time) {
 }
 
 /** The share of a resource that jobs hold. Live, the map only knows it roughly. */
-const shareAt = (time, resource) => JOBS.length === 0 ? COURSE.allocated[resource]?.[sampleAt(time)] ?? 0 : Number((sumOf(sceneAt(time).used[resource]) / Math.max(TOTALS[resource], 1e-9)).toFixed(9));
+const shareAt = (time, resource) => JOBS.length === 0 && !roughly(time) ? COURSE.allocated[resource]?.[sampleAt(time)] ?? 0 : Number((sumOf(sceneAt(time).used[resource]) / Math.max(TOTALS[resource], 1e-9)).toFixed(9));
 const needs = (kind) => STAGE.kinds[kind][1].map(amountsText).join(" and ");
 const hasJobs = SUMMARY.jobs.arrived > 0 || RUN.isLive === true;
 
@@ -99,19 +104,19 @@ function frameworkNumbers(time) {
   const slowest = numbers.reduce((one, other) => (other.waits > one.waits ? other : one));
   const queues = numbers.length === 2 ? numbers.map(({ name, now, mean }) => [now("waiting"), `waiting in ${name}; the mean wait is ${mean}`])
     : [[(numbers.every(({ isSteady }) => isSteady) ? "" : "≈ ") + trimmed(numbers.reduce((sum, { waiting }) => sum + waiting, 0), 0), `waiting in ${numbers.length} frameworks`], [slowest.mean, `the longest mean wait, in ${slowest.name}`]];
-  return [...queues, [percent(shareAt(time, MAP.resource)), `of all ${RESOURCES[MAP.resource]} in use`]];
+  return [...queues, [roughly(time) + percent(shareAt(time, MAP.resource)), `of all ${RESOURCES[MAP.resource]} in use`]];
 }
 
 function jobNumbers(time) {
   if (FRAMEWORKS.length > 0) return frameworkNumbers(time);
   const scene = sceneAt(time), main = RESOURCES[MAP.resource], sample = sampleAt(time), { arrived, running, waiting, refused } = countsAt(time);
   const isOver = SUMMARY.jobs.finished > 0 && time >= RUN.end, mean = SUMMARY.allocated[main];
-  const inUse = [percent(shareAt(time, MAP.resource)), `of all ${main} in use${isOver ? `; ${percent(mean)} on average over the run` : ""}`];
+  const inUse = [roughly(time) + percent(shareAt(time, MAP.resource)), `of all ${main} in use${isOver ? `; ${percent(mean)} on average over the run` : ""}`];
   if (OUTAGES.length > 0) {
     const lost = outagesAt(time), again = MOVES.filter(({ at }) => at <= time), longest = again.reduce((most, { lost: since, at }) => Math.max(most, at - since), 0);
     const how = again.length === 0 || MOVES.length < lost ? "" : `; ${again.length === lost ? "all" : trimmed(again.length)} ran again${longest > 0 ? ` within ${timeText(longest)}` : " at once"}`;
     const twice = COURSE.twice[sample] ?? 0, more = [[twice, "twice"], [waiting, "wait"]].filter(([count]) => count > 0).map(([count, what]) => `, ${trimmed(count)} ${what}`);
-    return [[`${trimmed(running)}`, `of ${counted(arrived, JOB)} run${more.join("")}`], [trimmed(lost), `${lost === 1 ? "time" : "times"} a ${JOB} lost its node${how}`], inUse];
+    return [[roughly(time) + trimmed(running), `of ${counted(arrived, JOB)} run${more.join("")}`], [trimmed(lost), `${lost === 1 ? "time" : "times"} a ${JOB} lost its node${how}`], inUse];
   }
   const first = REFUSED_AT[0];
   const there = scene.has.map((amounts, tile) => (scene.states[tile] === "d" ? 0 : amounts[MAP.resource]));
@@ -119,8 +124,8 @@ function jobNumbers(time) {
   const splinters = JOBS.length + LEVELS.length === 0 || !isSeen(time) ? "free" : `free, ${unused < 1e-6 ? "none" : rounded(unused)} of it ${isDivided() ? "as whole units" : "on empty nodes"}`;
   return [
     inUse,
-    [trimmed(refused), `of ${counted(arrived, JOB)} refused${refused > 0 && first !== undefined ? `, from ${timeText(first)} on` : ""}${waiting > 0 ? `; ${trimmed(waiting)} wait` : ""}`],
-    [rounded(Number((sumOf(there) - shareAt(time, MAP.resource) * TOTALS[MAP.resource]).toFixed(6))), `${main} ${splinters}`],
+    [(refused > 0 ? roughly(time) : "") + trimmed(refused), `of ${counted(arrived, JOB)} refused${refused > 0 && first !== undefined ? `, from ${timeText(first)} on` : ""}${waiting > 0 ? `; ${trimmed(waiting)} wait` : ""}`],
+    [roughly(time) + rounded(Number((sumOf(there) - shareAt(time, MAP.resource) * TOTALS[MAP.resource]).toFixed(6))), `${main} ${splinters}`],
   ];
 }
 
@@ -264,12 +269,12 @@ const movesTable = (moves, all, time) => table(["#job", "from", "to", "#after"],
 function inspectAll(time) {
   const parts = [element("h3", `At ${momentText(time)}`)];
   const counts = Object.entries(countsAt(time)).map(([name, count]) => [`${JOB}s ${name}`, count]);
-  if (hasJobs && FRAMEWORKS.length === 0) parts.push(facts(counts.filter(([, count]) => count > 0).map(([name, count]) => [name, trimmed(count)])));
+  if (hasJobs && FRAMEWORKS.length === 0) parts.push(facts(counts.filter(([, count]) => count > 0).map(([name, count]) => [name, roughly(time) + trimmed(count)])));
   for (const [name] of FRAMEWORKS) {
     const { now, ratio } = frameworkAt(name, time);
     parts.push(element("h3", name), facts([["hosts held", now("held")], ["hosts wanted", now("wanted")], ["jobs running", now("running")], ["jobs waiting", now("waiting")], ["ratio", ratio]]));
   }
-  const news = STAGE.news.filter(({ at }) => at <= time).slice(-MOST_LISTED).reverse();
+  const isListed = !STAGE.more_news || time <= STAGE.news.at(-1).at, news = STAGE.news.filter(({ at }) => isListed && at <= time).slice(-MOST_LISTED).reverse();
   if (news.length > 0) parts.push(element("h3", "What happened"), table(["at", "event"], news.map(({ at, what }) => [linkedCell(timeText(at, at, 4), () => go(at)), what]), STAGE.news.filter(({ at }) => at <= time).length));
   const lost = MOVES.filter((move) => move.lost <= time), refused = upTo(REFUSED_AT, time);
   if (lost.length > 0) parts.push(element("h3", "Jobs that lost their node"), movesTable(lost.slice(-MOST_LISTED).reverse(), lost.length, time));
@@ -424,6 +429,8 @@ const VIEWER = {
       VIEWER.legend();
     });
     const notes = [STAGE.each > 1 && `Each tile stands for ${STAGE.each} neighbouring nodes of ${trimmed(SUMMARY.nodes)}.`, RUN.replay.levels.length > 0 && !RUN.isLive && `With ${trimmed(SUMMARY.jobs.arrived)} jobs, the map shows how full nodes were at ${RUN.replay.levels.length} moments, without single jobs.`, isDivided() && `Each small square is one ${RESOURCES[MAP.resource]}; those of a node stand together.`, COPIES.length > 0 && "The map and the share in use above it include second copies of jobs; the charts and figures below count each job once.", IS_FEW && STAGE.cuts.length > 0 && "Links that are down are red and dashed."];
+    notes.push(RUN.replay.levels.length > 0 && !RUN.isLive && `Counts with ≈ are from one of ${trimmed(COURSE.at.length)} states, or are means until the next one.`);
+    notes.push(STAGE.more_news > 0 && `Only the events until ${timeText(STAGE.news.at(-1).at)} are marked and listed; ${trimmed(STAGE.more_news)} more follow.`);
     byId("replay-notes").textContent = notes.filter(Boolean).join(" ");
     showDisturbed();
     showUnplaced();

@@ -88,11 +88,11 @@ const VIEWER = {
   ],
   numbers(time) {
     const { course } = RUN, isOver = time >= RUN.end && !RUN.isLive, sample = course ? upTo(course.at, time) - 1 : -1, agreement = isOver || sample < 0 ? (isOver ? SUMMARY.agreement : 0) : course.agreement[sample];
-    const held = isOver ? Object.keys(SUMMARY.stitching).length : REQUESTS.filter((_, request) => holderName(request, time) !== null).length, sent = isOver ? SUMMARY.messages : MESSAGES && !RECORDED && MESSAGES.at.length === MESSAGES.total ? upTo(MESSAGES.at, time) : sample < 0 ? 0 : course.messages[sample];
+    const held = isOver ? Object.keys(SUMMARY.stitching).length : REQUESTS.filter((_, request) => holderName(request, time) !== null).length, isComplete = MESSAGES && !RECORDED && MESSAGES.at.length === MESSAGES.total, sent = isOver ? SUMMARY.messages : isComplete ? upTo(MESSAGES.at, time) : sample < 0 ? 0 : course.messages[sample];
     const changes = sumOf(HOLDERS.map((held) => upTo(held.at, time))), areMissing = GAPS.length > 0 || HOLDERS.some((held) => held.between > 0);
     return [
       [isInGap(time) ? "–" : `${trimmed(held)} of ${trimmed(isOver ? SUMMARY.request_nodes : REQUESTS.length)}`, "request nodes have a holder"], [percent(agreement), isOver && SUMMARY.converged_at_ms !== null ? `of the nodes agree, since ${timeText(SUMMARY.converged_at_ms * 1e3)}` : "of the nodes agree"],
-      [trimmed(sent), `${sent === 1 ? "message" : "messages"} sent${course && !isInGap(time) ? `, and ${areMissing ? "at least " : ""}${counted(changes, "change")} of a holder` : ""}`],
+      [atLeast(!isOver && !RUN.isLive && !isComplete) + trimmed(sent), `${sent === 1 ? "message" : "messages"} sent${course && !isInGap(time) ? `, and ${areMissing ? "at least " : ""}${counted(changes, "change")} of a holder` : ""}`],
     ];
   },
   paint: GRAPH ? paintGraph : null,

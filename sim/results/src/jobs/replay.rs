@@ -14,6 +14,8 @@ use super::disturbed::doubled;
 use super::{in_units, workload};
 use crate::{cuts, fault_timeline};
 
+/// The most moments at which outages are counted.
+const MOST_OUTAGES: usize = 10_000;
 /// The most links that are drawn.
 const MOST_LINKS: usize = 400;
 /// An attribute with more values does not divide the nodes into groups.
@@ -49,6 +51,8 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
     let kind = |kind: &Kind| (kind.name.to_string(), kind.demands.iter().map(demand).collect());
     let edges = if container.edges().len() <= MOST_LINKS { container.edges() } else { &[] };
     let links = edges.iter().map(|edge| (edge.from.0, edge.to.0));
+    let (news, more_news) =
+        schedule.as_ref().map(|schedule| told(schedule, container, &resources)).unwrap_or_default();
     Stage {
         cuts: cuts(schedule.as_ref(), container, links.clone(), FaultTimeline::END),
         divided: workload.resources.iter().position(|resource| resource.in_units).filter(|_| each == 1),
@@ -58,7 +62,8 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
         attributes: attributes.filter_map(|name| attribute(container, &firsts, name)).collect(),
         links: links.collect(),
         kinds: workload.kinds.iter().map(kind).collect(),
-        news: schedule.as_ref().map_or_else(Vec::new, |schedule| told(schedule, container, &resources)),
+        news,
+        more_news,
         turns: schedule.map_or_else(Vec::new, |schedule| turns(&schedule, plan, each)),
         resources: resources.into_iter().map(str::to_owned).collect(),
     }
@@ -82,8 +87,8 @@ fn attribute(container: &Container, nodes: &[ContainerId], name: &str) -> Option
     Some(Attribute { name: name.to_owned(), of: nodes.iter().map(position).collect(), values })
 }
 
-/// What happens, and when everything that it takes away is back.
-fn told(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> Vec<Incident> {
+/// What happens, and when everything that it takes away is back. Also how many later events are left out.
+fn told(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> (Vec<Incident>, usize) {
     let returns = schedule.steps().iter().filter(|step| !matches!(step.step, Step::Down { .. }));
     let returns = returns.map(|step| (step.node, step.at)).into_group_map();
     let until = |FaultNotice { at, nodes, .. }: &FaultNotice| -> Option<Nanos> {
@@ -94,14 +99,14 @@ fn told(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> 
             .iter()
             .try_fold(0, |last, node| Some(last.max(*returns.get(node)?.iter().find(|later| *later > at)?)))
     };
-    let all = news(schedule, container, resources).into_iter().take(MOST_NEWS);
-    let told = all.map(|news| Incident {
+    let mut all = news(schedule, container, resources).into_iter();
+    let told = all.by_ref().take(MOST_NEWS).map(|news| Incident {
         at: micros(news.at),
         is_loss: news.is_loss,
         until: news.is_loss.then(|| until(&news)).flatten().map(micros),
         what: news.text,
     });
-    told.collect()
+    (told.collect(), all.count())
 }
 
 /// When tiles of `each` nodes stop, return, or have other amounts. A tile that is partly down has what its other nodes have.
@@ -140,6 +145,15 @@ fn turns(schedule: &FaultTimeline, plan: &Plan, each: usize) -> Vec<(u64, u32, c
     turns
 }
 
+/// How often jobs had lost their node by each moment at which some did. Of very many moments, it has an even selection and the last one.
+fn outages(outcome: &JobsOutcome) -> Vec<(u64, u64)> {
+    let times = outcome.interrupted.iter().map(|stay| micros(stay.ended)).sorted_unstable();
+    let last_first =
+        times.zip(1..).collect_vec().into_iter().rev().dedup_by(|one, other| one.0 == other.0).collect_vec();
+    let step = last_first.len().div_ceil(MOST_OUTAGES).max(1);
+    last_first.into_iter().step_by(step).rev().collect()
+}
+
 /// Where each job ran.
 pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     let stage = stage(plan, seed);
@@ -156,6 +170,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
             levels: levels(&stage, outcome, copies),
             stage,
             refused,
+            outages: outages(outcome),
             twice,
             ..Replay::default()
         };
@@ -185,6 +200,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
         copies: copies.iter().map(|copy| (copy.job, line(copy))).collect(),
         levels: Vec::new(),
         refused,
+        outages: Vec::new(),
         twice,
         stage,
     }

@@ -12,6 +12,9 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::random::combine;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+/// A time between two samples is quiet if it is so many times as long as the next one.
+const QUIET: Nanos = 8;
+
 /// Large containers are sampled when time passes a multiple of this, or of this times a power of two. Since it is a
 /// power of two itself, the windows of large runs fit between two samples.
 pub const GRID: Nanos = 1 << 18;
@@ -116,15 +119,18 @@ impl Samples {
     /// Halves the samples, and keeps half as many from now on. Small containers are still sampled at every change.
     fn thin(&mut self) {
         let (last, mut dropped) = (self.samples.len() - 1, None);
-        for (position, mut sample) in std::mem::take(&mut self.samples).into_iter().enumerate() {
+        let mut is_kept =
+            Vec::from_iter((0..=last).map(|position| position.is_multiple_of(2) || position == last));
+        // The state before a quiet time stays, in place of the one after it.
+        let lasts = |position: usize| self.samples[position + 1].sample.at - self.samples[position].sample.at;
+        for odd in (1..last.saturating_sub(1)).step_by(2).filter(|odd| lasts(*odd) / QUIET > lasts(odd + 1)) {
+            is_kept.swap(odd, odd + 1);
+        }
+        for (mut sample, is_kept) in std::mem::take(&mut self.samples).into_iter().zip(is_kept) {
             if let Some(earlier) = dropped.take() {
                 sample.absorb(earlier, self.is_exact);
             }
-            if position.is_multiple_of(2) || position == last {
-                self.samples.push(sample)
-            } else {
-                dropped = Some(sample)
-            }
+            if is_kept { self.samples.push(sample) } else { dropped = Some(sample) }
         }
         let even = self.last_at().unwrap_or(0) / Course::MOST_SAMPLES as Nanos;
         if self.is_exact {
