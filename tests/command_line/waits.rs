@@ -199,7 +199,7 @@ fn backfilling_starts_a_job_that_the_first_one_needs_in_its_zone_but_not_on_its_
 #[test]
 fn backfilling_goes_on_during_faults_that_do_not_matter_to_the_first_job() {
     let jobs = "wide: {demand: {cpu: 4}, replicas: 2, together: true, lifetime: 60s}, short: {demand: {cpu: 2}, lifetime: 900s}";
-    let events = "{at: 0s, crash: b, lasts: 1000s}, {at: 200s, crash: c, lasts: 5s}";
+    let events = "{at: 0s, crash: b, lasts: 1000s}, {at: 200s, crash: c, lasts: 5s}, {at: 300s, attributes: {node: a, values: {rack: 2}}}";
     assert_eq!(last_starts("a: {cpu: 4}, b: {cpu: 4}, c: {cpu: 1}", jobs, events), [1000.0, 1.0]);
 }
 

@@ -838,23 +838,25 @@ impl Central<'_> {
         rooms
     }
 
+    /// Whether a later problem lets a task of a kind run on a node on which it may not run now.
+    fn opens(&self, number: usize, node: ContainerId, problem: &Instance) -> bool {
+        let kind = &self.workload.kinds[number];
+        let may_run_then = |task| kind.base(&problem.container, node, RequestId::at(task)).is_some();
+        (0..kind.demands.len()).any(|task| !self.scorer.may_run(number, task, node) && may_run_then(task))
+    }
+
     /// Whether an event will make room for a job, by a label, or by more of one resource and less of another. For a job of several tasks,
     /// only labels count, since each look takes a search.
     fn will_be_opened(&self, number: usize) -> bool {
         let (kind, is_up) = (&self.workload.kinds[number], self.will_be_up());
         let mut changes = self.changes().filter(|(node, _)| is_up[node.index()]);
-        let may_run = |task, node, problem: &Instance| {
-            kind.base(&problem.container, node, RequestId::at(task)).is_some()
-        };
         if let [demand] = &kind.demands[..] {
             return changes.any(|(node, problem)| {
-                may_run(0, node, problem) && self.workload.room(&problem.container, node).fits(demand)
+                kind.base(&problem.container, node, RequestId(0)).is_some()
+                    && self.workload.room(&problem.container, node).fits(demand)
             });
         }
-        let opens = |(node, problem): &(ContainerId, &Arc<Instance>)| {
-            (0..kind.demands.len())
-                .any(|task| !self.scorer.may_run(number, task, *node) && may_run(task, *node, problem))
-        };
+        let opens = |(node, problem): &(ContainerId, &Arc<Instance>)| self.opens(number, *node, problem);
         changes.filter(opens).map(|(_, problem)| problem).dedup_by(|one, other| Arc::ptr_eq(one, other)).any(
             |problem| {
                 let (scorer, rooms) = (

@@ -29,19 +29,25 @@ function isSeen(time) {
 /** How often jobs had lost a node. Large and live runs do not list every time. */
 function outagesAt(time) {
   if (JOBS.length > 0) return MOVES.filter(({ lost }) => lost <= time).length;
-  return (RUN.isLive ? COURSE.outages?.[sampleAt(time)] : RUN.replay.outages?.findLast(([at]) => at <= time)?.[1]) ?? 0;
+  if (RUN.isLive) return COURSE.outages?.[sampleAt(time)] ?? 0;
+  // Runs of earlier versions only have the total.
+  return (RUN.replay.outages ?? [[RUN.end, SUMMARY.disturbed?.interrupted]]).findLast(([at]) => at <= time)?.[1] ?? 0;
 }
 
-/** "≈ " if a large run has changed since the last state that it has kept, so that only means and the map tell what it was like. */
+/** "≈ " if a large run has changed since the last state that it has kept, so that only means tell what it was like. */
 function roughly(time) {
-  if (JOBS.length > 0 || RUN.isLive) return "";
+  if (JOBS.length > 0 || RUN.isLive || time === COURSE.at[sampleAt(time)]) return "";
   const sample = sampleAt(time), { means } = COURSE, pairs = [[COURSE.running, means.running], [COURSE.waiting, means.waiting], ...COURSE.allocated.map((shares, resource) => [shares, means.allocated[resource]])];
   return pairs.every(([values, mean]) => values[sample] === mean[sample]) ? "" : "≈ ";
 }
 
 /** How many jobs have arrived, run, wait and were refused. Large and live runs only know that of the last sample, or its means. */
 function countsAt(time) {
-  if (JOBS.length === 0) return Object.fromEntries(["arrived", "running", "waiting", "refused"].map((name) => [name, Math.round(((roughly(time) && COURSE.means[name]) || COURSE[name])[sampleAt(time)] ?? 0)]));
+  if (JOBS.length === 0) {
+    const count = (column) => Math.round(column[sampleAt(time)] ?? 0), states = roughly(time) ? COURSE.means : COURSE;
+    const running = count(states.running), waiting = count(states.waiting), refused = count(COURSE.refused);
+    return { arrived: Math.max(count(COURSE.arrived), roughly(time) ? running + waiting + refused : 0), running, waiting, refused };
+  }
   const counts = { arrived: upTo(ARRIVED_AT, time), running: 0, waiting: 0, refused: upTo(REFUSED_AT, time) };
   for (let job = 0; job < counts.arrived; job++) {
     const stays = JOBS[job][4];
@@ -52,7 +58,7 @@ function countsAt(time) {
 }
 
 /** The share of a resource that jobs hold. Live, the map only knows it roughly. */
-const shareAt = (time, resource) => JOBS.length === 0 && !roughly(time) ? COURSE.allocated[resource]?.[sampleAt(time)] ?? 0 : Number((sumOf(sceneAt(time).used[resource]) / Math.max(TOTALS[resource], 1e-9)).toFixed(9));
+const shareAt = (time, resource) => JOBS.length === 0 ? (roughly(time) ? COURSE.means : COURSE).allocated[resource]?.[sampleAt(time)] ?? 0 : Number((sumOf(sceneAt(time).used[resource]) / Math.max(TOTALS[resource], 1e-9)).toFixed(9));
 const needs = (kind) => STAGE.kinds[kind][1].map(amountsText).join(" and ");
 const hasJobs = SUMMARY.jobs.arrived > 0 || RUN.isLive === true;
 
@@ -115,16 +121,16 @@ function jobNumbers(time) {
   if (OUTAGES.length > 0) {
     const lost = outagesAt(time), again = MOVES.filter(({ at }) => at <= time), longest = again.reduce((most, { lost: since, at }) => Math.max(most, at - since), 0);
     const how = again.length === 0 || MOVES.length < lost ? "" : `; ${again.length === lost ? "all" : trimmed(again.length)} ran again${longest > 0 ? ` within ${timeText(longest)}` : " at once"}`;
-    const twice = COURSE.twice[sample] ?? 0, more = [[twice, "twice"], [waiting, "wait"]].filter(([count]) => count > 0).map(([count, what]) => `, ${trimmed(count)} ${what}`);
+    const twice = COURSE.twice[sample] ?? 0, more = [[twice, "twice"], [waiting, "wait"]].filter(([count]) => count > 0).map(([count, what]) => `, ${roughly(time)}${trimmed(count)} ${what}`);
     return [[roughly(time) + trimmed(running), `of ${counted(arrived, JOB)} run${more.join("")}`], [trimmed(lost), `${lost === 1 ? "time" : "times"} a ${JOB} lost its node${how}`], inUse];
   }
   const first = REFUSED_AT[0];
   const there = scene.has.map((amounts, tile) => (scene.states[tile] === "d" ? 0 : amounts[MAP.resource]));
   const unused = isDivided() ? wholeUnits(scene) : sumOf(there.filter((_, tile) => scene.used[MAP.resource][tile] < 1e-9));
-  const splinters = JOBS.length + LEVELS.length === 0 || !isSeen(time) ? "free" : `free, ${unused < 1e-6 ? "none" : rounded(unused)} of it ${isDivided() ? "as whole units" : "on empty nodes"}`;
+  const splinters = JOBS.length + LEVELS.length === 0 || !isSeen(time) || roughly(time) ? "free" : `free, ${unused < 1e-6 ? "none" : rounded(unused)} of it ${isDivided() ? "as whole units" : "on empty nodes"}`;
   return [
     inUse,
-    [(refused > 0 ? roughly(time) : "") + trimmed(refused), `of ${counted(arrived, JOB)} refused${refused > 0 && first !== undefined ? `, from ${timeText(first)} on` : ""}${waiting > 0 ? `; ${trimmed(waiting)} wait` : ""}`],
+    [(refused > 0 ? roughly(time) : "") + trimmed(refused), `of ${counted(arrived, JOB)} refused${refused > 0 && first !== undefined ? `, from ${timeText(first)} on` : ""}${waiting > 0 ? `; ${roughly(time)}${trimmed(waiting)} wait` : ""}`],
     [roughly(time) + rounded(Number((sumOf(there) - shareAt(time, MAP.resource) * TOTALS[MAP.resource]).toFixed(6))), `${main} ${splinters}`],
   ];
 }
@@ -429,7 +435,7 @@ const VIEWER = {
       VIEWER.legend();
     });
     const notes = [STAGE.each > 1 && `Each tile stands for ${STAGE.each} neighbouring nodes of ${trimmed(SUMMARY.nodes)}.`, RUN.replay.levels.length > 0 && !RUN.isLive && `With ${trimmed(SUMMARY.jobs.arrived)} jobs, the map shows how full nodes were at ${RUN.replay.levels.length} moments, without single jobs.`, isDivided() && `Each small square is one ${RESOURCES[MAP.resource]}; those of a node stand together.`, COPIES.length > 0 && "The map and the share in use above it include second copies of jobs; the charts and figures below count each job once.", IS_FEW && STAGE.cuts.length > 0 && "Links that are down are red and dashed."];
-    notes.push(RUN.replay.levels.length > 0 && !RUN.isLive && `Counts with ≈ are from one of ${trimmed(COURSE.at.length)} states, or are means until the next one.`);
+    notes.push(RUN.replay.levels.length > 0 && !RUN.isLive && `Numbers with ≈ are from one of ${trimmed(COURSE.at.length)} states, or are means until the next one.`);
     notes.push(STAGE.more_news > 0 && `Only the events until ${timeText(STAGE.news.at(-1).at)} are marked and listed; ${trimmed(STAGE.more_news)} more follow.`);
     byId("replay-notes").textContent = notes.filter(Boolean).join(" ");
     showDisturbed();

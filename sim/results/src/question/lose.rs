@@ -10,7 +10,8 @@ use itertools::Itertools;
 use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, worst};
 
 /// Takes the nodes of one place after the other away, such as those of each zone, and sees which pods do not run again. Pods that waited
-/// before do not count, but those on a lost node that was not ready do. Lost nodes count as deleted; the answer also says what waits until they are.
+/// before do not count, but those on a lost node that was not ready do. Lost nodes count as deleted; the answer also says what
+/// waits until they are.
 ///
 /// # Errors
 /// When the question was interrupted.
@@ -21,9 +22,9 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
     let see = |outcome: &JobsOutcome, nodes: &[ContainerId]| {
         let (mut displaced, mut gone) = cluster.displaced(outcome);
         for job in homeless(cluster, outcome, nodes) {
-            gone.extend(
-                (displaced.insert(job) && outcome.jobs[job].state != JobState::Running).then_some(job),
-            );
+            if displaced.insert(job) && outcome.jobs[job].state != JobState::Running {
+                gone.push(job);
+            }
         }
         let preempted = outcome.interrupted.iter().filter(|stay| stay.is_preempted && stay.ended >= CHANGE);
         Some((

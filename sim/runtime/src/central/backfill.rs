@@ -133,9 +133,11 @@ impl Central<'_> {
         };
         let enough = helpful.get(helpful.partition_point(is_too_early)).copied();
         // A label may let it start earlier.
-        let change = self.steps.iter().find(|it| matches!(it.step, Step::ProblemChanged(_)));
-        let steps = enough.into_iter().chain(change.filter(|_| self.will_be_opened(kind)));
-        reservation.at = steps.map(|step| step.at).min().unwrap_or(Nanos::MAX);
+        let opening = self.steps.iter().find(|it| match it.step {
+            Step::ProblemChanged(problem) => self.opens(kind, it.node, &self.problems[problem as usize]),
+            _ => false,
+        });
+        reservation.at = enough.into_iter().chain(opening).map(|step| step.at).min().unwrap_or(Nanos::MAX);
         true
     }
 

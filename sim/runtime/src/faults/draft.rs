@@ -157,7 +157,10 @@ impl<'a> Draft<'a> {
                 let is_looked_up =
                     self.plan.bidding.strategy == ContractNet::spec().name && values.keys().any(relates);
                 // Neither do bids for a request say which places count for `spread`.
-                let is_spread = |condition: &Condition| matches!(condition, Condition::Composition(it) if matches!(it.composition, Composition::Spread { .. }));
+                let is_spread = |condition: &Condition| match condition {
+                    Condition::Composition(it) => matches!(it.composition, Composition::Spread { .. }),
+                    _ => false,
+                };
                 let mut conditions = self.timeline.problems.last().into_iter().flat_map(|it| &it.conditions);
                 if is_looked_up || conditions.any(is_spread) {
                     self.container.nodes().for_each(|node| self.tell(node));
