@@ -34,17 +34,23 @@ function outagesAt(time) {
   return (RUN.replay.outages ?? [[RUN.end, SUMMARY.disturbed?.interrupted]]).findLast(([at]) => at <= time)?.[1] ?? 0;
 }
 
+/** The mark before a number that is not exact. */
+const roughUnless = (isExact) => (isExact ? "" : "≈ ");
+
 /** "≈ " if a large run has changed since the last state that it has kept, so that only means tell what it was like. */
 function roughly(time) {
   if (JOBS.length > 0 || RUN.isLive || time === COURSE.at[sampleAt(time)]) return "";
   const sample = sampleAt(time), { means } = COURSE, pairs = [[COURSE.running, means.running], [COURSE.waiting, means.waiting], ...COURSE.allocated.map((shares, resource) => [shares, means.allocated[resource]])];
-  return pairs.every(([values, mean]) => values[sample] === mean[sample]) ? "" : "≈ ";
+  return roughUnless(pairs.every(([values, mean]) => values[sample] === mean[sample]));
 }
+
+/** The columns that say most about a time: the kept states, or their means. */
+const courseAt = (time) => (roughly(time) ? COURSE.means : COURSE);
 
 /** How many jobs have arrived, run, wait and were refused. Large and live runs only know that of the last sample, or its means. */
 function countsAt(time) {
   if (JOBS.length === 0) {
-    const count = (column) => Math.round(column[sampleAt(time)] ?? 0), states = roughly(time) ? COURSE.means : COURSE;
+    const count = (column) => Math.round(column[sampleAt(time)] ?? 0), states = courseAt(time);
     const running = count(states.running), waiting = count(states.waiting), refused = count(COURSE.refused);
     return { arrived: Math.max(count(COURSE.arrived), roughly(time) ? running + waiting + refused : 0), running, waiting, refused };
   }
@@ -58,7 +64,7 @@ function countsAt(time) {
 }
 
 /** The share of a resource that jobs hold. Live, the map only knows it roughly. */
-const shareAt = (time, resource) => JOBS.length === 0 ? (roughly(time) ? COURSE.means : COURSE).allocated[resource]?.[sampleAt(time)] ?? 0 : Number((sumOf(sceneAt(time).used[resource]) / Math.max(TOTALS[resource], 1e-9)).toFixed(9));
+const shareAt = (time, resource) => JOBS.length === 0 ? courseAt(time).allocated[resource]?.[sampleAt(time)] ?? 0 : Number((sumOf(sceneAt(time).used[resource]) / Math.max(TOTALS[resource], 1e-9)).toFixed(9));
 const needs = (kind) => STAGE.kinds[kind][1].map(amountsText).join(" and ");
 const hasJobs = SUMMARY.jobs.arrived > 0 || RUN.isLive === true;
 
@@ -92,8 +98,8 @@ const peakOf = ({ running, waiting }) => Math.max(1, ...running.map((count, samp
 function frameworkAt(name, time) {
   const course = RUN.frameworks[name], moment = Math.max(0, upTo(course.at, time) - 1), mean = (key) => course.means[key][moment] ?? 0;
   const isKnown = (key) => mean(key) === (course[key][moment] ?? 0), isSteady = isKnown("waiting") && isKnown("running");
-  const now = (key) => (isKnown(key) ? "" : "≈ ") + trimmed(mean(key), 0), ratio = (isSteady ? course : course.means).ratio[moment] ?? null;
-  return { now, isSteady, waiting: mean("waiting"), ratio: ratio === null ? "nothing pending" : (isSteady ? "" : "≈ ") + rounded(ratio) };
+  const now = (key) => roughUnless(isKnown(key)) + trimmed(mean(key), 0), ratio = (isSteady ? course : course.means).ratio[moment] ?? null;
+  return { now, isSteady, waiting: mean("waiting"), ratio: ratio === null ? "nothing pending" : roughUnless(isSteady) + rounded(ratio) };
 }
 
 /** The positions of the links that are down. */
@@ -109,7 +115,7 @@ function frameworkNumbers(time) {
   }
   const slowest = numbers.reduce((one, other) => (other.waits > one.waits ? other : one));
   const queues = numbers.length === 2 ? numbers.map(({ name, now, mean }) => [now("waiting"), `waiting in ${name}; the mean wait is ${mean}`])
-    : [[(numbers.every(({ isSteady }) => isSteady) ? "" : "≈ ") + trimmed(numbers.reduce((sum, { waiting }) => sum + waiting, 0), 0), `waiting in ${numbers.length} frameworks`], [slowest.mean, `the longest mean wait, in ${slowest.name}`]];
+    : [[roughUnless(numbers.every(({ isSteady }) => isSteady)) + trimmed(numbers.reduce((sum, { waiting }) => sum + waiting, 0), 0), `waiting in ${numbers.length} frameworks`], [slowest.mean, `the longest mean wait, in ${slowest.name}`]];
   return [...queues, [roughly(time) + percent(shareAt(time, MAP.resource)), `of all ${RESOURCES[MAP.resource]} in use`]];
 }
 

@@ -47,6 +47,7 @@ pub fn fits_empty_nodes(
         };
         nodes.iter().copied().any(takes)
     };
+    // `shrink` asks this for many kinds and sets of nodes, and the first few nodes are nearly always enough.
     let is_enough = |resource| {
         let mut amounts = nodes.iter().map(|node| workload.amount(resource, container, *node));
         let mut missing = kind.total(resource);
