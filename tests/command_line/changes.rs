@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::place::Place;
+use crate::place::{Place, summary};
 
 /// A triangle, and `D` attached to `A`. `D` bids most, then `A`.
 const KITE: &str = "\
@@ -139,7 +139,7 @@ mapping: {{t: s}}
 bidding: {{strategy: q_routing}}
 {more}"
         );
-        crate::claims::summary(&text, "")["stitching"].clone()
+        summary(&text, "")["stitching"].clone()
     };
     let shortcuts = "network: {overlay: {topology: random_regular, degree: 3}}";
     assert_eq!(way(shortcuts), json!({"b": "a", "c": "b", "d": "c"}));
@@ -154,4 +154,44 @@ fn a_link_that_is_named_at_a_rate_is_the_only_one_that_fails() {
     assert!(cuts.len() > 5 && cuts.iter().all(|cut| cut[0] == 0 && cut[2].is_u64()), "{cuts:?}");
     assert!(!run.file("stitching.svg").contains("link is down"));
     assert!(Run::with_events("[{at: 1s, link_down: [A, B]}]").file("stitching.svg").contains("link is down"));
+}
+
+/// `x` goes to `B`, and then to `A` when `B` has fewer cores.
+const CHANGING: &str = "{version: 1, name: it, container: {nodes: {A: {type: host, cores: 2}, B: {type: host, cores: 9}}, edges: [[A, B]]},
+    request: {nodes: {x: {type: job}}}, mapping: {job: host}, conditions: [{gte: {node: x, attribute: cores, value: 1}}],
+    events: [{at: 1s, attributes: {node: B, values: {cores: 0}}}MORE]}";
+
+fn summary_of_changing(more: &str, options: &str) -> serde_json::Value {
+    let place = Place::with(&[("it.yaml", &CHANGING.replace("MORE", more))]);
+    let ended = place.run(&format!("run it.yaml --no-charts --format json {options}"));
+    serde_json::from_str(&ended.output).unwrap_or_else(|_| panic!("{ended:?}"))
+}
+
+#[test]
+fn a_request_is_not_judged_by_changes_after_its_time_limit() {
+    let summary = summary_of_changing("", "--set run.until.time=500ms");
+    assert_eq!((&summary["stitching"]["x"], &summary["valid"]), (&"B".into(), &true.into()));
+    assert_eq!(summary["verdict"], "exhausted");
+}
+
+#[test]
+fn flips_count_before_the_last_request_node_is_added() {
+    let summary = summary_of_changing(", {at: 3s, request: {nodes: {x: {type: job}, z: {type: job}}}}", "");
+    assert!(summary["flips"].as_u64() > Some(0), "{summary}");
+}
+
+#[test]
+fn a_request_that_runs_out_of_messages_says_that_later_events_count() {
+    let found = summary_of_changing("", "--set run.until.messages=1");
+    assert!(found["notices"].to_string().contains("even if the run did not get to them"), "{found}");
+}
+
+#[test]
+fn a_validator_counts_the_edges_of_a_type_that_an_event_sets() {
+    let text = "{version: 1, name: it, container: {nodes: {a: {type: x}, b: {type: x}}, edges: [[a, b]]},
+        request: {nodes: {r: {type: t}}}, mapping: {t: y}, validate: {max_incoming_edges: {y: 1}},
+        events: [{at: 1s, attributes: {node: b, values: {type: y}}}],
+        expect: {stitching: {r: b}, validators: {max_incoming_edges.y: false}}}";
+    let ended = Place::with(&[("it.yaml", text)]).run("test it.yaml");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
 }

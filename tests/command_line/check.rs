@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::place::{BAD, Place};
+use crate::place::{BAD, Place, ROW};
 
 pub const PAIR: &str = "\
 version: 1
@@ -260,5 +260,31 @@ fn jobs_that_fill_a_node_exactly_or_wait_rightly_are_no_counterexamples() {
         );
         let ended = Place::with(&[("it.yaml", &text)]).run("check it.yaml");
         assert_eq!(ended.code, Some(0), "{jobs}: {ended:?}");
+    }
+}
+
+#[test]
+fn a_job_that_runs_from_the_start_passes_the_check() {
+    let scenario = "version: 1
+name: running
+container: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: [[a, b]]}
+resources: {cpu: {}}
+workload: {order: listed, jobs: {web: {demand: {cpu: 1}, running: [b]}}}
+bidding: {strategy: contract_net}
+";
+    let place = Place::with(&[("running.yaml", scenario)]);
+    for faults in ["", "--crashes 1"] {
+        let ended = place.run(&format!("check running.yaml {faults}"));
+        assert_eq!(ended.code, Some(0), "{ended:?}");
+    }
+}
+
+#[test]
+fn in_a_check_a_dutch_clock_reaches_every_bid() {
+    let text = format!("{ROW}bidding: {{start: 1s, auction: {{dutch: {{duration: 800ms}}}}}}");
+    let place = Place::with(&[("it.yaml", &text)]);
+    for strategy in ["coalition", "cbba", "classic", "classic_sync"] {
+        let ended = place.run(&format!("check it.yaml --random 20 --strategy {strategy}"));
+        assert!(ended.output.contains("x → A") && !ended.output.contains("nothing stitched"), "{ended:?}");
     }
 }

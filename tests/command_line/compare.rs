@@ -1,6 +1,9 @@
 //! `huddle compare`: its screen, its files, what it refuses.
 
-use crate::place::{Place, TWO_GROUPS, files_below};
+use std::fs;
+
+use crate::place::{APART, Place, TWO_GROUPS, files_below};
+use crate::placement::two_nodes;
 
 fn shipped(name: &str) -> String {
     let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios").join(name);
@@ -303,4 +306,197 @@ fn a_parameter_that_varies_goes_to_the_contenders_that_have_it() {
     let refused = place.run("compare --with coalition,greedy --vary bidding.bid_boost=0,9 two.yaml");
     assert_eq!(refused.code, Some(2));
     assert!(refused.error.contains("none of the strategies that are compared"), "{}", refused.error);
+}
+
+#[test]
+fn a_rule_that_is_never_valid_is_compared_in_nothing_else() {
+    let place = Place::with(&[("apart.yaml", APART)]);
+    let screen = place.run("compare --no-charts --with coalition,cbba --seeds 5 apart.yaml").output;
+    assert!(screen.contains("cbba is valid in none of 5 runs"), "{screen}");
+    assert!(!screen.contains("instead of"), "{screen}");
+}
+
+/// What `compare` says of a scenario with these options, in one line.
+fn compared(scenario: &str, options: &str) -> String {
+    let ended = Place::with(&[("it.yaml", scenario)]).run(&format!("compare --no-charts it.yaml {options}"));
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    ended.output.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn differences_are_tested_wherever_some_runs_are_random() {
+    let vary = "--seeds 5 --vary network.processing=0ms,1ms";
+    let on_one_link = APART.replace(
+        "{latency: {uniform: [1ms, 9ms]}}",
+        "{links: [{from: left, to: right, latency: {uniform: [1ms, 9ms]}}]}",
+    );
+    assert!(compared(&on_one_link, &format!("--with coalition {vary}")).contains("Student's t"));
+    let screen = compared(APART, &format!("--with coalition,greedy {vary}"));
+    // Five pairs that differ alike are too few for the sign test.
+    assert!(screen.contains("time to converge in 5 of 10 runs (p = 0.06)"), "{screen}");
+}
+
+#[test]
+fn no_optimum_is_named_if_variants_have_different_ones() {
+    let screen = |field| compared(APART, &format!("--with coalition --seeds 2 --vary {field}"));
+    assert!(screen("network.processing=0ms,1ms").contains("request nodes stitched"));
+    assert!(!screen("container.nodes.left.cores=8,80").contains("request nodes stitched"));
+}
+
+#[test]
+fn a_share_of_few_problems_has_the_interval_of_wilson_however_many_seeds_each_has() {
+    let place = Place::with(&[("apart.yaml", APART), ("two.yaml", TWO_GROUPS)]);
+    let ended = place
+        .run("compare --no-charts --format json --with coalition --problems 1 --seeds 3 apart.yaml two.yaml");
+    let valid = &ended.json_lines()[0]["study"]["variants"][0]["metrics"]["valid"];
+    // scipy.stats.binomtest(2, 2).proportion_ci(method="wilson")
+    assert!((valid["low"].as_f64().unwrap() - 0.342_38).abs() < 1e-5 && valid["high"] == 1.0, "{valid}");
+}
+
+/// The number of messages of each run of a sweep of a job on a ring, which grows with `reach`.
+fn messages_by_variant(options: &str) -> Vec<String> {
+    let scenario = "{version: 1, name: it, container: {generate: {topology: ring, nodes: 9}, attributes: {cpu: {constant: 1}}},
+        resources: {cpu: {}}, workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 1}}, bidding: {strategy: contract_net}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let ended = place.run(&format!("sweep it.yaml --no-charts --name it {options}"));
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    column(&place, "messages")
+}
+
+/// A column of the runs of the sweep `it`.
+fn column(place: &Place, name: &str) -> Vec<String> {
+    let mut table = csv::Reader::from_path(place.path("output/it/sweep/runs.csv")).unwrap();
+    let at = table.headers().unwrap().iter().position(|header| header == name).unwrap();
+    table.records().map(|row| row.unwrap()[at].to_owned()).collect()
+}
+
+#[test]
+fn each_variant_runs_with_the_parameter_that_its_row_names() {
+    let expected = messages_by_variant("--vary bidding.reach=2,3");
+    assert_ne!(expected[0], expected[1]);
+    assert_eq!(messages_by_variant("--vary contender=contract_net:reach=2..3"), expected);
+    let whole = r#"--set bidding.reach=1 --vary bidding.strategy={"contract_net":{"reach":2}},{"contract_net":{"reach":3}}"#;
+    assert_eq!(messages_by_variant(whole), expected);
+}
+
+#[test]
+fn a_parameter_that_varies_reaches_all_contenders_that_have_it() {
+    let place = Place::with(&[("it.yaml", include_str!("../../scenarios/triangle.yaml"))]);
+    let messages = |vary: &str| {
+        let sweep = "sweep it.yaml --no-charts --fresh --name it --set bidding.strategy=classic";
+        assert_eq!(place.run(&format!("{sweep} --vary {vary} --vary bidding.bid_boost=1,5")).code, Some(0));
+        column(&place, "messages")
+    };
+    let expected = messages("bidding.strategy=classic,classic_sync");
+    assert_ne!(expected[2], expected[3]);
+    assert_eq!(messages("contender=classic,classic_sync"), expected);
+}
+
+#[test]
+fn comparisons_with_other_settings_have_folders_of_their_own() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let options =
+        ["network.loss=0,0.1", "network.duplication=0,0.1", "network.loss=0,0.1 --set network.latency=2ms"];
+    for options in options {
+        let compare = format!("compare two.yaml --no-charts --seeds 1 --set name=it --vary {options}");
+        assert_eq!(place.run(&compare).code, Some(0));
+    }
+    let names = fs::read_dir(place.path("output/it")).unwrap().map(|entry| entry.unwrap().file_name());
+    assert_eq!(names.filter(|name| name.to_string_lossy().starts_with("compare")).count(), options.len());
+}
+
+#[test]
+fn a_comparison_says_if_exhaustive_did_not_search_and_can_vary_the_settings_of_a_solver() {
+    let scenario = "{version: 1, name: it, container: {generate: {topology: ring, nodes: 100}, attributes: {type: {constant: host}}},
+        request: {nodes: {r: {type: job, replicas: 12}}}, mapping: {job: host}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let screen = place.run("compare it.yaml --no-charts --seeds 1 --with exhaustive").output;
+    assert!(screen.contains("did not search") && screen.contains("more than 10^19"), "{screen}");
+    let vary = "compare it.yaml --no-charts --seeds 1 --vary solvers.evolutionary.population=2,3";
+    assert_eq!(place.run(&format!("{vary} --with greedy")).code, Some(2));
+    assert_eq!(place.run(&format!("{vary} --with evolutionary")).code, Some(0));
+}
+
+#[test]
+fn a_comparison_says_if_a_variant_only_stopped_earlier() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let screen = place.run("compare two.yaml --no-charts --seeds 2 --vary run.until.time=60s,1ms").output;
+    let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(screen.contains("in 2 of 2 runs, at least one of the two stopped at a limit"), "{screen}");
+}
+
+#[test]
+fn a_comparison_says_if_central_keeps_the_node_that_the_scenario_gives_it() {
+    let text = two_nodes("web: {demand: {cpu: 1}}", "bidding: {strategy: {central: {at: a}}}");
+    let says =
+        |with| compared(&text, &format!("--seeds 1 --with {with},contract_net")).contains("keeps the `at`");
+    assert_eq!(["central", "central:at=a"].map(says), [true, false]);
+}
+
+#[test]
+fn one_seed_tests_nothing_and_the_values_of_a_seed_that_varies_are_no_sample() {
+    let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 4, cpu: 8}}, generate: {topology: ring}}\nresources: {cpu: {}}\n\
+        workload: {jobs: {small: {demand: {cpu: 1}}, large: {demand: {cpu: 6}}}, arrivals: {rate: 1}, lifetime: {exponential: {mean: 9s}}, until: {jobs: 50}}";
+    let compare = |other| {
+        compared(text, &format!("--with central --seeds 1 --vary credits=best_fit,spread --vary {other}"))
+    };
+    let single = compare("workload.arrivals.rate=1,1000");
+    assert!(single.contains("too few to test") && !single.contains("no difference shown"), "{single}");
+    let sample = compare("workload.seed=1,2,3");
+    assert!(sample.contains("hold for these values of it only"), "{sample}");
+}
+
+#[test]
+fn contenders_with_long_names_get_letters_in_the_chart() {
+    let names = [1, 2].map(|boost| format!("classic:bid_boost={boost}:assigned_boost=1"));
+    let place = Place::with(&[("it.yaml", TWO_GROUPS)]);
+    let ended =
+        place.run(&format!("compare --format json --seeds 1 --with {},coalition it.yaml", names.join(",")));
+    let folder = ended.json_lines()[0]["output"].as_str().unwrap().to_owned();
+    let chart = fs::read_to_string(place.path(&folder).join("study.svg")).unwrap();
+    assert!(chart.contains(&format!("B is {}.", names[1])) && !chart.contains('…'), "{chart}");
+}
+
+/// Large jobs wait for a node that small ones keep busy.
+const QUEUE: &str = "{version: 1, name: it, resources: {cpu: {}},
+    container: {pools: {m: {count: 6, cpu: 8}}, generate: {topology: ring}},
+    workload: {jobs: {small: {demand: {cpu: 1}}, big: {demand: {cpu: 6}}}, arrivals: {rate: 2}, lifetime: 10s, until: {jobs: 60}, when_full: wait}}";
+
+/// What `compare` prints about [`QUEUE`], in one line.
+fn comparison(options: &str) -> String {
+    let ended =
+        Place::with(&[("it.yaml", QUEUE)]).run(&format!("compare it.yaml --seeds 5 --no-charts {options}"));
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    Vec::from_iter(ended.output.split_whitespace()).join(" ")
+}
+
+#[test]
+fn a_run_without_an_outage_is_compared_with_one_that_has_some() {
+    let output = comparison(r#"--with contract_net --vary events=[],[{"at":"20s","crash":"m-0"}]"#);
+    assert!(output.contains("longest outage +") || output.contains("longest outage so far +"), "{output}");
+}
+
+#[test]
+fn a_comparison_says_what_its_figures_are_about() {
+    let output = comparison("--with central,contract_net --vary credits=best_fit,spread");
+    assert!(output.contains("on average over credits") && output.contains("keeps jobs in line"), "{output}");
+    let output = comparison("--with contract_net:reach=1,contract_net:reach=3 --set run.until.messages=100");
+    assert!(output.contains("at least one of the two stopped"), "{output}");
+    assert!(output.contains("(first seen with contract_net:reach=1, seed 0)"), "{output}");
+}
+
+#[test]
+fn a_conflict_with_a_spread_is_one_by_itself() {
+    let text = "version: 1\nname: it\nrequest: {nodes: {w: {type: s, replicas: 3}}}\nmapping: {s: h}\ncapacity: {attribute: slots}\n\
+        container: {nodes: {A: {type: h, zone: a, disk: ssd}, B: {type: h, zone: b, disk: ssd, slots: 0}, C: {type: h, zone: b, disk: hdd}}, \
+        edges: [[A, B], [A, C]]}\nconditions: [{spread: {nodes: [w], attribute: zone, skew: 1}}, {eq: {node: w, attribute: disk, value: ssd}}]";
+    // If any of them may be on C, zone b has room.
+    assert_eq!(compared(text, "--seeds 1 --with exact").matches("disk eq ssd for w-").count(), 3);
+}
+
+#[test]
+fn the_conflict_of_a_thousand_copies_names_one_of_them() {
+    let text = "version: 1\nname: it\ncontainer: {nodes: {A: {type: h, rank: 0}}}\nrequest: {nodes: {w: {type: s, replicas: 1000}}}\n\
+        mapping: {s: h}\nconditions: [{gte: {node: w, attribute: rank, value: 1}}]";
+    assert!(compared(text, "--seeds 1 --with greedy").contains("no stitching can meet: rank gte 1 for w-1 "));
 }

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use serde_json::Value as Json;
 
-use crate::place::Place;
+use crate::place::{Place, summary};
 
 /// Three zones of two nodes. Every node runs two jobs; a third of all room is free.
 pub const ZONES: &str = "\
@@ -183,4 +183,22 @@ fn the_crash_of_a_router_without_resources_is_a_disturbance() {
 resources: {cpu: {}}\nworkload: {order: listed, jobs: {w: {demand: {cpu: 1}}}}\nevents: [{at: 10s, crash: R}]\n";
     let ended = Place::with(&[("relay.yaml", text)]).run("run --no-charts relay.yaml");
     assert!(ended.output.contains("R crashes: no job lost its node"), "{ended:?}");
+}
+
+#[test]
+fn the_screen_lists_the_events_that_stopped_most_jobs() {
+    let harmless: String = (1..9).map(|at| format!("{{at: {at}s, crash: idle, lasts: 1ms}}, ")).collect();
+    let scenario = format!(
+        "{{version: 1, name: it, container: {{nodes: {{busy: {{cpu: 1}}, idle: {{cpu: 0}}}}}}, resources: {{cpu: {{}}}}, bidding: {{strategy: central}},
+        workload: {{order: listed, jobs: {{web: {{demand: {{cpu: 1}}}}}}}}, events: [{harmless}{{at: 9s, crash: busy, lasts: 1s}}]}}"
+    );
+    let screen = Place::with(&[("it.yaml", &scenario)]).run("run it.yaml --no-charts").output;
+    assert!(screen.contains("busy crashes"), "{screen}");
+}
+
+#[test]
+fn a_job_runs_twice_if_its_second_copy_starts_as_the_run_ends() {
+    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {a: {cpu: 4}, b: {cpu: 4}}, edges: [[a, b]]},
+        workload: {jobs: {web: {demand: {cpu: 4}, running: [b]}}, order: listed}, events: [{at: 1s, partition: [b]}]}";
+    assert_eq!(summary(text, "--set bidding.strategy.central.at=a")["disturbed"]["doubled"], 1);
 }

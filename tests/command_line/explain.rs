@@ -1,6 +1,7 @@
 //! `huddle explain`: what it says of runs, and what it refuses.
 
 use crate::place::{Place, SHORTFALL, TWO_GROUPS};
+use crate::placement::two_nodes;
 
 #[test]
 fn the_explanation_of_a_run_as_expected() {
@@ -148,4 +149,77 @@ fn a_job_of_several_tasks_is_explained_task_by_task() {
     assert_eq!(late["tasks"][1]["nodes_with_room"], 1);
     let output = place.run("explain it.yaml late").output;
     assert!(output.contains("the tasks do not all fit"), "{output}");
+}
+
+#[test]
+fn no_node_is_said_to_bid_on_a_job_whose_room_others_took_first() {
+    let scenario = "{version: 1, name: full, container: {pools: {n: {count: 2, cpu: 1}}, generate: {topology: complete}}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {j: {replicas: 3, demand: {cpu: 1}}}}, bidding: {strategy: contract_net}}";
+    let jobs = Place::with(&[("full.yaml", scenario)]).run("explain --format json full.yaml j").json_lines();
+    let refused = jobs.iter().find(|job| job["node"].is_null()).expect("one of three is refused");
+    assert_eq!(refused["bids"], serde_json::json!([]));
+}
+
+/// Two nodes without a link, of which only the second has room.
+pub const UNLINKED: &str = "version: 1
+name: apart
+container: {nodes: {west: {x: 0, y: 0, cpu: 0}, east: {x: 500, y: 0, cpu: 1}}}
+resources: {cpu: {}}
+entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}
+clusters: {leaders: all, jobs: follow}
+workload: {jobs: {x: {demand: {cpu: 1}, lifetime: 80s}}, arrivals: {interval: 1s}, until: {jobs: 1}}
+bidding: {strategy: contract_net}
+";
+
+#[test]
+fn a_node_out_of_reach_makes_no_bid_and_a_job_that_follows_without_having_started_is_reported() {
+    let place = Place::with(&[("apart.yaml", UNLINKED)]);
+    let screen = place.run("run apart.yaml --no-charts").output;
+    assert!(screen.contains("1 job did not start within a second"), "{screen}");
+    let told = place.run("explain output/apart/seed0-contract_net-virtual 0").output;
+    assert!(told.ends_with("  no node bid\n  with room, but out of reach: 1 node\n"), "{told}");
+}
+
+#[test]
+fn the_best_bid_that_explain_shows_is_that_of_the_node_that_a_scheduler_chose() {
+    let scenario = "version: 1
+name: busy
+container: {nodes: {a: {cpu: 4}, b: {cpu: 6}, c: {cpu: 9}}}
+resources: {cpu: {}}
+credits: spread
+workload:
+  jobs:
+    low: {demand: {cpu: 2}, where: [{diff: {enforce: soft, weight: 5}}]}
+    mid: {demand: {cpu: 1}, priority: 1}
+    high: {demand: {cpu: 3}, priority: 9}
+  arrivals: {rate: 1}
+  lifetime: 10s
+  when_full: wait
+  until: {jobs: 100}
+";
+    let faulty =
+        format!("{scenario}events: [{{at: 20s, crash: c, lasts: 17s}}, {{at: 61s, drain: b, lasts: 15s}}]");
+    let place = Place::with(&[("busy.yaml", scenario), ("faulty.yaml", &faulty)]);
+    let jobs = Vec::from_iter((0..100).map(|job| job.to_string())).join(" ");
+    for (file, what) in [("busy.yaml", "was evicted from"), ("faulty.yaml", "lost c after 20 s")] {
+        assert!(place.run(&format!("explain {file} {jobs}")).output.contains(what));
+        for job in place.run(&format!("explain --format json {file} {jobs}")).json_lines() {
+            let bids = job["bids"].as_array().expect("it is a list");
+            let own = bids.iter().find(|bid| bid["node"] == job["node"]);
+            assert!(own.is_some_and(|own| own["credits"] == bids[0]["credits"]), "{job}");
+        }
+    }
+}
+
+#[test]
+fn explain_knows_what_jobs_count_as_whom_they_preempt_and_which_never_needed_a_bid() {
+    let explain = |jobs: &str, rest: &str, job: &str| {
+        Place::with(&[("it.yaml", &two_nodes(jobs, rest))]).run(&format!("explain it.yaml {job}")).output
+    };
+    let jobs = "first: {demand: {cpu: 0.1}, counts_as: {cpu: 3}}, second: {demand: {cpu: 1}}, third: {demand: {cpu: 1}}";
+    let told = explain(jobs, "credits: least_allocated", "third");
+    assert!(told.contains("2 nodes bid") && !told.contains("other room"), "{told}");
+    let jobs = "low: {demand: {cpu: 4}, replicas: 2, running: [a, b]}, high: {demand: {cpu: 4}, priority: 1}";
+    let told = explain(jobs, "", "0 1 2");
+    assert!(told.contains("It preempted job") && told.contains("ran there from the start"), "{told}");
 }

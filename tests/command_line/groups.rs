@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::claims::summary;
+use crate::place::summary;
 
 /// The summary of a run on four nodes. `a` and `b` share a rack, and `d` has no room.
 fn run(jobs: &str, events: &str, seed: u32) -> Value {
@@ -66,4 +66,13 @@ fn a_job_tries_again_if_its_room_was_only_reserved_for_tasks_that_did_not_start(
         let found = summary(text, &format!("--seed {seed}"));
         assert!(found["unplaced"].as_array().unwrap().iter().all(|it| it["kind"] == "all"), "{found}");
     }
+}
+
+#[test]
+fn all_nodes_learn_which_places_count_for_spread() {
+    let text = "{version: 1, name: it, request: {nodes: {web: {type: t, replicas: 3}}}, mapping: {t: s},
+        container: {nodes: {A: {type: s, zone: a, up: 1}, B: {type: s, zone: b, up: 0}}, edges: [[A, B]]},
+        conditions: [{eq: {node: web, attribute: up, value: 1}}, {spread: {nodes: [web], attribute: zone, skew: 1}}],
+        events: [{at: 1s, crash: B}, {at: 2s, attributes: {node: B, values: {up: 1}}}]}";
+    assert_eq!(summary(text, "")["valid"], true);
 }

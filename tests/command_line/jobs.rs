@@ -4,7 +4,9 @@ use std::fs;
 
 use serde_json::Value as Json;
 
+use crate::explain::UNLINKED;
 use crate::place::Place;
+use crate::placement::two_nodes;
 
 /// Thirty nodes that fill up, and more jobs than fit.
 pub const FULL: &str = "\
@@ -133,4 +135,59 @@ fn more_hysteresis_gives_fewer_hand_offs_of_the_same_entities() {
     assert!(pair["metrics"]["hand_offs"]["mean"].as_f64() < Some(-100.0), "{pair}");
     let alike = place.run(compare);
     assert!(alike.code == Some(2) && alike.error.contains("--vary"), "{alike:?}");
+}
+
+#[test]
+fn validate_refuses_what_a_strategy_cannot_run() {
+    let refused =
+        Place::with(&[("apart.yaml", UNLINKED)]).run("validate apart.yaml --set workload.when_full=backfill");
+    assert!(refused.code == Some(2) && refused.output.contains("cannot plan ahead"), "{refused:?}");
+}
+
+#[test]
+fn run_points_at_the_line_that_a_strategy_cannot_follow() {
+    let text = format!("{UNLINKED}\nrun:\n  runtime: live\n");
+    let refused = Place::with(&[("apart.yaml", &text)]).run("run apart.yaml --strategy central");
+    let place = format!("apart.yaml:{}:12", text.lines().count());
+    assert!(refused.code == Some(2) && refused.error.contains(&place), "{refused:?}");
+}
+
+#[test]
+fn a_log_whose_last_line_was_cut_off_is_refused() {
+    let scenario = "{version: 1, name: log, container: {nodes: {a: {cpu: 64}}}, resources: {cpu: {}}, workload: {file: it.swf}}";
+    let log = "1 0 0 60 16 -1 -1 16 60 -1 1 1 1 1 1 1 -1 -1\n2 5 0 60 1";
+    let refused = Place::with(&[("log.yaml", scenario), ("it.swf", log)]).run("run log.yaml");
+    assert!(
+        refused.error.contains("line 2 of the log has 5 numbers, but the first job has 18"),
+        "{refused:?}"
+    );
+}
+
+#[test]
+fn times_of_strategies_may_have_a_unit() {
+    let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/rolling-upgrade.yaml");
+    let run = |lease: &str| {
+        let set = format!("--set bidding.strategy.contract_net.lease={lease}");
+        Place::with(&[]).run(&format!("run --no-charts --format json {scenario} {set}"))
+    };
+    let [number, unit, other] =
+        ["60", "1min", "10s"].map(|lease| run(lease).json_lines()[0]["messages"].clone());
+    assert!(number == unit && number != other, "{number}, {unit}, {other}");
+    assert!(run("1500ms").error.contains("expected whole seconds"));
+}
+
+#[test]
+fn the_limit_of_messages_holds_for_the_first_election() {
+    let scenario = "{version: 1, name: it, container: {generate: {topology: random_geometric, nodes: 30, radius: 0.4, connected: true}},
+        entities: {car: {type: car, count: 2, walk: {speed: [5, 15], time: 10s}}}, clusters: {hops: 2, scale: 3000}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    assert_eq!(place.run("run it.yaml --no-charts").code, Some(0));
+    let refused = place.run("run it.yaml --no-charts --set run.until.messages=50");
+    assert!(refused.code == Some(2) && refused.error.contains("`run.until.messages`"), "{refused:?}");
+}
+
+#[test]
+fn nothing_is_added_to_a_time_limit_that_jobs_do_not_have() {
+    let place = Place::with(&[("it.yaml", &two_nodes("j: {demand: {cpu: 1}}", ""))]);
+    assert_eq!(place.run("run it.yaml --set run.until.time=+10min").code, Some(2));
 }

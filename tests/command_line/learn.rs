@@ -159,3 +159,14 @@ fn the_map_of_an_earlier_table_does_not_stay_beside_one_without_a_map() {
     assert_eq!(place.run("learn slot.yaml --episodes 4").code, Some(0));
     assert!(!place.path("learned.svg").exists());
 }
+
+#[test]
+fn the_reward_is_the_resource_that_jobs_hold_longest() {
+    let jobs = "short: {demand: {gpu: 2}, lifetime: 1ms}, long: {demand: {cpu: 4}, lifetime: 100s}";
+    let text = format!(
+        "version: 1\nname: it\ncontainer: {{nodes: {{a: {{cpu: 8, gpu: 2}}}}}}\nresources: {{cpu: {{}}, gpu: {{}}}}\n\
+        workload: {{jobs: {{{jobs}}}, arrivals: {{rate: 1}}, until: {{jobs: 50}}}}\n"
+    );
+    let told = Place::with(&[("it.yaml", &text)]).run("learn it.yaml --episodes 4 -o table.json");
+    assert!(told.output.contains("cpu allocated"), "{told:?}");
+}

@@ -221,3 +221,35 @@ pub fn files_below(folder: &Path) -> Vec<PathBuf> {
     found.sort();
     found
 }
+
+/// Both jobs may run on either node, but not on the same one, which `cbba` does not know.
+pub const APART: &str = "\
+version: 1
+name: apart
+container:
+  nodes: {left: {type: host, cores: 8}, right: {type: host, cores: 4}}
+  edges: [[left, right]]
+request: {nodes: {web: {type: job}, db: {type: job}}}
+mapping: {job: host}
+conditions:
+  - gte: {node: web, attribute: cores, value: 1}
+  - gte: {node: db, attribute: cores, value: 1}
+  - diff: {nodes: [web, db]}
+network: {latency: {uniform: [1ms, 9ms]}}
+";
+
+/// Three nodes in a row, of which the first bids most.
+pub const ROW: &str = "version: 1
+name: row
+container: {nodes: {A: {type: a}, B: {type: a}, C: {type: a}}, edges: [[A, B], [B, C]]}
+request: {nodes: {x: {type: t, scores: {A: 10, B: 5, C: 2}}}}
+mapping: {t: a}
+";
+
+/// The summary of a run that must succeed.
+pub fn summary(text: &str, options: &str) -> serde_json::Value {
+    let ended =
+        Place::with(&[("it.yaml", text)]).run(&format!("run --no-charts --format json it.yaml {options}"));
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    ended.json_lines().remove(0)
+}

@@ -2,8 +2,7 @@
 
 use std::fs;
 
-use crate::claims::summary;
-use crate::place::Place;
+use crate::place::{Place, summary};
 
 #[test]
 fn servers_that_are_upgraded_one_at_a_time_keep_their_jobs() {

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use crate::place::{BAD, Place, TWO_GROUPS};
+use crate::place::{APART, BAD, Place, TWO_GROUPS};
 
 const VARY: &str =
     "--vary bidding.strategy=coalition,classic --vary bidding.gossip_interval=0ms..8ms/2ms --name it";
@@ -177,4 +177,61 @@ fn more_seeds_extend_a_finished_sweep_to_the_tables_of_a_larger_one() {
     assert_eq!(sweep("--seeds 3").code, Some(0));
     assert_eq!(sweep("--seeds 3 --output whole").code, Some(0));
     assert!(tables(&place, "output") == tables(&place, "whole"), "the tables differ");
+}
+
+#[test]
+fn a_step_that_comes_from_acknowledgements_is_not_said_to_come_from_losses() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let screen = place.run("sweep two.yaml --vary network.loss=0,0.000001 --seeds 5 --name loss").output;
+    let chart = fs::read_to_string(place.path("output/loss/sweep/study.svg")).unwrap();
+    for text in [screen, chart] {
+        assert!(text.contains("is no effect of what varies"), "{text}");
+    }
+}
+
+#[test]
+fn notices_of_runs_are_not_lost_when_a_sweep_is_merged_or_repeated() {
+    let place = Place::with(&[("apart.yaml", APART)]);
+    let sweep = "sweep apart.yaml --no-charts --name z --vary bidding.strategy=coalition,cbba";
+    for part in ["", "", "--shard 1/2", "--shard 2/2"] {
+        let screen = place.run(&format!("{sweep} {part}")).output;
+        assert_eq!(screen.contains("ignores `diff`"), part.is_empty(), "{screen}");
+    }
+    let screen = place.run("merge --no-charts output/z/journal-1of2 output/z/journal-2of2").output;
+    assert_eq!(screen.matches("ignores `diff`").count(), 1, "{screen}");
+}
+
+#[test]
+fn a_sweep_does_not_resume_after_a_file_has_changed_that_only_one_variant_reads() {
+    let scenario =
+        "{version: 1, name: it, container: {file: one.edgelist, attributes: {type: {cycle: [host]}}},
+        request: {nodes: {r: {type: job}}}, mapping: {job: host}}";
+    let place =
+        Place::with(&[("it.yaml", scenario), ("one.edgelist", "a b\n"), ("two.edgelist", "a b\nb c\n")]);
+    let sweep = "sweep it.yaml --no-charts --vary container.file=one.edgelist,two.edgelist";
+    assert_eq!([place.run(sweep).code, place.run(sweep).code], [Some(0); 2]);
+    fs::write(place.path("two.edgelist"), "a b\na c\n").unwrap();
+    let refused = place.run(sweep);
+    assert!(refused.code == Some(2) && refused.error.contains("--fresh"), "{refused:?}");
+}
+
+#[test]
+fn parts_of_a_sweep_are_not_merged_if_a_file_has_changed_that_only_one_variant_of_a_later_scenario_reads() {
+    let scenario =
+        "{version: 1, name: it, container: {file: one.edgelist, attributes: {type: {cycle: [host]}}},
+        request: {nodes: {r: {type: job}}}, mapping: {job: host}}";
+    let study = "{version: 1, scenario: [a/it.yaml, b/it.yaml], vary: {container.file: [one.edgelist, two.edgelist]}}";
+    let place = Place::with(&[("study.yaml", study)]);
+    for folder in ["a", "b"].map(|folder| place.path(folder)) {
+        fs::create_dir(&folder).unwrap();
+        for (name, text) in [("it.yaml", scenario), ("one.edgelist", "a b\n"), ("two.edgelist", "a b\nb c\n")]
+        {
+            fs::write(folder.join(name), text).unwrap();
+        }
+    }
+    assert_eq!(place.run("sweep study.yaml --shard 1/2").code, Some(0));
+    fs::write(place.path("b/two.edgelist"), "a b\na c\n").unwrap();
+    assert_eq!(place.run("sweep study.yaml --shard 2/2").code, Some(0));
+    let refused = place.run("merge output/study/journal-1of2 output/study/journal-2of2");
+    assert!(refused.code == Some(2) && refused.error.contains("different studies"), "{refused:?}");
 }

@@ -1,7 +1,6 @@
 //! Fields that have no effect get a notice.
 
-use crate::claims::summary;
-use crate::place::Place;
+use crate::place::{Place, summary};
 
 const JOBS: &str = "\
 version: 1

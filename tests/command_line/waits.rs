@@ -2,8 +2,7 @@
 
 use serde_json::Value;
 
-use crate::claims::summary;
-use crate::place::Place;
+use crate::place::{Place, summary};
 
 /// Two nodes with one core each, and this workload.
 fn cluster(workload: &str) -> String {

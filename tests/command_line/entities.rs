@@ -1,0 +1,122 @@
+//! Runs with entities that move: the jobs that follow them, and their leaders.
+
+use std::fs;
+
+use crate::explain::UNLINKED;
+use crate::place::{Place, summary};
+use crate::placement::BURST;
+
+#[test]
+fn nodes_do_not_bid_on_jobs_of_entities_that_depend_on_each_other() {
+    let related = UNLINKED.replace("lifetime: 80s", "where: [{diff: {}}]");
+    let refused = Place::with(&[("apart.yaml", &related)]).run("run apart.yaml");
+    assert!(refused.code == Some(2) && refused.error.contains("must enter at one node"), "{refused:?}");
+}
+
+#[test]
+fn entities_may_lose_all_nodes_for_good() {
+    let scenario = "version: 1
+name: dark
+container: {nodes: {west: {x: 0, y: 0}, east: {x: 500, y: 0}}, edges: [[west, east]]}
+entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}
+clusters: {hops: 1}
+events: [{at: 40s, crash: west}, {at: 40s, crash: east}]
+";
+    let ended = Place::with(&[("dark.yaml", scenario)]).run("run dark.yaml --format json");
+    let summary = &ended.json_lines()[0];
+    let unled = ["dead_leader_ms", "no_leader_ms"].map(|key| summary[key].as_f64().unwrap());
+    assert!((unled[0] + unled[1] - 60_000.0).abs() < 1e-6, "{ended:?}");
+}
+
+#[test]
+fn a_limit_on_the_time_that_cuts_a_way_exhausts_the_run_even_before_anybody_sets_out() {
+    let place = Place::with(&[("late.yaml", &UNLINKED.replace("[0s, 0, 0]", "[2s, 0, 0]"))]);
+    let verdict = |limit: &str| {
+        let ended =
+            place.run(&format!("run late.yaml --no-charts --format json --set run.until.time={limit}"));
+        ended.json_lines().first().unwrap_or_else(|| panic!("{ended:?}"))["verdict"].clone()
+    };
+    assert_eq!(["1s", "99s", "1h"].map(verdict), ["exhausted", "exhausted", "completed"]);
+}
+
+/// Two linked masts, and a car that is in range of the first one after 20 s.
+const MASTS: &str = "version: 1
+name: masts
+container: {nodes: {west: {x: 0, y: 0, cpu: 2}, east: {x: 500, y: 0, cpu: 2}}, edges: [[west, east]]}
+resources: {cpu: {}}
+entities: {car: {way: [[0s, -500, 0], [100s, 500, 0]]}}
+clusters: {leaders: all, range: 300 m}
+workload: {jobs: {x: {demand: {cpu: 1}}}, arrivals: {interval: 100s}, until: {jobs: 1}}
+";
+
+#[test]
+fn a_job_that_runs_from_the_start_needs_no_entity() {
+    let text = MASTS.replace("{x: {demand: {cpu: 1}}}", "{x: {demand: {cpu: 1}, running: [east]}}");
+    let place = Place::with(&[("it.yaml", &text)]);
+    place.run("run --no-charts --strategy central it.yaml");
+    let jobs = fs::read_to_string(place.path("output/masts/seed0-central-virtual/jobs.csv")).unwrap();
+    assert!(jobs.contains(",0,0,,running,east,"), "{jobs}");
+}
+
+#[test]
+fn jobs_without_an_entity_are_counted_up_to_the_time_limit() {
+    let late = "entities: {late: {way: [[600s, 0, 0], [700s, 10, 0]]}, ";
+    let text =
+        MASTS.replace("entities: {", late).replace("[100s, 500", "[90s, 500").replace("jobs: 1", "jobs: 9");
+    let notices = summary(&text, "--set run.until.time=450s")["notices"].to_string();
+    assert!(notices.contains("4 jobs never arrived"), "{notices}");
+}
+
+#[test]
+fn a_job_that_follows_and_has_to_start_again_is_reported() {
+    let text = MASTS.replace("range: 300 m", "jobs: follow")
+        + "events: [{at: 20s, crash: west, lasts: 1s}, {at: 30s, crash: east, lasts: 1s}]";
+    let notices = summary(&text, "--strategy central")["notices"].to_string();
+    assert!(notices.contains("had to start again"), "{notices}");
+}
+
+#[test]
+fn jobs_that_follow_entities_cannot_promise_to_run_once() {
+    let moving = "entities: {car: {way: [[0s, 0, 0], [9s, 1, 0]]}}\nclusters: {jobs: follow}";
+    let ended = Place::with(&[("it.yaml", &format!("{BURST}{moving}"))]).run("validate it.yaml");
+    assert!(ended.code == Some(2) && ended.output.contains("but `k` is `at_most_once`"), "{ended:?}");
+}
+
+#[test]
+fn a_copy_that_takes_over_from_another_is_no_outage() {
+    let text = "version: 1\nname: cut\ncontainer: {pools: {a: {count: 4, zone: a, cpu: 4}, b: {count: 4, zone: b, cpu: 4}}, generate: {topology: complete}}\n\
+        resources: {cpu: {}}\ncredits: spread\nworkload: {order: listed, jobs: {web: {demand: {cpu: 1}, replicas: 14}}}\n\
+        events: [{at: 20s, crash: a-2}, {at: 100s, partition: {zone: b}, lasts: 60s}]\n";
+    let found = &summary(text, "--strategy contract_net")["disturbed"];
+    assert!(
+        found["doubled"].as_u64() > Some(2) && found["median_outage_ms"].as_f64() > Some(10e3),
+        "{found}"
+    );
+}
+
+#[test]
+fn a_term_goes_on_if_an_entity_hears_its_leader_through_another_one() {
+    let text = "\
+version: 1
+name: it
+container: {nodes: {mast: {x: 0, y: 0}}}
+entities:
+  near: {way: [[0s, 200, 0], [60s, 200, 1]]}
+  leaving: {way: [[0s, 250, 0], [60s, 350, 0]]}
+clusters: {leaders: all, range: 300 m, relay: 200 m}
+";
+    let place = Place::with(&[("it.yaml", text)]);
+    assert_eq!(place.run("run --no-charts it.yaml").code, Some(0));
+    let terms = fs::read_to_string(place.path("output/it/seed0-central-virtual/terms.csv")).unwrap();
+    assert!(terms.contains("leaving,mast,0.0,60000.0"), "{terms}");
+}
+
+#[test]
+fn a_change_of_leader_at_the_end_of_a_way_is_no_hand_off() {
+    let text =
+        "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}, b: {x: 500, y: 0}}, edges: [[a, b]]},
+        entities: {car: {way: [[0s, 0, 0], [40s, 100, 0]]}}, clusters: {leaders: all, time_to_trigger: 5s},
+        events: [{at: 30s, crash: a, lasts: 5s}]}";
+    let ended = Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
+    assert!(ended.output.contains("car obeys b after a from 30.2 s on"), "{ended:?}");
+}
