@@ -65,10 +65,10 @@ class Scenario:
         if _is_graph(container):
             offered, self._nodes = _graph(container, True)
         else:
-            offered = _located("container", container)
+            offered = _located("container", _without_gaps(container))
         rest: dict[str, Any] = {}
         if request is not None:
-            wanted = _graph(request, False)[0] if _is_graph(request) else {"nodes": {**request}}
+            wanted = _graph(request, False)[0] if _is_graph(request) else _without_gaps({"nodes": request})
             types = (node.get("type") for node in wanted["nodes"].values())
             rest.update(request=wanted, mapping={kind: kind for kind in types if kind is not None})
         if mapping is not None:
@@ -116,9 +116,14 @@ class Scenario:
         self._named_files = {file: File(Folder(file.parent), file) for file in map(Path.absolute, files)}
         self._graphs = json.loads(graphs)
 
-    def _arguments(self) -> list[str]:
+    def _settings(self, without: Iterable[str]) -> list[tuple[str, str]]:
+        """The fields that were replaced, apart from these and their parts."""
+        starts = tuple(field + mark for field in without for mark in ".[")
+        return [(field, text) for field, text in self._set if not f"{field}.".startswith(starts)]
+
+    def _arguments(self, without: Iterable[str] = ()) -> list[str]:
         """What tells a command of this scenario."""
-        return [*settings(self._set), str(self._path())]
+        return [*settings(self._settings(without)), str(self._path())]
 
     def replace(self, values: Mapping[str, Any]) -> Scenario:
         """The same scenario with other values of some fields: `{"network.latency": "3ms"}`.
@@ -133,7 +138,7 @@ class Scenario:
         # Values are set in order: one can be a part of another, or add to it. So the newest come last.
         new = {field: yaml(self._named(value)) for field, value in values.items()}
         replaced = {field for field, text in new.items() if not text.lstrip().startswith("+")}
-        other._set = [(field, text) for field, text in self._set if field not in replaced] + [*new.items()]
+        other._set = [*self._settings(without=replaced), *new.items()]
         other._read()
         for path in self._named_files.keys() & other._named_files.keys():
             self._named_files[path].check()
@@ -249,6 +254,21 @@ def _located(field: str, value: Any) -> Any:
     return str(Path(value).absolute()) if is_file else value
 
 
+def _without_gaps(graph: Any) -> Any:
+    """A graph whose nodes lack the attributes that are empty cells in a table of pandas."""
+    if not isinstance(graph, Mapping) or not isinstance(graph.get("nodes"), Mapping):
+        return graph
+    nodes = dict(graph["nodes"])
+    for name, node in nodes.items():
+        if isinstance(node, Mapping):
+            nodes[name] = {key: one for key, one in node.items() if not _is_gap(one)}
+    return {**graph, "nodes": nodes}
+
+
+def _is_gap(value: object) -> bool:
+    return value is None or (isinstance(value, float) and math.isnan(value))
+
+
 def _is_graph(value: object) -> bool:
     return hasattr(value, "nodes") and hasattr(value, "edges")
 
@@ -281,7 +301,7 @@ def _attributes(values: Mapping[Any, Any], dropped: set[str], is_container: bool
     kept = {}
     for key, value in values.items():
         value = value.item() if getattr(value, "ndim", None) == 0 else value
-        if value is None or (isinstance(value, float) and math.isnan(value)):
+        if _is_gap(value):
             continue
         if isinstance(value, float) and math.isinf(value):
             raise ValueError(f"the attribute `{key}` is {value}, but numbers must be finite")

@@ -81,7 +81,9 @@ class Study:
         """
         file = Path(file)
         kind = file.suffix.removeprefix(".") or "pdf"
-        renamed = {**self._labels, **(names or {})}
+        # The command knows a strategy by its own name, and the user by its label.
+        own = {label: name for name, label in self._labels.items()}
+        renamed = {**self._labels, **{own.get(old, old): new for old, new in (names or {}).items()}}
         scratch = Folder()
         copy = shutil.copytree(self.folder, scratch.path / "study")
         arguments = options(metric=metric, width=f"{width}mm", letters=letters, format=kind)
@@ -150,7 +152,7 @@ def sweep(
     """
     known, labels, folder = Strategies(), {}, Folder(output)
     arguments = options(format="json", output=folder.path, problems=problems)
-    arguments += scenario._arguments() + seed_options(seeds)
+    arguments += scenario._arguments(without=vary) + seed_options(seeds)
     name = "-".join([scenario.name, "by", *(field.rpartition(".")[2] for field in vary)])
     if strategy is not None:
         if "bidding.strategy" in vary:

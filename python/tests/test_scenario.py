@@ -259,3 +259,29 @@ def test_a_loaded_scenario_notices_that_its_table_of_jobs_has_changed(tmp_path, 
     for scenario in (made, loaded):
         with pytest.raises(ValueError, match="has changed"):
             scenario.run()
+
+
+def test_a_field_that_was_replaced_can_vary_and_be_replaced_as_a_whole(triangle):
+    lossy = triangle.replace({"network.loss": 0.1})
+    assert huddle.sweep(lossy, {"network.loss": [0, 0.2]}).summary["runs"] == 2
+    spread = triangle.replace({"network.latency": {"uniform": ["1ms", "2ms"]}})
+    wider = spread.replace({"network.latency.uniform": ["1ms", "9ms"]})
+    fixed = {"network.latency": "3ms"}
+    assert wider.replace(fixed).to_yaml() == triangle.replace(fixed).to_yaml()
+
+
+def test_empty_cells_of_a_table_are_no_attributes():
+    nodes = {"A": {"type": "host", "gpu": float("nan")}, "B": {"type": "host", "gpu": 2}}
+    scenario = huddle.Scenario(
+        {"nodes": nodes, "edges": [["A", "B"]]},
+        {"train": {"type": "host", "replicas": float("nan")}},
+        conditions=[huddle.where("train", "gpu", gte=1)],
+    )
+    assert scenario.run().stitching == {"train": "B"}
+
+
+def test_a_figure_renames_a_strategy_by_its_label(triangle, tmp_path):
+    study = huddle.compare({"baseline": "cbba", "optimum": "exact"}, triangle, seeds=2)
+    figure = study.figure(tmp_path / "it.svg", "welfare", names={"optimum": "OPT"}).read_text()
+    assert "OPT" in figure
+    assert "baseline" in figure
