@@ -1,19 +1,6 @@
 //! The figures of all runs that were started from the page, in the OpenMetrics text format, for Prometheus and Grafana.
 //!
-//! | metric | labels besides those of the run | |
-//! |---|---|---|
-//! | `huddle_build_info` | `version` | 1 |
-//! | `huddle_runs` | `phase`, no others | runs of this server |
-//! | `huddle_simulated_time_seconds` | | how far the run is |
-//! | `huddle_messages_total` | | messages sent |
-//! | `huddle_agreement_ratio` | | of a request: the share of nodes that agree |
-//! | `huddle_jobs` | `state` | jobs that have arrived |
-//! | `huddle_interruptions_total` | | how often a job lost its node |
-//! | `huddle_nodes` | `state` | nodes that are up, drained or down, for up to 20,000 nodes |
-//! | `huddle_allocated_ratio` | `resource` | what jobs hold, of the most that each node has at any time |
-//! | `huddle_node_allocated`, `huddle_node_capacity` | `node`, `resource` | unless these are more than 5,000 series |
-//!
-//! A run has the labels `scenario`, `strategy` and `seed`.
+//! `docs/guide/serve.md` lists the metrics. A run has the labels `scenario`, `strategy` and `seed`.
 
 use std::collections::HashSet;
 use std::fmt;
@@ -30,6 +17,7 @@ use prometheus_client::registry::{Registry, Unit};
 use serde_json::{Value as Json, json};
 
 use super::run_handle::RunHandle;
+use super::run_status::Phase;
 use super::scene::Scene;
 
 /// What the answer is. Prometheus asks for this format first.
@@ -62,9 +50,13 @@ struct Metrics {
 pub fn text(runs: &[Arc<RunHandle>]) -> Result<String, fmt::Error> {
     let (metrics, mut seen) = (Metrics::default(), HashSet::new());
     let label = |name, value: &Json| (name, value.as_str().unwrap_or_default().to_owned());
+    // A phase without runs has the value 0, so that queries for it have an answer.
+    for phase in [Phase::Running, Phase::Paused, Phase::Recording, Phase::Recorded, Phase::Failed] {
+        let count = runs.iter().filter(|run| run.status().phase == phase).count();
+        metrics.runs.get_or_create(&vec![label("phase", &json!(phase))]).set(count as i64);
+    }
     for run in runs.iter().rev() {
         let status = run.status();
-        metrics.runs.get_or_create(&vec![label("phase", &json!(status.phase))]).inc();
         let labels = ["scenario", "strategy", "seed"].map(|name| label(name, &run.about[name])).to_vec();
         if !seen.insert(labels.clone()) {
             continue;
@@ -106,11 +98,15 @@ impl Metrics {
         if scene.nodes.len() * stage.resources.len() > NODE_SERIES_MAX {
             return;
         }
-        for (node, (name, (_, has))) in stage.names.iter().zip(&scene.nodes).enumerate() {
+        for (node, (name, (state, has))) in stage.names.iter().zip(&scene.nodes).enumerate() {
             for (position, resource) in stage.resources.iter().enumerate() {
                 let labels = with(&[("node", name), ("resource", resource)]);
                 self.node_allocated.get_or_create(&labels).set(scene.used(node, position));
-                self.node_capacity.get_or_create(&labels).set(has[position]);
+                self.node_capacity.get_or_create(&labels).set(if *state == 'd' {
+                    0.0
+                } else {
+                    has[position]
+                });
             }
         }
     }
@@ -118,7 +114,7 @@ impl Metrics {
     fn register(self) -> Registry {
         let mut registry = Registry::with_prefix("huddle");
         registry.register("build", "The server", Info::new(vec![("version", env!("CARGO_PKG_VERSION"))]));
-        registry.register("runs", "Runs that were started from the page, by phase", self.runs);
+        registry.register("runs", "Runs in progress and the last ones that ended, by phase", self.runs);
         registry.register_with_unit("simulated_time", "How far the run is", Unit::Seconds, self.time);
         let about = |key: &str| metric::find(key).map_or("", |metric| metric.about);
         registry.register("messages", about("messages"), self.messages);
@@ -127,9 +123,14 @@ impl Metrics {
         registry.register("jobs", "Jobs that have arrived, by what became of them so far", self.jobs);
         registry.register("interruptions", about("disturbed.interrupted"), self.interruptions);
         registry.register("nodes", "Container nodes that are up, drained or down", self.nodes);
-        registry.register_with_unit("allocated", metric::about_group("allocated"), ratio(), self.allocated);
+        let held = "What jobs hold now, as a share of the most that each node has at any time";
+        registry.register_with_unit("allocated", held, ratio(), self.allocated);
         registry.register("node_allocated", "What jobs hold of a resource on a node", self.node_allocated);
-        registry.register("node_capacity", "What a node has of a resource", self.node_capacity);
+        registry.register(
+            "node_capacity",
+            "What a node has of a resource; 0 while it is down or drained",
+            self.node_capacity,
+        );
         registry
     }
 }

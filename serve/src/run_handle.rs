@@ -3,8 +3,9 @@
 use std::io::{self, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::thread::{self, JoinHandle};
+use std::time::Instant;
 
 use huddle_sim::Registry;
 use huddle_sim::outcome::Placed;
@@ -14,7 +15,7 @@ use huddle_sim::recorder::{Recorder, default_level, run_name};
 use huddle_sim::results::begun;
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::runtime::Control;
-use huddle_sim::runtime::follow::Follower;
+use huddle_sim::runtime::follow::{Follower, JobsGlimpse};
 use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
@@ -52,6 +53,8 @@ pub struct RunHandle {
     pub begun: Recording,
     /// Its folder below that of all runs.
     pub folder: PathBuf,
+    /// When it ended, by the wall clock.
+    pub ended_at: OnceLock<Instant>,
     status: watch::Sender<Arc<RunStatus>>,
     follower: Arc<Follower>,
     control: Control,
@@ -88,8 +91,16 @@ impl RunHandle {
         follower.set_pace(pace);
         let (about, folder, control) =
             (describe(id, &plan), folder(&plan), Control::followed(follower.clone()));
-        let handle =
-            Arc::new(Self { about, begun, folder, status, follower, control, thread: Mutex::default() });
+        let handle = Arc::new(Self {
+            about,
+            begun,
+            folder,
+            ended_at: OnceLock::new(),
+            status,
+            follower,
+            control,
+            thread: Mutex::default(),
+        });
         let running = Arc::clone(&handle);
         let run = move || {
             let bug = |_| Err(io::Error::other("This is a bug in huddle; see the terminal of huddle serve."));
@@ -101,6 +112,7 @@ impl RunHandle {
                     (status.phase, status.failure) = (Phase::Failed, Some(error.to_string()))
                 });
             }
+            running.ended_at.get_or_init(Instant::now);
             on_end();
         };
         *handle.thread.lock() = Some(thread::Builder::new().name("run".to_owned()).spawn(run)?);
@@ -114,6 +126,10 @@ impl RunHandle {
         if let Placed::Request(request) = &finished.outcome.placed {
             let hands = self.follower.hands(&finished.outcome);
             self.update(|status| status.finish(&finished.outcome, request, &hands));
+        } else if let Some(scene) = &self.status().scene {
+            // Time may have passed since the last change of a job.
+            let seen = JobsGlimpse { at: scene.seen.at.max(finished.outcome.ended_at), ..scene.seen.clone() };
+            self.update(|status| status.show(Scene::new(&scene.stage, seen), false));
         }
         let saved = finished.save(plan, seed)?;
         self.update(|status| status.save(&saved.summary, run_list::id(output, &saved.folder)));

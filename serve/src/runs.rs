@@ -118,8 +118,11 @@ impl Runs {
         let on_end = move || ended.send_modify(|ended| *ended += 1);
         let run = RunHandle::start(&id, plan, self.output.clone(), is_paused, pace, on_end);
         runs.push(run.map_err(Refusal::system)?);
-        let too_many = runs.len().saturating_sub(RUNNING_MAX + ENDED_MAX);
-        runs.extract_if(.., |run| run.status().is_over()).take(too_many).for_each(drop);
+        let mut ends = Vec::from_iter(runs.iter().filter_map(|run| run.ended_at.get().copied()));
+        ends.sort();
+        if let Some(oldest_kept) = ends.iter().nth_back(ENDED_MAX - 1) {
+            runs.retain(|run| run.ended_at.get().is_none_or(|at| at >= oldest_kept));
+        }
         self.ended.send_modify(|_| {});
         Ok(id)
     }

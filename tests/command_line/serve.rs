@@ -446,3 +446,26 @@ fn a_run_of_jobs_is_stepped_and_its_figures_are_at_the_address_for_prometheus() 
     assert_eq!(sample(&metrics, "huddle_node_allocated", "node=\"a-0\",resource=\"cpu\""), 0.0);
     assert!((sample(&metrics, "huddle_allocated_ratio", "resource=\"cpu\"") - 12.0 / 18.0).abs() < 1e-9);
 }
+
+#[test]
+fn a_long_run_keeps_its_figures_although_many_began_after_it_and_they_are_those_of_its_end() {
+    let limited =
+        format!("{ZONES}events: [{{at: 1s, crash: {{zone: a}}}}, {{at: 1h, crash: {{zone: b}}}}]\n");
+    let place = Place::with(&[
+        ("zones.yaml", &(limited.replace("{seed: 1}", "{until: {time: 15s}}"))),
+        ("two.yaml", TWO_GROUPS),
+    ]);
+    let serving = Serving::of(&place, "--scenario zones.yaml --scenario two.yaml");
+    let long = serving.start(&json!({"scenario": "zones.yaml", "strategy": "contract_net", "paused": true}));
+    let short = || serving.follow(&serving.start(&json!({"scenario": "two.yaml"}))).until_phase("recorded");
+    for _ in 0..24 {
+        short();
+    }
+    assert_eq!(serving.command(&long, "resume").status, 204);
+    serving.follow(&long).until_phase("recorded");
+    short();
+    let metrics = serving.get("/metrics").body;
+    assert_eq!(sample(&metrics, "huddle_simulated_time_seconds", "contract_net"), 15.0);
+    assert_eq!(sample(&metrics, "huddle_node_capacity", "node=\"a-0\""), 0.0);
+    assert_eq!(sample(&metrics, "huddle_runs", "phase=\"running\""), 0.0);
+}
