@@ -267,12 +267,13 @@ fn read_cluster(
     interest: Interest,
     registry: &Registry,
 ) -> Result<(Plan, Directory), Failure> {
+    let hint = "name a file with -f, or pipe what `kubectl get nodes,pods,deployments -A -o json` prints";
     if files.is_empty() {
-        let hint = "name a file with -f, or pipe what `kubectl get nodes,pods,deployments -A -o json` prints";
         ensure!(!io::stdin().is_terminal(), "there is no cluster to ask about; {hint}");
         files.push("-".into());
     }
     let (sources, strategies) = (sources(&files)?, registry.specs());
+    ensure!(sources.iter().any(|source| !source.text.trim().is_empty()), "the input is empty; {hint}");
     if sources.iter().any(Source::has_objects) {
         return Ok(kubernetes::read(&sources, "cluster", interest, &strategies)?);
     }

@@ -868,3 +868,9 @@ fn an_answer_names_a_daemon_set_that_has_no_pod_left() {
         assert_eq!(text.contains("no pod of daemonset/ingress -n default is left"), is_named, "{text}");
     }
 }
+
+#[test]
+fn a_pipe_from_a_kubectl_that_has_failed_is_not_read_as_a_scenario() {
+    let ended = Place::with(&[]).run("ask pending");
+    assert!(ended.code == Some(2) && ended.error.contains("the input is empty"), "{ended:?}");
+}

@@ -202,3 +202,13 @@ fn a_job_runs_twice_if_its_second_copy_starts_as_the_run_ends() {
         workload: {jobs: {web: {demand: {cpu: 4}, running: [b]}}, order: listed}, events: [{at: 1s, partition: [b]}]}";
     assert_eq!(summary(text, "--set bidding.strategy.central.at=a")["disturbed"]["doubled"], 1);
 }
+
+#[test]
+fn a_node_that_loses_one_of_its_resources_is_not_drained() {
+    let text =
+        "{version: 1, name: it, container: {nodes: {a: {cpu: 4, gpu: 1}}}, resources: {cpu: {}, gpu: {}},
+        workload: {jobs: {train: {demand: {cpu: 1, gpu: 1}}}, until: {jobs: 1}},
+        events: [{at: 5s, attributes: {node: a, values: {gpu: 0}}}]}";
+    let screen = Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml").output;
+    assert!(screen.contains("1 with too little gpu"), "{screen}");
+}

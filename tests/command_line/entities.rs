@@ -120,3 +120,11 @@ fn a_change_of_leader_at_the_end_of_a_way_is_no_hand_off() {
     let ended = Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
     assert!(ended.output.contains("car obeys b after a from 30.2 s on"), "{ended:?}");
 }
+
+#[test]
+fn a_huge_hysteresis_prevents_all_hand_offs() {
+    let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/which-cluster.yaml");
+    let ended = Place::with(&[])
+        .run(&format!("run --no-charts --format json {scenario} --set clusters.hysteresis=9999dB"));
+    assert_eq!(ended.json_lines()[0]["hand_offs_per_km"], 0.0, "{ended:?}");
+}

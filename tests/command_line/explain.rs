@@ -223,3 +223,12 @@ fn explain_knows_what_jobs_count_as_whom_they_preempt_and_which_never_needed_a_b
     let told = explain(jobs, "", "0 1 2");
     assert!(told.contains("It preempted job") && told.contains("ran there from the start"), "{told}");
 }
+
+#[test]
+fn the_screen_has_only_the_first_tasks_of_a_wide_job() {
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 30, cpu: 1}}}, resources: {cpu: {}},
+        workload: {file: it.csv, columns: {demand: {cpu: cpu}, parts: parts}, arrivals: {rate: 1}}}";
+    let screen =
+        Place::with(&[("it.yaml", text), ("it.csv", "cpu,parts\n1,30\n")]).run("explain it.yaml 0").output;
+    assert!(screen.contains("and 10 more") && screen.lines().count() == 23, "{screen}");
+}

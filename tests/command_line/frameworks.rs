@@ -83,7 +83,7 @@ fn a_framework_waits_for_a_job_that_runs_again_and_for_a_host_that_starts() {
         [("events: [{at: 2d, crash: w, lasts: 1s}]", ""), ("", "--set frameworks.a.startup=25h")]
     {
         let notices = summary(&format!("{QUEUES}{events}"), options)["notices"].to_string();
-        assert!(!notices.contains("for ever"), "{events}{options}: {notices}");
+        assert!(!notices.contains("given up"), "{events}{options}: {notices}");
     }
 }
 
@@ -157,4 +157,15 @@ fn a_verdict_that_such_a_run_never_has_is_refused() {
         let ended = place.run("validate it.yaml");
         assert!(ended.code == Some(2) && format!("{ended:?}").contains("never has the verdict"), "{ended:?}");
     }
+}
+
+#[test]
+fn a_framework_says_why_it_refuses_a_large_job() {
+    let large = STUCK.replace("demand: {cpu: 1}", "demand: {cpu: 3}");
+    let notices = |text: &str| summary(text, "")["notices"].to_string();
+    let limited =
+        notices(&large.replace("{pid: {interval: 10s, windup: always}}", "{backlog: {maximum: 2}}"));
+    assert!(limited.contains("need 3 hosts or more: its controller holds at most 2"), "{limited}");
+    let small = notices(&large.replace("cpu: 3", "cpu: 5"));
+    assert!(small.contains("need 5 hosts or more: the nodes in its reach"), "{small}");
 }

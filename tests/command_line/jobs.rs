@@ -191,3 +191,12 @@ fn nothing_is_added_to_a_time_limit_that_jobs_do_not_have() {
     let place = Place::with(&[("it.yaml", &two_nodes("j: {demand: {cpu: 1}}", ""))]);
     assert_eq!(place.run("run it.yaml --set run.until.time=+10min").code, Some(2));
 }
+
+#[test]
+fn a_limit_on_the_time_counts_the_copies_of_jobs_and_a_list_ends_by_itself() {
+    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 4}}}, resources: {cpu: {}},
+        workload: {jobs: {web: {demand: {cpu: 1}, replicas: 1000}}, arrivals: {interval: 1s}, until: {time: 10d}}}";
+    let validate = |text: &str| Place::with(&[("it.yaml", text)]).run("validate it.yaml");
+    assert!(validate(text).output.contains("about 864000000 jobs"));
+    assert_eq!(validate(&text.replace("interval: 1s}", "interval: 1ms}, order: listed")).code, Some(0));
+}

@@ -383,6 +383,11 @@ impl Workload {
         self.shares().into_iter().zip(self.relative_worth()).map(|(share, worth)| share * worth).collect()
     }
 
+    /// Whether a node has some of any resource. A node that is drained has none.
+    pub fn has_any(&self, container: &Container, node: ContainerId) -> bool {
+        (0..self.resources.len()).any(|resource| self.amount(resource, container, node) > 0)
+    }
+
     /// How popular each kind is: its share of all jobs. The shares add up to 1.
     pub fn shares(&self) -> Vec<f64> {
         let mut shares = match &self.source {

@@ -199,7 +199,8 @@ pub enum ExplainError {
 
 /// Why bids did not win in a run of a request, for its page. Nothing for large problems, where it would take long.
 pub(crate) fn reasons(plan: &Plan, summary: &Summary) -> Reasons {
-    if plan.instance.container.len() * plan.instance.request.len() > MOST_PAIRS {
+    let requests = plan.instance.request.len();
+    if plan.instance.container.len() * requests > MOST_PAIRS || requests > MOST_REQUESTS {
         return Reasons::default();
     }
     let recording = Recording { summary: summary.clone(), ..Recording::default() };
@@ -221,6 +222,9 @@ const MOST_RIVALS: usize = 40;
 
 /// The most pairs of a container node and a request node for which a page says why they are not stitched.
 const MOST_PAIRS: usize = 20_000;
+
+/// The same for request nodes. Each pair judges the whole stitching, so the time grows with their square.
+const MOST_REQUESTS: usize = 500;
 
 /// Explains the request nodes of one run.
 pub struct Explainer<'a> {

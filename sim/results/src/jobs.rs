@@ -146,8 +146,21 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         let (name, waiting) = (&framework.name, counts(found.jobs.iter().map(|job| job.state)).waiting);
         (waiting > 0 && verdict == Verdict::Completed).then(|| {
             let waiting = counted(waiting, "job");
-            format!("{waiting} of {name} would wait for ever: it has given up, after at least a day without the hosts to start one.")
+            format!("{name} has given up on {waiting}: for at least a day, it did not have the hosts to start one.")
         })
+    });
+    let too_large = plan.frameworks().iter().zip(&outcome.frameworks).filter_map(|(framework, found)| {
+        let refused = found.jobs.iter().filter(|job| job.state == JobState::TooLarge);
+        let needs = refused.map(|job| job.needs).min()?;
+        let limit = match framework.controller.most().filter(|most| *most < needs) {
+            Some(most) => format!("its controller holds at most {most}"),
+            None => "the nodes in its reach have no room for so many".to_owned(),
+        };
+        Some(format!(
+            "{} has refused jobs that need {} or more: {limit}.",
+            framework.name,
+            counted(needs.into(), "host")
+        ))
     });
     let is_late = |job: &&JobRecord| job.started.is_none_or(|at| at > job.job.arrives + SECOND);
     let late = plan.mobility().filter(|it| it.jobs_follow);
@@ -196,6 +209,7 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         kept,
         late,
         stuck,
+        too_large,
         unheard,
         outbid,
         beyond_reach(plan, outcome),

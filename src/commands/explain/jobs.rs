@@ -32,6 +32,9 @@ const LOSSES: usize = 3;
 /// The most jobs of a kind that are explained.
 const OF_KIND: usize = 10;
 
+/// The most tasks of one job on the screen.
+const MOST_TASKS: usize = 20;
+
 /// Runs the scenario and explains these jobs, given by their numbers from 0 as in `jobs.csv`, or by their kind. The run must
 /// end as the `recorded` one did.
 pub fn explain(
@@ -54,7 +57,9 @@ pub fn explain(
          or huddle has; run the scenario again"
     );
     let (jobs, schedule) = (&outcome.jobs().jobs, FaultTimeline::new(plan, plan.run.seed)?);
-    ensure!(!jobs.is_empty(), "this run has no jobs, so there is nothing to explain");
+    let none =
+        if plan.frameworks().is_empty() { "this run has no jobs" } else { "no framework asked for a host" };
+    ensure!(!jobs.is_empty(), "{none}, so there is nothing to explain");
     let numbers = format!("their numbers from 0 to {}", count(jobs.len() as u64 - 1));
     ensure!(!names.is_empty(), "name the jobs to explain, by {numbers}");
     let kind = |record: &JobRecord| &workload.kinds[record.job.kind as usize];
@@ -219,12 +224,16 @@ impl<'a> Moment<'a> {
         }
         let mut table = vec![heads(&["task", "node", "nodes with room for it alone"])];
         table.extend(
-            tasks.map(|(task, node, nodes)| {
+            tasks.take(MOST_TASKS).map(|(task, node, nodes)| {
                 vec![printable(task), printable(node.unwrap_or("–")), count(nodes)]
             }),
         );
         let why = why.map(|why| format!("  no place for jobs of this kind: {}\n", printable(&why)));
-        format!("{}\n{}{}", self.head(), aligned(&table, 2), why.unwrap_or_default())
+        let more = match kind.demands.len().saturating_sub(MOST_TASKS) {
+            0 => String::new(),
+            more => format!("  and {} more; `--format json` lists all\n", count(more as u64)),
+        };
+        format!("{}\n{}{more}{}", self.head(), aligned(&table, 2), why.unwrap_or_default())
     }
 
     /// The best bids, and the nodes that a condition on other jobs ruled out.

@@ -240,9 +240,7 @@ impl Step<'_> {
 
     /// Whether this node had resources, and has none now.
     pub(super) fn is_drained(&self) -> bool {
-        let (workload, id) = (&self.net.workload, self.node.id);
-        let has = |problem, resource| workload.amount(resource, self.net.container(problem), id) > 0;
-        let has_any = |problem| (0..workload.resources.len()).any(|resource| has(problem, resource));
+        let has_any = |problem| self.net.workload.has_any(self.net.container(problem), self.node.id);
         !has_any(self.node.problem) && (0..self.node.problem).any(has_any)
     }
 

@@ -48,7 +48,10 @@ impl Lead {
     pub fn of(signal: Signal, hysteresis: f64) -> Self {
         match signal {
             Signal::Distance => Self::Metres(hysteresis),
-            Signal::PathLoss(exponent) => Self::Ratio(libm::pow(10.0, 2.0 * hysteresis / (10.0 * exponent))),
+            // No distances differ by more than the bound, and a larger ratio could overflow when it is squared.
+            Signal::PathLoss(exponent) => {
+                Self::Ratio(libm::pow(10.0, 2.0 * hysteresis / (10.0 * exponent)).min(1e60))
+            }
         }
     }
 }

@@ -211,9 +211,7 @@ fn obstacle(
     if !lacking.is_empty() {
         let lacks = |resource: &usize| (*resource, room.shortage(*resource, demand[*resource]));
         let names: Vec<&str> = lacking.iter().map(|resource| &*workload.resources[*resource].name).collect();
-        let amount = |container, resource: &usize| workload.amount(*resource, container, node);
-        let is_drained = |resource| amount(container, resource) == 0 && amount(nodes.before, resource) > 0;
-        let what = match lacking.iter().any(is_drained) {
+        let what = match !workload.has_any(container, node) && workload.has_any(nodes.before, node) {
             true => "drained".to_owned(),
             false => format!("with too little {}", names.join(" and ")),
         };

@@ -162,7 +162,7 @@ fn both<S: huddle_agent::Speed>(
     let observed = |run: Run<'_>, observed: usize| {
         let mut collector = Collector::of(&plan.instance.container, observed);
         let outcome = run((observed > 0).then_some(&mut collector)).expect("the observer takes all");
-        (format!("{:#?}", Outcome { bytes_per_node: 0.0, ..outcome }), collector.events)
+        (format!("{:?}", Outcome { bytes_per_node: 0.0, ..outcome }), collector.events)
     };
     let one_by_one: Run<'_> = &|collector| {
         simulate(strategy, (alone, seed), None, collector.map(seen), &Control::default(), &mut |_| {})

@@ -181,7 +181,16 @@ fn check_time(until: &At, workload: &Workload) -> Option<()> {
         None if is_drawn => until.fail(endless, "arrivals: {rate: 100}"),
         None => None,
         Some(0.0) => until.sibling("arrivals")?.fail(endless, None),
-        Some(interval) => check_count(&until.get("time")?, time as f64 / interval),
+        Some(_) if matches!(workload.source, Source::Listed(_)) => None,
+        Some(interval) => {
+            // All copies of a job arrive together.
+            let shares = workload.shares().into_iter().zip(&workload.kinds).filter(|(share, _)| *share > 0.0);
+            let arrivals_per_job: f64 = shares.map(|(share, kind)| share / f64::from(kind.replicas)).sum();
+            check_count(
+                &until.get("time").filter(|_| arrivals_per_job > 0.0)?,
+                time as f64 / interval / arrivals_per_job,
+            )
+        }
     }
 }
 
