@@ -138,7 +138,7 @@ fn with_exit_codes(help: &str) -> String {
 /// Why it failed, which is not printed yet.
 pub fn dispatch(Cli { verbosity, command }: Cli) -> Result<Exit, Failure> {
     log::start(verbosity);
-    command.run(verbosity, &mut Console::default())
+    command.run(&mut Console { verbosity, ..Console::default() })
 }
 
 /// Runs a command line for a caller in this process. Returns what it would print.
@@ -147,31 +147,31 @@ pub fn dispatch(Cli { verbosity, command }: Cli) -> Result<Exit, Failure> {
 /// Why it failed. Nothing is printed.
 pub fn call(arguments: &[OsString]) -> Result<(Exit, String), Failure> {
     let Cli { verbosity, command } = Cli::try_parse_from(arguments).map_err(Failure::input)?;
-    let mut console = Console { kept: Some(String::new()), is_muted: false };
-    let exit = command.run(verbosity, &mut console)?;
+    let mut console = Console { kept: Some(String::new()), is_muted: false, verbosity };
+    let exit = command.run(&mut console)?;
     Ok((exit, console.kept.unwrap_or_default()))
 }
 
 impl Command {
-    fn run(self, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+    fn run(self, console: &mut Console) -> Result<Exit, Failure> {
         match self {
-            Command::Run(arguments) => run::run(arguments, verbosity, console),
-            Command::Ask(arguments) => ask::ask(arguments, verbosity, console),
-            Command::Test(arguments) => test::test(arguments, verbosity, console),
-            Command::Compare(arguments) => compare::compare(arguments, verbosity, console),
+            Command::Run(arguments) => run::run(arguments, console),
+            Command::Ask(arguments) => ask::ask(arguments, console),
+            Command::Test(arguments) => test::test(arguments, console),
+            Command::Compare(arguments) => compare::compare(arguments, console),
             Command::Explain(arguments) => explain::explain(&arguments, console),
-            Command::Report(arguments) => report::report(&arguments, verbosity, console),
-            Command::Profile(arguments) => profile::profile(&arguments, verbosity, console),
-            Command::Figure(arguments) => figure::figure(&arguments, verbosity, console),
-            Command::Serve(arguments) => serve::serve(arguments, verbosity, console),
-            Command::Validate(arguments) => validate::validate(arguments, verbosity, console),
-            Command::Check(arguments) => check::check(arguments, verbosity, console),
-            Command::Sweep(arguments) => sweep::sweep(&arguments, verbosity, console),
-            Command::Learn(arguments) => learn::learn(arguments, verbosity, console),
-            Command::Merge(arguments) => merge::merge(&arguments, verbosity, console),
-            Command::New(arguments) => new::new(arguments, verbosity, console),
-            Command::Generate(arguments) => generate::generate(arguments, verbosity, console),
-            Command::Import(arguments) => import::import(arguments, verbosity, console),
+            Command::Report(arguments) => report::report(&arguments, console),
+            Command::Profile(arguments) => profile::profile(&arguments, console),
+            Command::Figure(arguments) => figure::figure(&arguments, console),
+            Command::Serve(arguments) => serve::serve(arguments, console),
+            Command::Validate(arguments) => validate::validate(arguments, console),
+            Command::Check(arguments) => check::check(arguments, console),
+            Command::Sweep(arguments) => sweep::sweep(&arguments, console),
+            Command::Learn(arguments) => learn::learn(arguments, console),
+            Command::Merge(arguments) => merge::merge(&arguments, console),
+            Command::New(arguments) => new::new(arguments, console),
+            Command::Generate(arguments) => generate::generate(arguments, console),
+            Command::Import(arguments) => import::import(arguments, console),
             Command::Schema(arguments) => schema::schema(&arguments, console),
             Command::Completions(arguments) => completions::completions(&arguments, console),
         }

@@ -14,6 +14,7 @@ use itertools::Itertools;
 use serde::Serialize;
 
 use crate::exit::Failure;
+use crate::options::{Format, Printing, Verbosity};
 
 /// Headings and names.
 pub const STRONG: Style = Style::new().bold();
@@ -72,6 +73,8 @@ pub struct Console {
     pub kept: Option<String>,
     /// The reader of standard output has gone, or nobody is to read results.
     pub is_muted: bool,
+    /// How much to print besides results.
+    pub verbosity: Verbosity,
 }
 
 impl Console {
@@ -94,6 +97,28 @@ impl Console {
             },
         }
         Ok(())
+    }
+
+    /// As [`Console::result`], unless only problems are wanted.
+    ///
+    /// # Errors
+    /// The same.
+    pub fn note(&mut self, text: &str) -> Result<(), Failure> {
+        if self.verbosity.quiet { Ok(()) } else { self.result(text) }
+    }
+
+    /// Whether to show progress, which would disturb log lines.
+    pub fn shows_progress(&self) -> bool {
+        !self.verbosity.quiet && self.verbosity.verbose == 0
+    }
+
+    /// What to print to standard output.
+    pub fn printing(&self, format: Format) -> Printing {
+        match format {
+            Format::Json => Printing::Json,
+            Format::Text if self.verbosity.quiet => Printing::Problems,
+            Format::Text => Printing::Screen,
+        }
     }
 
     /// Whether results are shown with colours.

@@ -6,7 +6,6 @@ use std::process::{Command, Stdio};
 
 use crate::console::{Console, printable_path};
 use crate::exit::{Exit, Failure, ensure};
-use crate::options::Verbosity;
 use crate::{files, shell};
 
 /// The longest name of a scenario.
@@ -51,13 +50,10 @@ impl ScenarioOutput {
     ///
     /// # Errors
     /// When the file exists by now and must not be replaced, or the system refuses; nothing is changed then.
-    pub fn write(&self, text: &str, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+    pub fn write(&self, text: &str, console: &mut Console) -> Result<Exit, Failure> {
         let Some(file) = &self.output else { return console.result(text).map(|()| Exit::Done) };
         files::write_new(file, text, self.force)?;
-        if !verbosity.quiet {
-            let (shown, quoted) = (printable_path(file), shell::path(file));
-            console.result(&format!("wrote {shown}; try: huddle run {quoted}\n"))?;
-        }
+        console.note(&format!("wrote {}; try: huddle run {}\n", printable_path(file), shell::path(file)))?;
         Ok(Exit::Done)
     }
 }
@@ -107,10 +103,8 @@ impl PageOutput {
     }
 
     /// Prints where the page is, and opens it if requested.
-    pub fn show(&self, file: &Path, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
-        if !verbosity.quiet {
-            console.result(&format!("{}\n", printable_path(file)))?;
-        }
+    pub fn show(&self, file: &Path, console: &mut Console) -> Result<Exit, Failure> {
+        console.note(&format!("{}\n", printable_path(file)))?;
         if self.open {
             open_in_browser(file.as_os_str())?;
         }

@@ -35,6 +35,7 @@ pub fn check_new(file: &Path, force: bool, alternative: &str) -> Result<(), Fail
 /// # Errors
 /// When it is something else.
 pub fn check_replaces(file: &Path, mark: &str, what: &str) -> Result<(), Failure> {
+    ensure!(!file.is_dir(), "{} is a folder; name a file in it", file.display());
     let mut beginning = Vec::new();
     if file.is_file() && !is_stream(file) {
         let read = fs::File::open(file).and_then(|old| old.take(4096).read_to_end(&mut beginning));

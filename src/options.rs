@@ -12,7 +12,7 @@ use crate::exit::{Failure, bail};
 use crate::own::registry;
 
 /// How much huddle prints besides results.
-#[derive(Clone, Copy, Debug, Args)]
+#[derive(Clone, Copy, Debug, Default, Args)]
 pub struct Verbosity {
     /// Log to standard error; -vv and -vvv log more (RUST_LOG selects parts)
     #[arg(short, long, global = true, action = ArgAction::Count)]
@@ -20,22 +20,6 @@ pub struct Verbosity {
     /// Print only problems: unmet expectations, findings, errors
     #[arg(short, long, global = true, conflicts_with = "verbose")]
     pub quiet: bool,
-}
-
-impl Verbosity {
-    /// Whether to show progress, which would disturb log lines.
-    pub fn shows_progress(self) -> bool {
-        !self.quiet && self.verbose == 0
-    }
-
-    /// What to print to standard output.
-    pub fn printing(self, format: Format) -> Printing {
-        match format {
-            Format::Json => Printing::Json,
-            Format::Text if self.quiet => Printing::Problems,
-            Format::Text => Printing::Screen,
-        }
-    }
 }
 
 /// `--format`.

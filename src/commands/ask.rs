@@ -20,7 +20,7 @@ use super::import::sources;
 use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::files;
-use crate::options::{Format, Verbosity, positive};
+use crate::options::{Format, positive};
 use crate::pipeline::Pipeline;
 use crate::wording::list;
 
@@ -122,7 +122,7 @@ enum Question {
 }
 
 /// Reads the cluster, and answers the question.
-pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { question, files, format, against, page } = arguments;
     if let Some(page) = &page {
         files::check_new(page, true, "name a file for the page")?;
@@ -144,7 +144,7 @@ pub fn ask(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
     let changes = earlier.map(|earlier| answer.changes(&earlier));
     console.result(&match format {
         Format::Json => screen::json_line(&answer, changes.as_deref(), &notices),
-        Format::Text if verbosity.quiet => format!("{}\n", screen::sentence(&answer)),
+        Format::Text if console.verbosity.quiet => format!("{}\n", screen::sentence(&answer)),
         Format::Text => screen::whole(&answer, changes.as_deref(), &notices),
     })?;
     let is_interrupted = pipeline.control.is_cancelled();

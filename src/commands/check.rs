@@ -17,7 +17,7 @@ use huddle_sim::scenario::Overrides;
 use crate::console::Console;
 use crate::exit::{Exit, Failure};
 use crate::load::{load_all, refuse_clashes, report_all};
-use crate::options::{Changes, Format, Printing, Verbosity, choice};
+use crate::options::{Changes, Format, Printing, choice};
 use crate::own::registry;
 use crate::progress::ProgressLine;
 use crate::wording::{count, milliseconds, only_if};
@@ -122,7 +122,7 @@ pub struct Arguments {
 }
 
 /// Checks all scenarios if all are valid.
-pub fn check(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { losses, crashes, restarts, false_alarms, links: order, states, random, .. } = arguments;
     let faults = FaultBudget { losses, crashes, restarts, false_alarms };
     let schedules = random.unwrap_or(Settings::SCHEDULES);
@@ -145,7 +145,7 @@ pub fn check(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
         let listener = Arc::new(move |explored: &Explored| {
             line.update(|label| describe(label, explored, (states, schedules), started.elapsed()));
         });
-        let listener = verbosity.shows_progress().then_some(listener as _);
+        let listener = console.shows_progress().then_some(listener as _);
         let settings = &Settings { seed: plan.run.seed, listener, ..settings };
         let checked = &registry.check(plan, settings, &control)?;
         progress.end();
@@ -157,7 +157,7 @@ pub fn check(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
         let (saved, options) = (&save(&arguments.output, plan, checked)?, &shell::options(&overrides));
         let screen = Screen { file, options, plan, checked, settings, seconds, bytes_per_state, saved };
         let exit = exit(checked, random.is_some());
-        match verbosity.printing(arguments.format) {
+        match console.printing(arguments.format) {
             Printing::Json => console.result(&screen.json_line())?,
             Printing::Problems if exit == Exit::Done => {}
             Printing::Problems | Printing::Screen => console.result(&screen.to_string())?,

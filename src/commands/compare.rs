@@ -21,7 +21,7 @@ use super::study::{NO_OPTIMUM, factor, finish};
 use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::load::{load_all, refuse_clashes, report_all};
-use crate::options::{ResultOptions, Verbosity, assignment, duration, positive, refuse_given};
+use crate::options::{ResultOptions, assignment, duration, positive, refuse_given};
 use crate::own::registry;
 use crate::pipeline::{Pipeline, last_seed, threads};
 use crate::wording::only_if;
@@ -149,7 +149,7 @@ fn contenders_help() -> String {
 }
 
 /// Compares on each scenario if all are valid, or on all together. Stops when the system refuses something.
-pub fn compare(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn compare(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { files, seed, seeds, problems, draw, assignments: set, .. } = &arguments;
     let overrides = Overrides { seed: *seed, set: set.clone(), ..Overrides::default() };
     let plans = load_all(files, &overrides, &registry())?;
@@ -171,11 +171,10 @@ pub fn compare(arguments: Arguments, verbosity: Verbosity, console: &mut Console
             plans.into_iter().map(|(file, plan)| (plan.name, vec![file])).collect()
         }
     };
-    let pipeline = Pipeline::start(verbosity.shows_progress())?;
+    let pipeline = Pipeline::start(console.shows_progress())?;
     let mut worst = Exit::Done;
     for (name, scenarios) in groups.into_iter().take_while(|_| !pipeline.is_interrupted()) {
-        let compared =
-            arguments.run(Study { name, scenarios, ..study.clone() }, &pipeline, verbosity, console);
+        let compared = arguments.run(Study { name, scenarios, ..study.clone() }, &pipeline, console);
         worst = worst.max(compared.map_err(|failure| failure.keep_schedule(&arguments.results.output))?);
     }
     Ok(pipeline.exit(worst))
@@ -198,17 +197,16 @@ impl Arguments {
         if with.is_empty() && self.vary.is_empty() {
             with = contenders(if has_jobs { OF_JOBS } else { OF_REQUESTS }).map_err(Failure::Input)?.0;
         }
-        if let Some((twice, _)) = with.iter().tuple_combinations().find(|(one, other)| one == other) {
-            bail!("--with names `{}` twice", twice.name());
-        }
         let registry = registry();
         for plan in plans {
             report_all(with.iter().filter_map(|one| one.check(plan, &registry).err()).map(Failure::from))?;
         }
         let names = with.iter().map(|contender| contender.name().to_owned()).collect_vec();
-        self.refuse_unused(has_jobs, names.iter().any(|name| name.starts_with("exhaustive")))?;
         let contenders = Factor { field: CONTENDER.to_owned(), levels: Levels::List(names) };
-        Ok((!with.is_empty()).then_some(contenders).into_iter().chain(self.vary.clone()).collect())
+        let factors =
+            Vec::from_iter((!with.is_empty()).then_some(contenders).into_iter().chain(self.vary.clone()));
+        self.refuse_unused(has_jobs, factors.iter().any(Factor::has_exhaustive))?;
+        Ok(factors)
     }
 
     fn refuse_unused(&self, has_jobs: bool, has_exhaustive: bool) -> Result<(), Failure> {
@@ -223,18 +221,12 @@ impl Arguments {
     }
 
     /// Runs a study, writes its folder, and prints its results.
-    fn run(
-        &self,
-        study: Study,
-        pipeline: &Pipeline,
-        verbosity: Verbosity,
-        console: &mut Console,
-    ) -> Result<Exit, Failure> {
+    fn run(&self, study: Study, pipeline: &Pipeline, console: &mut Console) -> Result<Exit, Failure> {
         study.check().map_err(Failure::input)?;
         let limit =
             |time: Option<Duration>, seconds| Limits::time(time.unwrap_or(Duration::from_secs(seconds)));
         let runner = Runner::new(study, "--vary", &pipeline.registry, Some(limit(self.exact_limit, 60)))?;
-        let (study, plan) = (runner.study(), runner.first());
+        let (study, plan) = (&runner.study, &runner.first);
         last_seed(plan.run.seed, study.runs_each())?;
         let (count, variants) = (study.runs(), study.variants());
         pipeline.progress.count(&study.name, 0, count);
@@ -244,7 +236,7 @@ impl Arguments {
         let mut runs = Vec::new();
         let mut folder =
             RunFolder::create(&self.results.output, &study.name, &self.folder_name(study, plan))?;
-        pipeline.run(count, threads(plan, count, self.parallel), work, |run| {
+        pipeline.run(count, threads(&runner.heaviest, count, self.parallel), work, |run| {
             runs.extend(run);
             pipeline.progress.count(&study.name, runs.len() as u64, count);
             Ok(())
@@ -259,7 +251,8 @@ impl Arguments {
         let candidates = self.candidates.unwrap_or(12).into();
         let conflict_limit = limit(self.conflict_limit, 10).until(pipeline.control.cancel_flag());
         let (problem, graph) = runner.problem(conflict_limit, candidates)?.unzip();
-        let known = StudySummary { interrupted, problem, about: runner.about(), ..StudySummary::default() };
+        let known =
+            StudySummary { interrupted, problem, about: runner.about.clone(), ..StudySummary::default() };
         let results = Results::of(study, runs.into_iter().map(Ok), known, Some(folder.path()))?;
         if let Some(graph) = graph.flatten().filter(|_| !self.results.no_charts) {
             draw_candidates(&results.summary, &graph, folder.path()).map_err(Failure::system)?;
@@ -271,7 +264,7 @@ impl Arguments {
             // The page or the search for a conflict may be missing, even if no run is.
             folder.mark_interrupted();
         }
-        finish(&results, folder, &self.results, verbosity, console)
+        finish(&results, folder, &self.results, console)
     }
 
     /// The name of a comparison's folder. Comparisons of other runs have other names, so that none replaces another.
@@ -286,14 +279,17 @@ impl Arguments {
             (0..study.variants().min(1_000)).map(|variant| study.values(variant).join("+")).join("-");
         let changes = only_if(!plan.variant.is_empty(), format!("-{}", plan.variant));
         let drawn = self.draw.iter().map(|field| format!("-draw={field}")).join("");
-        let compared = for_a_folder(&format!("{fields}{values}-{}{changes}{drawn}", plan.run.runtime.name()));
+        let others = study.scenarios[1..].iter().filter_map(|path| path.file_stem());
+        let others = others.map(|stem| format!("+{}", stem.display())).join("");
+        let compared =
+            for_a_folder(&format!("{fields}{values}-{}{changes}{drawn}{others}", plan.run.runtime.name()));
         format!("compare-{what}{first}to{last}{seeds}-{compared}")
     }
 }
 
 /// Records the first run of the first two variants, and shows them side by side, unless they are cut short.
 fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(), Failure> {
-    let (study, scratch) = (runner.study(), tempfile::tempdir_in(folder)?);
+    let (study, scratch) = (&runner.study, tempfile::tempdir_in(folder)?);
     let compared = |variant: u64| -> Result<Compared, Failure> {
         let mut plan = runner.plan(variant)?;
         (plan.variant, plan.expect) = (format!("variant{variant}"), Expectations::default());

@@ -10,7 +10,7 @@ use itertools::Itertools;
 use crate::console::{Console, printable};
 use crate::exit::{Exit, Failure, bail};
 use crate::files;
-use crate::options::{Verbosity, refuse_given};
+use crate::options::refuse_given;
 use crate::wording::{decimal, only_if};
 
 pub const HELP: &str = "\
@@ -115,7 +115,7 @@ struct Output {
 }
 
 /// Makes all figures before it writes the first.
-pub fn figure(arguments: &Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn figure(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     arguments.refuse_unused()?;
     let make = |file: &PathBuf| {
         let failed = |error: &dyn std::fmt::Display| Failure::Input(format!("{}: {error}", file.display()));
@@ -136,9 +136,7 @@ pub fn figure(arguments: &Arguments, verbosity: Verbosity, console: &mut Console
     }
     for Output { file, content, about } in written {
         files::write(&file, &content)?;
-        if !verbosity.quiet {
-            console.result(&format!("{}{about}\n", printable(&file.display().to_string())))?;
-        }
+        console.note(&format!("{}{about}\n", printable(&file.display().to_string())))?;
     }
     Ok(Exit::Done)
 }

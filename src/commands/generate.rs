@@ -7,7 +7,7 @@ use itertools::Itertools;
 use crate::console::Console;
 use crate::destination::ScenarioOutput;
 use crate::exit::{Exit, Failure};
-use crate::options::{Verbosity, choice, positive};
+use crate::options::{choice, positive};
 use crate::own::registry;
 use crate::wording::only_if;
 
@@ -94,7 +94,7 @@ fn kind(text: &str) -> Result<(TestKind, u32), String> {
 }
 
 /// Generates the scenario and writes it.
-pub fn generate(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn generate(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { nodes, topology, requests, types, groups, conditions, soft, seed, .. } = arguments;
     let Arguments { kinds, compositions, capacity, feasible, output, .. } = arguments;
     let name = output.checked_name(&format!("random-{seed}"))?;
@@ -126,5 +126,5 @@ pub fn generate(arguments: Arguments, verbosity: Verbosity, console: &mut Consol
         feasible,
     };
     let text = draw(&recipe, &name, &command, &registry().specs()).map_err(Failure::input)?;
-    output.write(&text, verbosity, console)
+    output.write(&text, console)
 }

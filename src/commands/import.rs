@@ -10,7 +10,6 @@ use huddle_sim::scenario::kubernetes::{self, Source};
 use crate::console::{self, Console, STRONG, printable, styled};
 use crate::destination::ScenarioOutput;
 use crate::exit::{Exit, Failure, bail};
-use crate::options::Verbosity;
 use crate::own::registry;
 
 pub const HELP: &str = "\
@@ -56,7 +55,7 @@ pub struct Arguments {
 }
 
 /// Converts the files and writes the scenario; nothing is written if a file has mistakes.
-pub fn import(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { files, conditions, output } = arguments;
     let sources = if conditions.is_none() { sources(&files)? } else { Vec::new() };
     let (is_cluster, strategies) = (sources.iter().any(Source::has_objects), registry().specs());
@@ -71,10 +70,10 @@ pub fn import(arguments: Arguments, verbosity: Verbosity, console: &mut Console)
             if files.len() == 1 { "this file" } else { "these files" }
         ),
     };
-    for notice in notices.iter().filter(|_| !verbosity.quiet) {
+    for notice in notices.iter().filter(|_| !console.verbosity.quiet) {
         console::message(&format!("{} {}\n", styled(STRONG, "notice"), printable(notice)));
     }
-    output.write(&text, verbosity, console)
+    output.write(&text, console)
 }
 
 /// What is in the files; `-` is standard input.

@@ -17,7 +17,7 @@ use crate::console::{self, Console};
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::files;
 use crate::load::load_one;
-use crate::options::{Verbosity, assignment, positive};
+use crate::options::{assignment, positive};
 use crate::pipeline::{Pipeline, threads};
 use crate::table::{aligned, heads};
 use crate::wording::{count, decimal, list, percent};
@@ -93,7 +93,7 @@ struct Round {
 }
 
 /// Learns, and writes the table.
-pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { file, episodes, seed, output, from, assignments, parallel } = arguments;
     files::check_new(&output, true, "name another one")?;
     let is_picture = output.extension().is_some_and(|end| end == "svg" || end == "png");
@@ -103,6 +103,7 @@ pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
         output.display()
     );
     files::check_replaces(&output, learned::MARK, "a learned table")?;
+    picture::check_replaces(&output)?;
     // The scenario may name the table that is about to be learned.
     let credits = ("credits".to_owned(), Rule::BestFit.name().unwrap_or_default().to_owned());
     let plan = load_one(&file, None, chain([credits], assignments).collect())?;
@@ -138,7 +139,7 @@ pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
     let trainer = Trainer { training, pipeline, threads: threads(&plan, episodes, parallel) };
     pipeline.progress.begin(name.clone());
     let started = Instant::now();
-    let (settings, rounds) = trainer.learn(episodes, seed, verbosity.shows_progress())?;
+    let (settings, rounds) = trainer.learn(episodes, seed, console.shows_progress())?;
     let seconds = started.elapsed().as_secs_f64();
     let Some(&Round { episodes, .. }) = rounds.last() else { return Ok(Exit::Interrupted) };
     let (table, nodes) = (training.table(&settings), learned::largest(workload, container));
@@ -155,7 +156,7 @@ pub fn learn(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
     let pictures = picture::draw(&plan, &table, &rounds, &output)?;
     if pipeline.is_interrupted() {
         console::message(&format!("what was learned so far is in {}\n", output.display()));
-    } else if !verbosity.quiet {
+    } else if !console.verbosity.quiet {
         let shown = |file: PathBuf| file.strip_prefix(".").unwrap_or(&file).display().to_string();
         text += &format!("  output      {}\n\n", list(&chain([output], pictures).map(shown).collect_vec()));
         console.result(&(text + &trainer.compare(workload, &settings, start)?))?;

@@ -8,7 +8,7 @@ use huddle_sim::results::experiment::{InOrder, Journal, Results, StudySummary};
 use crate::commands::study;
 use crate::console::Console;
 use crate::exit::{Exit, Failure};
-use crate::options::{ResultOptions, Verbosity};
+use crate::options::ResultOptions;
 
 /// The folder of results in the folder of the study.
 pub const RESULTS: &str = "sweep";
@@ -24,23 +24,18 @@ pub struct Arguments {
 }
 
 /// Merges the journals of all parts.
-pub fn merge(arguments: &Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn merge(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let file = |path: &PathBuf| if path.is_dir() { path.join(Journal::FILE_NAME) } else { path.clone() };
     let journals: Vec<PathBuf> = arguments.journals.iter().map(file).collect();
-    finish(&journals, &arguments.results, verbosity, console)
+    finish(&journals, &arguments.results, console)
 }
 
 /// Writes and prints the results of a complete sweep.
-pub fn finish(
-    journals: &[PathBuf],
-    options: &ResultOptions,
-    verbosity: Verbosity,
-    console: &mut Console,
-) -> Result<Exit, Failure> {
+pub fn finish(journals: &[PathBuf], options: &ResultOptions, console: &mut Console) -> Result<Exit, Failure> {
     let runs = InOrder::open(journals).map_err(Failure::input)?;
     let known = StudySummary { about: runs.heading().about.clone(), ..StudySummary::default() };
     let study = runs.heading().study.clone();
     let folder = RunFolder::create(&options.output, &study.name, RESULTS)?;
     let results = Results::of(&study, runs, known, Some(folder.path()))?;
-    study::finish(&results, folder, options, verbosity, console)
+    study::finish(&results, folder, options, console)
 }

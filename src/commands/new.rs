@@ -7,7 +7,6 @@ use huddle_sim::scenario::{Overrides, load_text};
 use crate::console::Console;
 use crate::destination::{ScenarioOutput, name_of};
 use crate::exit::{Exit, Failure, ensure};
-use crate::options::Verbosity;
 use crate::own::registry;
 
 /// The scenario, named `NAME`.
@@ -33,7 +32,7 @@ pub struct Arguments {
 }
 
 /// Writes the starter to a new file.
-pub fn new(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn new(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let mut file = arguments.file;
     let name = name_of(&file)?;
     if file.extension().is_none() && !file.is_dir() {
@@ -45,5 +44,5 @@ pub fn new(arguments: Arguments, verbosity: Verbosity, console: &mut Console) ->
     load_text(&text, &file, &Overrides::default(), &registry().specs())?;
     let output = ScenarioOutput { output: Some(file), force: false, name: None };
     output.checked_name(&name)?;
-    output.write(&text, verbosity, console)
+    output.write(&text, console)
 }

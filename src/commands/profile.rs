@@ -15,7 +15,7 @@ use crate::console::{Console, json_line, message};
 use crate::destination::PageOutput;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::load::run_folder;
-use crate::options::{Format, Verbosity, refuse_given};
+use crate::options::{Format, refuse_given};
 use crate::wording::count;
 
 pub const HELP: &str = "\
@@ -71,7 +71,7 @@ enum Source {
 }
 
 /// Reads the profiles, and writes or prints what is asked for.
-pub fn profile(arguments: &Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { sources, folded, format, event, output } = arguments;
     output.check("omit --output to write the page to its usual place")?;
     let prints = *folded || *format == Format::Json;
@@ -118,7 +118,7 @@ pub fn profile(arguments: &Arguments, verbosity: Verbosity, console: &mut Consol
     });
     let usual = if let [Source::Run { folder, .. }] = &sources[..] { folder } else { Path::new("") };
     let file = output.write(&profile::html(&shown.collect_vec()), usual.join(FILE_NAME))?;
-    output.show(&file, verbosity, console)
+    output.show(&file, console)
 }
 
 fn read(path: &Path, event: Option<&str>) -> Result<Source, Failure> {

@@ -12,7 +12,6 @@ use crate::console::Console;
 use crate::destination::PageOutput;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::load::run_folder;
-use crate::options::Verbosity;
 
 pub const HELP: &str = "\
 Examples:
@@ -48,7 +47,7 @@ pub struct Arguments {
 }
 
 /// Writes the page of one run or of several, and opens it if requested.
-pub fn report(arguments: &Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn report(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { runs, output } = arguments;
     let (given, hint) = (runs.len(), "to summarise many runs, use huddle compare or huddle sweep");
     ensure!(given <= RUNS_MAX, "one page can compare {RUNS_MAX} runs, not {given}; {hint}");
@@ -68,7 +67,7 @@ pub fn report(arguments: &Arguments, verbosity: Verbosity, console: &mut Console
         })?;
         output.write(&html, folder.join(comparison::FILE_NAME))?
     };
-    output.show(&file, verbosity, console)
+    output.show(&file, console)
 }
 
 /// The folder that contains the runs, as `huddle run` writes them: the folder of their scenario, or the one above it. Also the

@@ -25,7 +25,7 @@ use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::interrupt;
 use crate::load::{load_all, refusal, refuse_clashes, report_all};
-use crate::options::{ResultOptions, RunChanges, Verbosity, choice, positive};
+use crate::options::{ResultOptions, RunChanges, choice, positive};
 use crate::own::registry;
 use crate::pipeline::{Pipeline, last_seed, threads};
 
@@ -102,7 +102,6 @@ pub struct Arguments {
 /// What all runs of the command share.
 struct Session<'a> {
     arguments: &'a Arguments,
-    verbosity: Verbosity,
     pipeline: &'a Pipeline,
     /// Present if several processes simulate each run.
     team: Option<&'a Team>,
@@ -111,7 +110,7 @@ struct Session<'a> {
 }
 
 /// Runs all scenarios if all are valid. Stops when the system refuses something.
-pub fn run(mut arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { record, events, events_of, events_sample, .. } = &mut arguments;
     let wants_events = events.is_some() || !events_of.is_empty() || events_sample.is_some();
     if wants_events {
@@ -134,7 +133,7 @@ pub fn run(mut arguments: Arguments, verbosity: Verbosity, console: &mut Console
             .map_err(|error| Failure::Input(format!("{}: {error}", file.display())))?;
     }
     let schedule = arguments.schedule.as_ref().map(|file| read_schedule(file, &mut plans)).transpose()?;
-    let mut pipeline = Pipeline::start(verbosity.shows_progress())?;
+    let mut pipeline = Pipeline::start(console.shows_progress())?;
     let recorded = [
         ("--record", arguments.record.map(|level| format!("{level:?}").to_lowercase())),
         ("--events-of", Some(arguments.events_of.join(",")).filter(|nodes| !nodes.is_empty())),
@@ -150,8 +149,7 @@ pub fn run(mut arguments: Arguments, verbosity: Verbosity, console: &mut Console
         (arguments.results.output, arguments.results.no_charts) = (scratch.path().to_owned(), true);
         (arguments.record, console.is_muted) = (Some(RecordLevel::Summary), true);
     }
-    let session =
-        Session { arguments: &arguments, verbosity, pipeline: &pipeline, team: team.as_ref(), schedule };
+    let session = Session { arguments: &arguments, pipeline: &pipeline, team: team.as_ref(), schedule };
     let mut plans = plans.into_iter().take_while(|_| !pipeline.is_over());
     let exit = plans.try_fold(Exit::Done, |exit, (_, plan)| Ok(exit.max(session.run(plan, console)?)));
     let exit = exit.map_err(|failure: Failure| failure.keep_schedule(&arguments.results.output));
@@ -174,7 +172,7 @@ impl Session<'_> {
     /// Runs a plan as often as it says, virtual runs in parallel. Prints each result in the order of the seeds, then a summary of several.
     fn run(&self, mut plan: Plan, console: &mut Console) -> Result<Exit, Failure> {
         let Arguments { record, results: options, .. } = self.arguments;
-        let (progress, printing) = (&self.pipeline.progress, self.verbosity.printing(options.format));
+        let (progress, printing) = (&self.pipeline.progress, console.printing(options.format));
         let level = record.unwrap_or_else(|| default_level(&mut plan));
         let (first, count) = (plan.run.seed, u64::from(plan.run.repeat.max(1)));
         let last = last_seed(first, count)?;
@@ -221,7 +219,7 @@ impl Session<'_> {
             if !options.no_charts {
                 draw_seeds(&results, &courses, folder.path()).map_err(Failure::system)?;
             }
-            study::finish(&results, folder, options, self.verbosity, console)?;
+            study::finish(&results, folder, options, console)?;
         }
         Ok(if is_sound && plan.expect.runs.is_met(met, runs) { Exit::Done } else { Exit::Unmet })
     }

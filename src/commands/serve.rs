@@ -11,7 +11,6 @@ use crate::console::{self, Console};
 use crate::destination::open_in_browser;
 use crate::exit::{Exit, Failure, ensure};
 use crate::interrupt;
-use crate::options::Verbosity;
 
 pub const HELP: &str = "\
 Examples:
@@ -57,7 +56,7 @@ pub struct Arguments {
 }
 
 /// Serves until it is interrupted. Runs in progress are then stopped and recorded.
-pub fn serve(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn serve(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { mut folder, mut scenarios, host, port, open } = arguments;
     let is_scenario = !folder.is_dir() && is_yaml(&folder);
     let run_now = is_scenario.then(|| std::mem::replace(&mut folder, PathBuf::from("output")));
@@ -71,9 +70,7 @@ pub fn serve(arguments: Arguments, verbosity: Verbosity, console: &mut Console) 
     let interrupted = Arc::new(AtomicBool::new(false));
     interrupt::watch(Arc::clone(&interrupted))?;
     let address = run_now.map_or_else(|| Ok(server.address()), |scenario| server.start(&scenario))?;
-    if !verbosity.quiet {
-        console.result(&format!("{address}\n"))?;
-    }
+    console.note(&format!("{address}\n"))?;
     if server.is_public() {
         console::message(
             "anyone who can reach this port can see the runs and start the offered scenarios; there is no password\n",

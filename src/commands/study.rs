@@ -15,7 +15,7 @@ use itertools::{Itertools, chain};
 use super::run::{cycle_rows, quality};
 use crate::console::{self, Console, FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
 use crate::exit::{Exit, Failure};
-use crate::options::{Printing, ResultOptions, Verbosity, assignment};
+use crate::options::{Printing, ResultOptions, assignment};
 use crate::table::{Rows, aligned, heads};
 use crate::wording::{at_most, count, counted, decimal, list, only_if, with_interval, wrapped};
 
@@ -48,7 +48,6 @@ pub fn finish(
     results: &Results,
     mut folder: RunFolder,
     options: &ResultOptions,
-    verbosity: Verbosity,
     console: &mut Console,
 ) -> Result<Exit, Failure> {
     results.write(folder.path())?;
@@ -59,7 +58,7 @@ pub fn finish(
         folder.mark_interrupted();
     }
     let folder = folder.commit()?;
-    console.result(&match verbosity.printing(options.format) {
+    console.result(&match console.printing(options.format) {
         Printing::Json => {
             console::json_line_with_folder(&BTreeMap::from([("study", &results.summary)]), &folder)
         }

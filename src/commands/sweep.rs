@@ -21,7 +21,7 @@ use super::study::{NO_OPTIMUM, factor};
 use crate::caller::Caller;
 use crate::console::{self, Console};
 use crate::exit::{Exit, Failure};
-use crate::options::{Printing, ResultOptions, Verbosity, assignment, duration, positive, refuse_given};
+use crate::options::{Printing, ResultOptions, assignment, duration, positive, refuse_given};
 use crate::own::{self, registry};
 use crate::pipeline::{Pipeline, threads};
 use crate::progress::style;
@@ -158,13 +158,13 @@ impl Arguments {
 }
 
 /// Makes the runs of a study that are not in its journal yet. After the last one, writes and prints the results.
-pub fn sweep(arguments: &Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { exact_limit, results, .. } = arguments;
     let (registry, shard) = (registry(), arguments.shard.unwrap_or(Shard::WHOLE));
     let varied_by = if arguments.vary.is_empty() { "vary" } else { "--vary" };
     let runner = Runner::new(arguments.study()?, varied_by, &registry, exact_limit.map(Limits::time))?;
-    refuse_given(runner.first().jobs().is_some(), &[("--exact-limit", exact_limit.is_some())], NO_OPTIMUM)?;
-    let (study, part, parts) = (runner.study(), shard.index + 1, shard.of);
+    refuse_given(runner.first.jobs().is_some(), &[("--exact-limit", exact_limit.is_some())], NO_OPTIMUM)?;
+    let (study, part, parts) = (&runner.study, shard.index + 1, shard.of);
     // Creates the folder of the study, and checks its name as for the results.
     let name = format!("journal{}", only_if(shard != Shard::WHOLE, format!("-{part}of{parts}")));
     let folder = RunFolder::create(&results.output, &study.name, RESULTS)?.target().with_file_name(name);
@@ -175,9 +175,9 @@ pub fn sweep(arguments: &Arguments, verbosity: Verbosity, console: &mut Console)
     }
     let limit_ms = exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
     let checksum = runner.checksum() ^ own::checksum(&registry);
-    let heading = Heading::new(study, runner.texts(), checksum, limit_ms, shard, runner.about());
+    let heading = Heading::new(study, &runner.texts, checksum, limit_ms, shard, runner.about.clone());
     let (journal, todo) = Journal::open(&folder, &heading)?;
-    let done = run(&runner, journal, &todo, arguments.parallel, verbosity);
+    let done = run(&runner, journal, &todo, arguments.parallel, console.shows_progress());
     let (done, all) =
         (done.map_err(|failure| failure.keep_schedule(&results.output))?, todo.done() + todo.len());
     if done < all {
@@ -190,9 +190,9 @@ pub fn sweep(arguments: &Arguments, verbosity: Verbosity, console: &mut Console)
         return Ok(Exit::Interrupted);
     }
     if shard == Shard::WHOLE {
-        return merge::finish(&[path], results, verbosity, console);
+        return merge::finish(&[path], results, console);
     }
-    if verbosity.printing(results.format) == Printing::Screen {
+    if console.printing(results.format) == Printing::Screen {
         let runs = counted(shard.share_of(study.runs()), "run");
         console.result(&format!("part {part} of {parts}: {runs} in {}\n", path.display()))?;
     }
@@ -205,21 +205,21 @@ fn run(
     journal: Journal,
     todo: &Todo,
     parallel: Option<u32>,
-    verbosity: Verbosity,
+    shows_progress: bool,
 ) -> Result<u64, Failure> {
     let (pipeline, journal, caller) = (Pipeline::start(false)?, Mutex::new(journal), Caller::current());
     let all = todo.done() + todo.len();
-    let is_shown = verbosity.shows_progress() && caller.is_none();
+    let is_shown = shows_progress && caller.is_none();
     let bar = if is_shown { ProgressBar::new(all) } else { ProgressBar::hidden() };
     bar.set_style(style("{msg} {bar:30} {human_pos} of {human_len} runs, {per_sec}, {eta} left"));
-    let bar = bar.with_position(todo.done()).with_message(runner.study().name.clone());
+    let bar = bar.with_position(todo.done()).with_message(runner.study.name.clone());
     bar.reset_eta();
     let work = |number| match runner.run(todo.run(number), &pipeline.control)? {
         Some(row) => Ok(journal.lock().append(&row).map(|()| 1)?),
         None => Ok(0),
     };
     let mut synced = Instant::now();
-    let ran = pipeline.run(todo.len(), threads(runner.first(), todo.len(), parallel), work, |ended| {
+    let ran = pipeline.run(todo.len(), threads(&runner.heaviest, todo.len(), parallel), work, |ended| {
         bar.inc(ended);
         caller.iter().for_each(|caller| caller.tell(Some((bar.position(), all)), bar.message()));
         if synced.elapsed() >= SYNC_INTERVAL {

@@ -19,7 +19,7 @@ use indicatif::{MultiProgress, ProgressDrawTarget};
 use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::files;
-use crate::options::{Format, RunChanges, Verbosity, positive};
+use crate::options::{Format, RunChanges, positive};
 use crate::pipeline::{Pipeline, threads};
 use crate::progress::with_line;
 use crate::wording::{count, only_if};
@@ -82,7 +82,7 @@ pub struct Arguments {
 
 /// Tests all valid scenarios, also if others have mistakes. Prints the results in the order of the files, each as soon as
 /// possible.
-pub fn test(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { paths, filter, parallel, fail_fast, bless, junit, format, changes } = arguments;
     let (started, overrides) = (Instant::now(), Overrides::from(changes));
     ensure!(
@@ -96,10 +96,10 @@ pub fn test(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -
     let (mut cases, plans): (Vec<Case>, Vec<_>) =
         files.into_iter().map(|file| Case::load(file, &overrides, &pipeline, bless)).unzip();
     let lines = MultiProgress::new();
-    if !verbosity.shows_progress() {
+    if !console.shows_progress() {
         lines.set_draw_target(ProgressDrawTarget::hidden());
     }
-    let (printing, has_failed, mut printed) = (verbosity.printing(format), AtomicBool::new(false), 0);
+    let (printing, has_failed, mut printed) = (console.printing(format), AtomicBool::new(false), 0);
     let mut print = |cases: &[Case], is_over: bool| -> Result<(), Failure> {
         for case in cases[printed..].iter().take_while(|case| is_over || !case.is_open()) {
             printed += 1;

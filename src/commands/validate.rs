@@ -9,7 +9,7 @@ use serde_json::json;
 use crate::console::{Console, GOOD, STRONG, json_line, printable, styled};
 use crate::exit::{Exit, Failure};
 use crate::load::{finding_json, load, refusal};
-use crate::options::{Format, Printing, RunChanges, Verbosity};
+use crate::options::{Format, Printing, RunChanges};
 use crate::own::registry;
 use crate::wording::{counted, only_if};
 
@@ -37,9 +37,9 @@ pub struct Arguments {
 }
 
 /// Checks every file, and prints the result of each.
-pub fn validate(arguments: Arguments, verbosity: Verbosity, console: &mut Console) -> Result<Exit, Failure> {
+pub fn validate(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let (registry, overrides) = (registry(), arguments.changes.into());
-    let (printing, mut exit) = (verbosity.printing(arguments.format), Exit::Done);
+    let (printing, mut exit) = (console.printing(arguments.format), Exit::Done);
     for file in &arguments.files {
         let plan = load(file, &overrides, &registry)
             .and_then(|plan| refusal(file, &plan, &overrides).map_or(Ok(plan), Err))

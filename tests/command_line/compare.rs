@@ -176,7 +176,7 @@ fn wrong_settings_are_refused_with_their_range_or_similar_names() {
         ("classic:gossip_intervall=5ms", ["did you mean `gossip_interval`?", "`assigned_boost`"]),
         ("repair:noise", ["write KEY=VALUE", "repair:max_steps=1000"]),
         ("greedy:steps=1", ["the solver `greedy` has no parameter `steps`", "takes no parameters"]),
-        ("repair:noise=0.1,repair:noise=0.1", ["names `repair:noise=0.1` twice", "--with"]),
+        ("repair:noise=0.1,repair:noise=0.1", ["`repair:noise=0.1` is listed twice", "--with"]),
     ] {
         let ended = place.run(&format!("compare --with {with} two.yaml"));
         assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""), "{with}: {ended:?}");

@@ -102,27 +102,6 @@ pub struct MomentRecord {
     pub mean_ratio: Option<f64>,
 }
 
-/// A job of a framework: a row of `queue.csv`.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct QueuedRecord {
-    /// The framework.
-    pub framework: String,
-    /// Its number among the jobs of the framework, from 0.
-    pub job: usize,
-    /// Its kind.
-    pub kind: String,
-    /// How many hosts it needs.
-    pub hosts: u32,
-    /// When it arrived, in milliseconds.
-    pub arrives_ms: f64,
-    /// When it started for the last time, in milliseconds.
-    pub started_ms: Option<f64>,
-    /// When it left, in milliseconds.
-    pub ended_ms: Option<f64>,
-    /// Its state at the end.
-    pub state: String,
-}
-
 /// The name of the table of jobs.
 pub const QUEUE_FILE_NAME: &str = "queue.csv";
 /// The name of the table of moments.

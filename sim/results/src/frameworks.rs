@@ -9,6 +9,7 @@ use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_record::file::write_rows;
 use huddle_record::frameworks::*;
+use huddle_record::table::Columns;
 use indexmap::IndexMap;
 use itertools::{Itertools, izip};
 
@@ -81,19 +82,19 @@ fn ratio(target: Option<f64>, found: &FrameworkOutcome) -> RatioFigures {
 /// When a file cannot be written; the error names it.
 pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> io::Result<()> {
     let all = || frameworks.iter().zip(&outcome.frameworks);
+    let mut columns = Columns::<(&Framework, usize, &QueuedJob)>::new();
+    columns.text("framework", |(framework, ..)| &*framework.name);
+    columns.whole("job", |(_, number, _)| *number as u64);
+    columns.text("kind", |(framework, _, it)| &*framework.workload.kinds[it.job.kind as usize].name);
+    columns.whole("hosts", |(.., it)| u64::from(it.needs));
+    columns.number("arrives_ms", |(.., it)| milliseconds(it.job.arrives));
+    columns.number("started_ms", |(.., it)| it.started.map(milliseconds));
+    columns.number("ended_ms", |(.., it)| it.ended.map(milliseconds));
+    columns.text("state", |(.., it)| it.state.name());
     let jobs = all().flat_map(|(framework, found)| {
-        found.jobs.iter().enumerate().map(|(number, job)| QueuedRecord {
-            framework: framework.name.to_string(),
-            job: number,
-            kind: framework.workload.kinds[job.job.kind as usize].name.to_string(),
-            hosts: job.needs,
-            arrives_ms: milliseconds(job.job.arrives),
-            started_ms: job.started.map(milliseconds),
-            ended_ms: job.ended.map(milliseconds),
-            state: job.state.name().to_owned(),
-        })
+        found.jobs.iter().enumerate().map(move |(number, job)| (framework, number, job))
     });
-    write_rows(&folder.join(QUEUE_FILE_NAME), jobs)?;
+    columns.csv(folder.join(QUEUE_FILE_NAME))?.write(jobs)?;
     let moments = all().flat_map(|(framework, found)| {
         found.course.iter().map(|moment| MomentRecord {
             framework: framework.name.to_string(),

@@ -18,6 +18,17 @@ use crate::wording::decimal;
 /// The most columns and rows of the map.
 const STEPS: u64 = 8;
 
+/// Checks before any work that [`draw`] replaces only pictures of an earlier table.
+pub fn check_replaces(output: &Path) -> Result<(), Failure> {
+    let (name, what) = (output.file_stem().unwrap_or_default().display(), "a picture of a learned table");
+    for part in ["", "-reward"] {
+        let [svg, png] = ["svg", "png"].map(|end| output.with_file_name(format!("{name}{part}.{end}")));
+        // A PNG file has no text to tell it by.
+        crate::files::check_replaces(if svg.exists() { &svg } else { &png }, "learned on", what)?;
+    }
+    Ok(())
+}
+
 /// Draws the table and the rewards beside its file, and returns the files.
 pub fn draw(plan: &Plan, table: &Learned, rounds: &[Round], output: &Path) -> Result<Vec<PathBuf>, Failure> {
     // Earlier pictures are replaced only by complete ones.

@@ -4,14 +4,16 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use huddle_problem::metric;
-use huddle_problem::model::{Credits, Instance};
+use huddle_problem::model::Instance;
 use huddle_problem::outcome::{Outcome, Placed, RequestOutcome, Verdict};
 use huddle_problem::plan::{Expected, ExpectedStitching, ExpectedValidators, Plan};
 use huddle_record::jobs::Quantiles;
 use huddle_record::{ExpectationSummary, Summary, ValidatorSummary};
-use huddle_solver::{Limits, Status, exact};
+use huddle_solver::{Limits, Solved, Status, exact};
 use itertools::Itertools;
 use serde_json::{Map, Value as Json, json};
+
+use crate::experiment::OptimumSummary;
 
 /// The steps after which the exact solver gives up. Unlike a time limit, this gives the same result on every machine.
 const STEPS_MAX: u64 = 200_000;
@@ -20,8 +22,8 @@ const STEPS_MAX: u64 = 200_000;
 #[derive(Debug)]
 pub struct Judge {
     problem: Arc<Instance>,
-    /// The number of request nodes that the optimum stitches, and its welfare; `None` if it is not proven.
-    optimum: OnceLock<Option<(usize, Credits)>>,
+    /// `None` if it is not proven.
+    optimum: OnceLock<Option<OptimumSummary>>,
     cancelled: Arc<AtomicBool>,
 }
 
@@ -51,13 +53,13 @@ impl Judge {
         if expect.is_empty() {
             return Vec::new();
         }
-        let mut metrics = metric::read(&json!(summary));
-        if needs_optimum(plan) {
-            let (is_best, reached) = self.compare(outcome.request()).unzip();
-            let is_optimal = is_best.map(|is_best| f64::from(summary.request().valid && is_best));
-            metrics
-                .extend([("optimality".to_owned(), reached.flatten()), ("optimal".to_owned(), is_optimal)]);
+        let mut found = json!(summary);
+        if needs_optimum(plan)
+            && let Some(optimum) = self.optimum(outcome.request())
+        {
+            optimum.judge(&mut found);
         }
+        let mut metrics = metric::read(&found);
         let is_any = |key: &str| metrics.get(key).is_some_and(|count| *count > Some(0.0));
         let (is_calm, is_open) =
             (!is_any("disturbed.interrupted"), is_any("disturbed.waiting") || is_any("disturbed.lost"));
@@ -100,22 +102,36 @@ impl Judge {
         all
     }
 
-    /// Whether the headline stitching is as good as the optimum of the final problem, and its share of that welfare. `None` if the optimum
-    /// is not proven. There is no share if they stitch different numbers of request nodes, or if the optimum is not positive.
-    fn compare(&self, outcome: &RequestOutcome) -> Option<(bool, Option<f64>)> {
-        let headline = outcome.headline_component()?;
+    /// The optimum of the final problem, if it is proven and a node is left to compare it with.
+    fn optimum(&self, outcome: &RequestOutcome) -> Option<OptimumSummary> {
+        outcome.headline_component()?;
         let solve = || {
-            let solved =
-                exact::solve(&outcome.problem, Limits::steps(STEPS_MAX).until(self.cancelled.clone()));
-            let is_proven = matches!(solved.status(), Status::Optimal { .. });
-            is_proven.then(|| (solved.stitching().stitched(), solved.welfare()))
+            let limits = Limits::steps(STEPS_MAX).until(self.cancelled.clone());
+            OptimumSummary::of(&exact::solve(&outcome.problem, limits)).filter(|optimum| optimum.proven)
         };
-        let is_unchanged = Arc::ptr_eq(&outcome.problem, &self.problem);
-        let (stitched, welfare) = if is_unchanged { *self.optimum.get_or_init(solve) } else { solve() }?;
-        let is_as_large = headline.stitching.stitched() == stitched;
-        let share = (is_as_large && welfare > Credits::ZERO)
-            .then(|| headline.welfare.micros() as f64 / welfare.micros() as f64);
-        Some((is_as_large && headline.welfare == welfare, share))
+        if Arc::ptr_eq(&outcome.problem, &self.problem) { *self.optimum.get_or_init(solve) } else { solve() }
+    }
+}
+
+impl OptimumSummary {
+    /// The bound that the exact solver has proven.
+    pub(crate) fn of(solved: &Solved) -> Option<Self> {
+        let (bound, proven) = (solved.bound()?, matches!(solved.status(), Status::Optimal { .. }));
+        Some(Self { stitched: bound.stitched, welfare: bound.welfare.to_f64(), proven })
+    }
+
+    /// Adds `optimal` and `optimality` to the summary of a run. Welfare is compared in whole millionths of a credit.
+    ///
+    /// The first is `null` for a valid stitching below an unproven bound: it may still be optimal. The second is `null` unless both
+    /// stitch equally many request nodes and the optimum's welfare is positive.
+    pub(crate) fn judge(&self, summary: &mut Json) {
+        let found = summary["welfare"].as_f64().unwrap_or_default();
+        let [found, best] = [found, self.welfare].map(|credits| (credits * 1e6).round());
+        let as_many = summary["stitching"].as_object().map_or(0, serde_json::Map::len) == self.stitched;
+        let valid = summary["valid"] == true;
+        let reached = valid && as_many && found == best;
+        summary["optimal"] = json!((reached || !valid || self.proven).then_some(reached));
+        summary["optimality"] = json!((as_many && best > 0.0).then(|| found / best));
     }
 }
 

@@ -28,9 +28,14 @@ impl Contender {
     /// [`Contender::check`] checks the settings.
     ///
     /// # Errors
-    /// When a name is unknown, or a setting is malformed.
+    /// When a name is unknown, a setting is malformed, or a contender is listed twice.
     pub fn parse_list(text: &str, registry: &Registry) -> Result<Vec<Self>, StudyError> {
-        split(text, ',').map(|one| Self::parse(one, registry)).flatten_ok().collect()
+        let all: Vec<Self> =
+            split(text, ',').map(|one| Self::parse(one, registry)).flatten_ok().try_collect()?;
+        match all.iter().map(Self::name).duplicates().next() {
+            Some(name) => refuse(format!("`{name}` is listed twice")),
+            None => Ok(all),
+        }
     }
 
     fn parse(text: &str, registry: &Registry) -> Result<Vec<Self>, StudyError> {

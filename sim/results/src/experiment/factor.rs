@@ -57,6 +57,12 @@ pub struct Decimal {
 }
 
 impl Factor {
+    /// Whether it lists contenders, of which one is the solver `exhaustive`.
+    pub fn has_exhaustive(&self) -> bool {
+        let mut names = self.levels.listed().into_iter().flatten();
+        self.field == super::CONTENDER && names.any(|name| name.starts_with("exhaustive"))
+    }
+
     /// Whether the field is a seed.
     pub fn is_seed(&self) -> bool {
         self.field.rsplit('.').next() == Some("seed")

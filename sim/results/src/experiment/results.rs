@@ -48,7 +48,7 @@ pub struct About {
     pub version: String,
     /// Name of the strategy, if all runs have the same.
     pub strategy: Option<String>,
-    /// `virtual` or `live`.
+    /// `virtual`, `live`, or `virtual and live`.
     pub runtime: String,
     /// Number of container nodes; of the first problem, if there are several.
     pub nodes: usize,

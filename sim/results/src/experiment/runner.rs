@@ -11,7 +11,7 @@ use huddle_problem::diagnostic::{Diagnostics, Finding};
 use huddle_problem::metric::METRICS;
 use huddle_problem::model::Instance;
 use huddle_problem::parameter::StrategySpec;
-use huddle_problem::plan::Plan;
+use huddle_problem::plan::{Plan, RuntimeKind};
 use huddle_problem::random::fingerprint;
 use huddle_record::file::located;
 use huddle_record::{GraphRecord, Measured};
@@ -55,20 +55,26 @@ pub enum RunError {
 
 /// A study and its scenarios, ready for any run.
 pub struct Runner<'a> {
-    study: Study,
+    /// The study, with the metrics that its runs may have.
+    pub study: Study,
     varied_by: &'static str,
-    texts: Vec<String>,
+    /// The texts of the scenarios.
+    pub texts: Vec<String>,
     /// The files that the scenarios name, with their checksums when they were first read.
     files: Mutex<Vec<(PathBuf, u32)>>,
     registry: &'a Registry,
     specs: Vec<StrategySpec>,
     exact: Option<Limits>,
-    first: Plan,
+    /// The plan of the first variant.
+    pub first: Plan,
+    /// Of the plans that were checked, the one that limits parallel runs most: a live one, or else the largest.
+    pub heaviest: Plan,
     /// The seed of the first problem, if there are several.
     first_seed: Option<u64>,
     tasks: Cache<(u64, u64), Result<Arc<Task>, Diagnostics>>,
     optima: Cache<u64, (Solved, f64)>,
-    about: About,
+    /// What all runs have in common.
+    pub about: About,
     /// The gists of the notices that runs have given, each with the lowest number of such a run.
     notices: Mutex<BTreeMap<String, u64>>,
 }
@@ -107,6 +113,7 @@ impl<'a> Runner<'a> {
             specs: registry.specs(),
             exact,
             first: Plan::new("", Instance::default()),
+            heaviest: Plan::new("", Instance::default()),
             first_seed: None,
             tasks: Cache { most: PLANS_KEPT, kept: Mutex::default() },
             optima: Cache { most: OPTIMA_KEPT, kept: Mutex::default() },
@@ -119,26 +126,6 @@ impl<'a> Runner<'a> {
         runner.about = About::of(&runner.first);
         runner.check()?;
         Ok(runner)
-    }
-
-    /// The study, with the metrics that its runs may have.
-    pub fn study(&self) -> &Study {
-        &self.study
-    }
-
-    /// The texts of the scenarios.
-    pub fn texts(&self) -> &[String] {
-        &self.texts
-    }
-
-    /// The plan of the first variant.
-    pub fn first(&self) -> &Plan {
-        &self.first
-    }
-
-    /// What all runs have in common.
-    pub fn about(&self) -> About {
-        self.about.clone()
     }
 
     /// A checksum of the files that the scenarios name, in all variants that were checked. Ask for it before the first run.
@@ -163,12 +150,19 @@ impl<'a> Runner<'a> {
     /// Checks every scenario and the values of every field, and enters the keys of all metrics into the study.
     fn check(&mut self) -> Result<(), Diagnostics> {
         let (study, mut metrics, mut is_mixed, mut keeps_at) = (&self.study, Vec::new(), false, false);
-        for (variant, problem) in self.checked_tasks() {
+        for (variant, problem) in self.checked_tasks().collect_vec() {
             let plan = self.task(variant, problem)?.plan;
             metrics.extend(metrics_of(&plan, self.exact.is_some()));
             is_mixed |= plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience();
             let is_bare = study.values(variant).contains(&plan.bidding.strategy);
             keeps_at |= is_bare && ControlPlane::is_meant(&plan.bidding.parameters);
+            if plan.run.runtime != self.first.run.runtime {
+                self.about.runtime = "virtual and live".to_owned();
+            }
+            let weight = |plan: &Plan| (plan.run.runtime == RuntimeKind::Live, plan.instance.container.len());
+            if weight(&plan) > weight(&self.heaviest) {
+                self.heaviest = plan;
+            }
         }
         let has_seeds = study.runs_each() > 1 || study.design != Design::Grid;
         let varied_seed = study.factors.iter().find(|it| it.field == "run.seed");
@@ -427,34 +421,10 @@ impl<'a> Runner<'a> {
             }),
             _ => None,
         };
-        let contenders = self.study.factors.iter().filter(|factor| factor.field == CONTENDER);
-        let mut names = contenders.filter_map(|factor| factor.levels.listed()).flatten();
-        let lists = names.any(|name| name.starts_with("exhaustive"));
+        let lists = self.study.factors.iter().any(Factor::has_exhaustive);
         let candidates = lists.then(|| CandidatesSummary::of(&problem, shown));
         let graph = lists.then(|| GraphRecord::of(&problem)).flatten();
         Ok(Some((ProblemSummary { optimum, conflict, candidates }, graph)))
-    }
-}
-
-impl OptimumSummary {
-    /// The bound that the exact solver has proven.
-    fn of(solved: &Solved) -> Option<Self> {
-        let (bound, proven) = (solved.bound()?, matches!(solved.status(), Status::Optimal { .. }));
-        Some(Self { stitched: bound.stitched, welfare: bound.welfare.to_f64(), proven })
-    }
-
-    /// Adds `optimal` and `optimality` to the summary of a run. Welfare is compared in whole millionths of a credit.
-    ///
-    /// The first is `null` for a valid stitching below an unproven bound: it may still be optimal. The second is `null` unless both
-    /// stitch equally many request nodes and the optimum's welfare is positive.
-    fn judge(&self, summary: &mut Json) {
-        let found = summary["welfare"].as_f64().unwrap_or_default();
-        let [found, best] = [found, self.welfare].map(|credits| (credits * 1e6).round());
-        let as_many = summary["stitching"].as_object().map_or(0, serde_json::Map::len) == self.stitched;
-        let valid = summary["valid"] == true;
-        let reached = valid && as_many && found == best;
-        summary["optimal"] = json!((reached || !valid || self.proven).then_some(reached));
-        summary["optimality"] = json!((as_many && best > 0.0).then(|| found / best));
     }
 }
 

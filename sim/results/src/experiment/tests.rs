@@ -121,7 +121,7 @@ fn swept(study: &str, exact: Option<Limits>) -> Swept {
         wall_seconds: 0.0,
         ..runner.run(run, &Control::default()).unwrap().expect("nobody interrupts")
     };
-    let (rows, study) = ((0..runner.study().runs()).map(row).collect(), runner.study().clone());
+    let (rows, study) = ((0..runner.study.runs()).map(row).collect(), runner.study.clone());
     Swept { place, rows, study }
 }
 
