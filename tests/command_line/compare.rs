@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::place::{APART, Place, TWO_GROUPS, files_below};
+use crate::place::{APART, Place, ROW, TWO_GROUPS, files_below};
 use crate::placement::two_nodes;
 
 fn shipped(name: &str) -> String {
@@ -499,4 +499,25 @@ fn the_conflict_of_a_thousand_copies_names_one_of_them() {
     let text = "version: 1\nname: it\ncontainer: {nodes: {A: {type: h, rank: 0}}}\nrequest: {nodes: {w: {type: s, replicas: 1000}}}\n\
         mapping: {s: h}\nconditions: [{gte: {node: w, attribute: rank, value: 1}}]";
     assert!(compared(text, "--seeds 1 --with greedy").contains("no stitching can meet: rank gte 1 for w-1 "));
+}
+
+#[test]
+fn comparisons_of_other_scenarios_do_not_replace_each_other() {
+    let place = Place::with(&[("a.yaml", APART), ("b.yaml", TWO_GROUPS), ("c.yaml", ROW)]);
+    let [one, other] = ["b", "c"].map(|second| {
+        let ended = place.run(&format!(
+            "compare --no-charts --format json --with greedy --problems 1 a.yaml {second}.yaml"
+        ));
+        ended.json_lines()[0]["output"].clone()
+    });
+    assert_ne!(one, other);
+}
+
+#[test]
+fn contenders_and_runtimes_can_vary_like_other_fields() {
+    assert!(compared(ROW, "--seeds 1 --vary run.runtime=virtual,live").contains("; virtual and live"));
+    compared(ROW, "--seeds 1 --vary contender=exhaustive,classic --candidates 3");
+    let twice = Place::with(&[("it.yaml", ROW)])
+        .run("compare it.yaml --vary contender=classic:bid_boost=1..2,classic:bid_boost=2");
+    assert!(twice.error.contains("`classic:bid_boost=2` is listed twice"), "{twice:?}");
 }

@@ -170,3 +170,13 @@ fn the_reward_is_the_resource_that_jobs_hold_longest() {
     let told = Place::with(&[("it.yaml", &text)]).run("learn it.yaml --episodes 4 -o table.json");
     assert!(told.output.contains("cpu allocated"), "{told:?}");
 }
+
+#[test]
+fn only_pictures_of_an_earlier_table_are_replaced() {
+    let place = Place::with(&[("it.yaml", ONE_SLOT), ("mine.png", "a photo")]);
+    let refused = place.run("learn it.yaml --episodes 2 -o mine.json");
+    assert!(refused.error.contains("mine.png exists") && place.path("mine.png").exists(), "{refused:?}");
+    for _ in 0..2 {
+        assert_eq!(place.run("learn it.yaml --episodes 2 -o other.json").code, Some(0));
+    }
+}

@@ -254,6 +254,8 @@ pub struct Reliability {
     pub attempts: u32,
     /// Whether nodes or links fail, or what nodes have changes. Neighbours watch each other then.
     pub has_outages: bool,
+    /// Whether links may deliver a message twice.
+    pub has_duplicates: bool,
     /// For how long a neighbour may be silent before it counts as lost.
     pub lease: Nanos,
     /// Until when neighbours watch each other. Some time after the last fault nothing changes any more, and the run can end.
@@ -301,8 +303,12 @@ pub struct ContractNet {
     reach: u8,
     /// For how long nodes remember an auction.
     memory: Nanos,
+    /// A long time for a message to cross the reach; 0 if that is not known.
+    crossing: Nanos,
     attempts: u16,
     lease: Nanos,
+    /// The first pause before a job without room is announced again.
+    pause: Nanos,
     /// Jobs of this priority drive no others away.
     lowest_priority: i64,
     /// Until when jobs may have to leave for others of a higher priority.
@@ -560,8 +566,11 @@ impl ContractNet {
             seed,
             reach: usize::from(Self::reach(parameters)).min(hops) as u8,
             memory: auction::MEMORY,
+            crossing: 0,
             attempts: whole(parameters, ATTEMPTS, 8) as u16,
             lease,
+            // Without outages, a lease that slow links have stretched is no reason to let jobs wait longer.
+            pause: reliability.filter(|it| it.has_outages).map_or(Self::lease(parameters), |it| it.lease) / 4,
             lowest_priority: workload.kinds.iter().map(|kind| kind.priority).min().unwrap_or_default(),
             last_eviction: last_arrival.filter(|_| workload.has_priorities()).map_or(0, |last| last + lease),
             reliability,
@@ -586,7 +595,7 @@ impl ContractNet {
         let repeats = self.reliability.filter(Reliability::has_losses);
         let repeats = repeats
             .map_or(0, |it| it.round_trip.saturating_mul(2 * u64::from(it.attempts) * u64::from(self.reach)));
-        Self { memory: self.memory.max(slow).max(repeats).min(longest), ..self }
+        Self { memory: self.memory.max(slow).max(repeats).min(longest), crossing: slow, ..self }
     }
 
     /// Whether nodes follow a rule. Outside of tests they follow all.

@@ -208,9 +208,11 @@ impl Step<'_> {
             return;
         };
         auction.tries += 1;
-        let (level, is_over) = (auction.level, auction.tries >= reliability.attempts);
+        let (level, tries, is_over) = (auction.level, auction.tries, auction.tries >= reliability.attempts);
         for (neighbour, link) in auction.links.iter_mut().enumerate().filter(|(_, link)| link.is_asked) {
-            if is_over && !std::mem::take(&mut link.is_waiting) {
+            // The attempts are made for the worst link of all, and may be hundreds. A lease of silence says more than they do.
+            let is_lost = tries >= 2 && neighbours.get(neighbour).is_some_and(Neighbour::is_lost);
+            if (is_over || is_lost) && !std::mem::take(&mut link.is_waiting) {
                 link.is_asked = false;
                 auction.waiting -= 1;
                 auctions.is_gone[neighbour] = true;

@@ -208,7 +208,10 @@ impl Step<'_> {
         let hops = packet.way.len() + packet.back.len();
         let Some(next) = packet.way.pop() else { return self.read(*packet) };
         match self.copies(next, hops) {
-            1 => self.net.send_or_drop(self.world, self.now, next, Message::Packet(packet)),
+            // Without a serial, duplicates would multiply with every hop.
+            1 if !self.net.reliability.is_some_and(|reliability| reliability.has_duplicates) => {
+                self.net.send_or_drop(self.world, self.now, next, Message::Packet(packet))
+            }
             copies => {
                 let serial = self.next_serial();
                 self.send_copies(next, copies, &Message::Copy { serial, packet });

@@ -1,6 +1,6 @@
 //! Permits for jobs that must never run twice.
 //!
-//! Three *voters* are fixed with the job: the node where it arrives, and the two nearest others. A node runs the job only with permits of most
+//! Three *voters* are fixed with the job: the node where it arrives, and its first two neighbours. A node runs the job only with permits of most
 //! of them, and stops it when they run out. A voter permits one node at a time, for a lease. So where it reaches fewer than two, the job stands
 //! still.
 //!

@@ -242,7 +242,10 @@ impl Step<'_> {
         self.world.tell(job, JobEvent::Reserved(tasks.clone()));
         let held = tasks.iter().map(|(_, held)| held.clone()).collect();
         let holder = (from, back.clone());
-        let unsure_until = if self.net.kind(job).demands.len() > 1 { self.now + self.net.lease } else { 0 };
+        // The holder may give this room back after it has asked the nodes of all other tasks.
+        let count = self.net.kind(job).demands.len() as u64;
+        let unsure_for = self.net.crossing.saturating_mul(4 * count).max(self.net.lease);
+        let unsure_until = if count > 1 { self.now.saturating_add(unsure_for) } else { 0 };
         self.node
             .tenancies
             .insert(job, Tenancy { tasks, holder, version, until, is_running: false, unsure_until });

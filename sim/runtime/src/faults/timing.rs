@@ -137,6 +137,7 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
         has_outages: schedule.has_outages()
             || schedule.problems().len() > 1
             || plan.workload().is_some_and(|workload| workload.has_priorities()),
+        has_duplicates: plan.network.impairment.duplication > 0.0,
         lease,
         until,
         suspects_until: until - spare,

@@ -455,7 +455,7 @@ impl Step<'_> {
         holding.turn(State::Pauses, now);
         holding.bids.clear();
         let doublings = holding.announced.min(3);
-        let next = if may_change { now + ((net.lease / 4) << doublings) } else { Nanos::MAX };
+        let next = if may_change { now + (net.pause << doublings) } else { Nanos::MAX };
         self.wake(job, next);
     }
 }
