@@ -78,35 +78,13 @@ pub struct Settings {
 
 /// Why the server cannot start or go on.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ServeError {
-    /// The host has no address.
-    #[error("--host: cannot find an address for `{host}` ({source}); try 127.0.0.1")]
-    Host {
-        /// The host from the settings.
-        host: String,
-        /// What the system said.
-        source: io::Error,
-    },
-    /// The system does not allow listening on this address.
-    #[error("cannot listen on {host} port {port}: {source}; {}", remedy(source))]
-    Listen {
-        /// The host from the settings.
-        host: String,
-        /// The port from the settings.
-        port: u16,
-        /// What the system said.
-        source: io::Error,
-    },
-    /// The scenario cannot be run.
+    /// The host has no address, or the scenario cannot be run.
     #[error("{0}")]
-    Start(String),
-    /// The system refused something while the server was running.
+    Input(String),
+    /// The system refuses something, such as the port.
     #[error(transparent)]
     System(#[from] io::Error),
-    /// The server stopped without an interrupt.
-    #[error("the server stopped unexpectedly; start it again")]
-    Stopped,
 }
 
 /// What the user can do about a port that cannot be listened on.
@@ -139,9 +117,13 @@ impl Server {
     pub fn bind(settings: Settings) -> Result<Self, ServeError> {
         let Settings { folder, scenarios, host, port } = settings;
         let addresses = (&*host, port).to_socket_addrs();
-        let addresses = addresses.map_err(|source| ServeError::Host { host: host.clone(), source })?;
+        let addresses = addresses.map_err(|why| {
+            ServeError::Input(format!("--host: cannot find an address for `{host}` ({why}); try 127.0.0.1"))
+        })?;
         let listener = TcpListener::bind(addresses.as_slice());
-        let listener = listener.map_err(|source| ServeError::Listen { host: host.clone(), port, source })?;
+        let listener = listener.map_err(|why| {
+            io::Error::other(format!("cannot listen on {host} port {port}: {why}; {}", remedy(&why)))
+        })?;
         let shared = Shared {
             run_list: RunList::new(folder.clone()),
             traces: Traces::new(&folder),
@@ -174,7 +156,7 @@ impl Server {
             Err(Refusal { status, reason }) if status.is_server_error() => {
                 Err(io::Error::other(reason).into())
             }
-            Err(Refusal { reason, .. }) => Err(ServeError::Start(reason)),
+            Err(Refusal { reason, .. }) => Err(ServeError::Input(reason)),
         }
     }
 
@@ -211,7 +193,8 @@ impl Server {
             handle.stop(false).await;
             Ok::<(), io::Error>(())
         })?;
-        if interrupted.load(Ordering::Relaxed) { Ok(()) } else { Err(ServeError::Stopped) }
+        let stopped = || io::Error::other("the server stopped unexpectedly; start it again").into();
+        interrupted.load(Ordering::Relaxed).then_some(()).ok_or_else(stopped)
     }
 }
 

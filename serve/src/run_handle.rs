@@ -23,7 +23,7 @@ use tokio::sync::watch;
 
 use super::refusal::Refusal;
 use super::run_list;
-use super::run_status::{Phase, REQUESTS_MAX, RunStatus};
+use super::run_status::{Phase, RunStatus};
 use super::scene::Scene;
 
 /// A command to a run.
@@ -218,7 +218,6 @@ pub fn only_moves(plan: &Plan) -> bool {
 
 /// What pages know about a run before it begins. The `id` names it in addresses of this server.
 fn describe(id: &str, plan: &Plan) -> Json {
-    let (container, request) = (&plan.instance.container, &plan.instance.request);
     json!({
         "id": id,
         "scenario": plan.name,
@@ -226,18 +225,11 @@ fn describe(id: &str, plan: &Plan) -> Json {
         // As text, because numbers in a script are not exact enough for all seeds.
         "seed": plan.run.seed.to_string(),
         "strategy": plan.bidding.strategy,
-        "auction": plan.bidding.auction.name(),
         "runtime": plan.run.runtime.name(),
-        "nodes": container.len(),
-        "edges": container.edges().len(),
-        "parts": container.components().len(),
-        "requests": request.ids().take(REQUESTS_MAX).map(|id| request.name(id)).collect::<Vec<_>>(),
-        "requests_total": request.len(),
         "can_be_paused": plan.run.runtime == RuntimeKind::Virtual && !only_moves(plan),
         "has_jobs": plan.workload().is_some(),
         "has_frameworks": !plan.frameworks().is_empty(),
         "only_moves": only_moves(plan),
-        "notices": plan.notices,
     })
 }
 

@@ -17,7 +17,7 @@ use super::scene::Scene;
 use super::{micros, run_list};
 
 /// The most request nodes whose holders are shown.
-pub const REQUESTS_MAX: usize = 500;
+const REQUESTS_MAX: usize = 500;
 
 /// The phase of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize)]
@@ -49,8 +49,8 @@ pub struct RunStatus {
     pub scene: Option<Arc<Scene>>,
     /// The latest state; `None` before the run begins, and for runs of jobs.
     pub now: Option<Now>,
-    /// Time, agreement, welfare, messages sent and in flight, in time order.
-    trail: Vec<(u64, f64, f64, u64, u64)>,
+    /// Time, agreement, welfare, messages sent and in flight, and request nodes stitched, in time order.
+    trail: Vec<(u64, f64, f64, u64, u64, usize)>,
     /// Grows when earlier points of the trail change, so that all have to be sent again.
     trail_version: u32,
     /// The last request nodes that passed to another holder, or to none: time, position, holder before and after.
@@ -97,8 +97,8 @@ impl RunStatus {
     pub fn update(&mut self, Sight { glimpse, is_held, hands, trail }: &Sight<'_>, problem: &Instance) {
         self.phase = if *is_held { Phase::Paused } else { Phase::Running };
         let points = trail.points().iter();
-        let points =
-            points.map(|it| (micros(it.at), it.agreement, it.welfare.to_f64(), it.sent, it.in_flight));
+        let points = points
+            .map(|it| (micros(it.at), it.agreement, it.welfare.to_f64(), it.sent, it.in_flight, it.stitched));
         (self.trail, self.trail_version) = (points.collect(), trail.thinned());
         self.reassign(hands, problem);
         self.now = Some(Now {
@@ -123,8 +123,9 @@ impl RunStatus {
         self.phase = Phase::Recording;
         self.reassign(reassignments, &request.problem);
         let points = request.course.samples.iter();
-        let points =
-            points.map(|it| (micros(it.at), it.agreement, it.welfare.to_f64(), it.messages, it.in_flight));
+        let points = points.map(|it| {
+            (micros(it.at), it.agreement, it.welfare.to_f64(), it.messages, it.in_flight, it.stitched)
+        });
         (self.trail, self.trail_version) = (points.collect(), self.trail_version + 1);
         let (last, best) = (request.course.samples.last(), request.headline_component());
         let in_flight = last.filter(|_| request.quiescent_at.is_none()).map_or(0, |last| last.in_flight);
@@ -163,13 +164,13 @@ impl RunStatus {
         matches!(self.phase, Phase::Recorded | Phase::Failed)
     }
 
-    /// The next message to a browser. Only the first one says what the run is `about`.
-    pub fn message(&self, about: &Json, received: &mut Received) -> String {
+    /// The next message to a browser.
+    pub fn message(&self, received: &mut Received) -> String {
         let Self { trail, reassignments: last, reassignments_total: total, .. } = self;
         let trail_version = Some(self.trail_version);
         let from = if received.trail_version == trail_version { received.points.min(trail.len()) } else { 0 };
         let new = total.saturating_sub(received.reassignments).min(last.len() as u64) as usize;
-        let mut message = json!({
+        let message = json!({
             "phase": self.phase,
             "is_stopping": self.is_stopping,
             // As text, because numbers in a script are not exact enough.
@@ -181,9 +182,6 @@ impl RunStatus {
             "ended": self.ended,
             "failure": self.failure,
         });
-        if received.trail_version.is_none() {
-            message["about"] = about.clone();
-        }
         *received = Received { trail_version, points: trail.len(), reassignments: *total };
         message.to_string()
     }
@@ -204,7 +202,7 @@ mod tests {
     fn status(version: u32, points: u64, total: u64, kept: u64) -> RunStatus {
         RunStatus {
             trail_version: version,
-            trail: (0..points).map(|at| (at, 0.5, 0.0, at, 0)).collect(),
+            trail: (0..points).map(|at| (at, 0.5, 0.0, at, 0, 0)).collect(),
             reassignments_total: total,
             reassignments: (total - kept..total).map(|at| (at, 0, None, Some("A".to_owned()))).collect(),
             ..RunStatus::default()
@@ -221,23 +219,14 @@ mod tests {
 
     #[test]
     fn a_browser_that_skipped_states_and_one_that_connects_late_have_the_same_data() {
-        let about = Json::Null;
         let (mut received, mut points, mut changes) = (Received::default(), Vec::new(), Vec::new());
         for state in [status(0, 3, 2, 2), status(0, 3, 2, 2), status(0, 9, 50, 20), status(1, 5, 51, 20)] {
-            apply(&state.message(&about, &mut received), &mut points, &mut changes);
+            apply(&state.message(&mut received), &mut points, &mut changes);
             let (mut late_points, mut late_changes) = (Vec::new(), Vec::new());
-            apply(&state.message(&about, &mut Received::default()), &mut late_points, &mut late_changes);
+            apply(&state.message(&mut Received::default()), &mut late_points, &mut late_changes);
             assert_eq!(points, late_points);
             assert!(changes.ends_with(&late_changes), "{changes:?}");
         }
         assert_eq!(changes.len(), 2 + 20 + 1, "20 of the 48 new changes were kept");
-    }
-
-    #[test]
-    fn only_the_first_message_describes_the_run() {
-        let mut received = Received::default();
-        let mut has_description =
-            || RunStatus::default().message(&Json::Null, &mut received).contains("\"about\"");
-        assert_eq!([has_description(), has_description()], [true, false]);
     }
 }

@@ -49,15 +49,14 @@ impl Scene {
         let levels = |resource| (0..self.nodes.len()).map(|tile| letter(tile, resource)).collect();
         let levels: Vec<String> = (0..self.stage.resources.len()).map(levels).collect();
         let tile = |node: ContainerId| node.index() / self.stage.each;
-        let moved = |it: &Move| {
-            (it.job, it.kind, micros(it.lost), it.settled.map(micros), tile(it.from), it.to.map(tile))
-        };
+        let moved =
+            |it: &Move| (it.job, micros(it.lost), it.settled.map(micros), tile(it.from), it.to.map(tile));
         let mut picture = json!({
             "at": micros(seen.at),
             "course": self.course(),
             // For each resource, a letter for each tile: how much of it is in use.
             "levels": levels,
-            // Job, kind, when it lost its node, when it ran again or was given up, where it was, where it is.
+            // Job, when it lost its node, when it ran again or was given up, where it was, where it is.
             "moves": seen.moves.iter().map(moved).collect::<Vec<_>>(),
         });
         self.jobs().for_each(|(state, jobs)| picture[state] = jobs.into());

@@ -30,7 +30,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 /// Sends the status of a run to a browser until the run is over or the browser leaves.
 pub async fn follow_run(run: Arc<RunHandle>, session: Session, stream: MessageStream) {
     let mut received = Received::default();
-    let next = |status: &Arc<RunStatus>| (status.message(&run.about, &mut received), status.is_over());
+    let next = |status: &Arc<RunStatus>| (status.message(&mut received), status.is_over());
     follow(run.follow(), next, session, stream).await;
 }
 

@@ -7,7 +7,7 @@
 //! ```
 
 use std::fmt::Debug;
-use std::io;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
@@ -17,6 +17,7 @@ use crate::event::Observer;
 use crate::model::{ContainerId, Instance};
 use crate::outcome::{Outcome, Placed};
 use crate::plan::{Plan, RecordLevel};
+use crate::record::file::write_file;
 use crate::record::{EventFormat, Measured, Recording, RunFolder, Summary};
 use crate::report::{charts::draw_all, page};
 use crate::results::expectation::Judge;
@@ -167,7 +168,7 @@ fn draw(folder: &Path) -> io::Result<()> {
     let charts = draw_all(&recording, folder).map_err(io::Error::other)?;
     tracing::info!(files = charts.len(), took = ?started.elapsed(), "charts drawn");
     let started = Instant::now();
-    page::write(&page::html(&recording), folder).map_err(io::Error::other)?;
+    write_file(&folder.join(page::FILE_NAME), |file| file.write_all(page::html(&recording).as_bytes()))?;
     tracing::info!(took = ?started.elapsed(), "page written");
     Ok(())
 }

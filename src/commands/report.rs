@@ -55,10 +55,7 @@ pub fn report(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
     let runs: Vec<PathBuf> = runs.iter().map(|run| run_folder(run)).try_collect()?;
     let file = if let [run] = &runs[..] {
         let html = page::html(&Recording::read(run).map_err(Failure::input)?);
-        match output.file {
-            None => page::write(&html, run).map_err(Failure::system)?,
-            Some(_) => output.write(&html, run.join(page::FILE_NAME))?,
-        }
+        output.write(&html, run.join(page::FILE_NAME))?
     } else {
         let (folder, names) = common_folder(&runs, output.file.is_some())?;
         let html = comparison::html_of_folders(&runs, names).map_err(|error| match error {

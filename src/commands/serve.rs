@@ -87,8 +87,8 @@ pub fn serve(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
 impl From<ServeError> for Failure {
     fn from(error: ServeError) -> Self {
         match error {
-            ServeError::Host { .. } | ServeError::Start(_) => Self::input(error),
-            _ => Self::system(error),
+            ServeError::Input(_) => Self::input(error),
+            ServeError::System(_) => Self::system(error),
         }
     }
 }

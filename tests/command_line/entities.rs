@@ -128,3 +128,16 @@ fn a_huge_hysteresis_prevents_all_hand_offs() {
         .run(&format!("run --no-charts --format json {scenario} --set clusters.hysteresis=9999dB"));
     assert_eq!(ended.json_lines()[0]["hand_offs_per_km"], 0.0, "{ended:?}");
 }
+
+#[test]
+fn a_map_that_names_an_unknown_node_is_refused() {
+    let place = Place::with(&[]);
+    let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/which-cluster.yaml");
+    place.run(&format!("run --no-charts {scenario}"));
+    let file = place.path("output/which-cluster/seed0-central-virtual/map.json");
+    let mut map: serde_json::Value = serde_json::from_slice(&fs::read(&file).unwrap()).unwrap();
+    map["leaders"][0][1] = 99_999.into();
+    fs::write(file, map.to_string()).unwrap();
+    let refused = place.run("report output/which-cluster");
+    assert!(refused.code == Some(2) && refused.error.contains("map.json"), "{refused:?}");
+}

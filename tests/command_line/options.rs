@@ -620,7 +620,7 @@ fn options_of_serve() {
         let place = kind.place();
         let serving = Serving::of(&place, "runs --scenario s.yaml");
         let run = serving.start(&json!({"scenario": "s.yaml", "paused": true}));
-        assert_eq!(serving.follow(&run).next()["about"]["scenario"], "s", "{}", kind.name);
+        assert!(serving.follow(&run).next()["phase"].is_string(), "{}", kind.name);
         assert!(serving.get(&format!("/live?run={run}")).body.contains("\"isLive\":true"), "{}", kind.name);
     }
 }

@@ -251,7 +251,6 @@ fn steps_advance_time_and_a_late_browser_receives_the_whole_history() {
     let mut late = serving.follow(&run);
     let message = late.next();
     assert_eq!((&message["phase"], message["now"]["at"].as_u64()), (&json!("paused"), at.last().copied()));
-    assert_eq!(message["about"]["requests"], json!(["r1", "r2"]));
     assert_eq!(late.points, followed.points);
     let way: Vec<u64> = late.points.iter().map(|point| point[0].as_u64().unwrap()).collect();
     assert_eq!(way, at);
@@ -294,7 +293,7 @@ fn a_live_run_can_be_followed_but_not_paused() {
     let serving = Serving::of(&place, "--scenario live.yaml");
     let run = serving.start(&json!({"scenario": "live.yaml", "paused": true}));
     let mut followed = serving.follow(&run);
-    assert_eq!(followed.next()["about"]["can_be_paused"], false);
+    assert!(serving.get(&format!("/live?run={run}")).body.contains("\"can_be_paused\":false"));
     let refused = serving.command(&run, "pause");
     assert!(refused.status == 409 && refused.body.contains("it can only be stopped"), "{refused:?}");
     assert_eq!(followed.until_phase("recorded")["ended"]["verdict"], "converged");

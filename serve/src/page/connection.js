@@ -32,13 +32,9 @@ function listen(path, receive) {
       setTimeout(connect, wait);
       wait = Math.min(wait * 2, LONGEST_WAIT);
     });
-    LISTENING.socket = socket;
   };
   connect();
 }
-
-/** The current socket. */
-const LISTENING = { socket: null };
 
 /** Sends a request that changes something; returns the answer, or the reason of a refusal as `wrong`. */
 async function send(path, request) {

@@ -16,35 +16,28 @@ function whenCell(milliseconds) {
 }
 
 /** A cell with a main line and a small second one. */
-function twoLines(first, second) {
-  const cell = element("td");
-  cell.append(first, element("div", second, "muted small"));
-  return cell;
+const twoLines = (first, second) => built("td", {}, first, element("div", second, "muted small"));
+
+/** A link to something with an id; `start` is the address up to the value of its query. */
+const linkTo = (start, id, text, more = {}) => built("a", { href: `${start}=${encodeURIComponent(id)}`, ...more }, text);
+
+/** A cell with a box that adds an id to those that are `chosen` for a comparison, or removes it. */
+function choiceCell(chosen, id, name, changed) {
+  const box = built("input", { type: "checkbox", "aria-label": `Compare ${name}` });
+  box.checked = chosen.has(id);
+  return built("td", { class: "mark" }, on(box, "change", () => {
+    chosen[box.checked ? "add" : "delete"](id);
+    changed();
+  }));
 }
 
 function runRow({ id, when, run, study, wrong }) {
-  const choice = element("td", undefined, "mark");
-  if (study) {
-    const link = element("a", study.name);
-    link.href = `/study?run=${encodeURIComponent(id)}`;
-    return [choice, twoLines(link, id), twoLines(element("span", `${study.is_good ? "✓ " : ""}study`, study.is_good ? "good" : "other"), study.result), whenCell(when)];
-  }
-  if (!run) return [choice, twoLines(element("span", id), "cannot be read"), element("td", wrong, "bad"), whenCell(when)];
-  const box = element("input");
-  box.type = "checkbox";
-  box.checked = SELECTED.has(id);
-  box.setAttribute("aria-label", `Compare ${id}`);
-  box.addEventListener("change", () => {
-    SELECTED[box.checked ? "add" : "delete"](id);
-    showSelected();
-  });
-  choice.append(box);
-  const link = element("a", run.scenario);
-  link.href = `/report?run=${encodeURIComponent(id)}`;
-  const kind = `seed ${run.seed} · ${run.strategy} · ${run.runtime} · ${counted(run.nodes, "node")}`;
-  const first = twoLines(link, kind);
+  const noChoice = element("td", undefined, "mark");
+  if (study) return [noChoice, twoLines(linkTo("/study?run", id, study.name), id), twoLines(element("span", `${study.is_good ? "✓ " : ""}study`, study.is_good ? "good" : "other"), study.result), whenCell(when)];
+  if (!run) return [noChoice, twoLines(element("span", id), "cannot be read"), element("td", wrong, "bad"), whenCell(when)];
+  const first = twoLines(linkTo("/report?run", id, run.scenario), `seed ${run.seed} · ${run.strategy} · ${run.runtime} · ${counted(run.nodes, "node")}`);
   if (!id.startsWith(`${run.scenario}/`) || id.split("/").length > 2) first.append(element("div", id, "muted small"));
-  return [choice, first, twoLines(verdictMark(run), outcomeText(run)), whenCell(when)];
+  return [choiceCell(SELECTED, id, id, showSelected), first, twoLines(verdictMark(run), outcomeText(run)), whenCell(when)];
 }
 
 function showRuns() {
@@ -70,12 +63,7 @@ function showSelected() {
 
 function showRunning({ in_progress: running }) {
   byId("in-progress").hidden = running.length === 0;
-  byId("running").replaceChildren(...running.map(({ id, scenario, seed, strategy, runtime }) => {
-    const item = element("li"), link = element("a", scenario);
-    link.href = `/live?run=${encodeURIComponent(id)}`;
-    item.append(link, ` · seed ${seed} · ${strategy} · ${runtime}`);
-    return item;
-  }));
+  byId("running").replaceChildren(...running.map(({ id, scenario, seed, strategy, runtime }) => built("li", {}, linkTo("/live?run", id, scenario), ` · seed ${seed} · ${strategy} · ${runtime}`)));
 }
 
 async function readRuns() {
@@ -117,23 +105,12 @@ function showTraces() {
   compare.hidden = traces.length < 2;
   compare.addEventListener("click", () => location.assign(address([...chosen].sort())));
   if (traces.length === 0) return;
-  const rows = traces.map(({ id, name, when, bytes }) => {
-    const choice = element("td", undefined, "mark"), box = element("input"), link = element("a", name), text = element("a", `${trimmed(bytes / 1e6, 2)} MB`);
-    box.type = "checkbox";
-    box.setAttribute("aria-label", `Compare ${name}`);
-    box.addEventListener("change", () => {
-      chosen[box.checked ? "add" : "delete"](id);
-      compare.disabled = chosen.size !== 2;
-    });
-    choice.append(box);
-    link.href = address([id]);
-    text.href = `/trace/text?trace=${encodeURIComponent(id)}`;
-    text.title = "Save the trace as it was posted";
-    const [named, sized] = [element("td"), element("td")];
-    named.append(link);
-    sized.append(text);
-    return [choice, named, sized, whenCell(when)];
-  });
+  const rows = traces.map(({ id, name, when, bytes }) => [
+    choiceCell(chosen, id, name, () => (compare.disabled = chosen.size !== 2)),
+    built("td", {}, linkTo("/trace?trace", id, name)),
+    built("td", {}, linkTo("/trace/text?trace", id, `${trimmed(bytes / 1e6, 2)} MB`, { title: "Save the trace as it was posted" })),
+    whenCell(when),
+  ]);
   const made = table(["~selected", "trace", "size", "posted"], rows);
   made.className = "runs";
   byId("traces").append(framed("Traces", made, "whole"));

@@ -62,13 +62,11 @@ function showControl({ phase, is_stopping: isStopping, pace }) {
 /** The state of a request: samples, and who holds what. */
 function takeRequest({ phase, now, trail, reassignments }) {
   // A long trail is thinned, so it may lack the present. The next message cuts this point off again.
-  const { course } = RUN, present = ["running", "paused"].includes(phase) ? [[now.at, now.agreement, now.welfare, now.sent, now.in_flight]] : [], points = [...trail.points, ...present];
-  ["at", "agreement", "welfare", "messages", "in_flight"].forEach((name, column) => {
+  const { course } = RUN, present = ["running", "paused"].includes(phase) ? [[now.at, now.agreement, now.welfare, now.sent, now.in_flight, now.stitched]] : [], points = [...trail.points, ...present];
+  ["at", "agreement", "welfare", "messages", "in_flight", "stitched"].forEach((name, column) => {
     course[name].length = trail.from;
     course[name].push(...points.map((point) => point[column]));
   });
-  course.stitched.length = trail.from;
-  course.stitched.push(...points.map(() => now.stitched));
   const change = (at, request, name) => {
     const held = HOLDERS[request], last = held?.at.length - 1;
     if (!held || (held.name[last] ?? null) === name || at < held.at[last]) return;
@@ -95,7 +93,7 @@ function takeScene({ at, course, levels, moves }) {
   if (at === LEVELS.at(-1)?.[0]) LEVELS.pop();
   if (LEVELS.length >= MOMENTS_MAX) LEVELS.splice(0, LEVELS.length, ...LEVELS.filter((_, moment) => moment % 2 === 0));
   LEVELS.push([at, levels]);
-  for (const [job, , lost, settled, from, to] of moves) {
+  for (const [job, lost, settled, from, to] of moves) {
     const known = MOVES.find((move) => move.job === job && move.lost === lost), found = { at: settled === null || to === null ? Infinity : settled, from, to: to ?? undefined };
     if (known) Object.assign(known, found);
     else MOVES.push({ job, lost, ...found });

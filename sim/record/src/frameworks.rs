@@ -85,20 +85,15 @@ pub struct MomentRecord {
     pub wanted: u32,
     /// The ratio; empty if nothing was pending.
     pub ratio: Option<f64>,
-    /// The mean of `waiting` until the next row. Runs of earlier versions have no means.
-    #[serde(default)]
-    pub mean_waiting: Option<f64>,
+    /// The mean of `waiting` until the next row.
+    pub mean_waiting: f64,
     /// The same for `running`.
-    #[serde(default)]
-    pub mean_running: Option<f64>,
+    pub mean_running: f64,
     /// The same for `held`.
-    #[serde(default)]
-    pub mean_held: Option<f64>,
+    pub mean_held: f64,
     /// The same for `wanted`.
-    #[serde(default)]
-    pub mean_wanted: Option<f64>,
+    pub mean_wanted: f64,
     /// The same for `ratio`; empty if nothing was pending.
-    #[serde(default)]
     pub mean_ratio: Option<f64>,
 }
 

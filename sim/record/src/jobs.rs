@@ -23,10 +23,10 @@ use serde::{Deserialize, Serialize};
 use crate::Summary;
 use crate::file::{ReadError, if_present, read_csv, read_json, read_rows};
 use crate::frameworks::{COURSE_FILE_NAME, FrameworkSummary, MomentRecord};
-use crate::mobility::{MobilityRecording, MobilitySummary};
+use crate::mobility::{MapRecord, MobilityRecording, MobilitySummary};
 
 pub use auction::{AuctionRecord, SaidRecord};
-pub use disturbance::{DisturbanceSummary, Disturbed, MoveRecord, Unplaced};
+pub use disturbance::{DisturbanceSummary, Disturbed, Unplaced};
 pub use replay::{Attribute, Incident, JobLine, Replay, Stage, StayLine};
 
 /// What became of the jobs of a run: a part of its [`Summary`].
@@ -48,13 +48,11 @@ pub struct JobsSummary {
     /// over time.
     pub allocated: IndexMap<String, f64>,
     /// Whether that is the share at the end.
-    #[serde(default)]
     pub allocated_is_final: bool,
     /// The share of the worth of all jobs that those had which ran; left out if all jobs are worth the same.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earned: Option<f64>,
     /// How many jobs were `running` when the run started. They have no time to place.
-    #[serde(default)]
     pub running_at_start: usize,
     /// Milliseconds from arrival to start, or so far; `null` if no job was placed or waits.
     pub time_to_place_ms: Option<Quantiles>,
@@ -131,8 +129,8 @@ pub struct Quantiles {
     pub median: f64,
     /// 99 % of all values are at most this.
     pub p99: f64,
-    /// The mean; `None` in summaries of earlier versions.
-    pub mean: Option<f64>,
+    /// The mean.
+    pub mean: f64,
 }
 
 impl JobsSummary {
@@ -186,32 +184,17 @@ pub struct LoadRecord {
     pub means: Vec<f64>,
 }
 
-/// A container node: a row of `nodes.csv`.
-#[derive(Clone, Debug, PartialEq)]
-pub struct NodeRecord {
-    /// Its name.
-    pub name: String,
-    /// What it has of each resource.
-    pub amounts: Vec<f64>,
-    /// What is free at the end.
-    pub free: Vec<f64>,
-}
-
 /// The files that only runs of jobs have. Empty if a run recorded only its summary.
 #[derive(Clone, Debug, Default)]
 pub struct JobsRecording {
     /// The course of the run, by time.
     pub course: Vec<LoadRecord>,
-    /// The nodes.
-    pub nodes: Vec<NodeRecord>,
     /// Milliseconds from arrival to start of every job that started, in ascending order.
     pub waits_ms: Vec<f64>,
     /// Where every job ran, and when.
     pub replay: Replay,
     /// How some jobs found their nodes.
     pub auctions: Vec<AuctionRecord>,
-    /// The jobs that lost their node, by time.
-    pub moves: Vec<MoveRecord>,
     /// The course of each framework, by time.
     pub frameworks: IndexMap<String, Vec<MomentRecord>>,
     /// Entities that move, if there are any.
@@ -222,6 +205,8 @@ pub struct JobsRecording {
 pub const JOBS: &str = "jobs";
 /// When each node had room for which tasks of a job, in runs with events; without extension.
 pub const RESERVATIONS: &str = "reservations";
+/// The jobs that lost their node; without extension.
+pub const MOVES: &str = "moves";
 /// The course of the run.
 pub const LOAD_FILE_NAME: &str = "load.csv";
 /// The nodes.
@@ -248,11 +233,7 @@ impl JobsRecording {
             let (at_ms, arrived) = (row.finite(0)?, row.finite(1)?);
             let (running, waiting) = (row.finite(2)?, row.finite(3)?);
             let (requested, allocated) = (row.numbers(4, resources)?, row.numbers(4 + resources, resources)?);
-            // Runs of earlier versions have no means.
-            let means = match 4 + 2 * resources {
-                first if first < row.header.len() => row.numbers(first, resources + 2)?,
-                _ => [&allocated[..], &[running, waiting]].concat(),
-            };
+            let means = row.numbers(4 + 2 * resources, resources + 2)?;
             recording.course.push(LoadRecord {
                 at_ms,
                 arrived,
@@ -261,15 +242,6 @@ impl JobsRecording {
                 requested,
                 allocated,
                 means,
-            });
-            Ok(())
-        })?;
-        read_csv(&folder.join(NODES_FILE_NAME), |row| {
-            let (amounts, free) = (row.numbers(1, resources)?, row.numbers(1 + resources, resources)?);
-            recording.nodes.push(NodeRecord {
-                name: row.text(0).unwrap_or_default().to_owned(),
-                amounts,
-                free,
             });
             Ok(())
         })?;
@@ -288,8 +260,6 @@ impl JobsRecording {
         }
         recording.auctions =
             if_present(&folder.join(AuctionRecord::FILE_NAME), read_json)?.unwrap_or_default();
-        let moves = folder.join(MoveRecord::FILE_NAME).with_extension("csv");
-        recording.moves = if_present(&moves, read_rows)?.unwrap_or_default();
         recording.frameworks = summary.frameworks.keys().map(|name| (name.clone(), Vec::new())).collect();
         if !summary.frameworks.is_empty() {
             for moment in read_rows::<MomentRecord>(&folder.join(COURSE_FILE_NAME))? {
@@ -297,7 +267,14 @@ impl JobsRecording {
             }
         }
         if summary.mobility.is_some() {
-            let map = read_json(&folder.join(MobilityRecording::MAP_FILE_NAME))?;
+            let path = folder.join(MobilityRecording::MAP_FILE_NAME);
+            let map: MapRecord = read_json(&path)?;
+            if !map.has_all_nodes() {
+                return Err(ReadError {
+                    path,
+                    reason: "a link or a leader names a node that it does not list".into(),
+                });
+            }
             let terms = read_rows(&folder.join(MobilityRecording::TERMS_FILE_NAME))?;
             recording.mobility = Some(MobilityRecording { terms, map });
         }
@@ -313,18 +290,13 @@ mod tests {
     fn a_run_without_resources_reads_back_unless_a_number_is_damaged() {
         let folder = tempfile::tempdir().unwrap();
         let replay = serde_json::to_string(&Replay::default()).unwrap();
-        let load = "time_ms,arrived,running,waiting\n0,1,2,3\n";
-        for (name, text) in [
-            (LOAD_FILE_NAME, load),
-            (NODES_FILE_NAME, "node\na\n"),
-            ("jobs.csv", ""),
-            (Replay::FILE_NAME, &replay),
-        ] {
+        let load = "time_ms,arrived,running,waiting,mean_running,mean_waiting\n0,1,2,3,4,5\n";
+        for (name, text) in [(LOAD_FILE_NAME, load), ("jobs.csv", ""), (Replay::FILE_NAME, &replay)] {
             std::fs::write(folder.path().join(name), text).unwrap();
         }
         let summary = Summary { placed: crate::PlacedSummary::Jobs(Box::default()), ..Summary::default() };
         let recording = JobsRecording::read(folder.path(), &summary).unwrap();
-        assert_eq!((recording.course[0].waiting, &*recording.nodes[0].name), (3.0, "a"));
+        assert_eq!(recording.course[0].waiting, 3.0);
         std::fs::write(folder.path().join(LOAD_FILE_NAME), load.replace('3', "NaN")).unwrap();
         let error = JobsRecording::read(folder.path(), &summary).unwrap_err().to_string();
         assert!(error.contains("column `waiting` holds `NaN`"), "{error}");

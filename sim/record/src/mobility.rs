@@ -73,19 +73,22 @@ pub struct MapRecord {
     /// The links between them, by position.
     pub links: Vec<(usize, usize)>,
     /// Where each entity goes; thinned if there are too many points.
-    #[serde(default)]
     pub ways: Vec<Way>,
     /// If this is above 1, there are too many points, and only one in so many entities has its trips.
-    #[serde(default)]
     pub drawn_every: usize,
     /// Which nodes have which leader over time: each change with its time in microseconds, and the positions of both nodes.
-    #[serde(default)]
     pub leaders: Vec<(u64, u32, Option<u32>)>,
 }
 
 impl MapRecord {
     /// About the most points of all ways together.
     pub const MOST_POINTS: usize = 100_000;
+
+    /// Whether it lists every node that its links and leaders name.
+    pub(crate) fn has_all_nodes(&self) -> bool {
+        let led = self.leaders.iter().map(|(_, node, leader)| leader.unwrap_or(0).max(*node) as usize);
+        self.links.iter().map(|(from, to)| *from.max(to)).chain(led).all(|node| node < self.nodes.len())
+    }
 }
 
 /// Where an entity goes.

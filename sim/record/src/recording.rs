@@ -81,16 +81,12 @@ pub struct CourseRecord {
     pub time_ms: Vec<f64>,
     /// Share of nodes whose view equals the final stitching of their own part, 0 to 1.
     pub agreement: Vec<f64>,
-    /// Number of different views.
-    pub views: Vec<u64>,
     /// Welfare of the view that most nodes hold, in credits.
     pub welfare: Vec<f64>,
     /// Number of request nodes stitched in that view.
     pub stitched: Vec<u64>,
     /// Messages sent so far.
     pub messages: Vec<u64>,
-    /// Bytes sent so far.
-    pub bytes: Vec<u64>,
     /// Most messages in flight at any moment since the sample before.
     pub in_flight: Vec<u64>,
     /// One per request node, in request order.

@@ -19,7 +19,6 @@ pub struct Summary {
     /// Name of the scenario.
     pub scenario: String,
     /// The version of Huddle.
-    #[serde(default)]
     pub version: String,
     /// Seed of the run.
     pub seed: u64,
@@ -32,10 +31,8 @@ pub struct Summary {
     /// Number of edges of the container, with parallel ones and loops.
     pub edges: usize,
     /// Number of shortcuts: additional links that an overlay gives to gossip.
-    #[serde(default)]
     pub shortcuts: usize,
     /// Number of connected parts of the container; for a request, of those that faults leave at the end.
-    #[serde(default)]
     pub components: usize,
     /// `converged`, `disagreement`, `oscillating` or `exhausted`; for jobs, `completed` or `exhausted`.
     pub verdict: String,
@@ -47,10 +44,8 @@ pub struct Summary {
     /// Messages sent.
     pub messages: u64,
     /// Messages lost in the network or at a node that was down.
-    #[serde(default)]
     pub messages_lost: u64,
     /// Messages that the network duplicated.
-    #[serde(default)]
     pub messages_doubled: u64,
     /// Bytes sent, on the wire.
     pub bytes: u64,
@@ -110,7 +105,6 @@ pub struct RequestSummary {
     /// Sum of base credits of the stitching, in credits.
     pub welfare: f64,
     /// Every condition with its verdict, in file order; at most [`RequestSummary::MOST_CONDITIONS`].
-    #[serde(default)]
     pub conditions: Vec<ConditionSummary>,
     /// The conditions, mappings and capacities that the stitching violates.
     pub violations: Vec<ViolationSummary>,
@@ -128,7 +122,6 @@ pub struct RequestSummary {
     pub sampling_interval_ms: f64,
     /// How many nodes the samples cover, if the container is too large to look at all of them each time; else `null`.
     /// Agreement, stitching and times in this summary always cover all nodes.
-    #[serde(default)]
     pub sampled_nodes: Option<usize>,
     /// When the run converged, in milliseconds.
     pub converged_at_ms: Option<f64>,
@@ -139,12 +132,10 @@ pub struct RequestSummary {
     /// Whether the limit on retained bids was reached.
     pub retention_capped: bool,
     /// Whether the search for a ceiling used up its budget, so that more bids were kept than necessary.
-    #[serde(default)]
     pub ceiling_budget_exhausted: bool,
     /// Whether a decision used up its search budget.
     pub decision_budget_exhausted: bool,
     /// One period of an oscillation; `null` if none was found.
-    #[serde(default)]
     pub cycle: Option<CycleSummary>,
     /// One entry per part; the largest [`RequestSummary::MOST_PARTS`] if there are more.
     pub parts: Vec<ComponentSummary>,

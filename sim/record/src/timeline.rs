@@ -70,11 +70,9 @@ fn read_timeline(path: &Path, requests: usize) -> Result<CourseRecord, ReadError
         table.for_each(|row| {
             course.time_ms.push(row.finite(0)?);
             course.agreement.push(row.finite(1)?);
-            course.views.push(row.number(2)?);
             course.welfare.push(row.finite(3)?);
             course.stitched.push(row.number(4)?);
             course.messages.push(row.number(5)?);
-            course.bytes.push(row.number(6)?);
             course.in_flight.push(row.number(7)?);
             for (request, column) in course.requests.iter_mut().zip((COLUMNS.len()..).step_by(2)) {
                 request.holder.push(row.text(column).map(str::to_owned));

@@ -13,9 +13,6 @@
 //! Names come from scenarios and may contain any characters. They are in the page as JSON with `<`, `>` and `&` escaped, so they
 //! cannot end the script element. Scripts only insert them as text. A content security policy forbids all requests.
 
-use std::io;
-use std::path::{Path, PathBuf};
-
 use huddle_problem::metric;
 use huddle_record::{Measured, Recording, Summary};
 use serde::Serialize;
@@ -71,17 +68,6 @@ const OF_JOBS: [&str; 4] = [
 
 /// Number of colours for unordered kinds.
 const COLORS: usize = 300;
-
-/// The page could not be written.
-#[derive(Debug, thiserror::Error)]
-#[error("cannot write the report {}: {reason}", path.display())]
-pub struct PageError {
-    /// The file.
-    pub path: PathBuf,
-    /// The error of the system.
-    #[source]
-    pub reason: io::Error,
-}
 
 /// The data for the scripts. Times are in microseconds since the start of the run.
 #[derive(Serialize)]
@@ -221,20 +207,4 @@ fn composed(sheet: &Sheet<'_>, data: &impl Serialize, connect: &str) -> String {
         ([STYLE, sheet.style].concat(), [&SHARED_SCRIPTS, sheet.scripts].concat().join("\n"));
     let head = format!(include_str!("page/head.html"), connect = connect, title = sheet.title, style = style);
     head + sheet.body + &format!(include_str!("page/foot.html"), data = json, script = script)
-}
-
-/// Writes a page into an existing folder and returns the file. Replaces an earlier page in one step.
-///
-/// # Errors
-/// When the file cannot be written.
-pub fn write(page: &str, folder: &Path) -> Result<PathBuf, PageError> {
-    let path = folder.join(FILE_NAME);
-    let failed = |reason| PageError { path: path.clone(), reason };
-    let mut file = tempfile::Builder::new().prefix(".report").tempfile_in(folder).map_err(failed)?;
-    io::Write::write_all(&mut file, page.as_bytes()).map_err(failed)?;
-    // Temporary files can only be read by their owner; the page may be read by everyone with access to the folder.
-    #[cfg(unix)]
-    file.as_file().set_permissions(std::os::unix::fs::PermissionsExt::from_mode(0o644)).map_err(failed)?;
-    file.persist(&path).map_err(|error| failed(error.error))?;
-    Ok(path)
 }

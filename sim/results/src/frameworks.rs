@@ -104,10 +104,10 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
             held: moment.held,
             wanted: moment.wanted,
             ratio: moment.ratio,
-            mean_waiting: Some(moment.means[0]),
-            mean_running: Some(moment.means[1]),
-            mean_held: Some(moment.means[2]),
-            mean_wanted: Some(moment.means[3]),
+            mean_waiting: moment.means[0],
+            mean_running: moment.means[1],
+            mean_held: moment.means[2],
+            mean_wanted: moment.means[3],
             mean_ratio: moment.mean_ratio,
         })
     });

@@ -318,7 +318,7 @@ pub(crate) fn time_to_place(
         (start.is_some() || record.state == JobState::Waiting).then_some(wait)
     });
     let waits = waits.sorted_unstable_by(f64::total_cmp).skip(running_at_start).collect_vec();
-    let mean = Some(waits.iter().sum::<f64>() / waits.len() as f64);
+    let mean = waits.iter().sum::<f64>() / waits.len() as f64;
     Some(Quantiles { median: percentile(&waits, 50)?, p99: percentile(&waits, 99)?, mean })
 }
 

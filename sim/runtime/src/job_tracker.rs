@@ -527,8 +527,7 @@ impl JobTracker {
         for Stay { job, ended: lost, places, settled, next, .. } in &self.interrupted[first..] {
             let task = places.iter().zip(next).position(|(from, to)| from.node != to.node).unwrap_or(0);
             let (from, to) = (places[task].node, next.get(task).map(|place| place.node));
-            let (job, kind, lost, settled) = (*job, self.jobs[*job as usize].job.kind, *lost, *settled);
-            seen.moves.push(Move { job, kind, lost, settled, from, to });
+            seen.moves.push(Move { job: *job, lost: *lost, settled: *settled, from, to });
         }
         seen.outages = self.interrupted.iter().map(|stay| (stay.ended, stay.resumed())).collect();
         seen

@@ -104,11 +104,7 @@ fn message_kind(name: &[u8]) -> Result<MessageKind, String> {
 
 fn read_csv(file: File, take: Receiver) -> Result<(), Damage> {
     let table = CsvReader::new(file)?;
-    // The kind of messages was not always recorded.
-    if ![HEADER, HEADER.trim_end_matches(",message")]
-        .iter()
-        .any(|known| table.header.iter().eq(known.split(',')))
-    {
+    if !table.header.iter().eq(HEADER.split(',')) {
         return Err(format!("its columns are not {}", HEADER.split(',').join(", ")).into());
     }
     table.for_each(|row| {
@@ -146,13 +142,8 @@ fn read_group(group: &dyn RowGroupReader, take: Receiver) -> Result<(), Damage> 
     let mut request = Column::<Int32Type>::open(group, "request", true)?;
     let mut credits = Column::<Int64Type>::open(group, "credits", true)?;
     let mut bytes = Column::<Int32Type>::open(group, "bytes", true)?;
-    // Older recordings do not have it.
-    let has_message =
-        group.metadata().columns().iter().any(|column| column.column_path().string() == "message");
-    let mut message =
-        has_message.then(|| Column::<ByteArrayType>::open(group, "message", true)).transpose()?;
+    let mut message = Column::<ByteArrayType>::open(group, "message", true)?;
     for _ in 0..u64::try_from(group.metadata().num_rows())? {
-        let message = message.as_mut().map_or(Ok(None), Column::next)?;
         take(&EventRow {
             at: time.required()?.cast_unsigned(),
             node: node.required()?.cast_unsigned(),
@@ -161,7 +152,7 @@ fn read_group(group: &dyn RowGroupReader, take: Receiver) -> Result<(), Damage> 
             request: request.next()?.map(i32::cast_unsigned),
             credits: credits.next()?.map(Credits::from_micros),
             bytes: bytes.next()?.map(i32::cast_unsigned),
-            message: message.map(|name| message_kind(name.data())).transpose()?,
+            message: message.next()?.map(|name| message_kind(name.data())).transpose()?,
         })?;
     }
     Ok(())

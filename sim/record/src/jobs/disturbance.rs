@@ -8,7 +8,6 @@ pub struct Disturbed {
     /// How often a job lost its node.
     pub interrupted: u64,
     /// How often that was to make room for a job of a higher priority.
-    #[serde(default)]
     pub preempted: u64,
     /// How often a job ran again after it had lost its node.
     pub resumed: u64,
@@ -21,13 +20,10 @@ pub struct Disturbed {
     /// The longest outage in milliseconds. One that lasts until the end of the run counts with its length so far.
     pub longest_outage_ms: Option<f64>,
     /// How many jobs ran on two nodes at once, as can happen beyond a partition.
-    #[serde(default)]
     pub doubled: u64,
     /// For how long they did, all together.
-    #[serde(default)]
     pub doubled_ms: f64,
     /// How many jobs ran again although they had finished, since nobody else had heard of it.
-    #[serde(default)]
     pub repeated: u64,
     /// Messages about these jobs during their outages.
     pub messages: u64,
@@ -75,26 +71,4 @@ pub struct Unplaced {
     pub jobs: u64,
     /// What was wrong with the nodes, for the first of these jobs.
     pub why: String,
-}
-
-/// A job that lost its node: a row of `moves.csv`.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct MoveRecord {
-    /// The number of the job.
-    pub job: u64,
-    /// Its kind.
-    pub kind: String,
-    /// When it lost its node, in milliseconds.
-    pub lost_ms: f64,
-    /// When it ran again; `None` if it never did.
-    pub again_ms: Option<f64>,
-    /// Where it ran before: a node for each part.
-    pub from: String,
-    /// Where it ran then; empty if nowhere.
-    pub to: String,
-}
-
-impl MoveRecord {
-    /// Name of their files, without extension.
-    pub const FILE_NAME: &str = "moves";
 }

@@ -28,14 +28,12 @@ pub struct Stage {
     /// Links between tiles, if there are few.
     pub links: Vec<(u32, u32)>,
     /// When they are down.
-    #[serde(default)]
     pub cuts: Vec<crate::Cut>,
     /// What jobs need: the name of each kind, and the amounts for each of its parts.
     pub kinds: Vec<(String, Vec<Vec<f64>>)>,
     /// What happens to nodes and links, by time.
     pub news: Vec<Incident>,
     /// How many later ones are left out.
-    #[serde(default)]
     pub more_news: usize,
     /// When a tile changes: its state from then on (`u` up, `d` down, `c` closed, as it is drained), and what it has.
     pub turns: Vec<(u64, u32, char, Vec<f64>)>,
@@ -85,10 +83,8 @@ pub struct Replay {
     /// All jobs by time of arrival; empty if there are more than [`Replay::MOST_JOBS`].
     pub jobs: Vec<JobLine>,
     /// For jobs that waited and were then refused or lost: when that happened, by their position.
-    #[serde(default)]
     pub refused_at: BTreeMap<usize, u64>,
     /// Copies that ran on after their job had started again elsewhere, each with the position of that job.
-    #[serde(default)]
     pub copies: Vec<(u32, StayLine)>,
     /// If there are no jobs above: moments from the start to the end, and for each resource a letter for each tile, which says how much of it
     /// is in use.

@@ -30,8 +30,7 @@ function isSeen(time) {
 function outagesAt(time) {
   if (JOBS.length > 0) return MOVES.filter(({ lost }) => lost <= time).length;
   if (RUN.isLive) return COURSE.outages?.[sampleAt(time)] ?? 0;
-  // Runs of earlier versions only have the total.
-  return (RUN.replay.outages ?? [[RUN.end, SUMMARY.disturbed?.interrupted]]).findLast(([at]) => at <= time)?.[1] ?? 0;
+  return RUN.replay.outages?.findLast(([at]) => at <= time)?.[1] ?? 0;
 }
 
 /** The mark before a number that is not exact. */

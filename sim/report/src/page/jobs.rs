@@ -113,13 +113,12 @@ fn queue(course: &[MomentRecord]) -> Value {
         "held": column(|moment| moment.held.into()),
         "wanted": column(|moment| moment.wanted.into()),
         "ratio": column(|moment| moment.ratio.map(rounded).into()),
-        // Runs of earlier versions have no means.
         "means": {
-            "waiting": column(|it| rounded(it.mean_waiting.unwrap_or(it.waiting.into())).into()),
-            "running": column(|it| rounded(it.mean_running.unwrap_or(it.running.into())).into()),
-            "held": column(|it| rounded(it.mean_held.unwrap_or(it.held.into())).into()),
-            "wanted": column(|it| rounded(it.mean_wanted.unwrap_or(it.wanted.into())).into()),
-            "ratio": column(|it| it.mean_ratio.or(it.ratio.filter(|_| it.mean_held.is_none())).map(rounded).into()),
+            "waiting": column(|it| rounded(it.mean_waiting).into()),
+            "running": column(|it| rounded(it.mean_running).into()),
+            "held": column(|it| rounded(it.mean_held).into()),
+            "wanted": column(|it| rounded(it.mean_wanted).into()),
+            "ratio": column(|it| it.mean_ratio.map(rounded).into()),
         },
     })
 }

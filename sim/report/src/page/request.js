@@ -134,6 +134,7 @@ const VIEWER = {
     }
     const known = NAMED.findIndex(([other]) => other === name), node = known >= 0 ? placeOf(known) : PLACES.findIndex((place) => place.name === name);
     lookAt(node < 0 ? null : { node });
+    if (!GRAPH) return node < 0 ? `The link names the container node “${name}”, but the graph of this run was not recorded.` : "";
     if (!GRAPH.grouped) return node < 0 ? `This run has no container node “${name}”, which the link names.` : "";
     if (node < 0) return `The link names the container node “${name}”, which is not on this page. As the container is shown in groups, the page only knows their central nodes, holders and bidders.`;
     return PLACES[node].nodes === 1 ? "" : `${name} is in the group around ${PLACES[node].name}.`;

@@ -82,11 +82,9 @@ pub fn oscillation(samples: usize, requests: u32) -> Recording {
     let wave = |sample: usize, period: usize| sample % period < period / 2;
     let course = CourseRecord {
         agreement: (0..samples).map(|sample| if wave(sample, 10) { 0.5 } else { 1.0 / 6.0 }).collect(),
-        views: vec![2; samples],
         welfare: (0..samples).map(|sample| if wave(sample, 14) { 3.5 } else { -1.25 }).collect(),
         stitched: vec![u64::from(requests); samples],
         messages: (0..samples as u64).map(|sample| sample * 9).collect(),
-        bytes: (0..samples as u64).map(|sample| sample * 900).collect(),
         in_flight: (0..samples as u64).map(|sample| 3 + sample % 5).collect(),
         requests: (0..requests as usize)
             .map(|request| RequestCourse {
@@ -203,13 +201,11 @@ impl Run {
         let course = &mut self.course;
         course.time_ms.push(at as f64 / 1e6);
         course.agreement.push(self.agreeing as f64 / f64::from(self.nodes.max(1)));
-        course.views.push(1);
         let worth =
             holders.iter().enumerate().filter_map(|(request, holder)| bid((*holder)?, request as u32));
         course.welfare.push(worth.map(|(credits, _)| credits as f64 / 1e3).sum());
         course.stitched.push(holders.iter().flatten().count() as u64);
         course.messages.push(self.sent - u64::from(self.nodes));
-        course.bytes.push(self.sent * 100);
         course.in_flight.push(self.queue.len() as u64);
         for (request, holder) in course.requests.iter_mut().zip(holders) {
             let holder = holder.map(|holder| format!("n{holder}"));

@@ -69,12 +69,12 @@ impl Judge {
                 crate::jobs::time_to_place(found, summary.jobs().running_at_start, None)
         {
             // The wait of a job that never starts is within no upper bound.
-            for (key, wait) in [("median", Some(median)), ("p99", Some(p99)), ("mean", mean)] {
+            for (key, wait) in [("median", median), ("p99", p99), ("mean", mean)] {
                 let key = format!("time_to_place_ms.{key}");
                 let is_lower_bound =
                     |(own, expected): &(String, Expected)| *own == key && expected.is_met(Some(f64::MAX));
                 if !expect.metrics.iter().any(is_lower_bound) {
-                    metrics.insert(key, wait.filter(|wait| wait.is_finite()));
+                    metrics.insert(key, wait.is_finite().then_some(wait));
                 }
             }
         }

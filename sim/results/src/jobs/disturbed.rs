@@ -11,7 +11,7 @@ use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::Workload;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome, Reservation, Stay};
 use huddle_problem::workload::refusal::Refusal;
-use huddle_record::jobs::{DisturbanceSummary, Disturbed, MoveRecord, Unplaced};
+use huddle_record::jobs::{DisturbanceSummary, Disturbed, MOVES, Unplaced};
 use huddle_record::table::Columns;
 use huddle_runtime::faults::{FaultTimeline, news};
 use huddle_runtime::refusal_at;
@@ -166,7 +166,7 @@ pub(super) fn write_moves(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> 
     columns.number("again_ms", |stay| stay.resumed().map(milliseconds));
     columns.text("from", |stay| stay.places.iter().map(|place| name(place.node)).join(" "));
     columns.text("to", |stay| stay.next.iter().map(|place| name(place.node)).join(" "));
-    columns.csv_and_parquet(folder, MoveRecord::FILE_NAME)?.write(&outcome.interrupted)
+    columns.csv_and_parquet(folder, MOVES)?.write(&outcome.interrupted)
 }
 
 /// The jobs of these outages that never ran again, by kind. `why` tells the reason for a kind, at the time when it was given up.

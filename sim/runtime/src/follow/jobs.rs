@@ -48,8 +48,6 @@ impl JobsGlimpse {
 pub struct Move {
     /// The position of the job.
     pub job: u32,
-    /// The position of its kind.
-    pub kind: u32,
     /// When it lost the node.
     pub lost: Nanos,
     /// When it ran again, or was given up.

@@ -15,6 +15,8 @@ pub struct Point {
     pub agreement: f64,
     /// Welfare of the most common view.
     pub welfare: Credits,
+    /// The number of request nodes stitched in that view.
+    pub stitched: usize,
     /// Messages sent so far.
     pub sent: u64,
     /// Messages in flight.
@@ -47,9 +49,9 @@ impl Trail {
 
     /// Adds a moment, unless thinning skips it.
     pub(super) fn add(&mut self, glimpse: &Glimpse) {
-        let Glimpse { at, welfare, traffic, .. } = *glimpse;
+        let Glimpse { at, welfare, stitched, traffic, .. } = *glimpse;
         let (sent, in_flight) = (traffic.sent, traffic.in_flight());
-        self.0.push(Point { at, agreement: glimpse.agreement(), welfare, sent, in_flight });
+        self.0.push(Point { at, agreement: glimpse.agreement(), welfare, stitched, sent, in_flight });
     }
 }
 
