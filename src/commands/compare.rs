@@ -279,8 +279,10 @@ impl Arguments {
             (0..study.variants().min(1_000)).map(|variant| study.values(variant).join("+")).join("-");
         let changes = only_if(!plan.variant.is_empty(), format!("-{}", plan.variant));
         let drawn = self.draw.iter().map(|field| format!("-draw={field}")).join("");
-        let others = study.scenarios[1..].iter().filter_map(|path| path.file_stem());
-        let others = others.map(|stem| format!("+{}", stem.display())).join("");
+        let others = study.scenarios[1..]
+            .iter()
+            .map(|path| format!("+{}", path.with_extension("").display()))
+            .join("");
         let compared =
             for_a_folder(&format!("{fields}{values}-{}{changes}{drawn}{others}", plan.run.runtime.name()));
         format!("compare-{what}{first}to{last}{seeds}-{compared}")

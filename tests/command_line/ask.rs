@@ -874,3 +874,20 @@ fn a_pipe_from_a_kubectl_that_has_failed_is_not_read_as_a_scenario() {
     let ended = Place::with(&[]).run("ask pending");
     assert!(ended.code == Some(2) && ended.error.contains("the input is empty"), "{ended:?}");
 }
+
+#[test]
+fn slips_in_amounts_budgets_and_selectors_are_refused() {
+    let cluster = "{apiVersion: v1, kind: Node, metadata: {name: n, labels: {zone: a}}, status: {allocatable: {cpu: 4}}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {a: b}}, spec: {containers: [{name: c, resources: {requests: {cpu: 1}}}]}}
+---
+{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: b}, spec: {minAvailable: 50%, selector: {matchLabels: {a: b}}}}";
+    for (text, selector, why) in [
+        (cluster.replace("cpu: 1", "cpu: -1"), "zone=a", "expected an amount"),
+        (cluster.replace("50%", "all%"), "zone=a", "expected a number of pods"),
+        (cluster.to_owned(), "!zone=b", "is no selector"),
+    ] {
+        let ended = Place::with(&[("it.yaml", &text)]).run(&format!("ask lose -f it.yaml -l {selector}"));
+        assert!(ended.code == Some(2) && ended.error.contains(why), "{ended:?}");
+    }
+}

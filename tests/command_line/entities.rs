@@ -141,3 +141,13 @@ fn a_map_that_names_an_unknown_node_is_refused() {
     let refused = place.run("report output/which-cluster");
     assert!(refused.code == Some(2) && refused.error.contains("map.json"), "{refused:?}");
 }
+
+#[test]
+fn a_trace_may_have_semicolons_and_times_that_differ_only_by_rounding() {
+    let text = "{version: 1, name: it, container: {nodes: {A: {x: 0, y: 0}}}, clusters: {leaders: all},
+        entities: {t: {trace: {file: it.csv}}}, run: {until: {time: 10s}}}";
+    let trace = "time;entity;x;y\n0.3;a;0;0\n5;a;1;1\n0.30000000000000004;b;0;0\n";
+    let ended =
+        Place::with(&[("it.yaml", text), ("it.csv", trace)]).run("run --no-charts --format json it.yaml");
+    assert_eq!(ended.json_lines()[0]["entities"], 2, "{ended:?}");
+}

@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::Value as Json;
 
 use crate::explain::UNLINKED;
-use crate::place::Place;
+use crate::place::{Place, summary};
 use crate::placement::two_nodes;
 
 /// Thirty nodes that fill up, and more jobs than fit.
@@ -199,4 +199,55 @@ fn a_limit_on_the_time_counts_the_copies_of_jobs_and_a_list_ends_by_itself() {
     let validate = |text: &str| Place::with(&[("it.yaml", text)]).run("validate it.yaml");
     assert!(validate(text).output.contains("about 864000000 jobs"));
     assert_eq!(validate(&text.replace("interval: 1s}", "interval: 1ms}, order: listed")).code, Some(0));
+}
+
+/// Two nodes, of which only the second has a disk and a zone.
+fn one_kind(kind: &str) -> String {
+    format!(
+        "{{version: 1, name: it, resources: {{cpu: {{}}}}, workload: {{order: listed, jobs: {{j: {kind}}}}},
+        container: {{nodes: {{A: {{type: a, cpu: 4}}, B: {{type: a, cpu: 4, ssd: true, topology.kubernetes.io/zone: z}}}}, edges: [[A, B]]}}}}"
+    )
+}
+
+#[test]
+fn a_job_goes_to_the_node_that_the_end_of_a_label_or_a_wish_of_any_weight_names() {
+    for wish in ["{zone: z}", "[{exists: {attribute: ssd, enforce: soft, weight: 1000000000}}]"] {
+        let place = Place::with(&[("it.yaml", &one_kind(&format!("{{demand: {{cpu: 1}}, where: {wish}}}")))]);
+        let ended = place.run("explain --format json it.yaml 0 --set credits=spread");
+        assert_eq!(ended.json_lines()[0]["node"], "B", "{ended:?}");
+    }
+}
+
+#[test]
+fn a_wish_that_rounds_to_nothing_gets_a_notice() {
+    let text =
+        one_kind("{demand: {cpu: 1}, where: [{exists: {attribute: ssd, enforce: soft, weight: 0.4}}]}");
+    assert!(summary(&text, "--set credits=least_allocated")["notices"].to_string().contains("round to 0"));
+}
+
+#[test]
+fn jobs_are_placed_by_fragmentation_even_if_no_kind_has_a_weight() {
+    let text = one_kind("{weight: 0, replicas: 3, running: [A], demand: {cpu: 1}}")
+        .replace("order: listed", "arrivals: {rate: 1}, until: {jobs: 3}");
+    assert_eq!(summary(&text, "--set credits=fragmentation")["jobs"]["running"], 3);
+}
+
+#[test]
+fn the_recorded_scenario_keeps_the_types_of_tasks_as_they_were_written() {
+    let text = one_kind("{request: {nodes: {x: {type: 1.10, demand: {cpu: 1}}}}, mapping: {1.10: a}}");
+    let place = Place::with(&[("it.yaml", &text)]);
+    place.run("run --no-charts it.yaml --seed 2");
+    let ended = place.run("validate output/it/seed2-central-virtual/scenario.yaml");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+}
+
+#[test]
+fn a_job_that_moves_at_once_is_interrupted_before_it_starts_again() {
+    let text =
+        one_kind("{demand: {cpu: 1}}").replace("name: it,", "name: it, events: [{at: 10s, crash: A}],");
+    let place = Place::with(&[("it.yaml", &text)]);
+    place.run("run --no-charts it.yaml --events csv");
+    let events = fs::read_to_string(place.path("output/it/seed0-central-virtual/events.csv")).unwrap();
+    let kinds = events.lines().filter_map(|line| line.split(',').nth(2)?.strip_prefix("job_"));
+    assert_eq!(Vec::from_iter(kinds), ["arrived", "started", "interrupted", "started"]);
 }

@@ -155,7 +155,8 @@ fn an_idle_cluster_learns_to_refuse_nothing() {
 
 #[test]
 fn the_map_of_an_earlier_table_does_not_stay_beside_one_without_a_map() {
-    let place = Place::with(&[("slot.yaml", ONE_SLOT), ("learned.svg", "<svg/>")]);
+    let place =
+        Place::with(&[("slot.yaml", ONE_SLOT), ("learned.svg", "<svg><text>learned on other</text></svg>")]);
     assert_eq!(place.run("learn slot.yaml --episodes 4").code, Some(0));
     assert!(!place.path("learned.svg").exists());
 }
@@ -174,9 +175,9 @@ fn the_reward_is_the_resource_that_jobs_hold_longest() {
 #[test]
 fn only_pictures_of_an_earlier_table_are_replaced() {
     let place = Place::with(&[("it.yaml", ONE_SLOT), ("mine.png", "a photo")]);
-    let refused = place.run("learn it.yaml --episodes 2 -o mine.json");
+    let refused = place.run("learn it.yaml --episodes 4 -o mine.json");
     assert!(refused.error.contains("mine.png exists") && place.path("mine.png").exists(), "{refused:?}");
     for _ in 0..2 {
-        assert_eq!(place.run("learn it.yaml --episodes 2 -o other.json").code, Some(0));
+        assert_eq!(place.run("learn it.yaml --episodes 4 -o other.json").code, Some(0));
     }
 }

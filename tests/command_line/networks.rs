@@ -73,3 +73,16 @@ expect: {allocated: {cpu: {at_least: 1}}}";
     let ended = Place::with(&[("it.yaml", &row(9, rest))]).run("test it.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
 }
+
+#[test]
+fn a_late_copy_of_a_refused_award_does_not_start_a_job_twice() {
+    let text = "version: 1
+name: it
+container: {pools: {a: {count: 10, cpu: 1}}, generate: {topology: ring}}
+resources: {cpu: {}}
+workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 600s, at_most_once: true}}, arrivals: {interval: 5s}, until: {jobs: 150}, when_full: wait}
+bidding: {strategy: {contract_net: {reach: all}}}
+network: {latency: 10ms, processing: 1s, loss: 0.1}";
+    // A broken property would fail the run.
+    assert!(summary(text, "--seed 1")["notices"].to_string().contains("A lease lasts"));
+}

@@ -254,6 +254,8 @@ pub struct Reliability {
     pub attempts: u32,
     /// Whether nodes or links fail, or what nodes have changes. Neighbours watch each other then.
     pub has_outages: bool,
+    /// Whether messages may have to wait for a link or a node.
+    pub has_queues: bool,
     /// Whether links may deliver a message twice.
     pub has_duplicates: bool,
     /// For how long a neighbour may be silent before it counts as lost.
@@ -303,12 +305,14 @@ pub struct ContractNet {
     reach: u8,
     /// For how long nodes remember an auction.
     memory: Nanos,
-    /// A long time for a message to cross the reach; 0 if that is not known.
+    /// The time in which a message crosses the reach without queues; 0 if that is not known.
     crossing: Nanos,
     attempts: u16,
     lease: Nanos,
     /// The first pause before a job without room is announced again.
     pause: Nanos,
+    /// For how long nodes remember how they have answered an award.
+    answers_last: Nanos,
     /// Jobs of this priority drive no others away.
     lowest_priority: i64,
     /// Until when jobs may have to leave for others of a higher priority.
@@ -478,12 +482,8 @@ fn hops_max(container: &Container) -> usize {
 impl ContractNet {
     /// Its name and parameters.
     pub fn spec() -> StrategySpec {
-        let parameter = |name, summary, kind, default: i64| ParameterSpec {
-            name,
-            summary,
-            kind,
-            default: Some(default.into()),
-        };
+        let parameter =
+            |name, summary, kind, default: i64| ParameterSpec::new(name, kind, summary).or(default);
         StrategySpec {
             name: "contract_net".to_owned(),
             summary:
@@ -569,8 +569,18 @@ impl ContractNet {
             crossing: 0,
             attempts: whole(parameters, ATTEMPTS, 8) as u16,
             lease,
-            // Without outages, a lease that slow links have stretched is no reason to let jobs wait longer.
-            pause: reliability.filter(|it| it.has_outages).map_or(Self::lease(parameters), |it| it.lease) / 4,
+            // A lease that slow links have stretched is no reason to let jobs wait longer, unless more auctions would do harm.
+            pause: reliability
+                .filter(|it| it.has_outages || it.has_queues)
+                .map_or(Self::lease(parameters), |it| it.lease)
+                / 4,
+            // Without outages there are no permits. Then only this keeps a very late copy of a refused award from starting the job again.
+            answers_last: match reliability.is_some_and(|it| !it.has_outages)
+                && workload.kinds.iter().any(|kind| kind.at_most_once)
+            {
+                true => Nanos::MAX,
+                false => lease * 3,
+            },
             lowest_priority: workload.kinds.iter().map(|kind| kind.priority).min().unwrap_or_default(),
             last_eviction: last_arrival.filter(|_| workload.has_priorities()).map_or(0, |last| last + lease),
             reliability,
@@ -584,18 +594,18 @@ impl ContractNet {
         net
     }
 
-    /// The same for a network on which a message rarely takes longer than `slow`, and never longer than `longest`. Nodes remember an
-    /// auction for as long as its announcements may be on their way. If they forget it right then, runs with many jobs are faster by about a
-    /// tenth.
+    /// The same for a network on which a message takes up to `usual` without queues, rarely longer than `slow`, and never longer than `longest`.
+    /// Nodes remember an auction for as long as its announcements may be on their way. If they forget it right then, runs with many jobs are
+    /// faster by about a tenth.
     #[must_use]
-    pub fn with_delays(self, slow: Nanos, longest: Option<Nanos>) -> Self {
-        let [slow, longest] =
-            [slow, longest.unwrap_or(Nanos::MAX)].map(|hop| hop.saturating_mul(self.reach.into()));
+    pub fn with_delays(self, usual: Nanos, slow: Nanos, longest: Option<Nanos>) -> Self {
+        let [crossing, slow, longest] =
+            [usual, slow, longest.unwrap_or(Nanos::MAX)].map(|hop| hop.saturating_mul(self.reach.into()));
         // A neighbour repeats its question if the answer gets lost.
         let repeats = self.reliability.filter(Reliability::has_losses);
         let repeats = repeats
             .map_or(0, |it| it.round_trip.saturating_mul(2 * u64::from(it.attempts) * u64::from(self.reach)));
-        Self { memory: self.memory.max(slow).max(repeats).min(longest), crossing: slow, ..self }
+        Self { memory: self.memory.max(slow).max(repeats).min(longest), crossing, ..self }
     }
 
     /// Whether nodes follow a rule. Outside of tests they follow all.

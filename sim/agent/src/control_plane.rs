@@ -303,19 +303,12 @@ impl Times {
 impl ControlPlane {
     /// The parameters of `central` that are about a scheduler on a node.
     pub fn parameters() -> Vec<ParameterSpec> {
-        let seconds = |name, summary, default: i64| ParameterSpec {
-            name,
-            summary,
-            kind: ParameterKind::Seconds,
-            default: Some(default.into()),
+        let seconds = |name, summary, default: i64| {
+            ParameterSpec::new(name, ParameterKind::Seconds, summary).or(default)
         };
+        let at = "the node on which the scheduler runs, or up to seven, of which one leads; by default it sees everything at once";
         vec![
-            ParameterSpec {
-                name: AT,
-                summary: "the node on which the scheduler runs, or up to seven, of which one leads; by default it sees everything at once",
-                kind: ParameterKind::ContainerNodes(7),
-                default: None,
-            },
+            ParameterSpec::new(AT, ParameterKind::ContainerNodes(7), at),
             seconds(HEARTBEAT, "with `at`: every so many seconds nodes report to the scheduler", 10),
             seconds(
                 NOT_READY_AFTER,

@@ -78,9 +78,8 @@ impl Unit {
     pub fn text(self, value: f64) -> String {
         match self {
             Self::Truth | Self::Share => wording::percent(value),
-            Self::Count if value >= 1e3 => wording::count(value.round() as u64),
+            Self::Count | Self::Number if value >= 1e3 => wording::count(value.round() as u64),
             Self::Count => wording::decimal(value, 1),
-            Self::Number if value.abs() >= 1e3 => wording::count(value.abs().round() as u64),
             Self::Number => wording::figure(value, 2),
             Self::Milliseconds => wording::milliseconds(value),
             Self::Seconds => wording::milliseconds(value * 1e3),

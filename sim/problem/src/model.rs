@@ -40,6 +40,7 @@
 
 mod capacity;
 mod column;
+mod components;
 mod condition;
 mod container;
 mod credits;
@@ -56,6 +57,7 @@ mod value;
 
 pub use capacity::Capacity;
 pub use column::Column;
+pub use components::Components;
 pub use condition::*;
 pub use container::{Container, ContainerBuilder, Edge, EdgeAttributes, LinkId, TYPE_ATTRIBUTE};
 pub use credits::Credits;

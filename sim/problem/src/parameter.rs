@@ -24,6 +24,19 @@ pub struct ParameterSpec {
     pub default: Option<Value>,
 }
 
+impl ParameterSpec {
+    /// A parameter whose default depends on the scenario.
+    pub fn new(name: &'static str, kind: ParameterKind, summary: &'static str) -> Self {
+        Self { name, summary, kind, default: None }
+    }
+
+    /// The same with a default.
+    #[must_use]
+    pub fn or(self, default: impl Into<Value>) -> Self {
+        Self { default: Some(default.into()), ..self }
+    }
+}
+
 /// The values that a parameter accepts.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum ParameterKind {

@@ -88,10 +88,7 @@ pub struct Kind {
 impl Kind {
     /// The conditions that relate the tasks of one job.
     fn between_tasks(&self) -> impl Iterator<Item = &CompositionCondition> {
-        self.conditions.iter().filter_map(|condition| match condition {
-            Condition::Composition(condition) => Some(condition),
-            Condition::Attribute(_) => None,
-        })
+        self.conditions.iter().filter_map(Condition::as_composition)
     }
 
     /// Jobs of one task that may run on any node.
@@ -176,27 +173,18 @@ pub struct Until {
     pub time: Option<Nanos>,
 }
 
-/// What happens to a job for which there is no room.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum WhenFull {
-    /// It is refused.
-    #[default]
-    Refuse,
-    /// It waits. One scheduler serves them first come, first served: the first job that does not fit holds up the rest. Without a scheduler, each
-    /// job waits where it arrived, and is tried again and again.
-    Wait,
-    /// It waits, and jobs behind it may start before it as long as it starts no later (EASY).
-    Backfill,
-}
-
-impl WhenFull {
-    /// Its name in scenarios.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Refuse => "refuse",
-            Self::Wait => "wait",
-            Self::Backfill => "backfill",
-        }
+named! {
+    /// What happens to a job for which there is no room.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+    pub enum WhenFull {
+        /// It is refused.
+        #[default]
+        Refuse = "refuse",
+        /// It waits. One scheduler serves them first come, first served: the first job that does not fit holds up the rest. Without a scheduler, each
+        /// job waits where it arrived, and is tried again and again.
+        Wait = "wait",
+        /// It waits, and jobs behind it may start before it as long as it starts no later (EASY).
+        Backfill = "backfill",
     }
 }
 
@@ -400,6 +388,10 @@ impl Workload {
                 counts
             }
         };
+        // Kinds without a weight come once.
+        if shares.iter().all(|share| *share == 0.0) {
+            shares = self.kinds.iter().map(|kind| f64::from(kind.replicas)).collect();
+        }
         let total: f64 = shares.iter().sum();
         shares.iter_mut().for_each(|share| *share /= total);
         shares

@@ -22,12 +22,12 @@ use std::io;
 use std::sync::Arc;
 
 use huddle_problem::event::{Event, EventKind, Observer};
-use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
+use huddle_problem::model::{Components, ContainerId, Credits, Instance, RequestId};
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_record::PropertySummary;
-use huddle_runtime::faults::{FaultTimeline, Judged};
+use huddle_runtime::faults::FaultTimeline;
 
 /// A bidder, a request node, and the credits.
 type Bid = (ContainerId, RequestId, Credits);
@@ -38,7 +38,7 @@ pub struct Properties {
     /// The problem at the end, for its names.
     problem: Arc<Instance>,
     /// The nodes that must agree at the end, if the strategy promises that.
-    must_agree: Option<Judged>,
+    must_agree: Option<Components>,
     incarnations: BTreeMap<ContainerId, u16>,
     /// The newest incarnation and version of every bid.
     versions: BTreeMap<(ContainerId, RequestId), (u16, u32)>,
@@ -64,14 +64,15 @@ impl Properties {
     pub fn new(plan: &Plan, seed: u64, spec: &StrategySpec) -> io::Result<Self> {
         let container = &plan.instance.container;
         let faults = (!plan.runs_smoothly()).then(|| FaultTimeline::new(plan, seed)).transpose()?;
-        let judged = faults.as_ref().map_or_else(|| Judged::all(container), |faults| faults.judged().clone());
+        let judged =
+            faults.as_ref().map_or_else(|| container.division().clone(), |faults| faults.judged().clone());
         let problem = Arc::clone(faults.as_ref().map_or(&plan.instance, FaultTimeline::final_problem));
         let fingerprints = vec![None; container.len()];
         Ok(Self { problem, must_agree: spec.one_outcome.then_some(judged), fingerprints, ..Self::default() })
     }
 
     /// Judges only these nodes, if faults come from a schedule and not from the plan.
-    pub fn judge_only(&mut self, judged: Judged) {
+    pub fn judge_only(&mut self, judged: Components) {
         self.must_agree = self.must_agree.as_ref().and(Some(judged));
     }
 
@@ -128,8 +129,8 @@ impl Properties {
 
     /// Two nodes of one component whose shared states differ. Events only tell a state when it changes. Nodes whose state never changed
     /// are left out: others may have returned to that same state after a fault. Their views are still compared, in `one_outcome`.
-    fn different_states(&self, judged: &Judged) -> Option<String> {
-        judged.components().iter().find_map(|nodes| {
+    fn different_states(&self, judged: &Components) -> Option<String> {
+        judged.all().iter().find_map(|nodes| {
             let mut states = nodes.iter().filter_map(|node| Some((node, self.fingerprints[node.index()]?)));
             let (first, state) = states.next()?;
             let (other, _) = states.find(|(_, other)| *other != state)?;

@@ -70,7 +70,7 @@ impl<'a> Durations<'a> {
                 }
                 if let Some(faults) = faults {
                     let by_itself: FxHashSet<ContainerId> = starts.iter().map(|(node, _)| *node).collect();
-                    let left = faults.judged().components().iter();
+                    let left = faults.judged().all().iter();
                     // Whoever could have woken these nodes may be gone.
                     let asleep =
                         left.filter(|component| component.iter().all(|node| !by_itself.contains(node)));

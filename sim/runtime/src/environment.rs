@@ -7,7 +7,7 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};
 
 use crate::durations::Durations;
-use crate::faults::{FaultTimeline, Judged, NodeStep};
+use crate::faults::{FaultTimeline, NodeStep};
 use crate::tracker::{Tracker, ViewChange};
 
 /// What all nodes of a run can read.
@@ -62,7 +62,7 @@ impl Environment {
     /// A tracker for the beginning of the run.
     pub fn tracker(&self) -> Tracker {
         let mut tracker = match &self.faults {
-            None => Tracker::new(&self.plan.instance, Judged::all(self.container())),
+            None => Tracker::new(&self.plan.instance, self.container().division().clone()),
             Some(faults) => Tracker::new(faults.final_problem(), faults.judged().clone())
                 .changing(faults, self.plan.run.until.time),
         };

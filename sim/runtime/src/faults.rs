@@ -12,13 +12,11 @@ mod churn;
 mod draft;
 mod notices;
 mod outages;
-mod survivors;
 #[cfg(test)]
 mod tests;
 mod timeline;
 mod timing;
 
 pub use notices::{FaultNotice, news};
-pub use survivors::Judged;
 pub use timeline::{FaultTimeline, NodeStep, Step};
-pub use timing::{longer_lease, reliability, slow_hop, timing};
+pub use timing::{longer_lease, longest_way, reliability, slow_hop, timing};

@@ -14,13 +14,11 @@ mod file;
 mod replay;
 
 use huddle_agent::Timer;
-use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::model::{Components, Container, ContainerId};
 use huddle_problem::plan::Plan;
 
 use crate::explore::FaultBudget;
-use crate::faults::Judged;
 
-pub use file::ScheduleError;
 pub(crate) use replay::replay;
 
 /// An event at a node.
@@ -181,10 +179,10 @@ impl Replay {
     }
 
     /// The nodes that are up after the last step.
-    pub fn judged(&self, container: &Container) -> Judged {
+    pub fn judged(&self, container: &Container) -> Components {
         let count = |node, kind| self.steps.iter().filter(|step| **step == Step { node, kind }).count();
         let is_up = |node| count(node, StepKind::Crash) <= count(node, StepKind::Restart);
-        Judged::survivors(container, is_up, |_| true)
+        Components::survivors(container, is_up, |_| true)
     }
 
     /// The faults that a replay must allow.

@@ -22,7 +22,7 @@ use std::io;
 use std::sync::Arc;
 
 use huddle_agent::Decision;
-use huddle_problem::model::{ContainerId, Credits, Instance, Stitching};
+use huddle_problem::model::{Components, ContainerId, Credits, Instance, Stitching};
 use huddle_problem::outcome::{ComponentOutcome, Outcome, Placed, RequestOutcome, Sample, Verdict};
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::mix;
@@ -34,7 +34,7 @@ pub use self::samples::GRID;
 use self::samples::Samples;
 use self::views::{View, Views, hash_of};
 use crate::ending::{Ended, Ending};
-use crate::faults::{FaultTimeline, Judged};
+use crate::faults::FaultTimeline;
 use crate::follow::Glimpse;
 use crate::traffic::Traffic;
 
@@ -113,7 +113,7 @@ pub struct Tracker {
     instance: Arc<Instance>,
     /// The problems before that one that have not ended yet, each with its end.
     earlier: VecDeque<(Nanos, Arc<Instance>)>,
-    judged: Judged,
+    judged: Components,
     nodes: Vec<TrackedNode>,
     /// Number of watched nodes that are up.
     live: u32,
@@ -140,12 +140,12 @@ pub struct Tracker {
 impl Tracker {
     /// A tracker for nodes that have not started yet, so that their views are empty. Nodes that are not judged,
     /// because they are down at the end, are ignored throughout. `instance` defines the welfare.
-    pub fn new(instance: &Arc<Instance>, judged: Judged) -> Self {
+    pub fn new(instance: &Arc<Instance>, judged: Components) -> Self {
         let count = judged.nodes();
         let bound = (count > MOST_WATCHED).then(|| (u64::MAX / count as u64).saturating_mul(WATCHED));
         let mut nodes = vec![TrackedNode::default(); instance.container.len()];
         let (mut views, mut sizes, empty) = (Views::new(instance), Vec::new(), empty_view(instance));
-        for (component, members) in (0..).zip(judged.components()) {
+        for (component, members) in (0..).zip(judged.all()) {
             let mut size = 0;
             for node in members {
                 let is_watched = bound.is_none_or(|bound| mix(u64::from(node.0) ^ WATCH) < bound);
@@ -396,7 +396,7 @@ impl Tracker {
     /// Those of `decide`.
     pub fn finish(mut self, ended: Ended, decide: Decide<'_>) -> io::Result<Outcome> {
         let Ended { ending, at, traffic, footprints, cycle, notices } = ended;
-        let steps = FINAL_STEPS.saturating_mul(self.judged.components().len().max(1) as u64);
+        let steps = FINAL_STEPS.saturating_mul(self.judged.all().len().max(1) as u64);
         self.look_at_all(steps, decide)?;
         if self.has_changes() || self.samples.last_at() != Some(at) {
             self.look(steps, decide)?;
@@ -485,7 +485,7 @@ impl Tracker {
             };
             (outcome, live)
         };
-        (0..).zip(self.judged.components()).map(outcome).collect()
+        (0..).zip(self.judged.all()).map(outcome).collect()
     }
 }
 

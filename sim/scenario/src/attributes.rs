@@ -39,11 +39,6 @@ pub enum Overlay {
     Copy(String),
 }
 
-/// What is wrong with an overlay, in one sentence.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("{0}")]
-pub struct OverlayError(String);
-
 /// Gives an attribute to the nodes added so far.
 ///
 /// # Errors
@@ -53,8 +48,8 @@ pub fn lay(
     attribute: &str,
     overlay: &Overlay,
     seed: u64,
-) -> Result<(), OverlayError> {
-    check(overlay).map_err(OverlayError)?;
+) -> Result<(), String> {
+    check(overlay)?;
     let mut stream = random::stream(seed, Purpose::Attributes, name_hash(attribute));
     let nodes = builder.nodes();
     // The value of each node, from its position and 64 random bits.

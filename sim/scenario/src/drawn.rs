@@ -16,17 +16,13 @@ mod container;
 #[cfg(test)]
 mod tests;
 
-use huddle_problem::diagnostic::Diagnostics;
 use huddle_problem::model::{Condition, Container, ContainerId, Request, RequestId, Stitching, Value};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::random::{Purpose, stream};
 use huddle_solver::instances::{self, SLOTS};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
-use thiserror::Error;
 
-use super::attributes::OverlayError;
-use super::generate::TopologyError;
 use super::writing;
 pub use crate::schema::topology::names as topology_names;
 pub use conditions::{CompositionKind, TestKind};
@@ -70,33 +66,6 @@ pub struct Recipe {
     pub feasible: bool,
 }
 
-/// Why no scenario was made of a recipe.
-#[derive(Debug, Error)]
-#[non_exhaustive]
-pub enum DrawError {
-    /// The recipe asks for something that does not fit.
-    #[error("{0}")]
-    Recipe(String),
-    /// The topology cannot have this size.
-    #[error(transparent)]
-    Topology(#[from] TopologyError),
-    /// An attribute cannot have these values.
-    #[error(transparent)]
-    Overlay(#[from] OverlayError),
-    /// No complete valid stitching was found for any conditions of this kind, after this many attempts.
-    #[error(
-        "none of {0} stitchings that were tried meets such conditions; try fewer conditions, other compositions, more groups, \
-         more nodes or a larger capacity"
-    )]
-    Infeasible(u32),
-    /// The text that was written does not read back as a scenario.
-    #[error(transparent)]
-    Unreadable(#[from] Diagnostics),
-    /// The text that was written means another problem than the one drawn.
-    #[error("the planted stitching is not valid for the scenario that was written")]
-    InvalidPlant,
-}
-
 /// Makes the scenario of a recipe, called `name`; `origin` says in its head how it was made. Its text was read back as
 /// a scenario, and a planted stitching held against it, before it is returned.
 ///
@@ -107,8 +76,8 @@ pub fn draw(
     name: &str,
     origin: &str,
     strategies: &[StrategySpec],
-) -> Result<String, DrawError> {
-    check(recipe).map_err(DrawError::Recipe)?;
+) -> Result<String, String> {
+    check(recipe)?;
     let drawn = DrawnContainer::new(recipe)?;
     let mut source = stream(recipe.seed, Purpose::Sampling, 2);
     let problem = match recipe.feasible {
@@ -120,9 +89,13 @@ pub fn draw(
         },
     };
     let text = write(name, origin, recipe, &drawn, &problem);
-    let plan = writing::read_back(&text, strategies)?;
+    let plan = writing::read_back(&text, strategies).map_err(|findings| findings.to_string())?;
     let is_valid = problem.plant.is_none_or(|plant| plant.is_complete() && plan.instance.is_valid(&plant));
-    if is_valid { Ok(text) } else { Err(DrawError::InvalidPlant) }
+    if is_valid {
+        Ok(text)
+    } else {
+        Err("the planted stitching is not valid for the scenario that was written".to_owned())
+    }
 }
 
 fn check(recipe: &Recipe) -> Result<(), String> {
@@ -156,7 +129,7 @@ struct Problem {
 }
 
 /// A request, a stitching of it, and conditions that the stitching meets.
-fn planted(source: &mut ChaCha8Rng, recipe: &Recipe, container: &Container) -> Result<Problem, DrawError> {
+fn planted(source: &mut ChaCha8Rng, recipe: &Recipe, container: &Container) -> Result<Problem, String> {
     for _ in 0..REQUESTS_MAX {
         let request = instances::request(source, recipe.requests, recipe.types);
         let candidates = candidates(container, &request);
@@ -168,7 +141,11 @@ fn planted(source: &mut ChaCha8Rng, recipe: &Recipe, container: &Container) -> R
             }
         }
     }
-    Err(DrawError::Infeasible(REQUESTS_MAX * PLANTS_MAX))
+    Err(format!(
+        "none of {} stitchings that were tried meets such conditions; try fewer conditions, other compositions, more groups, \
+         more nodes or a larger capacity",
+        REQUESTS_MAX * PLANTS_MAX
+    ))
 }
 
 /// The container nodes of the largest component that fit each request node.

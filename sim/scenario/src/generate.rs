@@ -15,7 +15,7 @@ use std::fmt;
 use huddle_problem::model::{ContainerBuilder, ContainerId};
 use huddle_problem::random::{Purpose, stream};
 
-pub use limits::{Limits, TopologyError};
+pub use limits::Limits;
 pub use shortcuts::{MOST_SHORTCUTS, shortcuts};
 
 /// Undirected edges by the numbers of their nodes, each pair at most once.

@@ -14,6 +14,7 @@
 //!
 //! To add a format, add a variant to [`Format`], a row to its table, and a module that fills a `Draft`.
 
+pub(super) mod cells;
 mod csv_edges;
 mod dot;
 mod draft;

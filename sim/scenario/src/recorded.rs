@@ -23,8 +23,9 @@ const INLINED_MAX: usize = 100_000;
 const INLINED_VALUES_MAX: usize = 1_000_000;
 
 /// Mappings whose keys are values and not names; `*` is any key.
-const KEYED_BY_VALUE: [&[&str]; 4] = [
+const KEYED_BY_VALUE: [&[&str]; 5] = [
     &["mapping"],
+    &["workload", "jobs", "*", "mapping"],
     &["container", "attributes", "*", "choice"],
     &["validate", "max_incoming_edges"],
     &["validate", "max_incoming_rank"],

@@ -7,11 +7,9 @@
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::Path;
-use std::sync::LazyLock;
 
 use flate2::read::MultiGzDecoder;
 use huddle_problem::diagnostic::Finding;
-use regex::Regex;
 
 /// The largest scenario that is read, in bytes.
 pub const BYTES_MAX: u64 = 64 << 20;
@@ -66,25 +64,6 @@ pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Finding> {
         bytes = read(&mut MultiGzDecoder::new(&*bytes))?;
     }
     if bytes.len() as u64 > most { Err(too_large(bytes.len() as u64)) } else { Ok(bytes) }
-}
-
-/// The line on which a row of a CSV table starts. Its position is before the line breaks that the reader has skipped.
-pub(super) fn line_of_row(text: &str, position: Option<&csv::Position>) -> usize {
-    let Some(position) = position else { return 1 };
-    let breaks = text.as_bytes()[position.byte() as usize..].iter().take_while(|byte| b"\r\n".contains(byte));
-    position.line() as usize + breaks.filter(|byte| **byte == b'\n').count()
-}
-
-/// Whether a row of a CSV table has swallowed the lines after a stray quote. `next` is where the next row starts, if there is one.
-pub(super) fn has_open_quote(text: &str, row: &csv::StringRecord, next: Option<&csv::Position>) -> bool {
-    // Each cell is in quotes from its start to its end, or has neither a quote at its start nor a line break.
-    static SOUND: LazyLock<Regex> = LazyLock::new(|| {
-        Regex::new(r#"^(("([^"]|"")*" *|[^"\r\n,;\t][^\r\n,;\t]*|)([,;\t]|$))*$"#)
-            .expect("the pattern is valid")
-    });
-    let byte = |position: &csv::Position| position.byte() as usize;
-    let own = text[row.position().map_or(0, byte)..next.map_or(text.len(), byte)].trim();
-    row.as_slice().contains(['\r', '\n']) && !SOUND.is_match(own)
 }
 
 /// Why a text is not XML: line, column and reason. Of a file that was cut off, the place is its end.

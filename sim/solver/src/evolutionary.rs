@@ -6,7 +6,7 @@
 //! plus the number of unstitched request nodes. So valid stitchings are always better than invalid ones. Equally fit ones are
 //! ordered by welfare. The result is the fittest stitching of all generations, which may be invalid.
 
-use huddle_problem::model::{Instance, RequestId, Stitching, Value};
+use huddle_problem::model::{Instance, RequestId, Stitching};
 use huddle_problem::order::{Order, Ordered};
 use huddle_problem::parameter::{self, ParameterKind, ParameterSpec, Parameters};
 use itertools::Itertools;
@@ -16,10 +16,13 @@ use rand_chacha::ChaCha8Rng;
 use super::bidders::{Bidders, Score, below, solve_components};
 use super::limits::{Limits, Meter};
 use super::solved::Solved;
-use super::solver::{Solver, number, whole};
+use super::solver::{number, whole};
 
 /// The largest population.
 const MOST_ALIVE: usize = 100_000;
+
+/// A stitching with its score.
+type Individual = (Score, Stitching);
 
 /// Evolutionary search with its parameters. Shares are between 0 and 1; other values count as the nearer end.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -49,20 +52,8 @@ impl Default for Evolution {
     }
 }
 
-impl Solver for Evolution {
-    fn name(&self) -> &'static str {
-        "evolutionary"
-    }
-
-    fn summary(&self) -> &'static str {
-        "a population of stitchings that survive, mutate and have children"
-    }
-
-    fn is_random(&self) -> bool {
-        true
-    }
-
-    fn parameters(&self) -> Vec<ParameterSpec> {
+impl Evolution {
+    pub(super) fn parameters() -> Vec<ParameterSpec> {
         let Self { population, cutoff, diversity, mutation, growth, goal, stabiliser, max_steps } =
             Self::default();
         let first_generation = "number of random stitchings in the first generation";
@@ -78,26 +69,21 @@ impl Solver for Evolution {
             number("mutation", 1.0, mutation, "the share of survivors that mutates"),
             number("growth", 10.0, growth, "the size of a generation divided by that of the previous one"),
             whole("goal", 0, i64::MAX, goal, "the fitness at which the search ends; 0 is complete and valid"),
-            ParameterSpec {
-                name: "stabiliser",
-                summary: "whether to end when the total fitness does not change",
-                kind: ParameterKind::Boolean,
-                default: Some(Value::Boolean(stabiliser)),
-            },
+            ParameterSpec::new(
+                "stabiliser",
+                ParameterKind::Boolean,
+                "whether to end when the total fitness does not change",
+            )
+            .or(stabiliser),
             whole("max_steps", 0, 1_000_000, max_steps, "the most generations"),
         ]
     }
 
-    /// A step is one generation.
-    fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
+    /// Solves every part. A step is one generation.
+    pub fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
         solve_components(instance, seed, limits, |bidders, source, meter| self.evolve(bidders, source, meter))
     }
-}
 
-/// A stitching with its score.
-type Individual = (Score, Stitching);
-
-impl Evolution {
     /// The solver with these parameters, or their defaults.
     pub fn with(parameters: &Parameters) -> Self {
         Self {

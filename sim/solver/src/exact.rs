@@ -28,25 +28,6 @@ use super::bidders::Bidders;
 use super::greedy;
 use super::limits::{Limits, Meter};
 use super::solved::{Bound, Solved, SolvedComponent, Status};
-use super::solver::Solver;
-
-/// The solver `exact`.
-#[derive(Clone, Copy, Debug)]
-pub struct Exact;
-
-impl Solver for Exact {
-    fn name(&self) -> &'static str {
-        "exact"
-    }
-
-    fn summary(&self) -> &'static str {
-        "the optimum with a proof, by branch and bound"
-    }
-
-    fn solve(&self, instance: &Instance, _seed: u64, limits: Limits) -> Solved {
-        solve(instance, limits)
-    }
-}
 
 /// The best stitching of every component. The limits are for all components together.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {

@@ -14,36 +14,18 @@ use itertools::Itertools;
 use super::bidders::bids_on;
 use super::limits::{Limits, Meter};
 use super::solved::{Bound, Solved, SolvedComponent, Status};
-use super::solver::Solver;
 
 /// The most stitchings that the solver tries; components with more are not solved.
 const MOST_STEPS: u64 = 20_000_000;
 
-/// The solver `exhaustive`.
-#[derive(Clone, Copy, Debug)]
-pub struct Exhaustive;
-
-impl Solver for Exhaustive {
-    fn name(&self) -> &'static str {
-        "exhaustive"
-    }
-
-    fn summary(&self) -> &'static str {
-        "the optimum by trying every stitching, for small problems"
-    }
-
-    /// A step is one stitching. Components with too many of them stay unstitched, with an upper bound, and so do all once the
-    /// work is cancelled. There is no time limit.
-    fn solve(&self, instance: &Instance, _seed: u64, limits: Limits) -> Solved {
-        Solved::part_by_part(
-            &instance.container,
-            Meter::new(Limits { steps: limits.steps.min(MOST_STEPS), ..limits }),
-            |_, nodes, meter| {
-                let search = BruteForce::new(instance, nodes);
-                if meter.take(search.stitchings()) { search.run(meter) } else { search.give_up() }
-            },
-        )
-    }
+/// The best valid stitching of every component. A step is one stitching. Components with too many of them stay unstitched, with an
+/// upper bound, and so do all once the work is cancelled. There is no time limit.
+pub fn solve(instance: &Instance, limits: Limits) -> Solved {
+    let meter = Meter::new(Limits { steps: limits.steps.min(MOST_STEPS), ..limits });
+    Solved::part_by_part(&instance.container, meter, |_, nodes, meter| {
+        let search = BruteForce::new(instance, nodes);
+        if meter.take(search.stitchings()) { search.run(meter) } else { search.give_up() }
+    })
 }
 
 /// The best valid stitching of every component, however long it takes.

@@ -10,47 +10,14 @@ use rand_chacha::ChaCha8Rng;
 use super::bidders::{Bidders, below, solve_components};
 use super::limits::{Limits, Meter};
 use super::solved::Solved;
-use super::solver::Solver;
 
-/// Takes request nodes in order, each with its highest bidder that fits. A step is one request node; at a limit, the others are
-/// left out.
-#[derive(Clone, Copy, Debug)]
-pub struct Greedy;
-
-impl Solver for Greedy {
-    fn name(&self) -> &'static str {
-        "greedy"
-    }
-
-    fn summary(&self) -> &'static str {
-        "request nodes in order, each to its highest bidder that fits"
-    }
-
-    fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-        solve_components(instance, seed, limits, |bidders, _, meter| grow(bidders, None, meter))
-    }
-}
-
-/// Takes request nodes in random order, each with a random bidder that fits. Steps and limits are as for [`Greedy`].
-#[derive(Clone, Copy, Debug)]
-pub struct Random;
-
-impl Solver for Random {
-    fn name(&self) -> &'static str {
-        "random"
-    }
-
-    fn summary(&self) -> &'static str {
-        "request nodes in random order, each to a random bidder that fits"
-    }
-
-    fn is_random(&self) -> bool {
-        true
-    }
-
-    fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-        solve_components(instance, seed, limits, |bidders, source, meter| grow(bidders, Some(source), meter))
-    }
+/// Takes request nodes in order, each with its highest bidder that fits. With a seed, both the order and the bidders are random.
+///
+/// A step is one request node; at a limit, the others are left out.
+pub fn solve(instance: &Instance, seed: Option<u64>, limits: Limits) -> Solved {
+    solve_components(instance, seed.unwrap_or(0), limits, |bidders, source, meter| {
+        grow(bidders, seed.map(|_| source), meter)
+    })
 }
 
 /// Grows a stitching of one part: at random if there is a source of random numbers, otherwise greedily.

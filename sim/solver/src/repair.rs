@@ -13,7 +13,7 @@ use rand_chacha::ChaCha8Rng;
 use super::bidders::{Bidders, below, solve_components};
 use super::limits::{Limits, Meter};
 use super::solved::Solved;
-use super::solver::{Solver, number, whole};
+use super::solver::{number, whole};
 
 /// Iterative repair with its parameters.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -81,18 +81,8 @@ impl Repair {
             (0..self.bidders).map(|_| bidders.draw(request, source)).chain([None]).collect()
         }
     }
-}
 
-impl Solver for Repair {
-    fn name(&self) -> &'static str {
-        "repair"
-    }
-
-    fn summary(&self) -> &'static str {
-        "a random stitching, one broken condition repaired at a time"
-    }
-
-    fn parameters(&self) -> Vec<ParameterSpec> {
+    pub(super) fn parameters() -> Vec<ParameterSpec> {
         let Self { max_steps, noise, bidders } = Self::default();
         vec![
             whole("max_steps", 0, 1_000_000_000, max_steps, "the most repairs per component"),
@@ -101,12 +91,8 @@ impl Solver for Repair {
         ]
     }
 
-    fn is_random(&self) -> bool {
-        true
-    }
-
-    /// A step is one repair.
-    fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
+    /// Solves every part. A step is one repair.
+    pub fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
         solve_components(instance, seed, limits, |bidders, source, meter| self.repair(bidders, source, meter))
     }
 }

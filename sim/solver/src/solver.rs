@@ -1,59 +1,99 @@
-//! The interface of all solvers, and all solvers by name.
+//! All solvers by name.
 
-use huddle_problem::model::{Instance, Value};
+use huddle_problem::model::Instance;
 use huddle_problem::parameter::{ParameterKind, ParameterSpec, Parameters};
 
 use super::evolutionary::Evolution;
-use super::exact::Exact;
-use super::exhaustive::Exhaustive;
-use super::greedy::{Greedy, Random};
 use super::limits::Limits;
 use super::repair::Repair;
 use super::solved::Solved;
+use super::{exact, exhaustive, greedy};
 
 /// A program that sees the whole problem at once.
-///
-/// The same instance, seed and limits give the same result on every machine, unless a time limit is reached.
-pub trait Solver: Send + Sync {
+#[derive(Clone, Debug)]
+pub struct Solver {
     /// Its name on the command line and in tables.
-    fn name(&self) -> &'static str;
-
+    pub name: &'static str,
     /// One line on what it does.
-    fn summary(&self) -> &'static str;
-
-    /// Its parameters.
-    fn parameters(&self) -> Vec<ParameterSpec> {
-        Vec::new()
-    }
-
+    pub summary: &'static str,
     /// Whether its result depends on the seed.
-    fn is_random(&self) -> bool {
-        false
-    }
+    pub is_random: bool,
+    /// The parameters that it has.
+    pub parameters: Vec<ParameterSpec>,
+    /// Their values, which must fit them; missing ones have their defaults.
+    pub settings: Parameters,
+    solve: Solve,
+}
 
+type Solve = fn(&Parameters, &Instance, u64, Limits) -> Solved;
+
+impl Solver {
     /// Solves every part. The limits are for all parts together.
-    fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved;
+    ///
+    /// The same instance, seed and limits give the same result on every machine, unless a time limit is reached.
+    pub fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
+        (self.solve)(&self.settings, instance, seed, limits)
+    }
 }
 
-/// All solvers with these parameters, the strongest first. A new solver is added here.
-fn all_with(parameters: &Parameters) -> Vec<Box<dyn Solver>> {
-    let (evolution, repair) = (Box::new(Evolution::with(parameters)), Box::new(Repair::with(parameters)));
-    vec![Box::new(Exact), Box::new(Exhaustive), evolution, repair, Box::new(Greedy), Box::new(Random)]
-}
-
-/// All solvers, the strongest first.
-pub fn all() -> Vec<Box<dyn Solver>> {
-    all_with(&Parameters::new())
+/// All solvers, the strongest first. A new solver is added here.
+pub fn all() -> Vec<Solver> {
+    let fixed = |name, summary, solve: Solve| Solver {
+        name,
+        summary,
+        is_random: false,
+        parameters: Vec::new(),
+        settings: Parameters::new(),
+        solve,
+    };
+    let random = |name, summary, parameters, solve| Solver {
+        is_random: true,
+        parameters,
+        ..fixed(name, summary, solve)
+    };
+    vec![
+        fixed("exact", "the optimum with a proof, by branch and bound", |_, instance, _, limits| {
+            exact::solve(instance, limits)
+        }),
+        fixed(
+            "exhaustive",
+            "the optimum by trying every stitching, for small problems",
+            |_, instance, _, limits| exhaustive::solve(instance, limits),
+        ),
+        random(
+            "evolutionary",
+            "a population of stitchings that survive, mutate and have children",
+            Evolution::parameters(),
+            |settings, instance, seed, limits| Evolution::with(settings).solve(instance, seed, limits),
+        ),
+        random(
+            "repair",
+            "a random stitching, one broken condition repaired at a time",
+            Repair::parameters(),
+            |settings, instance, seed, limits| Repair::with(settings).solve(instance, seed, limits),
+        ),
+        fixed(
+            "greedy",
+            "request nodes in order, each to its highest bidder that fits",
+            |_, instance, _, limits| greedy::solve(instance, None, limits),
+        ),
+        random(
+            "random",
+            "request nodes in random order, each to a random bidder that fits",
+            Vec::new(),
+            |_, instance, seed, limits| greedy::solve(instance, Some(seed), limits),
+        ),
+    ]
 }
 
 /// The solver with this name.
-pub fn by_name(name: &str) -> Option<Box<dyn Solver>> {
-    with_parameters(name, &Parameters::new())
+pub fn by_name(name: &str) -> Option<Solver> {
+    all().into_iter().find(|solver| solver.name == name)
 }
 
-/// The solver with this name and these parameters. They must fit [`Solver::parameters`]; missing ones have their defaults.
-pub fn with_parameters(name: &str, parameters: &Parameters) -> Option<Box<dyn Solver>> {
-    all_with(parameters).into_iter().find(|solver| solver.name() == name)
+/// The same with these values of its parameters.
+pub fn with_parameters(name: &str, settings: &Parameters) -> Option<Solver> {
+    by_name(name).map(|solver| Solver { settings: settings.clone(), ..solver })
 }
 
 /// A parameter that is a whole number from `least` to `most`.
@@ -64,16 +104,10 @@ pub fn whole(
     default: u64,
     summary: &'static str,
 ) -> ParameterSpec {
-    let (kind, default) = (ParameterKind::Integer(least, most), Some(Value::Integer(default as i64)));
-    ParameterSpec { name, summary, kind, default }
+    ParameterSpec::new(name, ParameterKind::Integer(least, most), summary).or(default as i64)
 }
 
 /// A parameter that is a number from 0 to `most`.
 pub fn number(name: &'static str, most: f64, default: f64, summary: &'static str) -> ParameterSpec {
-    ParameterSpec {
-        name,
-        summary,
-        kind: ParameterKind::Number(0.0, most),
-        default: Some(Value::Float(default)),
-    }
+    ParameterSpec::new(name, ParameterKind::Number(0.0, most), summary).or(default)
 }

@@ -17,7 +17,7 @@ fn a_stitching_that_a_solver_calls_valid_breaks_no_rule_and_stays_in_its_part() 
             for solver in all() {
                 let solved = solver.solve(&instance, seed, Limits::steps(100_000));
                 for (number, part) in solved.components.iter().enumerate() {
-                    let case = format!("{} on seed {seed}, part {number}", solver.name());
+                    let case = format!("{} on seed {seed}, part {number}", solver.name);
                     assert_eq!(part.violations, instance.violations(&part.stitching), "{case}");
                     assert_eq!(part.status == Status::Invalid, !part.violations.is_empty(), "{case}");
                     assert_eq!(part.welfare, instance.welfare(&part.stitching), "{case}");
@@ -39,11 +39,11 @@ fn no_solver_is_better_than_the_optimum_and_no_bound_is_below_it() {
         for solver in all() {
             for steps in [0, 1, 5, 100_000] {
                 let solved = solver.solve(&instance, seed, Limits::steps(steps));
-                assert!(solved.steps <= steps, "{} takes more than {steps} steps", solver.name());
+                assert!(solved.steps <= steps, "{} takes more than {steps} steps", solver.name);
                 for (part, SolvedComponent { stitching, welfare, .. }) in
                     solved.components.iter().zip(&best.components)
                 {
-                    let case = format!("{} on seed {seed} in {steps} steps", solver.name());
+                    let case = format!("{} on seed {seed} in {steps} steps", solver.name);
                     let optimum = (stitching.stitched(), *welfare);
                     match part.status {
                         Status::Optimal { .. } => assert_eq!(key(part), optimum, "{case}"),
@@ -67,24 +67,24 @@ fn the_same_seed_gives_the_same_result_and_another_seed_another() {
         let solve = |seed| -> Vec<Solved> {
             instances.iter().map(|instance| solver.solve(instance, seed, Limits::NONE)).collect()
         };
-        assert_eq!(solve(1), solve(1), "{}", solver.name());
-        let random = ["evolutionary", "repair", "random"].contains(&solver.name());
-        assert_eq!(solve(1) != solve(2), random, "{}", solver.name());
+        assert_eq!(solve(1), solve(1), "{}", solver.name);
+        let random = ["evolutionary", "repair", "random"].contains(&solver.name);
+        assert_eq!(solve(1) != solve(2), random, "{}", solver.name);
     }
 }
 
 #[test]
 fn repair_and_evolution_complete_most_feasible_instances() {
-    let complete = |solver: &dyn Solver| {
+    let complete = |solver: &Solver| {
         let solves = |seed: &u64| {
             let solved = solver.solve(&feasible(*seed, &Mix::small()), *seed, Limits::NONE);
             solved.stitching().is_complete() && solved.status() == Status::Valid
         };
         (0..100).filter(solves).count()
     };
-    for solver in [&Repair::default() as &dyn Solver, &Evolution::default()] {
+    for solver in &["repair", "evolutionary"].map(|name| by_name(name).unwrap()) {
         let count = complete(solver);
-        assert!(count > 70, "{} completes {count} of 100", solver.name());
+        assert!(count > 70, "{} completes {count} of 100", solver.name);
     }
 }
 
@@ -92,19 +92,14 @@ fn repair_and_evolution_complete_most_feasible_instances() {
 fn solvers_accept_an_instance_without_nodes() {
     for solver in all() {
         let solved = solver.solve(&Instance::default(), 0, Limits::NONE);
-        assert_eq!(
-            (solved.stitching().stitched(), solved.welfare()),
-            (0, Credits::ZERO),
-            "{}",
-            solver.name()
-        );
+        assert_eq!((solved.stitching().stitched(), solved.welfare()), (0, Credits::ZERO), "{}", solver.name);
     }
 }
 
 #[test]
 fn every_solver_is_found_by_its_name() {
     for solver in all() {
-        assert_eq!(by_name(solver.name()).map(|found| found.name()), Some(solver.name()));
+        assert_eq!(by_name(solver.name).map(|found| found.name), Some(solver.name));
     }
     assert!(by_name("perfect").is_none());
 }

@@ -587,7 +587,7 @@ fn what_does_not_fit_is_reported_where_it_stands() {
             "{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}",
             &*trace("stray.csv"),
             "stray.csv:2:1",
-            "a quote is not closed",
+            "has no closing quote",
         ),
         (
             "x: 0, y: 0}, east: {type: mast, x: 500, y: 0}",

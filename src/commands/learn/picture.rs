@@ -22,9 +22,11 @@ const STEPS: u64 = 8;
 pub fn check_replaces(output: &Path) -> Result<(), Failure> {
     let (name, what) = (output.file_stem().unwrap_or_default().display(), "a picture of a learned table");
     for part in ["", "-reward"] {
-        let [svg, png] = ["svg", "png"].map(|end| output.with_file_name(format!("{name}{part}.{end}")));
-        // A PNG file has no text to tell it by.
-        crate::files::check_replaces(if svg.exists() { &svg } else { &png }, "learned on", what)?;
+        let files = ["svg", "png"].map(|end| output.with_file_name(format!("{name}{part}.{end}")));
+        // A PNG file has no text to tell it by, so the SVG file speaks for both.
+        if let Some(file) = files.iter().find(|file| file.is_file()) {
+            crate::files::check_replaces(file, "learned on", what)?;
+        }
     }
     Ok(())
 }

@@ -242,9 +242,9 @@ impl Step<'_> {
         self.world.tell(job, JobEvent::Reserved(tasks.clone()));
         let held = tasks.iter().map(|(_, held)| held.clone()).collect();
         let holder = (from, back.clone());
-        // The holder may give this room back after it has asked the nodes of all other tasks.
+        // The holder may give this room back after it has asked the nodes of all other tasks, one after the other.
         let count = self.net.kind(job).demands.len() as u64;
-        let unsure_for = self.net.crossing.saturating_mul(4 * count).max(self.net.lease);
+        let unsure_for = self.net.crossing.saturating_mul(2 * count).max(self.net.lease);
         let unsure_until = if count > 1 { self.now.saturating_add(unsure_for) } else { 0 };
         self.node
             .tenancies

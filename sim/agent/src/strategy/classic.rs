@@ -21,7 +21,7 @@ mod walk;
 
 use std::sync::Arc;
 
-use huddle_problem::model::{Instance, Value};
+use huddle_problem::model::Instance;
 use huddle_problem::parameter::{self, ParameterKind, ParameterSpec, StrategySpec, Takes};
 use huddle_problem::plan::Bidding;
 
@@ -70,8 +70,7 @@ impl BiddingRules {
 /// The spec of a strategy with the parameters of the rule.
 fn spec(name: &str, summary: &str) -> StrategySpec {
     let kind = ParameterKind::Number(0.0, 1_000.0);
-    let boost =
-        |name, summary, default| ParameterSpec { name, summary, kind, default: Some(Value::Float(default)) };
+    let boost = |name, summary, default: f64| ParameterSpec::new(name, kind, summary).or(default);
     let parameters = vec![
         boost("assigned_boost", "factor on a bid that another node's assignment helps", ASSIGNED_BOOST),
         boost("bid_boost", "factor on a bid that another node's bid helps", BID_BOOST),

@@ -76,9 +76,8 @@ impl Coalition {
                        if they do not suffice, more of their bids are kept";
         let hold_back = "extra delay before a node passes on news, in gossip intervals, \
                          divided by the node's links; 0 turns it off";
-        let integer = |name, summary, least, most, default| {
-            let (kind, default) = (ParameterKind::Integer(least, most), Some(Value::Integer(default)));
-            ParameterSpec { name, summary, kind, default }
+        let integer = |name, summary, least, most, default: i64| {
+            ParameterSpec::new(name, ParameterKind::Integer(least, most), summary).or(default)
         };
         StrategySpec {
             name: "coalition".to_owned(),

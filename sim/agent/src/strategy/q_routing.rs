@@ -80,8 +80,8 @@ impl QRouting {
 
     /// Name, parameters and their limits.
     pub fn spec() -> StrategySpec {
-        let kind = ParameterKind::ContainerNode;
-        let node = |name, summary| ParameterSpec { name, summary, kind, default: None };
+        let node = |name, summary| ParameterSpec::new(name, ParameterKind::ContainerNode, summary);
+        let discount = "what a reward is worth one step earlier, as a share";
         StrategySpec {
             name: Self::NAME.to_owned(),
             summary: "nodes learn the way to a goal; a request node is a step, named after the node to which it leads"
@@ -89,12 +89,7 @@ impl QRouting {
             parameters: vec![
                 node("start", "where the way begins; by default at the first node"),
                 node("goal", "where it ends; by default at the last node"),
-                ParameterSpec {
-                    name: "discount",
-                    summary: "what a reward is worth one step earlier, as a share",
-                    kind: ParameterKind::Number(0.0, 0.999),
-                    default: Some(Value::Float(DISCOUNT)),
-                },
+                ParameterSpec::new("discount", ParameterKind::Number(0.0, 0.999), discount).or(DISCOUNT),
             ],
             one_outcome: true,
             takes: Takes::Request,

@@ -13,17 +13,19 @@ use smallvec::SmallVec;
 use super::{Container, ContainerId, Credits, RequestId, Stitching, Value};
 use crate::plan::Nanos;
 
-/// The operator of an ordered comparison.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Ordering {
-    /// Less than.
-    Lt,
-    /// Less than or equal.
-    Lte,
-    /// Greater than.
-    Gt,
-    /// Greater than or equal.
-    Gte,
+named! {
+    /// The operator of an ordered comparison.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+    pub enum Ordering {
+        /// Less than.
+        Lt = "lt",
+        /// Less than or equal.
+        Lte = "lte",
+        /// Greater than.
+        Gt = "gt",
+        /// Greater than or equal.
+        Gte = "gte",
+    }
 }
 
 /// Whether a condition must be met, or only counts in credits.
@@ -124,16 +126,6 @@ impl Ordering {
             Self::Gte => value >= threshold,
         }
     }
-
-    /// The key of this comparison in the scenario format.
-    pub fn key(self) -> &'static str {
-        match self {
-            Self::Lt => "lt",
-            Self::Lte => "lte",
-            Self::Gt => "gt",
-            Self::Gte => "gte",
-        }
-    }
 }
 
 impl Test {
@@ -159,7 +151,7 @@ impl Test {
         match self {
             Self::Eq(_) => "eq",
             Self::Neq(_) => "neq",
-            Self::Compare { ordering, .. } => ordering.key(),
+            Self::Compare { ordering, .. } => ordering.name(),
             Self::Regex(_) => "regex",
             Self::In(_) => "in",
             Self::NotIn(_) => "not_in",
@@ -422,6 +414,16 @@ pub enum Condition {
 }
 
 impl Condition {
+    /// The condition, if it is on an attribute of one node.
+    pub fn as_attribute(&self) -> Option<&AttributeCondition> {
+        if let Self::Attribute(condition) = self { Some(condition) } else { None }
+    }
+
+    /// The condition, if it is over several nodes.
+    pub fn as_composition(&self) -> Option<&CompositionCondition> {
+        if let Self::Composition(condition) = self { Some(condition) } else { None }
+    }
+
     /// Finds where each `spread` counts: on container nodes with one of its values or, without a list of them, on those that one of
     /// its request nodes fits, by type and by the hard attribute conditions on it, whatever room they have.
     pub fn find_places(

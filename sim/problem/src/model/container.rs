@@ -23,6 +23,7 @@ use indexmap::IndexMap;
 use petgraph::unionfind::UnionFind;
 use rustc_hash::FxBuildHasher;
 
+use super::components::Components;
 use super::{Column, ContainerId, NodeNames, Value};
 use crate::order::in_groups;
 use crate::plan::Nanos;
@@ -83,8 +84,7 @@ pub struct Container {
     neighbours: Vec<ContainerId>,
     reverse: Vec<LinkId>,
     shortcut: Vec<bool>,
-    component_of: Vec<Option<u32>>,
-    components: Vec<Vec<ContainerId>>,
+    components: Components,
     incoming: Vec<u32>,
     latencies: Option<Arc<Latencies>>,
 }
@@ -273,25 +273,12 @@ impl Container {
             self.incoming[to.index()] += 1;
             self.incoming[from.index()] += u32::from(!directed && from != to);
         }
-        let mut number_by_root = vec![None; self.len()];
-        for node in self.nodes() {
-            let number = *number_by_root[components.find_mut(node.0) as usize].get_or_insert_with(|| {
-                self.components.push(Vec::new());
-                self.components.len() as u32 - 1
-            });
-            self.component_of.push(Some(number));
-            self.components[number as usize].push(node);
-        }
+        self.components = Components::new(components, self.nodes());
     }
 
     /// The same graph without what was lost for good: only these components are left, and nodes in none of them take nothing.
-    pub fn reduced_to(mut self, components: &[Vec<ContainerId>]) -> Self {
-        self.component_of.fill(None);
-        for (component, nodes) in components.iter().enumerate() {
-            nodes.iter().for_each(|node| self.component_of[node.index()] = Some(component as u32));
-        }
-        self.components = components.to_vec();
-        self
+    pub fn reduced_to(self, components: Components) -> Self {
+        Self { components, ..self }
     }
 
     /// Sets how long each directed link takes, for [`Container::latency`]; of the two directions, the longer one counts. Shortcuts take
@@ -353,12 +340,17 @@ impl Container {
 
     /// The connected components, each with its nodes in ascending order; components are ordered by their lowest node.
     pub fn components(&self) -> &[Vec<ContainerId>] {
+        self.components.all()
+    }
+
+    /// The same, together with the component of each node.
+    pub fn division(&self) -> &Components {
         &self.components
     }
 
     /// The component of a node: an index into [`Container::components`]; `None` if the node was lost.
     pub fn component_of(&self, node: ContainerId) -> Option<usize> {
-        self.component_of[node.index()].map(|component| component as usize)
+        self.components.of(node)
     }
 
     /// The nodes that can be reached from one over links that are open, each with its number of hops; the nearest first.

@@ -65,18 +65,12 @@ pub struct Violation {
 impl Instance {
     /// The attribute conditions with their positions in [`Instance::conditions`].
     pub fn attribute_conditions(&self) -> impl Iterator<Item = (usize, &AttributeCondition)> {
-        self.conditions.iter().enumerate().filter_map(|(position, condition)| match condition {
-            Condition::Attribute(condition) => Some((position, condition)),
-            Condition::Composition(_) => None,
-        })
+        self.conditions.iter().enumerate().filter_map(|(position, it)| Some((position, it.as_attribute()?)))
     }
 
     /// The composition conditions with their positions in [`Instance::conditions`].
     pub fn composition_conditions(&self) -> impl Iterator<Item = (usize, &CompositionCondition)> {
-        self.conditions.iter().enumerate().filter_map(|(position, condition)| match condition {
-            Condition::Composition(condition) => Some((position, condition)),
-            Condition::Attribute(_) => None,
-        })
+        self.conditions.iter().enumerate().filter_map(|(position, it)| Some((position, it.as_composition()?)))
     }
 
     /// Finds where each `spread` counts ([`Condition::find_places`]). To be called when the container or the conditions change.

@@ -13,50 +13,28 @@ use crate::model::{Container, ContainerId};
 use crate::order::Ordered;
 use crate::plan::Nanos;
 
-/// The state in which a job ended.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum JobState {
-    /// It ran as long as it should.
-    Finished,
-    /// It was still running at the end.
-    Running,
-    /// It was still waiting when a limit ended the run.
-    Waiting,
-    /// No node had room for it.
-    NoRoom,
-    /// It would not fit even if nothing else ran.
-    TooLarge,
-    /// The node at which it arrived was down, or went down before any node had room for it.
-    EntryDown,
-    /// A node that ran it went down, and no other place was found.
-    Lost,
+named! {
+    /// The state in which a job ended.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+    pub enum JobState {
+        /// It ran as long as it should.
+        Finished = "finished",
+        /// It was still running at the end.
+        Running = "running",
+        /// It was still waiting when a limit ended the run.
+        Waiting = "waiting",
+        /// No node had room for it.
+        NoRoom = "refused: no room",
+        /// It would not fit even if nothing else ran.
+        TooLarge = "refused: too large",
+        /// The node at which it arrived was down, or went down before any node had room for it.
+        EntryDown = "refused: entry down",
+        /// A node that ran it went down, and no other place was found.
+        Lost = "lost",
+    }
 }
 
 impl JobState {
-    /// All states.
-    pub const ALL: [Self; 7] = [
-        Self::Finished,
-        Self::Running,
-        Self::Waiting,
-        Self::NoRoom,
-        Self::TooLarge,
-        Self::EntryDown,
-        Self::Lost,
-    ];
-
-    /// Its name in recordings.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Finished => "finished",
-            Self::Running => "running",
-            Self::Waiting => "waiting",
-            Self::NoRoom => "refused: no room",
-            Self::TooLarge => "refused: too large",
-            Self::EntryDown => "refused: entry down",
-            Self::Lost => "lost",
-        }
-    }
-
     /// Whether the job was refused.
     pub const fn is_refused(self) -> bool {
         matches!(self, Self::NoRoom | Self::TooLarge | Self::EntryDown)
@@ -188,28 +166,18 @@ pub struct Said {
     pub step: AuctionStep,
 }
 
-/// A step of an auction.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum AuctionStep {
-    /// Nodes are asked for bids.
-    Announce,
-    /// They answer with bids, of their own or of others behind them.
-    Bid,
-    /// Neither they nor others behind them have room.
-    Decline,
-    /// The entry and the best nodes agree.
-    Award,
-}
-
-impl AuctionStep {
-    /// Its name in recordings.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Announce => "announce",
-            Self::Bid => "bid",
-            Self::Decline => "decline",
-            Self::Award => "award",
-        }
+named! {
+    /// A step of an auction.
+    #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+    pub enum AuctionStep {
+        /// Nodes are asked for bids.
+        Announce = "announce",
+        /// They answer with bids, of their own or of others behind them.
+        Bid = "bid",
+        /// Neither they nor others behind them have room.
+        Decline = "decline",
+        /// The entry and the best nodes agree.
+        Award = "award",
     }
 }
 

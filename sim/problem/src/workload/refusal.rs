@@ -194,10 +194,8 @@ fn obstacle(
         return miss(Check::Attributes, "of another type".to_owned(), Vec::new());
     }
     let unmet = |of_volumes: bool| {
-        let conditions = kind.conditions.iter().filter_map(|condition| match condition {
-            Condition::Attribute(condition) if condition.node.index() == task => Some(condition),
-            _ => None,
-        });
+        let conditions =
+            kind.conditions.iter().filter_map(Condition::as_attribute).filter(|it| it.node.index() == task);
         let mut conditions = conditions.filter(|it| it.attribute.starts_with(VOLUMES) == of_volumes);
         let value = |attribute: &str| container.attribute(node, attribute);
         let unmet = conditions.find(|condition| !condition.admits(value(&condition.attribute)))?;

@@ -249,19 +249,21 @@ impl Scorer {
                 .filter_map(|task| Some(worth[usize::from(*task)].as_ref()?[node.index()]))
                 .sum::<f64>()
         };
+        // A soft condition rules no node out, however much it is worth.
+        let with_wishes = |credits: f64| Credits::from_f64((credits + worth()).min(Credits::LIMIT.to_f64()));
         let random = || unit(draw(self.seed, Purpose::JobCredits, job as u64, node.0.into()));
         if let (Rule::Random, [_]) = (&self.workload.rule, tasks) {
-            return Credits::from_f64(random() + worth());
+            return with_wishes(random());
         }
         let mut before = |valuer: &Valuer| *known.get_or_insert_with(|| valuer.worth(node, room));
         if let (Some(valuer), [task]) = (&self.valuer, tasks) {
             let (after, _) = valuer.after(node, room, &demands[usize::from(*task)]);
-            return Credits::from_f64(valuer.credits(kind, before(valuer) - after)? + worth());
+            return with_wishes(valuer.credits(kind, before(valuer) - after)?);
         }
         // The search for the best unit has already counted the fragments that are left.
         if let (Some(fragments), [task]) = (&self.fragments, tasks) {
             let (after, _) = fragments.after(node, room, &demands[usize::from(*task)]);
-            return Credits::from_f64(fragments.credits(node, room, after) + worth());
+            return with_wishes(fragments.credits(node, room, after));
         }
         let mut after = room.clone();
         self.take_all(kind, tasks, node, &mut after)?;
@@ -295,7 +297,7 @@ impl Scorer {
                 return Credits::from_f64(self.evaluate(formula, kind, tasks, node, room)?);
             }
         };
-        Credits::from_f64(credits + worth())
+        with_wishes(credits)
     }
 
     /// What a node's free room is worth, if credits come from a learned table.

@@ -71,7 +71,7 @@ impl Contender {
     /// The names of all strategies, then of all solvers, each with a one-line summary.
     pub fn all(registry: &Registry) -> Vec<(String, String)> {
         let strategies = registry.specs().into_iter().map(|spec| (spec.name, spec.summary));
-        let solvers = solver::all().into_iter().map(|one| (one.name().to_owned(), one.summary().to_owned()));
+        let solvers = solver::all().into_iter().map(|one| (one.name.to_owned(), one.summary.to_owned()));
         strategies.chain(solvers).unique_by(|(name, _)| name.clone()).collect()
     }
 
@@ -134,7 +134,7 @@ impl Contender {
 }
 
 /// How nodes bid, and the solver that runs instead if there is one.
-type Setup = (Bidding, Option<Box<dyn Solver>>);
+type Setup = (Bidding, Option<Solver>);
 
 /// Each whole number of a range such as `1..4`; any other value stands for itself.
 fn expanded(value: &str) -> Vec<String> {
@@ -147,7 +147,7 @@ fn expanded(value: &str) -> Vec<String> {
 
 /// A setting that a strategy or solver accepts.
 fn example(name: &str, registry: &Registry) -> String {
-    let of_solver = || solver::by_name(name).map(|solver| solver.parameters()).unwrap_or_default();
+    let of_solver = || solver::by_name(name).map(|solver| solver.parameters).unwrap_or_default();
     let specs = registry.spec(name).map_or_else(of_solver, |spec| spec.parameters.clone());
     let known = specs.first().and_then(|spec| Some(format!("{}={}", spec.name, spec.default.as_ref()?)));
     known.unwrap_or_else(|| "gossip_interval=5ms".to_owned())
@@ -170,7 +170,7 @@ mod tests {
 
     fn refusal(text: &str) -> String {
         let check = contenders(text)[0].check(&plan(), &Registry::default());
-        check.err().expect("it does not fit").to_string()
+        check.expect_err("it does not fit").to_string()
     }
 
     #[test]
@@ -273,17 +273,17 @@ mod tests {
         let instance = instances::random(3, &Mix::everything());
         for solver in solver::all() {
             let given: Parameters = solver
-                .parameters()
-                .into_iter()
-                .filter_map(|spec| Some((spec.name.to_owned(), spec.default?)))
+                .parameters
+                .iter()
+                .filter_map(|spec| Some((spec.name.to_owned(), spec.default.clone()?)))
                 .collect();
             let written: String = given.iter().map(|(key, value)| format!(":{key}={value}")).collect();
-            let contender = &contenders(&format!("{}{written}", solver.name()))[0];
+            let contender = &contenders(&format!("{}{written}", solver.name))[0];
             let check = contender.check(&plan(), &Registry::default()).map(drop);
             assert!(check.is_ok(), "{}: {check:?}", contender.name());
-            let same = solver::with_parameters(solver.name(), &given).expect("it is there");
-            let solve = |solver: &dyn Solver| solver.solve(&instance, 5, solver::Limits::NONE);
-            assert_eq!(solve(&*same), solve(&*solver), "{}", solver.name());
+            let same = solver::with_parameters(solver.name, &given).expect("it is there");
+            let solve = |solver: &Solver| solver.solve(&instance, 5, solver::Limits::NONE);
+            assert_eq!(solve(&same), solve(&solver), "{}", solver.name);
         }
     }
 }

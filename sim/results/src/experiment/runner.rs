@@ -82,7 +82,7 @@ pub struct Runner<'a> {
 /// A variant on a problem: the plan, and the solver if it is not a strategy that is run.
 struct Task {
     plan: Plan,
-    solver: Option<Box<dyn Solver>>,
+    solver: Option<Solver>,
     fingerprint: OnceLock<u64>,
     /// All seeds share the optimum that expectations ask for.
     judge: OnceLock<Judge>,
@@ -317,10 +317,10 @@ impl<'a> Runner<'a> {
     pub fn run(&self, number: u64, control: &Control) -> Result<Option<Run>, RunError> {
         let index @ RunIndex { variant, problem, .. } = self.study.place(number);
         let task = self.tasks.get((variant, problem), || self.task(variant, problem).map(Arc::new))?;
-        let (plan, solver) = (&task.plan, task.solver.as_deref());
+        let (plan, solver) = (&task.plan, task.solver.as_ref());
         let too_large = || io::Error::new(io::ErrorKind::InvalidInput, "a seed exceeds 64 bits");
         let seed = plan.run.seed.checked_add(self.study.seed_offset(index)).ok_or_else(too_large)?;
-        let is_exact = solver.is_some_and(|solver| solver.name() == "exact");
+        let is_exact = solver.is_some_and(|solver| solver.name == "exact");
         let has_optimum = plan.jobs().is_none() && (self.exact.is_some() || is_exact);
         let exact = has_optimum.then(|| self.exact(&task, seed, control)).transpose()?;
         // The search for the optimum may have been cut short. The run would then be judged by a weak bound.
@@ -331,7 +331,7 @@ impl<'a> Runner<'a> {
             Some(solver) => {
                 let problem = final_problem(plan, seed)?;
                 let solve = || {
-                    tracing::info!(name = solver.name(), "solver begins");
+                    tracing::info!(name = solver.name, "solver begins");
                     timed(|| solver.solve(&problem, seed, Limits::NONE.until(control.cancel_flag())))
                 };
                 solved(&problem, &exact.clone().filter(|_| is_exact).unwrap_or_else(solve), seed)
@@ -349,7 +349,7 @@ impl<'a> Runner<'a> {
         let notices = summary["notices"].as_array().into_iter().flatten().filter_map(Json::as_str);
         let notices = notices.chain(optimum.filter(|optimum| !optimum.proven).map(|_| BOUND_ONLY));
         let has_given_up =
-            solver.is_some_and(|it| it.name() == "exhaustive") && summary["verdict"] == "bounded";
+            solver.is_some_and(|it| it.name == "exhaustive") && summary["verdict"] == "bounded";
         let notices = notices.chain(has_given_up.then_some(NOT_TRIED));
         let new = notices.filter(|notice| {
             let mut known = self.notices.lock();
@@ -358,7 +358,7 @@ impl<'a> Runner<'a> {
         });
         let notices = new.map(|notice| notice.replace(char::is_control, " ")).join("\t");
         // Random faults decide which problem a solver gets.
-        let is_random = |solver: &dyn Solver| solver.is_random() || !plan.faults.churn.is_empty();
+        let is_random = |solver: &Solver| solver.is_random || !plan.faults.churn.is_empty();
         let drawn = self.study.all_problems() > 1 || solver.map_or(plan.draws_from_seed(), is_random);
         Ok(Some(Run { run: number, drawn, notices, ..Run::of(&summary, &self.study.metrics) }))
     }

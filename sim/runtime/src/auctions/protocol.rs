@@ -78,7 +78,11 @@ impl Protocol {
         let mut reliability = schedule.map(|schedule| faults::reliability(plan, schedule));
         if !ControlPlane::is_meant(parameters) {
             let net = ContractNet::new(workload, problems, jobs, parameters, seed, reliability);
-            return Self::Bidding(net.with_delays(faults::slow_hop(plan), longest_latency(plan)));
+            return Self::Bidding(net.with_delays(
+                faults::longest_way(plan),
+                faults::slow_hop(plan),
+                longest_latency(plan),
+            ));
         }
         let has_losses = plan.network.impairment.worst_loss() > 0.0;
         // A control plane needs its heartbeats to make up for lost messages, so they go on as long as jobs arrive.

@@ -14,11 +14,17 @@ pub fn events(outcome: &JobsOutcome) -> Vec<Event> {
         events.push(Event { at, node, kind: EventKind::Job { job: job as u32, change } });
     };
     let first = |places: &[Place], entry: ContainerId| places.first().map_or(entry, |place| place.node);
+    for (number, record) in outcome.jobs.iter().enumerate().filter(|(_, it)| it.job.arrives < Job::ON_DEMAND)
+    {
+        tell(number, record.job.arrives, record.job.entry, JobChange::Arrived);
+    }
+    for stay in &outcome.interrupted {
+        let node = first(&stay.places, outcome.jobs[stay.job as usize].job.entry);
+        tell(stay.job as usize, stay.started, node, JobChange::Started);
+        tell(stay.job as usize, stay.ended, node, JobChange::Interrupted);
+    }
     for (number, record) in outcome.jobs.iter().enumerate() {
         let entry = record.job.entry;
-        if record.job.arrives < Job::ON_DEMAND {
-            tell(number, record.job.arrives, entry, JobChange::Arrived);
-        }
         if let Some(started) = record.started {
             tell(number, started, first(&record.places, entry), JobChange::Started);
         }
@@ -31,11 +37,6 @@ pub fn events(outcome: &JobsOutcome) -> Vec<Event> {
             }
             _ => {}
         }
-    }
-    for stay in &outcome.interrupted {
-        let node = first(&stay.places, outcome.jobs[stay.job as usize].job.entry);
-        tell(stay.job as usize, stay.started, node, JobChange::Started);
-        tell(stay.job as usize, stay.ended, node, JobChange::Interrupted);
     }
     // What happens to one job at one moment stays in its order.
     events.sort_by_cached_key(|event| event.at);

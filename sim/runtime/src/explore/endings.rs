@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use huddle_agent::{AnyStrategy, Insight, Strategy};
-use huddle_problem::model::{Container, Stitching};
+use huddle_problem::model::{Components, Container, Stitching};
 use huddle_problem::order::Order;
 use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
@@ -12,7 +12,6 @@ use super::agents::Rules;
 use super::graph::StateId;
 use super::local::Local;
 use super::{End, Finding};
-use crate::faults::Judged;
 use crate::schedule::Step;
 
 /// The view of each node, as a position among all views; `None` if the node crashed and did not restart.
@@ -98,8 +97,6 @@ impl Endings {
 
 /// Whether the remaining nodes agree on one view in each component that they form.
 pub fn agree(container: &Container, views: &Views) -> bool {
-    let left = Judged::survivors(container, |node| views[node.index()].is_some(), |_| true);
-    left.components()
-        .iter()
-        .all(|nodes| nodes.iter().all(|node| views[node.index()] == views[nodes[0].index()]))
+    let left = Components::survivors(container, |node| views[node.index()].is_some(), |_| true);
+    left.all().iter().all(|nodes| nodes.iter().all(|node| views[node.index()] == views[nodes[0].index()]))
 }

@@ -56,6 +56,7 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
         round_trip: lease / ROUND_TRIPS_PER_LEASE,
         attempts: u32::from(budget.losses) + 2,
         has_outages: budget.crashes > 0,
+        has_queues: false,
         has_duplicates: false,
         lease,
         until,

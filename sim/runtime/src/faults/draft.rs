@@ -7,14 +7,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_agent::contract_net::ContractNet;
-use huddle_problem::model::{Composition, Condition, Container, ContainerId, Instance, LinkId, Value};
+use huddle_problem::model::{
+    Components, Composition, Condition, Container, ContainerId, Instance, LinkId, Value,
+};
 use huddle_problem::order::Order;
 use huddle_problem::plan::faults::Fault;
 use huddle_problem::plan::{Nanos, Plan, Work};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::churn;
-use super::survivors::Judged;
 use super::timeline::{FaultTimeline, NodeStep, Step};
 
 /// Most versions of the problem in one run.
@@ -325,19 +326,19 @@ impl<'a> Draft<'a> {
         let end = if is_cut_short && is_any_up() { limit } else { FaultTimeline::END };
         let is_alive = |node| !timeline.is_down(node, end);
         let carries = |link: LinkId| !timeline.is_cut(container, link, end, end);
-        let judged = Judged::survivors(container, is_alive, carries);
+        let judged = Components::survivors(container, is_alive, carries);
         // What becomes of jobs and entities can be said even if no node is left. If that depends on the seed, it is a result and not a mistake.
         let is_mistake = matches!(plan.work, Work::Request) && plan.faults.churn.is_empty();
-        if judged.components().is_empty() && !container.is_empty() && is_mistake {
+        if judged.all().is_empty() && !container.is_empty() && is_mistake {
             return Err(
                 "no container node is alive at the end of `events`: there is nothing to judge".to_owned()
             );
         }
         let last = &timeline.problems[timeline.problems.len() - 1];
         let mut left = Arc::clone(if is_cut_short { timeline.problem(limit) } else { last });
-        if judged.components() != container.components() {
+        if judged.all() != container.components() {
             let problem = Arc::make_mut(&mut left);
-            problem.container = std::mem::take(&mut problem.container).reduced_to(judged.components());
+            problem.container = std::mem::take(&mut problem.container).reduced_to(judged.clone());
         }
         let is_left = |link| carries(link) && is_alive(container.target(link));
         if container.has_latencies() && !(0..container.directed_links() as LinkId).all(is_left) {

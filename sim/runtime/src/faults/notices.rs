@@ -6,6 +6,7 @@ use huddle_problem::model::{Container, ContainerId, Value};
 use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::Nanos;
 use itertools::Itertools;
+use rustc_hash::FxHashSet;
 
 use super::timeline::{FaultTimeline, Step};
 
@@ -72,6 +73,8 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
     let mut all = Vec::new();
     for steps in schedule.steps().chunk_by(|one, other| one.at == other.at) {
         let (at, mut changes) = (steps[0].at, BTreeMap::<NodeChange, Vec<ContainerId>>::new());
+        let returned: FxHashSet<_> =
+            steps.iter().filter(|it| matches!(it.step, Step::Up { .. })).map(|it| it.node).collect();
         for step in steps {
             let (node, before) = (step.node, amounts(known[step.node.index()], step.node));
             let change = match step.step {
@@ -86,10 +89,8 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
                 Step::ProblemChanged(problem) => {
                     known[node.index()] = problem as usize;
                     let now = amounts(problem as usize, node);
-                    let has_returned =
-                        steps.iter().any(|other| other.node == node && matches!(other.step, Step::Up { .. }));
                     match (is_drained(&before), is_drained(&now)) {
-                        _ if has_returned || now == before => continue,
+                        _ if returned.contains(&node) || now == before => continue,
                         (false, true) => NodeChange::Drained,
                         (true, false) => NodeChange::Filled,
                         _ if now.iter().zip(&before).any(|(now, before)| now < before) => NodeChange::Shrinks,
@@ -106,7 +107,8 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
         }
         for (change, nodes) in changes {
             let is_gone = matches!(change, NodeChange::Crashes | NodeChange::Leaves | NodeChange::Stops);
-            let is_hit = |node: ContainerId| nodes.contains(&node) || (is_gone && down.contains(&node));
+            let hit = FxHashSet::from_iter(&nodes);
+            let is_hit = |node: ContainerId| hit.contains(&node) || (is_gone && down.contains(&node));
             let (who, is_one, count) = named(container, &nodes, resources, is_hit);
             let [one, many] = change.words();
             let text = format!("{who} {}{count}", if is_one { one } else { many });

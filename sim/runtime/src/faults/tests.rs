@@ -61,7 +61,7 @@ fn a_link_comes_back_only_when_every_fault_that_cut_it_is_over() {
     let cut = |at| schedule.is_cut(container, link, at, at);
     assert_eq!([0, 1, 3, 4, 5].map(cut), [false, true, true, true, false]);
     assert!(schedule.is_cut(container, container.reverse(link), 0, 9), "both ways, messages in flight too");
-    assert_eq!(schedule.judged().components(), [[A, B, C]]);
+    assert_eq!(schedule.judged().all(), [[A, B, C]]);
 }
 
 fn lasting(from: u64, lasts: u64, fault: Fault) -> FaultEvent {
@@ -111,7 +111,7 @@ fn an_outage_without_duration_ends_at_once() {
         let mut plan = path(3);
         plan.faults.events = vec![lasting(4, 0, fault)];
         let schedule = FaultTimeline::new(&plan, 0).unwrap();
-        assert_eq!(schedule.judged().components(), [[A, B, C]]);
+        assert_eq!(schedule.judged().all(), [[A, B, C]]);
     }
 }
 
@@ -157,8 +157,8 @@ fn dead_nodes_are_not_judged_and_cut_off_nodes_form_parts_of_their_own() {
     let mut plan = path(5);
     plan.faults.events = vec![at(1, Fault::Crash(B)), at(2, Fault::LinkDown(ContainerId(3), ContainerId(4)))];
     let schedule = FaultTimeline::new(&plan, 0).unwrap();
-    assert_eq!(schedule.judged().components(), [vec![A], vec![C, ContainerId(3)], vec![ContainerId(4)]]);
-    assert_eq!(schedule.judged().component_of(B), None);
+    assert_eq!(schedule.judged().all(), [vec![A], vec![C, ContainerId(3)], vec![ContainerId(4)]]);
+    assert_eq!(schedule.judged().of(B), None);
 }
 
 #[test]

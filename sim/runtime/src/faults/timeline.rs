@@ -4,11 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 
-use huddle_problem::model::{Container, ContainerId, Instance, LinkId};
+use huddle_problem::model::{Components, Container, ContainerId, Instance, LinkId};
 use huddle_problem::plan::{Nanos, Plan};
 
 use super::outages::Outages;
-use super::survivors::Judged;
 
 /// Something that happens to a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -49,7 +48,7 @@ pub struct FaultTimeline {
     pub(super) problems: Vec<Arc<Instance>>,
     pub(super) told_at_start: BTreeSet<(Nanos, ContainerId)>,
     pub(super) last: Nanos,
-    pub(super) judged: Judged,
+    pub(super) judged: Components,
     pub(super) left: Arc<Instance>,
 }
 
@@ -124,7 +123,7 @@ impl FaultTimeline {
         for (link, outages) in &self.links {
             let container = &self.problems[0].container;
             let [one, other] =
-                [*link, container.reverse(*link)].map(|it| self.judged.component_of(container.target(it)));
+                [*link, container.reverse(*link)].map(|it| self.judged.of(container.target(it)));
             if one != other && outages.overlap(end.min(Self::END), end.min(Self::END)) {
                 splits.extend(outages.spans().iter().map(|(start, _)| *start).rfind(|start| *start <= end));
             }
@@ -204,7 +203,7 @@ impl FaultTimeline {
     }
 
     /// The nodes whose views are judged.
-    pub fn judged(&self) -> &Judged {
+    pub fn judged(&self) -> &Components {
         &self.judged
     }
 }

@@ -6,6 +6,7 @@ use huddle_agent::{HEADER_BYTES, Timing};
 use huddle_problem::plan::{MILLISECOND, Nanos, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::sample_distribution;
 use huddle_problem::wording::milliseconds;
+use huddle_problem::workload::WhenFull;
 
 use super::timeline::FaultTimeline;
 use crate::durations::Durations;
@@ -137,6 +138,7 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
         has_outages: schedule.has_outages()
             || schedule.problems().len() > 1
             || plan.workload().is_some_and(|workload| workload.has_priorities()),
+        has_queues: plan.network.has_processing() || plan.network.impairment.least_bandwidth().is_some(),
         has_duplicates: plan.network.impairment.duplication > 0.0,
         lease,
         until,
@@ -146,9 +148,11 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
 
 /// A notice if the leases of `contract_net` matter in a run, and slow links make them longer than the strategy says.
 pub fn longer_lease(plan: &Plan, schedule: &FaultTimeline) -> Option<String> {
-    let Reliability { lease, round_trip, has_outages, .. } = reliability(plan, schedule);
+    let Reliability { lease, round_trip, has_outages, has_queues, .. } = reliability(plan, schedule);
+    let sets_pauses = has_queues && plan.workload().is_some_and(|it| it.when_full != WhenFull::Refuse);
     let parameters = &plan.bidding.parameters;
-    let asked = (has_outages && !ControlPlane::is_meant(parameters)).then(|| ContractNet::lease(parameters));
+    let asked = ((has_outages || sets_pauses) && !ControlPlane::is_meant(parameters))
+        .then(|| ContractNet::lease(parameters));
     let [lease, asked, round_trip] = [lease, asked.filter(|asked| *asked < lease)?, round_trip]
         .map(|time| milliseconds(time as f64 / MILLISECOND as f64));
     Some(format!(
@@ -175,7 +179,7 @@ fn long_message(plan: &Plan) -> u64 {
 
 /// A long time for one message to arrive: latency, reordering delay, and the time in which a node processes a message from each of
 /// its neighbours. One drawn time in a thousand is longer.
-fn longest_way(plan: &Plan) -> Nanos {
+pub fn longest_way(plan: &Plan) -> Nanos {
     let network = &plan.network;
     let latency = Durations::new(0, network).latencies(RARE).max().unwrap_or(0);
     let held_back = network.impairment.reordering.map_or(0, |it| sample_distribution(&it.delay, RARE));

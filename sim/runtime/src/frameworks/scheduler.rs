@@ -35,7 +35,7 @@ pub enum Order {
 }
 
 /// The state of a framework at its entry.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Default, Clone, Serialize, Deserialize)]
 pub struct Scheduler {
     /// Not saved with it: see [`Self::serve`].
     #[serde(skip)]
@@ -84,30 +84,8 @@ impl Scheduler {
     pub fn new(frameworks: &Arc<Frameworks>, number: usize, now: Nanos, is_first: bool) -> Self {
         let jobs = &frameworks.queues[number];
         let arrived = if is_first { 0 } else { jobs.partition_point(|(job, _)| job.arrives <= now) };
-        Self {
-            frameworks: Arc::clone(frameworks),
-            number,
-            memory: Vec::new(),
-            arrived,
-            waiting: VecDeque::new(),
-            needed: 0,
-            running: BTreeMap::new(),
-            ends: BTreeSet::new(),
-            asked: BTreeSet::new(),
-            nodes: BTreeMap::new(),
-            starting: BTreeSet::new(),
-            idle: BTreeSet::new(),
-            busy: 0,
-            wanted: 0,
-            next_step: now,
-            pause: None,
-            yields_since: None,
-            pauses_until: 0,
-            active: now,
-            most_held: 0,
-            others_end_at: frameworks.others_end_at(number),
-            is_stuck: false,
-        }
+        let (frameworks, others_end_at) = (Arc::clone(frameworks), frameworks.others_end_at(number));
+        Self { frameworks, number, arrived, next_step: now, active: now, others_end_at, ..Self::default() }
     }
 
     /// Gives it the frameworks of the run, which a scheduler that was saved has lost.

@@ -6,6 +6,7 @@ use huddle_agent::Timer;
 use huddle_problem::diagnostic::{escaped, escaped_json};
 use huddle_problem::model::Container;
 use huddle_problem::plan::Plan;
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 
@@ -13,32 +14,6 @@ use super::{Replay, Step, StepKind};
 
 /// The version of the format.
 const VERSION: u32 = 1;
-
-/// Why a schedule cannot be read or replayed.
-#[derive(Debug, thiserror::Error)]
-pub enum ScheduleError {
-    /// The text is not a schedule.
-    #[error("{0}")]
-    Unreadable(String),
-    /// The schedule is for another scenario or strategy.
-    #[error("it is for {what} `{found}`, not `{expected}`")]
-    Elsewhere {
-        /// `the scenario` or `the strategy`.
-        what: &'static str,
-        /// The name in the schedule.
-        found: String,
-        /// The name of the one to run.
-        expected: String,
-    },
-    /// A step does not fit the scenario, or cannot happen in its turn.
-    #[error("step {step}: {message}")]
-    Step {
-        /// The step's position, from 1.
-        step: usize,
-        /// The reason.
-        message: String,
-    },
-}
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -106,39 +81,34 @@ impl Replay {
     /// If the text is not a schedule, is for another scenario or strategy, or does not fit the container.
     // This way, the reader of YAML is compiled with the caller, and not optimised with this crate: that takes long, and gains nothing.
     #[inline]
-    pub fn read(text: &str, plan: &Plan) -> Result<Self, ScheduleError> {
-        let document: Document = serde_yaml::from_str(text).map_err(|error| {
-            let lines: Vec<String> = error.to_string().lines().map(escaped).collect();
-            ScheduleError::Unreadable(lines.join("\n"))
-        })?;
+    pub fn read(text: &str, plan: &Plan) -> Result<Self, String> {
+        let document: Document =
+            serde_yaml::from_str(text).map_err(|error| error.to_string().lines().map(escaped).join("\n"))?;
         if document.version != VERSION {
-            let message = format!("version {} is unknown; expected version {VERSION}", document.version);
-            return Err(ScheduleError::Unreadable(message));
+            return Err(format!("version {} is unknown; expected version {VERSION}", document.version));
         }
-        same("the scenario", &document.scenario, &plan.name)?;
-        same("the strategy", &document.strategy, &plan.bidding.strategy)?;
+        for (what, found, own) in [
+            ("scenario", &document.scenario, &plan.name),
+            ("strategy", &document.strategy, &plan.bidding.strategy),
+        ] {
+            if found != own {
+                return Err(format!("it is for the {what} `{}`, not `{own}`", escaped(found)));
+            }
+        }
         let container = &plan.instance.container;
         let steps = document.steps.iter().enumerate().map(|(position, written)| {
-            read_step(container, written)
-                .map_err(|message| ScheduleError::Step { step: position + 1, message })
+            read_step(container, written).map_err(|message| format!("step {}: {message}", position + 1))
         });
         let steps: Vec<Step> = steps.collect::<Result<_, _>>()?;
         let rounds = document.rounds;
         if !rounds.is_sorted() || rounds.last().is_some_and(|last| *last > steps.len()) {
-            let message =
-                format!("`rounds` must be ascending and at most {}, the number of steps", steps.len());
-            return Err(ScheduleError::Unreadable(message));
+            return Err(format!(
+                "`rounds` must be ascending and at most {}, the number of steps",
+                steps.len()
+            ));
         }
         Ok(Self { rounds, resilient: document.resilient, ..Self::new(plan, steps, Vec::new(), Vec::new()) })
     }
-}
-
-fn same(what: &'static str, found: &str, expected: &str) -> Result<(), ScheduleError> {
-    if found == expected {
-        return Ok(());
-    }
-    let (found, expected) = (escaped(found), expected.to_owned());
-    Err(ScheduleError::Elsewhere { what, found, expected })
 }
 
 /// A value as JSON, which YAML reads in the same way.

@@ -9,7 +9,7 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
 
-use super::{Replay, ScheduleError, Step, StepKind};
+use super::{Replay, Step, StepKind};
 use crate::control::{Control, Progress};
 use crate::ending::{Ended, Ending, Footprints};
 use crate::explore::{Faults, InFlight, Key, LinkOrder, Rules, Run};
@@ -182,5 +182,5 @@ fn misfit(container: &Container, step: Step, position: usize) -> io::Error {
         StepKind::Crash => format!("`{name}` is already down, or the schedule is not `resilient`"),
         StepKind::Restart => format!("`{name}` is not down"),
     };
-    io::Error::new(io::ErrorKind::InvalidInput, ScheduleError::Step { step: position + 1, message })
+    io::Error::new(io::ErrorKind::InvalidInput, format!("step {}: {message}", position + 1))
 }

@@ -31,7 +31,7 @@ fn nothing(instance: &Instance) -> io::Result<Decision> {
 #[test]
 fn nodes_that_are_down_are_not_sampled() {
     let instance = crowded();
-    let mut tracker = Tracker::new(&instance, Judged::all(&instance.container));
+    let mut tracker = Tracker::new(&instance, instance.container.division().clone());
     let (stays, falls): (Vec<ContainerId>, Vec<ContainerId>) =
         instance.container.nodes().partition(|node| node.0.is_multiple_of(2));
     stays.iter().chain(&falls).for_each(|node| tracker.enter(1, *node, ViewChange::State(node.0.into())));
@@ -54,7 +54,7 @@ fn dropping_a_sample_keeps_its_peak_of_messages_in_flight() {
     let instance = Arc::new(instances::random(1, &Mix::small()));
     // Whichever sample has the peak, a sample that is kept must show it.
     for peak in [3, 77, 1_022, 1_023, 1_024, 1_401] {
-        let mut tracker = Tracker::new(&instance, Judged::all(&instance.container));
+        let mut tracker = Tracker::new(&instance, instance.container.division().clone());
         for sample in 0..3_000 {
             let traffic =
                 Traffic { most_in_flight: if sample == peak { 500 } else { 10 }, ..Traffic::default() };
@@ -77,7 +77,7 @@ fn many_components_with_costly_decisions_agree() {
     }
     let request = instances::random(1, &Mix::small()).request;
     let instance = Arc::new(Instance { container: container.build(), request, ..Instance::default() });
-    let mut tracker = Tracker::new(&instance, Judged::all(&instance.container));
+    let mut tracker = Tracker::new(&instance, instance.container.division().clone());
     instance
         .container
         .nodes()

@@ -3,7 +3,7 @@
 use huddle_problem::model::{Container, TYPE_ATTRIBUTE, Value};
 use huddle_solver::instances::{GROUPINGS, RANK, SLOTS, type_name};
 
-use super::{DrawError, Recipe, topology_names};
+use super::{Recipe, topology_names};
 use crate::attributes::{self, Overlay};
 use crate::generate::{self, Topology};
 use crate::{hint, writing};
@@ -21,13 +21,11 @@ pub(super) struct DrawnContainer {
 
 impl DrawnContainer {
     /// Makes the container in the same way as reading the scenario will.
-    pub fn new(recipe: &Recipe) -> Result<Self, DrawError> {
-        let topology =
-            topology(&recipe.topology.replace('-', "_"), recipe.nodes).map_err(DrawError::Recipe)?;
+    pub fn new(recipe: &Recipe) -> Result<Self, String> {
+        let topology = topology(&recipe.topology.replace('-', "_"), recipe.nodes)?;
         topology.check()?;
         if topology.nodes() < u64::from(recipe.types) {
-            let message = format!("{} types are more than the {} nodes", recipe.types, topology.nodes());
-            return Err(DrawError::Recipe(message));
+            return Err(format!("{} types are more than the {} nodes", recipe.types, topology.nodes()));
         }
         let types: Vec<Value> = (0..recipe.types).map(type_name).collect();
         let list = writing::brackets(types.iter().map(writing::value));
@@ -49,7 +47,7 @@ impl DrawnContainer {
         topology: Topology,
         types: &Overlay,
         written: &str,
-    ) -> Result<Self, DrawError> {
+    ) -> Result<Self, String> {
         let mut builder = generate::generate(&topology, true, recipe.seed);
         attributes::lay(&mut builder, TYPE_ATTRIBUTE, types, recipe.seed)?;
         let mut attributes = format!("    {TYPE_ATTRIBUTE}: {{{written}}}\n");

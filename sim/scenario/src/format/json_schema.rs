@@ -66,8 +66,7 @@ impl Renderer<'_> {
             Form::Name(what) => json!({"type": NAME, "description": format!("the name of {what}")}),
             Form::Word(words) => json!({"type": "string", "enum": words}),
             Form::Duration | Form::DurationFrom(_) => self.defined("duration", |_| {
-                let about = "a number with a unit: ns, us, ms, s or min";
-                json!({"type": "string", "pattern": duration::PATTERN, "description": about, "examples": ["5ms"]})
+                json!({"type": "string", "pattern": duration::PATTERN, "description": duration::FORM, "examples": ["5ms"]})
             }),
             Form::Value => self.defined("value", |_| {
                 json!({"type": ["string", "number", "boolean"], "description": "an integer, float, string or boolean"})

@@ -23,17 +23,12 @@ impl Default for Limits {
     }
 }
 
-/// The first size or parameter of a topology that does not fit, and what would fit, in one sentence.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("{0}")]
-pub struct TopologyError(String);
-
 impl Topology {
     /// Checks sizes and parameters.
     ///
     /// # Errors
     /// When one does not fit.
-    pub fn check(&self) -> Result<(), TopologyError> {
+    pub fn check(&self) -> Result<(), String> {
         self.check_within(Limits::DEFAULT)
     }
 
@@ -41,10 +36,10 @@ impl Topology {
     ///
     /// # Errors
     /// As for [`Topology::check`].
-    pub fn check_within(&self, limits: Limits) -> Result<(), TopologyError> {
+    pub fn check_within(&self, limits: Limits) -> Result<(), String> {
         let (count, edges) = (self.nodes(), self.edges());
         let below = format!("less than the number of nodes, {count}");
-        Err(TopologyError(match *self {
+        Err(match *self {
             Self::Ring { nodes: ..3 } => format!("a ring needs at least 3 nodes, not {count}"),
             Self::Torus { rows, columns } if rows.min(columns) < 3 => {
                 format!("a torus needs at least 3 rows and 3 columns, not {rows} and {columns}")
@@ -83,7 +78,7 @@ impl Topology {
                 format!("about {edges:.0} edges are too many; at most {} are generated", limits.edges)
             }
             _ => return Ok(()),
-        }))
+        })
     }
 
     /// Number of nodes that it has.

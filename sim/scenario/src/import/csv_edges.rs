@@ -10,14 +10,13 @@
 //! ends in the heading. Blanks around a value are ignored. A node exists from its first mention;
 //! this form has no nodes without edges and no node attributes.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use huddle_problem::diagnostic::quoted;
 use rustc_hash::FxHashSet;
 
+use super::cells::{Cell, check_closed, rows_by};
 use super::draft::direction;
-use super::scanner::{NO_CLOSING_QUOTE, Scanner};
 use super::{Draft, Mistake, untyped};
 
 /// The names of the columns in which edges start and end.
@@ -25,21 +24,11 @@ pub(super) const END_COLUMNS: [[&str; 2]; 2] = [["source", "target"], ["from", "
 
 const HINT: &str = "a heading such as `source,target` or `from;to` would fit; lines such as `a b` are of the format `edge_list`";
 
-/// A value of a row.
-struct Cell<'t> {
-    at: usize,
-    /// Without quotes, and without blanks around it.
-    text: Cow<'t, str>,
-    /// Whether it begins with a quote that nothing closes.
-    is_open: bool,
-}
-
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     let start = text[..text.len() - text.trim_start().len()].rfind('\n').map_or(0, |at| at + 1);
     let table = [",", ";", "\t"].into_iter().find_map(|separator| {
-        let mut scanner = Scanner { text, at: start };
-        let mut rows = std::iter::from_fn(move || row(&mut scanner, separator));
+        let mut rows = rows_by(separator, text, start);
         let heading = rows.next()?;
         let column = |wanted| heading.iter().position(|name| name.text.eq_ignore_ascii_case(wanted));
         let ends = END_COLUMNS.into_iter().find_map(|[from, to]| Some([column(from)?, column(to)?]))?;
@@ -65,10 +54,6 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         check_closed(&cells)?;
     }
     Ok(())
-}
-
-fn check_closed(cells: &[Cell]) -> Result<(), Mistake> {
-    cells.iter().find(|cell| cell.is_open).map_or(Ok(()), |cell| Err(Mistake::new(cell.at, NO_CLOSING_QUOTE)))
 }
 
 /// Adds the edge of a row, or reports what is wrong with the row. `ends` are the columns of its nodes.
@@ -102,35 +87,4 @@ fn add_edge(
     }
     let ends = ends.map(|column| draft.node(&cells[column].text));
     draft.edge(ends, None, attributes)
-}
-
-/// The next row that is not empty. The crate `csv` is not used here, since it does not say where cells start.
-fn row<'t>(scanner: &mut Scanner<'t>, separator: &str) -> Option<Vec<Cell<'t>>> {
-    let is_line_break = |character| matches!(character, '\r' | '\n');
-    scanner.take_while(is_line_break);
-    let mut cells = Vec::new();
-    while (cells.is_empty() && !scanner.rest().is_empty()) || scanner.take(separator) {
-        let (at, mut text) = (scanner.at, Cow::Borrowed(""));
-        if separator != " " {
-            scanner.take_while(|character| character == ' ');
-        }
-        let is_quoted = scanner.take("\"");
-        if is_quoted {
-            text += scanner.take_while(|character| character != '"');
-            while scanner.take("\"\"") {
-                text = text + "\"" + scanner.take_while(|character| character != '"');
-            }
-        }
-        let is_closed = !is_quoted || scanner.take("\"");
-        let rest =
-            scanner.take_while(|character| !is_line_break(character) && !separator.starts_with(character));
-        // A stray quote seems to be closed by one that opens a cell of a later row.
-        let is_open = !is_closed || (text.contains(is_line_break) && !rest.trim().is_empty());
-        text += rest;
-        if text.trim().len() < text.len() {
-            text = text.trim().to_owned().into();
-        }
-        cells.push(Cell { at, text, is_open });
-    }
-    (!cells.is_empty()).then_some(cells)
 }

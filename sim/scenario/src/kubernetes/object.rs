@@ -1,6 +1,6 @@
 //! The fields of Kubernetes objects that say where pods may run. All others are skipped.
 
-use serde::de::{DeserializeOwned, IgnoredAny};
+use serde::de::{self, DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Deserializer};
 
 use super::quantity::{Amounts, Quantity};
@@ -216,7 +216,15 @@ objects! {
 #[serde(untagged, expecting = "expected a number of pods, or a percentage such as `25%`")]
 pub(super) enum Share {
     Number(usize),
-    Text(String),
+    #[serde(deserialize_with = "percent")]
+    Percent(usize),
+}
+
+fn percent<'de, D: Deserializer<'de>>(deserializer: D) -> Result<usize, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    text.strip_suffix('%')
+        .and_then(|digits| digits.parse().ok())
+        .ok_or_else(|| de::Error::custom("no percentage"))
 }
 
 impl Share {
@@ -224,12 +232,7 @@ impl Share {
     pub fn of(&self, pods: usize) -> usize {
         match self {
             Self::Number(number) => *number,
-            Self::Text(text) => match text.strip_suffix('%') {
-                Some(percent) => {
-                    (percent.trim().parse().unwrap_or(0.0_f64) * pods as f64 / 100.0).ceil() as usize
-                }
-                None => text.parse().unwrap_or(0),
-            },
+            Self::Percent(percent) => percent.saturating_mul(pods).div_ceil(100),
         }
     }
 }

@@ -86,7 +86,7 @@ impl Visitor<'_> for QuantityVisitor {
     }
 
     fn visit_i64<E: de::Error>(self, number: i64) -> Result<Quantity, E> {
-        Ok(Quantity(i128::from(number) * 1000))
+        self.visit_str(&number.to_string())
     }
 
     fn visit_f64<E: de::Error>(self, number: f64) -> Result<Quantity, E> {

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use huddle_problem::diagnostic::quoted;
-use regex::Regex;
+use regex::{Captures, Regex};
 
 use super::object::{Expression, Selector};
 
@@ -18,10 +18,13 @@ impl Selector {
     pub fn parse(text: &str, label: impl Fn(&str) -> Result<String, String>) -> Result<Self, String> {
         let (mut rest, mut match_expressions) = (text, Vec::new());
         while !rest.trim().is_empty() {
-            let Some(found) = REQUIREMENT.captures(rest) else {
+            // `!zone=b` is a slip for `zone!=b`.
+            let is_sound =
+                |found: &Captures| found.get(1).is_none() || found.get(3).or(found.get(5)).is_none();
+            let Some(found) = REQUIREMENT.captures(rest).filter(is_sound) else {
                 let text = quoted(text);
                 return Err(format!(
-                    "{text} is no selector; `zone=b`, `zone in (a, b)`, `gpu` and `!gpu` are"
+                    "{text} is no selector; `zone=b`, `zone!=b`, `zone in (a, b)`, `gpu` and `!gpu` are"
                 ));
             };
             let group = |number| found.get(number).map(|group| group.as_str());

@@ -19,37 +19,23 @@ pub const PATTERN: &str = r"^\s*(\+?([0-9]+\.?[0-9]*|\.[0-9]+)|-[0.]+)\s*(ns|us|
 /// The longest duration, in nanoseconds: 100 years, so that sums of a few stay far from overflow.
 const NANOS_MAX: f64 = 100.0 * 365.25 * 86_400.0 * 1e9;
 
-/// Why a text is not a duration.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Debug, thiserror::Error)]
-#[non_exhaustive]
-pub enum DurationError {
-    /// It does not start with a number.
-    #[error("found the string {}, expected a duration: {FORM}", quoted(.0))]
-    NoNumber(String),
-    /// The unit is missing.
-    #[error("the duration {} lacks a unit, expected {FORM}", quoted(.0))]
-    NoUnit(String),
-    /// There is no such unit.
-    #[error("unknown unit {} of a duration, expected {FORM}", quoted(.0))]
-    UnknownUnit(String),
-    /// It is below 0, between 0 and a nanosecond, or above 100 years.
-    #[error("the duration {} is negative, too small or too large", quoted(.0))]
-    OutOfRange(String),
-}
-
 /// Reads a duration, rounded to whole nanoseconds.
 ///
 /// # Errors
 /// When the text is not a number with a unit, or out of range.
-pub fn parse(text: &str) -> Result<Nanos, DurationError> {
+pub fn parse(text: &str) -> Result<Nanos, String> {
     let unit_start = text.find(|character: char| character.is_alphabetic()).unwrap_or(text.len());
     let (number, unit) = (text[..unit_start].trim(), text[unit_start..].trim());
-    let Ok(number) = number.parse::<f64>() else { return Err(DurationError::NoNumber(text.to_owned())) };
+    let number: f64 = number
+        .parse()
+        .map_err(|_| format!("found the string {}, expected a duration: {FORM}", quoted(text)))?;
     if unit.is_empty() {
-        return Err(DurationError::NoUnit(text.to_owned()));
+        return Err(format!("the duration {} lacks a unit, expected {FORM}", quoted(text)));
     }
-    let nanos = nanos_of(unit).ok_or_else(|| DurationError::UnknownUnit(unit.to_owned()))?;
-    in_nanos(number * nanos).ok_or_else(|| DurationError::OutOfRange(text.to_owned()))
+    let nanos = nanos_of(unit)
+        .ok_or_else(|| format!("unknown unit {} of a duration, expected {FORM}", quoted(unit)))?;
+    in_nanos(number * nanos)
+        .ok_or_else(|| format!("the duration {} is negative, too small or too large", quoted(text)))
 }
 
 /// The duration that a value is, if it is one.
@@ -101,7 +87,7 @@ mod tests {
         for text in ["5", "ms", "5 hours", "-1s", "0.1ns", "1e30s", "nans", "infs", "", "5ms5"] {
             assert!(parse(text).is_err(), "{text}");
         }
-        assert!(matches!(parse("5"), Err(DurationError::NoUnit(_))));
+        assert!(parse("5").unwrap_err().contains("lacks a unit"));
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! The section `network`: how long messages take, how they are lost or delayed, and how nodes detect that a neighbour is
 //! gone.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 
 use huddle_problem::model::{Composition, Condition, LinkId};
 use huddle_problem::plan::faults::{Detector, Impairment, LinkImpairment, Reordering};
@@ -172,11 +172,9 @@ fn read_links(at: &At) -> Option<BTreeMap<LinkId, LinkImpairment>> {
         if let ([from], [to]) = (&from[..], &to[..]) {
             entry.link((*from, *to))?;
         }
-        let found = from
-            .iter()
-            .cartesian_product(&to)
-            .filter_map(|(from, to)| container.link(*from, *to))
-            .collect_vec();
+        let to = HashSet::<ContainerId>::from_iter(to);
+        let found = from.iter().flat_map(|from| container.links(*from));
+        let found = found.filter(|link| to.contains(&container.target(*link))).collect_vec();
         if found.is_empty() && !from.is_empty() && !to.is_empty() {
             entry.refuse("there is no link from any of these nodes to any of those", None);
         }

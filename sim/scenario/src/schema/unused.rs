@@ -2,7 +2,7 @@
 //!
 //! These are not errors, since a comparison may well try the same jobs under a rule or a strategy for which they matter.
 
-use huddle_problem::model::{Composition, Condition, Enforce, Test};
+use huddle_problem::model::{Composition, Condition, Credits, Enforce, Test};
 use huddle_problem::workload::{Kind, Relation, Resource, Rule, Source, Workload};
 
 use super::prelude::*;
@@ -30,12 +30,13 @@ pub fn notice(at: &At, workload: &Workload) {
 
 /// A soft condition of a kind that does not count under a rule, in words.
 fn ignored_wish(kind: &Kind, rule: &Rule) -> Option<&'static str> {
-    let mut soft = kind.conditions.iter().filter_map(|condition| match condition {
-        Condition::Attribute(condition) if condition.enforce != Enforce::Hard => Some(&condition.test),
-        _ => None,
-    });
+    let on_nodes = || kind.conditions.iter().filter_map(Condition::as_attribute);
+    let mut soft = on_nodes().filter(|it| it.enforce != Enforce::Hard).map(|it| &it.test);
     let is_limit =
         |it: &Relation| it.enforce != Enforce::Hard && matches!(it.composition, Composition::AtMost { .. });
+    let mut weights = on_nodes().map(|it| it.enforce).chain(kind.relations.iter().map(|it| it.enforce));
+    let is_tiny =
+        |enforce| matches!(enforce, Enforce::Soft(weight) if weight > Credits::ZERO && weight.to_f64() < 0.5);
     match rule {
         Rule::Formula(formula) if formula.uses_base() => None,
         Rule::Formula(_) => {
@@ -43,6 +44,9 @@ fn ignored_wish(kind: &Kind, rule: &Rule) -> Option<&'static str> {
         }
         _ if soft.any(|test| matches!(test, Test::Compare { .. })) => {
             Some("a soft `gt`, `gte`, `lt` or `lte`, which only counts in a formula with `base`")
+        }
+        _ if rule.is_of_kubernetes() && weights.any(is_tiny) => {
+            Some("a soft `weight` below 0.5, which the scores of Kubernetes round to 0")
         }
         _ => (rule.is_of_kubernetes() && kind.relations.iter().any(is_limit))
             .then_some("a soft `at_most`, which the scores of Kubernetes do not know"),

@@ -181,7 +181,7 @@ fn check_time(until: &At, workload: &Workload) -> Option<()> {
         None if is_drawn => until.fail(endless, "arrivals: {rate: 100}"),
         None => None,
         Some(0.0) => until.sibling("arrivals")?.fail(endless, None),
-        Some(_) if matches!(workload.source, Source::Listed(_)) => None,
+        Some(_) if !is_drawn && !matches!(workload.source, Source::Shuffled(_)) => None,
         Some(interval) => {
             // All copies of a job arrive together.
             let shares = workload.shares().into_iter().zip(&workload.kinds).filter(|(share, _)| *share > 0.0);

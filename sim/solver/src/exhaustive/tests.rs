@@ -38,7 +38,7 @@ fn the_best_stitching_has_the_lowest_rank_of_all_valid_ones() {
 #[test]
 fn once_it_is_cancelled_it_claims_no_optimum() {
     let limits = Limits::NONE.until(std::sync::Arc::new(true.into()));
-    let solved = Exhaustive.solve(&feasible(0, &Mix::small()), 0, limits);
+    let solved = solve(&feasible(0, &Mix::small()), limits);
     assert!(matches!(solved.status(), Status::Bounded(_)));
 }
 

@@ -54,12 +54,7 @@ impl ClassicSync {
         let mut spec =
             super::spec("classic_sync", "the published bidding rule as one synchronous depth-first walk");
         let summary = "the start node of the walk; by default, and in other components, the first node of the component";
-        spec.parameters.push(ParameterSpec {
-            name: "start",
-            summary,
-            kind: ParameterKind::ContainerNode,
-            default: None,
-        });
+        spec.parameters.push(ParameterSpec::new("start", ParameterKind::ContainerNode, summary));
         spec
     }
 

@@ -37,12 +37,10 @@ pub(super) fn wishes(kind: &Kind, container: &Container) -> Option<Box<[Wish]>> 
     let soft: Vec<_> = kind
         .conditions
         .iter()
-        .filter_map(|condition| match condition {
-            Condition::Attribute(condition) => match condition.enforce {
-                Enforce::Soft(weight) => Some((condition, weight.to_f64().round() as u32)),
-                Enforce::Hard => None,
-            },
-            Condition::Composition(_) => None,
+        .filter_map(Condition::as_attribute)
+        .filter_map(|condition| match condition.enforce {
+            Enforce::Soft(weight) => Some((condition, weight.to_f64().round() as u32)),
+            Enforce::Hard => None,
         })
         .collect();
     let wish = |node| {

@@ -15,13 +15,11 @@ use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 
 use huddle_agent::contract_net::{JobEvent, Tasks};
-use huddle_problem::model::{Container, ContainerId, RequestId};
+use huddle_problem::model::{Components, Container, ContainerId, RequestId};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Held, Job, Kind, Resource, WHOLE, WhenFull, Workload};
 use smallvec::{SmallVec, smallvec};
-
-use crate::faults::Judged;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Fate {
@@ -117,9 +115,9 @@ impl<'a> Promises<'a> {
 
     /// Enters a restart. Returns the incarnation that begins.
     pub fn restart(&mut self, id: ContainerId, now: Nanos) -> u16 {
-        let (incarnation, sides) = (self.nodes[id.index()].0 + 1, self.sides().components().len());
+        let (incarnation, sides) = (self.nodes[id.index()].0 + 1, self.sides().all().len());
         self.nodes[id.index()] = (incarnation, false);
-        if self.sides().components().len() < sides {
+        if self.sides().all().len() < sides {
             self.settles_until = self.settles_until.max(Some(now + self.lease));
         }
         incarnation
@@ -190,8 +188,7 @@ impl<'a> Promises<'a> {
         let sides = self.sides();
         self.fates.iter().zip(0..).find_map(|(fate, job)| {
             let (held, wanted) = (self.tasks_held(job, |_| true), self.kind(job).demands.len());
-            let on_side_of =
-                |node| self.tasks_held(job, |other| sides.component_of(other) == sides.component_of(node));
+            let on_side_of = |node| self.tasks_held(job, |other| sides.of(other) == sides.of(node));
             Some(match fate {
                 _ if self.hosts(job).any(|(node, _)| on_side_of(node) != wanted) => {
                     format!("job {job} ends with room for {held} of its {wanted} tasks")
@@ -262,8 +259,8 @@ impl<'a> Promises<'a> {
     }
 
     /// Which nodes can reach each other. A crash may split the network for ever, and then each side runs the job.
-    fn sides(&self) -> Judged {
-        Judged::survivors(self.container, |node| !self.is_down(node), |_| true)
+    fn sides(&self) -> Components {
+        Components::survivors(self.container, |node| !self.is_down(node), |_| true)
     }
 
     /// Jobs wait again if some of their tasks have no room any more.
@@ -302,7 +299,7 @@ impl<'a> Promises<'a> {
         let (other, _) = self.hosts(job).find(|(node, tasks)| {
             // Room is hardly ever given twice, so only then it matters who can reach whom.
             let is_twice = *node != id && tasks.iter().any(|(task, _)| self.holds(id, job, *task));
-            let can_reach = || self.sides().component_of(*node) == self.sides().component_of(id);
+            let can_reach = || self.sides().of(*node) == self.sides().of(id);
             is_twice && (self.kind(job).at_most_once || self.settles_until.is_none() && can_reach())
         })?;
         let [name, other] = [id, other].map(|node| self.container.name(node));

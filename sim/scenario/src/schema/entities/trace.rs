@@ -4,14 +4,14 @@
 
 use std::path::Path;
 
-use csv::{ErrorKind, ReaderBuilder, StringRecord, Trim};
 use huddle_problem::diagnostic::{Finding, TextPosition};
 use huddle_problem::mobility::{Point, WayPoint};
 use huddle_problem::wording::counted;
 use indexmap::IndexMap;
 
 use super::{NamedWay, Plane};
-use crate::schema::duration::in_nanos;
+use crate::import::cells::{check_closed, rows};
+use crate::import::scanner::Mistake;
 use crate::schema::prelude::*;
 use crate::source;
 
@@ -69,7 +69,12 @@ impl Trace {
         let mut stops = Stops { path: &path, plane, first: None, by_entity: IndexMap::new() };
         let text = source::read_text_up_to(&path, BYTES_MAX);
         let read = text.and_then(|text| {
-            if is_fcd { stops.read_fcd(&text) } else { stops.read_table(&text, &self.columns) }
+            let located = |mistake| Mistake::locate([mistake], &path, &text).remove(0);
+            if is_fcd {
+                stops.read_fcd(&text)
+            } else {
+                stops.read_table(&text, &self.columns).map_err(located)
+            }
         });
         read.map_err(|finding| file.report(finding)).ok()?;
         let (ways, dropped) = stops.ways();
@@ -126,62 +131,46 @@ impl Stops<'_> {
         }
     }
 
-    fn read_table(&mut self, text: &str, columns: &Columns) -> Result<(), Finding> {
-        let path = self.path;
-        let mistake = |position: Option<&csv::Position>, column: usize, message: String, hint| {
-            let line = source::line_of_row(text, position);
-            Finding::new(path, Some(TextPosition { line, column }), message, hint)
-        };
-        let malformed = |error: csv::Error| {
-            let message = match *error.kind() {
-                ErrorKind::UnequalLengths { len, expected_len, .. } => {
-                    format!("the row has {}, but there are {expected_len} columns", counted(len, "cell"))
-                }
-                _ => error.to_string(),
-            };
-            mistake(error.position(), 1, message, None)
-        };
-        let mut reader = ReaderBuilder::new().trim(Trim::All).from_reader(text.as_bytes());
-        let heading = reader.headers().map_err(malformed)?.clone();
-        let open_quote =
-            |row: &StringRecord| mistake(row.position(), 1, "a quote is not closed".to_owned(), None);
-        if source::has_open_quote(text, &heading, Some(reader.position())) {
-            return Err(open_quote(&heading));
-        }
+    fn read_table(&mut self, text: &str, columns: &Columns) -> Result<(), Mistake> {
+        let mut rows = rows(text);
+        let heading = rows.next().unwrap_or_default();
+        check_closed(&heading)?;
+        let heading = heading.iter().map(|cell| &*cell.text).collect_vec();
         let find = |name: &String| {
             let found = heading.iter().positions(|known| known == name).collect_vec();
             let (message, hint) = match found[..] {
                 [column] => return Ok(column),
-                [] => ("no column".to_owned(), format!("it has {}", heading.iter().map(quoted).join(", "))),
+                [] => (
+                    "no column".to_owned(),
+                    format!("it has {}", heading.iter().map(|it| quoted(it)).join(", ")),
+                ),
                 _ => (
                     format!("{} columns named", found.len()),
                     "rename all but the one that is meant".to_owned(),
                 ),
             };
-            Err(mistake(None, 1, format!("the table has {message} {}", quoted(name)), Some(hint)))
+            Err(Mistake::new(0, format!("the table has {message} {}", quoted(name))).with_hint(hint))
         };
         let time = find(&columns.time)?;
-        let has_entities = columns.entity != "entity" || heading.iter().contains(&"entity");
+        let has_entities = columns.entity != "entity" || heading.contains(&"entity");
         let entity = has_entities.then(|| find(&columns.entity)).transpose()?;
         let [one, other] = match self.plane.is_on_earth() {
             true => [find(&columns.latitude)?, find(&columns.longitude)?],
             false => [find(&columns.x)?, find(&columns.y)?],
         };
-        let mut row = StringRecord::new();
-        while reader.read_record(&mut row).map_err(malformed)? {
-            if source::has_open_quote(text, &row, Some(reader.position())) {
-                return Err(open_quote(&row));
+        for row in rows {
+            check_closed(&row)?;
+            if row.len() != heading.len() {
+                let (cells, columns) = (counted(row.len() as u64, "cell"), heading.len());
+                return Err(Mistake::new(
+                    row[0].at,
+                    format!("the row has {cells}, but there are {columns} columns"),
+                ));
             }
             let number = |column: usize, parse: &dyn Fn(&str) -> Result<f64, String>| {
-                parse(&row[column]).map_err(|expected| {
-                    let before: usize = row.iter().take(column).map(|cell| cell.chars().count() + 1).sum();
-                    let [cell, name] = [&row[column], &heading[column]].map(quoted);
-                    mistake(
-                        row.position(),
-                        1 + before,
-                        format!("found {cell} in the column {name}, {expected}"),
-                        None,
-                    )
+                parse(&row[column].text).map_err(|expected| {
+                    let [cell, name] = [&row[column].text, heading[column]].map(quoted);
+                    Mistake::new(row[column].at, format!("found {cell} in the column {name}, {expected}"))
                 })
             };
             let time = number(time, &|cell| parse(cell, self.times()))?;
@@ -190,10 +179,10 @@ impl Stops<'_> {
                 number(one, &|cell| self.coordinate(cell, 0))?,
                 number(other, &|cell| self.coordinate(cell, 1))?,
             ];
-            self.add(entity.map(|entity| &row[entity]), time, place);
+            self.add(entity.map(|entity| &*row[entity].text), time, place);
         }
         if self.by_entity.is_empty() {
-            return Err(mistake(None, 1, "the table has no row with a position".to_owned(), None));
+            return Err(Mistake::new(0, "the table has no row with a position"));
         }
         Ok(())
     }
@@ -240,12 +229,13 @@ impl Stops<'_> {
             .flatten()
             .map(|(time, _)| *time)
             .fold(self.first.unwrap_or(f64::MAX), f64::min);
-        let point = |(time, place): (f64, Point)| {
-            Some(WayPoint { at: in_nanos((time - first) * SECOND as f64)?, place })
+        // A time is at most two centuries after the first one.
+        let point = |(time, place): (f64, Point)| WayPoint {
+            at: ((time - first) * SECOND as f64).round() as Nanos,
+            place,
         };
         let ways = self.by_entity.into_iter().map(|(name, stops)| {
-            let points =
-                stops.into_iter().sorted_by(|one, other| one.0.total_cmp(&other.0)).filter_map(point);
+            let points = stops.into_iter().sorted_by(|one, other| one.0.total_cmp(&other.0)).map(point);
             let points = points.dedup_by(|one, other| {
                 dropped += u64::from(one.at == other.at && one.place != other.place);
                 one.at == other.at

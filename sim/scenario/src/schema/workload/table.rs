@@ -6,12 +6,13 @@
 use std::collections::{HashMap, HashSet};
 
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime};
-use csv::{ReaderBuilder, StringRecord, Trim};
 use huddle_problem::model::{Composition, CompositionCondition, Condition, Enforce, Expression, RequestId};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
 
 use super::kind::{self, WEIGHT_MAX, WORTH_MAX};
+use crate::import::cells::{Cell, check_closed, rows};
+use crate::import::scanner::locator;
 use crate::schema::duration::in_nanos;
 use crate::schema::prelude::*;
 use crate::schema::resources::{demand, find_resource};
@@ -99,12 +100,11 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
             Some(Columns::FORM.section().example()),
         );
     };
-    let mut first = rows(&text).map(|(_, row)| row);
-    let heading = first.next()?;
-    if source::has_open_quote(&text, &heading, first.next().as_ref().and_then(StringRecord::position)) {
+    let heading = rows(&text).next()?;
+    if check_closed(&heading).is_err() {
         return at.fail("the heading of the table: a quote is not closed", None);
     }
-    let names = heading.iter().map(str::to_owned).collect_vec();
+    let names = heading.iter().map(|cell| cell.text.to_string()).collect_vec();
     let columns = At { columns: &names, ..columns }.strictly(Columns::read)?;
     let of_nodes = |attribute: &str| {
         at.container()
@@ -249,22 +249,23 @@ impl Table<'_> {
         let column = self.names.iter().position(|name| name.starts_with("JobID"));
         let ids = column
             .iter()
-            .flat_map(|&column| rows(text).filter_map(move |(_, row)| Some(row.get(column)?.to_owned())));
+            .flat_map(|&column| rows(text).filter_map(move |row| Some(row.get(column)?.text.to_string())));
         // The row of a job may have been filtered out.
         let ids =
             ids.map(|id| id.strip_suffix(".batch").or(id.strip_suffix(".extern")).unwrap_or(&id).to_owned());
-        let (ids, mut rows): (HashSet<String>, _) = (ids.collect(), rows(text).skip(1).peekable());
+        let (ids, place): (HashSet<String>, _) = (ids.collect(), locator(text));
         let named = self.names.iter().rposition(|name| !name.is_empty()).map_or(0, |last| last + 1);
         let ends_with_name = self.names.last().is_some_and(|name| name == "JobName");
-        while let Some((line, row)) = rows.next() {
+        for row in rows(text).skip(1) {
+            let line = place(row[0].at).line;
             // Slurm lists the steps of a job below it, as `123.batch`.
-            let id = column.and_then(|column| row.get(column)).unwrap_or_default();
+            let id = column.and_then(|column| row.get(column)).map_or("", |cell| &cell.text);
             if id.split_once('.').is_some_and(|(job, _)| ids.contains(job)) {
                 continue;
             }
-            let is_long = !ends_with_name && row.iter().skip(self.names.len()).any(|cell| !cell.is_empty());
-            let job = if source::has_open_quote(text, &row, rows.peek().and_then(|(_, next)| next.position()))
-            {
+            let is_long =
+                !ends_with_name && row.iter().skip(self.names.len()).any(|cell| !cell.text.is_empty());
+            let job = if check_closed(&row).is_err() {
                 Err(Unfit::Wrong("a quote is not closed".to_owned()))
             } else if is_long || row.len() < named {
                 Err(Unfit::Wrong(format!(
@@ -302,7 +303,7 @@ impl Table<'_> {
     /// Reads a row: a job, and when it arrives in seconds. A kind that is not `known` is added.
     fn job(
         &self,
-        row: &StringRecord,
+        row: &[Cell],
         list: &mut JobList,
         known: &mut HashMap<KindKey, Result<u32, String>>,
     ) -> Result<(Listed, f64), Unfit> {
@@ -316,7 +317,10 @@ impl Table<'_> {
                 demand(self.value(formula, row)?, &self.resources[*resource]).map_err(Unfit::Wrong)?;
         }
         let cells = columns.r#where.iter().zip(&self.labels).map(|((_, column), labels)| {
-            let cell = row.get(*column).filter(|cell| !is_missing(cell) || labels.contains(*cell));
+            let cell = row
+                .get(*column)
+                .map(|cell| &*cell.text)
+                .filter(|cell| !is_missing(cell) || labels.contains(*cell));
             cell.unwrap_or_default().to_owned()
         });
         let worth = optional(&columns.worth)?;
@@ -381,9 +385,9 @@ impl Table<'_> {
         Kind { weight, worth, conditions: conditions.collect(), ..Kind::single(&name, needs.clone()) }
     }
 
-    fn value(&self, formula: &Expression, row: &StringRecord) -> Result<f64, Unfit> {
+    fn value(&self, formula: &Expression, row: &[Cell]) -> Result<f64, Unfit> {
         let column = |name: &str| self.names.iter().position(|known| known == name);
-        let cell = |name: &str| column(name).and_then(|column| row.get(column)).unwrap_or_default();
+        let cell = |name: &str| column(name).and_then(|column| row.get(column)).map_or("", |cell| &cell.text);
         let names = formula.attributes();
         let numbers = names.iter().map(|name| (name, cell_number(cell(name)))).collect_vec();
         let without = || numbers.iter().filter(|(_, number)| number.is_none()).map(|(name, _)| *name);
@@ -471,22 +475,6 @@ fn time_spent(text: &str) -> Option<f64> {
     let unit = if parts.len() == 2 && clock != text { 60.0 } else { 1.0 };
     let seconds = unit * parts.iter().fold(0.0, |sum, part| sum * 60.0 + part);
     (2..=3).contains(&parts.len()).then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
-}
-
-/// The rows of a table, each with its line. The cells of the first one say what separates cells.
-fn rows(text: &str) -> impl Iterator<Item = (usize, StringRecord)> {
-    let head = text.lines().find(|line| !line.is_empty()).unwrap_or_default();
-    let delimiter =
-        b";|\t,".iter().copied().max_by_key(|one| head.bytes().filter(|byte| byte == one).count());
-    let reader = ReaderBuilder::new()
-        .has_headers(false)
-        .flexible(true)
-        .trim(Trim::All)
-        .delimiter(delimiter.unwrap_or(b','))
-        // Slurm quotes nothing, and names of jobs can hold anything.
-        .quoting(delimiter != Some(b'|'))
-        .from_reader(text.as_bytes());
-    reader.into_records().map_while(Result::ok).map(|row| (source::line_of_row(text, row.position()), row))
 }
 
 /// The position of a column, or a finding.

@@ -1,0 +1,69 @@
+//! The cells of CSV tables (RFC 4180): of edges, of jobs, and of recorded ways.
+//!
+//! The crate `csv` is not used here, since it says neither where cells start nor whether a quote is closed.
+
+use std::borrow::Cow;
+
+use super::scanner::{Mistake, NO_CLOSING_QUOTE, Scanner};
+
+/// A value of a row.
+pub(crate) struct Cell<'t> {
+    /// The byte at which it starts.
+    pub at: usize,
+    /// Without quotes, and without blanks around it.
+    pub text: Cow<'t, str>,
+    /// Whether it begins with a quote that nothing closes.
+    is_open: bool,
+}
+
+/// The rows of a table that are not empty. What is most frequent in the first one separates cells: `,`, a tab, `|` or `;`.
+pub(crate) fn rows(text: &str) -> impl Iterator<Item = Vec<Cell<'_>>> {
+    let head = text.lines().find(|line| !line.is_empty()).unwrap_or_default();
+    let separator = [";", "|", "\t", ","].into_iter().max_by_key(|one| head.matches(one).count());
+    rows_by(separator.unwrap_or(","), text, text.len() - text.trim_start_matches('\u{feff}').len())
+}
+
+/// The same with a given separator, from a byte on.
+pub(crate) fn rows_by<'t>(
+    separator: &'t str,
+    text: &'t str,
+    at: usize,
+) -> impl Iterator<Item = Vec<Cell<'t>>> {
+    let mut scanner = Scanner { text, at };
+    std::iter::from_fn(move || row(&mut scanner, separator))
+}
+
+/// Refuses a row that has swallowed the lines after a stray quote.
+pub(crate) fn check_closed(cells: &[Cell]) -> Result<(), Mistake> {
+    cells.iter().find(|cell| cell.is_open).map_or(Ok(()), |cell| Err(Mistake::new(cell.at, NO_CLOSING_QUOTE)))
+}
+
+/// The next row that is not empty.
+fn row<'t>(scanner: &mut Scanner<'t>, separator: &str) -> Option<Vec<Cell<'t>>> {
+    let is_line_break = |character| matches!(character, '\r' | '\n');
+    scanner.take_while(is_line_break);
+    let mut cells = Vec::new();
+    while (cells.is_empty() && !scanner.rest().is_empty()) || scanner.take(separator) {
+        let (at, mut text) = (scanner.at, Cow::Borrowed(""));
+        scanner.take_while(|character| character == ' ');
+        // Slurm quotes nothing, and names of jobs can hold anything.
+        let is_quoted = separator != "|" && scanner.take("\"");
+        if is_quoted {
+            text += scanner.take_while(|character| character != '"');
+            while scanner.take("\"\"") {
+                text = text + "\"" + scanner.take_while(|character| character != '"');
+            }
+        }
+        let is_closed = !is_quoted || scanner.take("\"");
+        let rest =
+            scanner.take_while(|character| !is_line_break(character) && !separator.starts_with(character));
+        // A stray quote seems to be closed by one that opens a cell of a later row.
+        let is_open = !is_closed || (text.contains(is_line_break) && !rest.trim().is_empty());
+        text += rest;
+        if text.trim().len() < text.len() {
+            text = text.trim().to_owned().into();
+        }
+        cells.push(Cell { at, text, is_open });
+    }
+    (!cells.is_empty()).then_some(cells)
+}
