@@ -877,7 +877,7 @@ fn a_pipe_from_a_kubectl_that_has_failed_is_not_read_as_a_scenario() {
 
 #[test]
 fn slips_in_amounts_budgets_and_selectors_are_refused() {
-    let cluster = "{apiVersion: v1, kind: Node, metadata: {name: n, labels: {zone: a}}, status: {allocatable: {cpu: 4}}}
+    let cluster = "{apiVersion: v1, kind: Node, metadata: {name: n, labels: {zone: a}}, status: {allocatable: {cpu: 4, pods: 9}}}
 ---
 {apiVersion: v1, kind: Pod, metadata: {name: p, labels: {a: b}}, spec: {containers: [{name: c, resources: {requests: {cpu: 1}}}]}}
 ---

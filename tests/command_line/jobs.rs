@@ -201,21 +201,22 @@ fn a_limit_on_the_time_counts_the_copies_of_jobs_and_a_list_ends_by_itself() {
     assert_eq!(validate(&text.replace("interval: 1s}", "interval: 1ms}, order: listed")).code, Some(0));
 }
 
-/// Two nodes, of which only the second has a disk and a zone.
+/// Two nodes, of which only the second has a fast disk.
 fn one_kind(kind: &str) -> String {
     format!(
         "{{version: 1, name: it, resources: {{cpu: {{}}}}, workload: {{order: listed, jobs: {{j: {kind}}}}},
-        container: {{nodes: {{A: {{type: a, cpu: 4}}, B: {{type: a, cpu: 4, ssd: true, topology.kubernetes.io/zone: z}}}}, edges: [[A, B]]}}}}"
+        container: {{nodes: {{A: {{type: a, cpu: 4}}, B: {{type: a, cpu: 4, ssd: true}}}}, edges: [[A, B]]}}}}"
     )
 }
 
 #[test]
-fn a_job_goes_to_the_node_that_the_end_of_a_label_or_a_wish_of_any_weight_names() {
-    for wish in ["{zone: z}", "[{exists: {attribute: ssd, enforce: soft, weight: 1000000000}}]"] {
-        let place = Place::with(&[("it.yaml", &one_kind(&format!("{{demand: {{cpu: 1}}, where: {wish}}}")))]);
-        let ended = place.run("explain --format json it.yaml 0 --set credits=spread");
-        assert_eq!(ended.json_lines()[0]["node"], "B", "{ended:?}");
-    }
+fn a_wish_of_the_highest_weight_rules_no_node_out() {
+    let text = one_kind(
+        "{demand: {cpu: 1}, where: [{exists: {attribute: ssd, enforce: soft, weight: 1000000000}}]}",
+    );
+    let ended =
+        Place::with(&[("it.yaml", &text)]).run("explain --format json it.yaml 0 --set credits=spread");
+    assert_eq!(ended.json_lines()[0]["node"], "B", "{ended:?}");
 }
 
 #[test]
@@ -229,7 +230,10 @@ fn a_wish_that_rounds_to_nothing_gets_a_notice() {
 fn jobs_are_placed_by_fragmentation_even_if_no_kind_has_a_weight() {
     let text = one_kind("{weight: 0, replicas: 3, running: [A], demand: {cpu: 1}}")
         .replace("order: listed", "arrivals: {rate: 1}, until: {jobs: 3}");
-    assert_eq!(summary(&text, "--set credits=fragmentation")["jobs"]["running"], 3);
+    assert_eq!(
+        summary(&text, "--set credits=fragmentation --set resources.cpu.units=true")["jobs"]["running"],
+        3
+    );
 }
 
 #[test]

@@ -75,14 +75,60 @@ expect: {allocated: {cpu: {at_least: 1}}}";
 }
 
 #[test]
-fn a_late_copy_of_a_refused_award_does_not_start_a_job_twice() {
+fn a_copy_of_an_award_that_waits_for_many_leases_does_not_start_a_job_twice() {
     let text = "version: 1
 name: it
-container: {pools: {a: {count: 10, cpu: 1}}, generate: {topology: ring}}
+container: {pools: {a: {count: 3, cpu: 4}}, generate: {topology: star}}
 resources: {cpu: {}}
-workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 600s, at_most_once: true}}, arrivals: {interval: 5s}, until: {jobs: 150}, when_full: wait}
-bidding: {strategy: {contract_net: {reach: all}}}
-network: {latency: 10ms, processing: 1s, loss: 0.1}";
-    // A broken property would fail the run.
-    assert!(summary(text, "--seed 1")["notices"].to_string().contains("A lease lasts"));
+workload: {jobs: {x: {demand: {cpu: 1}}}, arrivals: {rate: 100000}, until: {jobs: 200}, lifetime: {exponential: {mean: 30s}}}
+bidding: {strategy: {contract_net: {reach: 1}}}
+network: {latency: 1ms, loss: 0.3, processing: 10ms}";
+    assert_eq!(broken(text, 8), "");
+}
+
+/// The properties that runs with so many seeds break, in words.
+fn broken(text: &str, seeds: u32) -> String {
+    let ended = Place::with(&[("it.yaml", text)])
+        .run(&format!("run --no-charts --record summary it.yaml --repeat {seeds}"));
+    if ended.code == Some(0) { String::new() } else { format!("{ended:?}") }
+}
+
+#[test]
+fn news_of_an_eviction_that_takes_longer_than_a_lease_places_the_job_once() {
+    let text = "version: 1
+name: it
+container: {pools: {a: {count: 24, cpu: 4}}, generate: {topology: ring}}
+resources: {cpu: {}}
+workload:
+  jobs:
+    low: {demand: {cpu: 2}, where: [{spread: {attribute: cpu, skew: 1, enforce: soft}}], lifetime: 60s}
+    high: {demand: {cpu: 3}, priority: 5, lifetime: 5s, weight: 4}
+  arrivals: {rate: 5}
+  until: {jobs: 100}
+bidding: {strategy: {contract_net: {reach: 1}}}
+network: {latency: 600ms}";
+    assert_eq!(broken(text, 6), "");
+}
+
+#[test]
+fn room_of_a_failed_attempt_is_no_second_copy_however_late_it_is_given_back() {
+    let text = "version: 1
+name: it
+container: {pools: {e: {count: 1, cpu: 0.1}, a: {count: 4, cpu: 2}}, generate: {topology: star}}
+resources: {cpu: {}}
+credits: spread
+workload:
+  jobs:
+    m:
+      request: {nodes: {a: {demand: {cpu: 1}}, b: {demand: {cpu: 2}}, c: {demand: {cpu: 1}}}}
+      conditions: [{diff: {nodes: [a, b, c]}}]
+      at_most_once: true
+  arrivals: {rate: 100}
+  until: {jobs: 30}
+  when_full: wait
+  lifetime: 100ms
+bidding: {strategy: contract_net}
+network: {latency: {uniform: [0.1ms, 5ms]}, loss: 0.1, duplication: 0.8, reordering: {share: 0.3, delay: {exponential: {mean: 5ms}}}}
+run: {seed: 45}";
+    assert_eq!(broken(text, 1), "");
 }

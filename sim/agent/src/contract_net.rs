@@ -254,7 +254,7 @@ pub struct Reliability {
     pub attempts: u32,
     /// Whether nodes or links fail, or what nodes have changes. Neighbours watch each other then.
     pub has_outages: bool,
-    /// Whether messages may have to wait for a link or a node.
+    /// Whether links or nodes are so slow that queues can add much to the time of a message.
     pub has_queues: bool,
     /// Whether links may deliver a message twice.
     pub has_duplicates: bool,
@@ -311,8 +311,6 @@ pub struct ContractNet {
     lease: Nanos,
     /// The first pause before a job without room is announced again.
     pause: Nanos,
-    /// For how long nodes remember how they have answered an award.
-    answers_last: Nanos,
     /// Jobs of this priority drive no others away.
     lowest_priority: i64,
     /// Until when jobs may have to leave for others of a higher priority.
@@ -574,13 +572,6 @@ impl ContractNet {
                 .filter(|it| it.has_outages || it.has_queues)
                 .map_or(Self::lease(parameters), |it| it.lease)
                 / 4,
-            // Without outages there are no permits. Then only this keeps a very late copy of a refused award from starting the job again.
-            answers_last: match reliability.is_some_and(|it| !it.has_outages)
-                && workload.kinds.iter().any(|kind| kind.at_most_once)
-            {
-                true => Nanos::MAX,
-                false => lease * 3,
-            },
             lowest_priority: workload.kinds.iter().map(|kind| kind.priority).min().unwrap_or_default(),
             last_eviction: last_arrival.filter(|_| workload.has_priorities()).map_or(0, |last| last + lease),
             reliability,
@@ -606,6 +597,13 @@ impl ContractNet {
         let repeats = repeats
             .map_or(0, |it| it.round_trip.saturating_mul(2 * u64::from(it.attempts) * u64::from(self.reach)));
         Self { memory: self.memory.max(slow).max(repeats).min(longest), crossing, ..self }
+    }
+
+    /// For how long nodes remember a message, so that they know its copies. In a queue, a copy can wait for any number of leases. With
+    /// outages, nodes must still forget: after a cut or a restart, another message can have the same version.
+    fn recalls_for(&self, leases: u64) -> Nanos {
+        let is_for_ever = self.reliability.is_some_and(|it| it.has_queues && !it.has_outages);
+        if is_for_ever { Nanos::MAX } else { self.lease * leases }
     }
 
     /// Whether nodes follow a rule. Outside of tests they follow all.

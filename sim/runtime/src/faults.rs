@@ -19,4 +19,4 @@ mod timing;
 
 pub use notices::{FaultNotice, news};
 pub use timeline::{FaultTimeline, NodeStep, Step};
-pub use timing::{longer_lease, longest_way, reliability, slow_hop, timing};
+pub use timing::{longer_lease, reliability, slow_hop, timing, usual_hop};

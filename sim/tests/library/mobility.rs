@@ -586,7 +586,7 @@ fn what_does_not_fit_is_reported_where_it_stands() {
         (
             "{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}",
             &*trace("stray.csv"),
-            "stray.csv:2:1",
+            "stray.csv:2:7",
             "has no closing quote",
         ),
         (

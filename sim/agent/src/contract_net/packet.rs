@@ -260,7 +260,9 @@ impl Step<'_> {
 
     /// Whether this is the first message with this serial that arrives here.
     pub(super) fn is_new(&mut self, serial: Serial) -> bool {
-        self.node.seen.insert(self.now, self.net.lease, serial, ())
+        // Where nothing fails, only evictions have serials, and nothing makes the lease fit the network.
+        let span = if self.net.reliability.is_some() { self.net.recalls_for(1) } else { Nanos::MAX };
+        self.node.seen.insert(self.now, span, serial, ())
     }
 
     /// A packet has arrived.

@@ -234,7 +234,7 @@ impl Step<'_> {
             self.world.tell(job, JobEvent::Denied);
             // If a copy of the question got room, this refusal could arrive last and stop the job.
             if self.net.reliability.is_some() && from != self.node.id {
-                self.node.given_back.insert(self.now, self.net.lease * 2, (job, from), (version, false));
+                self.node.given_back.insert(self.now, self.net.recalls_for(2), (job, from), (version, false));
             }
             return None;
         };
@@ -267,7 +267,7 @@ impl Step<'_> {
         let Some(tenancy) = self.node.tenancies.get(&job).filter(|it| it.until <= self.now) else { return };
         // If a late copy of the first question got the room again, the job would seem never to have lost it.
         let (holder, version) = (tenancy.holder.0, tenancy.version);
-        self.node.given_back.insert(self.now, self.net.lease * 2, (job, holder), (version, false));
+        self.node.given_back.insert(self.now, self.net.recalls_for(2), (job, holder), (version, false));
         self.free(job);
     }
 
@@ -283,7 +283,7 @@ impl Step<'_> {
             // A repeated message gets the same answer.
             lasted |= known == Some((version, true));
             let latest = known.max(Some((version, lasted))).unwrap_or_default();
-            self.node.given_back.insert(self.now, self.net.lease * 2, (job, from), latest);
+            self.node.given_back.insert(self.now, self.net.recalls_for(2), (job, from), latest);
             self.post(from, Some(back), job, version, Content::Returned { lasted });
         }
     }

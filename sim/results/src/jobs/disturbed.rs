@@ -123,9 +123,10 @@ pub(super) fn used_room<'o>(
             let is_here = |(task, _): &(u16, _)| stay.places[usize::from(*task)].node == it.node;
             (it.from..=to).contains(&stay.started) && it.tasks.iter().all(is_here)
         };
-        // Once a job has finished, further starts are not recorded.
+        // Once a job has finished, further starts are not recorded. Room from before its start is that of an earlier attempt.
         let record = &outcome.jobs[it.job as usize];
-        let is_late = record.state == JobState::Finished && record.ended < Some(to);
+        let is_late =
+            record.state == JobState::Finished && record.ended < Some(to) && record.started <= Some(it.from);
         !has_tasks(it.job) || is_late || stays.get(&it.job).is_some_and(|stays| stays.iter().any(uses))
     })
 }

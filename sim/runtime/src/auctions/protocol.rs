@@ -79,7 +79,7 @@ impl Protocol {
         if !ControlPlane::is_meant(parameters) {
             let net = ContractNet::new(workload, problems, jobs, parameters, seed, reliability);
             return Self::Bidding(net.with_delays(
-                faults::longest_way(plan),
+                faults::usual_hop(plan),
                 faults::slow_hop(plan),
                 longest_latency(plan),
             ));

@@ -46,6 +46,11 @@ const LONG_QUEUE: u64 = 32;
 /// Bytes of one bid on the wire, about.
 const BID_BYTES: u64 = 28;
 
+/// A long time for a short message to reach a neighbour, if it waits in no queue.
+pub fn usual_hop(plan: &Plan) -> Nanos {
+    longest_way(plan).saturating_add(sending(plan, HEADER_BYTES.into()))
+}
+
 /// A long time for a short message to reach a neighbour, also if it has to wait in a long queue for the link or the node.
 pub fn slow_hop(plan: &Plan) -> Nanos {
     let turn = processing(plan).saturating_add(sending(plan, HEADER_BYTES.into()));
@@ -138,7 +143,7 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
         has_outages: schedule.has_outages()
             || schedule.problems().len() > 1
             || plan.workload().is_some_and(|workload| workload.has_priorities()),
-        has_queues: plan.network.has_processing() || plan.network.impairment.least_bandwidth().is_some(),
+        has_queues: slow_hop(plan) - longest_way(plan) > longest_way(plan) / 10,
         has_duplicates: plan.network.impairment.duplication > 0.0,
         lease,
         until,
@@ -179,7 +184,7 @@ fn long_message(plan: &Plan) -> u64 {
 
 /// A long time for one message to arrive: latency, reordering delay, and the time in which a node processes a message from each of
 /// its neighbours. One drawn time in a thousand is longer.
-pub fn longest_way(plan: &Plan) -> Nanos {
+fn longest_way(plan: &Plan) -> Nanos {
     let network = &plan.network;
     let latency = Durations::new(0, network).latencies(RARE).max().unwrap_or(0);
     let held_back = network.impairment.reordering.map_or(0, |it| sample_distribution(&it.delay, RARE));

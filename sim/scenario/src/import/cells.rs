@@ -16,11 +16,11 @@ pub(crate) struct Cell<'t> {
     is_open: bool,
 }
 
-/// The rows of a table that are not empty. What is most frequent in the first one separates cells: `,`, a tab, `|` or `;`.
+/// The rows of a table that are not empty. Cells are separated by what divides the first row most often: `,`, a tab, `|` or `;`.
 pub(crate) fn rows(text: &str) -> impl Iterator<Item = Vec<Cell<'_>>> {
-    let head = text.lines().find(|line| !line.is_empty()).unwrap_or_default();
-    let separator = [";", "|", "\t", ","].into_iter().max_by_key(|one| head.matches(one).count());
-    rows_by(separator.unwrap_or(","), text, text.len() - text.trim_start_matches('\u{feff}').len())
+    let start = text.len() - text.trim_start_matches('\u{feff}').len();
+    let columns = |separator: &&str| rows_by(separator, text, start).next().map(|heading| heading.len());
+    rows_by([";", "|", "\t", ","].into_iter().max_by_key(columns).unwrap_or(","), text, start)
 }
 
 /// The same with a given separator, from a byte on.

@@ -45,7 +45,9 @@ impl Mistake {
 
 /// A function that gives the line and column of a byte of this text.
 pub(crate) fn locator(text: &str) -> impl Fn(usize) -> TextPosition {
-    let starts: Vec<usize> = [0].into_iter().chain(text.match_indices('\n').map(|(at, _)| at + 1)).collect();
+    // Old Macs, and spreadsheets that write for them, end lines with a carriage return alone.
+    let end = if text.contains('\n') { '\n' } else { '\r' };
+    let starts: Vec<usize> = [0].into_iter().chain(text.match_indices(end).map(|(at, _)| at + 1)).collect();
     move |at| {
         let at = text.floor_char_boundary(at);
         let line = starts.partition_point(|start| *start <= at);

@@ -213,7 +213,10 @@ objects! {
 
 /// A number of pods, or a percentage of them.
 #[derive(Clone, PartialEq, Deserialize)]
-#[serde(untagged, expecting = "expected a number of pods, or a percentage such as `25%`")]
+#[serde(
+    untagged,
+    expecting = "expected a number of pods without quotes, or a whole percentage such as `25%`"
+)]
 pub(super) enum Share {
     Number(usize),
     #[serde(deserialize_with = "percent")]

@@ -147,19 +147,6 @@ pub fn read_any(at: &At) -> Option<Vec<ContainerId>> {
     if at.node.text() == Some("any") { Some(Vec::new()) } else { read_nodes(at) }
 }
 
-/// The attribute that the key of a selector names, in whole or by its end; `None` if it can be several.
-pub fn attribute_of<'a>(entry: &At<'a>) -> Option<&'a str> {
-    let name = match labels::meant(entry.key(), entry.container()?.attributes())[..] {
-        [] => entry.key(),
-        [name] => name,
-        [one, other, ..] => {
-            return entry.fail(format!("{} can be {one} or {other}", quoted(entry.key())), None);
-        }
-    };
-    entry.check_attribute(name);
-    Some(name)
-}
-
 /// The nodes that a value names: one, a list, or all whose attributes have the given values.
 pub fn read_nodes(at: &At) -> Option<Vec<ContainerId>> {
     if !at.is_mapping() {
@@ -169,7 +156,15 @@ pub fn read_nodes(at: &At) -> Option<Vec<ContainerId>> {
     let mut found = container.nodes().collect_vec();
     for entry in at.each_entry() {
         let values = entry.one_or_more_values();
-        let Some(name) = attribute_of(&entry) else { continue };
+        let name = match labels::meant(entry.key(), container.attributes())[..] {
+            [] => entry.key(),
+            [name] => name,
+            [one, other, ..] => {
+                entry.refuse(format!("{} can be {one} or {other}", quoted(entry.key())), None);
+                continue;
+            }
+        };
+        entry.check_attribute(name);
         if at.findings.count() == before && !container.values(name).any(|(_, value)| values.contains(value)) {
             let known: BTreeSet<String> =
                 container.values(name).map(|(_, value)| value.to_string()).collect();

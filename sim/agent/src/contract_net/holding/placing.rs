@@ -350,7 +350,7 @@ impl Step<'_> {
 
     pub(super) fn remember_answer(&mut self, job: u32, version: u32, takes: bool) {
         if self.net.reliability.is_some() {
-            self.node.answered.insert(self.now, self.net.answers_last, (job, version), takes);
+            self.node.answered.insert(self.now, self.net.recalls_for(3), (job, version), takes);
         }
     }
 

@@ -50,15 +50,12 @@
 //! would, so they are not part of the model.
 
 use std::cmp::Ordering;
-use std::hash::BuildHasher;
 use std::sync::Arc;
 
 use huddle_problem::event::{EventKind, MessageKind, Topic};
 use huddle_problem::model::{ContainerId, Credits, RequestId, Room, Stitching};
 use huddle_problem::plan::Nanos;
-use huddle_problem::random::mix;
 use itertools::Itertools;
-use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
 
 use super::Cbba;
@@ -66,7 +63,7 @@ use super::belief::{Beliefs, Win};
 use super::table::{Action, resolve};
 use crate::clock::DutchClock;
 use crate::link::{Link, Stamp};
-use crate::strategy::common::{CLOCK, ClockTimer, FLUSH, Ranks, view_fingerprint};
+use crate::strategy::common::{CLOCK, ClockTimer, FLUSH, view_fingerprint};
 use crate::strategy::{Decision, Footprint, Input, Insight, Strategy, World, ignored};
 
 /// A message to a neighbour.
@@ -308,24 +305,6 @@ impl Insight for Cbba {
 
     fn notes_assignments(&self) -> bool {
         true
-    }
-
-    fn recurrence(
-        &self,
-        agents: &[&CbbaAgent],
-        messages: &[(ContainerId, usize, &CbbaMessage)],
-    ) -> Option<u64> {
-        let lists =
-            agents.iter().map(|agent| &agent.stamps).chain(messages.iter().map(|(.., sent)| &sent.stamps));
-        let stamps = lists.flat_map(|stamps| stamps.iter().copied().enumerate());
-        let ranks = Ranks::new(stamps.clone());
-        let ranked = stamps.fold(0, |hash, (bidder, stamp)| mix(hash ^ (1 + ranks.of(bidder, stamp) as u64)));
-        let agents = agents
-            .iter()
-            .map(|it| (&it.bundle, &it.beliefs, it.flush_pending, it.restless_links().collect_vec()));
-        let messages =
-            messages.iter().map(|(receiver, neighbour, sent)| (receiver, neighbour, &sent.beliefs));
-        Some(mix(FxBuildHasher.hash_one((agents.collect_vec(), messages.collect_vec(), ranked))))
     }
 
     fn notices(&self) -> Vec<String> {

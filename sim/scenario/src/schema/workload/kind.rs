@@ -6,7 +6,7 @@ use huddle_problem::workload::{Kind, Relation};
 use indexmap::IndexSet;
 
 use crate::schema::condition::{self, CONDITIONS};
-use crate::schema::lookup::{NODE_LIST, SELECTOR, attribute_of, read_listed};
+use crate::schema::lookup::{NODE_LIST, SELECTOR, read_listed};
 use crate::schema::prelude::*;
 use crate::schema::request::{self, MAPPING, read_mapping};
 
@@ -211,9 +211,10 @@ fn read_single(at: &At, demand: Demand, names: &IndexSet<&str>, kind: &mut Kind)
         return at.items().for_each(|item| _ = condition::read_of_job(&item, names, kind));
     }
     for entry in at.each_entry() {
-        let (name, values) = (attribute_of(&entry).unwrap_or(entry.key()), entry.one_or_more_values());
-        crate::schema::comparable::check(name, &Test::In(values.clone()), Enforce::Hard, &entry);
-        kind.conditions.push(fits(name, values));
+        entry.check_attribute(entry.key());
+        let values = entry.one_or_more_values();
+        crate::schema::comparable::check(entry.key(), &Test::In(values.clone()), Enforce::Hard, &entry);
+        kind.conditions.push(fits(entry.key(), values));
     }
 }
 
