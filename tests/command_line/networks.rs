@@ -86,7 +86,7 @@ network: {latency: 1ms, loss: 0.3, processing: 10ms}";
     assert_eq!(broken(text, 8), "");
 }
 
-/// The properties that runs with so many seeds break, in words.
+/// What Huddle prints if a run with one of so many seeds breaks a property or misses an expectation.
 fn broken(text: &str, seeds: u32) -> String {
     let ended = Place::with(&[("it.yaml", text)])
         .run(&format!("run --no-charts --record summary it.yaml --repeat {seeds}"));
@@ -131,4 +131,18 @@ bidding: {strategy: contract_net}
 network: {latency: {uniform: [0.1ms, 5ms]}, loss: 0.1, duplication: 0.8, reordering: {share: 0.3, delay: {exponential: {mean: 5ms}}}}
 run: {seed: 45}";
     assert_eq!(broken(text, 1), "");
+}
+
+#[test]
+fn a_late_copy_of_a_question_does_not_hide_that_a_task_has_stopped() {
+    let text = "version: 1
+name: it
+container: {pools: {a: {count: 2, cpu: 1}}, generate: {topology: path}}
+resources: {cpu: {}}
+workload: {order: listed, jobs: {pair: {demand: {cpu: 1}, replicas: 2, together: true, lifetime: 2s}}, when_full: wait}
+bidding: {strategy: contract_net}
+network: {latency: 5ms, duplication: 0.5, reordering: {share: 0.3, delay: {uniform: [0.5s, 1.5s]}}}
+events: [{at: 0.4s, crash: a-1, lasts: 0.1s, memory: true}]
+expect: {jobs: {finished: 1}}";
+    assert_eq!(broken(text, 50), "");
 }

@@ -264,11 +264,21 @@ impl Step<'_> {
 
     /// A lease may have ended.
     pub(super) fn check_lease(&mut self, job: u32) {
-        let Some(tenancy) = self.node.tenancies.get(&job).filter(|it| it.until <= self.now) else { return };
-        // If a late copy of the first question got the room again, the job would seem never to have lost it.
-        let (holder, version) = (tenancy.holder.0, tenancy.version);
-        self.node.given_back.insert(self.now, self.net.recalls_for(2), (job, holder), (version, false));
-        self.free(job);
+        if self.node.tenancies.get(&job).is_some_and(|tenancy| tenancy.until <= self.now) {
+            self.note_loss(job);
+            self.free(job);
+        }
+    }
+
+    /// A job of another holder is about to lose its room here. If a late copy of the first question got the room again, the job would seem
+    /// never to have lost it.
+    fn note_loss(&mut self, job: u32) {
+        let Some(&Tenancy { holder: (holder, _), version, .. }) = self.node.tenancies.get(&job) else {
+            return;
+        };
+        if self.net.reliability.is_some() && holder != self.node.id {
+            self.node.given_back.insert(self.now, self.net.recalls_for(2), (job, holder), (version, false));
+        }
     }
 
     /// The holder of a job gives back its room.
@@ -309,6 +319,7 @@ impl Step<'_> {
         self.node.room = room;
         let mut stopped = Vec::new();
         for job in too_many {
+            self.note_loss(job);
             // Its room is gone already.
             let Some(tenancy) = self.node.tenancies.remove(&job) else { continue };
             self.world.tell(job, JobEvent::Returned(tenancy.tasks));
@@ -332,7 +343,10 @@ impl Step<'_> {
 
     /// After a pause: everything that ran here has stopped.
     pub(super) fn stop_all(&mut self) {
-        self.tenants().into_iter().for_each(|job| self.free(job));
+        for job in self.tenants() {
+            self.note_loss(job);
+            self.free(job);
+        }
     }
 
     /// The jobs that have room here, those that arrived first first.

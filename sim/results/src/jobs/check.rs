@@ -350,6 +350,8 @@ impl Checker<'_> {
             let may_be_lost = |(node, at): &(ContainerId, Nanos)| {
                 is_new(*node, *at) || is_unconfirmed(*node) || self.network.may_forget(*node, *at)
             };
+            // A node that never stops has no excuse, whatever happens to the other nodes of its job.
+            losses.retain(|(node, _)| self.has_servers() || self.network.stops(*node).next().is_some());
             if !losses.iter().any(may_be_lost) {
                 return Err(match losses.into_iter().max_by_key(|(_, at)| *at) {
                     Some((node, at)) => {
