@@ -146,3 +146,31 @@ events: [{at: 0.4s, crash: a-1, lasts: 0.1s, memory: true}]
 expect: {jobs: {finished: 1}}";
     assert_eq!(broken(text, 50), "");
 }
+
+#[test]
+fn a_job_that_has_just_ended_does_not_run_again_after_a_short_stop_of_its_holder() {
+    let rest = "workload: {order: listed, jobs: {pair: {demand: {cpu: 1}, replicas: 2, together: true, lifetime: 2s}}}
+network: {latency: 15ms}
+events: [{at: 1h, crash: b-0}]";
+    let text = row(1, rest);
+    let place = Place::with(&[("it.yaml", &text)]);
+    place.run("run --no-charts it.yaml");
+    let jobs = std::fs::read_to_string(place.path("output/it/seed0-contract_net-virtual/jobs.csv")).unwrap();
+    let started: f64 = jobs.lines().nth(1).unwrap().split(',').nth(4).unwrap().parse().unwrap();
+    let stop = format!("{{at: {}ms, crash: a-0, lasts: 50ms, memory: true}}", started + 2_005.0);
+    let stopped = summary(&text.replace("{at: 1h, crash: b-0}", &stop), "");
+    assert_eq!([number(&stopped, "/jobs/finished"), number(&stopped, "/disturbed/repeated")], [1.0, 0.0]);
+}
+
+#[test]
+fn an_answer_that_takes_long_to_send_is_waited_for() {
+    let text = "version: 1
+name: it
+container: {pools: {a: {count: 3, cpu: 2}}, generate: {topology: path}}
+resources: {cpu: {}}
+workload: {order: listed, jobs: {four: {demand: {cpu: 1}, replicas: 4, together: true, lifetime: 1s}}, when_full: wait}
+bidding: {strategy: contract_net}
+network: {latency: 5ms, duplication: 0.01, bandwidth: 1kB/s}
+expect: {jobs: {finished: 1}}";
+    assert_eq!(broken(text, 8), "");
+}

@@ -180,7 +180,8 @@ impl Step<'_> {
                 self.net.send_or_drop(self.world, self.now, neighbour as u16, question);
             }
         }
-        if auction.waiting > 0 && self.net.reliability.is_some() {
+        // If messages are only doubled, every answer arrives, however long it takes.
+        if auction.waiting > 0 && self.net.reliability.is_some_and(|it| it.drops_any || it.has_outages) {
             let is_free = |number: &u32| !auctions.asking.contains_key(number);
             let number = (0..u32::MAX >> 2).find(is_free).expect("there are fewer auctions");
             auctions.asking.insert(number, id);

@@ -463,7 +463,12 @@ impl Step<'_> {
         }
         self.stop_all();
         for (job, holding) in std::mem::take(&mut self.node.held) {
-            self.claim(job, holding.claim);
+            // Its tasks here had ended before the pause. After a short one, the other nodes still know whether theirs lasted.
+            if holding.state == State::Ends && self.now < holding.since + self.net.lease / 2 {
+                self.node.held.insert(job, holding);
+            } else {
+                self.claim(job, holding.claim);
+            }
         }
     }
 }

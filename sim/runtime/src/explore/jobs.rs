@@ -57,6 +57,7 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
         attempts: u32::from(budget.losses) + 2,
         has_outages: budget.crashes > 0,
         has_queues: false,
+        drops_any: budget.losses > 0,
         has_duplicates: false,
         lease,
         until,

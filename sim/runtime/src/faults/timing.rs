@@ -144,6 +144,7 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
             || schedule.problems().len() > 1
             || plan.workload().is_some_and(|workload| workload.has_priorities()),
         has_queues: slow_hop(plan) - longest_way(plan) > longest_way(plan) / 10,
+        drops_any: loss > 0.0,
         has_duplicates: plan.network.impairment.duplication > 0.0,
         lease,
         until,

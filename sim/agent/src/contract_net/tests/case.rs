@@ -352,6 +352,7 @@ impl Case {
             attempts: if loss > 0.0 { 1 + (1e-4_f64.ln() / (2.0 * loss).ln()).ceil() as u32 } else { 2 },
             has_outages: true,
             has_queues: false,
+            drops_any: loss > 0.0,
             has_duplicates: false,
             lease: LEASE,
             until,

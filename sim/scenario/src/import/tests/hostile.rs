@@ -66,7 +66,7 @@ fn judged(text: &str, format: Format) -> bool {
         }
         Err(findings) => {
             assert!(!findings.is_empty());
-            let lines = text.split('\n').count();
+            let lines = text.split(if text.contains('\n') { '\n' } else { '\r' }).count();
             assert!(findings.iter().all(|finding| finding.place.is_none_or(|place| place.line <= lines)));
             false
         }
