@@ -193,8 +193,10 @@ impl Server {
             handle.stop(false).await;
             Ok::<(), io::Error>(())
         })?;
-        let stopped = || io::Error::other("the server stopped unexpectedly; start it again").into();
-        interrupted.load(Ordering::Relaxed).then_some(()).ok_or_else(stopped)
+        match interrupted.load(Ordering::Relaxed) {
+            true => Ok(()),
+            false => Err(io::Error::other("the server stopped unexpectedly; start it again").into()),
+        }
     }
 }
 

@@ -256,7 +256,7 @@ pub struct Reliability {
     pub has_outages: bool,
     /// Whether links or nodes are so slow that queues can add much to the time of a message.
     pub has_queues: bool,
-    /// Whether links lose any messages at all.
+    /// Whether links lose any messages, even so few that two questions are enough.
     pub drops_any: bool,
     /// Whether links may deliver a message twice.
     pub has_duplicates: bool,

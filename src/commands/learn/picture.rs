@@ -18,14 +18,17 @@ use crate::wording::decimal;
 /// The most columns and rows of the map.
 const STEPS: u64 = 8;
 
+/// How the subtitle of each picture begins. It tells them from other files.
+const MARK: &str = "learned on";
+
 /// Checks before any work that [`draw`] replaces only pictures of an earlier table.
 pub fn check_replaces(output: &Path) -> Result<(), Failure> {
     let (name, what) = (output.file_stem().unwrap_or_default().display(), "a picture of a learned table");
     for part in ["", "-reward"] {
         let files = ["svg", "png"].map(|end| output.with_file_name(format!("{name}{part}.{end}")));
-        // A PNG file has no text to tell it by, so the SVG file speaks for both.
+        // A PNG file has no text, so it counts as ours if the SVG file beside it does.
         if let Some(file) = files.iter().find(|file| file.is_file()) {
-            crate::files::check_replaces(file, "learned on", what)?;
+            crate::files::check_replaces(file, MARK, what)?;
         }
     }
     Ok(())
@@ -117,7 +120,7 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
     Some(HeatMaps {
         words: Words {
             title: format!("What free room is worth on a node like {}", container.name(node)),
-            which: format!("learned on {}", plan.name),
+            which: format!("{MARK} {}", plan.name),
             reading: format!(
                 "A bid is what the node loses with a job. –: it has no room{}.",
                 if table.price.is_some() && workload.when_full == WhenFull::Refuse {
@@ -142,7 +145,7 @@ fn curve(plan: &Plan, rounds: &[Round]) -> Lines {
     Lines {
         words: Words {
             title: "How much better the table became".to_owned(),
-            which: format!("learned on {}; a point for each round, with jobs that were new to it", plan.name),
+            which: format!("{MARK} {}; a point for each round, with jobs that were new to it", plan.name),
             reading: "0: as good as the table from which learning started, on the same jobs.".to_owned(),
             notes: Vec::new(),
         },

@@ -211,7 +211,7 @@ impl Step<'_> {
         auction.tries += 1;
         let (level, tries, is_over) = (auction.level, auction.tries, auction.tries >= reliability.attempts);
         for (neighbour, link) in auction.links.iter_mut().enumerate().filter(|(_, link)| link.is_asked) {
-            // The attempts are made for the worst link of all, and may be hundreds. A lease of silence says more than they do.
+            // `attempts` is chosen for the worst link, and can be in the hundreds. A neighbour that was silent for a lease needs only two.
             let is_lost = tries >= 2 && neighbours.get(neighbour).is_some_and(Neighbour::is_lost);
             if (is_over || is_lost) && !std::mem::take(&mut link.is_waiting) {
                 link.is_asked = false;

@@ -1,11 +1,8 @@
 //! What `coalition`, `classic` and `cbba` have in common.
 
-use std::hash::Hash;
-
 use huddle_problem::model::{Composition, CompositionCondition, ContainerId, Enforce};
 use huddle_problem::plan::{Bidding, Nanos, Start};
 use huddle_problem::random::mix;
-use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use super::{Timer, World};
@@ -77,26 +74,4 @@ impl ClockTimer {
 /// The fingerprint of a view, given by the holder of each request node.
 pub fn view_fingerprint(holders: impl Iterator<Item = Option<ContainerId>>) -> u64 {
     holders.fold(0, |sum, holder| mix(sum ^ holder.map_or(u64::MAX, |node| u64::from(node.0))))
-}
-
-/// Numbers that only rise, such as versions of bids, would make every state of an endless run a new one. To find cycles, each
-/// is replaced by its rank among the values of the same counter that nodes or messages still hold.
-pub struct Ranks<Counter>(FxHashMap<Counter, Vec<u32>>);
-
-impl<Counter: Hash + Eq> Ranks<Counter> {
-    pub fn new(held: impl Iterator<Item = (Counter, u32)>) -> Self {
-        let mut all: FxHashMap<Counter, Vec<u32>> = FxHashMap::default();
-        for (counter, value) in held {
-            let values = all.entry(counter).or_default();
-            if let Err(position) = values.binary_search(&value) {
-                values.insert(position, value);
-            }
-        }
-        Self(all)
-    }
-
-    /// How many higher values of the counter are held.
-    pub fn of(&self, counter: Counter, value: u32) -> usize {
-        self.0.get(&counter).map_or(0, |values| values.len() - values.partition_point(|held| *held <= value))
-    }
 }

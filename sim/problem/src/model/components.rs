@@ -12,7 +12,7 @@ pub struct Components {
 }
 
 impl Components {
-    /// The sets of a union, with only these of its nodes, which must be in ascending order.
+    /// Groups these nodes by their sets in `union`. They must come in ascending order.
     pub(super) fn new(mut union: UnionFind<u32>, nodes: impl Iterator<Item = ContainerId>) -> Self {
         let (mut of_root, mut of_node, mut all) =
             (vec![None; union.len()], vec![None; union.len()], Vec::new());
@@ -33,8 +33,8 @@ impl Components {
         is_alive: impl Fn(ContainerId) -> bool,
         carries: impl Fn(LinkId) -> bool,
     ) -> Self {
-        let (mut union, alive) =
-            (UnionFind::new(container.len()), || container.nodes().filter(|node| is_alive(*node)));
+        let alive = || container.nodes().filter(|node| is_alive(*node));
+        let mut union = UnionFind::new(container.len());
         for node in alive() {
             for link in container.links(node) {
                 let target = container.target(link);

@@ -215,9 +215,8 @@ type Looks<'a> = (SmallVec<[Option<&'a Value>; 2]>, Option<ContainerId>);
 impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
     /// Gives each of some equal items the best node that is left. Of their conditions, only `diff` counts.
     fn in_turn(&mut self) -> Option<Vec<Place>> {
-        let is_apart = self.kind.conditions.iter().any(|condition| {
-            matches!(condition, Condition::Composition(it) if is_diff(it) && it.nodes.contains(&RequestId(self.items[0][0].into())))
-        });
+        let first = RequestId(self.items[0][0].into());
+        let is_apart = self.kind.between_tasks().any(|it| is_diff(it) && it.nodes.contains(&first));
         let mut start = 0;
         for item in 0..self.items.len() {
             let position = (start..self.candidates[item].len()).find(|position| self.choose(*position))?;
@@ -326,10 +325,7 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
 
     fn looks(&self, node: ContainerId) -> Looks<'a> {
         let (mut values, mut is_itself) = (SmallVec::new(), false);
-        for condition in &self.kind.conditions {
-            let Condition::Composition(CompositionCondition { composition, .. }) = condition else {
-                continue;
-            };
+        for CompositionCondition { composition, .. } in self.kind.between_tasks() {
             is_itself |= match (composition, composition.attribute()) {
                 (Composition::Near(_), _) => true,
                 (_, Some(attribute)) => {
@@ -424,12 +420,9 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
             let (position, _) = self.chosen.get(item)?;
             Some(self.candidates[item][*position].node)
         };
-        self.kind.conditions.iter().filter_map(move |condition| match condition {
-            Condition::Composition(condition) => {
-                Some((condition, condition.nodes.iter().filter_map(|task| node(task.0)).collect()))
-            }
-            Condition::Attribute(_) => None,
-        })
+        self.kind
+            .between_tasks()
+            .map(move |it| (it, it.nodes.iter().filter_map(|task| node(task.0)).collect()))
     }
 
     fn places(&self) -> Vec<Place> {

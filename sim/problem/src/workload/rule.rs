@@ -389,11 +389,9 @@ fn may_run(kind: &super::Kind, container: &Container) -> Vec<Option<Box<[bool]>>
 /// For each task of a kind, the weights of the soft conditions that each node meets; `None` if there are none.
 fn worth(kind: &super::Kind, container: &Container) -> Vec<Option<Box<[f64]>>> {
     let of_task = |task: RequestId| {
-        let soft = kind.conditions.iter().filter_map(|condition| match condition {
-            Condition::Attribute(condition) if condition.node == task => match condition.enforce {
-                Enforce::Soft(weight) if weight != Credits::ZERO => Some((condition, weight.to_f64())),
-                _ => None,
-            },
+        let own = kind.conditions.iter().filter_map(Condition::as_attribute).filter(|it| it.node == task);
+        let soft = own.filter_map(|condition| match condition.enforce {
+            Enforce::Soft(weight) if weight != Credits::ZERO => Some((condition, weight.to_f64())),
             _ => None,
         });
         let soft: Vec<_> = soft.collect();

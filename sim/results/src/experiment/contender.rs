@@ -8,7 +8,7 @@ use huddle_scenario::{hint, settings};
 use huddle_solver::{self as solver, Solver};
 use itertools::Itertools;
 
-use super::factor::{StudyError, refuse, split};
+use super::factor::{Levels, StudyError, refuse, split};
 
 /// The most contenders that one range of numbers stands for.
 const MOST_IN_RANGE: u32 = 100;
@@ -32,10 +32,8 @@ impl Contender {
     pub fn parse_list(text: &str, registry: &Registry) -> Result<Vec<Self>, StudyError> {
         let all: Vec<Self> =
             split(text, ',').map(|one| Self::parse(one, registry)).flatten_ok().try_collect()?;
-        match all.iter().map(Self::name).duplicates().next() {
-            Some(name) => refuse(format!("`{name}` is listed twice")),
-            None => Ok(all),
-        }
+        Levels::list(all.iter().map(|one| one.name.clone()).collect())?;
+        Ok(all)
     }
 
     fn parse(text: &str, registry: &Registry) -> Result<Vec<Self>, StudyError> {

@@ -11,13 +11,12 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::order::Ordered;
 use huddle_problem::random::mix;
 use itertools::Itertools;
-use rustc_hash::FxHasher;
+use rustc_hash::{FxHashMap, FxHasher};
 
 use super::gossip::{Classic, ClassicAgent, Exchange};
-use super::knowledge::{ClassicBid, ClassicMessage, Knowledge, fingerprint_of};
+use super::knowledge::{BidKey, ClassicBid, ClassicMessage, Knowledge, fingerprint_of};
 use crate::description::{Description, counter};
 use crate::strategy::Insight;
-use crate::strategy::common::Ranks;
 
 impl Insight for Classic {
     fn notes_assignments(&self) -> bool {
@@ -147,4 +146,28 @@ fn describe_bids(bids: impl Iterator<Item = ClassicBid>, state: &mut Description
         state.reading(counter(2, node, request), u64::from(bid.version));
     }
     state.word(u64::MAX);
+}
+
+/// Versions of bids only rise, so they would make every state of an endless run a new one. To find cycles, each is replaced by its
+/// rank among the versions of the same bid that nodes or messages still hold.
+struct Ranks(FxHashMap<BidKey, Vec<u32>>);
+
+impl Ranks {
+    fn new(held: impl Iterator<Item = (BidKey, u32)>) -> Self {
+        let mut all: FxHashMap<BidKey, Vec<u32>> = FxHashMap::default();
+        for (bid, version) in held {
+            let versions = all.entry(bid).or_default();
+            if let Err(position) = versions.binary_search(&version) {
+                versions.insert(position, version);
+            }
+        }
+        Self(all)
+    }
+
+    /// How many higher versions of the bid are held.
+    fn of(&self, bid: BidKey, version: u32) -> usize {
+        self.0
+            .get(&bid)
+            .map_or(0, |versions| versions.len() - versions.partition_point(|held| *held <= version))
+    }
 }
