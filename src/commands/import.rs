@@ -1,6 +1,6 @@
 //! `huddle import`: converts Kubernetes objects, or the files of graph_stitcher, to one scenario.
 
-use std::io;
+use std::io::{self, Read};
 use std::path::PathBuf;
 
 use huddle_sim::diagnostic::Diagnostics;
@@ -78,10 +78,18 @@ pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failu
 
 /// What is in the files; `-` is standard input.
 pub(super) fn sources(files: &[PathBuf]) -> Result<Vec<Source>, Failure> {
-    let read = |file: &PathBuf| match (file.as_os_str() == "-").then(|| io::read_to_string(io::stdin())) {
-        Some(Ok(text)) => Ok(Source { file: "standard input".into(), text }),
-        Some(Err(error)) => bail!("standard input: {error}"),
-        None => Ok(Source::read(file).map_err(|finding| Diagnostics::new(vec![finding]))?),
+    let read = |file: &PathBuf| {
+        let mut bytes = Vec::new();
+        let source = match (file.as_os_str() == "-").then(|| io::stdin().read_to_end(&mut bytes)) {
+            // A command before it may have failed, or have had nothing to print.
+            Some(Ok(_)) if bytes.trim_ascii().is_empty() => {
+                Ok(Source { file: "-".into(), text: String::new() })
+            }
+            Some(Ok(_)) => Source::decode("standard input".into(), bytes),
+            Some(Err(error)) => bail!("standard input: {error}"),
+            None => Source::read(file),
+        };
+        Ok(source.map_err(|finding| Diagnostics::new(vec![finding]))?)
     };
     files.iter().map(read).collect()
 }

@@ -198,10 +198,18 @@ impl Directory {
             }
             _ => format!("{} is no kind of object that has pods", quoted(word)),
         };
-        let wanted = word.map(|word| kind(word).ok_or_else(|| unknown(word))).transpose()?;
+        // Custom resources own pods, too.
+        let custom = |word: &str| {
+            let word = word.split('.').next()?.to_lowercase();
+            self.owners
+                .values()
+                .map(|it| &*it.kind)
+                .find(|kind| *kind == word || word.strip_suffix('s') == Some(kind))
+        };
+        let wanted = word.map(|word| kind(word).or(custom(word)).ok_or_else(|| unknown(word))).transpose()?;
         let is_meant = |owner: &Owner| match wanted {
             _ if namespace.is_some_and(|namespace| owner.namespace != namespace) => false,
-            Some("pod") if owner.kind != "pod" => owner.pods.iter().any(|pod| pod == name),
+            Some("pod") if owner.pods.iter().any(|pod| pod == name) => true,
             _ => owner.name == name && wanted.is_none_or(|kind| owner.kind == kind || owner.kind.is_empty()),
         };
         let found = self.owners.iter().filter(|(_, owner)| is_meant(owner));

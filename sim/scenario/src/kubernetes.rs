@@ -72,6 +72,14 @@ impl Source {
         Ok(Self { file: path.to_owned(), text: source::read_text_up_to(path, FILE_BYTES_MAX)? })
     }
 
+    /// Takes the bytes that were read from somewhere, such as standard input.
+    ///
+    /// # Errors
+    /// When they are no text.
+    pub fn decode(file: PathBuf, bytes: Vec<u8>) -> Result<Self, Finding> {
+        Ok(Self { text: source::decode(&file, bytes)?, file })
+    }
+
     /// Whether there are Kubernetes objects in it: each of them says which `apiVersion` it is of.
     pub fn has_objects(&self) -> bool {
         self.text.contains("apiVersion")

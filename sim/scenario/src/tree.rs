@@ -19,7 +19,10 @@ use super::writing;
 const NODES_MAX: usize = 4_000_000;
 
 /// The most values behind all aliases of a document together.
-const ALIASED_MAX: usize = 50_000;
+const ALIASED_MAX: usize = 500_000;
+
+/// The most bytes of all keys and scalars together, with those behind aliases counted each time.
+const TEXT_BYTES_MAX: usize = 256 << 20;
 
 /// How deep lists and mappings may be nested.
 const DEPTH_MAX: usize = 48;
@@ -164,6 +167,12 @@ fn options(values: usize, documents: usize) -> serde_yaml::Options {
             max_events: 2 * values,
             max_depth: DEPTH_MAX,
             max_documents: documents,
+            max_total_scalar_bytes: TEXT_BYTES_MAX,
+            // The limit on what aliases stand for is enough against bombs. One anchor may well serve all nodes of a container.
+            max_aliases: values,
+            max_anchors: values,
+            max_merge_keys: values,
+            enforce_alias_anchor_ratio: false,
         },
         alias_limits: serde_yaml::alias_limits! { max_total_replayed_events: ALIASED_MAX },
         duplicate_keys: DuplicateKeyPolicy::PassThrough,
@@ -194,7 +203,7 @@ fn complaint(error: &serde_yaml::Error) -> String {
 
 fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
     use serde_yaml::Error::{AliasError, AliasReplayLimitExceeded, Budget, UnknownAnchor, UnsupportedTag};
-    use serde_yaml::budget::BudgetBreach::{Depth, Documents, Events, Nodes};
+    use serde_yaml::budget::BudgetBreach::{Depth, Documents, Events, Nodes, ScalarBytes};
     Some(match error.without_snippet() {
         AliasError { error, .. } => return own_words(error, values),
         AliasReplayLimitExceeded { .. } => {
@@ -208,6 +217,9 @@ fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
             Depth { .. } => format!("lists and mappings are nested more than {DEPTH_MAX} deep"),
             Documents { .. } => "a second document starts here; a scenario has only one".to_owned(),
             Nodes { .. } | Events { .. } => format!("the document holds more than {values} values"),
+            ScalarBytes { .. } => {
+                format!("the document holds more than {} MiB of text", TEXT_BYTES_MAX >> 20)
+            }
             _ => return None,
         },
         _ => return None,

@@ -110,3 +110,109 @@ fn the_old_label_of_a_zone_counts_for_volumes_and_for_choices_unless_other_nodes
     let volume = "---\n{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk, labels: {topology.kubernetes.io/zone: c}}}\n";
     assert!(!all_fit(with_old(2), &[&pod, &claim, volume]));
 }
+
+/// A pod in a dump with so many cores on a node. `more` has further fields of its metadata, and its phase.
+fn pod(
+    name: &str,
+    (kind, owner): (&str, &str),
+    (cores, node): (u32, &str),
+    [more, phase]: [&str; 2],
+) -> String {
+    format!(
+        "---\n{{apiVersion: v1, kind: Pod, status: {{phase: {phase}}}, metadata: {{name: {name}, namespace: shop, {more}
+          creationTimestamp: '2026-01-01T00:00:00Z', ownerReferences: [{{kind: {kind}, name: {owner}, controller: true}}]}},
+          spec: {{nodeName: {node}, containers: [{{name: c, resources: {{requests: {{cpu: {cores}}}}}}}]}}}}\n"
+    )
+}
+
+const RUNS: [&str; 2] = ["", "Running"];
+const DELETED: &str = "deletionTimestamp: '2026-01-02T00:00:00Z',";
+
+#[test]
+fn more_copies_of_a_pod_of_a_custom_resource_are_like_that_pod() {
+    let ray = |name, cores| pod(name, ("RayCluster", "ray"), (cores, "a-0"), RUNS);
+    let pods = [ray("small-1", 1), ray("small-2", 1), ray("large", 2)].concat();
+    for (object, copies) in [("pod/small-1", 4), ("pod/large", 2), ("rayclusters.ray.io/ray", 4)] {
+        let (text, _) = ask_about(Cluster::with(&["a"], 2), &pods, &format!("fit {object}"));
+        assert!(text.starts_with(&format!("Yes: {copies} more")), "{object}: {text}");
+    }
+}
+
+#[test]
+fn a_pod_of_a_daemonset_that_was_evicted_or_is_being_replaced_keeps_its_room() {
+    let agent = controller("DaemonSet", "agent", "cpu: 2", ["", ""]);
+    let own = |name, node, state| pod(name, ("DaemonSet", "agent"), (2, node), state);
+    let other = pod("other", ("Operator", "other"), (1, "a-1"), RUNS);
+    let web = controller("Deployment", "web", "cpu: 3", ["", ""]);
+    for state in [["", "Failed"], [DELETED, "Running"]] {
+        let objects = [&*agent, &own("one", "a-0", RUNS), &own("two", "a-1", state), &other, &web];
+        assert!(!all_fit(Cluster::with(&["a"], 2), &objects), "{state:?}");
+    }
+}
+
+/// A Job of four pods with three cores each, with more fields of its metadata, its `spec` and its `status`.
+fn job([metadata, spec, status]: [&str; 3]) -> String {
+    let template = "template: {spec: {containers: [{name: c, resources: {requests: {cpu: 3}}}]}}";
+    format!(
+        "---\n{{apiVersion: batch/v1, kind: Job, metadata: {{name: work, namespace: shop, {metadata}}},
+          spec: {{parallelism: 4, completions: 4, {template}, {spec}}}, status: {{{status}}}}}\n"
+    )
+}
+
+#[test]
+fn a_job_gets_no_pods_that_its_controller_would_not_make() {
+    let ask = |fields| ask_about(Cluster::with(&["a"], 1), &job(fields), "pending");
+    assert_eq!(ask(["", "", ""]).1, Some(1));
+    assert_eq!(ask(["annotations: {helm.sh/hook: 'pre-install,test'}", "", ""]).1, Some(1));
+    for (fields, notice) in [
+        ([DELETED, "", ""], ""),
+        (["", "", "failedIndexes: '0,2-3'"], ""),
+        (["", "", "conditions: [{type: FailureTarget, status: 'True'}]"], ""),
+        (["", "suspend: true", ""], "suspended Jobs, such as work"),
+        (["", "managedBy: kueue.x-k8s.io/multikueue", ""], "(managedBy)"),
+        (["annotations: {helm.sh/hook: pre-delete}", "", ""], "Helm hooks"),
+    ] {
+        let (text, code) = ask(fields);
+        assert!(code == Some(0) && text.contains(notice), "{fields:?}: {text}");
+    }
+}
+
+#[test]
+fn a_job_of_a_cronjob_keeps_its_progress() {
+    let template = "template: {spec: {containers: [{name: c, resources: {requests: {cpu: 3}}}]}}";
+    let spec = format!("spec: {{jobTemplate: {{spec: {{parallelism: 4, completions: 4, {template}}}}}}}");
+    let nightly = object("batch/v1", "CronJob", "nightly", &spec);
+    let work =
+        job(["ownerReferences: [{kind: CronJob, name: nightly, controller: true}]", "", "succeeded: 3"]);
+    let last = pod("last", ("Job", "work"), (3, "a-0"), RUNS);
+    assert!(all_fit(Cluster::with(&["a"], 1), &[&nightly, &work, &last]));
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&nightly]));
+}
+
+#[test]
+fn another_scheduler_places_pods_again_that_it_has_placed_before() {
+    let mut spec = cores("1");
+    spec["schedulerName"] = "volcano".into();
+    let cluster = |nodes: &[&str]| Cluster::with(&["a"], 2).deploy("train", spec.clone(), nodes);
+    let other = object("v1", "ConfigMap", "nothing", "");
+    let (text, code) = ask_about(cluster(&["a-0"]), &other, "lose a-0");
+    assert!(code == Some(0) && text.contains("scheduler volcano"), "{text}");
+    let (text, code) = ask_about(cluster(&["a-0", ""]), &other, "pending");
+    assert!(code == Some(1) && text.contains("left to the scheduler volcano"), "{text}");
+}
+
+#[test]
+fn a_cluster_on_standard_input_may_be_in_utf_16() {
+    let place = Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0"]).place();
+    let text = format!("\u{feff}{}", std::fs::read_to_string(place.path("cluster.json")).unwrap());
+    let bytes = Vec::from_iter(text.encode_utf16().flat_map(u16::to_le_bytes));
+    place.huddle("ask pending").write_stdin(bytes).assert().success();
+}
+
+#[test]
+fn the_pods_of_a_job_that_has_failed_leave_their_room_and_do_not_run_again() {
+    let failed = job(["", "", "conditions: [{type: FailureTarget, status: 'True'}]"]);
+    let objects = failed + &pod("last", ("Job", "work"), (3, "a-0"), RUNS);
+    let web = controller("Deployment", "web", "cpu: 3", ["", ""]);
+    assert!(all_fit(Cluster::with(&["a"], 1), &[&objects, &web]));
+}

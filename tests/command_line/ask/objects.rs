@@ -472,11 +472,11 @@ fn a_zone_of_which_only_a_tainted_node_is_left_holds_back_pods_that_must_spread(
 }
 
 #[test]
-fn pods_move_under_the_scheduler_of_gke_but_not_under_an_unknown_one() {
+fn pending_pods_are_placed_under_the_scheduler_of_gke_but_not_under_an_unknown_one() {
     let code = |scheduler: &str| {
         let mut spec = cores("1");
         spec["schedulerName"] = scheduler.into();
-        answer(&Cluster::with(&["a"], 2).deploy("web", spec, &["a-0"]).place(), "lose node/a-0").1
+        answer(&Cluster::with(&["a"], 2).deploy("web", spec, &[""]).place(), "pending").1
     };
     assert_eq!(["gke.io/optimize-utilization-scheduler", "volcano"].map(code), [Some(0), Some(1)]);
 }

@@ -18,8 +18,9 @@
 mod entities;
 
 use huddle_problem::diagnostic::quoted;
+use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::elements::{self, Element, Property, RawValue};
+use super::elements::{self, ENDS, Element, Property, RawValue};
 use super::scanner::{NO_CLOSING_QUOTE, Scanner};
 use super::untyped::{is_nan, starts_number};
 use super::{Draft, Mistake};
@@ -41,14 +42,42 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         }
     }
     let hint = "GML begins as in `graph [ node [ id 0 ] ]`";
-    let [nodes, edges] =
+    let [mut nodes, edges] =
         graph.ok_or_else(|| Mistake::new(0, "there is no graph in the text").with_hint(hint))?;
     for node in &nodes {
         for nested in node.properties.iter().filter(|property| property.key == "graph") {
             draft.refuse(nested.at, &node.field, "graphs inside nodes cannot be read");
         }
     }
+    ungroup(&mut nodes, &edges);
     elements::add_all(draft, &nodes, &edges, false)
+}
+
+/// Treats the groups of yEd as in GraphML: their members get `group` and `group_label`, and they stay only if an edge ends at them.
+fn ungroup(nodes: &mut Vec<Element>, edges: &[Element]) {
+    let name = |element: &Element, key| Some(element.get(key)?.name().ok()?.to_owned());
+    let is_group = |node: &Element| name(node, "isGroup").is_some_and(|flag| flag == "1");
+    let groups = nodes.iter().filter(|node| is_group(node));
+    let labels: FxHashMap<_, _> = groups.map(|group| (name(group, "id"), name(group, "label"))).collect();
+    if labels.is_empty() {
+        return;
+    }
+    let ends: FxHashSet<_> = edges.iter().flat_map(|edge| ENDS.map(|end| name(edge, end))).collect();
+    nodes.retain(|node| !is_group(node) || ends.contains(&name(node, "id")));
+    for node in nodes {
+        let group = name(node, "gid");
+        let Some(label) = labels.get(&group) else { continue };
+        node.properties.retain(|property| property.key != "gid");
+        for (key, text) in [("group", group), ("group_label", label.clone())] {
+            let value = text.filter(|_| node.get(key).is_none()).map(|text| RawValue::Text(text.into()));
+            node.properties.extend(value.map(|value| Property {
+                key,
+                at: node.at,
+                value,
+                value_at: node.at,
+            }));
+        }
+    }
 }
 
 /// Integers of GML have 32 bits, so networkx writes larger ones, such as bytes of memory, in quotes.

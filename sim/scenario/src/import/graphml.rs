@@ -79,7 +79,7 @@ fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake>
     let ends: FxHashSet<&str> = ends.flatten().collect();
     let mut nodes = Vec::new();
     for (position, xml) in in_all_graphs(graph, "node").enumerate() {
-        let is_group = in_all_graphs(xml, "node").next().is_some();
+        let is_group = children(xml, "graph").next().is_some();
         if !is_group || xml.attribute("id").is_some_and(|id| ends.contains(id)) {
             let node = element(xml, position);
             nodes.extend(node.add_node(draft).map(|id| (id, xml, node)));

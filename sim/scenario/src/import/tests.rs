@@ -389,7 +389,7 @@ fn everything_wrong_with_a_graphml_file_is_reported_at_once() {
     <node id="alpha"><data key="l">INF</data><data key="zzz">1</data></node>
     <node id="alpha"><data key="k">1.0</data></node>
     <node><data>1</data></node>
-    <node id="gamma"><data key="k">1</data><data key="k">2</data><graph/></node>
+    <node id="gamma"><data key="k">1</data><data key="k">2</data></node>
     <node id="delta"><data key="k">1.0</data></node>
     <edge source="alpha" target="gama"><data key="u">perhaps</data></edge>
     <edge source="alpha" directed="yes"/>

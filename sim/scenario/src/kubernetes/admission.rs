@@ -280,7 +280,8 @@ fn set_priority(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
 fn set_runtime(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
     let name = Some(&spec.runtime_class_name).filter(|name| !name.is_empty())?;
     let Some(class) = objects.runtimes.values().find(|class| class.metadata.name == *name) else {
-        let consequence = "what it adds to requests, and the nodes that it needs, are left out";
+        let consequence =
+            "what it adds to requests, and the nodes that it needs, count only if running pods show them";
         return Some(format!("the RuntimeClass {name} is not in these files: {consequence}"));
     };
     spec.overhead = class.spec.overhead.pod_fixed.clone();

@@ -78,6 +78,8 @@ struct Replica<'o> {
     is_ready: bool,
     /// During a rollout, the positions of the budgets that select it. They go by its own labels, not by those of the template.
     budgets: Vec<usize>,
+    /// Whether more pods would be like this one.
+    is_model: bool,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -151,7 +153,7 @@ pub(super) fn gather<'o>(
                 continue;
             }
         }
-        let wanted = family.controller.map_or(0, |controller| wanted(kind, controller));
+        let wanted = family.wanted(kind);
         // An autoscaler leaves alone what was scaled to 0.
         let wanted = scaled
             .get(owner)
@@ -175,6 +177,10 @@ pub(super) fn gather<'o>(
                 reach.held = Some("is not replaced while its node is not ready".to_owned());
             }
         }
+        // Without a template, more pods are like the one that is named.
+        let is_named =
+            |it: &Replica| family.controller.is_none() && interest == Interest::More(&it.pod.metadata.name);
+        replicas.iter_mut().for_each(|it| it.is_model |= is_named(it));
         let made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
         notices.extend(differences(&family, owner, wanted, &made, &selected, cluster));
         kinds.extend(made);
@@ -189,7 +195,7 @@ pub(super) fn gather<'o>(
     Workload { kinds, fixed, daemons }
 }
 
-/// Notices on pods that have a node in the cluster, or are about to get one, but not here.
+/// Notices on pods that have a node in the cluster, or are about to get one, and fare otherwise here.
 fn displaced(objects: &Objects) -> impl Iterator<Item = String> {
     let mut bound = objects.pods.values().filter(|pod| pod.spec.is_bound() && !pod.has_ended());
     let is_away =
@@ -200,6 +206,11 @@ fn displaced(objects: &Objects) -> impl Iterator<Item = String> {
                 "{place}: pods on nodes that are in no file, such as {node_name}, look for another node here"
             )
         });
+    let foreign = bound.clone().find_map(|Object { place, metadata, spec, .. }| {
+        let (name, other) = (&metadata.name, other_scheduler(spec)?);
+        let consequence = "follow the rules of the default scheduler here, which knows no gangs or queues";
+        Some(format!("{place}: pods that the scheduler {other} has placed, such as {name}, {consequence}"))
+    });
     let leaving = bound.find(|pod| pod.metadata.deletion_timestamp.is_some()).map(
         |Object { place, metadata, .. }| {
             let consequence = "count as gone; in the cluster they keep their room until they are";
@@ -211,18 +222,7 @@ fn displaced(objects: &Objects) -> impl Iterator<Item = String> {
         let consequence = "may go to any node here; in the cluster, their room is kept for them";
         format!("{place}: pods that are nominated for a node, such as {}, {consequence}", metadata.name)
     });
-    chain!(away, leaving, nominated)
-}
-
-/// How many pods a controller wants to run at once.
-pub(super) fn wanted(kind: &str, Object { spec, status, .. }: &Controller) -> usize {
-    // Without `completions`, a Job makes no more pods once one has succeeded.
-    let open = if status.succeeded == 0 { usize::MAX } else { 0 };
-    let left = spec.completions.unwrap_or(open).saturating_sub(status.succeeded);
-    match kind {
-        "Job" | "CronJob" => spec.parallelism.unwrap_or(1).min(left),
-        _ => spec.replicas.map_or(1, usize::from),
-    }
+    chain!(away, foreign, leaving, nominated)
 }
 
 /// The requests of a pod and the pod itself, of which a node takes a limited number.
@@ -269,12 +269,16 @@ fn place_fixed<'o>(
     };
     let gets_one =
         |node: &Node| node.is_ready && node.is_selected_by(&template.spec) && node.taints.iter().all(bears);
+    // A pod that was evicted or is being replaced is made again on its node.
+    let nodes_of =
+        |pods: &[&Pod]| BTreeSet::from_iter(pods.iter().filter_map(|pod| cluster.node_of(&pod.spec)));
+    let emptied = &nodes_of(&family.gone) - &nodes_of(&family.pods);
     let lacks_one = |node: &usize| {
         let is_for_it = |pod: &&Pod| !pod.spec.is_bound() && cluster.nodes[*node].is_selected_by(&pod.spec);
         // A node without any pod was added to the files by hand.
-        let is_new =
-            family.controller.is_some() && !used.contains_key(node) && !family.pods.iter().any(is_for_it);
-        template.spec.rejected.is_none() && (family.pods.is_empty() || is_new)
+        let is_new = family.controller.is_some() && !used.contains_key(node);
+        let is_due = (is_new || emptied.contains(node)) && !family.pods.iter().any(is_for_it);
+        template.spec.rejected.is_none() && (family.pods.is_empty() || is_due)
     };
     let nodes = cluster.nodes.iter().positions(gets_one).filter(lacks_one);
     let (open, full): (Vec<_>, Vec<_>) = nodes.partition(has_room);
@@ -334,7 +338,9 @@ fn replicas<'o>(
             State::Made => pod.spec.rejected.clone(),
             State::Wanted | State::Next => pod.spec.rejected.clone().or_else(|| family.no_more()),
         };
-        reach.held = held(&pod.spec).or(rejected).or(reach.held);
+        // Another scheduler that has placed some of these pods will place more, but it has its reasons for those that wait.
+        let is_served = some_run && (state != State::Made || pod.spec.is_bound());
+        reach.held = held(&pod.spec, is_served).or(rejected).or(reach.held);
         let mut requests = demand(pod);
         reach.takes.iter().for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
         // Other controllers replace a pod whose node is not ready.
@@ -344,7 +350,7 @@ fn replicas<'o>(
             true => objects.budgets.values().positions(|budget| budgets::selects(budget, pod)).collect(),
             false => Vec::new(),
         };
-        Replica { pod, state, requests, node, reach, is_ready, budgets }
+        Replica { pod, state, requests, node, reach, is_ready, budgets, is_model: state == State::Next }
     };
     let mut replicas = pods.iter().map(|pod| replica(pod, &pod.metadata.name, State::Made)).collect_vec();
     let Some(controller) = family.controller else { return replicas };
@@ -407,14 +413,20 @@ fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
     like.or(usual.map(|(_, requests)| requests))
 }
 
-/// Why the scheduler does not look at a pod.
-fn held(spec: &PodSpec) -> Option<String> {
-    match (spec.scheduling_gates.first(), spec.scheduler_name.as_str()) {
-        (Some(gate), _) => Some(format!("waits for the scheduling gate {} to be removed", gate.name)),
-        // GKE gives pods this name by itself. It is the usual scheduler with other scores.
-        (None, "" | "default-scheduler" | "gke.io/optimize-utilization-scheduler") => None,
-        (None, other) => Some(format!("left to the scheduler {other}")),
-    }
+/// Why the scheduler does not look at a pod. It stands in for another scheduler if the pod `is_served` by that one.
+fn held(spec: &PodSpec, is_served: bool) -> Option<String> {
+    let gate = spec.scheduling_gates.first();
+    let gate = gate.map(|gate| format!("waits for the scheduling gate {} to be removed", gate.name));
+    gate.or(other_scheduler(spec)
+        .filter(|_| !is_served)
+        .map(|other| format!("left to the scheduler {other}")))
+}
+
+/// The scheduler of a pod, unless it is the usual one.
+fn other_scheduler(spec: &PodSpec) -> Option<&str> {
+    // GKE gives pods the last name by itself. It is the usual scheduler with other scores.
+    let usual = ["", "default-scheduler", "gke.io/optimize-utilization-scheduler"];
+    Some(spec.scheduler_name.as_str()).filter(|name| !usual.contains(name))
 }
 
 /// A kind for all replicas that are alike: first those like the next one, or else as in the template, then the most. No selector
@@ -460,8 +472,8 @@ fn kinds_of<'o>(
     }
     let written = template.map(demand);
     alike.sort_by_key(|replicas| {
-        let has_next = replicas.iter().any(|replica| replica.state == State::Next);
-        (!has_next, Some(&replicas[0].requests) != written.as_ref(), Reverse(replicas.len()))
+        let has_model = replicas.iter().any(|replica| replica.is_model);
+        (!has_model, Some(&replicas[0].requests) != written.as_ref(), Reverse(replicas.len()))
     });
     let kinds = (1..).zip(alike).map(|(position, mut replicas): (usize, Vec<Replica<'o>>)| {
         replicas.sort_by_key(|replica| replica.node.unwrap_or(usize::MAX));
@@ -603,7 +615,7 @@ fn differences(
         (is_raised && !is_lowered).then(|| {
             format!("pods of {name} request more than its template, as after a resize; here, they still do if they start again")
         }),
-        (kind == "CronJob" && pods == 0)
+        (kind == "CronJob" && pods == 0 && family.jobs.is_empty())
             .then(|| format!("{name} is a CronJob: one run of it takes its room")),
         (is_controlled && pods > wanted)
             .then(|| format!("{name} asks for {wanted} pods and has {pods}: all are imported")),

@@ -155,6 +155,7 @@ objects! {
         pod_failure_policy: Option<IgnoredAny>,
         pod_management_policy: String,
         suspend: bool,
+        managed_by: Option<String>,
         paused: bool,
         selector: Selector,
         template: Pod,
@@ -166,6 +167,8 @@ objects! {
         conditions: Vec<StatusCondition>,
         succeeded: usize,
         failed: usize,
+        /// Such as `1,3-5`.
+        failed_indexes: String,
         update_revision: Option<String>,
         #[serde(alias = "updatedNumberScheduled")] updated_replicas: usize,
         /// Whether it takes the place of a controller whose pods are up to date, and whose template requests the same.
@@ -248,6 +251,13 @@ impl Metadata {
     /// What made this object and looks after it.
     pub fn controller(&self) -> Option<&Reference> {
         self.owner_references.iter().find(|owner| owner.controller)
+    }
+
+    /// Whether `helm template` has printed this, although Helm only makes it for a test, a deletion or a rollback.
+    pub fn is_idle_hook(&self) -> bool {
+        let is_idle = |hook: &str| ["test", "delete", "rollback"].iter().any(|word| hook.contains(word));
+        self.creation_timestamp.is_none()
+            && self.annotations.get("helm.sh/hook").is_some_and(|hooks| hooks.split(',').all(is_idle))
     }
 }
 

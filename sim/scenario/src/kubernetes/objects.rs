@@ -10,8 +10,8 @@ use serde::de::IgnoredAny;
 use super::Source;
 use super::admission::HASH;
 use super::document::{self, Document, Head, Mismatch};
-use super::kinds::wanted;
 use super::object::*;
+use super::owners::{left_out, wanted};
 
 /// The label that each namespace has.
 pub(super) const NAMESPACE_NAME: &str = "kubernetes.io/metadata.name";
@@ -237,7 +237,7 @@ impl Objects {
             };
             format!("{place}: the {kind}{more} is left out: {consequence}")
         });
-        notices.chain(self.one_namespace()).collect()
+        chain!(notices, left_out(self), self.one_namespace()).collect()
     }
 
     /// Says so if the files look like those of `kubectl get` without `-A`.

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use indexmap::IndexMap;
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use super::admission::HASH;
 use super::object::{Controller, Object, Pod, StatusCondition};
@@ -15,12 +15,22 @@ use super::quantity::exceeds;
 pub(super) struct Family<'o> {
     pub controller: Option<&'o Controller>,
     pub pods: Vec<&'o Pod>,
+    /// Pods that have ended or are being deleted, if they name the controller itself as their owner.
+    pub gone: Vec<&'o Pod>,
+    /// The Jobs of a CronJob that have not ended.
+    pub jobs: Vec<&'o Controller>,
 }
 
 impl<'o> Family<'o> {
     /// The template of its pods, or else the first of them.
     pub fn model(&self) -> &'o Pod {
         self.controller.map_or_else(|| self.pods[0], |controller| &controller.spec.template)
+    }
+
+    /// How many pods it wants to run at once.
+    pub fn wanted(&self, kind: &str) -> usize {
+        let own = self.controller.filter(|_| self.jobs.is_empty());
+        chain(own, self.jobs.iter().copied()).map(|controller| wanted(kind, controller)).sum()
     }
 
     /// Whether its template requests more of something than one of its pods does.
@@ -31,7 +41,7 @@ impl<'o> Family<'o> {
 
     /// How many more pods it can lose before it fails; `None` if there is no limit.
     pub fn retries(&self, kind: &str) -> Option<usize> {
-        let Object { spec, status, .. } = self.controller?;
+        let Object { spec, status, .. } = self.jobs.iter().copied().exactly_one().ok().or(self.controller)?;
         // Each Job of a CronJob has retries of its own. One that has no pods yet cannot lose any.
         let mut jobs = self.pods.iter().map(|pod| pod.metadata.controller().map(|owner| &owner.name));
         let is_job = kind.ends_with("Job") && jobs.all_equal_value().is_ok();
@@ -77,24 +87,36 @@ impl<'o> Family<'o> {
 /// Controllers and their pods, in the order in which the scheduler would look at them.
 pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
     let active = objects.controllers.iter().filter(|(_, controller)| !is_over(controller));
-    let roots = active.filter(|(id, _)| root(objects, id) == **id);
+    let roots = active.clone().filter(|(id, _)| root(objects, id) == **id);
     let by_namespace = roots.clone().into_group_map_by(|&([_, namespace, _], _)| namespace);
-    let childless = |controller| Family { controller: Some(controller), pods: Vec::new() };
+    let childless = |controller| Family { controller: Some(controller), ..Family::default() };
     let mut families: IndexMap<_, _> =
         roots.map(|(id, controller)| (id.clone(), childless(controller))).collect();
-    let pods =
-        objects.pods.iter().filter(|(_, pod)| !pod.has_ended() && pod.metadata.deletion_timestamp.is_none());
-    for (own @ [_, namespace, _], pod) in pods {
+    for (id, job) in active.filter(|(id, _)| id[0] == "Job" && root(objects, id) != **id) {
+        families[&root(objects, id)].jobs.push(job);
+    }
+    for (own @ [_, namespace, _], pod) in objects.pods.iter().filter(|(_, pod)| !pod.metadata.is_idle_hook())
+    {
+        let owner = pod.metadata.controller();
+        if pod.has_ended() || pod.metadata.deletion_timestamp.is_some() {
+            let family = owner.and_then(|it| families.get_mut(&identity(&it.kind, namespace, &it.name)));
+            family.into_iter().filter(|it| it.controller.is_some()).for_each(|family| family.gone.push(pod));
+            continue;
+        }
         // `kubectl get pods,deployments` prints no ReplicaSets, which are the owners of most pods. So where the owner is unknown, it is
         // the Deployment that the owner is named after, or else the controller whose selector matches.
-        let owner = pod.metadata.controller();
         let named = owner.map(|owner| {
             let namespace = if owner.kind == "Node" { "" } else { namespace };
             root(objects, &identity(&owner.kind, namespace, &owner.name))
         });
         let deployment =
             owner.and_then(|owner| Some(identity("Deployment", namespace, without_hash(&owner.name, pod)?)));
-        let known = [named.clone(), deployment].into_iter().flatten().find(|id| families.contains_key(id));
+        let mut owners = chain(&named, &deployment);
+        let known = owners.clone().find(|id| families.contains_key(*id)).cloned();
+        // It is about to be deleted, too.
+        if known.is_none() && owners.any(|id| objects.controllers.get(id).is_some_and(has_ended)) {
+            continue;
+        }
         let mut here = by_namespace.get(namespace).into_iter().flatten();
         let selecting =
             || Some(here.find(|([kind, ..], controller)| may_own(kind, controller, pod))?.0.clone());
@@ -104,7 +126,7 @@ pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
     // Of the pods that wait already, the scheduler looks at the most important ones first, and then at those that were made first.
     let urgency =
         |pod: &Pod| Some((Reverse(pod.spec.priority.unwrap_or(0)), pod.metadata.creation_timestamp.clone()?));
-    families.sort_by_cached_key(|_, Family { controller, pods }| {
+    families.sort_by_cached_key(|_, Family { controller, pods, .. }| {
         let waiting = pods.iter().filter(|pod| !pod.spec.is_bound()).filter_map(|pod| urgency(pod));
         (waiting.min(), controller.map_or_else(|| pods[0].number, |controller| controller.number))
     });
@@ -127,11 +149,55 @@ fn root(objects: &Objects, own @ [kind, namespace, _]: &Identity) -> Identity {
     owner.filter(is_active).unwrap_or_else(|| own.clone())
 }
 
-/// Whether a Job has ended, or nothing is wanted of a controller.
-fn is_over(controller: &Controller) -> bool {
-    let has_ended =
-        |state: &StatusCondition| ["Complete", "Failed"].contains(&&*state.r#type) && state.status == "True";
-    controller.spec.suspend || controller.status.conditions.iter().any(has_ended)
+/// Whether a controller makes no more pods.
+fn is_over(controller @ Object { metadata, spec, .. }: &Controller) -> bool {
+    has_ended(controller) || spec.suspend || is_managed_elsewhere(controller) || metadata.is_idle_hook()
+}
+
+/// Whether a controller is being deleted, or a Job has its result.
+fn has_ended(Object { metadata, status, .. }: &Controller) -> bool {
+    const RESULTS: [&str; 4] = ["Complete", "Failed", "SuccessCriteriaMet", "FailureTarget"];
+    let is_result = |state: &StatusCondition| RESULTS.contains(&&*state.r#type) && state.status == "True";
+    metadata.deletion_timestamp.is_some() || status.conditions.iter().any(is_result)
+}
+
+/// Whether Kubernetes leaves a Job to another controller, such as MultiKueue, which runs its pods in other clusters.
+fn is_managed_elsewhere(job: &Controller) -> bool {
+    job.spec.managed_by.as_ref().is_some_and(|name| name != "kubernetes.io/job-controller")
+}
+
+/// Notices on objects that get no pods here, although they have not ended.
+pub(super) fn left_out(objects: &Objects) -> impl Iterator<Item = String> {
+    let jobs = objects.controllers.iter().filter(|([kind, ..], job)| kind == "Job" && !has_ended(job));
+    let job = |is_meant: fn(&Controller) -> bool| {
+        jobs.clone().find(|(_, job)| is_meant(job)).map(|(_, job)| (&job.place, &job.metadata))
+    };
+    let controllers = objects.controllers.values().map(|it| (&it.place, &it.metadata));
+    let mut all = chain(controllers, objects.pods.values().map(|pod| (&pod.place, &pod.metadata)));
+    let sorts = [
+        ("suspended Jobs", job(|job| job.spec.suspend)),
+        ("Jobs that another controller manages (managedBy)", job(is_managed_elsewhere)),
+        ("Helm hooks for tests, deletions and rollbacks", all.find(|(_, metadata)| metadata.is_idle_hook())),
+    ];
+    sorts.into_iter().filter_map(|(sort, first)| {
+        first.map(|(place, metadata)| format!("{place}: {sort}, such as {}, get no pods here", metadata.name))
+    })
+}
+
+/// How many pods a controller wants to run at once.
+pub(super) fn wanted(kind: &str, Object { spec, status, .. }: &Controller) -> usize {
+    let count = |indexes: &str| {
+        let (first, last) = indexes.split_once('-').unwrap_or((indexes, indexes));
+        Some((first.parse::<u32>().ok()?..=last.parse().ok()?).count())
+    };
+    let failed: usize = status.failed_indexes.split(',').filter_map(count).sum();
+    // Without `completions`, a Job makes no more pods once one has succeeded.
+    let open = if status.succeeded == 0 { usize::MAX } else { 0 };
+    let left = spec.completions.unwrap_or(open).saturating_sub(status.succeeded).saturating_sub(failed);
+    match kind {
+        "Job" | "CronJob" => spec.parallelism.unwrap_or(1).min(left),
+        _ => spec.replicas.map_or(1, usize::from),
+    }
 }
 
 /// Whether a controller of this kind selects a pod, and can be what the pod names as its owner.

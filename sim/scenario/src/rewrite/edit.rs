@@ -69,8 +69,13 @@ impl Editor<'_> {
             _ if same(old, new) => {}
             (Style::Map, Content::Map(_), Content::Map(after)) if let Some(last) = value.inner_end() => {
                 for (key, value) in value.inside.iter().tuples() {
+                    let why = if key.name() == "<<" {
+                        "takes values from elsewhere with `<<`"
+                    } else {
+                        "lacks a key"
+                    };
                     let (old, new) =
-                        old.get(key.name()).zip(new.get(key.name())).ok_or_else(|| refusal("lacks a key"))?;
+                        old.get(key.name()).zip(new.get(key.name())).ok_or_else(|| refusal(why))?;
                     self.change(key, value, old, new)?;
                 }
                 let more =

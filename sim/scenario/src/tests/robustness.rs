@@ -23,7 +23,7 @@ fn an_alias_bomb_is_one_located_finding() {
         let aliases = vec![format!("*a{}", level - 1); 9].join(", ");
         bomb += &format!("a{level}: &a{level} [{aliases}]\n");
     }
-    insta::assert_snapshot!(reported_soon(&bomb), @"scenario.yaml:5:30: aliases stand for more than 50000 values, as in an alias bomb");
+    insta::assert_snapshot!(reported_soon(&bomb), @"scenario.yaml:6:35: aliases stand for more than 500000 values, as in an alias bomb");
 }
 
 #[test]

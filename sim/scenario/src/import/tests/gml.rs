@@ -62,6 +62,18 @@ fn gml_of_the_zoo_and_of_igraph_and_yed_is_read() {
 }
 
 #[test]
+fn a_group_of_yed_is_an_attribute_of_its_members_and_a_node_only_if_an_edge_ends_at_it() {
+    let text = "graph [ node [ id 0 gid 2 ] node [ id 1 ] node [ id 2 label \"rack\" isGroup 1 ] node [ id 3 isGroup 1 ]
+        edge [ source 1 target 3 ] ]";
+    let container = imported(text, Format::Gml);
+    assert_eq!(names(&container), ["0", "1", "3"]);
+    let found = ["group", "group_label", "gid"].map(|name| attribute(&container, "0", name).cloned());
+    assert_eq!(found, [Some("2".into()), Some("rack".into()), None]);
+    let empty = "<graphml><graph><node id='a'/><node id='box'><graph/></node></graph></graphml>";
+    assert_eq!(names(&imported(empty, Format::GraphMl)), ["a"]);
+}
+
+#[test]
 fn gml_may_leave_out_quotes_and_numbers_and_give_edges_a_direction_of_their_own() {
     let text =
         "graph [ directed 1 node [ id n-1 kind core load NAN ] node [ id 10.0.0.1 load 2 label \"nan\" ]
