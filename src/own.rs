@@ -18,7 +18,7 @@ use std::sync::{Arc, OnceLock};
 use huddle_sim::Registry;
 use huddle_sim::parameter::StrategySpec;
 use huddle_sim::random::combine;
-use huddle_sim::results::experiment::read_study;
+use huddle_sim::results::experiment::{CONTENDER, read_study};
 use huddle_sim::scenario::files::is_yaml;
 
 use crate::exit::{Failure, bail};
@@ -116,14 +116,15 @@ fn named(arguments: &[OsString]) -> BTreeSet<String> {
     names
 }
 
-/// The lines of YAML that mention a strategy, and those that belong to such a line. Descriptions and comments may name other classes.
+/// The lines of YAML that mention a strategy or a contender, and those that belong to such a line. Descriptions and comments may name other classes.
 fn about_strategies(text: &str) -> impl Iterator<Item = &str> {
     let mut outer = None;
     text.lines().filter(|line| !line.trim().is_empty() && !line.trim_start().starts_with('#')).filter(
         move |line| {
             // The items of a list may start in the column of its key.
             let indent = line.len() - line.trim_start_matches([' ', '-']).len();
-            outer = outer.filter(|outer| indent > *outer).or(line.contains("strategy").then_some(indent));
+            let is_about = line.contains("strategy") || line.contains(CONTENDER);
+            outer = outer.filter(|outer| indent > *outer).or(is_about.then_some(indent));
             outer.is_some()
         },
     )
@@ -165,8 +166,11 @@ mod tests {
     #[test]
     fn names_are_found_below_a_key_for_strategies_but_not_in_comments_or_descriptions() {
         let text = "# strategy: a.py:A\nbidding:\n  strategy:\n\n    b.py:B:\n      patience: 2\n  start: 0s\ndescription: c.py:C\n\
-            vary:\n  bidding.strategy:\n  - d.py:D\n";
-        assert_eq!(about_strategies(text).flat_map(names_in).collect::<Vec<_>>(), ["b.py:B", "d.py:D"]);
+            vary:\n  bidding.strategy:\n  - d.py:D\n  contender: [e.py:E]\n";
+        assert_eq!(
+            about_strategies(text).flat_map(names_in).collect::<Vec<_>>(),
+            ["b.py:B", "d.py:D", "e.py:E"]
+        );
     }
 
     #[test]

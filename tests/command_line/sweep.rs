@@ -235,3 +235,43 @@ fn parts_of_a_sweep_are_not_merged_if_a_file_has_changed_that_only_one_variant_o
     let refused = place.run("merge output/study/journal-1of2 output/study/journal-2of2");
     assert!(refused.code == Some(2) && refused.error.contains("different studies"), "{refused:?}");
 }
+
+/// What a sweep of a scenario prints, in one line.
+fn swept(text: &str, options: &str) -> String {
+    let ended = Place::with(&[("it.yaml", text)]).run(&format!("sweep it.yaml --no-charts {options}"));
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    Vec::from_iter(ended.output.split_whitespace()).join(" ")
+}
+
+#[test]
+fn a_difference_in_welfare_is_told_if_no_share_of_the_optimum_stands_for_it() {
+    let text = swept(APART, "--vary container.nodes.left.cores=8,800 --seeds 8");
+    assert!(text.contains("cores 800 instead of cores 8: welfare +792"), "{text}");
+}
+
+#[test]
+fn differences_that_cancel_are_not_called_no_difference() {
+    let text =
+        "{version: 1, name: it, container: {nodes: {A: {type: a, k: 1}}}, request: {nodes: {x: {type: t}}},
+        mapping: {t: a}, conditions: [{eq: {node: x, attribute: k, value: 1}}]}";
+    let text = swept(text, "--vary container.nodes.A.k=1,2 --vary conditions[0].eq.value=1,2 --seeds 3");
+    assert!(text.contains("no difference shown in complete") || text.contains("to test complete"), "{text}");
+}
+
+#[test]
+fn a_small_study_is_refused_before_its_first_run_if_it_cannot_be_finished_or_counts_runs_twice() {
+    let jobs = "{version: 1, name: jobs, container: {nodes: {A: {cpu: 1}}}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {web: {demand: {cpu: 1}}}}}";
+    let ends = "{'network.latency.uniform[0]': [1ms, 5ms], 'network.latency.uniform[1]': [9ms, 3ms]}";
+    for (study, expected) in [
+        (format!("scenario: it.yaml, vary: {ends}"), "uniform"),
+        ("scenario: [it.yaml, ./it.yaml], vary: {network.loss: [0, 0.1]}".to_owned(), "is given twice"),
+        ("scenario: [it.yaml, jobs.yaml], vary: {network.loss: [0, 0.1]}".to_owned(), "others jobs"),
+    ] {
+        let study = format!("{{version: 1, {study}}}");
+        let place = Place::with(&[("it.yaml", APART), ("jobs.yaml", jobs), ("study.yaml", &study)]);
+        let ended = place.run("sweep study.yaml");
+        assert!(ended.code == Some(2) && ended.error.contains(expected), "{ended:?}");
+        assert!(!place.path("output").exists(), "{study}");
+    }
+}

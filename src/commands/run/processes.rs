@@ -316,6 +316,7 @@ fn facts(
         true => fact("the program (checksum)", checksum_of_program()?),
         false => fact("the program (date)", format!("{:?}", fs::metadata(own::program()?.1)?.modified()?)),
     });
+    facts.push(fact("the files of strategies (checksum)", own::checksum(&own::registry()).to_string()));
     facts.push(fact("the number of processes", count.to_string()));
     facts.push(fact("the number of scenarios", plans.len().to_string()));
     facts.extend(

@@ -118,7 +118,9 @@ impl Paper {
 
     /// The main metrics that differ between variants.
     fn telling(&self) -> impl Iterator<Item = Column<'_>> {
-        self.columns().filter(|it| it.metric.is_main && it.is_telling(&self.results.summary.variants))
+        self.columns().filter(|it| {
+            self.results.study.is_main(it.metric) && it.is_telling(&self.results.summary.variants)
+        })
     }
 
     /// What a panel shows if no metric is asked for: the messages, unless only other main metrics differ between variants.
@@ -128,7 +130,8 @@ impl Paper {
 
     fn column(&self, key: &str) -> Result<Column<'_>, PaperError> {
         self.columns().find(|column| column.key == key).ok_or_else(|| {
-            let mut main = self.columns().filter(|column| column.metric.is_main).map(|column| column.key);
+            let mut main =
+                self.columns().filter(|it| self.results.study.is_main(it.metric)).map(|column| column.key);
             PaperError::UnknownMetric(key.to_owned(), main.join(", "))
         })
     }

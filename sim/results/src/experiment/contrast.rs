@@ -72,6 +72,12 @@ pub struct MetricContrast {
     pub effect_range: Option<(f64, f64)>,
     /// Whether it is a time of waiting, and some jobs still wait at the end of a run. The true difference can then be another.
     pub has_waiting: bool,
+    /// Whether the runs of some pair differ. The means can still be equal.
+    #[serde(skip)]
+    differs: bool,
+    /// Whether sentences speak of its metric.
+    #[serde(skip)]
+    is_main: bool,
 }
 
 impl MetricContrast {
@@ -108,7 +114,7 @@ pub fn contrasts(study: &Study, runs: &[Run]) -> Vec<Contrast> {
     }
     let tested = contrasts.iter_mut().flat_map(|contrast| contrast.metrics.values_mut());
     // What never differs needs no test.
-    let differing = tested.filter(|found| found.difference.estimate.mean != 0.0);
+    let differing = tested.filter(|found| found.differs);
     holm(differing.filter_map(|found| found.p_corrected.as_mut()));
     contrasts
 }
@@ -186,10 +192,12 @@ fn difference(study: &Study, metric: &Metric, pairs: &[Pair], is_sample: bool) -
         from: mean(units(|pair| pair.1))?,
         to: mean(units(|pair| pair.2))?,
         difference,
-        p_corrected: difference.p.filter(|_| metric.is_main),
+        p_corrected: difference.p.filter(|_| study.is_main(metric)),
         effect: hedges(groups),
         effect_range: range.map(|range| (range.least, range.most)),
         has_waiting: false,
+        differs: pairs.iter().any(|(_, first, second)| first != second),
+        is_main: study.is_main(metric),
     })
 }
 
@@ -234,8 +242,8 @@ impl Contrast {
             return format!("{valid}: there is no run in which both are, so {rest}");
         }
         let (mut certain, mut open) = (Vec::new(), Vec::new());
-        for (key, found) in self.metrics.iter().filter(|(_, found)| found.difference.estimate.mean != 0.0) {
-            let Some(metric) = metric::find(key).filter(|metric| metric.is_main) else { continue };
+        for (key, found) in self.metrics.iter().filter(|(_, found)| found.differs && found.is_main) {
+            let Some(metric) = metric::find(key) else { continue };
             let mut name = found.name(metric, key);
             let all = self.valid_pairs.filter(|_| metric.unit != Unit::Truth).unwrap_or(self.pairs);
             // A run that did not converge has no time until then.
@@ -258,7 +266,10 @@ impl Contrast {
             open = vec![format!("{} figures", open.len())];
         }
         let shown = match (certain.join(", "), list(&open)) {
-            (certain, open) if certain.is_empty() && open.is_empty() => "no difference".to_owned(),
+            (certain, open) if certain.is_empty() && open.is_empty() => {
+                let others_differ = self.metrics.values().any(|found| found.differs);
+                format!("no difference{}", if others_differ { " in the main figures" } else { "" })
+            }
             (certain, open) if open.is_empty() => certain,
             (certain, open) if certain.is_empty() && self.is_single() => {
                 format!("one run of each is too few to test {open}")

@@ -200,6 +200,12 @@ impl Journal {
             Some(found) if found.has_fewer_seeds_than(heading) => {
                 return self.add_seeds(lines, found.study.seeds, heading)?.resume(heading);
             }
+            Some(found) if heading.has_fewer_seeds_than(&found) => {
+                let (path, seeds) = (self.path.display(), found.study.seeds);
+                return refuse(format!(
+                    "{path} has this study with {seeds} seeds; use --seeds {seeds} to go on, or --name or --fresh to start again with fewer"
+                ));
+            }
             Some(found) if found != *heading => {
                 let advice = "use another --output, or --fresh to start again";
                 let path = self.path.display();

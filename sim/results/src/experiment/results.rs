@@ -274,6 +274,13 @@ impl Results {
         if !summary.drawn && summary.seeds > 1 {
             summary.about.notices.push(ALL_EQUAL.to_owned());
         }
+        if study.runs() > RUNS_KEPT_MAX {
+            let most = count(RUNS_KEPT_MAX);
+            let notice = format!(
+                "with more than {most} runs, no differences are tested and no `ecdf` is drawn; runs.parquet has all runs"
+            );
+            summary.about.notices.push(notice);
+        }
         summary.headline = summary.headline(&[]);
         Ok(Self { study: study.clone(), summary, runs: kept })
     }

@@ -35,6 +35,9 @@ pub const CONTENDER: &str = "contender";
 /// The most values per field that are checked before the first run.
 const CHECKED_MAX: u64 = 1_000;
 
+/// All variants of a grid are checked if they have no more container nodes than this together.
+const CHECKED_NODES_MAX: u64 = 20_000;
+
 /// The number of plans, and of optima, that are kept ready for further runs.
 const PLANS_KEPT: usize = 16;
 const OPTIMA_KEPT: usize = 10_000;
@@ -152,6 +155,10 @@ impl<'a> Runner<'a> {
         let (study, mut metrics, mut is_mixed, mut keeps_at) = (&self.study, Vec::new(), false, false);
         for (variant, problem) in self.checked_tasks().collect_vec() {
             let plan = self.task(variant, problem)?.plan;
+            if plan.jobs().is_some() != self.first.jobs().is_some() {
+                let message = "some runs of this study have a request, others jobs";
+                return Err(self.refusal("", message, "make a study of each kind"));
+            }
             metrics.extend(metrics_of(&plan, self.exact.is_some()));
             is_mixed |= plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience();
             let is_bare = study.values(variant).contains(&plan.bidding.strategy);
@@ -202,11 +209,12 @@ impl<'a> Runner<'a> {
         scenarios.chain(others.map(move |((_, scenario), variant)| (variant, scenario * each)))
     }
 
-    /// The other variants that are checked. Of a grid, those that differ from the first in a single field.
+    /// The other variants that are checked. Of a large grid, those that differ from the first in a single field.
     fn checked_variants(&self) -> Vec<u64> {
         let Study { design, factors, .. } = &self.study;
-        if *design != Design::Grid {
-            return (1..self.study.variants().min(CHECKED_MAX)).collect();
+        let (variants, nodes) = (self.study.variants(), self.first.instance.container.len() as u64);
+        if *design != Design::Grid || (variants <= CHECKED_MAX && variants * nodes <= CHECKED_NODES_MAX) {
+            return (1..variants.min(CHECKED_MAX)).collect();
         }
         let of_factor = |position: usize| {
             let (levels, step) =

@@ -5,8 +5,10 @@ use std::path::PathBuf;
 use huddle_problem::metric::{self, METRICS, Metric, Section};
 use huddle_problem::plan::Plan;
 use huddle_scenario::parameter_name;
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
+use super::CONTENDER;
 use super::design::Design;
 use super::factor::{Factor, StudyError, refuse};
 use super::run::Run;
@@ -124,18 +126,28 @@ impl Study {
 
     /// The metrics that tables and charts show, with their positions and keys.
     pub fn main_metrics(&self) -> impl Iterator<Item = (usize, &str, &'static Metric)> {
-        let main = |key| metric::find(key).filter(|metric| metric.is_main);
-        self.metrics
-            .iter()
-            .enumerate()
-            .filter_map(move |(position, key)| Some((position, &**key, main(key)?)))
+        let all = self.metrics.iter().enumerate();
+        let all = all.filter_map(|(position, key)| Some((position, &**key, metric::find(key)?)));
+        all.filter(|(.., metric)| self.is_main(metric))
+    }
+
+    /// Whether tables, charts and sentences show a metric. They show welfare, too, unless its share of the optimum says the same.
+    pub fn is_main(&self, metric: &Metric) -> bool {
+        let is_contest = |factor: &Factor| factor.field == CONTENDER;
+        let has_share = || self.position("optimality").is_some() && self.factors.iter().all(is_contest);
+        metric.is_main || (metric.key == "welfare" && !has_share())
     }
 
     /// Checks the fields together.
     ///
     /// # Errors
-    /// When a field varies twice, is replaced or changes nothing, a grid has a range without steps, or there are too many runs.
+    /// When a scenario is given twice, a field varies twice, is replaced or changes nothing, a grid has a range without steps, or there are too many runs.
     pub fn check(&self) -> Result<(), StudyError> {
+        if let Some(path) =
+            self.scenarios.iter().duplicates_by(|path| path.canonicalize().unwrap_or((*path).clone())).next()
+        {
+            return refuse(format!("{} is given twice, so its runs would count twice", path.display()));
+        }
         for (position, Factor { field, levels }) in self.factors.iter().enumerate() {
             if self.factors[..position].iter().any(|other| plain(&other.field) == plain(field)) {
                 return refuse(format!("`{field}` varies twice"));

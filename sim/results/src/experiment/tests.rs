@@ -209,7 +209,9 @@ fn journals_of_another_study_and_damaged_ones_are_refused_and_stay_unchanged() {
     let folder = swept.place.path().join("whole");
     let path = fill(&folder, &whole, &swept.rows, 0..18);
     let mut bytes = fs::read(&path).unwrap();
-    let changed = Heading { study: Study { seeds: 2, ..whole.study.clone() }, ..whole.clone() };
+    let fewer = Heading { study: Study { seeds: 2, ..whole.study.clone() }, ..whole.clone() };
+    assert!(Journal::open(&folder, &fewer).unwrap_err().to_string().contains("use --seeds 3 to go on"));
+    let changed = Heading { problem: whole.problem ^ 1, ..whole.clone() };
     assert!(Journal::open(&folder, &changed).unwrap_err().to_string().contains("another study"));
     let held = Journal::open(&folder, &whole).unwrap();
     assert_eq!(Journal::open(&folder, &whole).unwrap_err().kind(), std::io::ErrorKind::ResourceBusy);
