@@ -151,3 +151,21 @@ fn a_trace_may_have_semicolons_and_times_that_differ_only_by_rounding() {
         Place::with(&[("it.yaml", text), ("it.csv", trace)]).run("run --no-charts --format json it.yaml");
     assert_eq!(ended.json_lines()[0]["entities"], 2, "{ended:?}");
 }
+
+#[test]
+fn beats_do_not_pile_up_on_a_slow_link() {
+    // The hub tells `far` of twelve leaders, which takes longer than the time between two beats.
+    let (mut nodes, mut edges) = (String::new(), String::new());
+    for arm in 0..12 {
+        nodes += &format!("m{arm}: {{x: 0, y: 10, w: 0}}, l{arm}: {{x: -100, y: 0, w: {}}}, ", 100 - arm);
+        edges += &format!("[hub, m{arm}], [m{arm}, l{arm}], ");
+    }
+    let text = format!(
+        "{{version: 1, name: it, events: [{{at: 100s, crash: l0}}], clusters: {{hops: 3, prefer: w, range: 200 m}},
+        container: {{nodes: {{{nodes}hub: {{x: 0, y: 0, w: 0}}, far: {{x: 1000, y: 0, w: 0}}}}, edges: [{edges}[hub, far]]}},
+        entities: {{car: {{type: car, way: [[0s, 1000, 1], [200s, 1000, 2]]}}}},
+        network: {{latency: 1ms, duplication: 1e-9, links: [{{from: hub, to: far, bandwidth: 1kB/s}}]}}}}"
+    );
+    let without = summary(&text, "")["no_leader_ms"].as_f64().unwrap();
+    assert!(without < 5_000.0, "{without}");
+}

@@ -255,3 +255,52 @@ fn a_job_that_moves_at_once_is_interrupted_before_it_starts_again() {
     let kinds = events.lines().filter_map(|line| line.split(',').nth(2)?.strip_prefix("job_"));
     assert_eq!(Vec::from_iter(kinds), ["arrived", "started", "interrupted", "started"]);
 }
+
+/// Jobs that wait, on two nodes under a scheduler at `at`.
+fn under_servers(at: &str, cpu: u32, jobs: &str, rest: &str) -> String {
+    format!(
+        "{{version: 1, name: it, resources: {{cpu: {{}}}}, bidding: {{strategy: {{central: {{at: {at}}}}}}},
+        container: {{nodes: {{A: {{cpu: {cpu}}}, B: {{cpu: 0}}}}, edges: [[A, B]]}},
+        workload: {{order: listed, when_full: wait, arrivals: {{interval: 0s}}, jobs: {jobs}}}, {rest}}}"
+    )
+}
+
+#[test]
+fn several_servers_place_many_jobs_that_arrive_before_they_know_the_way_to_each_other() {
+    let text =
+        under_servers("[A, B]", 400, "{web: {demand: {cpu: 1}, replicas: 100}}", "network: {latency: 5ms}");
+    for seed in 0..4 {
+        assert_eq!(summary(&text, &format!("--seed {seed}"))["jobs"]["running"], 100, "seed {seed}");
+    }
+}
+
+#[test]
+fn the_node_of_the_leader_may_shrink_in_the_moment_in_which_its_jobs_end() {
+    let jobs = "{one: {demand: {cpu: 1}, lifetime: 10s}, two: {demand: {cpu: 2}, lifetime: 10s},
+        stays: {demand: {cpu: 3}}, waits: {demand: {cpu: 2}}}";
+    let text = under_servers("A", 6, jobs, "events: [{at: 10s, attributes: {node: A, values: {cpu: 4}}}]");
+    let jobs = &summary(&text.replace(", B: {cpu: 0}}, edges: [[A, B]]", "}"), "")["jobs"];
+    assert_eq!([&jobs["finished"], &jobs["running"], &jobs["waiting"]], [2, 1, 1]);
+}
+
+#[test]
+fn the_jobs_of_a_node_that_crashes_before_its_first_report_are_started_elsewhere() {
+    let rest = "network: {latency: 5ms}, events: [{at: 1ms, crash: B}]";
+    let text = under_servers("A", 1, "{web: {demand: {cpu: 1}, running: [B]}}", rest);
+    assert_eq!(summary(&text.replace("B: {cpu: 0}", "B: {cpu: 1}"), "")["jobs"]["running"], 1);
+}
+
+#[test]
+fn a_job_may_start_beside_one_that_ends_in_the_moment_of_its_own_start() {
+    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 8}}}, resources: {cpu: {}},
+        workload: {order: listed, when_full: wait, arrivals: {interval: 1s},
+            jobs: {cache: {demand: {cpu: 1}, where: [{same: {jobs: [db]}}]}, db: {demand: {cpu: 1}, lifetime: 0s}}}}";
+    assert_eq!(summary(text, "")["jobs"]["running"], 1);
+}
+
+#[test]
+fn a_leader_that_pauses_before_the_first_reports_gives_nodes_time_to_report() {
+    let rest = "network: {latency: 5ms}, events: [{at: 1ms, crash: A, lasts: 61s, memory: true}]";
+    let text = under_servers("A, evict_after: 5", 1, "{web: {demand: {cpu: 1}, running: [B]}}", rest);
+    assert_eq!(summary(&text.replace("B: {cpu: 0}", "B: {cpu: 1}"), "")["disturbed"]["doubled"], 0);
+}

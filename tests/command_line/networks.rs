@@ -174,3 +174,15 @@ network: {latency: 5ms, duplication: 0.01, bandwidth: 1kB/s}
 expect: {jobs: {finished: 1}}";
     assert_eq!(broken(text, 8), "");
 }
+
+#[test]
+fn a_node_remembers_the_end_of_a_task_even_if_it_has_lost_an_earlier_copy_long_before() {
+    let job = "{request: {nodes: {x: {demand: {cpu: 1}}, y: {demand: {cpu: 1}}}}, conditions: [{diff: {nodes: [x, y]}}], lifetime: 14s}";
+    let text = format!(
+        "{{version: 1, name: it, resources: {{cpu: {{}}}}, bidding: {{strategy: contract_net}}, network: {{latency: 15ms}},
+        container: {{nodes: {{a: {{cpu: 2}}, b: {{cpu: 2}}}}, edges: [[a, b]]}},
+        workload: {{order: listed, when_full: wait, arrivals: {{interval: 1ms}}, jobs: {{one: {job}, two: {job}}}}},
+        events: [{{at: 1s, drain: b, lasts: 1s}}, {{at: 20.11s, crash: a, lasts: 2s, memory: true}}]}}"
+    );
+    assert_eq!(summary(&text, "")["disturbed"]["repeated"], 0);
+}

@@ -151,3 +151,53 @@ fn busy_nodes_are_not_taken_for_dead_after_a_crash() {
     let converged = summary(text, "--set run.until.time=1h")["converged_at_ms"].as_f64().unwrap();
     assert!(converged < 60e3, "{converged}");
 }
+
+#[test]
+fn one_anchor_may_serve_thousands_of_nodes() {
+    let nodes: String = (1..12_000).map(|node| format!("    n{node}: {{<<: *host}}\n")).collect();
+    let text = format!(
+        "version: 1\nname: it\nrequest: {{nodes: {{x: {{type: t}}}}}}\nmapping: {{t: a}}\ncontainer:\n  nodes:\n    n0: &host {{type: a, cpu: 4}}\n{nodes}"
+    );
+    let ended = Place::with(&[("it.yaml", &text)]).run("validate it.yaml");
+    assert_eq!(ended.code, Some(0), "{}", ended.output);
+}
+
+#[test]
+fn request_nodes_that_stand_or_fall_together_may_be_listed_far_apart() {
+    let text = "{version: 1, name: it, mapping: {t: n, d: disk},
+        container: {edges: [[A, B], [B, C], [C, D]],
+            nodes: {A: {type: n, zone: a}, B: {type: n, zone: b}, C: {type: n, zone: c}, D: {type: disk, zone: c}}},
+        request: {nodes: {app: {type: t}, web: {type: t, replicas: 12}, worker: {type: t, replicas: 12},
+            cache: {type: t, replicas: 12}, db: {type: d}}},
+        conditions: [{share: {nodes: [app, db], attribute: zone}}, {spread: {nodes: [web], attribute: zone, skew: 1}}]}";
+    assert_eq!(summary(text, "")["complete"], true);
+}
+
+/// A star whose nodes keep all bids, so that a message takes seconds on its one slow link.
+fn star_with_a_slow_link(nodes: u32, event: &str) -> String {
+    format!(
+        "{{version: 1, name: it, mapping: {{t: a}}, events: [{{at: 1s, {event}}}], run: {{until: {{time: 1h, messages: 100000}}}},
+        container: {{generate: {{topology: star, nodes: {nodes}}}, attributes: {{type: {{constant: a}}}}}},
+        request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}, edges: [{{from: x, to: y, latency: {{at_most: 10ms}}}}]}},
+        network: {{latency: 1ms, links: [{{from: n0, to: n1, bandwidth: 1kB/s}}]}}}}"
+    )
+}
+
+#[test]
+fn neighbours_find_each_other_again_if_their_link_was_busy_while_nodes_probed() {
+    let text = star_with_a_slow_link(100, "link_down: [n0, n1], lasts: 1ms");
+    assert_eq!(summary(&text, "")["verdict"], "converged");
+}
+
+#[test]
+fn a_message_that_takes_longer_than_all_attempts_does_not_start_epochs_for_ever() {
+    assert_eq!(summary(&star_with_a_slow_link(150, "crash: n5"), "")["verdict"], "converged");
+}
+
+#[test]
+fn a_share_of_0_messages_that_are_held_back_changes_nothing() {
+    let text = format!("{ROW}events: [{{at: 1s, crash: A}}]");
+    let [without, with] = ["", "network: {reordering: {share: 0, delay: 3s}}"]
+        .map(|network| summary(&format!("{text}\n{network}"), "")["converged_at_ms"].clone());
+    assert!(without == with && without.is_number(), "{without} {with}");
+}

@@ -381,8 +381,9 @@ pub struct Node {
     /// Room on other nodes that it gives back.
     returns: Vec<Return>,
     returns_at: Nanos,
-    /// The last version with which room was given back or denied here, by job and holder, and whether the job had it until then. A late request for it is void.
-    given_back: Ring<(u32, ContainerId), (u32, bool)>,
+    /// The last version with which room was given back or denied here, by job and holder, whether the job had it until then, and when that was.
+    /// A late request for it is void.
+    given_back: Ring<(u32, ContainerId), ((u32, bool), Nanos)>,
     /// Awards that it has answered, by job and version, and whether it took the job.
     answered: Ring<(u32, u32), bool>,
     /// Jobs that were handed over to it, whose givers wait for the news that they are safe.

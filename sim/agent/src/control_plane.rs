@@ -650,10 +650,15 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     fn tell_leader(&mut self, job: u32, what: What) {
+        self.note(job, what);
+        self.report(false);
+    }
+
+    /// Keeps news for the next report.
+    fn note(&mut self, job: u32, what: What) {
         self.node.told += 1;
         self.node.news.push(JobUpdate { number: self.node.told, job, what });
         self.node.repeats.1 = 0;
-        self.report(false);
     }
 
     fn repeat(&mut self) {
@@ -710,11 +715,13 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if number <= way.1 || self.net.servers[usize::from(server)] == self.node.id {
             return;
         }
-        let has_restarted = number / BEACONS > way.1 / BEACONS;
+        let (is_first, has_restarted) = (way.0.is_none(), number / BEACONS > way.1 / BEACONS);
         *way = (Some(from), number);
         self.spread_beacon(Some(from), (server, term, number));
         if has_restarted {
             self.welcome(server);
+        } else if is_first {
+            self.meet(server.into());
         }
     }
 
@@ -833,8 +840,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let leaving: Vec<_> = ended.chain(too_many.into_iter().map(|job| (job, What::Refused))).collect();
         leaving.iter().for_each(|(job, _)| self.stop(*job));
         self.node.room = room;
-        // If the leader is on this node, its orders come at once.
-        leaving.into_iter().for_each(|(job, what)| self.tell_leader(job, what));
+        // If the leader is on this node, its orders come at once. So the leader must hear of all these jobs together.
+        leaving.into_iter().for_each(|(job, what)| self.note(job, what));
         self.report(false);
     }
 }

@@ -145,7 +145,7 @@ impl Election {
         let known: KnownLeaders = known.into_iter().filter(|(_, hops)| *hops < self.hops).collect();
         if known != elector.known {
             elector.known = known;
-            elector.tell(false, world);
+            elector.tell(false, None, world);
         }
     }
 
@@ -173,11 +173,16 @@ impl Election {
 }
 
 impl Elector {
-    fn tell(&mut self, leaves: bool, world: &mut impl World<Announcement>) {
+    /// Tells its neighbours what it knows. A mere `beat` at this time skips links that are busy, since their queues would grow for ever.
+    fn tell(&mut self, leaves: bool, beat: Option<Nanos>, world: &mut impl World<Announcement>) {
         self.number.1 += 1;
         for neighbour in 0..self.heard.len() {
-            let news = Announcement { known: Arc::clone(&self.known), number: self.number, leaves };
-            world.send(neighbour, news);
+            if beat.is_none_or(|now| world.busy_until(neighbour) <= now) {
+                world.send(
+                    neighbour,
+                    Announcement { known: Arc::clone(&self.known), number: self.number, leaves },
+                );
+            }
         }
     }
 
@@ -217,7 +222,7 @@ impl Strategy for Election {
         world: &mut W,
     ) {
         if let Input::Disturbed(Disturbance::Leaving) = input {
-            return elector.tell(true, world);
+            return elector.tell(true, None, world);
         }
         if !std::mem::replace(&mut elector.has_started, true) {
             world.note(EventKind::Started);
@@ -234,7 +239,7 @@ impl Strategy for Election {
             }
             Input::Timer(TELL) => {
                 if elector.listens_until.is_none() {
-                    elector.tell(false, world);
+                    elector.tell(false, Some(now), world);
                 }
                 self.expect(now, TELL, world);
             }

@@ -45,7 +45,7 @@ pub struct Timing {
     /// Longest time between two attempts. The time doubles up to this.
     pub retry_most: Nanos,
     /// A neighbour that answers none of so many attempts is lost, even if it sent something after its time: a message may have been
-    /// on its way for long.
+    /// on its way for long. The number doubles for a neighbour each time.
     pub attempts_most: u32,
     /// The most messages that are sent again at once on one link.
     pub resent_most: usize,

@@ -86,7 +86,7 @@ impl<'a> Durations<'a> {
         let Network { latency, processing, impairment, .. } = self.network;
         let mut others = impairment.links.values().filter_map(|link| link.latency).chain([*processing]);
         latency.is_constant()
-            && impairment.reordering.is_none()
+            && impairment.held_back().is_none()
             && others.all(|it| matches!(it, Distribution::Constant(_)))
     }
 

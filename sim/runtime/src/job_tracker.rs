@@ -419,7 +419,7 @@ impl JobTracker {
         record.state = JobState::Running;
         // It may have been refused on the other side of a partition.
         (record.started, record.ended) = (Some(now), None);
-        record.turn = self.starts;
+        record.turns = self.starts..self.starts + 1;
         self.starts += 1;
         record.places = places;
         self.load.waiting -= 1;
@@ -435,6 +435,9 @@ impl JobTracker {
         record.state = JobState::Finished;
         // Nodes that paused report it late.
         record.ended = record.started.zip(record.job.runs).map(|(started, runs)| started + runs);
+        if record.ended == record.started {
+            record.turns.end = self.starts;
+        }
         self.left(job);
     }
 
@@ -451,7 +454,7 @@ impl JobTracker {
                 job,
                 started,
                 ended,
-                turns: record.turn..self.starts,
+                turns: record.turns.start..self.starts,
                 places,
                 ..Stay::default()
             });
@@ -612,7 +615,14 @@ impl State for Load {
 
 /// A job that has not started yet.
 fn waiting(job: &Job) -> JobRecord {
-    JobRecord { job: *job, state: JobState::Waiting, started: None, turn: 0, ended: None, places: Vec::new() }
+    JobRecord {
+        job: *job,
+        state: JobState::Waiting,
+        started: None,
+        turns: 0..0,
+        ended: None,
+        places: Vec::new(),
+    }
 }
 
 /// What nodes have when nothing runs.

@@ -130,8 +130,8 @@ impl<'a> Moment<'a> {
         // it, or after all if it was interrupted.
         let was_running = |other: &Stay| match record.started {
             Some(_) => {
-                (other.started, other.turns.start) < (moment, record.turn)
-                    && (other.ended, other.turns.end) > (moment, record.turn)
+                (other.started, other.turns.start) < (moment, record.turns.start)
+                    && (other.ended, other.turns.end) > (moment, record.turns.start)
             }
             None => {
                 let position = if left.is_some() { usize::MAX } else { job };
@@ -147,7 +147,7 @@ impl<'a> Moment<'a> {
         }
         let made_room = |stay: &&Stay| {
             stay.is_preempted
-                && stay.turns.end == record.turn
+                && stay.turns.end == record.turns.start
                 && record.places.first().is_some_and(|place| place.node == stay.places[0].node)
         };
         let victims = outcome.interrupted.iter().filter(made_room).map(|stay| stay.job).collect();

@@ -115,7 +115,7 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
         }
     }
 
-    /// Remembers something from now on, and forgets what is older than `span`. Returns whether it is new.
+    /// Remembers something, and forgets what is older than `span`. A known key gets the new value, but keeps its age. Returns whether it is new.
     pub fn insert(&mut self, now: Nanos, span: Nanos, key: K, value: V) -> bool {
         self.forget(now, span, |_| false);
         let Some(known) = self.position(&key) else {

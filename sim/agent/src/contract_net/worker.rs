@@ -213,7 +213,8 @@ impl Step<'_> {
             // The message that gives back the room may still be on its way.
             self.free(job);
         }
-        let is_given_back = self.node.given_back.get(&(job, from)).is_some_and(|(last, _)| *last >= version);
+        let is_given_back =
+            self.node.given_back.get(&(job, from)).is_some_and(|((last, _), _)| *last >= version);
         let is_late = is_given_back || until <= self.now;
         if is_late || reserve.is_running || reserve.incarnation != self.node.incarnation {
             return None;
@@ -234,7 +235,7 @@ impl Step<'_> {
             self.world.tell(job, JobEvent::Denied);
             // If a copy of the question got room, this refusal could arrive last and stop the job.
             if self.net.reliability.is_some() && from != self.node.id {
-                self.node.given_back.insert(self.now, self.net.recalls_for(2), (job, from), (version, false));
+                self.note_return((job, from), (version, false));
             }
             return None;
         };
@@ -277,8 +278,16 @@ impl Step<'_> {
             return;
         };
         if self.net.reliability.is_some() && holder != self.node.id {
-            self.node.given_back.insert(self.now, self.net.recalls_for(2), (job, holder), (version, false));
+            self.note_return((job, holder), (version, false));
         }
+    }
+
+    /// Remembers with which version a holder's room was given back or denied, and whether the job had it until then. An earlier entry is
+    /// replaced, and its time starts again.
+    fn note_return(&mut self, key: (u32, ContainerId), value: (u32, bool)) {
+        let (now, span) = (self.now, self.net.recalls_for(2));
+        self.node.given_back.forget(now, span, |(_, at)| now.saturating_sub(*at) <= span);
+        self.node.given_back.insert(now, Nanos::MAX, key, (value, now));
     }
 
     /// The holder of a job gives back its room.
@@ -289,11 +298,11 @@ impl Step<'_> {
             self.free(job);
         }
         if self.net.reliability.is_some() && from != self.node.id {
-            let known = self.node.given_back.get(&(job, from)).copied();
+            let known = self.node.given_back.get(&(job, from)).map(|(known, _)| *known);
             // A repeated message gets the same answer.
             lasted |= known == Some((version, true));
             let latest = known.max(Some((version, lasted))).unwrap_or_default();
-            self.node.given_back.insert(self.now, self.net.recalls_for(2), (job, from), latest);
+            self.note_return((job, from), latest);
             self.post(from, Some(back), job, version, Content::Returned { lasted });
         }
     }

@@ -195,7 +195,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let Some(server) = &mut self.node.server else { return };
         // Whoever was silent meanwhile gets another chance.
         server.trusts_until = self.now + self.net.times.takeover;
-        server.views.iter_mut().for_each(|view| view.heard = view.heard.map(|_| self.now));
+        let is_known = |view: &&mut View| view.heard.is_some() || (self.now > 0 && !view.jobs.is_empty());
+        server.views.iter_mut().filter(is_known).for_each(|view| view.heard = Some(self.now));
         server.watches_at = self.now;
         self.send_beacon();
         self.expect_watch();
@@ -234,6 +235,15 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let peer = &mut server.peers[usize::from(other)];
         *peer = Peer { heard: peer.heard, ..Peer::default() };
         self.append(false);
+    }
+
+    /// The way to another server, or back from it, is known at last. Earlier messages may have been dropped, and without faults no timer
+    /// would send them again.
+    pub(super) fn meet(&mut self, other: usize) {
+        if let Some(server) = self.node.server.as_mut().filter(|server| server.leads) {
+            server.peers[other].asked = None;
+            self.pass_on();
+        }
     }
 
     /// This server leads from now on. It gives all nodes time to report.
@@ -346,8 +356,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
         let mut evicted = Vec::new();
         for view in &mut server.views {
+            // A node with jobs was there at the start, even if it failed before its first report.
+            let heard = view.heard.or((!view.jobs.is_empty()).then_some(0));
             match view.lost {
-                None if looks && view.heard.is_some_and(|heard| now >= heard + net.times.not_ready) => {
+                None if looks && heard.is_some_and(|heard| now >= heard + net.times.not_ready) => {
                     view.lost = Some(now);
                 }
                 Some(lost) if now >= lost + net.times.evict => evicted.extend(view.jobs.keys().copied()),
@@ -555,7 +567,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if is_change {
             self.place_waiting();
         }
-        self.pass_on();
+        match self.net.servers.iter().position(|server| is_first && *server == node) {
+            Some(other) => self.meet(other),
+            None => self.pass_on(),
+        }
     }
 
     fn learn(&mut self, node: ContainerId, job: u32, what: What) {

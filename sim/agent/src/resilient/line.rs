@@ -35,6 +35,10 @@ pub struct ReliableLine<M> {
     retry_after: Nanos,
     /// How often something was sent again since the neighbour last said that it hears this node.
     attempts: u32,
+    /// How many attempts the neighbour may leave unanswered.
+    attempts_most: u32,
+    /// Probes of a lost neighbour that were not sent, since the link was busy.
+    put_off: u32,
 }
 
 impl<M: Clone> ReliableLine<M> {
@@ -54,6 +58,8 @@ impl<M: Clone> ReliableLine<M> {
             waiting: VecDeque::new(),
             retry_after: timing.retry,
             attempts: 0,
+            attempts_most: timing.attempts_most,
+            put_off: 0,
         }
     }
 
@@ -89,10 +95,32 @@ impl<M: Clone> ReliableLine<M> {
             || self.heard_at.saturating_add(timing.lost_after) >= now.min(timing.declare_until)
     }
 
-    /// Whether to declare the neighbour lost.
-    pub fn is_overdue(&self, timing: &Timing, now: Nanos) -> bool {
+    /// Declares the neighbour lost if it is overdue. Returns whether it was.
+    pub fn give_up_overdue(&mut self, timing: &Timing, now: Nanos) -> bool {
         let is_silent = now <= timing.declare_until && self.mutual_at.saturating_add(timing.lost_after) < now;
-        self.usable && (is_silent || (timing.probe_until > 0 && self.attempts > timing.attempts_most))
+        let is_deaf = timing.probe_until > 0 && self.attempts > self.attempts_most;
+        if !self.usable || !(is_silent || is_deaf) {
+            return false;
+        }
+        // Its answer may only wait behind a long message. That would be sent again in each new epoch, so the patience must grow.
+        if is_deaf {
+            self.attempts_most = self.attempts_most.saturating_mul(2);
+        }
+        self.usable = false;
+        true
+    }
+
+    /// Whether to send a probe at the time for one. A neighbour hears what is still leaving, so a probe behind that would be of no use. But a
+    /// lost neighbour gets it later, after the regular ones.
+    pub fn probe(&mut self, is_regular: bool, is_busy: bool) -> bool {
+        let is_late = !is_regular && !is_busy && self.owes_probes();
+        self.put_off = self.put_off + u32::from(is_regular && is_busy && !self.usable) - u32::from(is_late);
+        is_late || (is_regular && !is_busy)
+    }
+
+    /// Whether a lost neighbour has yet to get probes that were put off.
+    pub fn owes_probes(&self) -> bool {
+        !self.usable && self.put_off > 0
     }
 
     /// Numbers a message and keeps it until it is acknowledged.

@@ -148,7 +148,8 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
         let timing = &self.resilient.timing;
         if !self.agent.started {
             self.agent.lines.iter_mut().for_each(|line| line.trust(self.now));
-            self.agent.probe_at = (self.now < timing.probe_until).then_some(self.now + timing.probe_interval);
+            let first = (self.now + timing.probe_interval).min(timing.probe_until);
+            self.agent.probe_at = (self.now < timing.probe_until).then_some(first);
             self.step_inner(Input::Start);
             self.agent.started = true;
         }
@@ -189,17 +190,20 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
     fn tick(&mut self) {
         let (now, timing) = (self.now, &self.resilient.timing);
         self.agent.tick_at.take_if(|at| *at <= now);
-        let overdue = self.agent.lines.iter_mut().filter(|line| line.is_overdue(timing, now));
-        if overdue.map(|line| line.usable = false).count() > 0 {
+        if self.agent.lines.iter_mut().fold(false, |any, line| line.give_up_overdue(timing, now) | any) {
             self.renew(self.agent.tag.next());
         }
-        if self.agent.probe_at.is_some_and(|at| at <= now) {
-            self.agent.probe_at =
-                Some(now + timing.probe_interval).filter(|next| *next <= timing.probe_until);
-            // A neighbour hears what is still leaving, so that a probe behind it would be of no use.
-            let free =
-                (0..self.agent.lines.len()).filter(|neighbour| self.world.busy_until(*neighbour) <= now);
-            Vec::from_iter(free).into_iter().for_each(|neighbour| self.transmit(neighbour, None));
+        if let Some(at) = self.agent.probe_at.filter(|at| *at <= now) {
+            for neighbour in 0..self.agent.lines.len() {
+                if self.agent.lines[neighbour]
+                    .probe(at <= timing.probe_until, self.world.busy_until(neighbour) > now)
+                {
+                    self.transmit(neighbour, None);
+                }
+            }
+            let (next, owes) =
+                (now + timing.probe_interval, self.agent.lines.iter().any(ReliableLine::owes_probes));
+            self.agent.probe_at = (next <= timing.probe_until || owes).then_some(next);
         }
         for neighbour in 0..self.agent.lines.len() {
             for body in self.agent.lines[neighbour].retry(timing, now, || self.world.busy_until(neighbour)) {

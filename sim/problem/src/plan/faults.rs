@@ -66,7 +66,12 @@ impl Impairment {
 
     /// Whether messages only have latency.
     pub fn is_absent(&self) -> bool {
-        !self.is_unreliable() && self.reordering.is_none() && self.least_bandwidth().is_none()
+        !self.is_unreliable() && self.held_back().is_none() && self.least_bandwidth().is_none()
+    }
+
+    /// For how long messages are held back, if any are.
+    pub fn held_back(&self) -> Option<Distribution> {
+        self.reordering.filter(|it| it.share > 0.0).map(|it| it.delay)
     }
 
     /// Whether a message can be lost or arrive twice, so that gossip needs acknowledgements.

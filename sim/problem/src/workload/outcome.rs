@@ -50,8 +50,9 @@ pub struct JobRecord {
     pub state: JobState,
     /// When it started to run, for the last time.
     pub started: Option<Nanos>,
-    /// The position of that start among all starts of the run. It tells which job came first within a moment.
-    pub turn: u32,
+    /// The position of that start among all starts of the run. It tells which job came first within a moment. If the job ended in that same
+    /// moment, the range also covers the jobs that started before it ended.
+    pub turns: std::ops::Range<u32>,
     /// When it left, or was refused.
     pub ended: Option<Nanos>,
     /// Where each task ran; empty if it never did.
@@ -67,7 +68,7 @@ pub struct Stay {
     pub started: Nanos,
     /// When it was interrupted.
     pub ended: Nanos,
-    /// Its own [turn](JobRecord::turn), and those of the jobs that started before it was interrupted.
+    /// Its own [turn](JobRecord::turns), and those of the jobs that started before it was interrupted.
     pub turns: std::ops::Range<u32>,
     /// Where each task ran.
     pub places: Vec<Place>,
@@ -294,7 +295,7 @@ impl JobsOutcome {
                 job: job as u32,
                 started,
                 ended,
-                turns: record.turn..record.turn + 1,
+                turns: record.turns.clone(),
                 places: record.places.clone(),
                 ..Stay::default()
             })

@@ -188,7 +188,7 @@ fn long_message(plan: &Plan) -> u64 {
 fn longest_way(plan: &Plan) -> Nanos {
     let network = &plan.network;
     let latency = Durations::new(0, network).latencies(RARE).max().unwrap_or(0);
-    let held_back = network.impairment.reordering.map_or(0, |it| sample_distribution(&it.delay, RARE));
+    let held_back = network.impairment.held_back().map_or(0, |delay| sample_distribution(&delay, RARE));
     latency.saturating_add(processing(plan)).saturating_add(held_back)
 }
 

@@ -6,12 +6,12 @@
 use std::cmp::max_by_key;
 
 use huddle_problem::model::Stitching;
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use super::ceiling::CeilingRule;
 use super::choice::{Contest, Steps, merit};
 use super::further;
-use super::problem::{Bid, Bundle, Problem};
+use super::problem::{Bid, Bundle, ItemId, Problem};
 use super::retain::Retained;
 use super::totals::{Cells, Lists, Totals};
 use crate::strategy::Decision;
@@ -55,14 +55,23 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
     if !problem.has_further_conditions {
         return search(&by_ties);
     }
-    let mut found = search(&|steps| further::decide(problem, &by_item, steps));
+    let in_order = |order: &[ItemId]| search(&|steps| further::decide(problem, &by_item, order, steps));
+    let listed = (0..by_item.len()).collect_vec();
+    let mut found = in_order(&listed);
     if found.budget_exhausted {
-        // The search by ties is much stronger, and what it finds may meet the further conditions anyway.
-        let Decision { stitching: other, steps, .. } = search(&by_ties);
-        found.steps += steps;
-        let rank = |stitching: &Stitching| stitching.rank(instance.welfare(stitching));
-        if instance.is_valid(&other) && rank(&other) < rank(&found.stitching) {
-            found.stitching = other;
+        let grouped = Some(further::grouped(problem)).filter(|grouped| *grouped != listed);
+        // The search by ties is much stronger, and much of what it finds may meet the further conditions anyway.
+        for Decision { stitching: mut other, steps, .. } in
+            chain([search(&by_ties)], grouped.as_deref().map(in_order))
+        {
+            while let Some(violation) = instance.violations(&other).pop() {
+                violation.nodes.into_iter().for_each(|request| other.set(request, None));
+            }
+            found.steps += steps;
+            let rank = |stitching: &Stitching| stitching.rank(instance.welfare(stitching));
+            if rank(&other) < rank(&found.stitching) {
+                found.stitching = other;
+            }
         }
     }
     found

@@ -15,17 +15,18 @@ mod tally;
 
 use std::cmp::Reverse;
 
-use huddle_problem::model::{Composition, Enforce};
+use huddle_problem::model::{Composition, CompositionCondition, Enforce};
 use huddle_problem::order::Ordered;
 use itertools::Itertools;
+use petgraph::unionfind::UnionFind;
 
 use self::tally::{Listing, Tally};
 use super::choice::{Steps, merit};
 use super::problem::{Bid, ItemId, Problem};
 
-/// The best choice of the bids of each item, or the best one found when the steps run out.
-pub fn decide(problem: &Problem, by_item: &[Vec<Bid>], steps: &mut Steps) -> Vec<Bid> {
-    let mut search = ItemSearch::new(problem, by_item);
+/// The best choice of the bids of each item, or the best one found when the steps run out. Items are decided in this `order`.
+pub fn decide(problem: &Problem, by_item: &[Vec<Bid>], order: &[ItemId], steps: &mut Steps) -> Vec<Bid> {
+    let mut search = ItemSearch::new(problem, by_item, order);
     if (by_item.len() * by_item.iter().map(Vec::len).sum::<usize>()) as u64 <= steps.left {
         search.ceiling = search.most_worth();
     }
@@ -43,9 +44,11 @@ struct ItemSearch<'a> {
     bids: &'a [Vec<Bid>],
     /// By item, how conditions count it.
     listings: Vec<Vec<Listing>>,
-    /// By item, the last one before it that is alike.
-    alike: Vec<Option<ItemId>>,
-    /// By item, the merit that it and all further ones can have.
+    /// By depth, the item that is decided there.
+    order: &'a [ItemId],
+    /// By depth, the last one before it whose item is alike.
+    alike: Vec<Option<usize>>,
+    /// By depth, the merit that its item and all further ones can have.
     rest: Vec<i128>,
     /// The least merit of a request node that is stitched.
     least: i128,
@@ -61,7 +64,7 @@ struct ItemSearch<'a> {
 }
 
 impl<'a> ItemSearch<'a> {
-    fn new(problem: &'a Problem, bids: &'a [Vec<Bid>]) -> Self {
+    fn new(problem: &'a Problem, bids: &'a [Vec<Bid>], order: &'a [ItemId]) -> Self {
         let conditions = problem.instance().composition_conditions().map(|(_, condition)| condition);
         // What `same` asks for is met by items.
         let conditions =
@@ -70,7 +73,8 @@ impl<'a> ItemSearch<'a> {
         let tallies =
             conditions.enumerate().map(|(number, it)| Tally::new(problem, number, it, bids, &mut listings));
         let tallies = tallies.collect();
-        let traits = problem.items.iter().enumerate().map(|(position, item)| {
+        let traits = order.iter().map(|&position| {
+            let item = &problem.items[position];
             let demands =
                 item.requests.iter().map(|request| problem.instance().demand(*request)).collect_vec();
             let listed =
@@ -79,17 +83,18 @@ impl<'a> ItemSearch<'a> {
         });
         let traits = traits.collect_vec();
         let (mut rest, mut least) = (vec![0; bids.len() + 1], Vec::new());
-        for (position, item) in problem.items.iter().enumerate().rev() {
-            let most = bids[position].first().map(|bid| merit(problem, bid));
-            rest[position] = rest[position + 1] + most.unwrap_or(0);
-            least.extend(most.map(|most| most / item.requests.len() as i128));
+        for (depth, item) in order.iter().enumerate().rev() {
+            let most = bids[*item].first().map(|bid| merit(problem, bid));
+            rest[depth] = rest[depth + 1] + most.unwrap_or(0);
+            least.extend(most.map(|most| most / problem.items[*item].requests.len() as i128));
         }
         Self {
             problem,
             bids,
             listings,
+            order,
             alike: (0..bids.len())
-                .map(|item| (0..item).rfind(|other| traits[*other] == traits[item]))
+                .map(|depth| (0..depth).rfind(|other| traits[*other] == traits[depth]))
                 .collect(),
             rest,
             least: least.into_iter().min().unwrap_or(0),
@@ -105,7 +110,7 @@ impl<'a> ItemSearch<'a> {
     fn run(&mut self, steps: &mut Steps) {
         // By depth, the branches that are left.
         let mut open = Vec::from_iter((!self.bids.is_empty()).then(|| self.branches(self.bound(), steps)));
-        // The first way down is a greedy choice. It is followed to its end, whatever the budget.
+        // The first way down is a greedy choice. It is followed as far as it leads, whatever the budget.
         let mut is_first = true;
         while let Some(branches) = open.last_mut().filter(|_| is_first || !steps.end(self.best.is_some())) {
             let next = branches.next();
@@ -131,14 +136,14 @@ impl<'a> ItemSearch<'a> {
     /// The picks for the next item with their bounds, the most promising first. `most` is the bound without a pick. Once one
     /// reaches it, the others need no look yet, and have this bound as well.
     fn branches(&mut self, most: i128, steps: &mut Steps) -> std::vec::IntoIter<(i128, Pick)> {
-        let item = self.picks.len();
-        let first = self.alike[item].map_or(0, |alike| self.picks[alike].unwrap_or(usize::MAX));
+        let (depth, item) = (self.picks.len(), self.next());
+        let first = self.alike[depth].map_or(0, |alike| self.picks[alike].unwrap_or(usize::MAX));
         let places: usize =
             self.listings[item].iter().map(|listing| self.tallies[listing.tally].places()).sum();
         let mut branches: Vec<(i128, Pick)> = Vec::new();
         for (position, bid) in self.bids[item].iter().enumerate().skip(first) {
             // Further bids have less merit.
-            if !self.beats(self.merit + merit(self.problem, bid) + self.rest[item + 1]) {
+            if !self.beats(self.merit + merit(self.problem, bid) + self.rest[depth + 1]) {
                 break;
             }
             if branches.last().is_some_and(|(bound, _)| *bound == most) {
@@ -153,13 +158,18 @@ impl<'a> ItemSearch<'a> {
         branches.into_iter().ordered_by_key(|(bound, _)| Reverse(*bound))
     }
 
+    /// The item to decide next.
+    fn next(&self) -> ItemId {
+        self.order[self.picks.len()]
+    }
+
     fn beats(&self, worth: i128) -> bool {
         self.best.as_ref().is_none_or(|(best, _)| worth > *best)
     }
 
     /// The bound with this pick for the next item; `None` if there is no room, or if it breaks a hard condition.
     fn bound_with(&mut self, pick: Pick) -> Option<i128> {
-        let item = self.picks.len();
+        let item = self.next();
         if pick.is_some_and(|position| !self.problem.has_room(&self.chosen, &self.bids[item][position])) {
             return None;
         }
@@ -180,7 +190,7 @@ impl<'a> ItemSearch<'a> {
 
     /// Decides the next item.
     fn pick(&mut self, pick: Pick) {
-        let (bids, listings) = (&self.bids[self.picks.len()], &self.listings[self.picks.len()]);
+        let (bids, listings) = (&self.bids[self.next()], &self.listings[self.next()]);
         // Items without bids count as left out from the start.
         for listing in listings.iter().filter(|_| !bids.is_empty()) {
             let placed = pick.map(|position| (bids[position].node, listing.spots[position]));
@@ -196,7 +206,7 @@ impl<'a> ItemSearch<'a> {
     /// Takes back the last pick.
     fn undo(&mut self) {
         let pick = self.picks.pop().flatten();
-        let (bids, listings) = (&self.bids[self.picks.len()], &self.listings[self.picks.len()]);
+        let (bids, listings) = (&self.bids[self.next()], &self.listings[self.next()]);
         for listing in listings.iter().filter(|_| !bids.is_empty()) {
             self.tallies[listing.tally].undo(listing.count, pick.map(|position| listing.spots[position]));
         }
@@ -205,4 +215,21 @@ impl<'a> ItemSearch<'a> {
             self.chosen.pop();
         }
     }
+}
+
+/// The items in their own order, except that those follow each other of which none can simply be left out. If one of these leads to a dead end,
+/// the search then need not try all picks of unrelated items before it takes back the pick that is to blame.
+pub fn grouped(problem: &Problem) -> Vec<ItemId> {
+    let mut groups = UnionFind::new(problem.items.len());
+    for (_, CompositionCondition { composition, enforce, nodes, .. }) in
+        problem.instance().composition_conditions()
+    {
+        if *enforce == Enforce::Hard && (composition.all_or_none() || !composition.stays_broken()) {
+            let listed =
+                problem.items.iter().positions(|item| item.requests.iter().any(|it| nodes.contains(it)));
+            listed.tuple_windows().for_each(|(one, next)| _ = groups.union(one, next));
+        }
+    }
+    let groups = groups.into_labeling();
+    (0..groups.len()).ordered_by_key(|item| groups.iter().position(|group| *group == groups[*item])).collect()
 }

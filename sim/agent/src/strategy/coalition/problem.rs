@@ -266,12 +266,17 @@ impl Problem {
 
     /// Whether a bid meets all constraints with the chosen ones, and its node has room for it.
     pub(super) fn may_join(&self, chosen: &[Bid], bid: &Bid) -> bool {
-        let agrees = |other: &Bid| {
-            let mut constraints = self.items[bid.item].constraints.iter();
-            constraints
-                .all(|(constraint, item)| *item != other.item || self.satisfies(bid, other, *constraint))
+        let item = &self.items[bid.item];
+        // The list has each constraint once for every other item, which may be hundreds.
+        let after = |(last, _): &&(Constraint, ItemId)| {
+            item.constraints.get(item.constraints.partition_point(|(constraint, _)| constraint <= last))
         };
-        chosen.iter().all(agrees) && self.has_room(chosen, bid)
+        let is_met = |&(constraint, _): &(Constraint, ItemId)| {
+            chosen
+                .iter()
+                .all(|other| self.satisfies(bid, other, constraint) || !item.is_tied(constraint, other.item))
+        };
+        std::iter::successors(item.constraints.first(), after).all(is_met) && self.has_room(chosen, bid)
     }
 
     /// Whether the bid's node has room for it beside the chosen bids.
