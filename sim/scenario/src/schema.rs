@@ -24,7 +24,7 @@ mod network;
 mod prelude;
 pub(super) mod reader;
 mod request;
-mod resources;
+pub(crate) mod resources;
 mod section;
 pub mod topology;
 mod types;

@@ -24,6 +24,9 @@ const ALIASED_MAX: usize = 500_000;
 /// The most bytes of all keys and scalars together, with those behind aliases counted each time.
 const TEXT_BYTES_MAX: usize = 256 << 20;
 
+/// How the message about a document begins that is too large.
+pub(crate) const TOO_LARGE: &str = "the document holds more than";
+
 /// How deep lists and mappings may be nested.
 const DEPTH_MAX: usize = 48;
 
@@ -216,9 +219,9 @@ fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
         Budget { breach, .. } => match breach {
             Depth { .. } => format!("lists and mappings are nested more than {DEPTH_MAX} deep"),
             Documents { .. } => "a second document starts here; a scenario has only one".to_owned(),
-            Nodes { .. } | Events { .. } => format!("the document holds more than {values} values"),
+            Nodes { .. } | Events { .. } => format!("{TOO_LARGE} {values} values"),
             ScalarBytes { .. } => {
-                format!("the document holds more than {} MiB of text", TEXT_BYTES_MAX >> 20)
+                format!("{TOO_LARGE} {} MiB of text", TEXT_BYTES_MAX >> 20)
             }
             _ => return None,
         },

@@ -216,3 +216,60 @@ fn the_pods_of_a_job_that_has_failed_leave_their_room_and_do_not_run_again() {
     let web = controller("Deployment", "web", "cpu: 3", ["", ""]);
     assert!(all_fit(Cluster::with(&["a"], 1), &[&objects, &web]));
 }
+
+#[test]
+fn a_pod_with_a_typo_in_a_unit_waits_and_changes_nothing_for_others() {
+    for request in ["cpu: 100M", "cpu: 2G", "memory: 1000Ti"] {
+        let typo = controller("Deployment", "typo", request, ["", ""]);
+        let mut cluster = Cluster::with(&["a"], 1).deploy("web", cores("100m"), &["a-0"]);
+        cluster.items[0]["status"]["allocatable"]["example.com/disk"] = i64::MAX.to_string().into();
+        let (text, _) = ask_about(cluster, &typo, "fit web");
+        assert!(text.starts_with("Yes: 39 more"), "{request}: {text}");
+        assert!(!all_fit(Cluster::with(&["a"], 1), &[&typo]), "{request}");
+    }
+}
+
+#[test]
+fn a_pod_on_a_dead_node_takes_no_room_elsewhere_if_its_job_has_no_retry_left() {
+    let fits = |objects: &str| {
+        let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
+        cluster.items[1]["status"]["conditions"] =
+            serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+        ask_about(cluster, objects, "fit web").0
+    };
+    let stranded = pod("last", ("Job", "work"), (3, "a-1"), RUNS);
+    let with_retries = |retries| job(["", &format!("backoffLimit: {retries}"), "succeeded: 3"]) + &stranded;
+    assert!(fits(&with_retries(6)).starts_with("No"));
+    assert!(fits(&with_retries(0)).starts_with("Yes: 3 more"));
+}
+
+#[test]
+fn a_node_that_is_being_deleted_gets_no_pods() {
+    let mut cluster = Cluster::with(&["a"], 1);
+    cluster.items[0]["metadata"]["deletionTimestamp"] = "2026-01-02T00:00:00Z".into();
+    assert!(!all_fit(cluster, &[&controller("Deployment", "web", "cpu: 1", ["", ""])]));
+}
+
+#[test]
+fn an_autoscaler_that_cannot_scale_changes_nothing() {
+    let fits = |able: &str| {
+        let fields = format!(
+            "spec: {{scaleTargetRef: {{kind: Deployment, name: web}}, minReplicas: 5}}, status: {{conditions: [{{type: AbleToScale, status: '{able}'}}]}}"
+        );
+        let autoscaler = object("autoscaling/v2", "HorizontalPodAutoscaler", "web", &fields);
+        all_fit(Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0"]), &[&autoscaler])
+    };
+    assert!(fits("False") && !fits("True"));
+}
+
+#[test]
+fn a_toleration_may_compare_numbers() {
+    let fits = |operator: &str| {
+        let mut cluster = Cluster::with(&["a"], 1);
+        cluster.items[0]["spec"] =
+            serde_json::json!({"taints": [{"key": "sla", "value": "990", "effect": "NoSchedule"}]});
+        let toleration = format!("tolerations: [{{key: sla, operator: {operator}, value: '950'}}]");
+        all_fit(cluster, &[&controller("Deployment", "web", "cpu: 1", ["", &toleration])])
+    };
+    assert_eq!(["Gt", "Lt", "Equal"].map(fits), [true, false, false]);
+}

@@ -42,7 +42,9 @@ impl<'o> Node<'o> {
         let (mut taints, is_ready) = (spec.taints.clone(), !is_not_ready(&status.conditions));
         // The cluster adds these taints by itself, but a file may lack them.
         let has = |key: &str| spec.taints.iter().any(|taint| taint.key == key);
-        let implied = [(UNSCHEDULABLE, spec.unschedulable), (NOT_READY, !is_ready && !has(UNREACHABLE))];
+        // A node that is being deleted offers no room for long.
+        let is_closed = spec.unschedulable || metadata.deletion_timestamp.is_some();
+        let implied = [(UNSCHEDULABLE, is_closed), (NOT_READY, !is_ready && !has(UNREACHABLE))];
         for (key, _) in implied.into_iter().filter(|(key, holds)| *holds && !has(key)) {
             taints.push(Taint { key: key.into(), value: String::new(), effect: "NoSchedule".into() });
         }
@@ -120,6 +122,10 @@ impl<'o> Cluster<'o> {
         }
         let mut cluster =
             Self { nodes: objects.machines.values().map(Node::new).collect(), ..Self::default() };
+        let hosts = cluster.nodes.iter().map(|node| &node.labels[HOSTNAME]).zip(objects.machines.values());
+        notices.extend(hosts.duplicates_by(|(host, _)| *host).next().map(|(host, Object { place, .. })| {
+            format!("{place}: several nodes have the label {HOSTNAME}={host}; Kubernetes treats them as one host in affinities and spread constraints, but here they are separate")
+        }));
         let requests = objects.pods_and_templates().flat_map(|pod| pod.spec.requests());
         let most_requested = Amounts::from_iter(requests.into_grouping_map().max());
         for (position, node) in cluster.nodes.iter_mut().enumerate().filter(|(_, node)| node.is_ready) {
@@ -133,7 +139,9 @@ impl<'o> Cluster<'o> {
             USUAL_RESOURCES.contains(&name.as_str()) || (name.contains('/') && cluster.has(name))
         });
         cluster.resources = names(offered.chain(most_requested.keys()).map(String::as_str).collect(), &[]);
-        let amounts = cluster.nodes.iter().flat_map(|node| &node.amounts).chain(&most_requested);
+        // A request may be a typo, so it counts only for what no node has.
+        let only_requested = most_requested.iter().filter(|(resource, _)| !cluster.has(resource));
+        let amounts = cluster.nodes.iter().flat_map(|node| &node.amounts).chain(only_requested);
         let in_bytes =
             amounts.filter(|(resource, amount)| is_bytes(resource, **amount)).map(|(resource, _)| resource);
         cluster.in_bytes = in_bytes.unique().cloned().collect();

@@ -112,6 +112,12 @@ pub(super) fn visit(text: &str, mut keep: impl FnMut(Document) -> Result<(), Mis
             let documents = nodes.iter().flat_map(|node| in_tree(node, Head::default()));
             documents.filter_map(|document| document.and_then(&mut keep).err()).collect()
         }
+        Err(SyntaxError { place, message }) if message.starts_with(tree::TOO_LARGE) => {
+            vec![Mismatch::new(
+                place,
+                format!("{message}; what `kubectl get -o json` prints may be much larger"),
+            )]
+        }
         Err(SyntaxError { place, message }) => vec![Mismatch::new(place, message)],
     }
 }

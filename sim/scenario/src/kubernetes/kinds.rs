@@ -3,13 +3,14 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use huddle_problem::wording::counted;
 use itertools::{Itertools, chain};
 
 use super::Interest;
 use super::admission::{HASH, REVISION};
 use super::budgets;
 use super::cluster::{Cluster, Node};
-use super::object::{Controller, Object, PORT, Pod, PodSpec, Taint, is_not_ready};
+use super::object::{Controller, Object, PORT, Pod, PodSpec, StatusCondition, Taint, is_not_ready};
 use super::objects::{Identity, Objects, identity};
 use super::owners::{Family, families, without_hash};
 use super::quantity::{Amounts, Quantity, exceeds};
@@ -97,7 +98,9 @@ pub(super) fn gather<'o>(
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
 ) -> Workload<'o> {
-    let autoscalers = objects.autoscalers.values().map(|Object { metadata, spec, .. }| {
+    let is_stuck = |state: &StatusCondition| state.r#type == "AbleToScale" && state.status == "False";
+    let autoscalers = objects.autoscalers.values().filter(|it| !it.status.conditions.iter().any(is_stuck));
+    let autoscalers = autoscalers.map(|Object { metadata, spec, .. }| {
         let (target, least) = (&spec.scale_target_ref, spec.min_replicas.map_or(1, usize::from));
         let most = spec.max_replicas.unwrap_or(usize::MAX).max(least);
         (identity(&target.kind, metadata.namespace(), &target.name), (least, most))
@@ -153,12 +156,14 @@ pub(super) fn gather<'o>(
                 continue;
             }
         }
-        let wanted = family.wanted(kind);
+        let own = family.wanted(kind);
         // An autoscaler leaves alone what was scaled to 0.
-        let wanted = scaled
-            .get(owner)
-            .filter(|_| wanted > 0)
-            .map_or(wanted, |(least, most)| wanted.clamp(*least, *most));
+        let wanted =
+            scaled.get(owner).filter(|_| own > 0).map_or(own, |(least, most)| own.clamp(*least, *most));
+        if wanted != own && !family.is_written() {
+            let place = &family.model().place;
+            notices.push(format!("{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its HorizontalPodAutoscaler says"));
+        }
         // A manifest without `replicas` leaves the number as it is.
         let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
         let scale = if is_given || kind == "Pod" { wanted } else { wanted.max(family.pods.len()) };
@@ -289,6 +294,10 @@ fn place_fixed<'o>(
             "{place}: {name} has no room on the node {first}{more}: its pod would wait there, and is left out"
         )
     }));
+    if family.pods.is_empty() && !family.is_written() && !open.is_empty() {
+        let (place, nodes) = (&template.place, counted(open.len() as u64, "node"));
+        notices.push(format!("{place}: {name} has no pods in these files; here, it takes room on {nodes}"));
+    }
     notices.extend(family.asks_for_more().then(|| {
         format!(
             "{}: pods of {name} request less than its template; here, they keep what they have",
@@ -334,7 +343,7 @@ fn replicas<'o>(
         };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
         let rejected = match state {
-            State::Made if node.is_some() => no_replacement.clone(),
+            State::Made if pod.spec.is_bound() => no_replacement.clone(),
             State::Made => pod.spec.rejected.clone(),
             State::Wanted | State::Next => pod.spec.rejected.clone().or_else(|| family.no_more()),
         };

@@ -443,7 +443,12 @@ impl PodSpec {
         self.tolerations.iter().any(|Toleration { key, operator, value, effect }| {
             (effect.is_empty() || *effect == taint.effect)
                 && (key.is_empty() || *key == taint.key)
-                && (operator == "Exists" || *value == taint.value)
+                && match (operator.as_str(), taint.value.parse::<i64>().ok().zip(value.parse().ok())) {
+                    ("Exists", _) => true,
+                    ("Gt", numbers) => numbers.is_some_and(|(found, limit)| found > limit),
+                    ("Lt", numbers) => numbers.is_some_and(|(found, limit)| found < limit),
+                    _ => *value == taint.value,
+                }
         })
     }
 

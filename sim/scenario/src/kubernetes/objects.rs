@@ -31,7 +31,7 @@ pub(super) struct Objects {
     pub controllers: IndexMap<Identity, Controller>,
     /// The labels of namespaces.
     pub namespaces: BTreeMap<String, Labels>,
-    pub autoscalers: IndexMap<Identity, Plain<Autoscaler>>,
+    pub autoscalers: IndexMap<Identity, Object<Autoscaler, Phase>>,
     pub services: IndexMap<Identity, Plain<Service>>,
     pub budgets: IndexMap<Identity, Object<Budget, BudgetStatus>>,
     pub priorities: IndexMap<Identity, Plain<PriorityClass>>,

@@ -7,8 +7,9 @@ use super::Source;
 use super::cluster::{Cluster, Node, REGION, USUAL_RESOURCES, ZONE};
 use super::kinds::Kind;
 use super::network::{self, WITHIN_ZONE};
-use super::quantity::Amounts;
+use super::quantity::{Amounts, Quantity};
 use super::rules::{self, Rules};
+use crate::schema::resources::{MOST, MOST_NEEDED};
 use crate::writing::{self, WIDTH_MAX, braces, brackets, lines, text};
 
 /// The most units of a resource that a node can have.
@@ -32,6 +33,7 @@ pub(super) fn write(
         jobs =
             format!("    {EXAMPLE}: {{replicas: {replicas}, demand: {{cpu: 1, memory: 1024, pods: 1}}}}\n");
     }
+    notices.extend(kinds.iter().filter_map(|kind| too_much(kind, cluster)));
     let files = sources.iter().map(|source| escaped(&source.file.display().to_string())).join(", ");
     let notes = lines("# Note: ", notices.iter().map(|notice| escaped(notice)));
     let resources = braces(resources(cluster).map(|(resource, attribute)| {
@@ -100,10 +102,23 @@ fn amounts(amounts: &Amounts, cluster: &Cluster, is_supply: bool) -> impl Iterat
     resources(cluster).filter_map(move |(resource, attribute)| {
         let amount = amounts.get(resource).copied().unwrap_or_default();
         let is_shown = amount.0 != 0 || (is_supply && !cluster.has(resource));
-        is_shown.then(|| {
-            format!("{}: {}", text(attribute), amount.shown(cluster.in_bytes.contains(resource), is_supply))
-        })
+        // Virtual nodes say that they have exabytes. A request that is cut down must still not fit.
+        let most_had = (MOST / cluster.nodes.len() as f64).floor().min(MOST_NEEDED - 1.0);
+        let most = if is_supply { most_had } else { MOST_NEEDED };
+        let amount = amount.shown(cluster.in_bytes.contains(resource), is_supply).min(most);
+        is_shown.then(|| format!("{}: {amount}", text(attribute)))
     })
+}
+
+/// A notice if pods request more than a scenario can say, as after a typo in a unit.
+fn too_much(Kind { requests, place, name, .. }: &Kind, cluster: &Cluster) -> Option<String> {
+    let is_beyond = |(resource, amount): &(&String, &Quantity)| {
+        amount.shown(cluster.in_bytes.contains(*resource), false) > MOST_NEEDED
+    };
+    let (resource, _) = requests.iter().find(is_beyond)?;
+    Some(format!(
+        "{place}: {name} requests more {resource} than can be counted here, so it fits on no node and lacks more than is shown"
+    ))
 }
 
 /// The sections `network` and `container`.

@@ -63,7 +63,7 @@ impl Quantity {
 pub(super) fn is_bytes(resource: &str, amount: Quantity) -> bool {
     ["memory", "ephemeral-storage"].contains(&resource)
         || resource.starts_with("hugepages-")
-        || amount.0 >= 64 * MIB * Quantity::ONE.0
+        || (!["cpu", "pods"].contains(&resource) && amount.0 >= 64 * MIB * Quantity::ONE.0)
 }
 
 impl<'de> Deserialize<'de> for Quantity {

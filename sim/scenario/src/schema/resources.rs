@@ -33,10 +33,11 @@ readable! {
     Demand: Form::Map(&by("resources", Form::Number(0.0, MOST_NEEDED), 1)) => read_demand,
 }
 
-const MOST_NEEDED: f64 = 1e9;
+/// The most that one request node or task may need of a resource.
+pub const MOST_NEEDED: f64 = 1e9;
 
 /// The most that all nodes may have of a resource, so that sums in millionths fit into 64 bits.
-const MOST: f64 = 1e12;
+pub const MOST: f64 = 1e12;
 
 /// Values that are no capacities or amounts are reported up to this number.
 const UNFIT_MAX: usize = 50;
@@ -72,7 +73,7 @@ fn amounts(in_units: bool) -> Fitting {
             |number| (0.0..=UNITS).contains(&number) && number.fract() == 0.0,
             format!("a whole number of units from 0 to {UNITS}"),
         ),
-        false => (|number| (0.0..=MOST).contains(&number), "a number that is not negative".to_owned()),
+        false => (|number| (0.0..=MOST).contains(&number), format!("a number from 0 to {MOST:e}")),
     }
 }
 
