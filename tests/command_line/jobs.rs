@@ -304,3 +304,28 @@ fn a_leader_that_pauses_before_the_first_reports_gives_nodes_time_to_report() {
     let text = under_servers("A, evict_after: 5", 1, "{web: {demand: {cpu: 1}, running: [B]}}", rest);
     assert_eq!(summary(&text.replace("B: {cpu: 0}", "B: {cpu: 1}"), "")["disturbed"]["doubled"], 0);
 }
+
+#[test]
+fn each_of_many_kinds_is_told_why_it_was_refused_at_that_time() {
+    let kinds: String = (0..25).map(|kind| format!(", k{kind}: {{demand: {{cpu: 1}}}}")).collect();
+    let text = format!(
+        "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 1}}}}}}, resources: {{cpu: {{}}}}, bidding: {{strategy: contract_net}},
+        workload: {{order: listed, arrivals: {{interval: 1s}}, jobs: {{first: {{demand: {{cpu: 1}}, lifetime: 100s}}{kinds}}}}}}}"
+    );
+    let place = Place::with(&[("it.yaml", &text)]);
+    assert_eq!(place.run("run --no-charts it.yaml").code, Some(0));
+    let jobs = fs::read_to_string(place.path("output/it/seed0-contract_net-virtual/jobs.csv")).unwrap();
+    assert_eq!(jobs.matches("1 with too little cpu").count(), 25, "{jobs}");
+}
+
+#[test]
+fn tasks_that_choose_one_by_one_do_not_begin_on_a_node_that_lacks_an_attribute() {
+    let text = "{version: 1, name: it, resources: {cpu: {}}, network: {latency: 1ms}, bidding: {strategy: central},
+        container: {generate: {topology: star}, pools: {bare: {count: 30, cpu: 16, zone: a}, one: {count: 15, cpu: 16, zone: a, rack: 1},
+            other: {count: 15, cpu: 16, zone: b, rack: 2}}},
+        workload: {order: listed, jobs: {shop: {
+            request: {nodes: {web: {demand: {cpu: 1}, replicas: 30}, db: {demand: {cpu: 8}}, log: {demand: {cpu: 0.5}}},
+                edges: [{from: db, to: web, latency: {at_most: 30ms}}]},
+            conditions: [{nshare: {nodes: [db, log], attribute: rack}}, {spread: {nodes: [web, db], attribute: zone, skew: 1}}]}}}}";
+    assert_eq!(summary(text, "")["jobs"]["running"], 1);
+}

@@ -2,6 +2,8 @@
 
 use std::fs;
 
+use itertools::Itertools;
+
 use crate::place::{APART, Place, ROW, TWO_GROUPS, summary};
 
 #[test]
@@ -200,4 +202,33 @@ fn a_share_of_0_messages_that_are_held_back_changes_nothing() {
     let [without, with] = ["", "network: {reordering: {share: 0, delay: 3s}}"]
         .map(|network| summary(&format!("{text}\n{network}"), "")["converged_at_ms"].clone());
     assert!(without == with && without.is_number(), "{without} {with}");
+}
+
+#[test]
+fn a_mobile_core_finds_its_nodes_although_the_parts_that_must_be_near_each_other_are_listed_apart() {
+    let nodes =
+        (0..36).map(|node| format!("z{0}-{1}: {{type: host, zone: z{0}, cpu: 16}}", node / 12, node % 12));
+    let within = (0..3).flat_map(|zone| {
+        (1..12).map(move |node| format!("{{from: z{zone}-0, to: z{zone}-{node}, delay: 1ms}}"))
+    });
+    let between = (1..3).map(|zone| format!("{{from: z0-0, to: z{zone}-0, delay: 10ms}}"));
+    let parts = [("amf", 2), ("smf", 2), ("upf", 8)].into_iter().flat_map(|(part, cpu)| {
+        (0..3).map(move |site| format!("{part}{site}: {{type: part, demand: {{cpu: {cpu}}}}}"))
+    });
+    let near = [("amf", "smf"), ("smf", "upf")].into_iter().flat_map(|(from, to)| {
+        (0..3).map(move |site| format!("{{from: {from}{site}, to: {to}{site}, latency: {{at_most: 4ms}}}}"))
+    });
+    let core = format!(
+        "request: {{nodes: {{{}}}, edges: [{}]}}, mapping: {{part: host}}, conditions: [{{nshare: {{nodes: [upf0, upf1, upf2], attribute: zone}}}}]",
+        parts.format(", "),
+        near.format(", ")
+    );
+    let cluster = format!(
+        "version: 1, name: it, resources: {{cpu: {{}}}}, network: {{latency: {{attribute: delay}}}}, container: {{nodes: {{{}}}, edges: [{}]}}",
+        nodes.format(", "),
+        within.chain(between).format(", ")
+    );
+    assert_eq!(summary(&format!("{{{cluster}, {core}}}"), "")["complete"], true);
+    let job = format!("{{{cluster}, workload: {{order: listed, jobs: {{core: {{{core}}}}}}}}}");
+    assert_eq!(summary(&job, "--strategy central")["jobs"]["running"], 1);
 }

@@ -136,6 +136,7 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
         empty,
         bids,
         fits_empty: vec![None; workload.kinds.len()],
+        is_undecided: vec![false; workload.kinds.len()],
         tallies,
         tenants: vec![Vec::new(); container.len()],
         running: vec![0; workload.kinds.len()],
@@ -200,6 +201,8 @@ struct Central<'p> {
     bids: Bids,
     /// For each kind, whether it fits on empty nodes, also on those that are down now; `None` until that matters.
     fits_empty: Vec<Option<bool>>,
+    /// By kind, whether the search behind that gave up.
+    is_undecided: Vec<bool>,
     /// Where jobs run, as the conditions of each kind see it.
     tallies: Vec<Tally>,
     /// The jobs that run on each node.
@@ -309,8 +312,8 @@ impl Central<'_> {
             self.backfill();
             return self.place_evicted();
         }
-        let fits_if_empty = self.fits_empty(kind) || !self.has_candidates(kind);
-        self.refuse(job, if fits_if_empty { JobState::NoRoom } else { JobState::TooLarge });
+        let may_fit_if_empty = self.fits_empty(kind) || self.is_undecided[kind] || !self.has_candidates(kind);
+        self.refuse(job, if may_fit_if_empty { JobState::NoRoom } else { JobState::TooLarge });
     }
 
     /// A job finds no place, and will not be tried again. The first one of a kind says why.
@@ -873,9 +876,14 @@ impl Central<'_> {
         if let Some(known) = self.fits_empty[kind] {
             return known;
         }
+        let has_tasks = self.workload.kinds[kind].demands.len() > 1;
+        let found = has_tasks.then(|| self.search(0, kind, &self.empty, &self.is_up));
+        self.is_undecided[kind] = found.as_ref().is_some_and(|found| found.is_cut_short);
+        let fits_now =
+            found.map_or_else(|| self.has_room(0, kind, &self.empty, &self.is_up), |it| it.places.is_some());
         let fits_later =
             || self.has_room(0, kind, &self.largest_rooms(), &self.will_be_up()) || self.will_be_opened(kind);
-        let fits = self.has_room(0, kind, &self.empty, &self.is_up) || !self.steps.is_empty() && fits_later();
+        let fits = fits_now || !self.steps.is_empty() && fits_later();
         self.fits_empty[kind] = Some(fits);
         fits
     }

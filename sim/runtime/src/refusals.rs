@@ -15,7 +15,10 @@ use itertools::Itertools;
 use crate::faults::{FaultTimeline, NodeStep, Step};
 
 /// For so many kinds, the nodes are looked at as they were earlier in the run. Each takes a pass over all reservations.
-const MOST_KINDS: usize = 20;
+const FEW_KINDS: usize = 20;
+
+/// More kinds are looked at if their passes take no more steps than this together.
+const MOST_STEPS: usize = 10_000_000;
 
 /// For each kind with jobs that have no place, what is wrong with all nodes: at the end or, if they have gained room, when the last was refused.
 pub fn refusals(
@@ -56,7 +59,8 @@ pub fn refusals(
         || schedule.is_some_and(|schedule| schedule.steps().iter().any(may_add_room));
     let total = |resource| workload.total(resource, before).max(workload.total(resource, nodes.container));
     let totals: Vec<u64> = (0..workload.resources.len()).map(total).collect();
-    let last_refused = if has_gained_room { last_refused(outcome) } else { HashMap::new() };
+    let most_kinds = FEW_KINDS.max(MOST_STEPS / (outcome.jobs.len() + before.len() * workload.kinds.len()));
+    let last_refused = if has_gained_room { last_refused(outcome, most_kinds) } else { HashMap::new() };
     let reservations = if last_refused.is_empty() { Cow::default() } else { outcome.all_reservations() };
     let refusal = |(kind, has_no_place): (usize, bool)| {
         let refusal = has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
@@ -85,7 +89,7 @@ pub fn refusals(
                 "with room, but out of reach, or the job waits until its old node is heard again",
             )
         } else if workload.kinds[kind].demands.len() > 1 && !workload.kinds[kind].at_most_once {
-            refusal.with_open_nodes("with room for a task, but the tasks do not all fit in reach")
+            refusal.with_open_nodes("with room for a task, but no room for all tasks was found in reach")
         } else {
             refusal
         })
@@ -93,12 +97,12 @@ pub fn refusals(
     has_no_place.into_iter().enumerate().map(refusal).collect()
 }
 
-/// When the last job of a kind was refused, for the kinds of which most were.
-fn last_refused(outcome: &JobsOutcome) -> HashMap<usize, Nanos> {
+/// When the last job of a kind was refused, for the `most_kinds` kinds with the most refusals.
+fn last_refused(outcome: &JobsOutcome, most_kinds: usize) -> HashMap<usize, Nanos> {
     let refused = outcome.jobs.iter().filter(|record| record.state == JobState::NoRoom);
     let times = refused.filter_map(|record| Some((record.job.kind as usize, record.ended?))).into_group_map();
     let most =
-        times.into_iter().sorted_by_key(|(kind, times)| (Reverse(times.len()), *kind)).take(MOST_KINDS);
+        times.into_iter().sorted_by_key(|(kind, times)| (Reverse(times.len()), *kind)).take(most_kinds);
     most.filter_map(|(kind, times)| Some((kind, times.into_iter().max()?))).collect()
 }
 

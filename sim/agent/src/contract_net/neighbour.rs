@@ -326,13 +326,13 @@ impl Step<'_> {
         let deepest = self.net.deepest;
         let up = self.node.neighbours.iter().enumerate().filter(|(_, other)| other.is_up());
         let ways = up.clone().filter(|(position, _)| Some(*position) != listener);
-        let next = ways.map(|(_, other)| other.depth + 1).min().unwrap_or(deepest + 1);
-        if up.clone().count() < GUARDS {
-            next.min(deepest + 1)
+        let next = || ways.map(|(_, other)| other.depth + 1).min().unwrap_or(deepest + 1);
+        if up.clone().take(GUARDS).count() < GUARDS {
+            next().min(deepest + 1)
         } else if up.clone().any(|(position, _)| self.is_outside(position)) {
             0
         } else {
-            next.min(deepest)
+            next().min(deepest)
         }
     }
 
@@ -359,7 +359,9 @@ impl Step<'_> {
         let is_way_out =
             |(position, other): &(usize, &Neighbour)| other.depth < depth || self.is_outside(*position);
         let mut way_out = others.clone().filter(is_way_out).peekable();
-        others.clone().filter(|(_, other)| knows(other)).count() >= guards.min(others.count())
+        // A hub may have thousands of neighbours, so they are counted only as far as needed.
+        let needed = others.clone().take(guards).count();
+        others.filter(|(_, other)| knows(other)).take(needed).count() == needed
             && (way_out.peek().is_none() || way_out.any(|(_, other)| knows(other)))
     }
 
@@ -424,8 +426,9 @@ impl Step<'_> {
             self.hello(position, false, false);
         }
         // Deeper neighbours need not ask again, which would cost a pause for each hop to the edge of the zone.
+        let depth = self.depth(None);
         for other in 0..self.node.neighbours.len() {
-            if self.node.neighbours[other].is_put_off && self.has_passed_on(other, self.depth(None)) {
+            if self.node.neighbours[other].is_put_off && self.has_passed_on(other, depth) {
                 self.hello(other, false, false);
             }
         }
@@ -463,7 +466,11 @@ impl Step<'_> {
         let others = self.node.neighbours.iter().enumerate();
         // Until this node has claimed the jobs of a lost one, others must know them, too.
         let passes_on = |(position, other): &(usize, &Neighbour)| {
-            *position != to && (other.depth > depth || other.is_lost) && self.net.follows(Rule::PassOn)
+            let has_jobs = !other.held.is_empty() || !other.orphans.is_empty();
+            has_jobs
+                && *position != to
+                && (other.depth > depth || other.is_lost)
+                && self.net.follows(Rule::PassOn)
         };
         for (_, other) in others.filter(passes_on) {
             for (job, claim) in other.held.iter().chain(&other.orphans) {

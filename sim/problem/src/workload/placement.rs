@@ -5,7 +5,7 @@
 //!
 //! Equal items without conditions, or with one hard `diff` over all of them, take the best nodes in turn. For other jobs, a search tries all
 //! placements that may be better than the best so far. With many tasks or many nodes, it gives up. Then the items also choose one by one,
-//! those with the fewest nodes first. That may miss the best placement, or the only one.
+//! those with the fewest nodes first; if that fails, in the order of [`linked_order`]. That may miss the best placement, or the only one.
 
 use std::cmp::Reverse;
 
@@ -15,7 +15,7 @@ use smallvec::SmallVec;
 use super::{Held, Kind, Room, Scorer};
 use crate::model::{
     AttributeCondition, Composition, CompositionCondition, Condition, Container, ContainerId, Credits,
-    Enforce, RequestId, Value,
+    Enforce, RequestId, Value, linked_order,
 };
 use crate::order::{Order, Ordered};
 
@@ -174,11 +174,17 @@ pub fn best<'r>(
         return Best { places: found.map(|(_, places)| places), is_cut_short: false };
     }
     let need = |item: &usize| &kind.demands[usize::from(shape.items[*item][0])];
-    let scarce_first = items
-        .clone()
-        .ordered_by_key(|item| (candidates[*item].len(), Reverse(need(item)), shape.alike[*item]));
-    let mut greedy = PlacementSearch { found, ..in_order(scarce_first.collect()) };
+    let scarcity = |item: &usize| (candidates[*item].len(), Reverse(need(item)), shape.alike[*item]);
+    let scarce_first: Vec<usize> = items.clone().ordered_by_key(scarcity).collect();
+    let mut greedy = PlacementSearch { found, ..in_order(scarce_first.clone()) };
     greedy.one_by_one();
+    if greedy.found.is_none() && items.len() <= MOST_ITEMS {
+        let item_of = |task: RequestId| greedy.step_of[task.index()];
+        let linked =
+            linked_order(items.len(), item_of, kind.between_tasks(), |step| need(&scarce_first[step]));
+        greedy = in_order(linked.into_iter().map(|step| scarce_first[step]).collect());
+        greedy.one_by_one();
+    }
     let (is_cut_short, found) = match greedy.found {
         None if items.len() > FEW_ITEMS => all_placements(MOST_TRIES),
         found => (found.as_ref().is_none_or(|(worth, _)| *worth < greedy.most[0]), found),
@@ -265,6 +271,10 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
                 continue;
             }
             begun.push(looks);
+            if !self.keeps_conditions() {
+                self.undo();
+                continue;
+            }
             let (mut sum, mut is_closed) = (candidate.credits, Vec::new());
             for item in 1..self.items.len() {
                 if item == 1 || self.alike[item] != self.alike[item - 1] {
@@ -311,9 +321,7 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
             }
             is_closed[position] = !self.keeps_conditions();
             if !is_closed[position] {
-                let hard = self.compositions().filter(|(condition, _)| condition.enforce == Enforce::Hard);
-                let breaches: usize =
-                    hard.map(|(it, held)| it.composition.breaches(&held, self.container)).sum();
+                let breaches: usize = self.hard().map(|condition| self.breaches(condition)).sum();
                 let own = (breaches, Reverse(candidate.credits + costs - self.costs()), position);
                 best = best.into_iter().chain([own]).min();
             }
@@ -398,31 +406,37 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
         Some(held.collect())
     }
 
-    /// Whether the items placed so far meet the conditions that relate them, as far as further items cannot mend that.
+    /// Whether the item placed last meets its conditions, as far as further items cannot mend that. After the last of all, all conditions count.
     fn keeps_conditions(&self) -> bool {
-        let is_complete = self.chosen.len() == self.items.len();
-        self.compositions().all(|(condition, held)| {
-            condition.enforce != Enforce::Hard
-                || !(is_complete || condition.composition.stays_broken())
-                || condition.composition.breaches(&held, self.container) == 0
-        })
+        let (last, is_complete) = (self.chosen.len() - 1, self.chosen.len() == self.items.len());
+        let is_due = |it: &CompositionCondition| {
+            it.composition.stays_broken() && it.nodes.iter().any(|task| self.step_of[task.index()] == last)
+        };
+        self.hard().filter(|it| is_complete || is_due(it)).all(|it| self.breaches(it) == 0)
+    }
+
+    fn hard(&self) -> impl Iterator<Item = &CompositionCondition> {
+        self.kind.between_tasks().filter(|condition| condition.enforce == Enforce::Hard)
+    }
+
+    fn breaches(&self, condition: &CompositionCondition) -> usize {
+        condition.composition.breaches(&self.held(condition), self.container)
     }
 
     /// What the placement loses by soft conditions.
     fn costs(&self) -> Credits {
-        self.compositions().map(|(condition, held)| condition.cost_of(&held, self.container)).sum()
+        let soft = self.kind.between_tasks().filter(|condition| condition.enforce != Enforce::Hard);
+        soft.map(|condition| condition.cost_of(&self.held(condition), self.container)).sum()
     }
 
-    /// The conditions that relate tasks, each with the nodes of those placed so far.
-    fn compositions(&self) -> impl Iterator<Item = (&CompositionCondition, Vec<ContainerId>)> {
-        let node = |task: u32| {
-            let item = self.step_of[task as usize];
+    /// The nodes of those tasks of a condition that are placed so far.
+    fn held(&self, condition: &CompositionCondition) -> Vec<ContainerId> {
+        let node = |task: &RequestId| {
+            let item = self.step_of[task.index()];
             let (position, _) = self.chosen.get(item)?;
             Some(self.candidates[item][*position].node)
         };
-        self.kind
-            .between_tasks()
-            .map(move |it| (it, it.nodes.iter().filter_map(|task| node(task.0)).collect()))
+        condition.nodes.iter().filter_map(node).collect()
     }
 
     fn places(&self) -> Vec<Place> {

@@ -283,7 +283,7 @@ impl<'a> Draft<'a> {
             let most = (MOST_PROBLEM_NODES / nodes.max(1)).clamp(2, MOST_PROBLEMS) - 1;
             if problems.len() > most {
                 return Err(format!(
-                    "`events` change the problem at more than {most} moments, the limit for {nodes} container nodes"
+                    "`events` change the problem at more than {most} moments, the limit for {nodes} container nodes; drains count, too, so in an upgrade, raise `at_once`"
                 ));
             }
             self.told.clear();

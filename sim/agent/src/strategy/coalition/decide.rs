@@ -59,10 +59,10 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
     let listed = (0..by_item.len()).collect_vec();
     let mut found = in_order(&listed);
     if found.budget_exhausted {
-        let grouped = Some(further::grouped(problem)).filter(|grouped| *grouped != listed);
+        let linked = Some(further::linked(problem)).filter(|linked| *linked != listed);
         // The search by ties is much stronger, and much of what it finds may meet the further conditions anyway.
         for Decision { stitching: mut other, steps, .. } in
-            chain([search(&by_ties)], grouped.as_deref().map(in_order))
+            chain([search(&by_ties)], linked.as_deref().map(in_order))
         {
             while let Some(violation) = instance.violations(&other).pop() {
                 violation.nodes.into_iter().for_each(|request| other.set(request, None));

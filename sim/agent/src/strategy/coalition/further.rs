@@ -15,10 +15,9 @@ mod tally;
 
 use std::cmp::Reverse;
 
-use huddle_problem::model::{Composition, CompositionCondition, Enforce};
+use huddle_problem::model::{Composition, Enforce, linked_order};
 use huddle_problem::order::Ordered;
 use itertools::Itertools;
-use petgraph::unionfind::UnionFind;
 
 use self::tally::{Listing, Tally};
 use super::choice::{Steps, merit};
@@ -217,19 +216,14 @@ impl<'a> ItemSearch<'a> {
     }
 }
 
-/// The items in their own order, except that those follow each other of which none can simply be left out. If one of these leads to a dead end,
-/// the search then need not try all picks of unrelated items before it takes back the pick that is to blame.
-pub fn grouped(problem: &Problem) -> Vec<ItemId> {
-    let mut groups = UnionFind::new(problem.items.len());
-    for (_, CompositionCondition { composition, enforce, nodes, .. }) in
-        problem.instance().composition_conditions()
-    {
-        if *enforce == Enforce::Hard && (composition.all_or_none() || !composition.stays_broken()) {
-            let listed =
-                problem.items.iter().positions(|item| item.requests.iter().any(|it| nodes.contains(it)));
-            listed.tuple_windows().for_each(|(one, next)| _ = groups.union(one, next));
-        }
+/// The items in the order of [`linked_order`].
+pub fn linked(problem: &Problem) -> Vec<ItemId> {
+    let instance = problem.instance();
+    let mut item_of = vec![0; instance.request.len()];
+    for (position, item) in problem.items.iter().enumerate() {
+        item.requests.iter().for_each(|request| item_of[request.index()] = position);
     }
-    let groups = groups.into_labeling();
-    (0..groups.len()).ordered_by_key(|item| groups.iter().position(|group| *group == groups[*item])).collect()
+    let conditions = instance.composition_conditions().map(|(_, condition)| condition);
+    let size = |item: ItemId| instance.demand(problem.items[item].requests[0]);
+    linked_order(problem.items.len(), |request| item_of[request.index()], conditions, size)
 }
