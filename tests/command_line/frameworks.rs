@@ -169,3 +169,24 @@ fn a_framework_says_why_it_refuses_a_large_job() {
     let small = notices(&large.replace("cpu: 3", "cpu: 5"));
     assert!(small.contains("need 5 hosts or more: the nodes in its reach"), "{small}");
 }
+
+#[test]
+fn tables_with_dates_share_one_clock_unless_they_are_years_apart() {
+    let framework = |name: &str| {
+        format!(
+            "{name}: {{host: {{cpu: 1}}, workload: {{file: {name}.csv, columns: {{demand: {{cpu: cpus}}, arrival: at, lifetime: runs}}}}}}"
+        )
+    };
+    let text = format!(
+        "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 1}}}}}}, resources: {{cpu: {{}}}}, frameworks: {{{}, {}}}}}",
+        framework("day"),
+        framework("night")
+    );
+    let wait = |night: &str| {
+        let [day, night] = ["2024-05-01 08:00:00", night].map(|at| format!("at,cpus,runs\n{at},1,3600\n"));
+        let place = Place::with(&[("it.yaml", &text), ("day.csv", &day), ("night.csv", &night)]);
+        let summary = place.run("run --no-charts --format json it.yaml").json_lines().remove(0);
+        summary["frameworks"]["night"]["wait_s"]["mean"].as_f64().unwrap()
+    };
+    assert!(wait("2024-05-01 20:00:00") < 1.0 && wait("2026-05-01 20:00:00") > 3_000.0);
+}

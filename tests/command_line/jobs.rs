@@ -329,3 +329,24 @@ fn tasks_that_choose_one_by_one_do_not_begin_on_a_node_that_lacks_an_attribute()
             conditions: [{nshare: {nodes: [db, log], attribute: rack}}, {spread: {nodes: [web, db], attribute: zone, skew: 1}}]}}}}";
     assert_eq!(summary(text, "")["jobs"]["running"], 1);
 }
+
+/// Each cache needs a node with a web server, and the caches arrive first.
+const CACHES: &str = "{version: 1, name: it, container: {pools: {n: {count: 5, cpu: 16}}, generate: {topology: star}}, resources: {cpu: {}},
+    workload: {order: listed, jobs: {cache: {replicas: 3, demand: {cpu: 1}, where: [{same: {jobs: [web]}}, {diff: {}}]},
+        web: {replicas: 3, demand: {cpu: 1}, where: [{diff: {}}]}, batch: {replicas: 10, demand: {cpu: 1}}}}}";
+
+#[test]
+fn a_job_does_not_hold_up_those_that_it_must_be_near() {
+    for arrivals in ["", "--set workload.arrivals.interval=1s"] {
+        let options = format!("--strategy central --set workload.when_full=wait {arrivals}");
+        assert_eq!(summary(CACHES, &options)["jobs"]["running"], 16, "{arrivals}");
+    }
+}
+
+#[test]
+fn a_job_that_is_refused_before_its_neighbours_start_is_told_that_they_were_missing() {
+    let place = Place::with(&[("it.yaml", CACHES)]);
+    let ended =
+        place.run("run --no-charts --strategy contract_net --set workload.arrivals.interval=1s it.yaml");
+    assert!(ended.output.contains("cache: 0 of 5 nodes: 5 without web"), "{}", ended.output);
+}

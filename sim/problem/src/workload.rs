@@ -199,6 +199,8 @@ pub struct Workload {
     pub source: Source,
     /// What a log or a table calls the jobs of a [`Source::Listed`], in their order; empty if they have no names.
     pub ids: Arc<[Box<str>]>,
+    /// When the first job of a table arrived, in seconds since 1970, if the table has dates.
+    pub date: Option<f64>,
     /// The time between two arrivals; `None` if the list says when jobs arrive.
     pub arrivals: Option<Distribution>,
     /// How long jobs run, if nothing else says so; `None` for ever.

@@ -57,6 +57,7 @@ use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::relation::settled;
 use huddle_problem::workload::{Job, Relation, Room, Scorer, WhenFull, Workload};
 
+use indexmap::IndexSet;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
@@ -309,6 +310,9 @@ impl Central<'_> {
         }
         if waits && (self.workload.overtaking || self.fits_empty(kind)) {
             self.wait(job);
+            if self.start_needed() {
+                self.admit_waiting();
+            }
             self.backfill();
             return self.place_evicted();
         }
@@ -660,12 +664,33 @@ impl Central<'_> {
         loop {
             // Those that have just been preempted may come before all that wait.
             std::mem::take(&mut self.evicted).into_iter().for_each(|job| self.wait(job));
-            let Some((_, line)) = self.first_in_line().filter(|(job, _)| self.start(*job as usize)) else {
+            if let Some((_, line)) = self.first_in_line().filter(|(job, _)| self.start(*job as usize)) {
+                self.waiting.entry(line).or_default().pop_front();
+            } else if !self.start_needed() {
                 break;
-            };
-            self.waiting.entry(line).or_default().pop_front();
+            }
         }
         self.backfill();
+    }
+
+    /// If the first job has room, but not near the jobs that it needs, it must not hold up more of these. Starts one of them, or one that
+    /// they need in turn; returns whether one has found a place.
+    fn start_needed(&mut self) -> bool {
+        let Some((first, (_, Some(kind)))) = self.first_in_line() else { return false };
+        let (mut needed, mut looked_at) = (IndexSet::from([kind]), 0);
+        while let Some(&kind) = needed.get_index(looked_at) {
+            needed.extend(self.needed_nearby(kind).flatten().map(|kind| *kind as usize));
+            looked_at += 1;
+        }
+        self.has_room(first as usize, kind, &self.rooms, &self.is_up)
+            && needed.into_iter().skip(1).any(|kind| {
+                let next = self.waiting.iter().find_map(|(line, jobs)| {
+                    Some((*line, jobs.iter().position(|job| self.kind_of(*job as usize) == kind)?))
+                });
+                let started =
+                    next.filter(|(line, position)| self.start(self.waiting[line][*position] as usize));
+                started.and_then(|(line, position)| self.waiting.get_mut(&line)?.remove(position)).is_some()
+            })
     }
 
     /// Starts the first job in the queue for which there is room; returns whether there is one.

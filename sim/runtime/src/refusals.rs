@@ -60,7 +60,13 @@ pub fn refusals(
     let total = |resource| workload.total(resource, before).max(workload.total(resource, nodes.container));
     let totals: Vec<u64> = (0..workload.resources.len()).map(total).collect();
     let most_kinds = FEW_KINDS.max(MOST_STEPS / (outcome.jobs.len() + before.len() * workload.kinds.len()));
-    let last_refused = if has_gained_room { last_refused(outcome, most_kinds) } else { HashMap::new() };
+    // Nodes also become better for a job when others start that it must be near.
+    let may_have_gained = |kind: usize| has_gained_room || !workload.kinds[kind].relations.is_empty();
+    let last_refused = if (0..workload.kinds.len()).any(may_have_gained) {
+        last_refused(outcome, most_kinds)
+    } else {
+        HashMap::new()
+    };
     let reservations = if last_refused.is_empty() { Cow::default() } else { outcome.all_reservations() };
     let refusal = |(kind, has_no_place): (usize, bool)| {
         let refusal = has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
@@ -70,7 +76,7 @@ pub fn refusals(
             (0..workload.resources.len()).any(|it| workload.kinds[kind].total(it) > totals[it]);
         Some(if is_too_large {
             refusal.with_open_nodes("with room for a task, but all nodes together are too small")
-        } else if let Some(at) = last_refused.get(&kind).filter(|_| !waits[kind]) {
+        } else if let Some(at) = last_refused.get(&kind).filter(|_| !waits[kind] && may_have_gained(kind)) {
             let refusal = refusal_at(plan, outcome, schedule, &reservations, kind, *at);
             refusal.with_open_nodes(match ControlPlane::is_meant(&plan.bidding.parameters) {
                 true => {

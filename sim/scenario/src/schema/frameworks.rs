@@ -114,7 +114,23 @@ pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
         let (name, entry) = (at.key().into(), entry.unwrap_or(ContainerId::at(number % container.len())));
         Some(Framework { name, workload: Arc::new(workload), entry, host, idle, startup, controller })
     };
-    at.entries()?.enumerate().map(read).collect_vec().into_iter().collect()
+    let frameworks: Option<Vec<_>> = at.entries()?.enumerate().map(read).collect_vec().into_iter().collect();
+    frameworks.map(on_one_clock)
+}
+
+/// Tables with dates keep their distance, so that one log can be divided among frameworks. A table that begins more than a year after the
+/// earliest one is taken for another log, and starts at 0.
+fn on_one_clock(mut frameworks: Vec<Framework>) -> Vec<Framework> {
+    const YEAR: f64 = 366.0 * 24.0 * 3_600.0;
+    let first = frameworks.iter().filter_map(|it| it.workload.date).fold(f64::INFINITY, f64::min);
+    for framework in &mut frameworks {
+        let workload = Arc::make_mut(&mut framework.workload);
+        let later = workload.date.map(|date| date - first).filter(|later| *later <= YEAR);
+        if let (Some(later), Source::Listed(jobs)) = (later, &mut workload.source) {
+            jobs.iter_mut().for_each(|job| job.arrives += (later * 1e6).round() as Nanos * 1_000);
+        }
+    }
+    frameworks
 }
 
 /// Reads the jobs of a framework. They need an end, since hosts come back only then.

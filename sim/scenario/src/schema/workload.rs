@@ -122,6 +122,7 @@ fn read_jobs(at: &At) -> Option<Workload> {
         workload.source = if list.is_weighted { Source::Kinds } else { ordered(list.jobs) };
         if matches!(workload.source, Source::Listed(_)) {
             workload.ids = list.ids.into();
+            workload.date = list.date.filter(|_| workload.arrivals.is_none());
         }
     } else if order.is_some() {
         let once = |kind| Listed { kind, arrives: 0, runs: None, estimate: None };

@@ -65,6 +65,8 @@ pub struct JobList {
     pub is_weighted: bool,
     /// Whether the list says when jobs arrive.
     pub has_times: bool,
+    /// See [`Workload::date`](huddle_problem::workload::Workload::date).
+    pub date: Option<f64>,
     /// The tasks of all kinds together.
     tasks: usize,
 }
@@ -288,6 +290,7 @@ impl Table<'_> {
             }
         }
         let first = jobs.iter().map(|(_, arrives, _)| *arrives).fold(f64::INFINITY, f64::min);
+        list.date = Some(first).filter(|first| *first > CALENDAR);
         for (job, arrives, line) in jobs {
             match time(if first > CALENDAR { in_micros(arrives - first) } else { arrives - first }, "arrives")
             {
