@@ -171,7 +171,7 @@ fn a_framework_says_why_it_refuses_a_large_job() {
 }
 
 #[test]
-fn tables_with_dates_share_one_clock_unless_they_are_years_apart() {
+fn tables_with_dates_share_one_clock_unless_they_are_weeks_apart() {
     let framework = |name: &str| {
         format!(
             "{name}: {{host: {{cpu: 1}}, workload: {{file: {name}.csv, columns: {{demand: {{cpu: cpus}}, arrival: at, lifetime: runs}}}}}}"
@@ -188,5 +188,5 @@ fn tables_with_dates_share_one_clock_unless_they_are_years_apart() {
         let summary = place.run("run --no-charts --format json it.yaml").json_lines().remove(0);
         summary["frameworks"]["night"]["wait_s"]["mean"].as_f64().unwrap()
     };
-    assert!(wait("2024-05-01 20:00:00") < 1.0 && wait("2026-05-01 20:00:00") > 3_000.0);
+    assert!(wait("2024-05-01 20:00:00") < 1.0 && wait("2024-06-01 20:00:00") > 3_000.0);
 }

@@ -350,3 +350,12 @@ fn a_job_that_is_refused_before_its_neighbours_start_is_told_that_they_were_miss
         place.run("run --no-charts --strategy contract_net --set workload.arrivals.interval=1s it.yaml");
     assert!(ended.output.contains("cache: 0 of 5 nodes: 5 without web"), "{}", ended.output);
 }
+
+#[test]
+fn a_job_that_another_condition_keeps_waiting_lets_no_neighbours_take_its_room() {
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 2, cpu: 4}}}, resources: {cpu: {}}, bidding: {strategy: central},
+        workload: {order: listed, when_full: wait, arrivals: {interval: 1s}, jobs: {
+            old: {replicas: 2, demand: {cpu: 1}, lifetime: 10s, where: [{diff: {}}]}, first: {demand: {cpu: 1}},
+            cache: {demand: {cpu: 3}, where: [{same: {jobs: [first, web]}}, {diff: {jobs: [old]}}]}, web: {replicas: 2, demand: {cpu: 2}}}}}";
+    assert_eq!(summary(text, "")["jobs"]["waiting"], 0);
+}

@@ -177,8 +177,8 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
     })
 }
 
-/// A line of waiting jobs: their priority, and their kind if they must run near others. While none of those runs, the line is passed
-/// over, since they may be waiting behind it.
+/// A line of waiting jobs: their priority, and their kind if they must run near others, or others near them. While none of the jobs that
+/// they need runs, the line is passed over, since they may be waiting behind it.
 type Line = (Reverse<i64>, Option<usize>);
 
 struct Central<'p> {
@@ -374,7 +374,13 @@ impl Central<'_> {
         }
         // Backfilling lets others pass anyway, and keeps the room of the first job.
         let kind = Some(self.kind_of(job)).filter(|_| self.workload.when_full == WhenFull::Wait);
-        let line = (Reverse(priority), kind.filter(|kind| self.needed_nearby(*kind).next().is_some()));
+        let has_own_line = |kind: &usize| {
+            let needs_it =
+                |other| self.needed_nearby(other).flatten().any(|needed| *needed as usize == *kind);
+            self.needed_nearby(*kind).next().is_some()
+                || self.scorer.affinities().watchers(*kind).any(needs_it)
+        };
+        let line = (Reverse(priority), kind.filter(has_own_line));
         let equals = self.waiting.entry(line).or_default();
         equals.insert(equals.partition_point(|other| *other < job as u32), job as u32);
     }
@@ -673,24 +679,35 @@ impl Central<'_> {
         self.backfill();
     }
 
-    /// If the first job has room, but not near the jobs that it needs, it must not hold up more of these. Starts one of them, or one that
+    /// If some node would take the first job beside the jobs that it needs, it must not hold these up. Starts one of them, or one that
     /// they need in turn; returns whether one has found a place.
     fn start_needed(&mut self) -> bool {
-        let Some((first, (_, Some(kind)))) = self.first_in_line() else { return false };
+        let Some((_, (_, Some(kind)))) = self.first_in_line() else { return false };
         let (mut needed, mut looked_at) = (IndexSet::from([kind]), 0);
         while let Some(&kind) = needed.get_index(looked_at) {
             needed.extend(self.needed_nearby(kind).flatten().map(|kind| *kind as usize));
             looked_at += 1;
         }
-        self.has_room(first as usize, kind, &self.rooms, &self.is_up)
-            && needed.into_iter().skip(1).any(|kind| {
-                let next = self.waiting.iter().find_map(|(line, jobs)| {
-                    Some((*line, jobs.iter().position(|job| self.kind_of(*job as usize) == kind)?))
-                });
-                let started =
-                    next.filter(|(line, position)| self.start(self.waiting[line][*position] as usize));
-                started.and_then(|(line, position)| self.waiting.get_mut(&line)?.remove(position)).is_some()
-            })
+        let next = needed.into_iter().skip(1).filter_map(|kind| {
+            let line = (Reverse(self.workload.kinds[kind].priority), Some(kind));
+            Some((*self.waiting.get(&line)?.front()?, line))
+        });
+        let next: Vec<(u32, Line)> = next.collect();
+        if next.is_empty() || !self.lacks_only_neighbours(kind) {
+            return false;
+        }
+        let started = next.into_iter().find(|(job, _)| self.start(*job as usize));
+        started.and_then(|(_, line)| self.waiting.get_mut(&line)?.pop_front()).is_some()
+    }
+
+    /// Whether some node has all that a job of a kind needs, except for other jobs nearby.
+    fn lacks_only_neighbours(&self, kind: usize) -> bool {
+        let is_up = |node: ContainerId| self.is_up[node.index()];
+        let view = self.scorer.affinities().view(kind, &self.tallies[kind], is_up);
+        self.instance.container.nodes().any(|node| {
+            let has_room = self.rooms[node.index()].fits(&self.workload.kinds[kind].demands[0]);
+            is_up(node) && has_room && self.scorer.may_run(kind, 0, node) && view.lacks_only_neighbours(node)
+        })
     }
 
     /// Starts the first job in the queue for which there is room; returns whether there is one.

@@ -304,6 +304,12 @@ impl View<'_> {
         (0..self.affinities.len()).find(|position| self.closes(*position, node))
     }
 
+    /// Whether a node would be open to a job if the jobs that it must be near were there.
+    pub fn lacks_only_neighbours(&self, node: ContainerId) -> bool {
+        let mut all = self.affinities.iter().enumerate();
+        all.all(|(position, affinity)| affinity.sort == Sort::Near || !self.closes(position, node))
+    }
+
     fn closes(&self, position: usize, node: ContainerId) -> bool {
         let (affinity, gate) = (&self.affinities[position], self.gates[position]);
         let is_nowhere = || affinity.places.of(node) == NOWHERE;

@@ -117,7 +117,7 @@ fn too_much(Kind { requests, place, name, .. }: &Kind, cluster: &Cluster) -> Opt
     };
     let (resource, _) = requests.iter().find(is_beyond)?;
     Some(format!(
-        "{place}: {name} requests more {resource} than can be counted here, so it fits on no node and lacks more than is shown"
+        "{place}: {name} requests more {resource} than can be counted here, so it gets no node, and what it lacks is not exact"
     ))
 }
 
