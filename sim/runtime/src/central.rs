@@ -30,35 +30,33 @@
 mod backfill;
 mod bids;
 mod events;
+mod fit;
 mod preemption;
 mod queue;
+mod waiting;
 
 pub use events::events;
 
-use std::borrow::Cow;
-use std::cell::LazyCell;
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
+use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 use std::io;
 use std::sync::Arc;
 
 use huddle_agent::control_plane::ControlPlane;
-use huddle_problem::model::{Composition, Container, ContainerId, Enforce, Instance, RequestId};
+use huddle_problem::model::{Container, ContainerId, Instance};
 use huddle_problem::order::Order as _;
 use huddle_problem::order::Ordered;
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
 use huddle_problem::parameter::{StrategySpec, Takes};
-use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
+use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::workload::affinity::{Tally, Ties};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::placement::{Best, Candidate, Place, Shape, best};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::relation::settled;
-use huddle_problem::workload::{Job, Relation, Room, Scorer, WhenFull, Workload};
+use huddle_problem::workload::{Job, Room, Scorer, WhenFull, Workload};
 
-use indexmap::IndexSet;
-use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use crate::faults::{FaultTimeline, NodeStep, Step};
@@ -66,10 +64,9 @@ use crate::frameworks::{FrameworkTracker, Frameworks, Order, Scheduler};
 use crate::job_tracker::{JobTracker, empty_rooms};
 use crate::{Control, Progress, follow};
 use bids::Bids;
+use fit::Fit;
 use queue::Queue;
-
-/// How long the scheduler looks at a job that waits, so that it is clear which of several starts first.
-const TIME_PER_JOB: Nanos = MILLISECOND;
+use waiting::Line;
 
 /// The description of this scheduler, which plans can name as their strategy.
 pub fn spec() -> StrategySpec {
@@ -136,14 +133,14 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
         settled,
         empty,
         bids,
-        fits_empty: vec![None; workload.kinds.len()],
-        is_undecided: vec![false; workload.kinds.len()],
+        fit_if_empty: vec![None; workload.kinds.len()],
         tallies,
         tenants: vec![Vec::new(); container.len()],
         running: vec![0; workload.kinds.len()],
         refusals: vec![None; workload.kinds.len()],
         ends: BinaryHeap::new(),
         waiting: BTreeMap::new(),
+        lines: waiting::lines(&counted),
         aside: Vec::new(),
         queue: Queue::new(workload.kinds.len()),
         next_in_queue: None,
@@ -177,10 +174,6 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
     })
 }
 
-/// A line of waiting jobs: their priority, and their kind if they must run near others, or others near them. While none of the jobs that
-/// they need runs, the line is passed over, since they may be waiting behind it.
-type Line = (Reverse<i64>, Option<usize>);
-
 struct Central<'p> {
     workload: &'p Arc<Workload>,
     seed: u64,
@@ -201,9 +194,7 @@ struct Central<'p> {
     problem: u32,
     bids: Bids,
     /// For each kind, whether it fits on empty nodes, also on those that are down now; `None` until that matters.
-    fits_empty: Vec<Option<bool>>,
-    /// By kind, whether the search behind that gave up.
-    is_undecided: Vec<bool>,
+    fit_if_empty: Vec<Option<Fit>>,
     /// Where jobs run, as the conditions of each kind see it.
     tallies: Vec<Tally>,
     /// The jobs that run on each node.
@@ -216,6 +207,8 @@ struct Central<'p> {
     ends: BinaryHeap<Reverse<(Nanos, u32)>>,
     /// Jobs that wait, by priority and then first come first; with `overtaking`, or if new jobs are refused, they are in the queue.
     waiting: BTreeMap<Line, VecDeque<u32>>,
+    /// The line of each kind.
+    lines: Vec<Line>,
     /// Jobs that wait although no node is left for them. They hold up no others.
     aside: Vec<u32>,
     queue: Queue,
@@ -316,7 +309,7 @@ impl Central<'_> {
             self.backfill();
             return self.place_evicted();
         }
-        let may_fit_if_empty = self.fits_empty(kind) || self.is_undecided[kind] || !self.has_candidates(kind);
+        let may_fit_if_empty = self.fit_if_empty(kind) != Fit::No || !self.has_candidates(kind);
         self.refuse(job, if may_fit_if_empty { JobState::NoRoom } else { JobState::TooLarge });
     }
 
@@ -350,66 +343,6 @@ impl Central<'_> {
             ),
             _ => refusal.with_open_nodes("with room for a task, but the tasks do not all fit"),
         }
-    }
-
-    /// Notes why jobs still wait at the end.
-    fn explain_waiting(&mut self) {
-        let waiting =
-            self.waiting.values().flatten().chain(&self.aside).map(|job| self.kind_of(*job as usize));
-        let waiting: BTreeSet<usize> = waiting.chain(self.queue.kinds()).collect_one_by_one();
-        for kind in waiting {
-            self.refusals[kind] = Some(self.refusal(kind, true));
-        }
-    }
-
-    /// A job waits behind those of a higher priority. Among its equals, it waits behind those that arrived earlier, also if it has
-    /// run before. With `overtaking`, it joins the end of the queue.
-    fn wait(&mut self, job: usize) {
-        let priority = self.priority(job as u32);
-        if self.workload.overtaking {
-            return self.queue.push(job as u32, (self.kind_of(job), priority));
-        }
-        if !self.fits_empty(self.kind_of(job)) {
-            return self.aside.push(job as u32);
-        }
-        // Backfilling lets others pass anyway, and keeps the room of the first job.
-        let kind = Some(self.kind_of(job)).filter(|_| self.workload.when_full == WhenFull::Wait);
-        let has_own_line = |kind: &usize| {
-            let needs_it =
-                |other| self.needed_nearby(other).flatten().any(|needed| *needed as usize == *kind);
-            self.needed_nearby(*kind).next().is_some()
-                || self.scorer.affinities().watchers(*kind).any(needs_it)
-        };
-        let line = (Reverse(priority), kind.filter(has_own_line));
-        let equals = self.waiting.entry(line).or_default();
-        equals.insert(equals.partition_point(|other| *other < job as u32), job as u32);
-    }
-
-    /// For each condition that keeps a kind near jobs of other kinds, these kinds.
-    fn needed_nearby(&self, kind: usize) -> impl Iterator<Item = &[u32]> {
-        let is_near = |Relation { composition, enforce, .. }: &&Relation| {
-            matches!((composition, enforce), (Composition::Same | Composition::Share(_), Enforce::Hard))
-        };
-        let near = self.workload.kinds[kind].relations.iter().filter(is_near);
-        near.map(|relation| &relation.kinds[..]).filter(move |kinds| !kinds.contains(&(kind as u32)))
-    }
-
-    /// Whether some job runs for each condition that keeps a kind near others.
-    fn has_neighbours(&self, kind: usize) -> bool {
-        self.needed_nearby(kind).all(|kinds| kinds.iter().any(|kind| self.running[*kind as usize] > 0))
-    }
-
-    /// The waiting job whose turn it is, without `overtaking`.
-    fn first(&self) -> Option<u32> {
-        self.first_in_line().map(|(job, _)| job)
-    }
-
-    /// The same with its line.
-    fn first_in_line(&self) -> Option<(u32, Line)> {
-        let heads = self.waiting.iter().filter_map(|(line, jobs)| Some((*jobs.front()?, *line)));
-        let mut heads = heads.filter(|(_, (_, kind))| kind.is_none_or(|kind| self.has_neighbours(kind)));
-        let first @ (_, (priority, _)) = heads.next()?;
-        Some(heads.take_while(|(_, (other, _))| *other == priority).fold(first, Ord::min))
     }
 
     /// Whether an entry of `ends` still holds: its job has not lost its node since.
@@ -522,7 +455,7 @@ impl Central<'_> {
                 }
             }
         }
-        self.fits_empty.fill(None);
+        self.fit_if_empty.fill(None);
         let leaving = self.change_nodes(now);
         if !self.schedulers.is_empty() {
             for host in leaving {
@@ -577,20 +510,6 @@ impl Central<'_> {
         self.sort_out_waiting();
         self.place_again(&leaving);
         leaving
-    }
-
-    /// Sets aside the waiting jobs for which no node is left, and lets those wait in line again that have one.
-    fn sort_out_waiting(&mut self) {
-        let (mut waiting, mut others) = (std::mem::take(&mut self.waiting), std::mem::take(&mut self.aside));
-        for jobs in waiting.values_mut() {
-            jobs.retain(|job| {
-                let fits = self.fits_empty(self.kind_of(*job as usize));
-                others.extend((!fits).then_some(job));
-                fits
-            });
-        }
-        self.waiting = waiting;
-        others.into_iter().for_each(|job| self.wait(job as usize));
     }
 
     /// Looks for other places for jobs that have lost theirs.
@@ -653,73 +572,6 @@ impl Central<'_> {
 
     fn priority(&self, job: u32) -> i64 {
         self.workload.kinds[self.kind_of(job as usize)].priority
-    }
-
-    /// Starts waiting jobs up to the first for which there is no room; with `overtaking`, soon and one after the other. Where new jobs
-    /// are refused, only those wait that have lost their node, and all start that can.
-    fn admit_waiting(&mut self) {
-        if self.workload.when_full == WhenFull::Refuse {
-            while self.start_next() {}
-            return;
-        }
-        if self.workload.overtaking {
-            let next = self.queue.next().map(|_| self.job_tracker.load.at + TIME_PER_JOB);
-            self.next_in_queue = self.next_in_queue.or(next);
-            return;
-        }
-        loop {
-            // Those that have just been preempted may come before all that wait.
-            std::mem::take(&mut self.evicted).into_iter().for_each(|job| self.wait(job));
-            if let Some((_, line)) = self.first_in_line().filter(|(job, _)| self.start(*job as usize)) {
-                self.waiting.entry(line).or_default().pop_front();
-            } else if !self.start_needed() {
-                break;
-            }
-        }
-        self.backfill();
-    }
-
-    /// If some node would take the first job beside the jobs that it needs, it must not hold these up. Starts one of them, or one that
-    /// they need in turn; returns whether one has found a place.
-    fn start_needed(&mut self) -> bool {
-        let Some((_, (_, Some(kind)))) = self.first_in_line() else { return false };
-        let (mut needed, mut looked_at) = (IndexSet::from([kind]), 0);
-        while let Some(&kind) = needed.get_index(looked_at) {
-            needed.extend(self.needed_nearby(kind).flatten().map(|kind| *kind as usize));
-            looked_at += 1;
-        }
-        let next = needed.into_iter().skip(1).filter_map(|kind| {
-            let line = (Reverse(self.workload.kinds[kind].priority), Some(kind));
-            Some((*self.waiting.get(&line)?.front()?, line))
-        });
-        let next: Vec<(u32, Line)> = next.collect();
-        if next.is_empty() || !self.lacks_only_neighbours(kind) {
-            return false;
-        }
-        let started = next.into_iter().find(|(job, _)| self.start(*job as usize));
-        started.and_then(|(_, line)| self.waiting.get_mut(&line)?.pop_front()).is_some()
-    }
-
-    /// Whether some node has all that a job of a kind needs, except for other jobs nearby.
-    fn lacks_only_neighbours(&self, kind: usize) -> bool {
-        let is_up = |node: ContainerId| self.is_up[node.index()];
-        let view = self.scorer.affinities().view(kind, &self.tallies[kind], is_up);
-        self.instance.container.nodes().any(|node| {
-            let has_room = self.rooms[node.index()].fits(&self.workload.kinds[kind].demands[0]);
-            is_up(node) && has_room && self.scorer.may_run(kind, 0, node) && view.lacks_only_neighbours(node)
-        })
-    }
-
-    /// Starts the first job in the queue for which there is room; returns whether there is one.
-    fn start_next(&mut self) -> bool {
-        while let Some((job, kind)) = self.queue.next() {
-            if self.start(job as usize) {
-                self.queue.pop(kind);
-                return true;
-            }
-            self.queue.set_stuck(kind);
-        }
-        false
     }
 
     /// Which of equally good nodes a job gets.
@@ -791,16 +643,6 @@ impl Central<'_> {
         Place { node, held }
     }
 
-    /// Whether any node that is up, or will come back, has the attributes that a kind asks for.
-    fn has_candidates(&self, kind: usize) -> bool {
-        // This is asked for every job that is too large, and mostly the first node answers it.
-        let will_be_up = LazyCell::new(|| self.will_be_up());
-        let counts = |node: &ContainerId| self.is_up[node.index()] || will_be_up[node.index()];
-        let nodes = || self.instance.container.nodes().filter(counts);
-        let mut tasks = 0..self.workload.kinds[kind].demands.len();
-        tasks.all(|task| nodes().any(|node| self.scorer.may_run(kind, task, node)))
-    }
-
     fn search(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> Best {
         self.search_in((&self.instance.container, &self.scorer), job, kind, rooms, is_up)
     }
@@ -842,92 +684,6 @@ impl Central<'_> {
         let candidates: Vec<&[Candidate]> =
             shape.alike.iter().map(|first| candidates[*first].as_slice()).collect();
         best((kind, shape), scorer, container, &candidates, |node| &rooms[node.index()])
-    }
-
-    /// Whether nodes that have this free could run a job, also if they would rather keep their room for better ones.
-    fn has_room(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> bool {
-        match &self.workload.kinds[kind].demands[..] {
-            [demand] => self.instance.container.nodes().any(|node| {
-                is_up[node.index()] && self.scorer.may_run(kind, 0, node) && rooms[node.index()].fits(demand)
-            }),
-            _ => self.search(job, kind, rooms, is_up).places.is_some(),
-        }
-    }
-
-    /// For each node, whether it is up or will come back.
-    fn will_be_up(&self) -> Vec<bool> {
-        let mut is_up = self.is_up.clone();
-        let returns = self.steps.iter().filter(|step| matches!(step.step, Step::Up { .. }));
-        returns.for_each(|step| is_up[step.node.index()] = true);
-        is_up
-    }
-
-    /// The nodes that events will change, each with the problem from then on.
-    fn changes(&self) -> impl Iterator<Item = (ContainerId, &Arc<Instance>)> {
-        self.steps.iter().filter_map(|NodeStep { node, step, .. }| match step {
-            Step::ProblemChanged(problem) => Some((*node, &self.problems[*problem as usize])),
-            _ => None,
-        })
-    }
-
-    /// For each node, the largest room that it has or will have. A drain can end, for example.
-    fn largest_rooms(&self) -> Cow<'_, [Room]> {
-        let size = |room: &Room| Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)));
-        let mut rooms = Cow::Borrowed(&self.empty[..]);
-        for (node, problem) in self.changes() {
-            let room = self.workload.room(&problem.container, node);
-            if size(&room) > size(&rooms[node.index()]) {
-                rooms.to_mut()[node.index()] = room;
-            }
-        }
-        rooms
-    }
-
-    /// Whether a later problem lets a task of a kind run on a node on which it may not run now.
-    fn opens(&self, number: usize, node: ContainerId, problem: &Instance) -> bool {
-        let kind = &self.workload.kinds[number];
-        let may_run_then = |task| kind.base(&problem.container, node, RequestId::at(task)).is_some();
-        (0..kind.demands.len()).any(|task| !self.scorer.may_run(number, task, node) && may_run_then(task))
-    }
-
-    /// Whether an event will make room for a job, by a label, or by more of one resource and less of another. For a job of several tasks,
-    /// only labels count, since each look takes a search.
-    fn will_be_opened(&self, number: usize) -> bool {
-        let (kind, is_up) = (&self.workload.kinds[number], self.will_be_up());
-        let mut changes = self.changes().filter(|(node, _)| is_up[node.index()]);
-        if let [demand] = &kind.demands[..] {
-            return changes.any(|(node, problem)| {
-                kind.base(&problem.container, node, RequestId(0)).is_some()
-                    && self.workload.room(&problem.container, node).fits(demand)
-            });
-        }
-        let opens = |(node, problem): &(ContainerId, &Arc<Instance>)| self.opens(number, *node, problem);
-        changes.filter(opens).map(|(_, problem)| problem).dedup_by(|one, other| Arc::ptr_eq(one, other)).any(
-            |problem| {
-                let (scorer, rooms) = (
-                    Scorer::new(self.workload, problem, self.seed),
-                    empty_rooms(self.workload, &problem.container),
-                );
-                self.search_in((&problem.container, &scorer), 0, number, &rooms, &is_up).places.is_some()
-            },
-        )
-    }
-
-    /// Whether a job of a kind has room if nothing else runs, now or after events.
-    fn fits_empty(&mut self, kind: usize) -> bool {
-        if let Some(known) = self.fits_empty[kind] {
-            return known;
-        }
-        let has_tasks = self.workload.kinds[kind].demands.len() > 1;
-        let found = has_tasks.then(|| self.search(0, kind, &self.empty, &self.is_up));
-        self.is_undecided[kind] = found.as_ref().is_some_and(|found| found.is_cut_short);
-        let fits_now =
-            found.map_or_else(|| self.has_room(0, kind, &self.empty, &self.is_up), |it| it.places.is_some());
-        let fits_later =
-            || self.has_room(0, kind, &self.largest_rooms(), &self.will_be_up()) || self.will_be_opened(kind);
-        let fits = fits_now || !self.steps.is_empty() && fits_later();
-        self.fits_empty[kind] = Some(fits);
-        fits
     }
 
     /// Gives back what a job has.

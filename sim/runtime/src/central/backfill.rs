@@ -22,6 +22,7 @@ use huddle_problem::workload::{Job, Room, WhenFull};
 use rustc_hash::FxHashSet;
 
 use super::Central;
+use super::waiting::needed_nearby;
 use crate::faults::{NodeStep, Step};
 
 /// When the first waiting job will start, and what nodes have free then.
@@ -46,7 +47,7 @@ impl Central<'_> {
         let is_up = if has_time { self.is_up.clone() } else { self.will_be_up() };
         let can_start = has_time || self.wait_for_nodes(first, &mut reservation, &is_up);
         // Jobs that the first one needs nearby must start, and so must all others if nothing else will make way for it.
-        let needed: Vec<u32> = self.needed_nearby(self.kind_of(first)).flatten().copied().collect();
+        let needed: Vec<u32> = needed_nearby(self.workload, self.kind_of(first)).flatten().copied().collect();
         let keeps_away = reservation.at < Nanos::MAX && self.has_neighbours(self.kind_of(first));
         // Which node it will get is not known if it waits for a label.
         let needs_label = !can_start

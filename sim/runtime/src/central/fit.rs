@@ -1,0 +1,146 @@
+//! Whether nodes could run a job: with the room that they have, when they are empty, or after events.
+//!
+//! A job that would not even fit on empty nodes is too large. If it waits, it holds up no others.
+
+use std::borrow::Cow;
+use std::cell::LazyCell;
+use std::sync::Arc;
+
+use huddle_problem::model::{ContainerId, Instance, RequestId};
+use huddle_problem::workload::placement::Best;
+use huddle_problem::workload::{Room, Scorer};
+use itertools::Itertools;
+
+use super::Central;
+use crate::faults::{NodeStep, Step};
+use crate::job_tracker::empty_rooms;
+
+/// Whether a job fits.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Fit {
+    Yes,
+    No,
+    /// The search for all its tasks gave up.
+    Unknown,
+}
+
+impl Central<'_> {
+    /// Whether nodes that have this free could run a job, also if they would rather keep their room for better ones.
+    pub(super) fn has_room(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> bool {
+        self.fit(job, kind, rooms, is_up) == Fit::Yes
+    }
+
+    fn fit(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> Fit {
+        if self.workload.kinds[kind].demands.len() == 1 {
+            return if self.nodes_with_room(kind, rooms, is_up).next().is_some() {
+                Fit::Yes
+            } else {
+                Fit::No
+            };
+        }
+        match self.search(job, kind, rooms, is_up) {
+            Best { places: Some(_), .. } => Fit::Yes,
+            Best { is_cut_short: true, .. } => Fit::Unknown,
+            _ => Fit::No,
+        }
+    }
+
+    /// The nodes that may run the first task of a kind, and have room for it.
+    pub(super) fn nodes_with_room(
+        &self,
+        kind: usize,
+        rooms: &[Room],
+        is_up: &[bool],
+    ) -> impl Iterator<Item = ContainerId> {
+        let demand = &self.workload.kinds[kind].demands[0];
+        self.instance.container.nodes().filter(move |node| {
+            is_up[node.index()] && self.scorer.may_run(kind, 0, *node) && rooms[node.index()].fits(demand)
+        })
+    }
+
+    /// Whether a job of a kind is known to have room if nothing else runs, now or after events.
+    pub(super) fn fits_empty(&mut self, kind: usize) -> bool {
+        self.fit_if_empty(kind) == Fit::Yes
+    }
+
+    /// The same, but it also tells when that is not known.
+    pub(super) fn fit_if_empty(&mut self, kind: usize) -> Fit {
+        if let Some(known) = self.fit_if_empty[kind] {
+            return known;
+        }
+        let now = self.fit(0, kind, &self.empty, &self.is_up);
+        let fits_later =
+            || self.has_room(0, kind, &self.largest_rooms(), &self.will_be_up()) || self.will_be_opened(kind);
+        let fit = if now != Fit::Yes && !self.steps.is_empty() && fits_later() { Fit::Yes } else { now };
+        *self.fit_if_empty[kind].insert(fit)
+    }
+
+    /// Whether any node that is up, or will come back, has the attributes that a kind asks for.
+    pub(super) fn has_candidates(&self, kind: usize) -> bool {
+        // This is asked for every job that is too large, and mostly the first node answers it.
+        let will_be_up = LazyCell::new(|| self.will_be_up());
+        let counts = |node: &ContainerId| self.is_up[node.index()] || will_be_up[node.index()];
+        let nodes = || self.instance.container.nodes().filter(counts);
+        let mut tasks = 0..self.workload.kinds[kind].demands.len();
+        tasks.all(|task| nodes().any(|node| self.scorer.may_run(kind, task, node)))
+    }
+
+    /// For each node, whether it is up or will come back.
+    pub(super) fn will_be_up(&self) -> Vec<bool> {
+        let mut is_up = self.is_up.clone();
+        let returns = self.steps.iter().filter(|step| matches!(step.step, Step::Up { .. }));
+        returns.for_each(|step| is_up[step.node.index()] = true);
+        is_up
+    }
+
+    /// The nodes that events will change, each with the problem from then on.
+    pub(super) fn changes(&self) -> impl Iterator<Item = (ContainerId, &Arc<Instance>)> {
+        self.steps.iter().filter_map(|NodeStep { node, step, .. }| match step {
+            Step::ProblemChanged(problem) => Some((*node, &self.problems[*problem as usize])),
+            _ => None,
+        })
+    }
+
+    /// For each node, the largest room that it has or will have. A drain can end, for example.
+    pub(super) fn largest_rooms(&self) -> Cow<'_, [Room]> {
+        let size = |room: &Room| Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)));
+        let mut rooms = Cow::Borrowed(&self.empty[..]);
+        for (node, problem) in self.changes() {
+            let room = self.workload.room(&problem.container, node);
+            if size(&room) > size(&rooms[node.index()]) {
+                rooms.to_mut()[node.index()] = room;
+            }
+        }
+        rooms
+    }
+
+    /// Whether a later problem lets a task of a kind run on a node on which it may not run now.
+    pub(super) fn opens(&self, number: usize, node: ContainerId, problem: &Instance) -> bool {
+        let kind = &self.workload.kinds[number];
+        let may_run_then = |task| kind.base(&problem.container, node, RequestId::at(task)).is_some();
+        (0..kind.demands.len()).any(|task| !self.scorer.may_run(number, task, node) && may_run_then(task))
+    }
+
+    /// Whether an event will make room for a job, by a label, or by more of one resource and less of another. For a job of several tasks,
+    /// only labels count, since each look takes a search.
+    pub(super) fn will_be_opened(&self, number: usize) -> bool {
+        let (kind, is_up) = (&self.workload.kinds[number], self.will_be_up());
+        let mut changes = self.changes().filter(|(node, _)| is_up[node.index()]);
+        if let [demand] = &kind.demands[..] {
+            return changes.any(|(node, problem)| {
+                kind.base(&problem.container, node, RequestId(0)).is_some()
+                    && self.workload.room(&problem.container, node).fits(demand)
+            });
+        }
+        let opens = |(node, problem): &(ContainerId, &Arc<Instance>)| self.opens(number, *node, problem);
+        changes.filter(opens).map(|(_, problem)| problem).dedup_by(|one, other| Arc::ptr_eq(one, other)).any(
+            |problem| {
+                let (scorer, rooms) = (
+                    Scorer::new(self.workload, problem, self.seed),
+                    empty_rooms(self.workload, &problem.container),
+                );
+                self.search_in((&problem.container, &scorer), 0, number, &rooms, &is_up).places.is_some()
+            },
+        )
+    }
+}
