@@ -62,7 +62,7 @@ pub struct Owner {
     /// The disruption budgets that cover these pods. One that covers this object and no other has the name of the object.
     pub budgets: BTreeMap<String, Budget>,
     /// How many more pods it can lose, if it is a Job that fails with the next one.
-    pub retries: Option<usize>,
+    pub retries: Option<Retries>,
     /// Whether there are no such pods yet: the one job of this kind only says what the next one would be like.
     pub is_planned: bool,
     /// Whether these pods have disks of their own, and nothing says where these are. So it is with claims that have no volume yet.
@@ -71,6 +71,15 @@ pub struct Owner {
     pub counts_lost_nodes: bool,
     /// The attributes of those topology spread constraints that do not count such nodes; `None` stands for the node itself.
     pub honours_taints: Vec<Option<String>>,
+}
+
+/// How many more pods a Job can lose.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Retries {
+    /// The Job fails if it loses more than this.
+    pub left: usize,
+    /// The field of the Job that says so, such as `backoffLimit`.
+    pub field: &'static str,
 }
 
 /// What a disruption budget asks for.

@@ -251,15 +251,18 @@ fn a_node_that_is_being_deleted_gets_no_pods() {
 }
 
 #[test]
-fn an_autoscaler_that_cannot_scale_changes_nothing() {
-    let fits = |able: &str| {
+fn an_autoscaler_that_cannot_scale_changes_nothing_until_a_manifest_brings_its_target() {
+    let fits = |able: &str, manifest: &str| {
         let fields = format!(
             "spec: {{scaleTargetRef: {{kind: Deployment, name: web}}, minReplicas: 5}}, status: {{conditions: [{{type: AbleToScale, status: '{able}'}}]}}"
         );
         let autoscaler = object("autoscaling/v2", "HorizontalPodAutoscaler", "web", &fields);
-        all_fit(Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0"]), &[&autoscaler])
+        let mut cluster = Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0"]);
+        cluster.items[1]["metadata"]["creationTimestamp"] = "2026-01-01T00:00:00Z".into();
+        all_fit(cluster, &[&autoscaler, manifest])
     };
-    assert!(fits("False") && !fits("True"));
+    assert!(fits("False", "") && !fits("True", ""));
+    assert!(!fits("False", &controller("Deployment", "web", "cpu: 1", ["", ""])));
 }
 
 #[test]
@@ -272,4 +275,99 @@ fn a_toleration_may_compare_numbers() {
         all_fit(cluster, &[&controller("Deployment", "web", "cpu: 1", ["", &toleration])])
     };
     assert_eq!(["Gt", "Lt", "Equal"].map(fits), [true, false, false]);
+}
+
+/// What `question` says of the Job `work` with these fields, and of two of its pods, on three nodes. The last node is not ready.
+fn about_job(spec: &str, nodes: [&str; 2], (more, question): (&str, &str)) -> (String, Option<i32>) {
+    let mut cluster = Cluster::with(&["a"], 3);
+    cluster.items[2]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+    let pods = [("one", nodes[0]), ("two", nodes[1])]
+        .map(|(name, node)| pod(name, ("Job", "work"), (1, node), RUNS));
+    let job = object("batch/v1", "Job", "work", &format!("spec: {{parallelism: 2, {spec}}}"));
+    ask_about(cluster, &(job + &pods.concat() + more), question)
+}
+
+// The cases of the following tests were tried with the controllers of Kubernetes 1.34.
+
+#[test]
+fn pods_on_a_node_that_is_not_ready_use_up_the_retries_of_their_job() {
+    let code =
+        |retries, nodes, question| about_job(&format!("backoffLimit: {retries}"), nodes, ("", question)).1;
+    assert_eq!([1, 2].map(|retries| code(retries, ["a-2", "a-2"], "lose a-2")), [Some(1), Some(0)]);
+    assert_eq!([1, 2].map(|retries| code(retries, ["a-0", "a-2"], "lose a-0")), [Some(1), Some(0)]);
+}
+
+#[test]
+fn a_job_that_fails_loses_all_its_pods_and_leaves_their_room_to_others() {
+    let web =
+        pod("web", ("Operator", "web"), (3, "a-0"), RUNS) + &pod("db", ("Operator", "db"), (1, "a-1"), RUNS);
+    let (text, code) = about_job("backoffLimit: 0", ["a-0", "a-1"], (&web, "lose a-0"));
+    assert!(code == Some(1) && text.contains("2 of 3 pods do not run again"), "{text}");
+    assert!(!text.contains("operator/web"), "{text}");
+}
+
+#[test]
+fn the_first_rule_about_disruptions_says_whether_a_job_survives_a_loss() {
+    let lose = |spec: &str, rule: &str| {
+        about_job(
+            &format!("{spec}, podFailurePolicy: {{rules: [{{{rule}}}]}}"),
+            ["a-0", "a-1"],
+            ("", "lose a-0"),
+        )
+        .0
+    };
+    let on_loss = |action| format!("action: {action}, onPodConditions: [{{type: DisruptionTarget}}]");
+    assert!(lose("backoffLimit: 0", &on_loss("Ignore")).starts_with("Yes"));
+    assert!(lose("backoffLimit: 9", &on_loss("FailJob")).contains("(podFailurePolicy)"));
+    let on_code = "action: Ignore, onExitCodes: {operator: In, values: [42]}";
+    assert!(lose("backoffLimit: 0", on_code).contains("(backoffLimit)"));
+    assert!(lose("backoffLimitPerIndex: 0", on_code).contains("1 of 1 pod does not"));
+    assert!(lose("backoffLimitPerIndex: 0, maxFailedIndexes: 0", on_code).contains("2 of 2 pods do not"));
+}
+
+#[test]
+fn a_work_queue_makes_no_pod_again_once_one_has_succeeded() {
+    let queue = object("batch/v1", "Job", "work", "spec: {parallelism: 2}, status: {succeeded: 1}");
+    let objects = queue + &pod("last", ("Job", "work"), (1, "a-0"), RUNS);
+    let (text, code) = ask_about(Cluster::with(&["a"], 2), &objects, "lose a-0");
+    assert!(code == Some(1) && text.contains("another pod has succeeded"), "{text}");
+}
+
+#[test]
+fn a_job_may_wait_for_the_end_of_a_pod_whose_node_does_not_answer() {
+    let fits = |spec| {
+        let mut cluster = Cluster::with(&["a"], 2);
+        cluster.items[1]["status"]["conditions"] =
+            serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+        all_fit(
+            cluster,
+            &[
+                &job(["", spec, "succeeded: 3"]),
+                &pod("old", ("Job", "work"), (3, "a-1"), [DELETED, "Running"]),
+            ],
+        )
+    };
+    assert!(fits("") && !fits("podReplacementPolicy: Failed"));
+}
+
+#[test]
+fn the_pods_of_a_deleted_controller_keep_their_room_while_a_finalizer_holds_it() {
+    let fits = |finalizer: &str| {
+        let deleted = job([&format!("{DELETED} finalizers: [{finalizer}]"), "", ""]);
+        let web = controller("Deployment", "web", "cpu: 3", ["", ""]);
+        all_fit(Cluster::with(&["a"], 1), &[&deleted, &pod("old", ("Job", "work"), (3, "a-0"), RUNS), &web])
+    };
+    assert!(fits("foregroundDeletion") && !fits("example.com/backup"));
+    let held = job([&format!("{DELETED} finalizers: [example.com/backup]"), "", ""]);
+    let objects = held + &pod("old", ("Job", "work"), (3, "a-0"), RUNS);
+    let (text, _) = ask_about(Cluster::with(&["a"], 2), &objects, "lose a-0");
+    assert!(text.contains("its controller is being deleted"), "{text}");
+}
+
+#[test]
+fn a_statefulset_leaves_new_pods_to_the_scheduler_of_its_template() {
+    let set = controller("StatefulSet", "db", "cpu: 1", ["", "schedulerName: volcano"]);
+    let objects = set + &pod("db-0", ("StatefulSet", "db"), (1, "a-0"), RUNS);
+    let (text, code) = ask_about(Cluster::with(&["a"], 2), &objects, "lose a-0");
+    assert!(code == Some(1) && text.contains("left to the scheduler volcano"), "{text}");
 }

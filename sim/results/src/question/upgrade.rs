@@ -28,9 +28,9 @@ struct Copies {
     /// The fewest that were up at any time, and how many are at the end.
     least: u64,
     last: u64,
-    /// How often its pods stop, and whether they are those of a Job that may not lose so many.
+    /// How often its pods stop. If they are those of a Job that may not lose so many, the field that says so.
     stops: usize,
-    fails: bool,
+    fails_by: Option<&'static str>,
     /// The nodes of each copy before the upgrade.
     nodes: Vec<Vec<ContainerId>>,
 }
@@ -43,7 +43,7 @@ impl Copies {
 
     /// How many fewer are up after the upgrade.
     fn gone(&self) -> u64 {
-        if self.fails { self.all } else { self.all.saturating_sub(self.last) }
+        if self.fails_by.is_some() { self.all } else { self.all.saturating_sub(self.last) }
     }
 
     /// Whether no copy is ready, and a budget keeps them all where they are.
@@ -73,13 +73,13 @@ impl Copies {
     /// What its budget asks for if that is broken, and which nodes must not go down together. Or else, how many do not run again.
     fn why(&self, cluster: &Cluster, at_once: usize) -> String {
         let Some(Budget { least: budget, .. }) = self.budget.filter(|_| self.has_broken_budget()) else {
-            return match self.gone() {
-                0 => String::new(),
-                _ if self.fails => {
-                    "the Job fails if it still runs: it loses more pods than `backoffLimit` allows".to_owned()
+            return match (self.gone(), self.fails_by) {
+                (0, _) => String::new(),
+                (_, Some(field)) => {
+                    format!("the Job fails if it still runs: it loses more pods than `{field}` allows")
                 }
-                1 => "1 does not run again".to_owned(),
-                gone => format!("{gone} do not run again"),
+                (1, _) => "1 does not run again".to_owned(),
+                (gone, _) => format!("{gone} do not run again"),
             };
         };
         if self.is_stuck() {
@@ -230,7 +230,7 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
             }
             copies.stops += usize::from(ended < Nanos::MAX);
             let retries = cluster.owner(kind_of(job)).retries.filter(|_| copies.is_owner);
-            copies.fails = retries.is_some_and(|retries| copies.stops > retries);
+            copies.fails_by = retries.filter(|it| copies.stops > it.left).map(|it| it.field);
         }
         turns.extend((started >= CHANGE && is_ready(job)).then_some((started, 1, job)));
         turns.extend((ended < Nanos::MAX && is_ready(job)).then_some((ended, -1, job)));

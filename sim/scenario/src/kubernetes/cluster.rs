@@ -120,6 +120,10 @@ impl<'o> Cluster<'o> {
             let more = if more.is_empty() { String::new() } else { format!(", like {} more", more.len()) };
             notices.push(format!("{place}: the node {} is not ready{more}: it runs no pods", metadata.name));
         }
+        let leaving = objects.machines.values().find(|machine| machine.metadata.deletion_timestamp.is_some());
+        notices.extend(leaving.map(|Object { metadata, place, .. }| {
+            format!("{place}: nodes that are being deleted, such as {}, count as cordoned", metadata.name)
+        }));
         let mut cluster =
             Self { nodes: objects.machines.values().map(Node::new).collect(), ..Self::default() };
         let hosts = cluster.nodes.iter().map(|node| &node.labels[HOSTNAME]).zip(objects.machines.values());

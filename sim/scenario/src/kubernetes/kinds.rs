@@ -15,7 +15,7 @@ use super::objects::{Identity, Objects, identity};
 use super::owners::{Family, families, without_hash};
 use super::quantity::{Amounts, Quantity, exceeds};
 use super::volumes::{Claimant, DISK, Reach, Volumes};
-use crate::directory::Owner;
+use crate::directory::{Owner, Retries};
 
 /// Notices for those who run the scenario. They say nothing about where the pods of the cluster go.
 const DIFFER: &str = "differ in what they need, and become a kind for each";
@@ -98,12 +98,12 @@ pub(super) fn gather<'o>(
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
 ) -> Workload<'o> {
-    let is_stuck = |state: &StatusCondition| state.r#type == "AbleToScale" && state.status == "False";
-    let autoscalers = objects.autoscalers.values().filter(|it| !it.status.conditions.iter().any(is_stuck));
-    let autoscalers = autoscalers.map(|Object { metadata, spec, .. }| {
+    let cannot_scale = |state: &StatusCondition| state.r#type == "AbleToScale" && state.status == "False";
+    let autoscalers = objects.autoscalers.values().map(|Object { metadata, spec, status, .. }| {
         let (target, least) = (&spec.scale_target_ref, spec.min_replicas.map_or(1, usize::from));
         let most = spec.max_replicas.unwrap_or(usize::MAX).max(least);
-        (identity(&target.kind, metadata.namespace(), &target.name), (least, most))
+        let is_able = !status.conditions.iter().any(cannot_scale);
+        (identity(&target.kind, metadata.namespace(), &target.name), (least, most, is_able))
     });
     let scaled: HashMap<_, _> = autoscalers.collect();
     let (families, mut selected) = (families(objects), objects.selected_labels());
@@ -157,9 +157,9 @@ pub(super) fn gather<'o>(
             }
         }
         let own = family.wanted(kind);
-        // An autoscaler leaves alone what was scaled to 0.
-        let wanted =
-            scaled.get(owner).filter(|_| own > 0).map_or(own, |(least, most)| own.clamp(*least, *most));
+        // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the target that a manifest brings.
+        let limits = scaled.get(owner).filter(|(.., is_able)| own > 0 && (*is_able || family.is_written()));
+        let wanted = limits.map_or(own, |(least, most, _)| own.clamp(*least, *most));
         if wanted != own && !family.is_written() {
             let place = &family.model().place;
             notices.push(format!("{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its HorizontalPodAutoscaler says"));
@@ -186,7 +186,10 @@ pub(super) fn gather<'o>(
         let is_named =
             |it: &Replica| family.controller.is_none() && interest == Interest::More(&it.pod.metadata.name);
         replicas.iter_mut().for_each(|it| it.is_model |= is_named(it));
-        let made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
+        let mut made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
+        let lost = Losses::of(&family, kind, objects, cluster).all();
+        let retries = family.retries(kind).map(|it| Retries { left: it.left.saturating_sub(lost), ..it });
+        made.iter_mut().for_each(|made| made.owner.retries = retries);
         notices.extend(differences(&family, owner, wanted, &made, &selected, cluster));
         kinds.extend(made);
     }
@@ -294,7 +297,7 @@ fn place_fixed<'o>(
             "{place}: {name} has no room on the node {first}{more}: its pod would wait there, and is left out"
         )
     }));
-    if family.pods.is_empty() && !family.is_written() && !open.is_empty() {
+    if family.pods.is_empty() && family.gone.is_empty() && !family.is_written() && !open.is_empty() {
         let (place, nodes) = (&template.place, counted(open.len() as u64, "node"));
         notices.push(format!("{place}: {name} has no pods in these files; here, it takes room on {nodes}"));
     }
@@ -330,7 +333,9 @@ fn replicas<'o>(
     let (pods, model) = (&family.pods, family.model());
     let claims = family.controller.map_or(&[][..], |controller| &controller.spec.volume_claim_templates);
     let some_run = pods.iter().any(|pod| pod.spec.is_bound());
-    let no_replacement = family.no_replacement(kind);
+    let (no_replacement, losses) = (family.no_replacement(kind), Losses::of(family, kind, objects, cluster));
+    let serving: BTreeSet<_> =
+        pods.iter().filter(|pod| pod.spec.is_bound()).filter_map(|pod| other_scheduler(&pod.spec)).collect();
     let mut replica = |pod: &'o Pod, name: &str, state| {
         let node = cluster.node_of(&pod.spec);
         let claimant = Claimant {
@@ -343,13 +348,17 @@ fn replicas<'o>(
         };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
         let rejected = match state {
-            State::Made if pod.spec.is_bound() => no_replacement.clone(),
+            State::Made if is_on_silent_node(pod, objects, cluster) => no_replacement(pod, losses.all()),
+            State::Made if pod.spec.is_bound() => no_replacement(pod, losses.all() + 1),
             State::Made => pod.spec.rejected.clone(),
             State::Wanted | State::Next => pod.spec.rejected.clone().or_else(|| family.no_more()),
         };
         // Another scheduler that has placed some of these pods will place more, but it has its reasons for those that wait.
-        let is_served = some_run && (state != State::Made || pod.spec.is_bound());
-        reach.held = held(&pod.spec, is_served).or(rejected).or(reach.held);
+        let waits = state == State::Made && !pod.spec.is_bound();
+        // A StatefulSet makes each pod again from its template.
+        let next = if kind == "StatefulSet" && family.controller.is_some() && !waits { model } else { pod };
+        let scheduler = other_scheduler(&next.spec).filter(|name| waits || !serving.contains(name));
+        reach.held = held(&pod.spec, scheduler).or(rejected).or(reach.held);
         let mut requests = demand(pod);
         reach.takes.iter().for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
         // Other controllers replace a pod whose node is not ready.
@@ -370,13 +379,12 @@ fn replicas<'o>(
     let number = |name: &str| name.rsplit('-').next()?.parse::<u64>().ok();
     let not_ready = replicas.iter().filter(|it| !it.is_ready && is_ordered(kind, controller));
     let first_not_ready = not_ready.filter_map(|it| number(&it.pod.metadata.name)).min();
-    for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
+    for (position, (state, name)) in states.chain(with_next.then_some(State::Next)).zip(free).enumerate() {
         let mut missing = replica(model, &name, state);
         missing.is_ready = first_not_ready.is_none_or(|first| number(&name) < Some(first));
-        if kind == "StatefulSet"
-            && state == State::Wanted
-            && is_stuck(&identity("Pod", model.metadata.namespace(), &name), objects, cluster)
-        {
+        let old = objects.pods.get(&identity("Pod", model.metadata.namespace(), &name));
+        let has_stuck_name = kind == "StatefulSet" && old.is_some_and(|old| is_stuck(old, objects, cluster));
+        if state == State::Wanted && (has_stuck_name || position < losses.stuck) {
             missing.reach.held =
                 Some("is not made until the old pod is gone, whose node is not ready".to_owned());
         }
@@ -395,11 +403,30 @@ fn is_ordered(kind: &str, controller: &Controller) -> bool {
 }
 
 /// Whether a pod is being deleted on a node that is not ready. That goes on until the node answers, or is deleted itself.
-fn is_stuck(pod: &Identity, objects: &Objects, cluster: &Cluster) -> bool {
-    let pod = objects.pods.get(pod);
-    pod.is_some_and(|pod| {
-        pod.metadata.deletion_timestamp.is_some() && is_on_silent_node(pod, objects, cluster)
-    })
+fn is_stuck(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
+    pod.metadata.deletion_timestamp.is_some() && is_on_silent_node(pod, objects, cluster)
+}
+
+/// The pods that a controller has on nodes that are not ready, and has not counted as failed yet.
+struct Losses {
+    /// Those that it takes to be running.
+    unnoticed: usize,
+    /// Those that are being deleted, if it waits for them to end.
+    stuck: usize,
+}
+
+impl Losses {
+    fn of(family: &Family, kind: &str, objects: &Objects, cluster: &Cluster) -> Self {
+        let awaited = if family.waits_for_old_pods(kind) { &family.gone[..] } else { &[] };
+        Self {
+            unnoticed: family.pods.iter().filter(|pod| is_on_silent_node(pod, objects, cluster)).count(),
+            stuck: awaited.iter().filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)).count(),
+        }
+    }
+
+    fn all(&self) -> usize {
+        self.unnoticed + self.stuck
+    }
 }
 
 /// Whether the node of a pod is there, but not ready.
@@ -422,13 +449,11 @@ fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
     like.or(usual.map(|(_, requests)| requests))
 }
 
-/// Why the scheduler does not look at a pod. It stands in for another scheduler if the pod `is_served` by that one.
-fn held(spec: &PodSpec, is_served: bool) -> Option<String> {
+/// Why the scheduler does not look at a pod, which may be left to another `scheduler`.
+fn held(spec: &PodSpec, scheduler: Option<&str>) -> Option<String> {
     let gate = spec.scheduling_gates.first();
     let gate = gate.map(|gate| format!("waits for the scheduling gate {} to be removed", gate.name));
-    gate.or(other_scheduler(spec)
-        .filter(|_| !is_served)
-        .map(|other| format!("left to the scheduler {other}")))
+    gate.or(scheduler.map(|other| format!("left to the scheduler {other}")))
 }
 
 /// The scheduler of a pod, unless it is the usual one.
@@ -510,7 +535,7 @@ fn kinds_of<'o>(
                 .collect(),
             homeless: homeless.map(|(position, it)| (position, it.pod.spec.node_name.clone())).collect(),
             budgets: BTreeMap::new(),
-            retries: family.retries(kind),
+            retries: None,
             is_planned: count == 0,
             has_untied_volume: replicas[0].reach.is_untied,
             counts_lost_nodes: !counting.is_empty(),

@@ -65,6 +65,7 @@ objects! {
         owner_references: Vec<Reference>,
         creation_timestamp: Option<String>,
         deletion_timestamp: Option<String>,
+        finalizers: Vec<String>,
     }
     Reference { kind: String, name: String, controller: bool }
     StatusCondition { r#type: String, status: String, reason: String }
@@ -152,7 +153,9 @@ objects! {
         completions: Option<usize>,
         backoff_limit: Option<usize>,
         backoff_limit_per_index: Option<usize>,
-        pod_failure_policy: Option<IgnoredAny>,
+        max_failed_indexes: Option<usize>,
+        pod_failure_policy: Option<FailurePolicy>,
+        pod_replacement_policy: String,
         pod_management_policy: String,
         suspend: bool,
         managed_by: Option<String>,
@@ -163,6 +166,8 @@ objects! {
         ordinals: Ordinals,
     }
     Ordinals { start: u32 }
+    FailurePolicy { rules: Vec<FailureRule> }
+    FailureRule { action: String, on_pod_conditions: Vec<StatusCondition> }
     ControllerStatus {
         conditions: Vec<StatusCondition>,
         succeeded: usize,

@@ -6,9 +6,10 @@ use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
 use super::admission::HASH;
-use super::object::{Controller, Object, Pod, StatusCondition};
+use super::object::{Controller, ControllerStatus, Object, Pod, StatusCondition};
 use super::objects::{Identity, Objects, identity};
 use super::quantity::exceeds;
+use crate::directory::Retries;
 
 /// A controller with its pods. Without an object of its own it is known from its pods alone.
 #[derive(Default)]
@@ -19,6 +20,8 @@ pub(super) struct Family<'o> {
     pub gone: Vec<&'o Pod>,
     /// The Jobs of a CronJob that have not ended.
     pub jobs: Vec<&'o Controller>,
+    /// Whether the owner of its pods is being deleted, but a finalizer holds it.
+    is_deleted: bool,
 }
 
 impl<'o> Family<'o> {
@@ -39,27 +42,55 @@ impl<'o> Family<'o> {
         self.pods.iter().any(|pod| exceeds(&requests, &pod.spec.requests()))
     }
 
-    /// How many more pods it can lose before it fails; `None` if there is no limit.
-    pub fn retries(&self, kind: &str) -> Option<usize> {
-        let Object { spec, status, .. } = self.jobs.iter().copied().exactly_one().ok().or(self.controller)?;
-        // Each Job of a CronJob has retries of its own. One that has no pods yet cannot lose any.
+    /// The Job that has made its pods. Each Job of a CronJob has retries of its own, so there is none if several have pods.
+    fn job(&self, kind: &str) -> Option<&'o Controller> {
         let mut jobs = self.pods.iter().map(|pod| pod.metadata.controller().map(|owner| &owner.name));
         let is_job = kind.ends_with("Job") && jobs.all_equal_value().is_ok();
-        let limit = match spec.backoff_limit_per_index {
-            // A policy may say that such a loss does not count.
-            _ if !is_job || spec.pod_failure_policy.is_some() => return None,
-            Some(0) => 0,
-            Some(_) => spec.backoff_limit?,
-            None => spec.backoff_limit.unwrap_or(6),
-        };
-        Some(limit.saturating_sub(status.failed))
+        self.jobs.iter().copied().exactly_one().ok().or(self.controller).filter(|_| is_job)
     }
 
-    /// Why no pod would be made in place of one that is lost.
-    pub fn no_replacement(&self, kind: &str) -> Option<String> {
-        let fails = self.retries(kind) == Some(0);
-        let no_retry = fails.then_some("is not made again: its Job has no retry left (backoffLimit)");
-        no_retry.or(self.controller?.spec.template.spec.rejected.as_deref()).map(str::to_owned)
+    /// Whether it replaces a pod that is being deleted only when that has ended.
+    pub fn waits_for_old_pods(&self, kind: &str) -> bool {
+        let waits = |job: &Controller| {
+            job.spec.pod_replacement_policy == "Failed" || job.spec.pod_failure_policy.is_some()
+        };
+        self.jobs.first().copied().or(self.controller).is_some_and(|job| kind.ends_with("Job") && waits(job))
+    }
+
+    /// How many more pods it can lose before it fails; `None` if there is no limit.
+    pub fn retries(&self, kind: &str) -> Option<Retries> {
+        let job @ Object { spec, status, .. } = self.job(kind)?;
+        match action_on_loss(job) {
+            "Ignore" => return None,
+            "FailJob" => return Some(Retries { left: 0, field: "podFailurePolicy" }),
+            _ => {}
+        }
+        let left = |limit: usize, used, field| Retries { left: limit.saturating_sub(used), field };
+        let of_pods = spec.backoff_limit.or(spec.backoff_limit_per_index.is_none().then_some(6));
+        let of_indexes =
+            spec.max_failed_indexes.filter(|_| self.pods.iter().all(|pod| is_last_try(job, pod)));
+        let of_pods = of_pods.map(|limit| left(limit, status.failed, "backoffLimit"));
+        let of_indexes = of_indexes.map(|limit| left(limit, failed_indexes(status), "maxFailedIndexes"));
+        chain(of_pods, of_indexes).min_by_key(|retries| retries.left)
+    }
+
+    /// Why no pod would be made in place of this one, if it has lost so many pods with it.
+    pub fn no_replacement(&self, kind: &str) -> impl Fn(&Pod, usize) -> Option<String> {
+        let (job, retries) = (self.job(kind), self.retries(kind));
+        move |pod, lost| {
+            let why = match (job, retries) {
+                (_, Some(Retries { left, field })) if lost > left => {
+                    format!("its Job has no retry left ({field})")
+                }
+                (Some(job), _) if is_last_try(job, pod) => "its index has no retry left".to_owned(),
+                (Some(job), _) if is_ending(job) => {
+                    "another pod has succeeded, and its Job has no `completions`".to_owned()
+                }
+                _ if self.is_deleted => "its controller is being deleted".to_owned(),
+                _ => return self.controller?.spec.template.spec.rejected.clone(),
+            };
+            Some(format!("is not made again: {why}"))
+        }
     }
 
     /// Why the pods that it lacks are not made: the cluster has refused them, as it does when a quota is used up.
@@ -113,15 +144,18 @@ pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
             owner.and_then(|owner| Some(identity("Deployment", namespace, without_hash(&owner.name, pod)?)));
         let mut owners = chain(&named, &deployment);
         let known = owners.clone().find(|id| families.contains_key(*id)).cloned();
-        // It is about to be deleted, too.
-        if known.is_none() && owners.any(|id| objects.controllers.get(id).is_some_and(has_ended)) {
+        if known.is_none() && owners.any(|id| objects.controllers.get(id).is_some_and(deletes_its_pods)) {
             continue;
         }
+        let owner = named.as_ref().and_then(|id| objects.controllers.get(id));
+        let is_deleted = known.is_none() && owner.is_some_and(|it| it.metadata.deletion_timestamp.is_some());
         let mut here = by_namespace.get(namespace).into_iter().flatten();
         let selecting =
             || Some(here.find(|([kind, ..], controller)| may_own(kind, controller, pod))?.0.clone());
         let owner = known.or_else(selecting).or(named).unwrap_or_else(|| own.clone());
-        families.entry(owner).or_default().pods.push(pod);
+        let family = families.entry(owner).or_default();
+        family.is_deleted |= is_deleted && family.controller.is_none();
+        family.pods.push(pod);
     }
     // Of the pods that wait already, the scheduler looks at the most important ones first, and then at those that were made first.
     let urgency =
@@ -155,10 +189,53 @@ fn is_over(controller @ Object { metadata, spec, .. }: &Controller) -> bool {
 }
 
 /// Whether a controller is being deleted, or a Job has its result.
-fn has_ended(Object { metadata, status, .. }: &Controller) -> bool {
+fn has_ended(controller: &Controller) -> bool {
+    controller.metadata.deletion_timestamp.is_some() || has_result(controller)
+}
+
+fn has_result(job: &Controller) -> bool {
     const RESULTS: [&str; 4] = ["Complete", "Failed", "SuccessCriteriaMet", "FailureTarget"];
-    let is_result = |state: &StatusCondition| RESULTS.contains(&&*state.r#type) && state.status == "True";
-    metadata.deletion_timestamp.is_some() || status.conditions.iter().any(is_result)
+    job.status.conditions.iter().any(|state| RESULTS.contains(&&*state.r#type) && state.status == "True")
+}
+
+/// Whether the pods of a controller are about to be deleted. They run on as long as a finalizer holds it, unless they go first.
+fn deletes_its_pods(controller @ Object { metadata, .. }: &Controller) -> bool {
+    let is_held =
+        !metadata.finalizers.is_empty() && !metadata.finalizers.iter().any(|it| it == "foregroundDeletion");
+    has_result(controller) || metadata.deletion_timestamp.is_some() && !is_held
+}
+
+/// Without `completions`, a Job makes no more pods once one has succeeded.
+fn is_ending(job: &Controller) -> bool {
+    job.spec.completions.is_none() && job.status.succeeded > 0
+}
+
+/// What the `podFailurePolicy` of a Job says about a pod that is evicted or loses its node. Exit codes cannot be known.
+fn action_on_loss(job: &Controller) -> &str {
+    let is_loss = |state: &StatusCondition| {
+        state.r#type == "DisruptionTarget" && ["", "True"].contains(&&*state.status)
+    };
+    let mut rules = job.spec.pod_failure_policy.iter().flat_map(|policy| &policy.rules);
+    rules.find(|rule| rule.on_pod_conditions.iter().any(is_loss)).map_or("Count", |rule| &rule.action)
+}
+
+/// Whether the index of a pod fails if the pod is lost.
+fn is_last_try(job: &Controller, pod: &Pod) -> bool {
+    let failures = pod.metadata.annotations.get("batch.kubernetes.io/job-index-failure-count");
+    let failures = failures.and_then(|count| count.parse().ok()).unwrap_or(0);
+    match action_on_loss(job) {
+        "Count" => job.spec.backoff_limit_per_index.is_some_and(|limit| limit <= failures),
+        action => action == "FailIndex",
+    }
+}
+
+/// How many indexes of a Job have failed.
+fn failed_indexes(status: &ControllerStatus) -> usize {
+    let count = |indexes: &str| {
+        let (first, last) = indexes.split_once('-').unwrap_or((indexes, indexes));
+        Some((first.parse::<u32>().ok()?..=last.parse().ok()?).count())
+    };
+    status.failed_indexes.split(',').filter_map(count).sum()
 }
 
 /// Whether Kubernetes leaves a Job to another controller, such as MultiKueue, which runs its pods in other clusters.
@@ -180,20 +257,16 @@ pub(super) fn left_out(objects: &Objects) -> impl Iterator<Item = String> {
         ("Helm hooks for tests, deletions and rollbacks", all.find(|(_, metadata)| metadata.is_idle_hook())),
     ];
     sorts.into_iter().filter_map(|(sort, first)| {
-        first.map(|(place, metadata)| format!("{place}: {sort}, such as {}, get no pods here", metadata.name))
+        first.map(|(place, metadata)| {
+            format!("{place}: {sort}, such as {}, get no more pods here", metadata.name)
+        })
     })
 }
 
 /// How many pods a controller wants to run at once.
-pub(super) fn wanted(kind: &str, Object { spec, status, .. }: &Controller) -> usize {
-    let count = |indexes: &str| {
-        let (first, last) = indexes.split_once('-').unwrap_or((indexes, indexes));
-        Some((first.parse::<u32>().ok()?..=last.parse().ok()?).count())
-    };
-    let failed: usize = status.failed_indexes.split(',').filter_map(count).sum();
-    // Without `completions`, a Job makes no more pods once one has succeeded.
-    let open = if status.succeeded == 0 { usize::MAX } else { 0 };
-    let left = spec.completions.unwrap_or(open).saturating_sub(status.succeeded).saturating_sub(failed);
+pub(super) fn wanted(kind: &str, controller @ Object { spec, status, .. }: &Controller) -> usize {
+    let all = spec.completions.unwrap_or(if is_ending(controller) { 0 } else { usize::MAX });
+    let left = all.saturating_sub(status.succeeded).saturating_sub(failed_indexes(status));
     match kind {
         "Job" | "CronJob" => spec.parallelism.unwrap_or(1).min(left),
         _ => spec.replicas.map_or(1, usize::from),
