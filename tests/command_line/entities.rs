@@ -152,6 +152,34 @@ fn a_trace_may_have_semicolons_and_times_that_differ_only_by_rounding() {
     assert_eq!(ended.json_lines()[0]["entities"], 2, "{ended:?}");
 }
 
+/// The summary of a run with two traces.
+fn with_traces(one: &str, other: &str) -> serde_json::Value {
+    let text = "{version: 1, name: it, container: {nodes: {A: {x: 0, y: 0}}}, clusters: {leaders: all},
+        entities: {one: {trace: {file: one.csv}}, other: {trace: {file: other.csv}}}}";
+    let place = Place::with(&[("it.yaml", text), ("one.csv", one), ("other.csv", other)]);
+    place.run("run --no-charts --format json it.yaml").json_lines().remove(0)
+}
+
+#[test]
+fn traces_with_dates_share_one_clock_unless_they_are_weeks_apart() {
+    let trace = |hour: &str| format!("time,x,y\n{hour}:00,0,0\n{hour}:10:00,5,5\n");
+    let minutes = |hour| {
+        let summary = with_traces(&trace("2024-05-01 08"), &trace(hour));
+        (summary["ended_at_ms"].as_f64().unwrap() / 60e3).round()
+    };
+    assert_eq!(["2024-05-01 09", "2024-06-01 09"].map(minutes), [70.0, 10.0]);
+}
+
+#[test]
+fn a_column_of_a_trace_that_seems_to_name_entities_is_pointed_out() {
+    let trace = |column: &str, [one, other]: [&str; 2]| {
+        format!("time,{column},x,y\n0,{one},0,0\n1,{other},900,0\n2,{one},1,0\n3,{other},901,0\n")
+    };
+    let summary = with_traces(&trace("cab", ["a", "b"]), &trace("speed", ["0.5", "1.5"]));
+    let notices = summary["notices"].to_string();
+    assert!(notices.contains("{entity: cab}") && !notices.contains("speed"), "{notices}");
+}
+
 #[test]
 fn beats_do_not_pile_up_on_a_slow_link() {
     // The hub tells `far` of twelve leaders, which takes longer than the time between two beats.

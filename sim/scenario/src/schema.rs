@@ -8,6 +8,7 @@
 //! checked, so that one reading reports every mistake once.
 
 pub(super) mod bidding;
+mod calendar;
 mod clusters;
 mod comparable;
 mod condition;

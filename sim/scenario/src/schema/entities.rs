@@ -7,7 +7,9 @@ use std::sync::Arc;
 
 use huddle_problem::mobility::{Entity, Point, WayPoint};
 use huddle_problem::random::{Purpose, draw, unit};
+use huddle_problem::wording::milliseconds;
 
+use super::calendar;
 use super::prelude::*;
 pub use plane::Plane;
 use trace::Trace;
@@ -59,11 +61,16 @@ section! {
 /// Reads the section; what does not fit is left out.
 pub fn read(at: &At, plane: &Plane) -> Option<Vec<Entity>> {
     let (mut entities, mut points): (Vec<Entity>, usize) = (Vec::new(), 0);
+    let mut dated = Vec::new();
     for (number, entry) in at.entries()?.enumerate() {
         let Some(group) = Movers::read(&entry) else { continue };
         let kind = group.r#type.clone().unwrap_or_default();
         let longest_leg = group.trace.as_ref().and_then(|trace| trace.gap).unwrap_or(Nanos::MAX);
-        let ways = group.ways(&entry, plane, (number as u64) << 32).unwrap_or_default();
+        let (ways, date) = group.ways(&entry, plane, (number as u64) << 32).unwrap_or_default();
+        let end = || ways.iter().filter_map(|(_, way)| Some(way.last()?.at)).max().unwrap_or(0);
+        dated.extend(date.map(|date| {
+            (date, end(), (entry.key().to_owned(), entities.len()..entities.len() + ways.len()))
+        }));
         points += ways.iter().map(|(_, way)| way.len()).sum::<usize>();
         for (name, way) in ways {
             let name =
@@ -75,6 +82,14 @@ pub fn read(at: &At, plane: &Plane) -> Option<Vec<Entity>> {
             return entry.fail(message, None);
         }
     }
+    for ((group, own), delay) in calendar::delays(dated) {
+        let points = entities[own].iter_mut().flat_map(|entity| &mut entity.way);
+        points.for_each(|point| point.at = point.at.saturating_add(delay));
+        let later = milliseconds(delay as f64 / 1e6);
+        at.findings.notice(format!(
+            "entities.{group}: by its dates, the trace begins {later} after the start of the run"
+        ));
+    }
     if let Some(name) = entities.iter().map(|entity| &entity.name).duplicates().next() {
         return at.fail(format!("two entities are called {}", quoted(name)), "rename one of their groups");
     }
@@ -85,12 +100,12 @@ pub fn read(at: &At, plane: &Plane) -> Option<Vec<Entity>> {
 type NamedWay = (String, Vec<WayPoint>);
 
 impl Movers {
-    /// The ways of its entities; random ones are numbered from `first` on.
-    fn ways(self, at: &At, plane: &Plane, first: u64) -> Option<Vec<NamedWay>> {
+    /// The ways of its entities; random ones are numbered from `first` on. Also the date at which a trace begins.
+    fn ways(self, at: &At, plane: &Plane, first: u64) -> Option<(Vec<NamedWay>, Option<f64>)> {
         if let Some(trace) = self.trace {
             return trace.ways(&at.get("trace")?, plane);
         }
-        let Some(walk) = self.walk else { return Some(vec![(String::new(), self.way)]) };
+        let Some(walk) = self.walk else { return Some((vec![(String::new(), self.way)], None)) };
         if plane.corners[0] == plane.corners[1] {
             return at.fail("there is nowhere to go: all container nodes stand at the same place", None);
         }
@@ -101,7 +116,7 @@ impl Movers {
             points += way.len();
             Some((self.count.map_or(String::new(), |_| number.to_string()), way))
         });
-        Some(ways.collect())
+        Some((ways.collect(), None))
     }
 }
 

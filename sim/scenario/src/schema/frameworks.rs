@@ -7,6 +7,7 @@ use huddle_problem::model::Demand;
 use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{Kind, Resource, Room, Source, Until, Workload};
 
+use super::calendar;
 use super::prelude::*;
 use super::workload;
 
@@ -119,26 +120,17 @@ pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
     Some(on_one_clock(at, frameworks?))
 }
 
-/// Tables with dates keep their distance, so that one log can be divided among frameworks. A table that begins more than a week after all earlier
-/// ones have ended is taken for another log, and starts at 0.
+/// Lets tables with dates begin when their dates say.
 fn on_one_clock(at: &At, mut frameworks: Vec<Framework>) -> Vec<Framework> {
-    const WEEK: f64 = 7.0 * 24.0 * 3_600.0;
-    let dated = frameworks.iter_mut().filter_map(|framework| Some((framework.workload.date?, framework)));
-    let (mut first, mut last) = (0.0, f64::NEG_INFINITY);
-    for (date, framework) in dated.sorted_by(|one, other| one.0.total_cmp(&other.0)) {
-        let Source::Listed(jobs) = &mut Arc::make_mut(&mut framework.workload).source else { continue };
-        if date > last + WEEK {
-            first = date;
-        }
-        last = last.max(date + jobs.last().map_or(0.0, |job| job.arrives as f64 / 1e9));
-        let micros = ((date - first) * 1e6).round();
-        jobs.iter_mut().for_each(|job| {
-            job.arrives = job.arrives.saturating_add((micros as Nanos).saturating_mul(1_000))
-        });
-        if micros > 0.0 {
-            let (name, later) = (&framework.name, milliseconds(micros / 1e3));
-            at.findings.notice(format!("frameworks.{name}: by the dates in its table, its first job arrives {later} after the start of the run"));
-        }
+    let dated = frameworks.iter_mut().filter_map(|Framework { name, workload, .. }| {
+        let date = workload.date?;
+        let Source::Listed(jobs) = &mut Arc::make_mut(workload).source else { return None };
+        Some((date, jobs.last()?.arrives, (name, jobs)))
+    });
+    for ((name, jobs), delay) in calendar::delays(dated) {
+        jobs.iter_mut().for_each(|job| job.arrives = job.arrives.saturating_add(delay));
+        let later = milliseconds(delay as f64 / 1e6);
+        at.findings.notice(format!("frameworks.{name}: by the dates in its table, its first job arrives {later} after the start of the run"));
     }
     frameworks
 }

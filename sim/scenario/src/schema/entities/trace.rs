@@ -2,6 +2,7 @@
 //!
 //! Times count from the first one in the file.
 
+use std::collections::HashSet;
 use std::path::Path;
 
 use huddle_problem::diagnostic::{Finding, TextPosition};
@@ -9,14 +10,15 @@ use huddle_problem::mobility::{Point, WayPoint};
 use huddle_problem::wording::counted;
 use indexmap::IndexMap;
 
-use super::{NamedWay, Plane};
+use super::{MOST_ENTITIES, NamedWay, Plane};
 use crate::import::cells::{check_closed, rows};
 use crate::import::scanner::Mistake;
+use crate::schema::calendar::{CALENDAR, moment};
 use crate::schema::prelude::*;
 use crate::source;
 
 section! {
-    /// Recorded ways. A CSV table has a row for each point, in any order, with the columns `time` (in seconds), `entity`, and `x` and `y` or
+    /// Recorded ways. A CSV table has a row for each point, in any order, with the columns `time` (seconds or a date), `entity`, and `x` and `y` or
     /// `latitude` and `longitude`; without `entity` it is the way of one.
     pub struct Trace("entities.trace") {
         /// the file, relative to the scenario
@@ -31,7 +33,7 @@ section! {
 section! {
     /// The columns of a CSV table.
     pub struct Columns("entities.trace.columns") {
-        /// seconds since any moment
+        /// seconds since any moment, or a date with the time of day
         time: String = Text.or("time"),
         /// whose point this is
         entity: String = Text.or("entity"),
@@ -62,11 +64,11 @@ const CENTURY: f64 = 3_155_760_000.0;
 const NOWHERE: f64 = -1_073_741_824.0;
 
 impl Trace {
-    /// The way of each entity in the file; one without a name has an empty one.
-    pub fn ways(&self, at: &At, plane: &Plane) -> Option<Vec<NamedWay>> {
+    /// The way of each entity in the file; one without a name has an empty one. Also the date at which they begin, if there is one.
+    pub fn ways(&self, at: &At, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
         let (path, file) = (at.findings.file(&self.file), at.get("file")?);
         let is_fcd = self.file.to_lowercase().trim_end_matches(".gz").ends_with(".xml");
-        let mut stops = Stops { path: &path, plane, first: None, by_entity: IndexMap::new() };
+        let mut stops = Stops { path: &path, plane, first: None, by_entity: IndexMap::new(), names: None };
         let text = source::read_text_up_to(&path, BYTES_MAX);
         let read = text.and_then(|text| {
             let located = |mistake| Mistake::locate([mistake], &path, &text).remove(0);
@@ -77,8 +79,15 @@ impl Trace {
             }
         });
         read.map_err(|finding| file.report(finding)).ok()?;
+        let (start, names) = (stops.start(), stops.names.take());
         let (ways, dropped) = stops.ways();
-        if dropped > 0 {
+        if let Some(names) = names {
+            at.findings.notice(format!(
+                "{}: all points are taken for the way of one entity; if {} tells several apart, write `columns: {{entity: {names}}}`",
+                file.path(),
+                quoted(&names)
+            ));
+        } else if dropped > 0 {
             at.findings.notice(format!(
                 "{}: {} left out, since the same entity is somewhere else at that time; if they belong to several entities, name their \
                  column with `columns: {{entity: NAME}}`",
@@ -86,7 +95,7 @@ impl Trace {
                 counted(dropped, "point")
             ));
         }
-        Some(ways)
+        Some((ways, Some(start).filter(|start| *start > CALENDAR)))
     }
 }
 
@@ -98,6 +107,11 @@ fn parse(text: &str, (least, most): Range) -> Result<f64, String> {
     number.ok_or_else(|| format!("expected a number from {least} to {most}"))
 }
 
+/// Whether a cell is a number with a fraction, such as a speed.
+fn is_fraction(text: &str) -> bool {
+    text.parse::<f64>().is_ok_and(|number| number.fract() != 0.0)
+}
+
 /// The points of a file, while it is read.
 struct Stops<'a> {
     path: &'a Path,
@@ -106,12 +120,25 @@ struct Stops<'a> {
     first: Option<f64>,
     /// Seconds and places.
     by_entity: IndexMap<String, Vec<(f64, Point)>>,
+    /// In a table without a column for entities, another one that looks as if it had their names.
+    names: Option<String>,
 }
 
 impl Stops<'_> {
-    /// The times that fit.
-    fn times(&self) -> Range {
-        self.first.map_or((-1e12, 1e12), |first| (first - CENTURY, first + CENTURY))
+    /// Reads a time, in seconds.
+    fn time(&self, text: &str) -> Result<f64, String> {
+        let (least, most) = self.first.map_or((-1e12, 1e12), |first| (first - CENTURY, first + CENTURY));
+        let time = text.parse().ok().or_else(|| moment(text)).filter(|time| (least..=most).contains(time));
+        time.ok_or_else(|| format!("expected a date, or seconds from {least} to {most}"))
+    }
+
+    /// The earliest time.
+    fn start(&self) -> f64 {
+        self.by_entity
+            .values()
+            .flatten()
+            .map(|(time, _)| *time)
+            .fold(self.first.unwrap_or(f64::MAX), f64::min)
     }
 
     /// Reads a coordinate: the first or the second one, in the order of the columns.
@@ -158,6 +185,11 @@ impl Stops<'_> {
             true => [find(&columns.latitude)?, find(&columns.longitude)?],
             false => [find(&columns.x)?, find(&columns.y)?],
         };
+        // The values in the other columns, as long as they could be names.
+        let others =
+            (0..heading.len()).filter(|column| !has_entities && ![time, one, other].contains(column));
+        let mut others: Vec<(usize, HashSet<String>)> =
+            others.map(|column| (column, HashSet::new())).collect();
         for row in rows {
             check_closed(&row)?;
             if row.len() != heading.len() {
@@ -173,7 +205,11 @@ impl Stops<'_> {
                     Mistake::new(row[column].at, format!("found {cell} in the column {name}, {expected}"))
                 })
             };
-            let time = number(time, &|cell| parse(cell, self.times()))?;
+            others.retain_mut(|(column, names)| {
+                names.insert(row[*column].text.to_string());
+                names.len() <= MOST_ENTITIES && !is_fraction(&row[*column].text)
+            });
+            let time = number(time, &|cell| self.time(cell))?;
             self.first.get_or_insert(time);
             let place = [
                 number(one, &|cell| self.coordinate(cell, 0))?,
@@ -184,6 +220,9 @@ impl Stops<'_> {
         if self.by_entity.is_empty() {
             return Err(Mistake::new(0, "the table has no row with a position"));
         }
+        let points = self.by_entity[0].len();
+        let names = others.iter().filter(|(_, names)| (2..=points / 2).contains(&names.len()));
+        self.names = names.map(|(column, _)| heading[*column].to_owned()).next();
         Ok(())
     }
 
@@ -203,7 +242,7 @@ impl Stops<'_> {
             })
         };
         for step in document.root_element().children().filter(|node| node.has_tag_name("timestep")) {
-            let time = number(step, "time", &|value| parse(value, self.times()))?;
+            let time = number(step, "time", &|value| self.time(value))?;
             self.first.get_or_insert(time);
             for entity in step.children().filter(|node| node.is_element()) {
                 // With `--fcd-output.geo`, x is the longitude.
@@ -222,13 +261,7 @@ impl Stops<'_> {
 
     /// Orders the stops of each entity. Of several at one time, the first in the file counts. Also returns how many points were left out that had another place.
     fn ways(self) -> (Vec<NamedWay>, u64) {
-        let mut dropped = 0;
-        let first = self
-            .by_entity
-            .values()
-            .flatten()
-            .map(|(time, _)| *time)
-            .fold(self.first.unwrap_or(f64::MAX), f64::min);
+        let (mut dropped, first) = (0, self.start());
         // A time is at most two centuries after the first one.
         let point = |(time, place): (f64, Point)| WayPoint {
             at: ((time - first) * SECOND as f64).round() as Nanos,

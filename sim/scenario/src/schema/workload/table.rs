@@ -5,7 +5,6 @@
 
 use std::collections::{HashMap, HashSet};
 
-use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime};
 use huddle_problem::model::{Composition, CompositionCondition, Condition, Enforce, Expression, RequestId};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
@@ -13,6 +12,7 @@ use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
 use super::kind::{self, WEIGHT_MAX, WORTH_MAX};
 use crate::import::cells::{Cell, check_closed, rows};
 use crate::import::scanner::locator;
+use crate::schema::calendar::{CALENDAR, in_micros, moment};
 use crate::schema::duration::in_nanos;
 use crate::schema::prelude::*;
 use crate::schema::resources::{demand, find_resource};
@@ -430,14 +430,6 @@ fn is_missing(text: &str) -> bool {
         || ["", "nan", "nat", "na", "n/a", "<na>", "null"].contains(&&*text.to_lowercase())
 }
 
-/// Larger times are taken to count from 1970. As floats, they are exact only to a microsecond.
-const CALENDAR: f64 = 1e8;
-
-/// Rounds seconds to whole microseconds.
-fn in_micros(seconds: f64) -> f64 {
-    (seconds * 1e6).round() / 1e6
-}
-
 /// The most wrong rows that are reported.
 const REFUSED_MAX: usize = 20;
 
@@ -453,17 +445,6 @@ fn cell_number(text: &str) -> Option<f64> {
         .or_else(size)
         .or_else(|| moment(text))
         .or_else(|| time_spent(text))
-}
-
-/// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5` or, as pandas writes it, `2024-05-01 12:00:00+02:00`. A date alone means midnight.
-fn moment(text: &str) -> Option<f64> {
-    let text = text.replacen(' ', "T", 1);
-    let with_zone = text.parse::<DateTime<FixedOffset>>().map(|moment| moment.naive_utc());
-    // The parser would also take `1-2-3` for a date.
-    let date = || text.parse::<NaiveDate>().ok().filter(|_| text.len() == "2024-05-01".len());
-    let moment = with_zone.or_else(|_| text.parse::<NaiveDateTime>()).ok();
-    let moment = moment.or_else(|| Some(date()?.and_time(NaiveTime::MIN)))?;
-    Some(moment.and_utc().timestamp_micros() as f64 / 1e6)
 }
 
 /// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 days`: days, hours, minutes, seconds. As in Slurm, `2:30` is minutes and

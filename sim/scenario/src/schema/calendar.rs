@@ -1,0 +1,45 @@
+//! Dates in tables of jobs and in traces, and when several such files begin in one run.
+//!
+//! A log of Monday and one of Tuesday begin a day apart. A log of another year begins with the run.
+
+use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime};
+use huddle_problem::plan::Nanos;
+use itertools::Itertools;
+
+/// Larger times are taken to count from 1970. As floats, they are exact only to a microsecond.
+pub const CALENDAR: f64 = 1e8;
+
+/// Rounds seconds to whole microseconds.
+pub fn in_micros(seconds: f64) -> f64 {
+    (seconds * 1e6).round() / 1e6
+}
+
+/// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5`, `2024-05-01 12:00` or, as pandas writes it, `2024-05-01 12:00:00+02:00`.
+/// A date alone means midnight.
+pub fn moment(text: &str) -> Option<f64> {
+    let text = text.replacen(' ', "T", 1);
+    let with_zone = text.parse::<DateTime<FixedOffset>>().map(|moment| moment.naive_utc());
+    // The parser would also take `1-2-3` for a date.
+    let date = || text.parse::<NaiveDate>().ok().filter(|_| text.len() == "2024-05-01".len());
+    let without_seconds = || NaiveDateTime::parse_from_str(&text, "%Y-%m-%dT%H:%M").ok();
+    let moment = with_zone.or_else(|_| text.parse::<NaiveDateTime>()).ok();
+    let moment = moment.or_else(|| Some(date()?.and_time(NaiveTime::MIN))).or_else(without_seconds)?;
+    Some(moment.and_utc().timestamp_micros() as f64 / 1e6)
+}
+
+/// For files with a date of their start (in seconds since 1970) and a length, how long after the start of the run each begins, if that is
+/// later. They keep their distance, so that one log can be divided among files. A file that begins more than a week after all earlier ones
+/// have ended is taken for another log, and begins with the run.
+pub fn delays<File>(files: impl IntoIterator<Item = (f64, Nanos, File)>) -> Vec<(File, Nanos)> {
+    const WEEK: f64 = 7.0 * 24.0 * 3_600.0;
+    let (mut first, mut last) = (0.0, f64::NEG_INFINITY);
+    let files = files.into_iter().sorted_by(|one, other| one.0.total_cmp(&other.0));
+    let delays = files.map(|(date, length, file)| {
+        if date > last + WEEK {
+            first = date;
+        }
+        last = last.max(date + length as f64 / 1e9);
+        (file, (((date - first) * 1e6).round() as Nanos).saturating_mul(1_000))
+    });
+    delays.filter(|(_, delay)| *delay > 0).collect()
+}
