@@ -11,7 +11,7 @@ import os
 
 from huddle._huddle import Node
 from huddle.checking import Check, check
-from huddle.errors import Finding, ScenarioError, StrategyError
+from huddle.errors import Finding, Notice, ScenarioError, StrategyError
 from huddle.run import Run
 from huddle.scenario import Scenario, diff, nshare, same, share, where
 from huddle.study import Study, compare, sweep
@@ -23,6 +23,7 @@ __all__ = [
     "Check",
     "Finding",
     "Node",
+    "Notice",
     "Run",
     "Scenario",
     "ScenarioError",

@@ -20,6 +20,7 @@ from typing import Any, TypeAlias
 
 from huddle import _huddle
 from huddle._huddle import Node
+from huddle.errors import Notice
 
 #: A strategy: an object of your own class, or the name of one that `huddle compare --help` lists. `compare`
 #: also takes settings with it: `classic:bid_boost=2`.
@@ -143,7 +144,10 @@ def call(
         if show is not None:
             show.close()
     # A scenario that repeats its run prints a line for each.
-    return code, json.loads(text.partition("\n")[0]) if text.startswith("{") else {}
+    printed = json.loads(text.partition("\n")[0]) if text.startswith("{") else {}
+    for notice in printed.get("study", printed).get("notices", ()):
+        warnings.warn(notice, Notice, stacklevel=3)
+    return code, printed
 
 
 def options(**values: object) -> list[str]:
@@ -160,12 +164,16 @@ def yaml(value: object) -> str:
 
 def line(value: object) -> str:
     """A value as a line of YAML. Raises `ValueError` if it has a number that is not finite."""
-    return json.dumps(value, default=_plain, ensure_ascii=False, allow_nan=False)
+    return json.dumps(value, default=plain, ensure_ascii=False, allow_nan=False)
 
 
-def _plain(value: Any) -> Any:
-    """The number or the list in a value of numpy."""
-    if hasattr(value, "tolist"):
+def plain(value: Any) -> Any:
+    """The number or the list in a value of numpy. Raises `TypeError` for anything else, such as a time."""
+    kind = getattr(getattr(value, "dtype", None), "kind", None)
+    if kind == "f":
+        # `tolist` would make 0.699999988 of the 0.7 in a `float32`.
+        return [*value] if value.ndim else float(str(value))
+    if hasattr(value, "tolist") and kind not in ("m", "M"):
         return value.tolist()
     raise TypeError(f"a scenario cannot contain {value!r}")
 

@@ -20,6 +20,10 @@ class Finding(NamedTuple):
     hint: str | None
 
 
+class Notice(UserWarning):
+    """What the command would print as a notice, such as that jobs of a table were left out."""
+
+
 class ScenarioError(ValueError):
     """A scenario has mistakes: all of them at once."""
 

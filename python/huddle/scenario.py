@@ -7,11 +7,14 @@ import math
 import re
 import warnings
 from collections.abc import Hashable, Iterable, Mapping
+from contextlib import suppress
+from itertools import chain
+from numbers import Real
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from huddle import _huddle
-from huddle.command import File, Folder, Strategies, Strategy, call, line, options, settings, yaml
+from huddle.command import File, Folder, Strategies, Strategy, call, line, options, plain, settings, yaml
 from huddle.run import Run
 
 if TYPE_CHECKING:
@@ -19,6 +22,9 @@ if TYPE_CHECKING:
 
 #: A condition, as scenarios write it: `{"diff": {"nodes": ["a", "b"]}}`.
 Condition = dict[str, Any]
+
+#: Under these keys, `(0, 1)` is a list, also if a node has that name.
+_WITHOUT_NODES = ("value", "speed", "way")
 
 
 class Scenario:
@@ -66,6 +72,8 @@ class Scenario:
             offered, self._nodes = _graph(container, True)
         else:
             offered = _located("container", _without_gaps(container))
+        nodes = chain(self._nodes.values(), request or ())
+        self._names = {node: str(node) for node in nodes if isinstance(node, tuple)}
         rest: dict[str, Any] = {}
         if request is not None:
             wanted = _graph(request, False)[0] if _is_graph(request) else _without_gaps({"nodes": request})
@@ -93,16 +101,18 @@ class Scenario:
         self = cls.__new__(cls)
         file = Path(file).absolute()
         self._nodes, self._file, self._set = {}, File(Folder(file.parent), file), []
-        self._named_files = {}
+        self._names, self._named_files = {}, {}
         self._read()
         return self
 
-    def _named(self, value: Any) -> Any:
+    def _named(self, value: Any, field: str = "") -> Any:
         """The same value with texts as keys, and with their names for nodes such as `(0, 1)`."""
+        if field.rpartition(".")[2] in _WITHOUT_NODES and isinstance(value, (list, tuple)):
+            return list(value)
         if isinstance(value, Mapping):
-            return {str(key): self._named(one) for key, one in value.items()}
-        if isinstance(value, tuple) and self._nodes.get(str(value)) == value:
-            return str(value)
+            return {str(self._names.get(key, key)): self._named(one, str(key)) for key, one in value.items()}
+        with suppress(KeyError, TypeError):
+            return self._names[value]
         return [self._named(one) for one in value] if isinstance(value, (list, tuple)) else value
 
     def _path(self) -> Path:
@@ -134,9 +144,9 @@ class Scenario:
         Raises `ScenarioError` if a field does not exist or a value does not fit.
         """
         other = type(self).__new__(type(self))
-        other._nodes, other._file, other._named_files = self._nodes, self._file, {}
+        other._nodes, other._names, other._file, other._named_files = self._nodes, self._names, self._file, {}
         # Values are set in order: one can be a part of another, or add to it. So the newest come last.
-        new = {field: yaml(self._named(value)) for field, value in values.items()}
+        new = {field: yaml(self._named(value, field)) for field, value in values.items()}
         replaced = {field for field, text in new.items() if not text.lstrip().startswith("+")}
         other._set = [*self._settings(without=replaced), *new.items()]
         other._read()
@@ -258,15 +268,18 @@ def _without_gaps(graph: Any) -> Any:
     """A graph whose nodes lack the attributes that are empty cells in a table of pandas."""
     if not isinstance(graph, Mapping) or not isinstance(graph.get("nodes"), Mapping):
         return graph
-    nodes = dict(graph["nodes"])
-    for name, node in nodes.items():
-        if isinstance(node, Mapping):
-            nodes[name] = {key: one for key, one in node.items() if not _is_gap(one)}
-    return {**graph, "nodes": nodes}
+    return {**graph, "nodes": {name: _filled(node) for name, node in graph["nodes"].items()}}
+
+
+def _filled(value: Any) -> Any:
+    """The same without the entries that are empty cells, also within `demand` and `scores`."""
+    if not isinstance(value, Mapping):
+        return value
+    return {key: _filled(one) for key, one in value.items() if not _is_gap(one)}
 
 
 def _is_gap(value: object) -> bool:
-    return value is None or (isinstance(value, float) and math.isnan(value))
+    return value is None or (isinstance(value, Real) and value != value)
 
 
 def _is_graph(value: object) -> bool:
@@ -278,6 +291,8 @@ def _graph(graph: Any, is_container: bool) -> tuple[dict[str, Any], dict[str, Ha
     names = {str(node): node for node in graph.nodes}
     if len(names) < len(graph):
         raise ValueError("two nodes of the graph have the same name when they are written as text")
+    # An edge may call a node `3.0` that the graph calls `3`.
+    name = {node: text for text, node in names.items()}
     dropped: set[str] = set()
     nodes = {str(node): _attributes(values, dropped, is_container) for node, values in graph.nodes(data=True)}
     edges: list[Any] = []
@@ -289,7 +304,7 @@ def _graph(graph: Any, is_container: bool) -> tuple[dict[str, Any], dict[str, Ha
         more = {key: value for key, value in more.items() if key not in unfit}
         if graph.is_directed() and is_container:
             more["directed"] = True
-        edges.append({"from": str(start), "to": str(end), **more} if more else [str(start), str(end)])
+        edges.append({"from": name[start], "to": name[end], **more} if more else [name[start], name[end]])
     if dropped:
         warnings.warn(
             f"left out attributes that a scenario cannot hold: {', '.join(sorted(dropped))}", stacklevel=3
@@ -300,14 +315,15 @@ def _graph(graph: Any, is_container: bool) -> tuple[dict[str, Any], dict[str, Ha
 def _attributes(values: Mapping[Any, Any], dropped: set[str], is_container: bool) -> dict[str, Any]:
     kept = {}
     for key, value in values.items():
-        value = value.item() if getattr(value, "ndim", None) == 0 else value
+        with suppress(TypeError):
+            value = plain(value) if getattr(value, "ndim", None) == 0 else value
         if _is_gap(value):
             continue
         if isinstance(value, float) and math.isinf(value):
             raise ValueError(f"the attribute `{key}` is {value}, but numbers must be finite")
         is_section = not is_container and key in ("demand", "scores", "latency")
         if is_section or isinstance(value, (str, int, float, bool)):
-            kept[str(key)] = value
+            kept[str(key)] = _filled(value)
         else:
             dropped.add(str(key))
     return kept

@@ -169,7 +169,7 @@ def sweep(
             labels = _labels(values, known)
             values = ",".join(labels)
         elif not isinstance(values, str):
-            values = ",".join(_level(scenario._named(value)) for value in values)
+            values = ",".join(_level(scenario._named(value, field)) for value in values)
         arguments.append(f"--vary={field}={values}")
     arguments += options(fresh=bool(known.own) if resume is None else not resume)
     _, printed = call("sweep", *arguments, strategies=known, progress=progress)

@@ -7,6 +7,7 @@ import threading
 import time
 
 import networkx as nx
+import numpy as np
 import pyarrow as pa
 import pytest
 from conftest import ROOT
@@ -285,3 +286,52 @@ def test_a_figure_renames_a_strategy_by_its_label(triangle, tmp_path):
     figure = study.figure(tmp_path / "it.svg", "welfare", names={"optimum": "OPT"}).read_text()
     assert "OPT" in figure
     assert "baseline" in figure
+
+
+def line_of(*attributes):
+    graph = nx.path_graph(len(attributes))
+    nx.set_node_attributes(graph, {node: {"type": "t", **own} for node, own in enumerate(attributes)})
+    return graph
+
+
+def test_a_float32_counts_as_the_number_that_it_prints():
+    graph = line_of({"v": np.float32(0.6)}, {"v": np.float32(0.7)}, {"v": np.float32("nan")})
+    for test in [{"gte": 0.7}, {"in_": np.array([0.7], np.float32)}]:
+        scenario = huddle.Scenario(graph, {"a": {"type": "t"}}, conditions=[huddle.where("a", "v", **test)])
+        assert scenario.run().stitching == {"a": 1}
+
+
+def test_a_time_of_numpy_does_not_become_a_count_of_nanoseconds():
+    with pytest.warns(UserWarning, match="hold: boot$"):
+        huddle.Scenario(line_of({"boot": np.timedelta64(5, "ns")}), {"a": {"type": "t"}})
+
+
+def test_an_edge_may_name_a_node_by_an_equal_value():
+    graph = line_of({}, {}, {})
+    graph.add_edge(0.0, 2.0)
+    assert huddle.Scenario(graph, {"a": {"type": "t"}}).container.has_edge(0, 2)
+
+
+def test_tuples_are_nodes_of_both_graphs_but_lists_where_no_node_fits():
+    graph, request = nx.grid_2d_graph(2, 2), nx.grid_2d_graph(1, 2)
+    request = nx.relabel_nodes(request, {(0, 1): (7, 7)})
+    nx.set_node_attributes(graph, {node: {"type": "t", "rack": 2 * node[0]} for node in graph})
+    nx.set_node_attributes(request, "t", "type")
+    conditions = [huddle.diff((0, 0), (7, 7)), *(huddle.where(it, "rack", in_=(0, 1)) for it in request)]
+    assert set(huddle.Scenario(graph, request, conditions=conditions).run().stitching.values()) == {
+        (0, 0),
+        (0, 1),
+    }
+
+
+def test_empty_cells_among_scores_are_left_out():
+    request = {"a": {"type": "t", "scores": {0: float("nan"), 1: 5}}}
+    assert huddle.Scenario(line_of({}, {}), request).run().stitching == {"a": 1}
+
+
+def test_notices_of_runs_and_studies_are_warnings():
+    scenario = huddle.Scenario(line_of({"cpu": 1}, {"cpu": 2}), {"a": {"type": "t"}})
+    with pytest.warns(huddle.Notice, match="no node lists `cpus`"):
+        scenario.replace({"container.nodes.1.cpus": 3}).run()
+    with pytest.warns(huddle.Notice, match="has none named `4`"):
+        huddle.sweep(scenario, {"container.nodes.4.cpu": [1, 2]}, seeds=1)

@@ -3,7 +3,7 @@
 //! Every run is appended to a journal when it ends. A sweep that starts again skips the runs in its journal.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use clap::ArgGroup;
@@ -176,7 +176,14 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     let limit_ms = exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
     let checksum = runner.checksum() ^ own::checksum(&registry);
     let heading = Heading::new(study, &runner.texts, checksum, limit_ms, shard, runner.about.clone());
+    let is_older = is_older_than_program(&path);
     let (journal, todo) = Journal::open(&folder, &heading)?;
+    if is_older && todo.done() > 0 {
+        let (runs, path) = (counted(todo.done(), "run"), console::printable_path(&path));
+        console::message(&format!(
+            "notice: {path} has {runs} of an earlier build of this program; --fresh starts again\n"
+        ));
+    }
     let done = run(&runner, journal, &todo, arguments.parallel, console.shows_progress());
     let (done, all) =
         (done.map_err(|failure| failure.keep_schedule(&results.output))?, todo.done() + todo.len());
@@ -197,6 +204,13 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
         console.result(&format!("part {part} of {parts}: {runs} in {}\n", path.display()))?;
     }
     Ok(Exit::Done)
+}
+
+/// Whether the program was built or installed after a file was last written. Builds of one version can simulate differently.
+fn is_older_than_program(file: &Path) -> bool {
+    let date = |file: &Path| fs::metadata(file).and_then(|it| it.modified()).ok();
+    let program = own::program().ok().and_then(|(_, program)| date(&program));
+    date(file).zip(program).is_some_and(|(file, program)| file < program)
 }
 
 /// Makes runs in parallel, and appends each to the journal as soon as it ends. Returns how many the journal has then.

@@ -180,6 +180,19 @@ fn more_seeds_extend_a_finished_sweep_to_the_tables_of_a_larger_one() {
 }
 
 #[test]
+fn a_sweep_says_that_it_keeps_runs_of_an_earlier_build() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let tells = || {
+        let ended = place.run("sweep two.yaml --vary network.loss=0 --seeds 2 --name it --no-charts");
+        ended.error.contains("has 2 runs of an earlier build")
+    };
+    assert!(!tells() && !tells());
+    let journal = fs::File::options().append(true).open(place.path("output/it/journal/runs.journal"));
+    journal.unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+    assert!(tells());
+}
+
+#[test]
 fn a_step_that_comes_from_acknowledgements_is_not_said_to_come_from_losses() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let screen = place.run("sweep two.yaml --vary network.loss=0,0.000001 --seeds 5 --name loss").output;

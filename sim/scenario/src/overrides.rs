@@ -132,6 +132,9 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
             entries.map(|(key, _)| key.text.clone()).collect_vec()
         };
         let before = keys(root);
+        if let Some(notice) = makes_up(root, &edit.path) {
+            findings.notice(notice);
+        }
         if let Err((message, hint)) = apply_one(root, edit, strategies, mark) {
             findings.refuse(&Spot { mark, field: edit.path.clone() }, message, hint);
         }
@@ -143,6 +146,23 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
             ));
         }
     }
+}
+
+/// Says so if a path leads to an attribute of a node that does not exist, or to one that no node has. Any name is valid there, also a typo.
+fn makes_up(root: &Node, path: &str) -> Option<String> {
+    use Segment::Key;
+    let [Key(graph @ ("container" | "request")), Key("nodes"), Key(node), Key(attribute), ..] =
+        segments(path)?[..]
+    else {
+        return None;
+    };
+    let nodes = root.get(graph)?.get("nodes")?;
+    if nodes.get(node).is_none() {
+        return Some(format!("setting `{path}` adds a node: the {graph} has none named {}", quoted(node)));
+    }
+    let is_new = nodes.entries().iter().all(|(_, node)| node.get(attribute).is_none());
+    (is_new && graph == "container" && !["type", "rank"].contains(&attribute))
+        .then(|| format!("setting `{path}` adds an attribute: no node lists {}", quoted(attribute)))
 }
 
 /// A message and a hint.
