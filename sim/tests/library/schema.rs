@@ -175,6 +175,8 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
         covered.extend(keys);
         covered.len() > before
     });
+    // Each change is read with its whole document, so a kind of place is taken from the shortest one that has it.
+    documents.sort_by_cached_key(|(_, document)| document.to_string().len());
     // `just schema` changes every place and tries all values there, which takes minutes. Otherwise, one place of each kind is enough:
     // places are of one kind if they differ only in names and positions.
     let (step, described) = (from_environment("HUDDLE_STEP", 5) as usize, described(&schema));

@@ -5,7 +5,6 @@
 
 use std::fmt::Debug;
 use std::fs::{self, File, TryLockError};
-use std::hash::{DefaultHasher, Hasher};
 use std::io::{self, BufRead, BufReader, Seek};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -338,13 +337,13 @@ fn facts(
 
 fn checksum_of_program() -> io::Result<String> {
     let mut program = BufReader::with_capacity(1 << 20, File::open(own::program()?.1)?);
-    let mut hasher = DefaultHasher::new();
+    let mut hasher = crc32fast::Hasher::new();
     while let bytes @ [_, ..] = program.fill_buf()? {
-        hasher.write(bytes);
+        hasher.update(bytes);
         let read = bytes.len();
         program.consume(read);
     }
-    Ok(format!("{:016x}", hasher.finish()))
+    Ok(format!("{:08x}", hasher.finalize()))
 }
 
 fn checksum(value: &impl Debug) -> String {
