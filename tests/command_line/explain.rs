@@ -177,7 +177,7 @@ fn a_node_out_of_reach_makes_no_bid_and_a_job_that_follows_without_having_starte
     let screen = place.run("run apart.yaml --no-charts").output;
     assert!(screen.contains("1 job did not start within a second"), "{screen}");
     let told = place.run("explain output/apart/seed0-contract_net-virtual 0").output;
-    assert!(told.ends_with("  no node bid\n  with room, but out of reach: 1 node\n"), "{told}");
+    assert!(told.contains("  no node bid\n  with room, but out of reach: 1 node\n"), "{told}");
 }
 
 #[test]
@@ -231,4 +231,33 @@ fn the_screen_has_only_the_first_tasks_of_a_wide_job() {
     let screen =
         Place::with(&[("it.yaml", text), ("it.csv", "cpu,parts\n1,30\n")]).run("explain it.yaml 0").output;
     assert!(screen.contains("and 10 more") && screen.lines().count() == 23, "{screen}");
+}
+
+#[test]
+fn jobs_that_still_wait_come_first_among_those_of_their_kind_and_say_why() {
+    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 11}}}, resources: {cpu: {}}, bidding: {strategy: contract_net},
+        workload: {order: listed, when_full: wait, jobs: {web: {replicas: 12, demand: {cpu: 1}}}}}";
+    let ended = Place::with(&[("it.yaml", text)]).run("explain it.yaml web");
+    let first = ended.output.lines().take(3).collect::<String>();
+    assert!(first.contains("waiting  no node bid") && first.contains("1 with too little cpu"), "{ended:?}");
+    assert!(ended.error.contains("10 of the 12 jobs"), "{ended:?}");
+}
+
+#[test]
+fn a_spread_also_counts_the_places_of_other_request_nodes_that_are_left_out() {
+    let text = "version: 1
+name: it
+container: {nodes: {A: {type: t, zone: east, cpu: 8, ssd: true}, B: {type: t, zone: west, cpu: 1}}, edges: [[A, B]]}
+resources: {cpu: {}}
+request: {nodes: {db1: {type: t, demand: {cpu: 2}}, db2: {type: t, demand: {cpu: 2}}, web: {type: t, demand: {cpu: 2}}}}
+mapping: {t: t}
+conditions:
+  - exists: {node: db1, attribute: ssd}
+  - exists: {node: db2, attribute: ssd}
+  - spread: {nodes: [db1, db2, web], attribute: zone, skew: 1}
+";
+    let place = Place::with(&[("it.yaml", text)]);
+    place.run("run --no-charts it.yaml");
+    let told = place.run("explain output/it db2").output;
+    assert!(told.contains("spread") && !told.contains("not the best"), "{told}");
 }

@@ -12,14 +12,14 @@ use huddle_sim::record::Recording;
 use huddle_sim::results::repeats;
 use huddle_sim::runtime::faults::FaultTimeline;
 use huddle_sim::runtime::{Control, central};
-use huddle_sim::workload::outcome::{JobRecord, JobsOutcome, Stay};
+use huddle_sim::workload::outcome::{JobRecord, JobState, JobsOutcome, Stay};
 use huddle_sim::workload::refusal::Refusal;
 use huddle_sim::workload::{Room, Rule, Scorer, WhenFull, Workload};
 use itertools::{Either, Itertools};
 use serde_json::json;
 
 use super::Arguments;
-use crate::console::{Console, json_line, printable};
+use crate::console::{self, Console, json_line, printable};
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::options::{Format, refuse_given};
 use crate::own::registry;
@@ -65,12 +65,19 @@ pub fn explain(
     let kind = |record: &JobRecord| &workload.kinds[record.job.kind as usize];
     let mut wanted = Vec::new();
     for name in names {
-        let found = match name.parse::<usize>() {
+        let mut found = match name.parse::<usize>() {
             Ok(job) if job < jobs.len() => vec![job],
-            _ => jobs.iter().positions(|record| *kind(record).name == **name).take(OF_KIND).collect(),
+            _ => jobs.iter().positions(|record| *kind(record).name == **name).collect(),
         };
         ensure!(!found.is_empty(), "there is no job `{name}`; name jobs by {numbers}, or by their kind");
-        wanted.extend(found);
+        if found.len() > OF_KIND {
+            let (all, name) = (count(found.len() as u64), printable(name));
+            console::message(&format!(
+                "notice: {OF_KIND} of the {all} jobs of {name} are explained, those without a place first; name others by their numbers\n"
+            ));
+            found.sort_by_key(|job| outcome.jobs().refusal(*job).is_none());
+        }
+        wanted.extend(found.into_iter().take(OF_KIND));
     }
     // A scorer takes long to make, and most runs have one problem throughout.
     let mut scorers = HashMap::new();
@@ -78,15 +85,16 @@ pub fn explain(
         let moment = Moment::before(job, outcome.jobs(), plan, workload, &schedule);
         let scorer = || Scorer::new(workload, moment.problem, plan.run.seed);
         let scorer = scorers.entry(Arc::as_ptr(moment.problem)).or_insert_with(scorer);
+        let why = outcome.jobs().refusal(job).map(Refusal::to_string);
         console.result(&match kind(&jobs[job]).demands.len() {
-            1 => moment.explain(scorer, arguments.rivals, arguments.format),
-            _ => moment.explain_tasks(scorer, outcome.jobs().refusal(job), arguments.format),
+            1 => moment.explain(scorer, why, arguments.rivals, arguments.format),
+            _ => moment.explain_tasks(scorer, why, arguments.format),
         })?;
     }
     Ok(Exit::Done)
 }
 
-/// The container just before a job started, or, if it never did, when it was refused, interrupted, or else arrived.
+/// The container just before a job started, or, if it never did, when it was refused or interrupted, or else at the end of the run.
 struct Moment<'a> {
     plan: &'a Plan,
     workload: &'a Workload,
@@ -120,21 +128,22 @@ impl<'a> Moment<'a> {
         // After a cut, a job may go on with its first copy. The end of the second one then is no part of its story.
         let is_earlier = |stay: &Stay| record.started.is_none_or(|started| stay.ended <= started);
         let left = outcome.interrupted.iter().rfind(|stay| stay.job as usize == job && is_earlier(stay));
-        let moment =
-            record.started.or(record.ended).or(left.map(|stay| stay.ended)).unwrap_or(record.job.arrives);
+        let still_waits = record.state == JobState::Waiting && left.is_none();
+        let last = if still_waits { outcome.ended_at.max(record.job.arrives) } else { record.job.arrives };
+        let moment = record.started.or(record.ended).or(left.map(|stay| stay.ended)).unwrap_or(last);
         let problem = schedule.problem(moment);
         let container = &problem.container;
         let mut rooms = container.nodes().map(|node| workload.room(container, node)).collect_vec();
         let down = container.nodes().filter(|node| schedule.is_down(*node, moment)).collect();
         // Within a moment, turns tell which job came first. One that did not start has no turn: it comes after the jobs that arrived before
-        // it, or after all if it was interrupted.
+        // it, or after all if it was interrupted or still waits.
         let was_running = |other: &Stay| match record.started {
             Some(_) => {
                 (other.started, other.turns.start) < (moment, record.turns.start)
                     && (other.ended, other.turns.end) > (moment, record.turns.start)
             }
             None => {
-                let position = if left.is_some() { usize::MAX } else { job };
+                let position = if left.is_some() || still_waits { usize::MAX } else { job };
                 (other.started, other.job as usize) < (moment, position) && other.ended > moment
             }
         };
@@ -200,11 +209,11 @@ impl<'a> Moment<'a> {
         printable(&format!("job {job} ({name}) arrived after {at} s{left}{waited}: {state}{on}"))
     }
 
-    /// For a job of several tasks: where each went, and how many nodes had room for it alone. `refusal` is that of its kind.
-    fn explain_tasks(&self, scorer: &Scorer, refusal: Option<&Refusal>, format: Format) -> String {
+    /// For a job of several tasks: where each went, and how many nodes had room for it alone. `why` is the refusal of its kind.
+    fn explain_tasks(&self, scorer: &Scorer, why: Option<String>, format: Format) -> String {
         let (Self { job, record, down, rooms, .. }, container) = (self, &self.problem.container);
         let number = record.job.kind as usize;
-        let (kind, why) = (&self.workload.kinds[number], refusal.map(Refusal::to_string));
+        let kind = &self.workload.kinds[number];
         let tasks = kind.request.nodes.iter().zip(&kind.demands).enumerate().map(|(task, (own, demand))| {
             let has_room = |node: &ContainerId| {
                 !down.contains(node)
@@ -228,16 +237,15 @@ impl<'a> Moment<'a> {
                 vec![printable(task), printable(node.unwrap_or("–")), count(nodes)]
             }),
         );
-        let why = why.map(|why| format!("  no place for jobs of this kind: {}\n", printable(&why)));
         let more = match kind.demands.len().saturating_sub(MOST_TASKS) {
             0 => String::new(),
             more => format!("  and {} more; `--format json` lists all\n", count(more as u64)),
         };
-        format!("{}\n{}{more}{}", self.head(), aligned(&table, 2), why.unwrap_or_default())
+        format!("{}\n{}{more}{}", self.head(), aligned(&table, 2), no_place(why))
     }
 
     /// The best bids, and the nodes that a condition on other jobs ruled out.
-    fn explain(&self, scorer: &Scorer, rivals: usize, format: Format) -> String {
+    fn explain(&self, scorer: &Scorer, why: Option<String>, rivals: usize, format: Format) -> String {
         let Self { plan, workload, job, record, victims, problem, down, rooms, tasks, .. } = self;
         let (kind, kinds, container) = (record.job.kind as usize, &workload.kinds, &problem.container);
         let is_up = |node: ContainerId| !down.contains(&node);
@@ -283,7 +291,7 @@ impl<'a> Moment<'a> {
             let (bids, ruled_out) = (bids.collect_vec(), BTreeMap::from_iter(ruled_out));
             return json_line(&json!({
                 "job": job, "kind": name, "state": state, "node": node, "bids": bids, "ruled_out": ruled_out,
-                "out_of_reach": out_of_reach, "down": down.len(), "without_bid": unwilling, "preempted": victims,
+                "out_of_reach": out_of_reach, "down": down.len(), "without_bid": unwilling, "preempted": victims, "why": why,
             }));
         }
         let head = self.head();
@@ -307,7 +315,7 @@ impl<'a> Moment<'a> {
             return format!("{head}\n  it ran there from the start (`running`), so no node had to bid\n");
         }
         if bids.is_empty() {
-            return format!("{head}\n  no node bid\n{ruled_out}");
+            return format!("{head}\n  no node bid\n{ruled_out}{}", no_place(why));
         }
         let mut table = vec![heads(&["node", "bid", "then it has no room any more for"])];
         table.extend(best.map(|(node, credits, losses)| {
@@ -345,4 +353,9 @@ impl<'a> Moment<'a> {
         };
         format!("{head}\n  {nodes} {verb}; the best:\n{}{ruled_out}{why}", aligned(&table, 1))
     }
+}
+
+/// The line that says why jobs of a kind have found no place, if that is known.
+fn no_place(why: Option<String>) -> String {
+    why.map(|why| format!("  no place for jobs of this kind: {}\n", printable(&why))).unwrap_or_default()
 }

@@ -6,7 +6,8 @@
 //! A `spread` is the exception. It counts the places that its request nodes may be on, so lifting a mapping or a condition can add empty ones.
 
 use huddle_problem::model::{
-    AttributeCondition, Composition, Condition, Credits, Enforce, Expression, Instance, Test, Value,
+    AttributeCondition, Composition, CompositionCondition, Condition, Credits, Enforce, Expression, Instance,
+    Test, Value,
 };
 use itertools::Itertools;
 
@@ -30,11 +31,7 @@ impl<'a> Lifting<'a> {
     pub fn is_monotone(&mut self) -> bool {
         let spreads = |instance: &Instance| -> (Vec<Demand>, Vec<usize>) {
             let hard = instance.composition_conditions().filter(|(_, it)| it.enforce == Enforce::Hard);
-            let places = hard.filter_map(|(position, it)| match &it.composition {
-                Composition::Spread { among, .. } => Some((Demand::Condition(position), among.count)),
-                _ => None,
-            });
-            places.unzip()
+            hard.filter_map(|(position, it)| Some((Demand::Condition(position), places(it)?))).unzip()
         };
         let (demands, places) = spreads(self.instance);
         demands.is_empty() || spreads(self.keeping(&demands)).1 == places
@@ -67,8 +64,23 @@ impl<'a> Lifting<'a> {
             false => Expression::parse("0").expect("a number is an expression"),
         });
         lifted.find_places();
+        // Request nodes that are left out of a question have no types here, but the places that they fit still count.
+        let kept =
+            instance.composition_conditions().filter(|(position, _)| keeps(Demand::Condition(*position)));
+        let found = lifted.conditions.iter_mut().filter(|condition| condition.as_composition().is_some());
+        for ((_, kept), found) in kept.zip(found) {
+            if found.as_composition().and_then(places) < places(kept) {
+                *found = Condition::Composition(kept.clone());
+            }
+        }
         lifted
     }
+}
+
+/// How many places a `spread` counts.
+fn places(condition: &CompositionCondition) -> Option<usize> {
+    let Composition::Spread { among, .. } = &condition.composition else { return None };
+    Some(among.count)
 }
 
 /// A lifted condition: an ordered comparison becomes soft, other hard ones disappear.
