@@ -39,6 +39,7 @@
 //! ```
 
 mod answer;
+mod failure;
 mod fit;
 mod lose;
 mod map;
@@ -57,10 +58,10 @@ use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Bidding, Limits, Nanos, Network, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::wording::counted;
-use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
+use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::{Job, WhenFull, Workload};
 use huddle_runtime::{Control, Registry};
-use huddle_scenario::directory::{Directory, Owner, Retries};
+use huddle_scenario::directory::{Directory, Owner};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
@@ -177,8 +178,7 @@ impl<'a> Cluster<'a> {
         self.plan.workload().expect("a cluster has jobs")
     }
 
-    /// The plan of a variant, in which the jobs of the `failed` kinds end with the change.
-    fn plan(&self, variant: &Variant, failed: &BTreeSet<usize>) -> Plan {
+    fn plan(&self, variant: &Variant) -> Plan {
         let mut plan = self.plan.clone();
         plan.faults.events.clone_from(&variant.events);
         let workload = plan.workload_mut();
@@ -197,8 +197,7 @@ impl<'a> Cluster<'a> {
                 if variant.order == 0 { 0 } else { draw(variant.order, Purpose::JobOrder, *number, 0) };
             (waits[*number as usize], Reverse(workload.kinds[job.kind as usize].priority), turn, *number)
         });
-        let runs = |job: &Job| failed.contains(&(job.kind as usize)).then_some(CHANGE);
-        let mut jobs = jobs.map(|(job, _)| Job { runs: runs(job), ..*job }).collect_vec();
+        let mut jobs = jobs.map(|(job, _)| *job).collect_vec();
         if let Some((kind, copies)) = variant.more {
             workload.preempts_before = Some(CHANGE);
             let entry = ContainerId(0);
@@ -209,34 +208,15 @@ impl<'a> Cluster<'a> {
         plan
     }
 
-    /// If nodes are lost for good, a Job that loses too many pods with them ends all its pods, whose room others may then take.
     fn run(&self, variant: &Variant) -> io::Result<JobsOutcome> {
-        let mut failed = BTreeSet::new();
-        loop {
-            let outcome =
-                self.registry.run(&self.plan(variant, &failed), variant.order, None, self.control)?;
-            if outcome.partial {
-                return Err(io::Error::new(io::ErrorKind::Interrupted, "interrupted"));
+        let simulate = |plan: &Plan| {
+            let outcome = self.registry.run(plan, variant.order, None, self.control)?;
+            match outcome.partial {
+                true => Err(io::Error::new(io::ErrorKind::Interrupted, "interrupted")),
+                false => Ok(outcome.into_jobs()),
             }
-            let (outcome, known) = (outcome.into_jobs(), failed.len());
-            if variant.events.iter().any(|event| event.lasts.is_none()) {
-                failed.extend(self.failing(&outcome));
-            }
-            if failed.len() == known {
-                return Ok(outcome);
-            }
-        }
-    }
-
-    /// The kinds whose Job has lost more pods after the change than it may.
-    fn failing(&self, outcome: &JobsOutcome) -> impl Iterator<Item = usize> {
-        let stays = outcome.interrupted.iter().filter(|stay| stay.ended >= CHANGE);
-        let owners = stays.map(|stay| self.owner(outcome.jobs[stay.job as usize].job.kind as usize));
-        let losses = owners.filter(|owner| owner.retries.is_some()).counts_by(Owner::to_string);
-        (0..self.workload().kinds.len()).filter(move |kind| {
-            let owner = self.owner(*kind);
-            owner.retries.is_some_and(|it| losses.get(&owner.to_string()).is_some_and(|lost| *lost > it.left))
-        })
+        };
+        failure::with_failing_jobs(self, self.plan(variant), simulate)
     }
 
     /// In how many orders pods must be placed if no node is lost: if none of those that wait finds a place, their order does not matter.
@@ -365,9 +345,8 @@ impl<'a> Cluster<'a> {
     /// The jobs that lost their place after the change or ended with their Job, and those of them that do not run again.
     fn displaced(&self, outcome: &JobsOutcome) -> (BTreeSet<usize>, Vec<usize>) {
         let stays = outcome.interrupted.iter().filter(|stay| stay.ended >= CHANGE);
-        let has_ended = |it: &JobRecord| it.state == JobState::Finished && it.started < Some(CHANGE);
-        let displaced: BTreeSet<usize> =
-            stays.map(|stay| stay.job as usize).chain(outcome.jobs.iter().positions(has_ended)).collect();
+        let failed = outcome.jobs.iter().positions(|record| record.state == JobState::Lost);
+        let displaced: BTreeSet<usize> = stays.map(|stay| stay.job as usize).chain(failed).collect();
         let gone = displaced.iter().copied().filter(|job| outcome.jobs[*job].state != JobState::Running);
         let gone = gone.collect();
         (displaced, gone)
@@ -382,20 +361,7 @@ impl<'a> Cluster<'a> {
         for (kind, jobs) in by_kind.into_iter().sorted() {
             // All jobs of a kind have the same trouble.
             let (owner, refusal) = (self.owner(kind), outcome.refusal(jobs[0]));
-            let has_failed = outcome.jobs[jobs[0]].state == JobState::Finished;
-            let why = match (refusal, owner.retries.filter(|_| has_failed)) {
-                (Some(refusal), _) => refusal.to_string(),
-                (None, Some(Retries { left: 0, field })) => {
-                    format!("stops for good: its Job has no retry left ({field})")
-                }
-                (None, Some(Retries { left, field })) => {
-                    format!(
-                        "stops for good: its Job fails if it loses more than {} ({field})",
-                        counted(left as u64, "pod")
-                    )
-                }
-                (None, _) => String::new(),
-            };
+            let why = refusal.map(ToString::to_string).unwrap_or_default();
             let of_owner = (0..kinds).filter(|other| self.owner(*other).is(owner));
             let group = groups.entry((owner.to_string(), why)).or_insert_with_key(|(of, why)| Group {
                 of: of.clone(),

@@ -6,6 +6,7 @@ use std::fmt;
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::Value;
 use huddle_problem::plan::Plan;
+use huddle_problem::wording::counted;
 use huddle_problem::workload::Kind;
 use itertools::Itertools;
 
@@ -80,6 +81,27 @@ pub struct Retries {
     pub left: usize,
     /// The field of the Job that says so, such as `backoffLimit`.
     pub field: &'static str,
+    /// Its pods on nodes that are not ready. It has not counted them as lost yet.
+    pub stranded: usize,
+}
+
+impl Retries {
+    /// Whether the Job fails if it loses so many pods besides the stranded ones.
+    pub fn is_exceeded(&self, lost: usize) -> bool {
+        self.stranded + lost > self.left
+    }
+}
+
+impl fmt::Display for Retries {
+    /// As the reason why a pod does not run again.
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match (self.left as u64, self.field) {
+            (0, field) => write!(formatter, "its Job has no retry left ({field})"),
+            (left, field) => {
+                write!(formatter, "its Job fails if it loses more than {} ({field})", counted(left, "pod"))
+            }
+        }
+    }
 }
 
 /// What a disruption budget asks for.

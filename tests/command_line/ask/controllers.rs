@@ -287,8 +287,6 @@ fn about_job(spec: &str, nodes: [&str; 2], (more, question): (&str, &str)) -> (S
     ask_about(cluster, &(job + &pods.concat() + more), question)
 }
 
-// The cases of the following tests were tried with the controllers of Kubernetes 1.34.
-
 #[test]
 fn pods_on_a_node_that_is_not_ready_use_up_the_retries_of_their_job() {
     let code =
@@ -370,4 +368,76 @@ fn a_statefulset_leaves_new_pods_to_the_scheduler_of_its_template() {
     let objects = set + &pod("db-0", ("StatefulSet", "db"), (1, "a-0"), RUNS);
     let (text, code) = ask_about(Cluster::with(&["a"], 2), &objects, "lose a-0");
     assert!(code == Some(1) && text.contains("left to the scheduler volcano"), "{text}");
+}
+
+#[test]
+fn a_job_that_fails_with_a_node_that_is_not_ready_loses_its_other_pods_too() {
+    let (text, _) = about_job("backoffLimit: 0", ["a-0", "a-2"], ("", "lose a-2"));
+    assert!(text.contains("2 of 2 pods do not run again"), "{text}");
+    assert_eq!(about_job("backoffLimit: 0", ["a-0", "a-2"], ("", "lose a-1")).1, Some(0));
+}
+
+#[test]
+fn a_job_without_retries_fails_when_the_node_of_a_pod_that_it_waits_for_is_deleted() {
+    let old = pod("old", ("Job", "work"), (1, "a-2"), [DELETED, "Running"]);
+    let code = |retries| {
+        about_job(
+            &format!("podReplacementPolicy: Failed, backoffLimit: {retries}"),
+            ["a-0", "a-1"],
+            (&old, "lose a-2"),
+        )
+        .1
+    };
+    assert_eq!([0, 1].map(code), [Some(1), Some(0)]);
+}
+
+#[test]
+fn a_job_fails_by_preemption_only_if_the_room_of_those_that_fail_anyway_is_not_enough() {
+    let lose = |cores_of_web| {
+        let other = object("batch/v1", "Job", "other", "spec: {backoffLimit: 0}");
+        let web = pod("web", ("Operator", "web"), (cores_of_web, "a-0"), RUNS)
+            .replace("nodeName", "priority: 9, nodeName");
+        let objects = other + &pod("other", ("Job", "other"), (2, "a-1"), RUNS) + &web;
+        about_job("backoffLimit: 0", ["a-0", "a-1"], (&objects, "lose a-0")).0
+    };
+    assert!(!lose(2).contains("job/other"), "{}", lose(2));
+    assert!(lose(3).contains("a higher priority preempts some"), "{}", lose(3));
+}
+
+/// The same object as if it was saved from a cluster.
+fn saved(manifest: &str) -> String {
+    manifest.replacen("metadata: {", "metadata: {creationTimestamp: '2026-01-01T00:00:00Z', ", 1)
+}
+
+/// A saved Deployment `web` with two pods of one core each.
+fn saved_web() -> String {
+    let pods = ["one", "two"].map(|name| pod(name, ("Deployment", "web"), (1, "a-0"), RUNS));
+    saved(&controller("Deployment", "web", "cpu: 1", ["replicas: 2", ""])) + &pods.concat()
+}
+
+#[test]
+fn a_manifest_replaces_the_pods_whose_requests_it_changes_whichever_file_comes_first() {
+    let fits = |requests, own| {
+        let manifest = controller("Deployment", "web", requests, [own, ""]);
+        [[&*saved_web(), &manifest], [&manifest, &saved_web()]]
+            .map(|both| all_fit(Cluster::with(&["a"], 1), &both))
+    };
+    assert_eq!(fits("cpu: 2", ""), [true; 2]);
+    assert_eq!(fits("cpu: 3", ""), [false; 2]);
+    assert_eq!(fits("cpu: 3", "replicas: 1"), [true; 2]);
+    assert_eq!(fits("cpu: 3", "paused: true"), [true; 2]);
+}
+
+#[test]
+fn a_manifest_without_a_namespace_is_said_not_to_replace_an_object_in_another_one() {
+    let manifest = controller("Deployment", "web", "cpu: 1", ["", ""]).replace("namespace: shop", "");
+    let (text, _) = ask_about(Cluster::with(&["a"], 1), &(saved_web() + &manifest), "pending");
+    assert!(text.contains("has no `metadata.namespace`"), "{text}");
+}
+
+#[test]
+fn a_manifest_starts_a_finished_job_again_only_as_a_hook_of_helm() {
+    let done = saved(&job(["", "", "conditions: [{type: Complete, status: 'True'}]"]));
+    let fits = |metadata| all_fit(Cluster::with(&["a"], 1), &[&done, &job([metadata, "", ""])]);
+    assert!(fits("") && !fits("annotations: {helm.sh/hook: pre-upgrade}"));
 }

@@ -230,7 +230,7 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
             }
             copies.stops += usize::from(ended < Nanos::MAX);
             let retries = cluster.owner(kind_of(job)).retries.filter(|_| copies.is_owner);
-            copies.fails_by = retries.filter(|it| copies.stops > it.left).map(|it| it.field);
+            copies.fails_by = retries.filter(|it| it.is_exceeded(copies.stops)).map(|it| it.field);
         }
         turns.extend((started >= CHANGE && is_ready(job)).then_some((started, 1, job)));
         turns.extend((ended < Nanos::MAX && is_ready(job)).then_some((ended, -1, job)));

@@ -12,10 +12,10 @@ use super::budgets;
 use super::cluster::{Cluster, Node};
 use super::object::{Controller, Object, PORT, Pod, PodSpec, StatusCondition, Taint, is_not_ready};
 use super::objects::{Identity, Objects, identity};
-use super::owners::{Family, families, without_hash};
+use super::owners::{Family, families, misplaced, without_hash};
 use super::quantity::{Amounts, Quantity, exceeds};
 use super::volumes::{Claimant, DISK, Reach, Volumes};
-use crate::directory::{Owner, Retries};
+use crate::directory::Owner;
 
 /// Notices for those who run the scenario. They say nothing about where the pods of the cluster go.
 const DIFFER: &str = "differ in what they need, and become a kind for each";
@@ -126,6 +126,7 @@ pub(super) fn gather<'o>(
         .filter_map(|pod| Some((cluster.node_of(&pod.spec)?, pod)))
         .into_group_map();
     let (mut kinds, mut fixed, mut daemons) = (Vec::new(), Vec::new(), BTreeMap::new());
+    notices.splice(..0, misplaced(objects));
     notices.extend(displaced(objects));
     let is_single =
         |([kind, ..], family): &(&Identity, &Family)| kind == "Pod" && family.model().spec.is_bound();
@@ -156,6 +157,11 @@ pub(super) fn gather<'o>(
                 continue;
             }
         }
+        let waits_for_old_pods = family.waits_for_old_pods(kind);
+        let is_awaited =
+            |pod: &&Pod| waits_for_old_pods && !pod.has_ended() && is_stuck(pod, objects, cluster);
+        family.pods.extend(family.gone.iter().copied().filter(is_awaited));
+        family.stranded = family.pods.iter().filter(|pod| is_on_silent_node(pod, objects, cluster)).count();
         let own = family.wanted(kind);
         // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the target that a manifest brings.
         let limits = scaled.get(owner).filter(|(.., is_able)| own > 0 && (*is_able || family.is_written()));
@@ -175,7 +181,7 @@ pub(super) fn gather<'o>(
             || family.pods.iter().any(|pod| interest == Interest::More(&pod.metadata.name));
         let mut replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
         // Other questions are about what happens once such a node is gone.
-        if kind == "StatefulSet" && matches!(interest, Interest::Waiting(_)) {
+        if (kind == "StatefulSet" || waits_for_old_pods) && matches!(interest, Interest::Waiting(_)) {
             let is_held =
                 |it: &&mut Replica| it.state == State::Made && is_on_silent_node(it.pod, objects, cluster);
             for Replica { reach, .. } in replicas.iter_mut().filter(is_held) {
@@ -186,11 +192,8 @@ pub(super) fn gather<'o>(
         let is_named =
             |it: &Replica| family.controller.is_none() && interest == Interest::More(&it.pod.metadata.name);
         replicas.iter_mut().for_each(|it| it.is_model |= is_named(it));
-        let mut made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
-        let lost = Losses::of(&family, kind, objects, cluster).all();
-        let retries = family.retries(kind).map(|it| Retries { left: it.left.saturating_sub(lost), ..it });
-        made.iter_mut().for_each(|made| made.owner.retries = retries);
-        notices.extend(differences(&family, owner, wanted, &made, &selected, cluster));
+        let made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
+        notices.extend(differences(&family, owner, (wanted, with_next), &made, &selected, cluster));
         kinds.extend(made);
     }
     volumes.finish(cluster, notices);
@@ -333,7 +336,7 @@ fn replicas<'o>(
     let (pods, model) = (&family.pods, family.model());
     let claims = family.controller.map_or(&[][..], |controller| &controller.spec.volume_claim_templates);
     let some_run = pods.iter().any(|pod| pod.spec.is_bound());
-    let (no_replacement, losses) = (family.no_replacement(kind), Losses::of(family, kind, objects, cluster));
+    let no_replacement = family.no_replacement(kind);
     let serving: BTreeSet<_> =
         pods.iter().filter(|pod| pod.spec.is_bound()).filter_map(|pod| other_scheduler(&pod.spec)).collect();
     let mut replica = |pod: &'o Pod, name: &str, state| {
@@ -348,8 +351,8 @@ fn replicas<'o>(
         };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
         let rejected = match state {
-            State::Made if is_on_silent_node(pod, objects, cluster) => no_replacement(pod, losses.all()),
-            State::Made if pod.spec.is_bound() => no_replacement(pod, losses.all() + 1),
+            State::Made if is_on_silent_node(pod, objects, cluster) => no_replacement(pod, 0),
+            State::Made if pod.spec.is_bound() => no_replacement(pod, 1),
             State::Made => pod.spec.rejected.clone(),
             State::Wanted | State::Next => pod.spec.rejected.clone().or_else(|| family.no_more()),
         };
@@ -379,12 +382,14 @@ fn replicas<'o>(
     let number = |name: &str| name.rsplit('-').next()?.parse::<u64>().ok();
     let not_ready = replicas.iter().filter(|it| !it.is_ready && is_ordered(kind, controller));
     let first_not_ready = not_ready.filter_map(|it| number(&it.pod.metadata.name)).min();
-    for (position, (state, name)) in states.chain(with_next.then_some(State::Next)).zip(free).enumerate() {
+    for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
         let mut missing = replica(model, &name, state);
         missing.is_ready = first_not_ready.is_none_or(|first| number(&name) < Some(first));
         let old = objects.pods.get(&identity("Pod", model.metadata.namespace(), &name));
-        let has_stuck_name = kind == "StatefulSet" && old.is_some_and(|old| is_stuck(old, objects, cluster));
-        if state == State::Wanted && (has_stuck_name || position < losses.stuck) {
+        if kind == "StatefulSet"
+            && state == State::Wanted
+            && old.is_some_and(|old| is_stuck(old, objects, cluster))
+        {
             missing.reach.held =
                 Some("is not made until the old pod is gone, whose node is not ready".to_owned());
         }
@@ -405,28 +410,6 @@ fn is_ordered(kind: &str, controller: &Controller) -> bool {
 /// Whether a pod is being deleted on a node that is not ready. That goes on until the node answers, or is deleted itself.
 fn is_stuck(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
     pod.metadata.deletion_timestamp.is_some() && is_on_silent_node(pod, objects, cluster)
-}
-
-/// The pods that a controller has on nodes that are not ready, and has not counted as failed yet.
-struct Losses {
-    /// Those that it takes to be running.
-    unnoticed: usize,
-    /// Those that are being deleted, if it waits for them to end.
-    stuck: usize,
-}
-
-impl Losses {
-    fn of(family: &Family, kind: &str, objects: &Objects, cluster: &Cluster) -> Self {
-        let awaited = if family.waits_for_old_pods(kind) { &family.gone[..] } else { &[] };
-        Self {
-            unnoticed: family.pods.iter().filter(|pod| is_on_silent_node(pod, objects, cluster)).count(),
-            stuck: awaited.iter().filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)).count(),
-        }
-    }
-
-    fn all(&self) -> usize {
-        self.unnoticed + self.stuck
-    }
 }
 
 /// Whether the node of a pod is there, but not ready.
@@ -535,7 +518,7 @@ fn kinds_of<'o>(
                 .collect(),
             homeless: homeless.map(|(position, it)| (position, it.pod.spec.node_name.clone())).collect(),
             budgets: BTreeMap::new(),
-            retries: None,
+            retries: family.retries(kind),
             is_planned: count == 0,
             has_untied_volume: replicas[0].reach.is_untied,
             counts_lost_nodes: !counting.is_empty(),
@@ -566,7 +549,7 @@ fn kinds_of<'o>(
 fn differences(
     family: &Family,
     [kind, _, name]: &Identity,
-    wanted: usize,
+    (wanted, has_next): (usize, bool),
     kinds: &[Kind],
     selected: &BTreeMap<&String, BTreeSet<&String>>,
     cluster: &Cluster,
@@ -612,10 +595,28 @@ fn differences(
     let last =
         ordered.map(|it| format!("{name}-{}", (it.spec.ordinals.start as usize + wanted).saturating_sub(1)));
     let holds_up = |pod: &&Pod| {
-        last.as_ref().is_some_and(|last| *last != pod.metadata.name)
+        last.as_ref().is_some_and(|last| *last != pod.metadata.name || has_next)
             && (is_not_ready(&pod.status.conditions) || !pod.spec.is_bound())
     };
+    let revision = family.controller.and_then(|it| it.status.update_revision.as_ref());
+    let (updated, outdated): (Vec<&Pod>, Vec<&Pod>) = family
+        .pods
+        .iter()
+        .filter(|_| revision.is_some())
+        .partition(|pod| pod.metadata.labels.get(REVISION) == revision);
+    let is_sick = !updated.is_empty() && updated.iter().all(|pod| is_not_ready(&pod.status.conditions));
+    let has_shrunk = family.has_outdated_pods(kind)
+        && outdated.iter().any(|pod| exceeds(&pod.spec.requests(), &spec.requests()));
     let notices = [
+        family.replaces_pods().then(|| {
+            format!("the manifest changes the requests or rules of {name}; here, all its pods are replaced at once")
+        }),
+        (is_sick && !outdated.is_empty()).then(|| {
+            format!("no pod of the new revision of {name} is ready; in the cluster, its other pods may start again with that revision, but here they are ready")
+        }),
+        has_shrunk.then(|| {
+            format!("{name} has pods of an old revision that request more than its template; here, they still do if they start again, and new ones do not, whatever its `partition`")
+        }),
         family.pods.iter().any(holds_up).then(|| {
             format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
         }),

@@ -34,6 +34,9 @@ macro_rules! objects {
     )*};
 }
 
+/// The annotation that says at which steps Helm makes an object.
+pub(super) const HOOK: &str = "helm.sh/hook";
+
 /// An object whose status does not matter.
 pub(super) type Plain<Spec> = Object<Spec, IgnoredAny>;
 pub(super) type Machine = Object<MachineSpec, MachineStatus>;
@@ -160,12 +163,15 @@ objects! {
         suspend: bool,
         managed_by: Option<String>,
         paused: bool,
+        update_strategy: UpdateStrategy,
         selector: Selector,
         template: Pod,
         volume_claim_templates: Vec<Claim>,
         ordinals: Ordinals,
     }
     Ordinals { start: u32 }
+    UpdateStrategy { r#type: String, rolling_update: RollingUpdate }
+    RollingUpdate { partition: u32 }
     FailurePolicy { rules: Vec<FailureRule> }
     FailureRule { action: String, on_pod_conditions: Vec<StatusCondition> }
     ControllerStatus {
@@ -178,6 +184,8 @@ objects! {
         #[serde(alias = "updatedNumberScheduled")] updated_replicas: usize,
         /// Whether it takes the place of a controller whose pods are up to date, and whose template requests the same.
         #[serde(skip)] keeps_requests: bool,
+        /// Whether it is a manifest that replaces all pods with ones that have other requests or rules.
+        #[serde(skip)] replaces_pods: bool,
     }
     CronJob { suspend: bool, job_template: Controller }
     ReplicationController { replicas: Option<u16>, selector: Labels, template: Pod }
@@ -258,11 +266,15 @@ impl Metadata {
         self.owner_references.iter().find(|owner| owner.controller)
     }
 
+    /// Whether it is a manifest, and was not saved from a cluster.
+    pub fn is_written(&self) -> bool {
+        self.creation_timestamp.is_none()
+    }
+
     /// Whether `helm template` has printed this, although Helm only makes it for a test, a deletion or a rollback.
     pub fn is_idle_hook(&self) -> bool {
         let is_idle = |hook: &str| ["test", "delete", "rollback"].iter().any(|word| hook.contains(word));
-        self.creation_timestamp.is_none()
-            && self.annotations.get("helm.sh/hook").is_some_and(|hooks| hooks.split(',').all(is_idle))
+        self.is_written() && self.annotations.get(HOOK).is_some_and(|hooks| hooks.split(',').all(is_idle))
     }
 }
 

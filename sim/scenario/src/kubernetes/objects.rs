@@ -23,7 +23,8 @@ pub(super) fn identity(kind: &str, namespace: &str, name: &str) -> Identity {
     [kind, namespace, name].map(str::to_owned)
 }
 
-/// Objects in the order of the files. Of two with the same identity, the later one counts.
+/// Objects in the order of the files. Of two with the same identity, the later one counts. The manifest of a controller or a budget also counts
+/// if it comes before the saved object.
 #[derive(Default)]
 pub(super) struct Objects {
     pub machines: IndexMap<Identity, Machine>,
@@ -71,6 +72,13 @@ impl Incoming<'_> {
             ));
         }
         let identity = identity(kind, metadata.namespace(), &metadata.name);
+        let is_to_be_applied = kept.get(&identity).is_some_and(|earlier| earlier.metadata.is_written());
+        if is_to_be_applied
+            && !metadata.is_written()
+            && ["PodDisruptionBudget", "HorizontalPodAutoscaler"].contains(&kind)
+        {
+            return Ok(());
+        }
         kept.insert(identity, Object { number: self.number, place: self.place, ..object });
         Ok(())
     }
@@ -84,14 +92,38 @@ impl Incoming<'_> {
                 format!("the `parallelism` of this {kind} asks for {pods} pods at once, at most {most} fit");
             return Err(Mismatch::new(Some(place), message));
         }
-        let Object { metadata, spec, status, .. } = &mut controller;
-        let earlier = objects.controllers.get(&identity(kind, metadata.namespace(), &metadata.name));
-        let is_rolled_out =
-            |it: &&Controller| it.status.keeps_requests || it.status.updated_replicas >= wanted(kind, it);
-        status.keeps_requests = earlier
-            .filter(is_rolled_out)
-            .is_some_and(|it| it.spec.template.spec.requests() == spec.template.spec.requests());
+        let metadata = &controller.metadata;
+        match objects.controllers.get_mut(&identity(kind, metadata.namespace(), &metadata.name)) {
+            Some(earlier) if earlier.metadata.is_written() && !metadata.is_written() => {
+                apply(kind, earlier, &controller);
+                return Ok(());
+            }
+            Some(earlier) => apply(kind, &mut controller, earlier),
+            None => {}
+        }
         self.keep(controller, &mut objects.controllers)
+    }
+}
+
+/// Lets a controller take the place of an earlier one, as `kubectl apply` does.
+fn apply(kind: &str, Object { metadata, spec, status, .. }: &mut Controller, earlier: &Controller) {
+    let (new, old) = (&spec.template.spec, &earlier.spec.template.spec);
+    let has_same_requests = new.requests() == old.requests();
+    let is_rolled_out =
+        earlier.status.keeps_requests || earlier.status.updated_replicas >= wanted(kind, earlier);
+    status.keeps_requests = is_rolled_out && has_same_requests;
+    if !metadata.is_written() || earlier.metadata.is_written() {
+        return;
+    }
+    let strategy = &spec.update_strategy;
+    let rolls = !spec.paused && strategy.r#type != "OnDelete" && strategy.rolling_update.partition == 0;
+    status.replaces_pods = ["Deployment", "StatefulSet"].contains(&kind)
+        && rolls
+        && !(has_same_requests && new.has_rules_of(old));
+    spec.replicas = spec.replicas.or(earlier.spec.replicas);
+    // A Job does not start again, unless Helm deletes it first.
+    if kind == "Job" && !metadata.annotations.contains_key(HOOK) {
+        status.clone_from(&earlier.status);
     }
 }
 

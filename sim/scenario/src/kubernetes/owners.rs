@@ -1,6 +1,7 @@
 //! Which pods belong to which controller.
 
 use std::cmp::Reverse;
+use std::collections::HashMap;
 
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
@@ -16,12 +17,14 @@ use crate::directory::Retries;
 pub(super) struct Family<'o> {
     pub controller: Option<&'o Controller>,
     pub pods: Vec<&'o Pod>,
-    /// Pods that have ended or are being deleted, if they name the controller itself as their owner.
+    /// Pods that have ended or are being deleted, if their owner is known.
     pub gone: Vec<&'o Pod>,
     /// The Jobs of a CronJob that have not ended.
     pub jobs: Vec<&'o Controller>,
     /// Whether the owner of its pods is being deleted, but a finalizer holds it.
     is_deleted: bool,
+    /// How many of its pods are on nodes that are not ready.
+    pub stranded: usize,
 }
 
 impl<'o> Family<'o> {
@@ -54,18 +57,22 @@ impl<'o> Family<'o> {
         let waits = |job: &Controller| {
             job.spec.pod_replacement_policy == "Failed" || job.spec.pod_failure_policy.is_some()
         };
-        self.jobs.first().copied().or(self.controller).is_some_and(|job| kind.ends_with("Job") && waits(job))
+        kind.ends_with("Job") && chain(self.controller, self.jobs.iter().copied()).any(waits)
     }
 
     /// How many more pods it can lose before it fails; `None` if there is no limit.
     pub fn retries(&self, kind: &str) -> Option<Retries> {
         let job @ Object { spec, status, .. } = self.job(kind)?;
+        let left = |limit: usize, used, field| Retries {
+            left: limit.saturating_sub(used),
+            field,
+            stranded: self.stranded,
+        };
         match action_on_loss(job) {
             "Ignore" => return None,
-            "FailJob" => return Some(Retries { left: 0, field: "podFailurePolicy" }),
+            "FailJob" => return Some(left(0, 0, "podFailurePolicy")),
             _ => {}
         }
-        let left = |limit: usize, used, field| Retries { left: limit.saturating_sub(used), field };
         let of_pods = spec.backoff_limit.or(spec.backoff_limit_per_index.is_none().then_some(6));
         let of_indexes =
             spec.max_failed_indexes.filter(|_| self.pods.iter().all(|pod| is_last_try(job, pod)));
@@ -74,14 +81,12 @@ impl<'o> Family<'o> {
         chain(of_pods, of_indexes).min_by_key(|retries| retries.left)
     }
 
-    /// Why no pod would be made in place of this one, if it has lost so many pods with it.
+    /// Why no pod would be made in place of this one, if so many are lost besides the stranded ones.
     pub fn no_replacement(&self, kind: &str) -> impl Fn(&Pod, usize) -> Option<String> {
         let (job, retries) = (self.job(kind), self.retries(kind));
         move |pod, lost| {
             let why = match (job, retries) {
-                (_, Some(Retries { left, field })) if lost > left => {
-                    format!("its Job has no retry left ({field})")
-                }
+                (_, Some(retries)) if retries.is_exceeded(lost) => retries.to_string(),
                 (Some(job), _) if is_last_try(job, pod) => "its index has no retry left".to_owned(),
                 (Some(job), _) if is_ending(job) => {
                     "another pod has succeeded, and its Job has no `completions`".to_owned()
@@ -105,7 +110,12 @@ impl<'o> Family<'o> {
 
     /// Whether its controller is a manifest that the cluster has yet to carry out.
     pub fn is_written(&self) -> bool {
-        self.controller.is_some_and(|it| it.metadata.creation_timestamp.is_none())
+        self.controller.is_some_and(|it| it.metadata.is_written())
+    }
+
+    /// Whether a manifest replaces all its pods. It then has none, and wants new ones.
+    pub fn replaces_pods(&self) -> bool {
+        self.controller.is_some_and(|it| it.status.replaces_pods)
     }
 
     /// Whether some pods may be of an earlier revision than the template. Jobs and ReplicaSets have no revisions.
@@ -130,7 +140,8 @@ pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
     {
         let owner = pod.metadata.controller();
         if pod.has_ended() || pod.metadata.deletion_timestamp.is_some() {
-            let family = owner.and_then(|it| families.get_mut(&identity(&it.kind, namespace, &it.name)));
+            let family = owner
+                .and_then(|it| families.get_mut(&root(objects, &identity(&it.kind, namespace, &it.name))));
             family.into_iter().filter(|it| it.controller.is_some()).for_each(|family| family.gone.push(pod));
             continue;
         }
@@ -157,6 +168,7 @@ pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
         family.is_deleted |= is_deleted && family.controller.is_none();
         family.pods.push(pod);
     }
+    families.values_mut().filter(|family| family.replaces_pods()).for_each(|family| family.pods.clear());
     // Of the pods that wait already, the scheduler looks at the most important ones first, and then at those that were made first.
     let urgency =
         |pod: &Pod| Some((Reverse(pod.spec.priority.unwrap_or(0)), pod.metadata.creation_timestamp.clone()?));
@@ -293,4 +305,19 @@ fn may_own(kind: &str, controller: &Controller, pod: &Pod) -> bool {
             .is_none_or(|owner| owner.kind == kind || (owner.kind == "ReplicaSet" && kind == "Deployment"))
         && !selector.is_empty()
         && selector.matches(&pod.metadata.labels)
+}
+
+/// A notice on a manifest without a namespace that seems to be meant for an object in another one.
+pub(super) fn misplaced(objects: &Objects) -> Option<String> {
+    let (written, saved): (Vec<_>, Vec<_>) =
+        objects.controllers.iter().partition(|(_, it)| it.metadata.is_written());
+    let saved: HashMap<_, _> =
+        saved.into_iter().map(|([kind, namespace, name], _)| ((kind, name), namespace)).collect();
+    let mut written = written.into_iter().filter(|(_, it)| it.metadata.namespace.is_none());
+    written.find_map(|([kind, _, name], Object { place, .. })| {
+        let other = saved.get(&(kind, name))?;
+        Some(format!(
+            "{place}: {name} has no `metadata.namespace`, so it is a new {kind} in default, and does not replace the one in {other}"
+        ))
+    })
 }

@@ -1,0 +1,90 @@
+//! A Job of Kubernetes that loses more pods than it has retries fails, and ends all its other pods.
+//!
+//! ```text
+//! node a (lost)   train-0  web        web takes the room of train-1,
+//! node b          train-1             which ends together with train-0
+//! ```
+//!
+//! The scheduler knows nothing of retries. So a plan is run again, in which the pods of such Jobs end when the nodes are lost.
+
+use std::collections::BTreeMap;
+use std::io;
+
+use huddle_problem::plan::Plan;
+use huddle_problem::plan::faults::{Fault, FaultEvent};
+use huddle_problem::workload::Job;
+use huddle_problem::workload::outcome::{JobState, JobsOutcome};
+use huddle_problem::workload::refusal::Refusal;
+use huddle_scenario::directory::Owner;
+use itertools::Itertools;
+
+use super::{CHANGE, Cluster};
+
+/// The kinds of Jobs that fail, each with the reason why its pods do not run.
+type Failed = BTreeMap<usize, String>;
+
+/// Simulates a plan until no more Jobs fail. Their pods are [`JobState::Lost`] if they ran before the change. Only nodes that are lost for good
+/// count: an upgrade judges Jobs by itself, since it does not know at which step they still run.
+pub(super) fn with_failing_jobs(
+    cluster: &Cluster,
+    mut plan: Plan,
+    simulate: impl Fn(&Plan) -> io::Result<JobsOutcome>,
+) -> io::Result<JobsOutcome> {
+    let lost = plan.faults.events.iter().filter_map(|event| match event {
+        FaultEvent { fault: Fault::Crash(node), lasts: None, .. } => Some(cluster.container().name(*node)),
+        _ => None,
+    });
+    let (lost, mut outcome) = (lost.collect_vec(), simulate(&plan)?);
+    if lost.is_empty() || cluster.directory.owners.values().all(|owner| owner.retries.is_none()) {
+        return Ok(outcome);
+    }
+    let stays = outcome.stays().filter(|stay| stay.started < CHANGE && stay.ended >= CHANGE);
+    let (ran, mut failed) = (stays.map(|stay| stay.job as usize).collect_vec(), Failed::new());
+    while let Some(more) = failing(cluster, &outcome, &lost, &failed) {
+        failed.extend(more);
+        let workload = plan.workload_mut();
+        failed.iter().for_each(|(kind, why)| workload.kinds[*kind].held = Some(why.as_str().into()));
+        let end =
+            |job: &Job| Job { runs: failed.contains_key(&(job.kind as usize)).then_some(CHANGE), ..*job };
+        workload.drawn = workload.drawn.as_ref().map(|jobs| jobs.iter().map(end).collect());
+        outcome = simulate(&plan)?;
+    }
+    for job in ran {
+        let kind = outcome.jobs[job].job.kind as usize;
+        if let Some(why) = failed.get(&kind) {
+            outcome.jobs[job].state = JobState::Lost;
+            outcome.refusals[kind] = Some(Refusal { held: Some(why.clone()), ..Refusal::default() });
+        }
+    }
+    Ok(outcome)
+}
+
+/// The next Jobs that fail, if any do. These are the ones that lose too many pods with their nodes, or else the most important ones that
+/// are preempted too often: the room that they leave may spare the others.
+fn failing(cluster: &Cluster, outcome: &JobsOutcome, lost: &[&str], failed: &Failed) -> Option<Failed> {
+    let kinds = &cluster.workload().kinds;
+    let may_fail = |kind: &usize| cluster.owner(*kind).retries.is_some() && !failed.contains_key(kind);
+    let stays = outcome.interrupted.iter().filter(|stay| stay.ended >= CHANGE);
+    let losses = stays.map(|stay| (outcome.jobs[stay.job as usize].job.kind as usize, stay.is_preempted));
+    let losses = losses.filter(|(kind, _)| may_fail(kind));
+    let losses =
+        losses.map(|(kind, is_preempted)| (cluster.owner(kind).to_string(), is_preempted)).into_group_map();
+    let is_stranded = |owner: &Owner| owner.homeless.iter().any(|(_, node)| lost.contains(&&**node));
+    let stranded =
+        (0..kinds.len()).map(|kind| cluster.owner(kind)).filter(|it| is_stranded(it)).collect_vec();
+    let (mut by_nodes, mut by_preemption) = (Vec::new(), Vec::new());
+    for kind in (0..kinds.len()).filter(may_fail) {
+        let (owner, retries) = (cluster.owner(kind), cluster.owner(kind).retries?);
+        let losses = losses.get(&owner.to_string()).map_or(&[][..], Vec::as_slice);
+        let with_nodes = losses.iter().filter(|is_preempted| !**is_preempted).count();
+        let is_hit = with_nodes > 0 || stranded.iter().any(|other| other.is(owner));
+        if is_hit && retries.is_exceeded(with_nodes) {
+            by_nodes.push((kind, format!("stops for good: {retries}")));
+        } else if !losses.is_empty() && retries.is_exceeded(losses.len()) {
+            by_preemption
+                .push((kind, format!("stops for good: a higher priority preempts some, and {retries}")));
+        }
+    }
+    let by_preemption = by_preemption.into_iter().max_set_by_key(|(kind, _)| kinds[*kind].priority);
+    [by_nodes, by_preemption].into_iter().find(|next| !next.is_empty()).map(Failed::from_iter)
+}
