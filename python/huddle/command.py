@@ -20,7 +20,6 @@ from typing import Any, TypeAlias
 
 from huddle import _huddle
 from huddle._huddle import Node
-from huddle.errors import Notice
 
 #: A strategy: an object of your own class, or the name of one that `huddle compare --help` lists. `compare`
 #: also takes settings with it: `classic:bid_boost=2`.
@@ -144,10 +143,7 @@ def call(
         if show is not None:
             show.close()
     # A scenario that repeats its run prints a line for each.
-    printed = json.loads(text.partition("\n")[0]) if text.startswith("{") else {}
-    for notice in printed.get("study", printed).get("notices", ()):
-        warnings.warn(notice, Notice, stacklevel=3)
-    return code, printed
+    return code, json.loads(text.partition("\n")[0]) if text.startswith("{") else {}
 
 
 def options(**values: object) -> list[str]:
@@ -171,8 +167,10 @@ def plain(value: Any) -> Any:
     """The number or the list in a value of numpy. Raises `TypeError` for anything else, such as a time."""
     kind = getattr(getattr(value, "dtype", None), "kind", None)
     if kind == "f":
-        # `tolist` would make 0.699999988 of the 0.7 in a `float32`.
-        return [*value] if value.ndim else float(str(value))
+        if value.ndim:
+            return [*value]
+        # `tolist` would make 0.699999988 of the 0.7 in a `float32`. Large whole numbers print roughly.
+        return float(value) if float(value).is_integer() else float(str(value))
     if hasattr(value, "tolist") and kind not in ("m", "M"):
         return value.tolist()
     raise TypeError(f"a scenario cannot contain {value!r}")

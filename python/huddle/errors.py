@@ -21,7 +21,7 @@ class Finding(NamedTuple):
 
 
 class Notice(UserWarning):
-    """What the command would print as a notice, such as that jobs of a table were left out."""
+    """Something that may be a mistake in a scenario, such as that jobs of a table were left out."""
 
 
 class ScenarioError(ValueError):

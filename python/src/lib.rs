@@ -118,17 +118,16 @@ fn call(
     }
 }
 
-/// Reads a scenario file with other values of some fields. Returns its name, its strategy, its text, its graphs as JSON, and the files that it names.
+/// The name of a scenario, its strategy, its text, its graphs as JSON, the files that it names, and its notices.
+type Read = (String, String, String, String, Vec<PathBuf>, Vec<String>);
+
+/// Reads a scenario file with other values of some fields.
 #[pyfunction]
-fn read(
-    py: Python<'_>,
-    file: PathBuf,
-    values: Vec<(String, String)>,
-) -> PyResult<(String, String, String, String, Vec<PathBuf>)> {
+fn read(py: Python<'_>, file: PathBuf, values: Vec<(String, String)>) -> PyResult<Read> {
     let plan = py.detach(|| huddle::read(&file, values));
     let plan = plan.map_err(|failure| exception(py, &failure, &Raised::default()))?;
     let graphs = serde_json::to_string(&GraphRecord::of(&plan.instance)).unwrap_or_default();
-    Ok((plan.name, plan.bidding.strategy, plan.source.to_string(), graphs, plan.files.to_vec()))
+    Ok((plan.name, plan.bidding.strategy, plan.source.to_string(), graphs, plan.files.to_vec(), plan.notices))
 }
 
 /// The exception for a failure. Those of `huddle/errors.py` say more than a text.

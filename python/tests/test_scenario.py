@@ -301,6 +301,11 @@ def test_a_float32_counts_as_the_number_that_it_prints():
         assert scenario.run().stitching == {"a": 1}
 
 
+def test_a_large_whole_number_in_a_float32_stays_exact():
+    scenario = huddle.Scenario(line_of({"v": np.float32(2**30)}), {"a": {"type": "t"}})
+    assert scenario.container.nodes[0]["v"] == 2**30
+
+
 def test_a_time_of_numpy_does_not_become_a_count_of_nanoseconds():
     with pytest.warns(UserWarning, match="hold: boot$"):
         huddle.Scenario(line_of({"boot": np.timedelta64(5, "ns")}), {"a": {"type": "t"}})
@@ -329,9 +334,10 @@ def test_empty_cells_among_scores_are_left_out():
     assert huddle.Scenario(line_of({}, {}), request).run().stitching == {"a": 1}
 
 
-def test_notices_of_runs_and_studies_are_warnings():
+def test_notices_about_a_scenario_are_warnings_once():
     scenario = huddle.Scenario(line_of({"cpu": 1}, {"cpu": 2}), {"a": {"type": "t"}})
     with pytest.warns(huddle.Notice, match="no node lists `cpus`"):
-        scenario.replace({"container.nodes.1.cpus": 3}).run()
-    with pytest.warns(huddle.Notice, match="has none named `4`"):
-        huddle.sweep(scenario, {"container.nodes.4.cpu": [1, 2]}, seeds=1)
+        typo = scenario.replace({"container.nodes.1.cpus": 3})
+    with pytest.warns(huddle.Notice, match="has none named `4`") as found:
+        typo.replace({"container.nodes.4.cpu": 1})
+    assert len(found) == 1

@@ -172,12 +172,10 @@ fn traces_with_dates_share_one_clock_unless_they_are_weeks_apart() {
 
 #[test]
 fn a_column_of_a_trace_that_seems_to_name_entities_is_pointed_out() {
-    let trace = |column: &str, [one, other]: [&str; 2]| {
-        format!("time,{column},x,y\n0,{one},0,0\n1,{other},900,0\n2,{one},1,0\n3,{other},901,0\n")
-    };
-    let summary = with_traces(&trace("cab", ["a", "b"]), &trace("speed", ["0.5", "1.5"]));
+    let cabs = "time,hired,cab,x,y\n0,0,a,0,0\n1,0,b,900,0\n2,1,a,1,0\n3,1,b,901,0\n";
+    let summary = with_traces(cabs, "time,hired,x,y\n0,0,0,0\n1,0,5,0\n2,1,10,0\n3,1,15,0\n");
     let notices = summary["notices"].to_string();
-    assert!(notices.contains("{entity: cab}") && !notices.contains("speed"), "{notices}");
+    assert!(notices.contains("{entity: cab}") && !notices.contains("hired"), "{notices}");
 }
 
 #[test]

@@ -160,6 +160,11 @@ fn makes_up(root: &Node, path: &str) -> Option<String> {
     if nodes.get(node).is_none() {
         return Some(format!("setting `{path}` adds a node: the {graph} has none named {}", quoted(node)));
     }
+    if root.get(graph)?.get("attributes").is_some_and(|laid| laid.get(attribute).is_some()) {
+        return Some(format!(
+            "setting `{path}` has no effect: `container.attributes.{attribute}` gives each node its value"
+        ));
+    }
     let is_new = nodes.entries().iter().all(|(_, node)| node.get(attribute).is_none());
     (is_new && graph == "container" && !["type", "rank"].contains(&attribute))
         .then(|| format!("setting `{path}` adds an attribute: no node lists {}", quoted(attribute)))

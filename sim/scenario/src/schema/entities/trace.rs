@@ -2,15 +2,15 @@
 //!
 //! Times count from the first one in the file.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 use std::path::Path;
 
 use huddle_problem::diagnostic::{Finding, TextPosition};
 use huddle_problem::mobility::{Point, WayPoint};
 use huddle_problem::wording::counted;
-use indexmap::IndexMap;
+use indexmap::{IndexMap, IndexSet};
 
-use super::{MOST_ENTITIES, NamedWay, Plane};
+use super::{NamedWay, Plane};
 use crate::import::cells::{check_closed, rows};
 use crate::import::scanner::Mistake;
 use crate::schema::calendar::{CALENDAR, moment};
@@ -57,6 +57,9 @@ const METRES: Range = (-2e9, 2e9);
 /// Latitudes and longitudes that fit. Some files count longitudes from 0 to 360.
 const DEGREES: [Range; 2] = [(-90.0, 90.0), (-180.0, 360.0)];
 
+/// A column with more different values is not taken for the names of entities.
+const MOST_NAMES: usize = 20_000;
+
 /// Seconds in a hundred years: no point may be farther from the first one in the file.
 const CENTURY: f64 = 3_155_760_000.0;
 
@@ -87,7 +90,8 @@ impl Trace {
                 file.path(),
                 quoted(&names)
             ));
-        } else if dropped > 0 {
+        }
+        if dropped > 0 {
             at.findings.notice(format!(
                 "{}: {} left out, since the same entity is somewhere else at that time; if they belong to several entities, name their \
                  column with `columns: {{entity: NAME}}`",
@@ -107,9 +111,13 @@ fn parse(text: &str, (least, most): Range) -> Result<f64, String> {
     number.ok_or_else(|| format!("expected a number from {least} to {most}"))
 }
 
-/// Whether a cell is a number with a fraction, such as a speed.
-fn is_fraction(text: &str) -> bool {
-    text.parse::<f64>().is_ok_and(|number| number.fract() != 0.0)
+/// The metres of all ways, if each point belongs to the `entity` of its position in the list.
+fn length(points: &[(f64, Point)], entity: impl Fn(usize) -> usize) -> f64 {
+    let mut last = HashMap::new();
+    let in_order = points.iter().enumerate().sorted_by(|(_, one), (_, other)| one.0.total_cmp(&other.0));
+    in_order
+        .filter_map(|(point, (_, place))| Some(last.insert(entity(point), *place)?.distance(*place)))
+        .sum()
 }
 
 /// The points of a file, while it is read.
@@ -185,11 +193,11 @@ impl Stops<'_> {
             true => [find(&columns.latitude)?, find(&columns.longitude)?],
             false => [find(&columns.x)?, find(&columns.y)?],
         };
-        // The values in the other columns, as long as they could be names.
+        // For each other column that may have names, these and the number of each point's name.
         let others =
             (0..heading.len()).filter(|column| !has_entities && ![time, one, other].contains(column));
-        let mut others: Vec<(usize, HashSet<String>)> =
-            others.map(|column| (column, HashSet::new())).collect();
+        let mut others: Vec<(usize, IndexSet<String>, Vec<usize>)> =
+            others.map(|column| (column, IndexSet::new(), Vec::new())).collect();
         for row in rows {
             check_closed(&row)?;
             if row.len() != heading.len() {
@@ -205,10 +213,6 @@ impl Stops<'_> {
                     Mistake::new(row[column].at, format!("found {cell} in the column {name}, {expected}"))
                 })
             };
-            others.retain_mut(|(column, names)| {
-                names.insert(row[*column].text.to_string());
-                names.len() <= MOST_ENTITIES && !is_fraction(&row[*column].text)
-            });
             let time = number(time, &|cell| self.time(cell))?;
             self.first.get_or_insert(time);
             let place = [
@@ -216,13 +220,22 @@ impl Stops<'_> {
                 number(other, &|cell| self.coordinate(cell, 1))?,
             ];
             self.add(entity.map(|entity| &*row[entity].text), time, place);
+            others.retain_mut(|(column, names, numbers)| {
+                let number = names.insert_full(row[*column].text.to_string()).0;
+                numbers.resize(self.by_entity.values().map(Vec::len).sum(), number);
+                names.len() <= MOST_NAMES
+            });
         }
         if self.by_entity.is_empty() {
             return Err(Mistake::new(0, "the table has no row with a position"));
         }
-        let points = self.by_entity[0].len();
-        let names = others.iter().filter(|(_, names)| (2..=points / 2).contains(&names.len()));
-        self.names = names.map(|(column, _)| heading[*column].to_owned()).next();
+        // A way that jumps between entities is much longer than their ways together. A column with a value for each point shortens any way.
+        let points = &self.by_entity[0];
+        let others = others.iter().filter(|(_, names, _)| (2..=points.len() / 2).contains(&names.len()));
+        let lengths = others.map(|(column, _, numbers)| (length(points, |point| numbers[point]), *column));
+        let shortest = lengths.min_by(|one, other| one.0.total_cmp(&other.0));
+        let shortest = shortest.filter(|(shortest, _)| 4.0 * shortest < length(points, |_| 0));
+        self.names = shortest.map(|(_, column)| heading[column].to_owned());
         Ok(())
     }
 
