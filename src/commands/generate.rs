@@ -30,7 +30,7 @@ which options these were. The container is written as a rule
 /// Arguments of `huddle generate`.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// The number of container nodes; topologies that only exist in some sizes, such as grids, get a few more or fewer
+    /// The number of container nodes; topologies that only exist in some sizes, such as grids, get more or fewer
     #[arg(long, value_name = "NUMBER", default_value_t = 30, value_parser = clap::value_parser!(u32).range(1..))]
     nodes: u32,
     /// The topology of the container graph

@@ -65,8 +65,7 @@ pub fn finish(
         Printing::Problems => String::new(),
         Printing::Screen => screen(results, &folder),
     })?;
-    let is_sound = results.summary.variants.iter().all(|variant| variant.broken.is_empty());
-    Ok(if is_sound { Exit::Done } else { Exit::Unmet })
+    Ok(if results.summary.is_broken { Exit::Unmet } else { Exit::Done })
 }
 
 fn screen(results: &Results, folder: &Path) -> String {

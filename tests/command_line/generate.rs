@@ -75,3 +75,10 @@ fn wrong_options_are_refused_with_a_suggestion() {
         assert!(ended.error.contains(told), "{arguments}: {}", ended.error);
     }
 }
+
+#[test]
+fn a_feasible_scenario_may_ask_for_one_of_thousands_of_groups() {
+    let ended =
+        Place::with(&[]).run("generate --groups 2000 --nodes 100 --kinds eq --conditions 8 --feasible");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+}

@@ -359,3 +359,11 @@ fn a_job_that_another_condition_keeps_waiting_lets_no_neighbours_take_its_room()
             cache: {demand: {cpu: 3}, where: [{same: {jobs: [first, web]}}, {diff: {jobs: [old]}}]}, web: {replicas: 2, demand: {cpu: 2}}}}}";
     assert_eq!(summary(text, "")["jobs"]["waiting"], 0);
 }
+
+#[test]
+fn validate_finds_an_upgrade_with_more_steps_than_a_run_can_have() {
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 1100, cpu: 1, zone: a}}, generate: {topology: ring}}, resources: {cpu: {}},
+        workload: {jobs: {x: {demand: {cpu: 1}}}, order: listed}, events: [{at: 1s, upgrade: {nodes: {zone: a}, takes: 1s}}]}";
+    let ended = Place::with(&[("it.yaml", text)]).run("validate it.yaml");
+    assert!(ended.code == Some(2) && ended.output.contains("raise `at_once`"), "{ended:?}");
+}

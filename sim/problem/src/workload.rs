@@ -116,7 +116,7 @@ impl Kind {
 
     /// The sum of its tasks' demands on a resource, in millionths.
     pub fn total(&self, resource: usize) -> u64 {
-        self.demands.iter().map(|demand| demand[resource]).sum()
+        self.demands.iter().map(|demand| demand[resource]).fold(0, u64::saturating_add)
     }
 
     /// The base credits of a node for a task (1 and the terms of conditions), or `None` if its type or its attributes do not fit. Looks

@@ -289,8 +289,11 @@ impl Registry {
     pub fn can_check(plan: &Plan, settings: &Settings) -> io::Result<()> {
         without_faults(plan)?;
         let name = ContractNet::spec().name;
+        let loses_nodes = settings.faults.crashes > 0 && !settings.faults.restarts;
         let refused = if let Some(mobility) = plan.mobility() {
             return clusters::election(plan, mobility).map(drop);
+        } else if plan.workload().is_none() && plan.bidding.strategy == name && loses_nodes {
+            format!("under `{name}`, all nodes must answer a request, so `--crashes` needs `--restarts`")
         } else if plan.workload().is_none() {
             return Ok(());
         } else if !plan.frameworks().is_empty() {

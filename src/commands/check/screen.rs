@@ -178,7 +178,9 @@ impl Screen<'_> {
         });
         let gone: Vec<&str> = end.gone().map(|node| container.name(node)).collect();
         let without = if gone.is_empty() { String::new() } else { format!("without {}: ", gone.join(", ")) };
-        format!("{without}{}", Vec::from_iter(texts).join("; "))
+        let texts =
+            if views.is_empty() { "no node is left".to_owned() } else { Vec::from_iter(texts).join("; ") };
+        without + &texts
     }
 
     fn outcome_json(&self, end: &End) -> Json {

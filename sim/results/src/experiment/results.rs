@@ -90,6 +90,9 @@ pub struct StudySummary {
     pub variants_total: u64,
     /// The variants; the first 10,000 if there are more.
     pub variants: Vec<VariantSummary>,
+    /// Whether a run has broken a property, also one of a variant that is not listed.
+    #[serde(skip)]
+    pub is_broken: bool,
     /// What each value of a field changes, compared with the first one, where everything else is equal.
     pub contrasts: Vec<Contrast>,
     /// The different stitchings of repeated runs, the most frequent first; at most 1,000.
@@ -200,8 +203,15 @@ impl StudySummary {
         self.drawn |= do_seeds_matter(study, runs.iter());
         let walls = Spread::of(runs.iter().map(|run| run.wall_seconds)).filter(|_| self.measured.len() < 100);
         self.measured.extend(walls.map(|walls| (variant.name.clone(), walls)));
+        let was_broken = self.is_broken;
+        self.is_broken |= !variant.broken.is_empty();
         if self.variants.len() < VARIANTS_LISTED_MAX {
             self.variants.push(variant);
+        } else if self.is_broken && !was_broken {
+            let properties = variant.broken.iter().join(", ");
+            self.about
+                .notices
+                .push(format!("runs with {} break {properties}; runs.csv has all runs", variant.name));
         }
     }
 }

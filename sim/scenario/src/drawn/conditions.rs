@@ -99,7 +99,10 @@ pub(super) fn holding(
     let mut conditions = Vec::new();
     for _ in 0..recipe.conditions {
         let kind = kind(source, &recipe.tests);
-        conditions.push((0..DRAWS_MAX).map(|_| attribute_condition(source, recipe, kind)).find(&is_met)?);
+        // Only one of all groups is the right one.
+        let groups = if matches!(kind, TestKind::Eq | TestKind::In) { recipe.groups } else { 0 };
+        let draws = DRAWS_MAX.saturating_mul(1 + groups / 100);
+        conditions.push((0..draws).map(|_| attribute_condition(source, recipe, kind)).find(&is_met)?);
     }
     for kind in &recipe.compositions {
         conditions.push((0..DRAWS_MAX).map(|_| composition_condition(source, recipe, *kind)).find(&is_met)?);
