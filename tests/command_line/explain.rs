@@ -177,7 +177,7 @@ fn a_node_out_of_reach_makes_no_bid_and_a_job_that_follows_without_having_starte
     let screen = place.run("run apart.yaml --no-charts").output;
     assert!(screen.contains("1 job did not start within a second"), "{screen}");
     let told = place.run("explain output/apart/seed0-contract_net-virtual 0").output;
-    assert!(told.contains("  no node bid\n  with room, but out of reach: 1 node\n"), "{told}");
+    assert!(told.ends_with("  no node bid\n  with room, but out of reach: 1 node\n"), "{told}");
 }
 
 #[test]
@@ -239,7 +239,10 @@ fn jobs_that_still_wait_come_first_among_those_of_their_kind_and_say_why() {
         workload: {order: listed, when_full: wait, jobs: {web: {replicas: 12, demand: {cpu: 1}}}}}";
     let ended = Place::with(&[("it.yaml", text)]).run("explain it.yaml web");
     let first = ended.output.lines().take(3).collect::<String>();
-    assert!(first.contains("waiting  no node bid") && first.contains("1 with too little cpu"), "{ended:?}");
+    assert!(
+        first.contains("waiting  no node bid at the end") && first.contains("1 with too little cpu"),
+        "{ended:?}"
+    );
     assert!(ended.error.contains("10 of the 12 jobs"), "{ended:?}");
 }
 

@@ -13,7 +13,7 @@ use huddle_sim::results::repeats;
 use huddle_sim::runtime::faults::FaultTimeline;
 use huddle_sim::runtime::{Control, central};
 use huddle_sim::workload::outcome::{JobRecord, JobState, JobsOutcome, Stay};
-use huddle_sim::workload::refusal::Refusal;
+use huddle_sim::workload::refusal::{Nodes, Refusal};
 use huddle_sim::workload::{Room, Rule, Scorer, WhenFull, Workload};
 use itertools::{Either, Itertools};
 use serde_json::json;
@@ -85,10 +85,13 @@ pub fn explain(
         let moment = Moment::before(job, outcome.jobs(), plan, workload, &schedule);
         let scorer = || Scorer::new(workload, moment.problem, plan.run.seed);
         let scorer = scorers.entry(Arc::as_ptr(moment.problem)).or_insert_with(scorer);
-        let why = outcome.jobs().refusal(job).map(Refusal::to_string);
         console.result(&match kind(&jobs[job]).demands.len() {
-            1 => moment.explain(scorer, why, arguments.rivals, arguments.format),
-            _ => moment.explain_tasks(scorer, why, arguments.format),
+            1 => moment.explain(scorer, arguments.rivals, arguments.format),
+            _ => moment.explain_tasks(
+                scorer,
+                outcome.jobs().refusal(job).map(Refusal::to_string),
+                arguments.format,
+            ),
         })?;
     }
     Ok(Exit::Done)
@@ -237,19 +240,21 @@ impl<'a> Moment<'a> {
                 vec![printable(task), printable(node.unwrap_or("–")), count(nodes)]
             }),
         );
+        let why = why.map(|why| format!("  no place for jobs of this kind: {}\n", printable(&why)));
         let more = match kind.demands.len().saturating_sub(MOST_TASKS) {
             0 => String::new(),
             more => format!("  and {} more; `--format json` lists all\n", count(more as u64)),
         };
-        format!("{}\n{}{more}{}", self.head(), aligned(&table, 2), no_place(why))
+        format!("{}\n{}{more}{}", self.head(), aligned(&table, 2), why.unwrap_or_default())
     }
 
     /// The best bids, and the nodes that a condition on other jobs ruled out.
-    fn explain(&self, scorer: &Scorer, why: Option<String>, rivals: usize, format: Format) -> String {
+    fn explain(&self, scorer: &Scorer, rivals: usize, format: Format) -> String {
         let Self { plan, workload, job, record, victims, problem, down, rooms, tasks, .. } = self;
         let (kind, kinds, container) = (record.job.kind as usize, &workload.kinds, &problem.container);
         let is_up = |node: ContainerId| !down.contains(&node);
-        let view = scorer.affinities().view(kind, &scorer.affinities().tally(kind, tasks), is_up);
+        let tally = scorer.affinities().tally(kind, tasks);
+        let view = scorer.affinities().view(kind, &tally, is_up);
         let nodes = container.nodes().filter(|node| is_up(*node) && scorer.may_run(kind, 0, *node));
         // In auctions, the number of a host also says whose it is. Random credits depend on it.
         let is_host = !plan.frameworks().is_empty() && plan.bidding.strategy == ContractNet::spec().name;
@@ -283,6 +288,10 @@ impl<'a> Moment<'a> {
         });
         let (name, state) = (&*kinds[kind].name, record.state.name());
         let node = record.places.first().map(|place| container.name(place.node));
+        let why = (node.is_none() && with_room + unwilling == 0).then(|| {
+            let nodes = Nodes { container, before: &plan.instance.container, rooms, is_up: &is_up };
+            Refusal::new(workload, scorer, kind, &nodes, &tally).to_string()
+        });
         if format == Format::Json {
             let bids = best.map(|(node, credits, losses)| {
                 let losses = losses.map(|(jobs, kind)| json!({"jobs": jobs, "kind": kind})).collect_vec();
@@ -314,8 +323,14 @@ impl<'a> Moment<'a> {
         if self.is_settled {
             return format!("{head}\n  it ran there from the start (`running`), so no node had to bid\n");
         }
+        let when = if record.state == JobState::Waiting && self.left.is_none() {
+            " at the end of the run"
+        } else {
+            ""
+        };
         if bids.is_empty() {
-            return format!("{head}\n  no node bid\n{ruled_out}{}", no_place(why));
+            let why = why.map(|why| format!(": {}", printable(&why))).unwrap_or_default();
+            return format!("{head}\n  no node bid{when}{why}\n{ruled_out}");
         }
         let mut table = vec![heads(&["node", "bid", "then it has no room any more for"])];
         table.extend(best.map(|(node, credits, losses)| {
@@ -351,11 +366,6 @@ impl<'a> Moment<'a> {
             }
             (None, _) => "",
         };
-        format!("{head}\n  {nodes} {verb}; the best:\n{}{ruled_out}{why}", aligned(&table, 1))
+        format!("{head}\n  {nodes} {verb}{when}; the best:\n{}{ruled_out}{why}", aligned(&table, 1))
     }
-}
-
-/// The line that says why jobs of a kind have found no place, if that is known.
-fn no_place(why: Option<String>) -> String {
-    why.map(|why| format!("  no place for jobs of this kind: {}\n", printable(&why))).unwrap_or_default()
 }
