@@ -169,7 +169,7 @@ def plain(value: Any) -> Any:
     if kind == "f":
         if value.ndim:
             return [*value]
-        # `tolist` would make 0.699999988 of the 0.7 in a `float32`. Large whole numbers print roughly.
+        # `tolist` would make 0.699999988 of the 0.7 in a `float32`. `str` would round 2**30.
         return float(value) if float(value).is_integer() else float(str(value))
     if hasattr(value, "tolist") and kind not in ("m", "M"):
         return value.tolist()

@@ -162,7 +162,7 @@ fn makes_up(root: &Node, path: &str) -> Option<String> {
     }
     if root.get(graph)?.get("attributes").is_some_and(|laid| laid.get(attribute).is_some()) {
         return Some(format!(
-            "setting `{path}` has no effect: `container.attributes.{attribute}` gives each node its value"
+            "setting `{path}` may have no effect: `container.attributes.{attribute}` replaces what nodes list"
         ));
     }
     let is_new = nodes.entries().iter().all(|(_, node)| node.get(attribute).is_none());

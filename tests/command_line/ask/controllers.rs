@@ -401,7 +401,7 @@ fn a_job_fails_by_preemption_only_if_the_room_of_those_that_fail_anyway_is_not_e
         about_job("backoffLimit: 0", ["a-0", "a-1"], (&objects, "lose a-0")).0
     };
     assert!(!lose(2).contains("job/other"), "{}", lose(2));
-    assert!(lose(3).contains("a higher priority preempts some"), "{}", lose(3));
+    assert!(lose(3).contains("priority preempt some of"), "{}", lose(3));
 }
 
 /// The same object as if it was saved from a cluster.
@@ -426,6 +426,10 @@ fn a_manifest_replaces_the_pods_whose_requests_it_changes_whichever_file_comes_f
     assert_eq!(fits("cpu: 3", ""), [false; 2]);
     assert_eq!(fits("cpu: 3", "replicas: 1"), [true; 2]);
     assert_eq!(fits("cpu: 3", "paused: true"), [true; 2]);
+    let large = controller("Deployment", "web", "cpu: 3", ["", ""]);
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&large, &saved_web(), &large]));
+    let (text, _) = ask_about(Cluster::with(&["a"], 1), &(saved_web() + &large), "lose a-0");
+    assert!(text.starts_with("No") && text.contains("old ones stay"), "{text}");
 }
 
 #[test]

@@ -7,7 +7,7 @@
 //!
 //! The scheduler knows nothing of retries. So a plan is run again, in which the pods of such Jobs end when the nodes are lost.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use huddle_problem::plan::Plan;
@@ -24,7 +24,7 @@ use super::{CHANGE, Cluster};
 type Failed = BTreeMap<usize, String>;
 
 /// Simulates a plan until no more Jobs fail. Their pods are [`JobState::Lost`] if they ran before the change. Only nodes that are lost for good
-/// count: an upgrade judges Jobs by itself, since it does not know at which step they still run.
+/// count: `upgrade` counts the losses of a Job without ending it.
 pub(super) fn with_failing_jobs(
     cluster: &Cluster,
     mut plan: Plan,
@@ -39,7 +39,7 @@ pub(super) fn with_failing_jobs(
         return Ok(outcome);
     }
     let stays = outcome.stays().filter(|stay| stay.started < CHANGE && stay.ended >= CHANGE);
-    let (ran, mut failed) = (stays.map(|stay| stay.job as usize).collect_vec(), Failed::new());
+    let (ran, mut failed) = (stays.map(|stay| stay.job as usize).collect::<BTreeSet<_>>(), Failed::new());
     while let Some(more) = failing(cluster, &outcome, &lost, &failed) {
         failed.extend(more);
         let workload = plan.workload_mut();
@@ -48,6 +48,8 @@ pub(super) fn with_failing_jobs(
             |job: &Job| Job { runs: failed.contains_key(&(job.kind as usize)).then_some(CHANGE), ..*job };
         workload.drawn = workload.drawn.as_ref().map(|jobs| jobs.iter().map(end).collect());
         outcome = simulate(&plan)?;
+        // Pods that these Jobs had yet to start now never do. Others that take their room before the change still count as waiting.
+        outcome.interrupted.retain(|stay| stay.started >= CHANGE || ran.contains(&(stay.job as usize)));
     }
     for job in ran {
         let kind = outcome.jobs[job].job.kind as usize;
@@ -74,15 +76,17 @@ fn failing(cluster: &Cluster, outcome: &JobsOutcome, lost: &[&str], failed: &Fai
         (0..kinds.len()).map(|kind| cluster.owner(kind)).filter(|it| is_stranded(it)).collect_vec();
     let (mut by_nodes, mut by_preemption) = (Vec::new(), Vec::new());
     for kind in (0..kinds.len()).filter(may_fail) {
-        let (owner, retries) = (cluster.owner(kind), cluster.owner(kind).retries?);
+        let owner @ Owner { retries: Some(retries), .. } = cluster.owner(kind) else { continue };
         let losses = losses.get(&owner.to_string()).map_or(&[][..], Vec::as_slice);
         let with_nodes = losses.iter().filter(|is_preempted| !**is_preempted).count();
         let is_hit = with_nodes > 0 || stranded.iter().any(|other| other.is(owner));
         if is_hit && retries.is_exceeded(with_nodes) {
             by_nodes.push((kind, format!("stops for good: {retries}")));
         } else if !losses.is_empty() && retries.is_exceeded(losses.len()) {
-            by_preemption
-                .push((kind, format!("stops for good: a higher priority preempts some, and {retries}")));
+            by_preemption.push((
+                kind,
+                format!("stops for good: pods of a higher priority preempt some of its pods, and {retries}"),
+            ));
         }
     }
     let by_preemption = by_preemption.into_iter().max_set_by_key(|(kind, _)| kinds[*kind].priority);

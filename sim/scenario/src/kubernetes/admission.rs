@@ -58,8 +58,7 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         pin(&mut template.spec);
         template
     });
-    let (made, written): (Vec<_>, Vec<_>) =
-        pods.values_mut().partition(|pod| pod.metadata.creation_timestamp.is_some());
+    let (made, written): (Vec<_>, Vec<_>) = pods.values_mut().partition(|pod| !pod.metadata.is_written());
     made.into_iter().for_each(merge_spread_keys);
     for pod in chain(written, templates) {
         merge_affinity_keys(pod);

@@ -84,7 +84,7 @@ fn remarks(
     blocks: Option<&str>,
     spare: usize,
 ) -> impl Iterator<Item = String> {
-    let was_used_up = metadata.creation_timestamp.is_some() && status.disruptions_allowed == Some(0);
+    let was_used_up = !metadata.is_written() && status.disruptions_allowed == Some(0);
     let no_eviction = blocks.map(|why| format!("allows no eviction at all: {why}")).or_else(|| {
         (was_used_up && spare > 0)
             .then(|| format!("allowed no eviction when it was saved; here, it can spare {spare} once all its pods are ready"))

@@ -162,10 +162,14 @@ pub(super) fn gather<'o>(
             |pod: &&Pod| waits_for_old_pods && !pod.has_ended() && is_stuck(pod, objects, cluster);
         family.pods.extend(family.gone.iter().copied().filter(is_awaited));
         family.stranded = family.pods.iter().filter(|pod| is_on_silent_node(pod, objects, cluster)).count();
+        // Questions about lost nodes compare with what runs now, so there the old pods stay.
+        family.is_replaced = family.is_changed() && interest != Interest::Moves;
         let own = family.wanted(kind);
         // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the target that a manifest brings.
         let limits = scaled.get(owner).filter(|(.., is_able)| own > 0 && (*is_able || family.is_written()));
-        let wanted = limits.map_or(own, |(least, most, _)| own.clamp(*least, *most));
+        // It goes back to as many pods as there are now.
+        let needed = if family.is_replaced { own.max(family.pods.len()) } else { own };
+        let wanted = limits.map_or(own, |(least, most, _)| needed.clamp(*least, *most));
         if wanted != own && !family.is_written() {
             let place = &family.model().place;
             notices.push(format!("{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its HorizontalPodAutoscaler says"));
@@ -373,6 +377,10 @@ fn replicas<'o>(
         };
         Replica { pod, state, requests, node, reach, is_ready, budgets, is_model: state == State::Next }
     };
+    // A StatefulSet cannot replace a pod whose node does not answer.
+    let stays =
+        |pod: &&Pod| !family.is_replaced || kind == "StatefulSet" && is_on_silent_node(pod, objects, cluster);
+    let pods = pods.iter().copied().filter(stays).collect_vec();
     let mut replicas = pods.iter().map(|pod| replica(pod, &pod.metadata.name, State::Made)).collect_vec();
     let Some(controller) = family.controller else { return replicas };
     let next = next_requests(family, kind);
@@ -561,7 +569,7 @@ fn differences(
     let claims_devices = kinds.iter().any(|kind| !kind.spec.resource_claims.is_empty());
     let spec = &family.model().spec;
     let tells_revisions = spec.label_keys().any(|key| key == HASH || key == REVISION);
-    let made = family.pods.iter().filter(|pod| is_controlled && pod.metadata.creation_timestamp.is_some());
+    let made = family.pods.iter().filter(|pod| is_controlled && !pod.metadata.is_written());
     let made = made.map(|pod| &pod.spec).dedup_by(|one, other| one.has_rules_of(other));
     let tolerates_more = |one: &PodSpec, other: &PodSpec| {
         cluster.nodes.iter().any(|node| node.is_tolerated_by(one) && !node.is_tolerated_by(other))
@@ -585,6 +593,7 @@ fn differences(
         && family.pods.iter().any(|pod| rules(&pod.spec) > rules(spec));
     let makes_pods = wanted > pods || kinds.iter().any(|kind| kind.owner.is_planned);
     let is_lowered = makes_pods
+        && !family.is_replaced
         && next_requests(family, kind)
             .is_some_and(|next| family.pods.iter().all(|pod| exceeds(&pod.spec.requests(), &next)));
     let has_grown =
@@ -608,14 +617,15 @@ fn differences(
     let has_shrunk = family.has_outdated_pods(kind)
         && outdated.iter().any(|pod| exceeds(&pod.spec.requests(), &spec.requests()));
     let notices = [
-        family.replaces_pods().then(|| {
-            format!("the manifest changes the requests or rules of {name}; here, all its pods are replaced at once")
+        family.is_changed().then(|| match family.is_replaced {
+            true => format!("the manifest changes the pods of {name}; here, they are all replaced at once"),
+            false => format!("the manifest changes the pods of {name}; here, the old ones stay. `ask pending` says whether the new ones fit"),
         }),
         (is_sick && !outdated.is_empty()).then(|| {
             format!("no pod of the new revision of {name} is ready; in the cluster, its other pods may start again with that revision, but here they are ready")
         }),
         has_shrunk.then(|| {
-            format!("{name} has pods of an old revision that request more than its template; here, they still do if they start again, and new ones do not, whatever its `partition`")
+            format!("old pods of {name} request more than its template; here, they keep their requests if they start again, and new pods follow the template whatever the `partition`")
         }),
         family.pods.iter().any(holds_up).then(|| {
             format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
@@ -644,7 +654,7 @@ fn differences(
         (family.has_outdated_pods(kind) && tells_revisions).then(|| {
             format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods count as one revision, so too many may wait")
         }),
-        family.asks_for_more().then(|| {
+        (family.asks_for_more() && !family.is_replaced).then(|| {
             format!("pods of {name} request less than its template; here, they still do if they start again")
         }),
         (is_raised && !is_lowered).then(|| {
@@ -652,7 +662,7 @@ fn differences(
         }),
         (kind == "CronJob" && pods == 0 && family.jobs.is_empty())
             .then(|| format!("{name} is a CronJob: one run of it takes its room")),
-        (is_controlled && pods > wanted)
+        (is_controlled && pods > wanted && !family.is_replaced)
             .then(|| format!("{name} asks for {wanted} pods and has {pods}: all are imported")),
         (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
         (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),

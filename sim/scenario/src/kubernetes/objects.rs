@@ -30,6 +30,8 @@ pub(super) struct Objects {
     pub machines: IndexMap<Identity, Machine>,
     pub pods: IndexMap<Identity, Pod>,
     pub controllers: IndexMap<Identity, Controller>,
+    /// The saved controllers whose place a manifest has taken.
+    pub overwritten: IndexMap<Identity, Controller>,
     /// The labels of namespaces.
     pub namespaces: BTreeMap<String, Labels>,
     pub autoscalers: IndexMap<Identity, Object<Autoscaler, Phase>>,
@@ -92,38 +94,52 @@ impl Incoming<'_> {
                 format!("the `parallelism` of this {kind} asks for {pods} pods at once, at most {most} fit");
             return Err(Mismatch::new(Some(place), message));
         }
-        let metadata = &controller.metadata;
-        match objects.controllers.get_mut(&identity(kind, metadata.namespace(), &metadata.name)) {
-            Some(earlier) if earlier.metadata.is_written() && !metadata.is_written() => {
-                apply(kind, earlier, &controller);
-                return Ok(());
+        let id = identity(kind, controller.metadata.namespace(), &controller.metadata.name);
+        if let Some(earlier) = objects.controllers.get(&id) {
+            match (earlier.metadata.is_written(), controller.metadata.is_written()) {
+                (true, false) => {
+                    objects.overwritten.insert(id, controller);
+                    return Ok(());
+                }
+                (false, true) => _ = objects.overwritten.insert(id, earlier.clone()),
+                _ => controller.status.keeps_requests = keeps_requests(kind, &controller, earlier),
             }
-            Some(earlier) => apply(kind, &mut controller, earlier),
-            None => {}
         }
         self.keep(controller, &mut objects.controllers)
     }
 }
 
-/// Lets a controller take the place of an earlier one, as `kubectl apply` does.
-fn apply(kind: &str, Object { metadata, spec, status, .. }: &mut Controller, earlier: &Controller) {
-    let (new, old) = (&spec.template.spec, &earlier.spec.template.spec);
-    let has_same_requests = new.requests() == old.requests();
-    let is_rolled_out =
-        earlier.status.keeps_requests || earlier.status.updated_replicas >= wanted(kind, earlier);
-    status.keeps_requests = is_rolled_out && has_same_requests;
-    if !metadata.is_written() || earlier.metadata.is_written() {
-        return;
+/// Whether the pods of an earlier controller are up to date, and request what the template of this one does.
+fn keeps_requests(
+    kind: &str,
+    controller: &Controller,
+    earlier @ Object { spec, status, .. }: &Controller,
+) -> bool {
+    let is_rolled_out = status.keeps_requests || status.updated_replicas >= wanted(kind, earlier);
+    is_rolled_out && spec.template.spec.requests() == controller.spec.template.spec.requests()
+}
+
+/// Lets a manifest take the place of a saved controller. As with `kubectl apply`, what it leaves out is no change.
+fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
+    fn changes<T: Default + PartialEq>(new: &T, old: &T) -> bool {
+        *new != T::default() && new != old
     }
-    let strategy = &spec.update_strategy;
-    let rolls = !spec.paused && strategy.r#type != "OnDelete" && strategy.rolling_update.partition == 0;
-    status.replaces_pods = ["Deployment", "StatefulSet"].contains(&kind)
-        && rolls
-        && !(has_same_requests && new.has_rules_of(old));
-    spec.replicas = spec.replicas.or(earlier.spec.replicas);
+    let rolls = |Object { spec, .. }: &Controller| {
+        let strategy = &spec.update_strategy;
+        !spec.paused && strategy.r#type != "OnDelete" && strategy.rolling_update.partition == 0
+    };
+    let (new, old) = (&manifest.spec.template.spec, &saved.spec.template.spec);
+    let is_changed = new.requests() != old.requests()
+        || changes(&new.node_selector, &old.node_selector)
+        || changes(&new.affinity, &old.affinity)
+        || changes(&new.topology_spread_constraints, &old.topology_spread_constraints);
+    manifest.status.replaces_pods =
+        is_changed && ["Deployment", "StatefulSet"].contains(&kind) && rolls(manifest) && rolls(saved);
+    manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
+    manifest.spec.replicas = manifest.spec.replicas.or(saved.spec.replicas);
     // A Job does not start again, unless Helm deletes it first.
-    if kind == "Job" && !metadata.annotations.contains_key(HOOK) {
-        status.clone_from(&earlier.status);
+    if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {
+        manifest.status.clone_from(&saved.status);
     }
 }
 
@@ -155,6 +171,9 @@ impl Objects {
                 let field = field.trim_start_matches('.').to_owned();
                 findings.push(Finding { file: file.clone(), place, field, message, hint: None });
             }
+        }
+        for (id, saved) in &objects.overwritten {
+            apply(&id[0], &mut objects.controllers[id], saved);
         }
         if findings.is_empty() { Ok(objects) } else { Err(findings) }
     }

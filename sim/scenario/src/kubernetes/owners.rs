@@ -23,6 +23,8 @@ pub(super) struct Family<'o> {
     pub jobs: Vec<&'o Controller>,
     /// Whether the owner of its pods is being deleted, but a finalizer holds it.
     is_deleted: bool,
+    /// Whether the question is about the time after a manifest has replaced its pods.
+    pub is_replaced: bool,
     /// How many of its pods are on nodes that are not ready.
     pub stranded: usize,
 }
@@ -113,9 +115,9 @@ impl<'o> Family<'o> {
         self.controller.is_some_and(|it| it.metadata.is_written())
     }
 
-    /// Whether a manifest replaces all its pods. It then has none, and wants new ones.
-    pub fn replaces_pods(&self) -> bool {
-        self.controller.is_some_and(|it| it.status.replaces_pods)
+    /// Whether a manifest replaces its pods with other ones.
+    pub fn is_changed(&self) -> bool {
+        !self.pods.is_empty() && self.controller.is_some_and(|it| it.status.replaces_pods)
     }
 
     /// Whether some pods may be of an earlier revision than the template. Jobs and ReplicaSets have no revisions.
@@ -168,7 +170,6 @@ pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
         family.is_deleted |= is_deleted && family.controller.is_none();
         family.pods.push(pod);
     }
-    families.values_mut().filter(|family| family.replaces_pods()).for_each(|family| family.pods.clear());
     // Of the pods that wait already, the scheduler looks at the most important ones first, and then at those that were made first.
     let urgency =
         |pod: &Pod| Some((Reverse(pod.spec.priority.unwrap_or(0)), pod.metadata.creation_timestamp.clone()?));
@@ -289,7 +290,7 @@ pub(super) fn wanted(kind: &str, controller @ Object { spec, status, .. }: &Cont
 fn may_own(kind: &str, controller: &Controller, pod: &Pod) -> bool {
     let (selector, owner) = (&controller.spec.selector, pod.metadata.controller());
     // The ReplicaSets of a Deployment also select by the hash. A running pod that was written by hand needs none.
-    let is_by_hand = pod.metadata.creation_timestamp.is_none() && pod.spec.is_bound();
+    let is_by_hand = pod.metadata.is_written() && pod.spec.is_bound();
     // Charts give their test pods the same labels. A StatefulSet knows its pods by name, and a DaemonSet makes each for one node.
     let is_like_its_own = match kind {
         "Deployment" => pod.metadata.labels.contains_key(HASH),
@@ -313,7 +314,9 @@ pub(super) fn misplaced(objects: &Objects) -> Option<String> {
         objects.controllers.iter().partition(|(_, it)| it.metadata.is_written());
     let saved: HashMap<_, _> =
         saved.into_iter().map(|([kind, namespace, name], _)| ((kind, name), namespace)).collect();
-    let mut written = written.into_iter().filter(|(_, it)| it.metadata.namespace.is_none());
+    let mut written = written
+        .into_iter()
+        .filter(|(id, it)| it.metadata.namespace.is_none() && !objects.overwritten.contains_key(*id));
     written.find_map(|([kind, _, name], Object { place, .. })| {
         let other = saved.get(&(kind, name))?;
         Some(format!(

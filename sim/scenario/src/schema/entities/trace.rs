@@ -2,6 +2,7 @@
 //!
 //! Times count from the first one in the file.
 
+use std::cell::LazyCell;
 use std::collections::HashMap;
 use std::path::Path;
 
@@ -193,7 +194,7 @@ impl Stops<'_> {
             true => [find(&columns.latitude)?, find(&columns.longitude)?],
             false => [find(&columns.x)?, find(&columns.y)?],
         };
-        // For each other column that may have names, these and the number of each point's name.
+        // The other columns that may have names. Each has its different names, and the position among them for each point.
         let others =
             (0..heading.len()).filter(|column| !has_entities && ![time, one, other].contains(column));
         let mut others: Vec<(usize, IndexSet<String>, Vec<usize>)> =
@@ -232,10 +233,11 @@ impl Stops<'_> {
         // A way that jumps between entities is much longer than their ways together. A column with a value for each point shortens any way.
         let points = &self.by_entity[0];
         let others = others.iter().filter(|(_, names, _)| (2..=points.len() / 2).contains(&names.len()));
-        let lengths = others.map(|(column, _, numbers)| (length(points, |point| numbers[point]), *column));
-        let shortest = lengths.min_by(|one, other| one.0.total_cmp(&other.0));
-        let shortest = shortest.filter(|(shortest, _)| 4.0 * shortest < length(points, |_| 0));
-        self.names = shortest.map(|(_, column)| heading[column].to_owned());
+        let whole = LazyCell::new(|| length(points, |_| 0));
+        let shorter = others.filter(|(.., numbers)| 4.0 * length(points, |point| numbers[point]) < *whole);
+        // A column of places does that too, but mostly has more values.
+        self.names =
+            shorter.min_by_key(|(_, names, _)| names.len()).map(|(column, ..)| heading[*column].to_owned());
         Ok(())
     }
 
