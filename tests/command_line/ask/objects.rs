@@ -845,3 +845,30 @@ fn a_budget_covers_all_pods_of_a_manifest_that_gives_them_its_label() {
     let budget = budget_of_web("minAvailable: 4").replace("app: web", "version: new");
     assert_eq!(ask_about(cluster, &budget, "upgrade").1, Some(0));
 }
+
+#[test]
+fn a_statefulset_whose_new_revision_is_not_ready_is_pointed_out() {
+    let tells = |ready: &str| {
+        let pod = |number: usize, status: &str| {
+            let metadata = format!(
+                "name: db-{number}, labels: {{controller-revision-hash: r{number}}}, ownerReferences: [{{kind: StatefulSet, name: db, controller: true}}]"
+            );
+            made_pod(
+                &metadata,
+                1,
+                "nodeName: a-0",
+                &format!("conditions: [{{type: Ready, status: '{status}'}}]"),
+            )
+        };
+        let set = object(
+            "apps/v1",
+            "StatefulSet",
+            "db",
+            "spec: {replicas: 2}, status: {updateRevision: r1, updatedReplicas: 1}",
+        );
+        let (text, _) =
+            ask_about(Cluster::with(&["a"], 2), &(set + &pod(0, "True") + &pod(1, ready)), "upgrade");
+        text.contains("no pod of the new revision of db is ready")
+    };
+    assert!(tells("False") && !tells("True"));
+}

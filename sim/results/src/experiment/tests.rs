@@ -48,6 +48,20 @@ fn read(place: &Path) -> Result<Study, String> {
 }
 
 #[test]
+fn a_broken_property_counts_also_in_a_variant_that_is_not_listed() {
+    let place = place(
+        "{version: 1, name: many, scenario: pair.yaml, vary: {run.seed: {from: 0, to: 10000, step: 1}}, seeds: 1}",
+    );
+    let study = read(place.path()).unwrap();
+    let broken = |run| if run == 10_000 { "agreement" } else { "" }.to_owned();
+    let row = |run| Ok(Run { run, broken: broken(run), ..Run::of(&serde_json::Value::Null, &study.metrics) });
+    let Results { summary, .. } =
+        Results::of(&study, (0..study.runs()).map(row), StudySummary::default(), None).unwrap();
+    assert!(summary.is_broken && summary.variants.iter().all(|variant| variant.broken.is_empty()));
+    assert!(summary.about.notices.iter().any(|notice| notice.contains("break agreement")));
+}
+
+#[test]
 fn a_study_file_lists_the_variants_and_how_often_they_run() {
     let place = place(STUDY);
     let study = read(place.path()).unwrap();

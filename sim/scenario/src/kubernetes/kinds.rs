@@ -1,29 +1,29 @@
 //! What runs: each controller, and each pod without one, becomes a kind of job.
 
+mod differences;
+mod fixed;
+
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use huddle_problem::wording::counted;
-use itertools::{Itertools, chain};
+use itertools::Itertools;
 
 use super::Interest;
-use super::admission::{HASH, REVISION};
 use super::budgets;
-use super::cluster::{Cluster, Node};
-use super::object::{Controller, Object, PORT, Pod, PodSpec, StatusCondition, Taint, is_not_ready};
+use super::cluster::Cluster;
+use super::object::{Controller, Object, PORT, Pod, PodSpec, StatusCondition, is_not_ready};
 use super::objects::{Identity, Objects, identity};
 use super::owners::{Family, families, misplaced, without_hash};
-use super::quantity::{Amounts, Quantity, exceeds};
+use super::quantity::{Amounts, Quantity};
 use super::volumes::{Claimant, DISK, Reach, Volumes};
 use crate::directory::Owner;
+use differences::{differences, displaced};
+use fixed::place_fixed;
 
 /// Notices for those who run the scenario. They say nothing about where the pods of the cluster go.
 const DIFFER: &str = "differ in what they need, and become a kind for each";
 pub(super) const SPLIT: &str = "covers pods of one controller that became several kinds";
 const GOES_ON: &str = "runs on for ever, unless you give it a `lifetime`";
-
-/// The labels that tell the pods of a StatefulSet apart.
-const POD_NAMES: [&str; 2] = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
 
 const RETURN: &str = "start again here if their node is lost; in a cluster they do not";
 
@@ -127,7 +127,7 @@ pub(super) fn gather<'o>(
         .into_group_map();
     let (mut kinds, mut fixed, mut daemons) = (Vec::new(), Vec::new(), BTreeMap::new());
     notices.splice(..0, misplaced(objects));
-    notices.extend(displaced(objects));
+    notices.extend(displaced(objects, cluster));
     let is_single =
         |([kind, ..], family): &(&Identity, &Family)| kind == "Pod" && family.model().spec.is_bound();
     if let Some(([.., name], family)) = families.iter().find(is_single) {
@@ -167,7 +167,7 @@ pub(super) fn gather<'o>(
         let own = family.wanted(kind);
         // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the target that a manifest brings.
         let limits = scaled.get(owner).filter(|(.., is_able)| own > 0 && (*is_able || family.is_written()));
-        // It goes back to as many pods as there are now.
+        // After a manifest, it goes back to as many pods as there are now.
         let needed = if family.is_replaced { own.max(family.pods.len()) } else { own };
         let wanted = limits.map_or(own, |(least, most, _)| needed.clamp(*least, *most));
         if wanted != own && !family.is_written() {
@@ -210,122 +210,11 @@ pub(super) fn gather<'o>(
     Workload { kinds, fixed, daemons }
 }
 
-/// Notices on pods that have a node in the cluster, or are about to get one, and fare otherwise here.
-fn displaced(objects: &Objects) -> impl Iterator<Item = String> {
-    let mut bound = objects.pods.values().filter(|pod| pod.spec.is_bound() && !pod.has_ended());
-    let is_away =
-        |pod: &&Pod| !objects.machines.contains_key(&identity("Node", "default", &pod.spec.node_name));
-    let away =
-        bound.clone().find(is_away).map(|Object { place, spec: PodSpec { node_name, .. }, .. }| {
-            format!(
-                "{place}: pods on nodes that are in no file, such as {node_name}, look for another node here"
-            )
-        });
-    let foreign = bound.clone().find_map(|Object { place, metadata, spec, .. }| {
-        let (name, other) = (&metadata.name, other_scheduler(spec)?);
-        let consequence = "follow the rules of the default scheduler here, which knows no gangs or queues";
-        Some(format!("{place}: pods that the scheduler {other} has placed, such as {name}, {consequence}"))
-    });
-    let leaving = bound.find(|pod| pod.metadata.deletion_timestamp.is_some()).map(
-        |Object { place, metadata, .. }| {
-            let consequence = "count as gone; in the cluster they keep their room until they are";
-            format!("{place}: pods that are being deleted, such as {}, {consequence}", metadata.name)
-        },
-    );
-    let is_nominated = |pod: &&Pod| !pod.spec.is_bound() && !pod.status.nominated_node_name.is_empty();
-    let nominated = objects.pods.values().find(is_nominated).map(|Object { place, metadata, .. }| {
-        let consequence = "may go to any node here; in the cluster, their room is kept for them";
-        format!("{place}: pods that are nominated for a node, such as {}, {consequence}", metadata.name)
-    });
-    chain!(away, foreign, leaving, nominated)
-}
-
 /// The requests of a pod and the pod itself, of which a node takes a limited number.
 fn demand(pod: &Pod) -> Amounts {
     let mut requests = pod.spec.requests();
     requests.insert("pods".to_owned(), Quantity::ONE);
     requests
-}
-
-/// Takes what pods need off the nodes that they never leave. Returns those nodes, for each run of pods that are alike. `used` has the pods of
-/// each node that has any.
-fn place_fixed<'o>(
-    (name, family): (&str, &Family<'o>),
-    used: &HashMap<usize, Vec<&Pod>>,
-    cluster: &mut Cluster,
-    notices: &mut Vec<String>,
-) -> Vec<(&'o Pod, Vec<usize>)> {
-    let template = family.model();
-    // Such pods tolerate what Kubernetes itself finds wrong with a node, unless they need its network.
-    let bears = |taint: &Taint| {
-        let is_borne = match (taint.key.strip_prefix("node.kubernetes.io/"), &*taint.effect) {
-            (Some("not-ready" | "unreachable"), "NoExecute") => true,
-            (Some("disk-pressure" | "memory-pressure" | "pid-pressure" | "unschedulable"), "NoSchedule") => {
-                true
-            }
-            (Some("network-unavailable"), "NoSchedule") => template.spec.host_network,
-            _ => false,
-        };
-        is_borne || !taint.is_hard() || template.spec.tolerates(taint)
-    };
-    let needs = demand(template);
-    // It can take the room of lower priorities only. That of pods like its own is taken off the node.
-    let stays = |pod: &&&Pod| {
-        pod.metadata.controller().is_none_or(|owner| !["DaemonSet", "Node"].contains(&&*owner.kind))
-            && pod.spec.priority.unwrap_or(0) >= template.spec.priority.unwrap_or(0)
-            && pod.metadata.deletion_timestamp.is_none()
-    };
-    let has_room = |node: &usize| {
-        let others = used.get(node).into_iter().flatten().filter(stays).map(|pod| demand(pod)).collect_vec();
-        needs.iter().all(|(name, amount)| {
-            let of = |amounts: &Amounts| amounts.get(name).map_or(0, |has| has.0);
-            (of(&cluster.nodes[*node].amounts) - others.iter().map(of).sum::<i128>()).max(0) >= amount.0
-        })
-    };
-    let gets_one =
-        |node: &Node| node.is_ready && node.is_selected_by(&template.spec) && node.taints.iter().all(bears);
-    // A pod that was evicted or is being replaced is made again on its node.
-    let nodes_of =
-        |pods: &[&Pod]| BTreeSet::from_iter(pods.iter().filter_map(|pod| cluster.node_of(&pod.spec)));
-    let emptied = &nodes_of(&family.gone) - &nodes_of(&family.pods);
-    let lacks_one = |node: &usize| {
-        let is_for_it = |pod: &&Pod| !pod.spec.is_bound() && cluster.nodes[*node].is_selected_by(&pod.spec);
-        // A node without any pod was added to the files by hand.
-        let is_new = family.controller.is_some() && !used.contains_key(node);
-        let is_due = (is_new || emptied.contains(node)) && !family.pods.iter().any(is_for_it);
-        template.spec.rejected.is_none() && (family.pods.is_empty() || is_due)
-    };
-    let nodes = cluster.nodes.iter().positions(gets_one).filter(lacks_one);
-    let (open, full): (Vec<_>, Vec<_>) = nodes.partition(has_room);
-    notices.extend(full.first().map(|first| {
-        let (place, first) = (&template.place, cluster.nodes[*first].name);
-        let more = if full.len() == 1 { String::new() } else { format!(" and {} more", full.len() - 1) };
-        format!(
-            "{place}: {name} has no room on the node {first}{more}: its pod would wait there, and is left out"
-        )
-    }));
-    if family.pods.is_empty() && family.gone.is_empty() && !family.is_written() && !open.is_empty() {
-        let (place, nodes) = (&template.place, counted(open.len() as u64, "node"));
-        notices.push(format!("{place}: {name} has no pods in these files; here, it takes room on {nodes}"));
-    }
-    notices.extend(family.asks_for_more().then(|| {
-        format!(
-            "{}: pods of {name} request less than its template; here, they keep what they have",
-            template.place
-        )
-    }));
-    let made = family.pods.iter().filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?)));
-    let placed = made.chain(open.into_iter().map(|node| (template, node))).collect_vec();
-    for (pod, node) in &placed {
-        for (resource, amount) in demand(pod) {
-            if let Some(free) = cluster.nodes[*node].amounts.get_mut(&resource) {
-                free.0 = (free.0 - amount.0).max(0);
-            }
-        }
-    }
-    let traits = |pod: &'o Pod| (pod.metadata.namespace(), &pod.metadata.labels);
-    let runs = placed.chunk_by(|one, other| traits(one.0) == traits(other.0));
-    runs.map(|run| (run[0].0, run.iter().map(|(_, node)| *node).collect())).collect()
 }
 
 /// All pods: those that there are, and as many more as are wanted. These request what [`next_requests`] says, if that is more than the
@@ -551,128 +440,6 @@ fn kinds_of<'o>(
         }
     });
     kinds.collect()
-}
-
-/// Notices on what is not as the objects say.
-fn differences(
-    family: &Family,
-    [kind, _, name]: &Identity,
-    (wanted, has_next): (usize, bool),
-    kinds: &[Kind],
-    selected: &BTreeMap<&String, BTreeSet<&String>>,
-    cluster: &Cluster,
-) -> Vec<String> {
-    let (is_controlled, pods) = (family.controller.is_some(), family.pods.len());
-    let mut ports =
-        kinds.iter().flat_map(|kind| &kind.spec.containers).flat_map(|container| &container.ports);
-    let needs_address = ports.any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str()));
-    let claims_devices = kinds.iter().any(|kind| !kind.spec.resource_claims.is_empty());
-    let spec = &family.model().spec;
-    let tells_revisions = spec.label_keys().any(|key| key == HASH || key == REVISION);
-    let made = family.pods.iter().filter(|pod| is_controlled && !pod.metadata.is_written());
-    let made = made.map(|pod| &pod.spec).dedup_by(|one, other| one.has_rules_of(other));
-    let tolerates_more = |one: &PodSpec, other: &PodSpec| {
-        cluster.nodes.iter().any(|node| node.is_tolerated_by(one) && !node.is_tolerated_by(other))
-    };
-    let has_more = |one: &PodSpec, other: &PodSpec| {
-        one.node_selector.iter().any(|(key, value)| other.node_selector.get(key) != Some(value))
-            || tolerates_more(one, other)
-    };
-    let is_rolled_out = (family.has_outdated_pods(kind) || kind == "ReplicaSet")
-        && made.clone().any(|own| {
-            has_more(own, spec)
-                || has_more(spec, own)
-                || own.affinity.node_affinity != spec.affinity.node_affinity
-        });
-    let rules = |spec: &PodSpec| {
-        let of_nodes = usize::from(spec.affinity.node_affinity.required.is_some());
-        spec.pod_terms().count() + spec.topology_spread_constraints.len() + of_nodes
-    };
-    let has_more_rules = is_controlled
-        && !family.has_outdated_pods(kind)
-        && family.pods.iter().any(|pod| rules(&pod.spec) > rules(spec));
-    let makes_pods = wanted > pods || kinds.iter().any(|kind| kind.owner.is_planned);
-    let is_lowered = makes_pods
-        && !family.is_replaced
-        && next_requests(family, kind)
-            .is_some_and(|next| family.pods.iter().all(|pod| exceeds(&pod.spec.requests(), &next)));
-    let has_grown =
-        |pod: &&Pod| spec.requests_like(&pod.spec).is_some_and(|like| exceeds(&pod.spec.requests(), &like));
-    let is_raised = is_controlled && !family.has_outdated_pods(kind) && family.pods.iter().any(has_grown);
-    let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
-    let ordered = family.controller.filter(|it| is_ordered(kind, it));
-    let last =
-        ordered.map(|it| format!("{name}-{}", (it.spec.ordinals.start as usize + wanted).saturating_sub(1)));
-    let holds_up = |pod: &&Pod| {
-        last.as_ref().is_some_and(|last| *last != pod.metadata.name || has_next)
-            && (is_not_ready(&pod.status.conditions) || !pod.spec.is_bound())
-    };
-    let revision = family.controller.and_then(|it| it.status.update_revision.as_ref());
-    let (updated, outdated): (Vec<&Pod>, Vec<&Pod>) = family
-        .pods
-        .iter()
-        .filter(|_| revision.is_some())
-        .partition(|pod| pod.metadata.labels.get(REVISION) == revision);
-    let is_sick = !updated.is_empty() && updated.iter().all(|pod| is_not_ready(&pod.status.conditions));
-    let has_shrunk = family.has_outdated_pods(kind)
-        && outdated.iter().any(|pod| exceeds(&pod.spec.requests(), &spec.requests()));
-    let notices = [
-        family.is_changed().then(|| match family.is_replaced {
-            true => format!("the manifest changes the pods of {name}; here, they are all replaced at once"),
-            false => format!("the manifest changes the pods of {name}; here, the old ones stay. `ask pending` says whether the new ones fit"),
-        }),
-        (is_sick && !outdated.is_empty()).then(|| {
-            format!("no pod of the new revision of {name} is ready; in the cluster, its other pods may start again with that revision, but here they are ready")
-        }),
-        has_shrunk.then(|| {
-            format!("old pods of {name} request more than its template; here, they keep their requests if they start again, and new pods follow the template whatever the `partition`")
-        }),
-        family.pods.iter().any(holds_up).then(|| {
-            format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
-        }),
-        is_rolled_out.then(|| {
-            format!("{name} is being rolled out, and its template selects or tolerates other nodes than some of its pods; here, all follow the template if they start again")
-        }),
-        (!is_rolled_out && made.clone().any(|own| has_more(own, spec))).then(|| {
-            format!("only some pods of {name} have a node selector or a toleration that its template lacks, as if the cluster adds it; here, none has it when it starts again")
-        }),
-        made.clone().any(|own| own.priority.is_some_and(|own| own != spec.priority.unwrap_or(0))).then(|| {
-            format!("pods of {name} have another priority than new ones would get; here, all have that of new ones")
-        }),
-        is_lowered.then(|| {
-            format!("the template of {name} requests less than its pods, and so do new pods here; if a VPA raises their requests, fewer fit")
-        }),
-        has_more_rules.then(|| {
-            format!("pods of {name} have more affinities or spread constraints than its template, as if a webhook adds them; here, only those of the template hold")
-        }),
-        (kind == "StatefulSet" && wanted > pods && names_pods).then(|| {
-            format!("pods of {name} that are not made yet have no labels with their names or numbers here, so rules that select by these miss them")
-        }),
-        (is_controlled && spec.label_keys().any(|key| POD_NAMES.contains(&key))).then(|| {
-            format!("the rules of {name} compare the names or numbers of pods; here, they hold for pods with any name or number, so other pods may wait")
-        }),
-        (family.has_outdated_pods(kind) && tells_revisions).then(|| {
-            format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods count as one revision, so too many may wait")
-        }),
-        (family.asks_for_more() && !family.is_replaced).then(|| {
-            format!("pods of {name} request less than its template; here, they still do if they start again")
-        }),
-        (is_raised && !is_lowered).then(|| {
-            format!("pods of {name} request more than its template, as after a resize; here, they still do if they start again")
-        }),
-        (kind == "CronJob" && pods == 0 && family.jobs.is_empty())
-            .then(|| format!("{name} is a CronJob: one run of it takes its room")),
-        (is_controlled && pods > wanted && !family.is_replaced)
-            .then(|| format!("{name} asks for {wanted} pods and has {pods}: all are imported")),
-        (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
-        (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),
-        claims_devices
-            .then(|| format!("{name} claims devices, which are not counted here: it may run on any node")),
-        needs_address.then(|| {
-            format!("{name} needs ports of one address of its node; here, they are taken for all addresses")
-        }),
-    ];
-    notices.into_iter().flatten().map(|notice| format!("{}: {notice}", family.model().place)).collect()
 }
 
 /// What runs has room: where the amounts say otherwise, the node has shrunk since. Returns a notice about the first such node.

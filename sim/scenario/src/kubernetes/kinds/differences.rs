@@ -1,0 +1,170 @@
+//! Notices on pods that fare otherwise here than in their cluster.
+//!
+//! Each says what is found, and what becomes of it: "web is a CronJob: one run of it takes its room".
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::{Itertools, chain};
+
+use super::{DIFFER, GOES_ON, Kind, is_on_silent_node, is_ordered, next_requests, other_scheduler};
+use crate::kubernetes::admission::{HASH, REVISION};
+use crate::kubernetes::cluster::Cluster;
+use crate::kubernetes::object::{Object, Pod, PodSpec, is_not_ready};
+use crate::kubernetes::objects::{Identity, Objects, identity};
+use crate::kubernetes::owners::Family;
+use crate::kubernetes::quantity::exceeds;
+
+/// The labels that tell the pods of a StatefulSet apart.
+const POD_NAMES: [&str; 2] = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
+
+/// Notices on pods that have a node in the cluster, or are about to get one, and fare otherwise here.
+pub(super) fn displaced(objects: &Objects, cluster: &Cluster) -> impl Iterator<Item = String> + use<> {
+    let mut bound = objects.pods.values().filter(|pod| pod.spec.is_bound() && !pod.has_ended());
+    let is_away =
+        |pod: &&Pod| !objects.machines.contains_key(&identity("Node", "default", &pod.spec.node_name));
+    let away =
+        bound.clone().find(is_away).map(|Object { place, spec: PodSpec { node_name, .. }, .. }| {
+            format!(
+                "{place}: pods on nodes that are in no file, such as {node_name}, look for another node here"
+            )
+        });
+    let foreign = bound.clone().find_map(|Object { place, metadata, spec, .. }| {
+        let (name, other) = (&metadata.name, other_scheduler(spec)?);
+        let consequence = "follow the rules of the default scheduler here, which knows no gangs or queues";
+        Some(format!("{place}: pods that the scheduler {other} has placed, such as {name}, {consequence}"))
+    });
+    let leaving = bound
+        .find(|pod| pod.metadata.deletion_timestamp.is_some() && !is_on_silent_node(pod, objects, cluster))
+        .map(|Object { place, metadata, .. }| {
+            let consequence = "count as gone; in the cluster they keep their room until they are";
+            format!("{place}: pods that are being deleted, such as {}, {consequence}", metadata.name)
+        });
+    let is_nominated = |pod: &&Pod| !pod.spec.is_bound() && !pod.status.nominated_node_name.is_empty();
+    let nominated = objects.pods.values().find(is_nominated).map(|Object { place, metadata, .. }| {
+        let consequence = "may go to any node here; in the cluster, their room is kept for them";
+        format!("{place}: pods that are nominated for a node, such as {}, {consequence}", metadata.name)
+    });
+    chain!(away, foreign, leaving, nominated)
+}
+
+/// Notices on what is not as the objects say.
+pub(super) fn differences(
+    family: &Family,
+    [kind, _, name]: &Identity,
+    (wanted, has_next): (usize, bool),
+    kinds: &[Kind],
+    selected: &BTreeMap<&String, BTreeSet<&String>>,
+    cluster: &Cluster,
+) -> Vec<String> {
+    let (is_controlled, pods) = (family.controller.is_some(), family.pods.len());
+    let mut ports =
+        kinds.iter().flat_map(|kind| &kind.spec.containers).flat_map(|container| &container.ports);
+    let needs_address = ports.any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str()));
+    let claims_devices = kinds.iter().any(|kind| !kind.spec.resource_claims.is_empty());
+    let spec = &family.model().spec;
+    let tells_revisions = spec.label_keys().any(|key| key == HASH || key == REVISION);
+    let made = family.pods.iter().filter(|pod| is_controlled && !pod.metadata.is_written());
+    let made = made.map(|pod| &pod.spec).dedup_by(|one, other| one.has_rules_of(other));
+    let tolerates_more = |one: &PodSpec, other: &PodSpec| {
+        cluster.nodes.iter().any(|node| node.is_tolerated_by(one) && !node.is_tolerated_by(other))
+    };
+    let has_more = |one: &PodSpec, other: &PodSpec| {
+        one.node_selector.iter().any(|(key, value)| other.node_selector.get(key) != Some(value))
+            || tolerates_more(one, other)
+    };
+    let is_rolled_out = (family.has_outdated_pods(kind) || kind == "ReplicaSet")
+        && made.clone().any(|own| {
+            has_more(own, spec)
+                || has_more(spec, own)
+                || own.affinity.node_affinity != spec.affinity.node_affinity
+        });
+    let rules = |spec: &PodSpec| {
+        let of_nodes = usize::from(spec.affinity.node_affinity.required.is_some());
+        spec.pod_terms().count() + spec.topology_spread_constraints.len() + of_nodes
+    };
+    let has_more_rules = is_controlled
+        && !family.has_outdated_pods(kind)
+        && family.pods.iter().any(|pod| rules(&pod.spec) > rules(spec));
+    let makes_pods = wanted > pods || kinds.iter().any(|kind| kind.owner.is_planned);
+    let is_lowered = makes_pods
+        && !family.is_replaced
+        && next_requests(family, kind)
+            .is_some_and(|next| family.pods.iter().all(|pod| exceeds(&pod.spec.requests(), &next)));
+    let has_grown =
+        |pod: &&Pod| spec.requests_like(&pod.spec).is_some_and(|like| exceeds(&pod.spec.requests(), &like));
+    let is_raised = is_controlled && !family.has_outdated_pods(kind) && family.pods.iter().any(has_grown);
+    let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
+    let ordered = family.controller.filter(|it| is_ordered(kind, it));
+    let last =
+        ordered.map(|it| format!("{name}-{}", (it.spec.ordinals.start as usize + wanted).saturating_sub(1)));
+    let holds_up = |pod: &&Pod| {
+        last.as_ref().is_some_and(|last| *last != pod.metadata.name || has_next)
+            && (is_not_ready(&pod.status.conditions) || !pod.spec.is_bound())
+    };
+    let revision = family.controller.and_then(|it| it.status.update_revision.as_ref());
+    let (updated, outdated): (Vec<&Pod>, Vec<&Pod>) = family
+        .pods
+        .iter()
+        .filter(|_| revision.is_some())
+        .partition(|pod| pod.metadata.labels.get(REVISION) == revision);
+    let is_sick = !updated.is_empty() && updated.iter().all(|pod| is_not_ready(&pod.status.conditions));
+    let has_shrunk = family.has_outdated_pods(kind)
+        && outdated.iter().any(|pod| exceeds(&pod.spec.requests(), &spec.requests()));
+    let notices = [
+        family.is_changed().then(|| match family.is_replaced {
+            true => format!("the manifest changes the pods of {name}; here, they are all replaced at once"),
+            false => format!("the manifest changes the pods of {name}; here, the old ones stay. `ask pending` says whether the new ones fit"),
+        }),
+        (is_sick && !outdated.is_empty()).then(|| {
+            format!("no pod of the new revision of {name} is ready; in the cluster, its other pods may start again with that revision, but here they are ready")
+        }),
+        has_shrunk.then(|| {
+            format!("old pods of {name} request more than its template; here, they keep their requests if they start again, and new pods follow the template whatever the `partition`")
+        }),
+        family.pods.iter().any(holds_up).then(|| {
+            format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
+        }),
+        is_rolled_out.then(|| {
+            format!("{name} is being rolled out, and its template selects or tolerates other nodes than some of its pods; here, all follow the template if they start again")
+        }),
+        (!is_rolled_out && made.clone().any(|own| has_more(own, spec))).then(|| {
+            format!("only some pods of {name} have a node selector or a toleration that its template lacks, as if the cluster adds it; here, none has it when it starts again")
+        }),
+        made.clone().any(|own| own.priority.is_some_and(|own| own != spec.priority.unwrap_or(0))).then(|| {
+            format!("pods of {name} have another priority than new ones would get; here, all have that of new ones")
+        }),
+        is_lowered.then(|| {
+            format!("the template of {name} requests less than its pods, and so do new pods here; if a VPA raises their requests, fewer fit")
+        }),
+        has_more_rules.then(|| {
+            format!("pods of {name} have more affinities or spread constraints than its template, as if a webhook adds them; here, only those of the template hold")
+        }),
+        (kind == "StatefulSet" && wanted > pods && names_pods).then(|| {
+            format!("pods of {name} that are not made yet have no labels with their names or numbers here, so rules that select by these miss them")
+        }),
+        (is_controlled && spec.label_keys().any(|key| POD_NAMES.contains(&key))).then(|| {
+            format!("the rules of {name} compare the names or numbers of pods; here, they hold for pods with any name or number, so other pods may wait")
+        }),
+        (family.has_outdated_pods(kind) && tells_revisions).then(|| {
+            format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods count as one revision, so too many may wait")
+        }),
+        (family.asks_for_more() && !family.is_replaced).then(|| {
+            format!("pods of {name} request less than its template; here, they still do if they start again")
+        }),
+        (is_raised && !is_lowered).then(|| {
+            format!("pods of {name} request more than its template, as after a resize; here, they still do if they start again")
+        }),
+        (kind == "CronJob" && pods == 0 && family.jobs.is_empty())
+            .then(|| format!("{name} is a CronJob: one run of it takes its room")),
+        (is_controlled && pods > wanted && !family.is_replaced)
+            .then(|| format!("{name} asks for {wanted} pods and has {pods}: all are imported")),
+        (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
+        (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),
+        claims_devices
+            .then(|| format!("{name} claims devices, which are not counted here: it may run on any node")),
+        needs_address.then(|| {
+            format!("{name} needs ports of one address of its node; here, they are taken for all addresses")
+        }),
+    ];
+    notices.into_iter().flatten().map(|notice| format!("{}: {notice}", family.model().place)).collect()
+}
