@@ -285,7 +285,7 @@ impl Trainer<'_> {
         let only = "so this may hold only for the jobs that were learned from";
         let note = match (is_sample, &workload.source) {
             (false, _) if workload.has_worth() && mean(learned) >= 1.0 => {
-                "all jobs run in the end, so no rule can earn more; without `worth`, it learns to allocate more".to_owned()
+                "all jobs run in the end, so no rule can earn more; without `worth`, the reward is how much is allocated".to_owned()
             }
             (false, _) => format!("every draw gave the same result, {only}"),
             (true, Source::Listed(_)) => {

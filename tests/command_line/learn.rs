@@ -181,3 +181,10 @@ fn only_pictures_of_an_earlier_table_are_replaced() {
         assert_eq!(place.run("learn it.yaml --episodes 4 -o other.json").code, Some(0));
     }
 }
+
+#[test]
+fn there_is_said_to_be_nothing_to_earn_where_all_jobs_wait_until_they_run() {
+    let options = "--episodes 8 --set workload.when_full=wait --set workload.until.jobs=20 -o room.json";
+    let ended = Place::with(&[("slot.yaml", ONE_SLOT)]).run(&format!("learn slot.yaml {options}"));
+    assert!(ended.output.contains("no rule can earn more"), "{ended:?}");
+}
