@@ -54,6 +54,8 @@ pub struct Owner {
     pub labels: Labels,
     /// The names of its pods, as far as they have any. Those that run come first, in the order of [`Kind::running`](huddle_problem::workload::Kind).
     pub pods: Vec<String>,
+    /// The names of the pods that a manifest has replaced with these.
+    pub replaced: Vec<String>,
     /// The positions of those that are not ready, even if they have a node here.
     pub not_ready: Vec<usize>,
     /// The positions of those for which the scheduler of the cluster has found no node.
@@ -240,7 +242,7 @@ impl Directory {
         let wanted = word.map(|word| kind(word).or(custom(word)).ok_or_else(|| unknown(word))).transpose()?;
         let is_meant = |owner: &Owner| match wanted {
             _ if namespace.is_some_and(|namespace| owner.namespace != namespace) => false,
-            Some("pod") if owner.pods.iter().any(|pod| pod == name) => true,
+            Some("pod") if owner.pods.iter().chain(&owner.replaced).any(|pod| pod == name) => true,
             _ => owner.name == name && wanted.is_none_or(|kind| owner.kind == kind || owner.kind.is_empty()),
         };
         let found = self.owners.iter().filter(|(_, owner)| is_meant(owner));

@@ -445,3 +445,19 @@ fn a_manifest_starts_a_finished_job_again_only_as_a_hook_of_helm() {
     let fits = |metadata| all_fit(Cluster::with(&["a"], 1), &[&done, &job([metadata, "", ""])]);
     assert!(fits("") && !fits("annotations: {helm.sh/hook: pre-upgrade}"));
 }
+
+#[test]
+fn a_replaced_pod_leaves_its_volume_and_its_room_and_can_still_be_named() {
+    let claim = "spec: {accessModes: [ReadWriteOncePod], volumeName: disk}";
+    let claim = object("v1", "PersistentVolumeClaim", "data", claim);
+    let volumes = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]";
+    let web = |requests, own| controller("Deployment", "web", requests, [own, volumes]);
+    let old = pod("old", ("Deployment", "web"), (4, "a-0"), RUNS)
+        .replace("nodeName", &format!("{volumes}, nodeName"));
+    let agent = controller("DaemonSet", "agent", "cpu: 1", ["", ""]);
+    let objects =
+        [claim, saved(&web("cpu: 4", "paused: true")), old, web("cpu: 3", "paused: false"), agent].concat();
+    let (text, code) = ask_about(Cluster::with(&["a"], 1), &objects, "pending");
+    assert!(code == Some(0) && text.contains("changes the pods") && !text.contains("has no room"), "{text}");
+    assert_eq!(ask_about(Cluster::with(&["a"], 1), &objects, "fit pod/old").1, Some(1));
+}

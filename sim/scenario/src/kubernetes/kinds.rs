@@ -106,7 +106,7 @@ pub(super) fn gather<'o>(
         (identity(&target.kind, metadata.namespace(), &target.name), (least, most, is_able))
     });
     let scaled: HashMap<_, _> = autoscalers.collect();
-    let (families, mut selected) = (families(objects), objects.selected_labels());
+    let (mut families, mut selected) = (families(objects), objects.selected_labels());
     if let Interest::Waiting(selector) = interest {
         let words = selector.split([',', '=', '!', ' ', '(', ')']).collect_vec();
         let is_named =
@@ -117,14 +117,17 @@ pub(super) fn gather<'o>(
             selected.entry(key).or_default().extend(words.contains(&value.as_str()).then_some(value));
         }
     }
-    let running = families.values().flat_map(|family| &family.pods).copied();
-    let mut volumes = Volumes::new(running.filter(|pod| cluster.node_of(&pod.spec).is_some()));
-    let used = objects
-        .pods
-        .values()
-        .filter(|pod| !pod.has_ended())
-        .filter_map(|pod| Some((cluster.node_of(&pod.spec)?, pod)))
-        .into_group_map();
+    // Questions about lost nodes compare with what runs now, so there the old pods stay.
+    families.values_mut().for_each(|it| it.is_replaced = it.is_changed() && interest != Interest::Moves);
+    let [running, replaced] = [false, true].map(|is_replaced| {
+        let pods = families.values().filter(|it| it.is_replaced == is_replaced).flat_map(|it| &it.pods);
+        pods.copied().filter(|pod| cluster.node_of(&pod.spec).is_some()).collect_vec()
+    });
+    let mut volumes = Volumes::new(&running, &replaced);
+    let bound = objects.pods.values().filter(|pod| !pod.has_ended());
+    let mut used = bound.filter_map(|pod| Some((cluster.node_of(&pod.spec)?, pod))).into_group_map();
+    let replaced = BTreeSet::from_iter(replaced.iter().map(|pod| pod.number));
+    used.values_mut().for_each(|pods| pods.retain(|pod| !replaced.contains(&pod.number)));
     let (mut kinds, mut fixed, mut daemons) = (Vec::new(), Vec::new(), BTreeMap::new());
     notices.splice(..0, misplaced(objects));
     notices.extend(displaced(objects, cluster));
@@ -162,8 +165,6 @@ pub(super) fn gather<'o>(
             |pod: &&Pod| waits_for_old_pods && !pod.has_ended() && is_stuck(pod, objects, cluster);
         family.pods.extend(family.gone.iter().copied().filter(is_awaited));
         family.stranded = family.pods.iter().filter(|pod| is_on_silent_node(pod, objects, cluster)).count();
-        // Questions about lost nodes compare with what runs now, so there the old pods stay.
-        family.is_replaced = family.is_changed() && interest != Interest::Moves;
         let own = family.wanted(kind);
         // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the target that a manifest brings.
         let limits = scaled.get(owner).filter(|(.., is_able)| own > 0 && (*is_able || family.is_written()));
@@ -179,7 +180,7 @@ pub(super) fn gather<'o>(
         let scale = if is_given || kind == "Pod" { wanted } else { wanted.max(family.pods.len()) };
         // While a rollout is paused, the ReplicaSet of each pod makes another like it, whatever the template says.
         if family.has_outdated_pods(kind) && wanted <= family.pods.len() {
-            family.controller.take_if(|it| it.spec.paused);
+            family.controller.take_if(|it| it.spec.paused == Some(true));
         }
         let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name))
             || family.pods.iter().any(|pod| interest == Interest::More(&pod.metadata.name));
@@ -239,6 +240,7 @@ fn replicas<'o>(
             name,
             place: &model.place,
             runs: node.is_some(),
+            waits: state == State::Made && node.is_none(),
             some_run,
             is_planned: state == State::Next,
         };
@@ -408,6 +410,12 @@ fn kinds_of<'o>(
             name: name.to_owned(),
             labels: labels.map(|(key, value)| (key.clone(), value.clone())).collect(),
             pods: made.map(|replica| replica.pod.metadata.name.clone()).collect(),
+            replaced: family
+                .pods
+                .iter()
+                .filter(|_| family.is_replaced)
+                .map(|pod| pod.metadata.name.clone())
+                .collect(),
             not_ready: replicas.iter().positions(|it| !it.is_ready && it.state != State::Next).collect(),
             unschedulable: replicas
                 .iter()

@@ -162,7 +162,7 @@ objects! {
         pod_management_policy: String,
         suspend: bool,
         managed_by: Option<String>,
-        paused: bool,
+        paused: Option<bool>,
         update_strategy: UpdateStrategy,
         selector: Selector,
         template: Pod,
@@ -170,8 +170,8 @@ objects! {
         ordinals: Ordinals,
     }
     Ordinals { start: u32 }
-    UpdateStrategy { r#type: String, rolling_update: RollingUpdate }
-    RollingUpdate { partition: u32 }
+    UpdateStrategy { r#type: Option<String>, rolling_update: RollingUpdate }
+    RollingUpdate { partition: Option<u32> }
     FailurePolicy { rules: Vec<FailureRule> }
     FailureRule { action: String, on_pod_conditions: Vec<StatusCondition> }
     ControllerStatus {

@@ -124,17 +124,16 @@ fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
     fn changes<T: Default + PartialEq>(new: &T, old: &T) -> bool {
         *new != T::default() && new != old
     }
-    let rolls = |Object { spec, .. }: &Controller| {
-        let strategy = &spec.update_strategy;
-        !spec.paused && strategy.r#type != "OnDelete" && strategy.rolling_update.partition == 0
-    };
+    let [own, earlier] = [&manifest.spec.update_strategy, &saved.spec.update_strategy];
+    let rolls = manifest.spec.paused.or(saved.spec.paused) != Some(true)
+        && own.r#type.as_deref().or(earlier.r#type.as_deref()) != Some("OnDelete")
+        && own.rolling_update.partition.or(earlier.rolling_update.partition).unwrap_or(0) == 0;
     let (new, old) = (&manifest.spec.template.spec, &saved.spec.template.spec);
     let is_changed = new.requests() != old.requests()
         || changes(&new.node_selector, &old.node_selector)
         || changes(&new.affinity, &old.affinity)
         || changes(&new.topology_spread_constraints, &old.topology_spread_constraints);
-    manifest.status.replaces_pods =
-        is_changed && ["Deployment", "StatefulSet"].contains(&kind) && rolls(manifest) && rolls(saved);
+    manifest.status.replaces_pods = is_changed && ["Deployment", "StatefulSet"].contains(&kind) && rolls;
     manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
     manifest.spec.replicas = manifest.spec.replicas.or(saved.spec.replicas);
     // A Job does not start again, unless Helm deletes it first.

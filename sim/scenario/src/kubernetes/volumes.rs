@@ -65,6 +65,8 @@ pub(super) struct Claimant<'c> {
     /// The place that notices name.
     pub place: &'c str,
     pub runs: bool,
+    /// Whether it is made and waits for a node.
+    pub waits: bool,
     /// Whether it runs, or another pod of its controller.
     pub some_run: bool,
     /// Whether it only stands for a pod that might be made, and so takes nothing from others.
@@ -80,6 +82,8 @@ pub(super) struct Volumes {
     local: BTreeMap<String, BTreeMap<usize, usize>>,
     /// Claims that a pod has. Those for one pod at a time are not for others.
     used: BTreeSet<Identity>,
+    /// Claims of pods that run in the cluster, but that a manifest replaces here.
+    released: BTreeSet<Identity>,
     /// Claims that a pod has named so far.
     named: BTreeSet<Identity>,
     /// Free volumes that several nodes can use, each with the claim that gets it.
@@ -87,13 +91,16 @@ pub(super) struct Volumes {
 }
 
 impl Volumes {
-    /// Starts with the claims of pods that run.
-    pub fn new<'p>(running: impl Iterator<Item = &'p Pod>) -> Self {
-        let claims = running.flat_map(|Object { metadata, spec, .. }| {
-            let claims = spec.volumes.iter().flat_map(|volume| &volume.persistent_volume_claim);
-            claims.map(|claim| identity("PersistentVolumeClaim", metadata.namespace(), &claim.claim_name))
+    /// Starts with the claims of pods that run, and of those that are replaced.
+    pub fn new(running: &[&Pod], replaced: &[&Pod]) -> Self {
+        let [used, released] = [running, replaced].map(|pods| {
+            let claims = pods.iter().flat_map(|Object { metadata, spec, .. }| {
+                let claims = spec.volumes.iter().flat_map(|volume| &volume.persistent_volume_claim);
+                claims.map(|claim| identity("PersistentVolumeClaim", metadata.namespace(), &claim.claim_name))
+            });
+            claims.collect()
         });
-        Self { used: claims.collect(), ..Self::default() }
+        Self { used, released, ..Self::default() }
     }
 
     /// Resolves the claims of a pod. `of_set` are those that its StatefulSet makes for it.
@@ -104,7 +111,7 @@ impl Volumes {
         objects: &Objects,
         cluster: &Cluster,
     ) -> Reach {
-        let Claimant { pod, name: pod_name, place, runs, some_run, is_planned } = *claimant;
+        let Claimant { pod, name: pod_name, place, runs, waits, some_run, is_planned } = *claimant;
         let before = is_planned.then(|| (self.used.clone(), self.given.clone()));
         let volumes =
             pod.spec.volumes.iter().filter(|own| of_set.iter().all(|claim| claim.metadata.name != own.name));
@@ -112,11 +119,7 @@ impl Volumes {
         let own = volumes.filter_map(|volume| {
             let named = volume.persistent_volume_claim.as_ref().map(|claim| claim.claim_name.clone());
             let template = volume.ephemeral.as_ref().map(|ephemeral| &ephemeral.volume_claim_template);
-            Some((
-                named.or(template.map(|_| format!("{pod_name}-{}", volume.name)))?,
-                template,
-                runs || is_planned,
-            ))
+            Some((named.or(template.map(|_| format!("{pod_name}-{}", volume.name)))?, template, !waits))
         });
         let made =
             of_set.iter().map(|claim| (format!("{}-{pod_name}", claim.metadata.name), Some(claim), false));
@@ -126,7 +129,8 @@ impl Volumes {
             let known = objects.claims.get(&key);
             let is_deleted = known.is_some_and(|claim| claim.metadata.deletion_timestamp.is_some());
             let claim = template.filter(|_| is_renewed || is_deleted).or(known).or(template);
-            let is_excused = some_run && (objects.claims.is_empty() || self.used.contains(&key));
+            let is_excused = some_run
+                && (objects.claims.is_empty() || self.used.contains(&key) || self.released.contains(&key));
             let is_exclusive = claim
                 .is_some_and(|claim| claim.spec.access_modes.iter().any(|mode| mode == "ReadWriteOncePod"));
             if is_exclusive && !self.used.insert(key.clone()) && !runs {
