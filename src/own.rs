@@ -14,6 +14,7 @@ use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
+use std::time::SystemTime;
 
 use huddle_sim::Registry;
 use huddle_sim::parameter::StrategySpec;
@@ -78,6 +79,11 @@ pub fn program() -> std::io::Result<(Vec<OsString>, PathBuf)> {
         Some(python) => Ok((python.command.clone(), python.library.clone())),
         None => std::env::current_exe().map(|program| (vec![program.clone().into()], program)),
     }
+}
+
+/// When the code of this program was built or installed.
+pub fn program_date() -> std::io::Result<SystemTime> {
+    std::fs::metadata(program()?.1)?.modified()
 }
 
 /// Runs `act` with more strategies: these, and those that the arguments or the scenarios among them name.

@@ -208,9 +208,8 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
 
 /// Whether the program was built or installed after a file was last written. Builds of one version can simulate differently.
 fn is_older_than_program(file: &Path) -> bool {
-    let date = |file: &Path| fs::metadata(file).and_then(|it| it.modified()).ok();
-    let program = own::program().ok().and_then(|(_, program)| date(&program));
-    date(file).zip(program).is_some_and(|(file, program)| file < program)
+    let written = fs::metadata(file).and_then(|it| it.modified());
+    written.is_ok_and(|written| own::program_date().is_ok_and(|built| written < built))
 }
 
 /// Makes runs in parallel, and appends each to the journal as soon as it ends. Returns how many the journal has then.

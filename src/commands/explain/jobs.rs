@@ -87,11 +87,7 @@ pub fn explain(
         let scorer = scorers.entry(Arc::as_ptr(moment.problem)).or_insert_with(scorer);
         console.result(&match kind(&jobs[job]).demands.len() {
             1 => moment.explain(scorer, arguments.rivals, arguments.format),
-            _ => moment.explain_tasks(
-                scorer,
-                outcome.jobs().refusal(job).map(Refusal::to_string),
-                arguments.format,
-            ),
+            _ => moment.explain_tasks(scorer, outcome.jobs().refusal(job), arguments.format),
         })?;
     }
     Ok(Exit::Done)
@@ -105,6 +101,8 @@ struct Moment<'a> {
     record: &'a JobRecord,
     /// Where it last had to leave, for a higher priority or because of an event.
     left: Option<&'a Stay>,
+    /// Whether it has never run, and waits when the run ends.
+    still_waits: bool,
     /// The jobs whose room it took.
     victims: Vec<u32>,
     /// Whether it still is on the node that the scenario names for it.
@@ -167,7 +165,20 @@ impl<'a> Moment<'a> {
         let copy = outcome.jobs[..job].iter().filter(|other| other.job.kind == record.job.kind).count();
         let is_named = record.places.first().is_some_and(|place| kind.running.get(copy) == Some(&place.node));
         let is_settled = is_named && left.is_none() && record.started == Some(0);
-        Self { plan, workload, job, record, left, victims, is_settled, problem, down, rooms, tasks }
+        Self {
+            plan,
+            workload,
+            job,
+            record,
+            left,
+            still_waits,
+            victims,
+            is_settled,
+            problem,
+            down,
+            rooms,
+            tasks,
+        }
     }
 
     /// The nodes that heard of the job, if not all did. It is not known for jobs that were announced by another node than their entry, or
@@ -212,11 +223,11 @@ impl<'a> Moment<'a> {
         printable(&format!("job {job} ({name}) arrived after {at} s{left}{waited}: {state}{on}"))
     }
 
-    /// For a job of several tasks: where each went, and how many nodes had room for it alone. `why` is the refusal of its kind.
-    fn explain_tasks(&self, scorer: &Scorer, why: Option<String>, format: Format) -> String {
+    /// For a job of several tasks: where each went, and how many nodes had room for it alone. `refusal` is that of its kind.
+    fn explain_tasks(&self, scorer: &Scorer, refusal: Option<&Refusal>, format: Format) -> String {
         let (Self { job, record, down, rooms, .. }, container) = (self, &self.problem.container);
         let number = record.job.kind as usize;
-        let kind = &self.workload.kinds[number];
+        let (kind, why) = (&self.workload.kinds[number], refusal.map(Refusal::to_string));
         let tasks = kind.request.nodes.iter().zip(&kind.demands).enumerate().map(|(task, (own, demand))| {
             let has_room = |node: &ContainerId| {
                 !down.contains(node)
@@ -323,11 +334,7 @@ impl<'a> Moment<'a> {
         if self.is_settled {
             return format!("{head}\n  it ran there from the start (`running`), so no node had to bid\n");
         }
-        let when = if record.state == JobState::Waiting && self.left.is_none() {
-            " at the end of the run"
-        } else {
-            ""
-        };
+        let when = if self.still_waits { " at the end of the run" } else { "" };
         if bids.is_empty() {
             let why = why.map(|why| format!(": {}", printable(&why))).unwrap_or_default();
             return format!("{head}\n  no node bid{when}{why}\n{ruled_out}");

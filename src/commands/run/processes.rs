@@ -313,7 +313,7 @@ fn facts(
     // much quicker to read.
     facts.push(match has_hosts {
         true => fact("the program (checksum)", checksum_of_program()?),
-        false => fact("the program (date)", format!("{:?}", fs::metadata(own::program()?.1)?.modified()?)),
+        false => fact("the program (date)", format!("{:?}", own::program_date()?)),
     });
     facts.push(fact("the files of strategies (checksum)", own::checksum(&own::registry()).to_string()));
     facts.push(fact("the number of processes", count.to_string()));

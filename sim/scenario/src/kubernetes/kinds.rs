@@ -240,7 +240,7 @@ fn replicas<'o>(
             name,
             place: &model.place,
             runs: node.is_some(),
-            waits: state == State::Made && node.is_none(),
+            lacks_node: state == State::Made && node.is_none(),
             some_run,
             is_planned: state == State::Next,
         };
@@ -284,10 +284,10 @@ fn replicas<'o>(
     for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
         let mut missing = replica(model, &name, state);
         missing.is_ready = first_not_ready.is_none_or(|first| number(&name) < Some(first));
-        let old = objects.pods.get(&identity("Pod", model.metadata.namespace(), &name));
+        let old = || objects.pods.get(&identity("Pod", model.metadata.namespace(), &name));
         if kind == "StatefulSet"
             && state == State::Wanted
-            && old.is_some_and(|old| is_stuck(old, objects, cluster))
+            && old().is_some_and(|old| is_stuck(old, objects, cluster))
         {
             missing.reach.held =
                 Some("is not made until the old pod is gone, whose node is not ready".to_owned());

@@ -65,8 +65,8 @@ pub(super) struct Claimant<'c> {
     /// The place that notices name.
     pub place: &'c str,
     pub runs: bool,
-    /// Whether it is made and waits for a node.
-    pub waits: bool,
+    /// Whether it is made, but has no node here.
+    pub lacks_node: bool,
     /// Whether it runs, or another pod of its controller.
     pub some_run: bool,
     /// Whether it only stands for a pod that might be made, and so takes nothing from others.
@@ -111,7 +111,7 @@ impl Volumes {
         objects: &Objects,
         cluster: &Cluster,
     ) -> Reach {
-        let Claimant { pod, name: pod_name, place, runs, waits, some_run, is_planned } = *claimant;
+        let Claimant { pod, name: pod_name, place, runs, lacks_node, some_run, is_planned } = *claimant;
         let before = is_planned.then(|| (self.used.clone(), self.given.clone()));
         let volumes =
             pod.spec.volumes.iter().filter(|own| of_set.iter().all(|claim| claim.metadata.name != own.name));
@@ -119,7 +119,7 @@ impl Volumes {
         let own = volumes.filter_map(|volume| {
             let named = volume.persistent_volume_claim.as_ref().map(|claim| claim.claim_name.clone());
             let template = volume.ephemeral.as_ref().map(|ephemeral| &ephemeral.volume_claim_template);
-            Some((named.or(template.map(|_| format!("{pod_name}-{}", volume.name)))?, template, !waits))
+            Some((named.or(template.map(|_| format!("{pod_name}-{}", volume.name)))?, template, !lacks_node))
         });
         let made =
             of_set.iter().map(|claim| (format!("{}-{pod_name}", claim.metadata.name), Some(claim), false));

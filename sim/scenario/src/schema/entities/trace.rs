@@ -72,7 +72,8 @@ impl Trace {
     pub fn ways(&self, at: &At, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
         let (path, file) = (at.findings.file(&self.file), at.get("file")?);
         let is_fcd = self.file.to_lowercase().trim_end_matches(".gz").ends_with(".xml");
-        let mut stops = Stops { path: &path, plane, first: None, by_entity: IndexMap::new(), names: None };
+        let mut stops =
+            Stops { path: &path, plane, first: None, by_entity: IndexMap::new(), likely_column: None };
         let text = source::read_text_up_to(&path, BYTES_MAX);
         let read = text.and_then(|text| {
             let located = |mistake| Mistake::locate([mistake], &path, &text).remove(0);
@@ -83,13 +84,13 @@ impl Trace {
             }
         });
         read.map_err(|finding| file.report(finding)).ok()?;
-        let (start, names) = (stops.start(), stops.names.take());
-        let (ways, dropped) = stops.ways();
-        if let Some(names) = names {
+        let (start, column) = (stops.start(), stops.likely_column.take());
+        let (ways, dropped) = stops.ways(start);
+        if let Some(column) = column {
             at.findings.notice(format!(
-                "{}: all points are taken for the way of one entity; if {} tells several apart, write `columns: {{entity: {names}}}`",
+                "{}: all points are taken for the way of one entity; if {} tells several apart, write `columns: {{entity: {column}}}`",
                 file.path(),
-                quoted(&names)
+                quoted(&column)
             ));
         }
         if dropped > 0 {
@@ -130,7 +131,7 @@ struct Stops<'a> {
     /// Seconds and places.
     by_entity: IndexMap<String, Vec<(f64, Point)>>,
     /// In a table without a column for entities, another one that looks as if it had their names.
-    names: Option<String>,
+    likely_column: Option<String>,
 }
 
 impl Stops<'_> {
@@ -236,7 +237,7 @@ impl Stops<'_> {
         let whole = LazyCell::new(|| length(points, |_| 0));
         let shorter = others.filter(|(.., numbers)| 4.0 * length(points, |point| numbers[point]) < *whole);
         // A column of places does that too, but mostly has more values.
-        self.names =
+        self.likely_column =
             shorter.min_by_key(|(_, names, _)| names.len()).map(|(column, ..)| heading[*column].to_owned());
         Ok(())
     }
@@ -274,9 +275,9 @@ impl Stops<'_> {
         Ok(())
     }
 
-    /// Orders the stops of each entity. Of several at one time, the first in the file counts. Also returns how many points were left out that had another place.
-    fn ways(self) -> (Vec<NamedWay>, u64) {
-        let (mut dropped, first) = (0, self.start());
+    /// Orders the stops of each entity, with times from `first` on. Of several at one time, the first in the file counts. Also returns how many points were left out that had another place.
+    fn ways(self, first: f64) -> (Vec<NamedWay>, u64) {
+        let mut dropped = 0;
         // A time is at most two centuries after the first one.
         let point = |(time, place): (f64, Point)| WayPoint {
             at: ((time - first) * SECOND as f64).round() as Nanos,
