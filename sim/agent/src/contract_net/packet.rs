@@ -30,7 +30,15 @@ fn copies(loss: f64, hops: usize) -> usize {
         let gets_there_and_back = libm::pow(1.0 - libm::pow(loss, copies as f64), 2.0 * hops as f64);
         copies as f64 / gets_there_and_back
     };
-    (1..=MOST_COPIES).min_by(|one, other| cost(*one).total_cmp(&cost(*other))).unwrap_or(1)
+    let mut best = (1, cost(1));
+    for copies in 2..=MOST_COPIES {
+        // No answer costs less than its copies. Trying all numbers took most of the time of runs with losses.
+        if copies as f64 >= best.1 {
+            break;
+        }
+        best = std::cmp::min_by(best, (copies, cost(copies)), |one, other| one.1.total_cmp(&other.1));
+    }
+    best.0
 }
 
 /// What one node tells another about a job.

@@ -103,9 +103,10 @@ pub fn contrasts(study: &Study, runs: &[Run]) -> Vec<Contrast> {
         let Some(levels) = factor.levels.listed() else { continue };
         step /= levels.len() as u64;
         let is_first = |run: &&Run| (study.place(run.run).variant / step).is_multiple_of(levels.len() as u64);
+        let firsts = runs.iter().filter(is_first).collect_vec();
         let first = if factor.quantities().is_some() { levels.len() - 1 } else { 1 };
         for (level, value) in levels.iter().enumerate().skip(first.max(1)) {
-            let pairs = runs.iter().filter(is_first).filter_map(|first| {
+            let pairs = firsts.iter().filter_map(|&first| {
                 let other = first.run + level as u64 * step * study.runs_each();
                 Some((first, &runs[runs.binary_search_by_key(&other, |run| run.run).ok()?]))
             });
