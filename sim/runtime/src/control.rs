@@ -10,6 +10,7 @@ use super::follow::{Follower, JobsGlimpse, PausePoint};
 use super::peers::{Peers, gather};
 use super::tracker::Tracker;
 use super::traffic::Traffic;
+use super::virtual_time::Windows;
 
 /// The progress of a run.
 #[derive(Clone, Copy, Debug)]
@@ -39,6 +40,7 @@ pub struct Control {
     follower: Option<Arc<Follower>>,
     peers: Option<Arc<dyn Peers>>,
     traced: Option<u32>,
+    pub(crate) windows: Option<Option<Windows>>,
 }
 
 impl Control {
@@ -70,6 +72,12 @@ impl Control {
     /// The same handle for a run in simulated time that several processes simulate together.
     pub fn among(self, peers: Arc<dyn Peers>) -> Self {
         Self { peers: Some(peers), ..self }
+    }
+
+    /// The same handle with other windows than the run would choose, or with none. For tests, since no result depends on them.
+    #[doc(hidden)]
+    pub fn in_windows(self, windows: Option<Windows>) -> Self {
+        Self { windows: Some(windows), ..self }
     }
 
     /// The processes that simulate the run, if there are several, or if it is saved now and then.

@@ -23,8 +23,6 @@ mod queue;
 mod recording;
 mod shards;
 mod team;
-#[cfg(test)]
-mod tests;
 mod workers;
 
 use std::io;
@@ -34,7 +32,8 @@ use huddle_problem::event::Observer;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::Plan;
 
-use self::division::{Windows, obstacle};
+#[doc(hidden)]
+pub use self::division::{Windows, obstacle};
 use self::shards::Shards;
 use crate::control::Control;
 
@@ -68,7 +67,7 @@ pub fn run_inspected<S: Speed>(
     mut inspect: impl FnMut(&[&S::Agent]),
 ) -> io::Result<Outcome> {
     let windows = (obstacle(plan).is_none() && !strategy.can_fail()).then(|| Windows::of(plan));
-    simulate(strategy, (plan, seed), windows, observer, control, &mut inspect)
+    simulate(strategy, (plan, seed), control.windows.unwrap_or(windows), observer, control, &mut inspect)
 }
 
 /// Like [`run_inspected`], but always handles events in time order and on one thread, as strategies need that track the jobs of a run.

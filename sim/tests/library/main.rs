@@ -33,6 +33,7 @@ mod schema;
 mod shipped_scenarios;
 mod support;
 mod unread_messages;
+mod windows;
 
 /// As in the program. With the allocator of the system, these tests spent a tenth of their time in it.
 #[global_allocator]

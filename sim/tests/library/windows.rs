@@ -1,26 +1,23 @@
 //! Random runs give the same results in windows as one by one.
 
-use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use huddle_agent::AnyStrategy;
-use huddle_agent::contract_net::AskAll;
-use huddle_agent::strategy::{Cbba, Coalition};
-use huddle_problem::event::{Event, Observer};
-use huddle_problem::model::{
+use huddle_samples::instances::{self, Mix};
+use huddle_sim::Registry;
+use huddle_sim::agent::contract_net::{AskAll, ContractNet};
+use huddle_sim::event::{Event, Observer};
+use huddle_sim::model::{
     Composition, CompositionCondition, Condition, Container, ContainerId, Enforce, Expression, Instance,
     RequestId, Value,
 };
-use huddle_problem::outcome::Outcome;
-use huddle_problem::plan::{Auction, Distribution, Latency, Limits, MILLISECOND, Plan, Start};
-use huddle_samples::instances::{self, Mix};
-use huddle_scenario::attributes::{Overlay, lay};
-use huddle_scenario::generate::{self, Topology, generate};
+use huddle_sim::outcome::Outcome;
+use huddle_sim::plan::{Auction, Distribution, Latency, Limits, MILLISECOND, Plan, Start};
+use huddle_sim::runtime::virtual_time::{Windows, obstacle};
+use huddle_sim::runtime::{Control, Peers, Threads};
+use huddle_sim::scenario::attributes::{Overlay, lay};
+use huddle_sim::scenario::generate::{self, Topology, generate};
 use proptest::prelude::*;
-
-use super::{Control, Windows, obstacle, simulate};
-use crate::peers::{Peers, Threads};
 
 /// A problem with too many nodes to sample after every change.
 fn mix(nodes: u32) -> Mix {
@@ -136,10 +133,6 @@ impl Observer for Collector {
     }
 }
 
-fn seen(collector: &mut Collector) -> &mut dyn Observer {
-    collector
-}
-
 /// How to divide and observe a run.
 struct Manner {
     windows: Windows,
@@ -150,40 +143,22 @@ struct Manner {
 }
 
 /// Outcome and events of a run, first one by one and then in windows. Only the first process observes.
-fn both<S: huddle_agent::Speed>(
-    strategy: &S,
-    plan: &Plan,
-    seed: u64,
-    manner: &Manner,
-) -> ((String, Vec<Event>), (String, Vec<Event>)) {
+fn both(registry: &Registry, plan: &Plan, seed: u64, manner: &Manner) -> [(String, Vec<Event>); 2] {
     let (alone, mut plan) = (plan, plan.clone());
     plan.run.threads = manner.threads;
-    type Run<'r> = &'r dyn Fn(Option<&mut Collector>) -> io::Result<Outcome>;
-    let observed = |run: Run<'_>, observed: usize| {
+    let run = |plan: &Plan, control: Control, observed: usize| {
         let mut collector = Collector::of(&plan.instance.container, observed);
-        let outcome = run((observed > 0).then_some(&mut collector)).expect("the observer takes all");
+        let observer = (observed > 0).then_some(&mut collector as &mut dyn Observer);
+        let outcome = registry.run(plan, seed, observer, &control).expect("the observer takes all");
         (format!("{:?}", Outcome { bytes_per_node: 0.0, ..outcome }), collector.events)
     };
-    let one_by_one: Run<'_> = &|collector| {
-        simulate(strategy, (alone, seed), None, collector.map(seen), &Control::default(), &mut |_| {})
-    };
     let in_windows = Threads::run(manner.processes, |peers| {
-        let wanted = if peers.own() == 0 { manner.observed } else { 0 };
-        let control = Control::default().among(Arc::new(peers));
-        let run: Run<'_> = &|collector| {
-            simulate(
-                strategy,
-                (&plan, seed),
-                Some(manner.windows),
-                collector.map(seen),
-                &control,
-                &mut |_| {},
-            )
-        };
-        observed(run, wanted)
+        let observed = if peers.own() == 0 { manner.observed } else { 0 };
+        run(&plan, Control::default().among(Arc::new(peers)).in_windows(Some(manner.windows)), observed)
     });
     assert!(in_windows.iter().all(|(outcome, _)| *outcome == in_windows[0].0), "processes disagree");
-    (observed(one_by_one, manner.observed), in_windows.into_iter().next().expect("there is a process"))
+    let one_by_one = run(alone, Control::default().in_windows(None), manner.observed);
+    [one_by_one, in_windows.into_iter().next().expect("there is a process")]
 }
 
 proptest! {
@@ -198,8 +173,7 @@ proptest! {
         let widest = Windows::of(&plan).width;
         let windows = Windows { width: widest >> narrower, shard: 1 << shard, quick };
         let manner = Manner { windows, threads, processes, observed };
-        let strategy = Coalition::new(&plan.instance, &plan.bidding);
-        let (one_by_one, in_windows) = both(&strategy, &plan, seed, &manner);
+        let [one_by_one, in_windows] = both(&Registry::default(), &plan, seed, &manner);
         // The values are too long to print.
         prop_assert!(one_by_one.0 == in_windows.0, "the outcomes differ");
         prop_assert!(one_by_one.1 == in_windows.1, "the events differ");
@@ -208,10 +182,10 @@ proptest! {
     #[test]
     fn windows_do_not_change_runs_of_cbba(mut plan in plans(), seed in any::<u64>(), threads in 1_u32..4, processes in 1_usize..4) {
         plan.bidding.parameters.clear();
-        let strategy = Cbba::new(&plan.instance, &plan.bidding);
+        plan.bidding.strategy = "cbba".to_owned();
         let windows = Windows { shard: 64, quick: Duration::ZERO, ..Windows::of(&plan) };
         let manner = Manner { windows, threads, processes, observed: usize::MAX };
-        let (one_by_one, in_windows) = both(&strategy, &plan, seed, &manner);
+        let [one_by_one, in_windows] = both(&Registry::default(), &plan, seed, &manner);
         prop_assert!(one_by_one == in_windows);
     }
 
@@ -224,10 +198,11 @@ proptest! {
             plan.bidding.start = Start::All(Distribution::Uniform(0, latest));
         }
         let manner = Manner { windows: Windows::of(&plan), threads: 1, processes: 1, observed: usize::MAX };
-        let strategy = || AskAll::new(&plan.instance, &plan.bidding);
-        // A strategy whose type is hidden gets every start.
-        let with_all_starts = both(&AnyStrategy::new(strategy()), &plan, seed, &manner);
-        prop_assert!(both(&strategy(), &plan, seed, &manner) == with_all_starts);
+        plan.bidding.strategy = ContractNet::spec().name;
+        // A strategy that is not registered as fast gets every start.
+        let mut plain = Registry::default();
+        plain.register(ContractNet::spec(), AskAll::new);
+        prop_assert!(both(&Registry::default(), &plan, seed, &manner) == both(&plain, &plan, seed, &manner));
     }
 }
 
@@ -235,14 +210,13 @@ proptest! {
 fn threads_and_processes_do_not_change_a_run_with_too_many_nodes_to_watch() {
     let mut plan = Plan::new("large", large(20_000));
     plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
-    let strategy = Coalition::new(&plan.instance, &plan.bidding);
     assert_eq!(obstacle(&plan), None);
     let divided = |threads, processes| {
         let windows = Windows::of(&plan);
-        both(&strategy, &plan, 1, &Manner { windows, threads, processes, observed: 100 })
+        both(&Registry::default(), &plan, 1, &Manner { windows, threads, processes, observed: 100 })
     };
-    let (one_by_one, alone) = divided(1, 1);
-    assert!(one_by_one == alone && alone == divided(3, 1).1 && alone == divided(1, 3).1);
+    let [one_by_one, alone] = divided(1, 1);
+    assert!(one_by_one == alone && alone == divided(3, 1)[1] && alone == divided(1, 3)[1]);
     assert!(alone.0.contains("verdict: Converged"), "{}", alone.0);
     assert!(alone.1.len() > 100, "the events of 100 nodes are observed");
 }
