@@ -15,8 +15,9 @@ use serde_json::json;
 use crate::connection::Connection;
 use crate::tab::Tab;
 
-/// The names of browsers that support the protocol.
-const NAMES: [&str; 6] = [
+/// The names of browsers that support the protocol. The first has no windows, and so it is the fastest.
+const NAMES: [&str; 7] = [
+    "chromium-headless-shell",
     "chromium",
     "chromium-browser",
     "google-chrome",
