@@ -461,3 +461,118 @@ fn a_replaced_pod_leaves_its_volume_and_its_room_and_can_still_be_named() {
     assert!(code == Some(0) && text.contains("changes the pods") && !text.contains("has no room"), "{text}");
     assert_eq!(ask_about(Cluster::with(&["a"], 1), &objects, "fit pod/old").1, Some(1));
 }
+
+/// Adds a container before the first one of a pod or a template.
+fn beside(object: &str, name: &str, cores: u32) -> String {
+    object.replace(
+        "containers: [",
+        &format!("containers: [{{name: {name}, resources: {{requests: {{cpu: {cores}}}}}}}, "),
+    )
+}
+
+/// A Deployment `web` that is up to date, from its manifest, and its one pod with one core.
+fn rolled_out(manifest: &str) -> [String; 2] {
+    let saved = saved(manifest).replacen("spec: {", "status: {updatedReplicas: 1}, spec: {", 1);
+    [saved, pod("old", ("Deployment", "web"), (1, "a-0"), RUNS)]
+}
+
+#[test]
+fn new_pods_get_the_containers_that_the_cluster_adds_but_not_those_that_a_manifest_removes() {
+    let web =
+        |replicas: u32| controller("Deployment", "web", "cpu: 1", [&format!("replicas: {replicas}"), ""]);
+    let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), objects);
+    let [plain, old] = rolled_out(&web(1));
+    let with_proxy = beside(&old, "proxy", 1);
+    assert!(fits(&[&plain, &with_proxy, &beside(&web(1), "log", 2)]));
+    assert!(!fits(&[&plain, &with_proxy, &beside(&web(2), "log", 1)]), "the proxy is injected");
+    assert!(fits(&[&beside(&plain, "proxy", 1), &with_proxy, &web(4)]), "the proxy is removed");
+    let renamed = web(8).replace("name: c,", "name: app,").replace("cpu: 1", "cpu: 500m");
+    assert!(fits(&[&plain, &old, &renamed]));
+}
+
+#[test]
+fn new_pods_do_not_need_the_port_or_the_memory_that_a_manifest_removes() {
+    let web = controller("Deployment", "web", "cpu: 1", ["", ""]);
+    let other = controller("Deployment", "other", "cpu: 1", ["", ""]);
+    for needs in
+        ["ports: [{containerPort: 80, hostPort: 80}], resources: {", "resources: {limits: {memory: 10Gi}, "]
+    {
+        let before = rolled_out(&web).concat() + &other;
+        let before = before.replace("resources: {", needs);
+        assert!(!all_fit(Cluster::with(&["a"], 1), &[&before]), "{needs}");
+        assert!(all_fit(Cluster::with(&["a"], 1), &[&before, &web]), "{needs}");
+    }
+}
+
+#[test]
+fn a_manifest_replaces_the_pods_if_it_lets_a_paused_rollout_go_on_and_not_if_it_says_nothing() {
+    let web = |own| controller("Deployment", "web", "cpu: 3", [own, ""]);
+    let paused = saved_web() + &saved(&web("replicas: 2, paused: true"));
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&paused, &web("paused: false")]));
+    let (text, code) = ask_about(Cluster::with(&["a"], 1), &(paused + &web("")), "fit web");
+    assert!(code == Some(0) && text.contains("2 more"), "{text}");
+}
+
+#[test]
+fn a_manifest_that_says_nothing_leaves_a_job_suspended() {
+    let job = |own| controller("Job", "it", "cpu: 5", [own, ""]);
+    assert!(all_fit(Cluster::with(&["a"], 1), &[&saved(&job("suspend: true")), &job("")]));
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&saved(&job("suspend: true")), &job("suspend: false")]));
+}
+
+#[test]
+fn a_manifest_replaces_the_pods_whose_claim_it_changes() {
+    let claim = object("v1", "PersistentVolumeClaim", "data", "spec: {volumeName: disk}");
+    let web = |claim: &str| {
+        let volumes = format!("volumes: [{{name: it, persistentVolumeClaim: {{claimName: {claim}}}}}]");
+        controller("Deployment", "web", "cpu: 1", ["", &volumes])
+    };
+    let before = claim + &rolled_out(&web("data")).concat();
+    assert!(all_fit(Cluster::with(&["a"], 1), &[&before, &web("data")]));
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&before, &web("typo")]));
+}
+
+#[test]
+fn new_pods_get_the_tolerations_that_the_cluster_adds_but_not_those_that_a_manifest_changes() {
+    let tolerates = |key| format!("tolerations: [{{key: {key}, operator: Exists}}]");
+    let fits = |written: &str, (requests, wanted): (&str, &str)| {
+        let mut cluster = Cluster::with(&["a"], 1);
+        cluster.items[0]["spec"] = serde_json::json!({"taints": [{"key": "gpu", "effect": "NoSchedule"}]});
+        let [saved, old] = rolled_out(&controller("Deployment", "web", "cpu: 1", ["", written]));
+        let old = old.replace("nodeName", &format!("{}, nodeName", tolerates("gpu")));
+        all_fit(cluster, &[&saved, &old, &controller("Deployment", "web", requests, ["", wanted])])
+    };
+    assert!(fits("", ("cpu: 2", "")));
+    assert!(!fits(&tolerates("gpu"), ("cpu: 1", &tolerates("other"))));
+}
+
+#[test]
+fn a_new_pod_can_have_the_local_disk_of_the_ephemeral_claim_that_it_replaces() {
+    let spec = "storageClassName: local, accessModes: [ReadWriteOnce]";
+    let disks = [
+        object("storage.k8s.io/v1", "StorageClass", "local", "provisioner: kubernetes.io/no-provisioner"),
+        object("v1", "PersistentVolume", "disk", &format!("spec: {{{spec}}}, status: {{phase: Bound}}"))
+            .replace("namespace: shop", ""),
+        object("v1", "PersistentVolumeClaim", "old-it", &format!("spec: {{{spec}, volumeName: disk}}")),
+    ];
+    let volumes =
+        format!("volumes: [{{name: it, ephemeral: {{volumeClaimTemplate: {{spec: {{{spec}}}}}}}}}]");
+    let web = |requests, own| controller("Deployment", "web", requests, [own, &volumes]);
+    let before = disks.concat()
+        + &rolled_out(&web("cpu: 1", "")).concat().replace("nodeName", &format!("{volumes}, nodeName"));
+    assert!(all_fit(Cluster::with(&["a"], 1), &[&before, &web("cpu: 2", "")]));
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&before, &web("cpu: 2", "replicas: 2")]));
+}
+
+#[test]
+fn a_statefulset_that_shrinks_does_not_wait_for_a_surplus_pod_on_a_node_that_is_not_ready() {
+    let mut cluster = Cluster::with(&["a"], 2);
+    cluster.items[1]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+    let set = |requests, own| controller("StatefulSet", "db", requests, [own, ""]);
+    let pods = [("db-0", "a-0"), ("db-1", "a-1")]
+        .map(|(name, node)| pod(name, ("StatefulSet", "db"), (1, node), RUNS));
+    assert!(all_fit(
+        cluster,
+        &[&saved(&set("cpu: 1", "replicas: 2")), &pods.concat(), &set("cpu: 3", "replicas: 1")]
+    ));
+}

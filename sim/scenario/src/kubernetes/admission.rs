@@ -162,14 +162,24 @@ fn follow_resizing(Objects { pods, machines, .. }: &mut Objects) {
 fn learn_from_pods(objects: &mut Objects) {
     let shared = families(objects).into_iter().filter_map(|(id, family)| {
         // Pods of an earlier revision say nothing about the next ones.
-        family.controller.filter(|_| !family.has_outdated_pods(&id[0]))?;
-        let (first, others) = family.pods.split_first()?;
+        let is_rolled_out = |saved: &Controller| saved.status.updated_replicas >= family.pods.len();
+        family
+            .controller
+            .filter(|_| !family.has_outdated_pods(&id[0]) || family.saved.is_some_and(is_rolled_out))?;
+        let origin = &family.origin().spec;
+        // A RuntimeClass adds some, too.
+        let (first, others) = family
+            .pods
+            .split_first()
+            .filter(|_| origin.runtime_class_name == family.model().spec.runtime_class_name)?;
         let (mut tolerations, mut selector) =
             (first.spec.tolerations.clone(), first.spec.node_selector.clone());
         for Object { spec, .. } in others {
             tolerations.retain(|toleration| spec.tolerations.contains(toleration));
             selector.retain(|key, value| spec.node_selector.get(key) == Some(value));
         }
+        tolerations.retain(|toleration| !origin.tolerations.contains(toleration));
+        selector.retain(|key, _| !origin.node_selector.contains_key(key));
         Some((id, tolerations, selector))
     });
     for (id, tolerations, mut selector) in shared.collect_vec() {

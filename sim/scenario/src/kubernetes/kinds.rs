@@ -98,32 +98,15 @@ pub(super) fn gather<'o>(
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
 ) -> Workload<'o> {
-    let cannot_scale = |state: &StatusCondition| state.r#type == "AbleToScale" && state.status == "False";
-    let autoscalers = objects.autoscalers.values().map(|Object { metadata, spec, status, .. }| {
-        let (target, least) = (&spec.scale_target_ref, spec.min_replicas.map_or(1, usize::from));
-        let most = spec.max_replicas.unwrap_or(usize::MAX).max(least);
-        let is_able = !status.conditions.iter().any(cannot_scale);
-        (identity(&target.kind, metadata.namespace(), &target.name), (least, most, is_able))
-    });
-    let scaled: HashMap<_, _> = autoscalers.collect();
-    let (mut families, mut selected) = (families(objects), objects.selected_labels());
-    if let Interest::Waiting(selector) = interest {
-        let words = selector.split([',', '=', '!', ' ', '(', ')']).collect_vec();
-        let is_named =
-            |key: &str| words.iter().any(|word| key == *word || key.rsplit('/').next() == Some(word));
-        for (key, value) in
-            objects.pods.values().flat_map(|pod| &pod.metadata.labels).filter(|(key, _)| is_named(key))
-        {
-            selected.entry(key).or_default().extend(words.contains(&value.as_str()).then_some(value));
-        }
-    }
+    let (mut families, selected, scaled) =
+        (families(objects), selected_labels(objects, interest), autoscalers(objects));
     // Questions about lost nodes compare with what runs now, so there the old pods stay.
     families.values_mut().for_each(|it| it.is_replaced = it.is_changed() && interest != Interest::Moves);
     let [running, replaced] = [false, true].map(|is_replaced| {
         let pods = families.values().filter(|it| it.is_replaced == is_replaced).flat_map(|it| &it.pods);
         pods.copied().filter(|pod| cluster.node_of(&pod.spec).is_some()).collect_vec()
     });
-    let mut volumes = Volumes::new(&running, &replaced);
+    let mut volumes = Volumes::new(&running, &replaced, objects);
     let bound = objects.pods.values().filter(|pod| !pod.has_ended());
     let mut used = bound.filter_map(|pod| Some((cluster.node_of(&pod.spec)?, pod))).into_group_map();
     let replaced = BTreeSet::from_iter(replaced.iter().map(|pod| pod.number));
@@ -211,6 +194,37 @@ pub(super) fn gather<'o>(
     Workload { kinds, fixed, daemons }
 }
 
+/// For the target of each autoscaler: the fewest and the most pods, and whether it is able to scale.
+fn autoscalers(objects: &Objects) -> HashMap<Identity, (usize, usize, bool)> {
+    let cannot_scale = |state: &StatusCondition| state.r#type == "AbleToScale" && state.status == "False";
+    let autoscalers = objects.autoscalers.values().map(|Object { metadata, spec, status, .. }| {
+        let (target, least) = (&spec.scale_target_ref, spec.min_replicas.map_or(1, usize::from));
+        let most = spec.max_replicas.unwrap_or(usize::MAX).max(least);
+        let is_able = !status.conditions.iter().any(cannot_scale);
+        (identity(&target.kind, metadata.namespace(), &target.name), (least, most, is_able))
+    });
+    autoscalers.collect()
+}
+
+/// The labels of pods that budgets, rules and the question look at, with the values that they name.
+fn selected_labels<'o>(
+    objects: &'o Objects,
+    interest: Interest,
+) -> BTreeMap<&'o String, BTreeSet<&'o String>> {
+    let mut selected = objects.selected_labels();
+    if let Interest::Waiting(selector) = interest {
+        let words = selector.split([',', '=', '!', ' ', '(', ')']).collect_vec();
+        let is_named =
+            |key: &str| words.iter().any(|word| key == *word || key.rsplit('/').next() == Some(word));
+        for (key, value) in
+            objects.pods.values().flat_map(|pod| &pod.metadata.labels).filter(|(key, _)| is_named(key))
+        {
+            selected.entry(key).or_default().extend(words.contains(&value.as_str()).then_some(value));
+        }
+    }
+    selected
+}
+
 /// The requests of a pod and the pod itself, of which a node takes a limited number.
 fn demand(pod: &Pod) -> Amounts {
     let mut requests = pod.spec.requests();
@@ -268,17 +282,21 @@ fn replicas<'o>(
         };
         Replica { pod, state, requests, node, reach, is_ready, budgets, is_model: state == State::Next }
     };
+    let number = |name: &str| name.rsplit('-').next()?.parse::<u64>().ok();
+    let start = family.controller.map_or(0, |controller| u64::from(controller.spec.ordinals.start));
+    let is_wanted = |pod: &Pod| number(&pod.metadata.name) < Some(start + wanted as u64);
     // A StatefulSet cannot replace a pod whose node does not answer.
-    let stays =
-        |pod: &&Pod| !family.is_replaced || kind == "StatefulSet" && is_on_silent_node(pod, objects, cluster);
+    let stays = |pod: &&Pod| {
+        !family.is_replaced
+            || kind == "StatefulSet" && is_on_silent_node(pod, objects, cluster) && is_wanted(pod)
+    };
     let pods = pods.iter().copied().filter(stays).collect_vec();
     let mut replicas = pods.iter().map(|pod| replica(pod, &pod.metadata.name, State::Made)).collect_vec();
     let Some(controller) = family.controller else { return replicas };
     let next = next_requests(family, kind);
-    let names = (u64::from(controller.spec.ordinals.start)..).map(|number| format!("{name}-{number}"));
+    let names = (start..).map(|number| format!("{name}-{number}"));
     let free = names.filter(|name| pods.iter().all(|pod| pod.metadata.name != *name));
     let states = std::iter::repeat_n(State::Wanted, wanted.saturating_sub(pods.len()));
-    let number = |name: &str| name.rsplit('-').next()?.parse::<u64>().ok();
     let not_ready = replicas.iter().filter(|it| !it.is_ready && is_ordered(kind, controller));
     let first_not_ready = not_ready.filter_map(|it| number(&it.pod.metadata.name)).min();
     for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
@@ -325,8 +343,8 @@ fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
     let counts = family.pods.iter().map(|pod| pod.spec.requests()).counts();
     let is_new = family.has_outdated_pods(kind) && !family.controller?.status.keeps_requests;
     let is_known = |requests: &Amounts| is_new || counts.contains_key(requests);
-    let like = template.requests_like(&newest.spec).filter(is_known);
-    let is_changed = !counts.contains_key(&template.requests());
+    let like = family.requests_like(newest).filter(is_known);
+    let is_changed = !is_new && !counts.contains_key(&template.requests());
     let usual = counts.into_iter().map(|(requests, count)| (count, requests)).max().filter(|_| is_changed);
     like.or(usual.map(|(_, requests)| requests))
 }

@@ -160,7 +160,7 @@ objects! {
         pod_failure_policy: Option<FailurePolicy>,
         pod_replacement_policy: String,
         pod_management_policy: String,
-        suspend: bool,
+        suspend: Option<bool>,
         managed_by: Option<String>,
         paused: Option<bool>,
         update_strategy: UpdateStrategy,
@@ -187,7 +187,7 @@ objects! {
         /// Whether it is a manifest that replaces all pods with ones that have other requests or rules.
         #[serde(skip)] replaces_pods: bool,
     }
-    CronJob { suspend: bool, job_template: Controller }
+    CronJob { suspend: Option<bool>, job_template: Controller }
     ReplicationController { replicas: Option<u16>, selector: Labels, template: Pod }
 
     Autoscaler { scale_target_ref: Reference, min_replicas: Option<u16>, max_replicas: Option<usize> }
@@ -368,25 +368,52 @@ impl PodSpec {
         requests
     }
 
-    /// What it requests once the cluster has added what it added to a pod: containers, overhead, and amounts that are not set. `None` if
-    /// that pod lacks one of its containers.
-    pub fn requests_like(&self, pod: &Self) -> Option<Amounts> {
+    /// What it requests once the cluster has added what it added to a pod of the template `origin`: containers, overhead, and amounts that
+    /// are not set. `None` if that pod lacks a container of `origin`.
+    pub fn requests_like(&self, pod: &Self, origin: &Self) -> Option<Amounts> {
         let mut like = self.clone();
-        like.overhead.extend(pod.overhead.clone());
-        for (own, made) in
-            [(&mut like.containers, &pod.containers), (&mut like.init_containers, &pod.init_containers)]
-        {
+        if self.runtime_class_name == origin.runtime_class_name {
+            like.overhead.extend(pod.overhead.clone());
+        }
+        for (own, written, made) in [
+            (&mut like.containers, &origin.containers, &pod.containers),
+            (&mut like.init_containers, &origin.init_containers, &pod.init_containers),
+        ] {
+            let position = |all: &[PodContainer], name: &str| all.iter().position(|it| it.name == name);
             let mut all = made.clone();
-            for PodContainer { name, resources, .. } in own.iter() {
-                let known = all.iter_mut().find(|container| container.name == *name)?;
-                known
-                    .resources
-                    .requests
-                    .extend(resources.limits.clone().into_iter().chain(resources.requests.clone()));
+            for PodContainer { name, resources, ports, .. } in written {
+                let known = position(&all, name)?;
+                let Some(new) = position(own, name).map(|position| &own[position]) else {
+                    all.remove(known);
+                    continue;
+                };
+                let PodContainer { resources: Resources { requests, limits }, ports: used, .. } =
+                    &mut all[known];
+                for resource in resources.limits.keys().chain(resources.requests.keys()) {
+                    requests.remove(resource);
+                    limits.remove(resource);
+                }
+                if new.ports != *ports {
+                    used.clone_from(&new.ports);
+                }
+            }
+            for new @ PodContainer { name, resources: Resources { requests, limits }, .. } in own.iter() {
+                match position(&all, name) {
+                    Some(known) => all[known]
+                        .resources
+                        .requests
+                        .extend(limits.clone().into_iter().chain(requests.clone())),
+                    None => all.push(new.clone()),
+                }
             }
             *own = all;
         }
         Some(like.requests())
+    }
+
+    /// The names of the claims that it uses, without those that are made for it.
+    pub fn claims(&self) -> impl Iterator<Item = &str> {
+        self.volumes.iter().flat_map(|volume| &volume.persistent_volume_claim).map(|claim| &*claim.claim_name)
     }
 
     /// What the scheduler counts in scores: containers without a request as 100m of a core, or 200 MiB. (`GetNonzeroRequests`.)

@@ -124,18 +124,31 @@ fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
     fn changes<T: Default + PartialEq>(new: &T, old: &T) -> bool {
         *new != T::default() && new != old
     }
-    let [own, earlier] = [&manifest.spec.update_strategy, &saved.spec.update_strategy];
-    let rolls = manifest.spec.paused.or(saved.spec.paused) != Some(true)
-        && own.r#type.as_deref().or(earlier.r#type.as_deref()) != Some("OnDelete")
-        && own.rolling_update.partition.or(earlier.rolling_update.partition).unwrap_or(0) == 0;
-    let (new, old) = (&manifest.spec.template.spec, &saved.spec.template.spec);
+    let (own, earlier) = (&mut manifest.spec, &saved.spec);
+    own.replicas = own.replicas.or(earlier.replicas);
+    own.paused = own.paused.or(earlier.paused);
+    own.suspend = own.suspend.or(earlier.suspend);
+    let UpdateStrategy { r#type, rolling_update: RollingUpdate { partition } } = &mut own.update_strategy;
+    *r#type = r#type.take().or(earlier.update_strategy.r#type.clone());
+    *partition = partition.or(earlier.update_strategy.rolling_update.partition);
+    let rolls = |ControllerSpec { paused, update_strategy, .. }: &ControllerSpec| {
+        *paused != Some(true)
+            && update_strategy.r#type.as_deref() != Some("OnDelete")
+            && update_strategy.rolling_update.partition.unwrap_or(0) == 0
+    };
+    let (new, old) = (&own.template.spec, &earlier.template.spec);
     let is_changed = new.requests() != old.requests()
+        || new.claims().sorted().ne(old.claims().sorted())
         || changes(&new.node_selector, &old.node_selector)
+        || changes(&new.tolerations, &old.tolerations)
         || changes(&new.affinity, &old.affinity)
-        || changes(&new.topology_spread_constraints, &old.topology_spread_constraints);
-    manifest.status.replaces_pods = is_changed && ["Deployment", "StatefulSet"].contains(&kind) && rolls;
+        || changes(&new.topology_spread_constraints, &old.topology_spread_constraints)
+        || changes(&new.priority_class_name, &old.priority_class_name)
+        || changes(&new.runtime_class_name, &old.runtime_class_name);
+    let was_held_up = !rolls(earlier) && saved.status.updated_replicas < wanted(kind, saved);
+    manifest.status.replaces_pods =
+        (is_changed || was_held_up) && ["Deployment", "StatefulSet"].contains(&kind) && rolls(own);
     manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
-    manifest.spec.replicas = manifest.spec.replicas.or(saved.spec.replicas);
     // A Job does not start again, unless Helm deletes it first.
     if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {
         manifest.status.clone_from(&saved.status);
@@ -211,7 +224,7 @@ impl Objects {
             // One run of it counts as a Job that goes on.
             ("batch", "CronJob") => {
                 let Object { metadata, mut spec, .. }: Plain<CronJob> = document.read()?;
-                spec.job_template.spec.suspend |= spec.suspend;
+                spec.job_template.spec.suspend = spec.job_template.spec.suspend.max(spec.suspend);
                 new.keep_controller(Object { metadata, ..spec.job_template }, self)
             }
             // It is like a ReplicaSet, but for its selector.
@@ -256,8 +269,7 @@ impl Objects {
 
     /// Kinds that would matter, but of which there are none. Whoever leaves them out of `kubectl get` may not know.
     pub fn missing(&self) -> Vec<String> {
-        let mut volumes = self.pods_and_templates().flat_map(|pod| &pod.spec.volumes);
-        let has_claims = volumes.any(|volume| volume.persistent_volume_claim.is_some());
+        let has_claims = self.pods_and_templates().any(|pod| pod.spec.claims().next().is_some());
         let terms = self.pods_and_templates().flat_map(|pod| pod.spec.pod_terms());
         let mut labels = terms.flat_map(|term| &term.namespace_selector).flat_map(Selector::labels);
         let selects_namespaces = labels.any(|(label, _)| label != NAMESPACE_NAME);

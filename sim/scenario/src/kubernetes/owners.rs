@@ -9,13 +9,15 @@ use itertools::{Itertools, chain};
 use super::admission::HASH;
 use super::object::{Controller, ControllerStatus, Object, Pod, StatusCondition};
 use super::objects::{Identity, Objects, identity};
-use super::quantity::exceeds;
+use super::quantity::{Amounts, exceeds};
 use crate::directory::Retries;
 
 /// A controller with its pods. Without an object of its own it is known from its pods alone.
 #[derive(Default)]
 pub(super) struct Family<'o> {
     pub controller: Option<&'o Controller>,
+    /// If the controller is a manifest, the saved one whose place it has taken. That one has made the pods.
+    pub saved: Option<&'o Controller>,
     pub pods: Vec<&'o Pod>,
     /// Pods that have ended or are being deleted, if their owner is known.
     pub gone: Vec<&'o Pod>,
@@ -33,6 +35,16 @@ impl<'o> Family<'o> {
     /// The template of its pods, or else the first of them.
     pub fn model(&self) -> &'o Pod {
         self.controller.map_or_else(|| self.pods[0], |controller| &controller.spec.template)
+    }
+
+    /// The template from which the cluster has made its latest pods.
+    pub fn origin(&self) -> &'o Pod {
+        self.saved.map_or_else(|| self.model(), |saved| &saved.spec.template)
+    }
+
+    /// What its next pods request if the cluster adds what it has added to this one.
+    pub fn requests_like(&self, pod: &Pod) -> Option<Amounts> {
+        self.model().spec.requests_like(&pod.spec, &self.origin().spec)
     }
 
     /// How many pods it wants to run at once.
@@ -132,9 +144,13 @@ pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
     let active = objects.controllers.iter().filter(|(_, controller)| !is_over(controller));
     let roots = active.clone().filter(|(id, _)| root(objects, id) == **id);
     let by_namespace = roots.clone().into_group_map_by(|&([_, namespace, _], _)| namespace);
-    let childless = |controller| Family { controller: Some(controller), ..Family::default() };
+    let childless = |id, controller| Family {
+        controller: Some(controller),
+        saved: objects.overwritten.get(id),
+        ..Family::default()
+    };
     let mut families: IndexMap<_, _> =
-        roots.map(|(id, controller)| (id.clone(), childless(controller))).collect();
+        roots.map(|(id, controller)| (id.clone(), childless(id, controller))).collect();
     for (id, job) in active.filter(|(id, _)| id[0] == "Job" && root(objects, id) != **id) {
         families[&root(objects, id)].jobs.push(job);
     }
@@ -198,7 +214,10 @@ fn root(objects: &Objects, own @ [kind, namespace, _]: &Identity) -> Identity {
 
 /// Whether a controller makes no more pods.
 fn is_over(controller @ Object { metadata, spec, .. }: &Controller) -> bool {
-    has_ended(controller) || spec.suspend || is_managed_elsewhere(controller) || metadata.is_idle_hook()
+    has_ended(controller)
+        || spec.suspend == Some(true)
+        || is_managed_elsewhere(controller)
+        || metadata.is_idle_hook()
 }
 
 /// Whether a controller is being deleted, or a Job has its result.
@@ -265,7 +284,7 @@ pub(super) fn left_out(objects: &Objects) -> impl Iterator<Item = String> {
     let controllers = objects.controllers.values().map(|it| (&it.place, &it.metadata));
     let mut all = chain(controllers, objects.pods.values().map(|pod| (&pod.place, &pod.metadata)));
     let sorts = [
-        ("suspended Jobs", job(|job| job.spec.suspend)),
+        ("suspended Jobs", job(|job| job.spec.suspend == Some(true))),
         ("Jobs that another controller manages (managedBy)", job(is_managed_elsewhere)),
         ("Helm hooks for tests, deletions and rollbacks", all.find(|(_, metadata)| metadata.is_idle_hook())),
     ];

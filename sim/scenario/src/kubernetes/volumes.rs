@@ -84,6 +84,8 @@ pub(super) struct Volumes {
     used: BTreeSet<Identity>,
     /// Claims of pods that run in the cluster, but that a manifest replaces here.
     released: BTreeSet<Identity>,
+    /// The volumes of their ephemeral claims, which new pods can have.
+    freed: BTreeSet<String>,
     /// Claims that a pod has named so far.
     named: BTreeSet<Identity>,
     /// Free volumes that several nodes can use, each with the claim that gets it.
@@ -92,15 +94,18 @@ pub(super) struct Volumes {
 
 impl Volumes {
     /// Starts with the claims of pods that run, and of those that are replaced.
-    pub fn new(running: &[&Pod], replaced: &[&Pod]) -> Self {
-        let [used, released] = [running, replaced].map(|pods| {
-            let claims = pods.iter().flat_map(|Object { metadata, spec, .. }| {
-                let claims = spec.volumes.iter().flat_map(|volume| &volume.persistent_volume_claim);
-                claims.map(|claim| identity("PersistentVolumeClaim", metadata.namespace(), &claim.claim_name))
-            });
-            claims.collect()
+    pub fn new(running: &[&Pod], replaced: &[&Pod], objects: &Objects) -> Self {
+        let claim = |pod: &Pod, name: &str| identity("PersistentVolumeClaim", pod.metadata.namespace(), name);
+        let [used, released] = [running, replaced]
+            .map(|pods| pods.iter().flat_map(|pod| pod.spec.claims().map(|name| claim(pod, name))).collect());
+        let ephemeral = replaced.iter().flat_map(|pod| {
+            let volumes = pod.spec.volumes.iter().filter(|volume| volume.ephemeral.is_some());
+            volumes.filter_map(|it| {
+                objects.claims.get(&claim(pod, &format!("{}-{}", pod.metadata.name, it.name)))
+            })
         });
-        Self { used, released, ..Self::default() }
+        let freed = ephemeral.map(|claim| claim.spec.volume_name.clone()).collect();
+        Self { used, released, freed, ..Self::default() }
     }
 
     /// Resolves the claims of a pod. `of_set` are those that its StatefulSet makes for it.
@@ -208,11 +213,15 @@ impl Volumes {
         let mut of_class = objects.volumes.values().filter(|it| it.spec.storage_class_name == class_name);
         // A pod that runs with an ephemeral claim takes the volume that it has.
         let own = objects.claims.get(key).filter(|_| runs).map(|known| &known.spec.volume_name);
-        let is_free = |it: &&Volume| own == Some(&it.metadata.name) || suits(it, key, claim);
+        let is_freed = |it: &Volume| self.freed.contains(&it.metadata.name);
+        let is_free = |it: &&Volume| {
+            own == Some(&it.metadata.name) || suits(it, claim) && (is_freed(it) || is_available(it, key))
+        };
         let mut free: Vec<_> = of_class.clone().filter(is_free).collect();
         // A claim gets the volume that is reserved for it, or else the smallest.
-        if !runs && free.iter().any(|volume| volume.spec.claim_ref.is_some()) {
-            free.retain(|volume| volume.spec.claim_ref.is_some());
+        let is_reserved = |volume: &&Volume| volume.spec.claim_ref.is_some() && !is_freed(volume);
+        if !runs && free.iter().any(is_reserved) {
+            free.retain(is_reserved);
         }
         free.sort_by_key(|volume| volume.spec.capacity.get("storage"));
         let only_node = |volume: &&Volume| {
@@ -283,14 +292,17 @@ impl Volumes {
     }
 }
 
-/// Whether a claim could get a volume of its class.
-fn suits(volume: &Volume, [_, namespace, name]: &Identity, Object { spec, .. }: &Claim) -> bool {
-    let is_block = |mode: &Option<String>| mode.as_deref() == Some("Block");
-    let Object { metadata, spec: volume, status, .. } = volume;
+/// Whether a volume is not in use, and not reserved for another claim.
+fn is_available(Object { spec, status, .. }: &Volume, [_, namespace, name]: &Identity) -> bool {
     !["Bound", "Released", "Failed"].contains(&status.phase.as_str())
-        && spec.selector.matches(&metadata.labels)
+        && spec.claim_ref.as_ref().is_none_or(|claim| claim.namespace() == namespace && claim.name == *name)
+}
+
+/// Whether a volume of its class is what a claim asks for.
+fn suits(Object { metadata, spec: volume, .. }: &Volume, Object { spec, .. }: &Claim) -> bool {
+    let is_block = |mode: &Option<String>| mode.as_deref() == Some("Block");
+    spec.selector.matches(&metadata.labels)
         && is_block(&spec.volume_mode) == is_block(&volume.volume_mode)
-        && volume.claim_ref.as_ref().is_none_or(|claim| claim.namespace() == namespace && claim.name == *name)
         && spec.resources.requests.iter().all(|(what, amount)| volume.capacity.get(what) >= Some(amount))
         && spec.access_modes.iter().all(|mode| volume.access_modes.contains(mode))
 }

@@ -91,7 +91,7 @@ pub(super) fn differences(
         && next_requests(family, kind)
             .is_some_and(|next| family.pods.iter().all(|pod| exceeds(&pod.spec.requests(), &next)));
     let has_grown =
-        |pod: &&Pod| spec.requests_like(&pod.spec).is_some_and(|like| exceeds(&pod.spec.requests(), &like));
+        |pod: &&Pod| family.requests_like(pod).is_some_and(|like| exceeds(&pod.spec.requests(), &like));
     let is_raised = is_controlled && !family.has_outdated_pods(kind) && family.pods.iter().any(has_grown);
     let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
     let ordered = family.controller.filter(|it| is_ordered(kind, it));
