@@ -53,7 +53,7 @@ pub struct Arguments {
     /// A scenario with a workload
     #[arg(value_name = "SCENARIO")]
     file: PathBuf,
-    /// The number of episodes
+    /// The number of episodes; it is rounded down to whole rounds of up to 20
     #[arg(long, value_name = "NUMBER", default_value_t = 600, value_parser = clap::value_parser!(u64).range(4..=10_000_000))]
     episodes: u64,
     /// What the jobs of all episodes, and the tables that are tried, are drawn from
@@ -104,6 +104,10 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
     );
     files::check_replaces(&output, learned::MARK, "a learned table")?;
     picture::check_replaces(&output)?;
+    ensure!(
+        assignments.iter().all(|(field, _)| field.split('.').next() != Some("credits")),
+        "`credits` are what is learned, so `--set` cannot change them; to start from a table, use --from"
+    );
     // The scenario may name the table that is about to be learned.
     let credits = ("credits".to_owned(), Rule::BestFit.name().unwrap_or_default().to_owned());
     let plan = load_one(&file, None, chain([credits], assignments).collect())?;

@@ -188,3 +188,10 @@ fn there_is_said_to_be_nothing_to_earn_where_all_jobs_wait_until_they_run() {
     let ended = Place::with(&[("slot.yaml", ONE_SLOT)]).run(&format!("learn slot.yaml {options}"));
     assert!(ended.output.contains("no rule can earn more"), "{ended:?}");
 }
+
+#[test]
+fn credits_cannot_be_set_since_they_are_what_is_learned() {
+    let ended =
+        Place::with(&[("it.yaml", ONE_SLOT)]).run("learn it.yaml --episodes 4 --set credits=first_fit");
+    assert!(ended.code == Some(2) && ended.error.contains("use --from"), "{ended:?}");
+}
