@@ -107,7 +107,7 @@ fn cells_without_a_number_and_times_beyond_all_bounds_are_findings_with_their_li
     // Times count from the first job, which may have come long ago.
     let table = "start,end,cores\n1e9,1000000010,1\n1e30,1e30,1\n";
     let findings = plan_of(FOUR, &workload, ("jobs.csv", table)).unwrap_err();
-    assert!(findings.contains("line 3 of the table: the job arrives 1e30 s"), "{findings}");
+    assert!(findings.contains("line 3 of the table: the job arrives more than 100 years after that of line 2"), "{findings}");
 }
 
 #[test]
@@ -524,6 +524,7 @@ fn no_row_of_a_table_is_dropped_or_cut_without_a_word() {
         ("n,name\n1,\"a\n1,5\" disk\n1,c\n", "line 2 of the table: a quote is not closed"),
         ("n,\"name\n1,a\n1,\"b\"\n1,c\n", "the heading of the table: a quote is not closed"),
         ("name,n\na,1\nb,2,3\n", "line 3 of the table: the row has 3 cells"),
+        ("n,JobName\n1,a\n7,2,b\n", "line 3 of the table: the row has 3 cells"),
         ("n,name\n1,a\n2", "line 3 of the table: the row has 1 cell,"),
         ("name,n\r\na,1\r\n\r\nb,2.5\r\n", "line 4 of the table: the job has 2.5 tasks"),
     ] {
@@ -643,7 +644,7 @@ fn settings_that_would_do_nothing_or_never_end_are_refused() {
 fn seconds_of(formula: &str, cell: &str) -> Result<u64, String> {
     let workload =
         format!("{{file: jobs.csv, columns: {{demand: {{cpu: '1'}}, arrival: '0', lifetime: '{formula}'}}}}");
-    let plan = plan_of(FOUR, &workload, ("jobs.csv", &format!("t;base\n{cell};{cell}\n")))?;
+    let plan = plan_of(FOUR, &workload, ("jobs.csv", &format!("id;t;base\n1;{cell};{cell}\n")))?;
     Ok(run(&plan).jobs[0].job.runs.expect("it has a lifetime") / SECOND)
 }
 
@@ -668,6 +669,33 @@ fn a_column_called_base_needs_braces() {
 fn two_numbers_are_hours_and_minutes_only_after_days() {
     let seconds = ["12:30", "1-12:30", "1-12:30:05"].map(|cell| seconds_of("t", cell));
     assert_eq!(seconds, [Ok(750), Ok(131_400), Ok(131_405)]);
+}
+
+#[test]
+fn times_of_postgresql_and_python_are_read_and_years_of_two_digits_are_not() {
+    let seconds = ["1 day", "1 day 02:00:00", "2 days, 2:30:00"].map(|cell| seconds_of("t", cell));
+    assert_eq!(seconds, [Ok(86_400), Ok(93_600), Ok(181_800)]);
+    assert_eq!(seconds_of("t", "1970-01-01 03:00:00+02"), Ok(3_600));
+    assert!(seconds_of("t - {base}", "30-04-24 23:59:00").is_err_and(|error| error.contains("a valid date")));
+}
+
+#[test]
+fn the_rules_of_slurm_get_a_notice_in_other_tables() {
+    let workload = "{file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: start}}";
+    let notices = |table: &str| plan_of(FOUR, workload, ("jobs.csv", table)).unwrap().notices.concat();
+    let table = "JobID,start\n1,08:30\n1.1,08:40\n";
+    assert!(notices(table).contains("`08:30` is read as minutes and seconds"));
+    assert!(notices(table).contains("steps of others are left out: 1 (`1.1`)"));
+    assert_eq!(notices(&table.replace(',', "|")), "");
+    assert_eq!(notices("start,note\n08:30:00,1:2\n,\n"), "");
+}
+
+#[test]
+fn a_date_that_is_far_too_early_is_named_once() {
+    let workload = "{file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: at}}";
+    let found =
+        plan_of(FOUR, workload, ("jobs.csv", "at\n2024-05-01\n0001-01-01\n2024-05-02\n")).unwrap_err();
+    assert_eq!(found.matches("more than 100 years after that of line 3").count(), 1, "{found}");
 }
 
 #[test]

@@ -30,7 +30,9 @@ pub(crate) fn rows_by<'t>(
     at: usize,
 ) -> impl Iterator<Item = Vec<Cell<'t>>> {
     let mut scanner = Scanner { text, at };
-    std::iter::from_fn(move || row(&mut scanner, separator))
+    // A spreadsheet writes an empty row as `;;`.
+    let has_values = |cells: &Vec<Cell>| cells.iter().any(|cell| cell.is_open || !cell.text.is_empty());
+    std::iter::from_fn(move || row(&mut scanner, separator)).filter(has_values)
 }
 
 /// Refuses a row that has swallowed the lines after a stray quote.
@@ -38,7 +40,7 @@ pub(crate) fn check_closed(cells: &[Cell]) -> Result<(), Mistake> {
     cells.iter().find(|cell| cell.is_open).map_or(Ok(()), |cell| Err(Mistake::new(cell.at, NO_CLOSING_QUOTE)))
 }
 
-/// The next row that is not empty.
+/// The next row that is not an empty line.
 fn row<'t>(scanner: &mut Scanner<'t>, separator: &str) -> Option<Vec<Cell<'t>>> {
     let is_line_break = |character| matches!(character, '\r' | '\n');
     scanner.take_while(is_line_break);

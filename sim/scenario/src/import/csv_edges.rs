@@ -34,11 +34,15 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         let ends = END_COLUMNS.into_iter().find_map(|[from, to]| Some([column(from)?, column(to)?]))?;
         Some((heading, ends, rows))
     });
-    let Some((heading, ends, rows)) = table else {
+    let Some((mut heading, ends, rows)) = table else {
         let line = quoted(text[start..].lines().next().unwrap_or_default().trim());
         let message = format!("the first line, {line}, names no columns `source` and `target`");
         return Err(Mistake::new(start, message).with_hint(HINT));
     };
+    check_closed(&heading)?;
+    // A spreadsheet also writes columns that were once in use.
+    let width = heading.len();
+    while heading.pop_if(|name| name.text.is_empty()).is_some() {}
     let mut seen = FxHashSet::default();
     for (column, Cell { at, text: name, .. }) in (1..).zip(&heading) {
         if name.is_empty() {
@@ -48,9 +52,10 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
             draft.refuse(*at, "", format!("an earlier column is already called {}", quoted(name)));
         }
     }
-    check_closed(&heading)?;
     for (number, cells) in (1..).zip(rows) {
-        add_edge(number, &cells, &heading, ends, draft)?;
+        let is_padded =
+            cells.len() == width && cells[heading.len()..].iter().all(|cell| cell.text.is_empty());
+        add_edge(number, if is_padded { &cells[..heading.len()] } else { &cells }, &heading, ends, draft)?;
         check_closed(&cells)?;
     }
     Ok(())

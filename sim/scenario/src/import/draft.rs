@@ -27,6 +27,8 @@ const COMPARED_MAX: usize = 5_000;
 pub(super) struct Draft {
     /// Whether edges are directed that do not say it themselves.
     pub directed: bool,
+    /// What may not have been read as it was meant.
+    pub notices: Vec<String>,
     builder: ContainerBuilder,
     nodes: FxHashMap<Box<str>, ContainerId>,
     /// Strings seen as values; many nodes hold the same ones.
@@ -135,7 +137,7 @@ impl Draft {
 
     /// The graph; or the mistakes in the order of the file, those about the whole file last.
     pub fn finish(self) -> Result<Imported, Vec<Mistake>> {
-        let Self { builder, nodes, mut mistakes, more_mistakes, left_out, .. } = self;
+        let Self { mut notices, builder, nodes, mut mistakes, more_mistakes, left_out, .. } = self;
         mistakes.sort_by_key(|mistake| (mistake.at.is_none(), mistake.at));
         let names = (0..builder.len()).map(|node| builder.name(ContainerId::at(node)));
         if let Some(name) = names.chain(builder.attributes()).find(|name| name.chars().count() > NAME_MAX) {
@@ -149,7 +151,7 @@ impl Draft {
         if builder.is_empty() && mistakes.is_empty() {
             mistakes.push(Mistake::new(None, "it has no nodes"));
         }
-        let notices = left_out.into_iter().map(|(what, times)| match times {
+        let left_out = left_out.into_iter().map(|(what, times)| match times {
             1 => format!("{what} was left out once"),
             _ => format!("{what} was left out {times} times"),
         });
@@ -159,8 +161,8 @@ impl Draft {
         let twins = twin.map(|name| {
             format!("`{name}` and `{name}.0` are different nodes, since names are compared as text")
         });
-        let notices = notices.chain(twins);
-        if mistakes.is_empty() { Ok(Imported { builder, notices: notices.collect() }) } else { Err(mistakes) }
+        notices.extend(left_out.chain(twins));
+        if mistakes.is_empty() { Ok(Imported { builder, notices }) } else { Err(mistakes) }
     }
 }
 

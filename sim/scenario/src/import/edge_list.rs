@@ -39,7 +39,22 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     let is_unread = |text| read_line(Scanner { text, at: 0 }, (false, false), &mut Draft::default()).is_err();
     let has_names = |line: &&str| line.split_whitespace().take(2).any(|word| word.parse::<f64>().is_err());
     let mut mixed = text.lines().filter(|line| line.contains('\t') && line.contains(' ')).filter(has_names);
-    let has_tabs = mixed.any(is_unread);
+    let has_tabs = mixed.clone().any(is_unread);
+    let is_comment = |line: &str| line.trim_start().starts_with(['#', '%']) || line.trim().is_empty();
+    let has_blank = |line: &&str| {
+        let ends =
+            [" {", " # "].into_iter().fold(*line, |line, rest| line.split(rest).next().unwrap_or(line));
+        !is_comment(line) && ends.split('\t').take(2).any(|name| name.trim().contains(' '))
+    };
+    if !has_tabs
+        && text.lines().all(|line| line.contains('\t') || is_comment(line))
+        && let Some(line) = mixed.find(has_blank)
+    {
+        draft.notices.push(format!(
+            "blanks separate words as tabs do in {}; if names have blanks, add a heading with `source` and `target`, and use `format: csv`",
+            quoted(&line.replace('\t', " "))
+        ));
+    }
     let is_bipartite =
         text.trim_start().strip_prefix('%').and_then(|rest| rest.split_whitespace().next()) == Some("bip");
     let mut at = 0;

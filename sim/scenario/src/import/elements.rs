@@ -133,6 +133,10 @@ impl Element<'_> {
                 RawValue::Boolean(flag) => Value::Boolean(*flag),
                 RawValue::Text(text) => draft.text(text),
                 RawValue::Number(number) if untyped::is_nan(number) => return None,
+                RawValue::Number(number) if untyped::is_infinite(number) => {
+                    draft.leave_out(format!("an infinite value of `{key}`"));
+                    return None;
+                }
                 RawValue::Number(number) => untyped::number(number)
                     .map_err(|why| draft.refuse(*value_at, &self.path(key), why))
                     .ok()?,

@@ -34,8 +34,10 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     let document = Document::parse_with_options(text, options).map_err(|error| syntax(&error, text))?;
     let root = document.root_element();
     if !root.has_tag_name("graphml") {
-        let message = format!("found <{}>, but the document is a <graphml>", root.tag_name().name());
-        return Err(Mistake::new(start(root), message));
+        let message = format!("found <{}>, expected <graphml>", root.tag_name().name());
+        return Err(
+            Mistake::new(start(root), message).with_hint("of the formats in XML, only GraphML can be read")
+        );
     }
     let keys = Keys::read(root, draft);
     let mut graphs = children(root, "graph");
@@ -252,6 +254,10 @@ fn typed(xml: Node, kind: &str, field: [&str; 2], draft: &mut Draft) -> Option<V
     let value = match kind {
         "string" => Ok(draft.text(&text)),
         _ if word.is_empty() || untyped::is_nan(word) => return None,
+        _ if untyped::is_infinite(word) => {
+            draft.leave_out(format!("an infinite value of `{}`", field[1]));
+            return None;
+        }
         "int" | "integer" | "long" => {
             word.parse().map(Value::Integer).map_err(|_| format!("`{word}` is not an integer of 64 bits"))
         }

@@ -50,9 +50,8 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         );
     };
     refuse_repeated_keys(root, "", draft);
-    let is_directed =
-        |options: &Object| options.get_string("type").is_none_or(|kind| kind.value != "undirected");
-    let of_graphology = root.get_object("options").map(is_directed);
+    let of_graphology = root.get_object("options").and_then(|options| options.get_string("type"));
+    let of_graphology = of_graphology.map(|kind| kind.value != "undirected");
     draft.directed = flag(root, "directed", draft).or(of_graphology).unwrap_or(draft.directed);
     flag(root, "multigraph", draft);
     let (nodes, (key, edges)) = if let Some(all) = root.get_array("elements") {

@@ -493,3 +493,24 @@ fn formats_are_recognised_by_extension_and_by_name() {
     std::fs::write(&path, "\u{feff}{\"nodes\": [{\"id\": 1}], \"links\": []}").unwrap();
     assert_eq!(read(&path, Some(Format::NodeLinkJson), false).unwrap().builder.len(), 1);
 }
+
+#[test]
+fn infinite_numbers_of_networkx_are_left_out_with_a_notice() {
+    let graphml = r#"<graphml><key id="d0" for="node" attr.name="room" attr.type="double"/><graph>
+        <node id="a"><data key="d0">inf</data></node></graph></graphml>"#;
+    for (text, format) in [
+        (graphml, Format::GraphMl),
+        ("graph [ node [ id \"a\" room +INF ] ]", Format::Gml),
+        (r#"{"nodes": [{"id": "a", "room": Infinity}], "links": []}"#, Format::NodeLinkJson),
+    ] {
+        let read = parsed(text, format).expect("the text is a graph");
+        assert!(read.notices.concat().contains("an infinite value of `room`"), "{:?}", read.notices);
+        assert_eq!(attribute(&read.builder.build(), "a", "room"), None);
+    }
+}
+
+#[test]
+fn options_that_name_no_type_of_graph_do_not_make_it_directed() {
+    let text = r#"{"options": {"physics": false}, "nodes": [{"id": 1}, {"id": 2}], "links": [{"source": 1, "target": 2}]}"#;
+    assert!(!imported(text, Format::NodeLinkJson).edges()[0].directed);
+}

@@ -17,6 +17,12 @@ pub(super) fn is_nan(word: &str) -> bool {
     matches!(word.strip_prefix(['+', '-']).unwrap_or(word), "nan" | "NaN" | "NAN")
 }
 
+/// Whether a word spells infinity, as networkx does for an edge without a limit.
+pub(super) fn is_infinite(word: &str) -> bool {
+    let word = word.strip_prefix(['+', '-']).unwrap_or(word);
+    ["inf", "infinity"].iter().any(|spelling| word.eq_ignore_ascii_case(spelling))
+}
+
 /// Whether a number can start with a character.
 pub(super) fn starts_number(first: char) -> bool {
     matches!(first, '0'..='9' | '+' | '-' | '.')

@@ -14,15 +14,16 @@ pub fn in_micros(seconds: f64) -> f64 {
     (seconds * 1e6).round() / 1e6
 }
 
-/// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5`, `2024-05-01 12:00` or, as pandas writes it, `2024-05-01 12:00:00+02:00`.
+/// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5`, `2024-05-01 12:00` or, with a zone, `2024-05-01 12:00:00+02:00` or `…+02`.
 /// A date alone means midnight.
 pub fn moment(text: &str) -> Option<f64> {
-    let text = text.replacen(' ', "T", 1);
-    let with_zone = text.parse::<DateTime<FixedOffset>>().map(|moment| moment.naive_utc());
-    // The parser would also take `1-2-3` for a date.
+    // The parser would also take `1-2-3` for a date, and `30-04-24` for one in the year 30.
+    let text = Some(text).filter(|text| text.find('-') == Some("2024".len()))?.replacen(' ', "T", 1);
+    let with_zone = text.parse::<DateTime<FixedOffset>>();
+    let with_zone = with_zone.or_else(|_| DateTime::parse_from_str(&text, "%Y-%m-%dT%H:%M:%S%.f%#z"));
     let date = || text.parse::<NaiveDate>().ok().filter(|_| text.len() == "2024-05-01".len());
     let without_seconds = || NaiveDateTime::parse_from_str(&text, "%Y-%m-%dT%H:%M").ok();
-    let moment = with_zone.or_else(|_| text.parse::<NaiveDateTime>()).ok();
+    let moment = with_zone.map(|moment| moment.naive_utc()).or_else(|_| text.parse::<NaiveDateTime>()).ok();
     let moment = moment.or_else(|| Some(date()?.and_time(NaiveTime::MIN))).or_else(without_seconds)?;
     Some(moment.and_utc().timestamp_micros() as f64 / 1e6)
 }

@@ -140,3 +140,25 @@ fn a_compressed_file_has_the_format_of_what_is_in_it() {
     let formats = ["a.b.Edges.GZ", "a.gz", "gml"].map(|name| Format::from_extension(Path::new(name)));
     assert_eq!(formats, [Some(Format::EdgeList), None, None]);
 }
+
+#[test]
+fn a_list_with_tabs_gets_a_notice_if_a_blank_may_be_part_of_a_name() {
+    let notices = |text| parsed(text, Format::EdgeList).unwrap().notices.concat();
+    assert!(
+        notices("# two racks\ncore\tRack 1\ncore\tRack 2\n").contains("`core Rack 1`; if names have blanks")
+    );
+    for plain in
+        ["a\tb {'delay': 5}\n", "a\tb # a comment\n", "1\t2 5\n", "a\tb 5\nb c 5\n", "# a\tb c\na\tb\n"]
+    {
+        assert_eq!(notices(plain), "", "{plain}");
+    }
+}
+
+#[test]
+fn empty_rows_and_columns_of_a_spreadsheet_are_skipped() {
+    assert_eq!(
+        names(&imported("source;target;;\r\na;b;;\r\n;;;\r\n \r\nb;c;;\r\n", Format::Csv)),
+        ["a", "b", "c"]
+    );
+    assert!(reported("source;target;\na;b;7\n", Format::Csv).contains("the row has 3 values"));
+}

@@ -257,12 +257,15 @@ impl Table<'_> {
             ids.map(|id| id.strip_suffix(".batch").or(id.strip_suffix(".extern")).unwrap_or(&id).to_owned());
         let (ids, place): (HashSet<String>, _) = (ids.collect(), locator(text));
         let named = self.names.iter().rposition(|name| !name.is_empty()).map_or(0, |last| last + 1);
-        let ends_with_name = self.names.last().is_some_and(|name| name == "JobName");
+        let is_of_slurm = text.trim_start().lines().next().is_some_and(|heading| heading.contains('|'));
+        // Slurm quotes nothing, and the name of a job can hold a `|`.
+        let ends_with_name = is_of_slurm && self.names.last().is_some_and(|name| name == "JobName");
         for row in rows(text).skip(1) {
             let line = place(row[0].at).line;
             // Slurm lists the steps of a job below it, as `123.batch`.
             let id = column.and_then(|column| row.get(column)).map_or("", |cell| &cell.text);
             if id.split_once('.').is_some_and(|(job, _)| ids.contains(job)) {
+                left_out.extend((!is_of_slurm).then(|| ("that are steps of others", id.to_owned())));
                 continue;
             }
             let is_long =
@@ -289,18 +292,45 @@ impl Table<'_> {
                 Err(Unfit::Wrong(why)) => wrong.extend((wrong.len() < REFUSED_MAX).then_some((line, why))),
             }
         }
-        let first = jobs.iter().map(|(_, arrives, _)| *arrives).fold(f64::INFINITY, f64::min);
+        let (first, earliest) = jobs
+            .iter()
+            .map(|(_, arrives, line)| (*arrives, *line))
+            .min_by(|one, other| one.0.total_cmp(&other.0))
+            .unwrap_or_default();
         list.date = Some(first).filter(|first| *first > CALENDAR);
         for (job, arrives, line) in jobs {
-            match time(if first > CALENDAR { in_micros(arrives - first) } else { arrives - first }, "arrives")
-            {
-                Err(Unfit::Wrong(why)) => wrong.push((line, why)),
-                arrives => list.jobs.extend(arrives.map(|arrives| Listed { arrives, ..job })),
-            }
+            let later = if first > CALENDAR { in_micros(arrives - first) } else { arrives - first };
+            let Some(arrives) = in_nanos(later * SECOND as f64) else {
+                // Either line may be the wrong one, and then all others would be named, too.
+                wrong.push((
+                    line,
+                    format!("the job arrives more than 100 years after that of line {earliest}"),
+                ));
+                break;
+            };
+            list.jobs.push(Listed { arrives, ..job });
+        }
+        if !is_of_slurm && let Some(cell) = self.short_time(text) {
+            let notice = "is read as minutes and seconds, as in Slurm; write hours and minutes as `08:30:00`";
+            self.at.findings.notice(format!("{}: {} {notice}", self.at.path(), quoted(&cell)));
         }
         wrong.iter().for_each(|(line, why)| self.at.refuse(format!("line {line} of the table: {why}"), None));
         list.kinds.retain(|kind| kind.weight > 0.0);
         finish(&self.at, Some(list).filter(|_| wrong.is_empty())?, "table", &left_out)
+    }
+
+    /// The first time of a job that has two numbers, such as `08:30`. A spreadsheet means hours and minutes by that.
+    fn short_time(&self, text: &str) -> Option<String> {
+        let Columns { arrival, lifetime, estimate, .. } = &self.columns;
+        let used = [arrival, lifetime, estimate]
+            .into_iter()
+            .flatten()
+            .flat_map(Expression::attributes)
+            .collect_vec();
+        let cells = rows(text).skip(1).flat_map(|row| row.into_iter().zip(self.names));
+        let is_short = |time: &str| time.split(':').map(|part| part.parse::<u32>().is_ok()).eq([true, true]);
+        let mut times = cells.filter(|(_, name)| used.contains(name)).map(|(cell, _)| cell.text);
+        times.find(|time| is_short(time)).map(String::from)
     }
 
     /// Reads a row: a job, and when it arrives in seconds. A kind that is not `known` is added.
@@ -417,7 +447,7 @@ impl Table<'_> {
 
 /// A time of a job in nanoseconds.
 fn time(seconds: f64, verb: &str) -> Result<Nanos, Unfit> {
-    let why = || format!("the job {verb} {seconds:?} s, expected 0 to 100 years, from the first job on");
+    let why = || format!("the job {verb} {seconds:?} s, expected 0 to 100 years");
     in_nanos(seconds * SECOND as f64).ok_or_else(|| Unfit::Wrong(why()))
 }
 
@@ -447,14 +477,15 @@ fn cell_number(text: &str) -> Option<f64> {
         .or_else(|| time_spent(text))
 }
 
-/// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 days`: days, hours, minutes, seconds. As in Slurm, `2:30` is minutes and
+/// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 day`: days, hours, minutes, seconds. As in Slurm, `2:30` is minutes and
 /// seconds, but `1-2:30` is days, hours and minutes.
 fn time_spent(text: &str) -> Option<f64> {
-    let whole_days = text.strip_suffix(" days").map(|days| (days, "00:00"));
-    let (days, clock) = whole_days
-        .or_else(|| text.split_once('-'))
-        .or_else(|| text.split_once(" days "))
-        .unwrap_or(("0", text));
+    let in_words =
+        text.split_once(" day").map(|(days, rest)| match rest.trim_start_matches(['s', ',', ' ']) {
+            "" => (days, "00:00"),
+            clock => (days, clock),
+        });
+    let (days, clock) = in_words.or_else(|| text.split_once('-')).unwrap_or(("0", text));
     let parts: Vec<f64> = clock.split(':').map(|part| part.parse().ok()).collect::<Option<_>>()?;
     let unit = if parts.len() == 2 && clock != text { 60.0 } else { 1.0 };
     let seconds = unit * parts.iter().fold(0.0, |sum, part| sum * 60.0 + part);
