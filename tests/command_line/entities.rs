@@ -195,3 +195,31 @@ fn beats_do_not_pile_up_on_a_slow_link() {
     let without = summary(&text, "")["no_leader_ms"].as_f64().unwrap();
     assert!(without < 5_000.0, "{without}");
 }
+
+#[test]
+fn the_load_has_a_row_for_the_end_of_a_job_that_also_runs_beyond_a_cut() {
+    let text = "version: 1
+name: it
+container:
+  nodes: {a: {x: 0, y: 0, cpu: 2}, b: {x: 300, y: 0, cpu: 2}, c: {x: 600, y: 0, cpu: 2}, d: {x: 900, y: 0, cpu: 2}, e: {x: 1200, y: 0, cpu: 2}}
+  edges: [[a, b], [b, c], [c, d], [d, e]]
+resources: {cpu: {}}
+entities: {car: {type: car, way: [[0s, 0, 50], [60s, 1200, 50]]}}
+clusters: {hops: 1, range: 400 m, hysteresis: 20 m, jobs: follow}
+workload: {jobs: {task: {demand: {cpu: 1}, lifetime: 30s}}, arrivals: {interval: 10s}, until: {time: 60s}}
+bidding: {strategy: {contract_net: {reach: 1}}}
+events: [{at: 25s, crash: c, lasts: 20s}]
+";
+    let place = Place::with(&[("it.yaml", text)]);
+    let folder = place
+        .path(place.run("run --no-charts --format json it.yaml").json_lines()[0]["output"].as_str().unwrap());
+    let column = |file: &str, name: &str| -> Vec<String> {
+        let mut table = csv::Reader::from_path(folder.join(file)).unwrap();
+        let position = table.headers().unwrap().iter().position(|head| head == name).unwrap();
+        table.records().map(|row| row.unwrap()[position].to_owned()).collect()
+    };
+    let moments = column("load.csv", "time_ms");
+    for ended in column("jobs.csv", "ended_ms").iter().filter(|ended| !ended.is_empty()) {
+        assert!(moments.contains(ended), "{ended} is not among {moments:?}");
+    }
+}

@@ -190,3 +190,23 @@ fn tables_with_dates_share_one_clock_unless_they_are_weeks_apart() {
     };
     assert!(wait("2024-05-01 20:00:00") < 1.0 && wait("2024-06-01 20:00:00") > 3_000.0);
 }
+
+#[test]
+fn a_lost_host_is_not_said_to_have_had_the_room_that_its_framework_gave_back() {
+    let text = "version: 1
+name: whole
+container: {nodes: {a: {cpu: 1}, b: {cpu: 1}, c: {cpu: 1}}, edges: [[a, b], [b, c]]}
+resources: {cpu: {}}
+frameworks:
+  q: {workload: {jobs: {big: {demand: {cpu: 3}, lifetime: 60s}}, arrivals: {interval: 10s}, until: {jobs: 3}}, host: {cpu: 1}}
+events: [{at: 30s, crash: c}]
+";
+    let place = Place::with(&[("it.yaml", text), ("entry.yaml", &text.replace("crash: c", "crash: a"))]);
+    let screen = place.run("run --no-charts it.yaml").output;
+    assert!(screen.contains("no other node for 1 q: 0 of 3 nodes"), "{screen}");
+    let told = place.run("explain it.yaml 2").output;
+    assert!(told.starts_with("host 2 (q)") && told.contains("2 with too little cpu"), "{told}");
+    let told = place.run("explain entry.yaml 0").output;
+    assert!(told.contains("together with its framework"), "{told}");
+    assert!(place.run("explain it.yaml big").error.contains("there is no host `big`"));
+}

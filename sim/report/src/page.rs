@@ -106,7 +106,7 @@ fn metrics(summary: &Summary) -> Vec<Value> {
         values["requested"] = json!({});
     }
     if summary.has_jobs() && !summary.jobs().has_jobs() {
-        for key in ["jobs", "messages_per_job", "messages", "bytes", "disturbed"] {
+        for key in ["jobs", "refused", "awards", "messages_per_job", "messages", "bytes", "disturbed"] {
             values[key] = Value::Null;
         }
     }

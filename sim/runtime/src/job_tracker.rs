@@ -357,7 +357,11 @@ impl JobTracker {
                 faults.reservations[position].to = Some(now);
                 let since = faults.reservations[position].from;
                 self.pass_time(now);
+                let before = self.jobs[job].state;
                 self.lost_room(job, node, since);
+                if self.jobs[job].state != before {
+                    self.sample();
+                }
             }
             return;
         }

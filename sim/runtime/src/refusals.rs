@@ -128,7 +128,11 @@ pub fn refusal_at(
     let instance = schedule.map_or(&plan.instance, |schedule| schedule.problem(at));
     let container = &instance.container;
     let kind_of = |reservation: &Reservation| outcome.jobs[reservation.job as usize].job.kind;
-    let open = reservations.iter().filter(|it| it.from <= at && it.to.is_none_or(|to| to > at));
+    // A framework that gives up returns its other hosts in the same moment. Their room was never free for this one.
+    let is_own = |it: &Reservation| !plan.frameworks().is_empty() && kind_of(it) as usize == kind;
+    let is_open =
+        |it: &&Reservation| it.from <= at && it.to.is_none_or(|to| to > at || to == at && is_own(it));
+    let open = reservations.iter().filter(is_open);
     let by_node = open.clone().into_group_map_by(|reservation| reservation.node);
     let room = |node: ContainerId| {
         let mut room = Room::of(&workload.resources, container, node);

@@ -57,11 +57,13 @@ pub fn explain(
          or huddle has; run the scenario again"
     );
     let (jobs, schedule) = (&outcome.jobs().jobs, FaultTimeline::new(plan, plan.run.seed)?);
-    let none =
-        if plan.frameworks().is_empty() { "this run has no jobs" } else { "no framework asked for a host" };
+    let (noun, has_hosts) = (noun(plan), !plan.frameworks().is_empty());
+    let none = if has_hosts { "no framework asked for a host" } else { "this run has no jobs" };
     ensure!(!jobs.is_empty(), "{none}, so there is nothing to explain");
-    let numbers = format!("their numbers from 0 to {}", count(jobs.len() as u64 - 1));
-    ensure!(!names.is_empty(), "name the jobs to explain, by {numbers}");
+    let (last, group) = (count(jobs.len() as u64 - 1), if has_hosts { "framework" } else { "kind" });
+    let numbers =
+        format!("their numbers from 0 to {last}{}", only_if(has_hosts, " as in jobs.csv".to_owned()));
+    ensure!(!names.is_empty(), "name the {noun}s to explain, by {numbers}");
     let kind = |record: &JobRecord| &workload.kinds[record.job.kind as usize];
     let mut wanted = Vec::new();
     for name in names {
@@ -69,11 +71,14 @@ pub fn explain(
             Ok(job) if job < jobs.len() => vec![job],
             _ => jobs.iter().positions(|record| *kind(record).name == **name).collect(),
         };
-        ensure!(!found.is_empty(), "there is no job `{name}`; name jobs by {numbers}, or by their kind");
+        ensure!(
+            !found.is_empty(),
+            "there is no {noun} `{name}`; name {noun}s by {numbers}, or by their {group}"
+        );
         if found.len() > OF_KIND {
             let (all, name) = (count(found.len() as u64), printable(name));
             console::message(&format!(
-                "notice: {OF_KIND} of the {all} jobs of {name} are explained, those without a place first; name others by their numbers\n"
+                "notice: {OF_KIND} of the {all} {noun}s of {name} are explained, those without a place first; name others by their numbers\n"
             ));
             found.sort_by_key(|job| outcome.jobs().refusal(*job).is_none());
         }
@@ -91,6 +96,11 @@ pub fn explain(
         })?;
     }
     Ok(Exit::Done)
+}
+
+/// What the run places on nodes.
+fn noun(plan: &Plan) -> &'static str {
+    if plan.frameworks().is_empty() { "job" } else { "host" }
 }
 
 /// The container just before a job started, or, if it never did, when it was refused or interrupted, or else at the end of the run.
@@ -145,7 +155,11 @@ impl<'a> Moment<'a> {
             }
             None => {
                 let position = if left.is_some() || still_waits { usize::MAX } else { job };
-                (other.started, other.job as usize) < (moment, position) && other.ended > moment
+                // A framework that gives up returns its other hosts in the same moment.
+                let is_own = !plan.frameworks().is_empty()
+                    && outcome.jobs[other.job as usize].job.kind == record.job.kind;
+                (other.started, other.job as usize) < (moment, position)
+                    && (other.ended > moment || other.ended == moment && is_own)
             }
         };
         for other in outcome.stays().filter(|other| other.job as usize != job && was_running(other)) {
@@ -220,7 +234,10 @@ impl<'a> Moment<'a> {
                 seconds(stay.ended)
             )
         });
-        printable(&format!("job {job} ({name}) arrived after {at} s{left}{waited}: {state}{on}"))
+        printable(&format!(
+            "{} {job} ({name}) arrived after {at} s{left}{waited}: {state}{on}",
+            noun(self.plan)
+        ))
     }
 
     /// For a job of several tasks: where each went, and how many nodes had room for it alone. `refusal` is that of its kind.
@@ -299,9 +316,12 @@ impl<'a> Moment<'a> {
         });
         let (name, state) = (&*kinds[kind].name, record.state.name());
         let node = record.places.first().map(|place| container.name(place.node));
-        let why = (node.is_none() && with_room + unwilling == 0).then(|| {
+        let is_orphan =
+            record.state == JobState::Lost && plan.frameworks().get(kind).is_some_and(|it| !is_up(it.entry));
+        let why = is_orphan.then(|| "it went down together with its framework".to_owned()).or_else(|| {
             let nodes = Nodes { container, before: &plan.instance.container, rooms, is_up: &is_up };
-            Refusal::new(workload, scorer, kind, &nodes, &tally).to_string()
+            (node.is_none() && with_room + unwilling == 0)
+                .then(|| Refusal::new(workload, scorer, kind, &nodes, &tally).to_string())
         });
         if format == Format::Json {
             let bids = best.map(|(node, credits, losses)| {
@@ -335,7 +355,7 @@ impl<'a> Moment<'a> {
             return format!("{head}\n  it ran there from the start (`running`), so no node had to bid\n");
         }
         let when = if self.still_waits { " at the end of the run" } else { "" };
-        if bids.is_empty() {
+        if bids.is_empty() || is_orphan {
             let why = why.map(|why| format!(": {}", printable(&why))).unwrap_or_default();
             return format!("{head}\n  no node bid{when}{why}\n{ruled_out}");
         }

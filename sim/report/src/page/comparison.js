@@ -96,7 +96,8 @@ function changeText(value, first) {
 function showFigures() {
   const row = (name, values, tell, isAmount) => [name, ...values.map((value, position) => differing(`${tell(value, position)}${position > 0 && isAmount ? changeText(value, values[0]) : ""}`, position > 0 && value !== values[0], "number"))];
   const metrics = new Map(RUNS.flatMap(({ figures }) => figures.map((metric) => [metric.key, metric])));
-  const rows = [...metrics].map(([key, { name, unit }]) => {
+  const hasValue = ([key]) => RUNS.some(({ figures }) => figures.some((metric) => metric.key === key && metric.value !== null));
+  const rows = [...metrics].filter(hasValue).map(([key, { name, unit }]) => {
     const figures = RUNS.map((run) => run.figures.find((metric) => metric.key === key) ?? { value: null });
     return row(name, figures.map(({ value }) => value), (_, position) => figureText(figures[position]), unit !== "% of runs" && !figures.some(({ is_open: isOpen }) => isOpen));
   });

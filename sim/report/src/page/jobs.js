@@ -2,6 +2,7 @@
 
 /** In a run with frameworks, the jobs of the cluster are their hosts. */
 const FRAMEWORKS = Object.entries(SUMMARY.frameworks ?? {}), JOB = FRAMEWORKS.length > 0 || RUN.about?.has_frameworks ? "host" : "job";
+const MOVED = `${JOB === "host" ? "Hosts" : "Jobs"} that lost their node`;
 const COURSE = RUN.course;
 const LINES = ["line1", "line2", "line3", "line4", "line5", "line6"];
 const OUTAGES = STAGE.news.filter(({ is_loss: isLoss }) => isLoss);
@@ -288,13 +289,13 @@ function inspectAll(time) {
   const isListed = !STAGE.more_news || time <= STAGE.news.at(-1).at, news = STAGE.news.filter(({ at }) => isListed && at <= time).slice(-MOST_LISTED).reverse();
   if (news.length > 0) parts.push(element("h3", "What happened"), table(["at", "event"], news.map(({ at, what }) => [linkedCell(timeText(at, at, 4), () => go(at)), what]), STAGE.news.filter(({ at }) => at <= time).length));
   const lost = MOVES.filter((move) => move.lost <= time), refused = upTo(REFUSED_AT, time);
-  if (lost.length > 0) parts.push(element("h3", "Jobs that lost their node"), movesTable(lost.slice(-MOST_LISTED).reverse(), lost.length, time));
+  if (lost.length > 0) parts.push(element("h3", MOVED), movesTable(lost.slice(-MOST_LISTED).reverse(), lost.length, time));
   if (refused > 0 && FRAMEWORKS.length === 0) {
     const last = REFUSED.slice(Math.max(0, refused - MOST_LISTED), refused).reverse();
     parts.push(element("h3", "Refused last"), element("p", "Point at a job to see which nodes came nearest, and what they lacked.", "muted small hint"));
     parts.push(table(["#job", "needs", "#at"], last.map((job) => [jobCell(job), needs(JOBS[job][0]), timeText(refusedAt(job), AXIS.end, 4)]), refused));
   }
-  parts.push(element("p", JOBS.length > 0 ? "Click a node to see its jobs." : "Click a node to see how much of it is in use.", "muted small hint"));
+  parts.push(element("p", JOBS.length > 0 ? `Click a node to see its ${JOB}s.` : "Click a node to see how much of it is in use.", "muted small hint"));
   return parts;
 }
 
@@ -321,7 +322,7 @@ function showDisturbed() {
   byId("happened").append(framed("What events did to jobs", table(["at", "event", "#lost their node", "#ran again", "#half of these within", "#all of these within", ...(SUMMARY.messages > 0 ? ["#messages"] : [])], rows, disturbed.events_total)));
   if (MOVES.length === 0) return;
   const more = element("details", undefined, "small");
-  more.append(element("summary", `The jobs that lost their node (${trimmed(MOVES.length)})`), framed("Jobs that lost their node", movesTable(MOVES.slice(0, MOST_ROWS), MOVES.length, AXIS.end)));
+  more.append(element("summary", `The ${JOB}s that lost their node (${trimmed(MOVES.length)})`), framed(MOVED, movesTable(MOVES.slice(0, MOST_ROWS), MOVES.length, AXIS.end)));
   byId("happened").append(more);
 }
 
@@ -391,7 +392,7 @@ function addJobCharts() {
 
 const VIEWER = {
   which: [
-    SUMMARY.strategy, SUMMARY.credits && `credits ${SUMMARY.credits}`, `seed ${RUN.seed}`, `${SUMMARY.runtime} runtime`,
+    ...(SUMMARY.jobs.arrived > 0 || JOB === "host" ? [SUMMARY.strategy, SUMMARY.credits && `credits ${SUMMARY.credits}`] : []), `seed ${RUN.seed}`, `${SUMMARY.runtime} runtime`,
     `${counted(SUMMARY.nodes, "container node")}, ${counted(SUMMARY.edges, "edge")}`, SUMMARY.jobs.arrived > 0 && counted(SUMMARY.jobs.arrived, JOB),
   ],
   verdict: () => [toned(SUMMARY.verdict === "completed" && !SUMMARY.partial ? true : null, `${SUMMARY.verdict === "exhausted" ? "reached its limit" : SUMMARY.verdict}${SUMMARY.partial ? ", interrupted" : ""}`, "verdict")],
