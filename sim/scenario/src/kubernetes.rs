@@ -13,6 +13,7 @@ mod budgets;
 mod cluster;
 mod document;
 mod kinds;
+mod manifest;
 mod network;
 mod object;
 mod objects;

@@ -548,11 +548,17 @@ fn new_pods_get_the_tolerations_that_the_cluster_adds_but_not_those_that_a_manif
 
 #[test]
 fn a_new_pod_can_have_the_local_disk_of_the_ephemeral_claim_that_it_replaces() {
+    const RECLAIMED: &str = "persistentVolumeReclaimPolicy: Delete";
     let spec = "storageClassName: local, accessModes: [ReadWriteOnce]";
     let disks = [
         object("storage.k8s.io/v1", "StorageClass", "local", "provisioner: kubernetes.io/no-provisioner"),
-        object("v1", "PersistentVolume", "disk", &format!("spec: {{{spec}}}, status: {{phase: Bound}}"))
-            .replace("namespace: shop", ""),
+        object(
+            "v1",
+            "PersistentVolume",
+            "disk",
+            &format!("spec: {{{spec}, {RECLAIMED}}}, status: {{phase: Bound}}"),
+        )
+        .replace("namespace: shop", ""),
         object("v1", "PersistentVolumeClaim", "old-it", &format!("spec: {{{spec}, volumeName: disk}}")),
     ];
     let volumes =
@@ -562,17 +568,64 @@ fn a_new_pod_can_have_the_local_disk_of_the_ephemeral_claim_that_it_replaces() {
         + &rolled_out(&web("cpu: 1", "")).concat().replace("nodeName", &format!("{volumes}, nodeName"));
     assert!(all_fit(Cluster::with(&["a"], 1), &[&before, &web("cpu: 2", "")]));
     assert!(!all_fit(Cluster::with(&["a"], 1), &[&before, &web("cpu: 2", "replicas: 2")]));
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&before.replace("Delete", "Retain"), &web("cpu: 2", "")]));
 }
 
 #[test]
-fn a_statefulset_that_shrinks_does_not_wait_for_a_surplus_pod_on_a_node_that_is_not_ready() {
-    let mut cluster = Cluster::with(&["a"], 2);
-    cluster.items[1]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
-    let set = |requests, own| controller("StatefulSet", "db", requests, [own, ""]);
-    let pods = [("db-0", "a-0"), ("db-1", "a-1")]
-        .map(|(name, node)| pod(name, ("StatefulSet", "db"), (1, node), RUNS));
-    assert!(all_fit(
-        cluster,
-        &[&saved(&set("cpu: 1", "replicas: 2")), &pods.concat(), &set("cpu: 3", "replicas: 1")]
-    ));
+fn a_statefulset_that_shrinks_waits_for_a_surplus_pod_on_a_silent_node_only_if_it_goes_in_order() {
+    let fits = |policy: &str| {
+        let mut cluster = Cluster::with(&["a"], 2);
+        cluster.items[1]["status"]["conditions"] =
+            serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+        let set = |requests, pods: u32| {
+            controller(
+                "StatefulSet",
+                "db",
+                requests,
+                [&format!("replicas: {pods}, podManagementPolicy: {policy}"), ""],
+            )
+        };
+        let pods = [("db-0", "a-0"), ("db-1", "a-1")]
+            .map(|(name, node)| pod(name, ("StatefulSet", "db"), (1, node), RUNS));
+        all_fit(cluster, &[&saved(&set("cpu: 1", 2)), &pods.concat(), &set("cpu: 3", 1)])
+    };
+    assert!(fits("Parallel") && !fits("OrderedReady"));
+}
+
+/// A saved object with the manifest that `kubectl apply` has applied last.
+fn applied(saved: &str, last: &str) -> String {
+    let last = serde_json::json!(last);
+    let annotation = format!("annotations: {{kubectl.kubernetes.io/last-applied-configuration: {last}}}");
+    saved.replacen("metadata: {", &format!("metadata: {{{annotation}, "), 1)
+}
+
+#[test]
+fn what_a_manifest_leaves_out_is_removed_only_if_the_previous_one_had_it() {
+    let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), objects);
+    let [plain, suspended] = ["", "suspend: true"].map(|own| controller("Job", "it", "cpu: 5", [own, ""]));
+    assert!(fits(&[&applied(&saved(&suspended), &plain), &plain]));
+    assert!(!fits(&[&applied(&saved(&suspended), &suspended), &plain]));
+
+    let [one, four] = ["", "replicas: 4"].map(|own| controller("Deployment", "web", "cpu: 1", [own, ""]));
+    let [saved, old] = rolled_out(&one).map(|object| beside(&object, "proxy", 1));
+    assert!(!fits(&[&applied(&saved, &one), &old, &four]), "the proxy was added with `kubectl patch`");
+    assert!(fits(&[&applied(&saved, &beside(&one, "proxy", 1)), &old, &four]));
+}
+
+#[test]
+fn a_new_init_container_runs_before_the_sidecar_that_comes_after_it() {
+    let sidecar = "{name: proxy, restartPolicy: Always, resources: {requests: {cpu: 1}}}";
+    let init = |before: &str| format!("initContainers: [{before} {sidecar}]");
+    let web = |before| controller("Deployment", "web", "cpu: 1", ["", &init(before)]);
+    let [saved, old] = rolled_out(&web(""));
+    let old = old.replace("nodeName", &format!("{}, nodeName", init("")));
+    let manifest = web("{name: migrate, resources: {requests: {cpu: 4}}},");
+    assert!(all_fit(Cluster::with(&["a"], 1), &[&saved, &old, &manifest]));
+}
+
+#[test]
+fn a_manifest_whose_rollout_is_held_up_gets_a_notice() {
+    let manifest = controller("Deployment", "web", "cpu: 3", ["paused: true", ""]);
+    let (text, _) = ask_about(Cluster::with(&["a"], 1), &(saved_web() + &manifest), "pending");
+    assert!(text.contains("not as its manifest"), "{text}");
 }

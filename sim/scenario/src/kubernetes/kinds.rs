@@ -161,6 +161,10 @@ pub(super) fn gather<'o>(
         // A manifest without `replicas` leaves the number as it is.
         let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
         let scale = if is_given || kind == "Pod" { wanted } else { wanted.max(family.pods.len()) };
+        if family.controller.is_some_and(|it| it.status.is_held_up) && !family.pods.is_empty() {
+            let (place, fields) = (&family.model().place, "`paused`, a `partition` or `OnDelete`");
+            notices.push(format!("{place}: the pods of {name} are not as its manifest says; here, they all stay, since it has {fields}"));
+        }
         // While a rollout is paused, the ReplicaSet of each pod makes another like it, whatever the template says.
         if family.has_outdated_pods(kind) && wanted <= family.pods.len() {
             family.controller.take_if(|it| it.spec.paused == Some(true));
@@ -284,20 +288,23 @@ fn replicas<'o>(
     };
     let number = |name: &str| name.rsplit('-').next()?.parse::<u64>().ok();
     let start = family.controller.map_or(0, |controller| u64::from(controller.spec.ordinals.start));
-    let is_wanted = |pod: &Pod| number(&pod.metadata.name) < Some(start + wanted as u64);
-    // A StatefulSet cannot replace a pod whose node does not answer.
+    let is_in_order = family.controller.is_some_and(|controller| is_ordered(kind, controller));
+    let is_awaited = |pod: &Pod| is_in_order || number(&pod.metadata.name) < Some(start + wanted as u64);
+    // A StatefulSet cannot replace a pod whose node does not answer. If it goes in order, it also waits for one that it no longer wants.
     let stays = |pod: &&Pod| {
         !family.is_replaced
-            || kind == "StatefulSet" && is_on_silent_node(pod, objects, cluster) && is_wanted(pod)
+            || kind == "StatefulSet" && is_on_silent_node(pod, objects, cluster) && is_awaited(pod)
     };
     let pods = pods.iter().copied().filter(stays).collect_vec();
     let mut replicas = pods.iter().map(|pod| replica(pod, &pod.metadata.name, State::Made)).collect_vec();
-    let Some(controller) = family.controller else { return replicas };
+    if family.controller.is_none() {
+        return replicas;
+    }
     let next = next_requests(family, kind);
     let names = (start..).map(|number| format!("{name}-{number}"));
     let free = names.filter(|name| pods.iter().all(|pod| pod.metadata.name != *name));
     let states = std::iter::repeat_n(State::Wanted, wanted.saturating_sub(pods.len()));
-    let not_ready = replicas.iter().filter(|it| !it.is_ready && is_ordered(kind, controller));
+    let not_ready = replicas.iter().filter(|it| !it.is_ready && is_in_order);
     let first_not_ready = not_ready.filter_map(|it| number(&it.pod.metadata.name)).min();
     for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
         let mut missing = replica(model, &name, state);

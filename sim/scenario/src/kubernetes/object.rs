@@ -186,6 +186,8 @@ objects! {
         #[serde(skip)] keeps_requests: bool,
         /// Whether it is a manifest that replaces all pods with ones that have other requests or rules.
         #[serde(skip)] replaces_pods: bool,
+        /// Whether it would do so, but is paused, or has a `partition` or `OnDelete`.
+        #[serde(skip)] is_held_up: bool,
     }
     CronJob { suspend: Option<bool>, job_template: Controller }
     ReplicationController { replicas: Option<u16>, selector: Labels, template: Pod }
@@ -220,6 +222,7 @@ objects! {
         capacity: Amounts,
         access_modes: Vec<String>,
         claim_ref: Option<Metadata>,
+        persistent_volume_reclaim_policy: String,
         node_affinity: VolumeNodes,
     }
     VolumeNodes { required: Option<NodeTerms> }
@@ -360,6 +363,18 @@ impl Pod {
     }
 }
 
+impl PodContainer {
+    /// Its requests, and its limits where it has none.
+    fn requested(&self) -> Amounts {
+        self.resources.limits.clone().into_iter().chain(self.resources.requests.clone()).collect()
+    }
+}
+
+/// The container with this name.
+pub(super) fn named<'c>(containers: &'c [PodContainer], name: &str) -> Option<&'c PodContainer> {
+    containers.iter().find(|container| container.name == name)
+}
+
 impl PodSpec {
     /// What the scheduler sets aside for the pod.
     pub fn requests(&self) -> Amounts {
@@ -379,34 +394,20 @@ impl PodSpec {
             (&mut like.containers, &origin.containers, &pod.containers),
             (&mut like.init_containers, &origin.init_containers, &pod.init_containers),
         ] {
-            let position = |all: &[PodContainer], name: &str| all.iter().position(|it| it.name == name);
-            let mut all = made.clone();
-            for PodContainer { name, resources, ports, .. } in written {
-                let known = position(&all, name)?;
-                let Some(new) = position(own, name).map(|position| &own[position]) else {
-                    all.remove(known);
-                    continue;
-                };
-                let PodContainer { resources: Resources { requests, limits }, ports: used, .. } =
-                    &mut all[known];
-                for resource in resources.limits.keys().chain(resources.requests.keys()) {
-                    requests.remove(resource);
-                    limits.remove(resource);
-                }
-                if new.ports != *ports {
-                    used.clone_from(&new.ports);
+            written.iter().try_for_each(|container| named(made, &container.name).map(drop))?;
+            for (position, container) in made.iter().enumerate() {
+                match (own.iter_mut().find(|own| own.name == container.name), named(written, &container.name))
+                {
+                    (Some(own), written) => {
+                        let mut added = container.requested();
+                        let set = written.into_iter().chain([&*own]).flat_map(PodContainer::requested);
+                        set.for_each(|(resource, _)| _ = added.remove(&resource));
+                        own.resources.requests.extend(added);
+                    }
+                    (None, None) => own.insert(position.min(own.len()), container.clone()),
+                    (None, Some(_)) => {}
                 }
             }
-            for new @ PodContainer { name, resources: Resources { requests, limits }, .. } in own.iter() {
-                match position(&all, name) {
-                    Some(known) => all[known]
-                        .resources
-                        .requests
-                        .extend(limits.clone().into_iter().chain(requests.clone())),
-                    None => all.push(new.clone()),
-                }
-            }
-            *own = all;
         }
         Some(like.requests())
     }
@@ -428,9 +429,9 @@ impl PodSpec {
     /// overhead. Where a container sets only a limit, that counts; where it sets nothing, the defaults. After `PodRequests` of
     /// k8s.io/component-helpers.
     fn requests_with(&self, defaults: &[(&str, Quantity)]) -> Amounts {
-        let requested = |PodContainer { resources, .. }: &PodContainer| {
+        let requested = |container: &PodContainer| {
             let defaults = defaults.iter().map(|(resource, amount)| ((*resource).to_owned(), *amount));
-            defaults.chain(resources.limits.clone()).chain(resources.requests.clone()).collect()
+            defaults.chain(container.requested()).collect()
         };
         let (mut running, mut most) = (Amounts::new(), Amounts::new());
         for container in &self.init_containers {

@@ -10,6 +10,7 @@ use serde::de::IgnoredAny;
 use super::Source;
 use super::admission::HASH;
 use super::document::{self, Document, Head, Mismatch};
+use super::manifest::{apply, keeps_requests};
 use super::object::*;
 use super::owners::{left_out, wanted};
 
@@ -106,52 +107,6 @@ impl Incoming<'_> {
             }
         }
         self.keep(controller, &mut objects.controllers)
-    }
-}
-
-/// Whether the pods of an earlier controller are up to date, and request what the template of this one does.
-fn keeps_requests(
-    kind: &str,
-    controller: &Controller,
-    earlier @ Object { spec, status, .. }: &Controller,
-) -> bool {
-    let is_rolled_out = status.keeps_requests || status.updated_replicas >= wanted(kind, earlier);
-    is_rolled_out && spec.template.spec.requests() == controller.spec.template.spec.requests()
-}
-
-/// Lets a manifest take the place of a saved controller. As with `kubectl apply`, what it leaves out is no change.
-fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
-    fn changes<T: Default + PartialEq>(new: &T, old: &T) -> bool {
-        *new != T::default() && new != old
-    }
-    let (own, earlier) = (&mut manifest.spec, &saved.spec);
-    own.replicas = own.replicas.or(earlier.replicas);
-    own.paused = own.paused.or(earlier.paused);
-    own.suspend = own.suspend.or(earlier.suspend);
-    let UpdateStrategy { r#type, rolling_update: RollingUpdate { partition } } = &mut own.update_strategy;
-    *r#type = r#type.take().or(earlier.update_strategy.r#type.clone());
-    *partition = partition.or(earlier.update_strategy.rolling_update.partition);
-    let rolls = |ControllerSpec { paused, update_strategy, .. }: &ControllerSpec| {
-        *paused != Some(true)
-            && update_strategy.r#type.as_deref() != Some("OnDelete")
-            && update_strategy.rolling_update.partition.unwrap_or(0) == 0
-    };
-    let (new, old) = (&own.template.spec, &earlier.template.spec);
-    let is_changed = new.requests() != old.requests()
-        || new.claims().sorted().ne(old.claims().sorted())
-        || changes(&new.node_selector, &old.node_selector)
-        || changes(&new.tolerations, &old.tolerations)
-        || changes(&new.affinity, &old.affinity)
-        || changes(&new.topology_spread_constraints, &old.topology_spread_constraints)
-        || changes(&new.priority_class_name, &old.priority_class_name)
-        || changes(&new.runtime_class_name, &old.runtime_class_name);
-    let was_held_up = !rolls(earlier) && saved.status.updated_replicas < wanted(kind, saved);
-    manifest.status.replaces_pods =
-        (is_changed || was_held_up) && ["Deployment", "StatefulSet"].contains(&kind) && rolls(own);
-    manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
-    // A Job does not start again, unless Helm deletes it first.
-    if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {
-        manifest.status.clone_from(&saved.status);
     }
 }
 

@@ -84,8 +84,8 @@ pub(super) struct Volumes {
     used: BTreeSet<Identity>,
     /// Claims of pods that run in the cluster, but that a manifest replaces here.
     released: BTreeSet<Identity>,
-    /// The volumes of their ephemeral claims, which new pods can have.
-    freed: BTreeSet<String>,
+    /// The volumes of their ephemeral claims, by their numbers, unless they are retained. New pods can have them.
+    freed: BTreeSet<usize>,
     /// Claims that a pod has named so far.
     named: BTreeSet<Identity>,
     /// Free volumes that several nodes can use, each with the claim that gets it.
@@ -104,7 +104,12 @@ impl Volumes {
                 objects.claims.get(&claim(pod, &format!("{}-{}", pod.metadata.name, it.name)))
             })
         });
-        let freed = ephemeral.map(|claim| claim.spec.volume_name.clone()).collect();
+        let volumes = ephemeral.filter_map(|it| {
+            objects.volumes.get(&identity("PersistentVolume", "default", &it.spec.volume_name))
+        });
+        let freed =
+            volumes.filter(|it| ["Delete", "Recycle"].contains(&&*it.spec.persistent_volume_reclaim_policy));
+        let freed = freed.map(|volume| volume.number).collect();
         Self { used, released, freed, ..Self::default() }
     }
 
@@ -213,7 +218,7 @@ impl Volumes {
         let mut of_class = objects.volumes.values().filter(|it| it.spec.storage_class_name == class_name);
         // A pod that runs with an ephemeral claim takes the volume that it has.
         let own = objects.claims.get(key).filter(|_| runs).map(|known| &known.spec.volume_name);
-        let is_freed = |it: &Volume| self.freed.contains(&it.metadata.name);
+        let is_freed = |it: &Volume| self.freed.contains(&it.number);
         let is_free = |it: &&Volume| {
             own == Some(&it.metadata.name) || suits(it, claim) && (is_freed(it) || is_available(it, key))
         };

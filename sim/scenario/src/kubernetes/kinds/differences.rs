@@ -124,7 +124,7 @@ pub(super) fn differences(
         family.pods.iter().any(holds_up).then(|| {
             format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
         }),
-        is_rolled_out.then(|| {
+        (is_rolled_out && !family.is_replaced).then(|| {
             format!("{name} is being rolled out, and its template selects or tolerates other nodes than some of its pods; here, all follow the template if they start again")
         }),
         (!is_rolled_out && made.clone().any(|own| has_more(own, spec))).then(|| {
@@ -145,7 +145,7 @@ pub(super) fn differences(
         (is_controlled && spec.label_keys().any(|key| POD_NAMES.contains(&key))).then(|| {
             format!("the rules of {name} compare the names or numbers of pods; here, they hold for pods with any name or number, so other pods may wait")
         }),
-        (family.has_outdated_pods(kind) && tells_revisions).then(|| {
+        (family.has_outdated_pods(kind) && tells_revisions && !family.is_replaced).then(|| {
             format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods count as one revision, so too many may wait")
         }),
         (family.asks_for_more() && !family.is_replaced).then(|| {

@@ -1,0 +1,115 @@
+//! What `kubectl apply` makes of a manifest and the saved controller of the same name.
+//!
+//! A field that the manifest leaves out is removed if the previous manifest had it. Otherwise it stays, as after `kubectl scale`.
+//! See <https://kubernetes.io/docs/tasks/manage-kubernetes-objects/declarative-config/#merge-patch-calculation>.
+
+use std::collections::BTreeMap;
+
+use itertools::Itertools;
+
+use super::Source;
+use super::object::{Controller, ControllerSpec, HOOK, Object, PodContainer, PodSpec, named};
+use super::objects::Objects;
+use super::owners::wanted;
+
+/// The annotation in which `kubectl apply` keeps the previous manifest.
+const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+
+/// Lets a manifest take the place of a saved controller.
+pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
+    merge(&mut manifest.spec, &saved.spec, &previous(saved));
+    let (new, old) = (&manifest.spec.template.spec, &saved.spec.template.spec);
+    let is_changed = new.requests() != old.requests()
+        || !new.has_rules_of(old)
+        || new.claims().sorted().ne(old.claims().sorted())
+        || new.priority_class_name != old.priority_class_name
+        || new.runtime_class_name != old.runtime_class_name;
+    let was_held_up = !rolls(&saved.spec) && saved.status.updated_replicas < wanted(kind, saved);
+    let differs = (is_changed || was_held_up) && ["Deployment", "StatefulSet"].contains(&kind);
+    manifest.status.replaces_pods = differs && rolls(&manifest.spec);
+    manifest.status.is_held_up = differs && !rolls(&manifest.spec);
+    manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
+    // A Job does not start again, unless Helm deletes it first.
+    if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {
+        manifest.status.clone_from(&saved.status);
+    }
+}
+
+/// Whether the pods of an earlier controller are up to date, and request what the template of this one does.
+pub(super) fn keeps_requests(
+    kind: &str,
+    controller: &Controller,
+    earlier @ Object { spec, status, .. }: &Controller,
+) -> bool {
+    let (new, old) = (&controller.spec.template.spec, &spec.template.spec);
+    let is_rolled_out = status.keeps_requests || status.updated_replicas >= wanted(kind, earlier);
+    is_rolled_out && new.requests() == old.requests() && new.runtime_class_name == old.runtime_class_name
+}
+
+/// Whether a controller replaces all pods that are not like its template.
+fn rolls(ControllerSpec { paused, update_strategy, .. }: &ControllerSpec) -> bool {
+    *paused != Some(true)
+        && update_strategy.r#type.as_deref() != Some("OnDelete")
+        && update_strategy.rolling_update.partition.unwrap_or(0) == 0
+}
+
+/// The manifest that was applied last. Helm and `--server-side` do not save it: then it is taken to have had the template, and no more.
+fn previous(saved: &Controller) -> ControllerSpec {
+    let read =
+        |text: &String| Objects::read(&[Source { file: LAST_APPLIED.into(), text: text.clone() }]).ok();
+    let known = saved.metadata.annotations.get(LAST_APPLIED).and_then(|text| read(text)?.controllers.pop());
+    let assumed = || ControllerSpec { template: saved.spec.template.clone(), ..ControllerSpec::default() };
+    known.map_or_else(assumed, |(_, manifest)| manifest.spec)
+}
+
+/// Gives a new manifest what the cluster has, and neither it nor the last one sets.
+fn merge(new: &mut ControllerSpec, saved: &ControllerSpec, last: &ControllerSpec) {
+    macro_rules! keep {
+        ($new:ident, $saved:ident, $last:ident: $($($field:ident).+),+) => {
+            $(keep(&mut $new.$($field).+, &$saved.$($field).+, &$last.$($field).+);)+
+        };
+    }
+    keep!(new, saved, last: replicas, paused, suspend, update_strategy.r#type, update_strategy.rolling_update.partition);
+    let (new, saved, last): (&mut PodSpec, _, _) =
+        (&mut new.template.spec, &saved.template.spec, &last.template.spec);
+    keep!(new, saved, last: affinity.node_affinity, affinity.pod_affinity, affinity.pod_anti_affinity, tolerations,
+        topology_spread_constraints, priority_class_name, runtime_class_name, host_network);
+    keep_entries(&mut new.node_selector, &saved.node_selector, &last.node_selector);
+    keep_containers(&mut new.containers, &saved.containers, &last.containers);
+    keep_containers(&mut new.init_containers, &saved.init_containers, &last.init_containers);
+    for volume in &saved.volumes {
+        if new.volumes.iter().chain(&last.volumes).all(|other| other.name != volume.name) {
+            new.volumes.push(volume.clone());
+        }
+    }
+}
+
+fn keep<T: Clone + Default + PartialEq>(new: &mut T, saved: &T, last: &T) {
+    if *new == T::default() && *last == T::default() {
+        new.clone_from(saved);
+    }
+}
+
+fn keep_entries<T: Clone>(
+    new: &mut BTreeMap<String, T>,
+    saved: &BTreeMap<String, T>,
+    last: &BTreeMap<String, T>,
+) {
+    for (key, value) in saved.iter().filter(|(key, _)| !last.contains_key(*key)) {
+        new.entry(key.clone()).or_insert_with(|| value.clone());
+    }
+}
+
+fn keep_containers(new: &mut Vec<PodContainer>, saved: &[PodContainer], last: &[PodContainer]) {
+    for (position, container @ PodContainer { name, resources, .. }) in saved.iter().enumerate() {
+        match (new.iter_mut().find(|own| own.name == *name), named(last, name)) {
+            (Some(own), last) => {
+                let last = last.map(|it| it.resources.clone()).unwrap_or_default();
+                keep_entries(&mut own.resources.requests, &resources.requests, &last.requests);
+                keep_entries(&mut own.resources.limits, &resources.limits, &last.limits);
+            }
+            (None, None) => new.insert(position.min(new.len()), container.clone()),
+            (None, Some(_)) => {}
+        }
+    }
+}
