@@ -53,7 +53,7 @@ pub struct Arguments {
     /// A scenario with a workload
     #[arg(value_name = "SCENARIO")]
     file: PathBuf,
-    /// The number of episodes; it is rounded down to whole rounds of up to 20
+    /// The number of episodes; it is rounded down to whole rounds, which have up to 20 episodes each
     #[arg(long, value_name = "NUMBER", default_value_t = 600, value_parser = clap::value_parser!(u64).range(4..=10_000_000))]
     episodes: u64,
     /// What the jobs of all episodes, and the tables that are tried, are drawn from

@@ -207,6 +207,9 @@ events: [{at: 30s, crash: c}]
     let told = place.run("explain it.yaml 2").output;
     assert!(told.starts_with("host 2 (q)") && told.contains("2 with too little cpu"), "{told}");
     let told = place.run("explain entry.yaml 0").output;
-    assert!(told.contains("together with its framework"), "{told}");
+    assert!(told.contains("its framework went down"), "{told}");
+    let back = text.replace("crash: c", "crash: a, lasts: 5s") + "bidding: {strategy: contract_net}\n";
+    let told = Place::with(&[("it.yaml", &back)]).run("explain it.yaml q").output;
+    assert!(told.matches("its framework went down").count() == 3, "{told}");
     assert!(place.run("explain it.yaml big").error.contains("there is no host `big`"));
 }

@@ -107,7 +107,10 @@ fn cells_without_a_number_and_times_beyond_all_bounds_are_findings_with_their_li
     // Times count from the first job, which may have come long ago.
     let table = "start,end,cores\n1e9,1000000010,1\n1e30,1e30,1\n";
     let findings = plan_of(FOUR, &workload, ("jobs.csv", table)).unwrap_err();
-    assert!(findings.contains("line 3 of the table: the job arrives more than 100 years after that of line 2"), "{findings}");
+    assert!(
+        findings.contains("line 3 of the table: the job arrives more than 100 years after that of line 2"),
+        "{findings}"
+    );
 }
 
 #[test]
@@ -644,7 +647,7 @@ fn settings_that_would_do_nothing_or_never_end_are_refused() {
 fn seconds_of(formula: &str, cell: &str) -> Result<u64, String> {
     let workload =
         format!("{{file: jobs.csv, columns: {{demand: {{cpu: '1'}}, arrival: '0', lifetime: '{formula}'}}}}");
-    let plan = plan_of(FOUR, &workload, ("jobs.csv", &format!("id;t;base\n1;{cell};{cell}\n")))?;
+    let plan = plan_of(FOUR, &workload, ("jobs.csv", &format!("t;base\n{cell};{cell}\n")))?;
     Ok(run(&plan).jobs[0].job.runs.expect("it has a lifetime") / SECOND)
 }
 
@@ -675,6 +678,7 @@ fn two_numbers_are_hours_and_minutes_only_after_days() {
 fn times_of_postgresql_and_python_are_read_and_years_of_two_digits_are_not() {
     let seconds = ["1 day", "1 day 02:00:00", "2 days, 2:30:00"].map(|cell| seconds_of("t", cell));
     assert_eq!(seconds, [Ok(86_400), Ok(93_600), Ok(181_800)]);
+    assert!(seconds_of("t", "1 day -02:30:00").is_err());
     assert_eq!(seconds_of("t", "1970-01-01 03:00:00+02"), Ok(3_600));
     assert!(seconds_of("t - {base}", "30-04-24 23:59:00").is_err_and(|error| error.contains("a valid date")));
 }
@@ -685,9 +689,10 @@ fn the_rules_of_slurm_get_a_notice_in_other_tables() {
     let notices = |table: &str| plan_of(FOUR, workload, ("jobs.csv", table)).unwrap().notices.concat();
     let table = "JobID,start\n1,08:30\n1.1,08:40\n";
     assert!(notices(table).contains("`08:30` is read as minutes and seconds"));
-    assert!(notices(table).contains("steps of others are left out: 1 (`1.1`)"));
+    assert!(notices(table).contains("would call steps are left out: 1 (`1.1`)"));
     assert_eq!(notices(&table.replace(',', "|")), "");
-    assert_eq!(notices("start,note\n08:30:00,1:2\n,\n"), "");
+    assert_eq!(notices("start,note\n08:30:00,1:2\n"), "");
+    assert!(notices("start,note\n1,a\n,\n").contains("without any value are left out: 1 (`line 3`)"));
 }
 
 #[test]

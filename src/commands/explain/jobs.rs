@@ -10,11 +10,11 @@ use huddle_sim::model::{ContainerId, Instance};
 use huddle_sim::plan::{Nanos, Plan, SECOND};
 use huddle_sim::record::Recording;
 use huddle_sim::results::repeats;
-use huddle_sim::runtime::faults::FaultTimeline;
+use huddle_sim::runtime::faults::{FaultTimeline, NodeStep, Step};
 use huddle_sim::runtime::{Control, central};
 use huddle_sim::workload::outcome::{JobRecord, JobState, JobsOutcome, Stay};
 use huddle_sim::workload::refusal::{Nodes, Refusal};
-use huddle_sim::workload::{Room, Rule, Scorer, WhenFull, Workload};
+use huddle_sim::workload::{Job, Room, Rule, Scorer, WhenFull, Workload};
 use itertools::{Either, Itertools};
 use serde_json::json;
 
@@ -117,6 +117,8 @@ struct Moment<'a> {
     victims: Vec<u32>,
     /// Whether it still is on the node that the scenario names for it.
     is_settled: bool,
+    /// Whether it is a host that was lost with its framework.
+    is_orphan: bool,
     /// The nodes as events had left them.
     problem: &'a Arc<Instance>,
     /// The nodes that were down.
@@ -179,6 +181,13 @@ impl<'a> Moment<'a> {
         let copy = outcome.jobs[..job].iter().filter(|other| other.job.kind == record.job.kind).count();
         let is_named = record.places.first().is_some_and(|place| kind.running.get(copy) == Some(&place.node));
         let is_settled = is_named && left.is_none() && record.started == Some(0);
+        let Job { entry, arrives, .. } = record.job;
+        let restarts = |it: &NodeStep| {
+            it.node == entry && it.step == Step::Up { memory: false } && arrives < it.at && it.at <= moment
+        };
+        let is_orphan = !plan.frameworks().is_empty()
+            && record.state == JobState::Lost
+            && (schedule.is_down(entry, moment) || schedule.steps().iter().any(restarts));
         Self {
             plan,
             workload,
@@ -188,6 +197,7 @@ impl<'a> Moment<'a> {
             still_waits,
             victims,
             is_settled,
+            is_orphan,
             problem,
             down,
             rooms,
@@ -302,6 +312,7 @@ impl<'a> Moment<'a> {
         let (with_room, reached) = (bids.len(), self.reached());
         bids.retain(|(node, _)| reached.as_ref().is_none_or(|reached| reached.contains(node)));
         let out_of_reach = with_room - bids.len();
+        bids.retain(|_| !self.is_orphan);
         if !scorer.affinities().is_plain(kind) {
             scorer.affinities().add_wishes(kind, &view, is_up, &mut bids);
         }
@@ -316,13 +327,14 @@ impl<'a> Moment<'a> {
         });
         let (name, state) = (&*kinds[kind].name, record.state.name());
         let node = record.places.first().map(|place| container.name(place.node));
-        let is_orphan =
-            record.state == JobState::Lost && plan.frameworks().get(kind).is_some_and(|it| !is_up(it.entry));
-        let why = is_orphan.then(|| "it went down together with its framework".to_owned()).or_else(|| {
-            let nodes = Nodes { container, before: &plan.instance.container, rooms, is_up: &is_up };
-            (node.is_none() && with_room + unwilling == 0)
-                .then(|| Refusal::new(workload, scorer, kind, &nodes, &tally).to_string())
-        });
+        let why = self
+            .is_orphan
+            .then(|| "its framework went down, so nobody looked for another node".to_owned())
+            .or_else(|| {
+                let nodes = Nodes { container, before: &plan.instance.container, rooms, is_up: &is_up };
+                (node.is_none() && with_room + unwilling == 0)
+                    .then(|| Refusal::new(workload, scorer, kind, &nodes, &tally).to_string())
+            });
         if format == Format::Json {
             let bids = best.map(|(node, credits, losses)| {
                 let losses = losses.map(|(jobs, kind)| json!({"jobs": jobs, "kind": kind})).collect_vec();
@@ -355,7 +367,7 @@ impl<'a> Moment<'a> {
             return format!("{head}\n  it ran there from the start (`running`), so no node had to bid\n");
         }
         let when = if self.still_waits { " at the end of the run" } else { "" };
-        if bids.is_empty() || is_orphan {
+        if bids.is_empty() {
             let why = why.map(|why| format!(": {}", printable(&why))).unwrap_or_default();
             return format!("{head}\n  no node bid{when}{why}\n{ruled_out}");
         }

@@ -16,23 +16,31 @@ pub(crate) struct Cell<'t> {
     is_open: bool,
 }
 
-/// The rows of a table that are not empty. Cells are separated by what divides the first row most often: `,`, a tab, `|` or `;`.
+/// The rows of a table, without empty lines.
 pub(crate) fn rows(text: &str) -> impl Iterator<Item = Vec<Cell<'_>>> {
-    let start = text.len() - text.trim_start_matches('\u{feff}').len();
-    let columns = |separator: &&str| rows_by(separator, text, start).next().map(|heading| heading.len());
-    rows_by([";", "|", "\t", ","].into_iter().max_by_key(columns).unwrap_or(","), text, start)
+    rows_by(separator(text), text, text.len() - text.trim_start_matches('\u{feff}').len())
 }
 
-/// The same with a given separator, from a byte on.
+/// What divides the first row most often: `,`, a tab, `|` or `;`.
+pub(crate) fn separator(text: &str) -> &'static str {
+    let text = text.trim_start_matches('\u{feff}');
+    let columns = |separator: &&str| rows_by(separator, text, 0).next().map(|heading| heading.len());
+    [";", "|", "\t", ","].into_iter().max_by_key(columns).unwrap_or(",")
+}
+
+/// Whether a row says anything. A spreadsheet writes an empty one as `;;`.
+pub(crate) fn has_values(cells: &[Cell]) -> bool {
+    cells.iter().any(|cell| cell.is_open || !cell.text.is_empty())
+}
+
+/// The rows with a given separator, from a byte on.
 pub(crate) fn rows_by<'t>(
     separator: &'t str,
     text: &'t str,
     at: usize,
 ) -> impl Iterator<Item = Vec<Cell<'t>>> {
     let mut scanner = Scanner { text, at };
-    // A spreadsheet writes an empty row as `;;`.
-    let has_values = |cells: &Vec<Cell>| cells.iter().any(|cell| cell.is_open || !cell.text.is_empty());
-    std::iter::from_fn(move || row(&mut scanner, separator)).filter(has_values)
+    std::iter::from_fn(move || row(&mut scanner, separator))
 }
 
 /// Refuses a row that has swallowed the lines after a stray quote.

@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use huddle_problem::diagnostic::quoted;
 use rustc_hash::FxHashSet;
 
-use super::cells::{Cell, check_closed, rows_by};
+use super::cells::{Cell, check_closed, has_values, rows_by};
 use super::draft::direction;
 use super::{Draft, Mistake, untyped};
 
@@ -52,7 +52,7 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
             draft.refuse(*at, "", format!("an earlier column is already called {}", quoted(name)));
         }
     }
-    for (number, cells) in (1..).zip(rows) {
+    for (number, cells) in (1..).zip(rows).filter(|(_, cells)| has_values(cells)) {
         let is_padded =
             cells.len() == width && cells[heading.len()..].iter().all(|cell| cell.text.is_empty());
         add_edge(number, if is_padded { &cells[..heading.len()] } else { &cells }, &heading, ends, draft)?;

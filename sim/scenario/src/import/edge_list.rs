@@ -40,19 +40,15 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     let has_names = |line: &&str| line.split_whitespace().take(2).any(|word| word.parse::<f64>().is_err());
     let mut mixed = text.lines().filter(|line| line.contains('\t') && line.contains(' ')).filter(has_names);
     let has_tabs = mixed.clone().any(is_unread);
-    let is_comment = |line: &str| line.trim_start().starts_with(['#', '%']) || line.trim().is_empty();
-    let has_blank = |line: &&str| {
-        let ends =
-            [" {", " # "].into_iter().fold(*line, |line, rest| line.split(rest).next().unwrap_or(line));
-        !is_comment(line) && ends.split('\t').take(2).any(|name| name.trim().contains(' '))
-    };
+    let has_tab = |line: &str| line.contains('\t') || is_comment(line);
     if !has_tabs
-        && text.lines().all(|line| line.contains('\t') || is_comment(line))
-        && let Some(line) = mixed.find(has_blank)
+        && text.lines().all(has_tab)
+        && let Some(name) = mixed.find_map(name_with_blank)
     {
+        let advice = "if names have blanks, use `format: csv`, with a heading that names `source` and `target`, and no comments";
         draft.notices.push(format!(
-            "blanks separate words as tabs do in {}; if names have blanks, add a heading with `source` and `target`, and use `format: csv`",
-            quoted(&line.replace('\t', " "))
+            "{} is read as several words, since blanks separate words, too; {advice}",
+            quoted(name)
         ));
     }
     let is_bipartite =
@@ -67,6 +63,17 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         at += line.len();
     }
     Ok(())
+}
+
+/// Whether a line is a comment, or empty.
+fn is_comment(line: &str) -> bool {
+    line.trim_start().chars().next().is_none_or(|first| matches!(first, '#' | '%'))
+}
+
+/// An end of an edge that would have a blank if only tabs separated words.
+fn name_with_blank(line: &str) -> Option<&str> {
+    let ends = line.split(" {").next()?.split(" #").next().filter(|_| !is_comment(line))?;
+    ends.split('\t').take(2).map(str::trim).find(|name| name.contains(' '))
 }
 
 /// The edge of a line, if it has one. If the list `has_tabs`, only these separate words.

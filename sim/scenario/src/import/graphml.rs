@@ -197,7 +197,7 @@ impl<'a> Keys<'a> {
                 |tag: &&str| xml.attribute("for").is_none_or(|domain| [tag, "all"].contains(&domain));
             let domain: Vec<&str> = ["node", "edge"].into_iter().filter(is_for).collect();
             let default = children(xml, "default").next();
-            let default = default.and_then(|xml| typed(xml, &kind, [&field, "default"], draft));
+            let default = default.and_then(|xml| typed(xml, (name, &kind), [&field, "default"], draft));
             match keys.entry(id).or_default() {
                 same if same.iter().all(|key| key.domain != domain) => {
                     same.push(Key { name, kind, domain, default })
@@ -229,7 +229,7 @@ impl<'a> Keys<'a> {
                 if label_in(data).is_none() {
                     draft.leave_out(format!("nested data of the key `{id}`"));
                 }
-            } else if let Some(value) = typed(data, kind, [field, name], draft)
+            } else if let Some(value) = typed(data, (name, kind), [field, name], draft)
                 && attributes.insert(name.to_owned(), value).is_some()
             {
                 draft.refuse(start(data), field, format!("the attribute `{name}` is given twice"));
@@ -247,15 +247,15 @@ impl<'a> Keys<'a> {
     }
 }
 
-/// The text of an element as a value of a type; `None` when it is missing. What does not fit is reported under the path `field`.
-fn typed(xml: Node, kind: &str, field: [&str; 2], draft: &mut Draft) -> Option<Value> {
+/// The text of an element as a value of an attribute with this name and type; `None` when it is missing. What does not fit is reported under the path `field`.
+fn typed(xml: Node, (name, kind): (&str, &str), field: [&str; 2], draft: &mut Draft) -> Option<Value> {
     let text = text_of(xml);
     let word = text.trim();
     let value = match kind {
         "string" => Ok(draft.text(&text)),
         _ if word.is_empty() || untyped::is_nan(word) => return None,
-        _ if untyped::is_infinite(word) => {
-            draft.leave_out(format!("an infinite value of `{}`", field[1]));
+        "float" | "double" if untyped::is_infinite(word) => {
+            draft.leave_out(format!("an infinite value of `{name}`"));
             return None;
         }
         "int" | "integer" | "long" => {

@@ -50,8 +50,10 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         );
     };
     refuse_repeated_keys(root, "", draft);
-    let of_graphology = root.get_object("options").and_then(|options| options.get_string("type"));
-    let of_graphology = of_graphology.map(|kind| kind.value != "undirected");
+    // Other tools have `options`, too.
+    let options =
+        root.get_object("options").filter(|it| ["type", "multi"].iter().any(|key| it.get(key).is_some()));
+    let of_graphology = options.map(|it| it.get_string("type").is_none_or(|kind| kind.value != "undirected"));
     draft.directed = flag(root, "directed", draft).or(of_graphology).unwrap_or(draft.directed);
     flag(root, "multigraph", draft);
     let (nodes, (key, edges)) = if let Some(all) = root.get_array("elements") {

@@ -145,10 +145,9 @@ fn a_compressed_file_has_the_format_of_what_is_in_it() {
 fn a_list_with_tabs_gets_a_notice_if_a_blank_may_be_part_of_a_name() {
     let notices = |text| parsed(text, Format::EdgeList).unwrap().notices.concat();
     assert!(
-        notices("# two racks\ncore\tRack 1\ncore\tRack 2\n").contains("`core Rack 1`; if names have blanks")
+        notices("# two racks\ncore\tRack 1\ncore\tRack 2\n").contains("`Rack 1` is read as several words")
     );
-    for plain in
-        ["a\tb {'delay': 5}\n", "a\tb # a comment\n", "1\t2 5\n", "a\tb 5\nb c 5\n", "# a\tb c\na\tb\n"]
+    for plain in ["a\tb {'delay': 5}\n", "a\tb #uplink\n", "1\t2 5\n", "a\tb 5\nb c 5\n", "# a\tb c\na\tb\n"]
     {
         assert_eq!(notices(plain), "", "{plain}");
     }

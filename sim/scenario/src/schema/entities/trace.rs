@@ -12,7 +12,7 @@ use huddle_problem::wording::counted;
 use indexmap::{IndexMap, IndexSet};
 
 use super::{NamedWay, Plane};
-use crate::import::cells::{check_closed, rows};
+use crate::import::cells::{check_closed, has_values, rows};
 use crate::import::scanner::Mistake;
 use crate::schema::calendar::{CALENDAR, moment};
 use crate::schema::prelude::*;
@@ -169,7 +169,7 @@ impl Stops<'_> {
     }
 
     fn read_table(&mut self, text: &str, columns: &Columns) -> Result<(), Mistake> {
-        let mut rows = rows(text);
+        let mut rows = rows(text).filter(|cells| has_values(cells));
         let heading = rows.next().unwrap_or_default();
         check_closed(&heading)?;
         let heading = heading.iter().map(|cell| &*cell.text).collect_vec();

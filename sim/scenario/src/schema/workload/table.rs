@@ -10,7 +10,7 @@ use huddle_problem::wording::counted;
 use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
 
 use super::kind::{self, WEIGHT_MAX, WORTH_MAX};
-use crate::import::cells::{Cell, check_closed, rows};
+use crate::import::cells::{Cell, check_closed, has_values, rows, separator};
 use crate::import::scanner::locator;
 use crate::schema::calendar::{CALENDAR, in_micros, moment};
 use crate::schema::duration::in_nanos;
@@ -257,7 +257,15 @@ impl Table<'_> {
             ids.map(|id| id.strip_suffix(".batch").or(id.strip_suffix(".extern")).unwrap_or(&id).to_owned());
         let (ids, place): (HashSet<String>, _) = (ids.collect(), locator(text));
         let named = self.names.iter().rposition(|name| !name.is_empty()).map_or(0, |last| last + 1);
-        let is_of_slurm = text.trim_start().lines().next().is_some_and(|heading| heading.contains('|'));
+        let is_of_slurm = separator(text) == "|";
+        let Columns { arrival, lifetime, estimate, .. } = &self.columns;
+        let times = [arrival, lifetime, estimate]
+            .into_iter()
+            .flatten()
+            .flat_map(Expression::attributes)
+            .collect_vec();
+        let (times, mut short_time) =
+            (self.names.iter().positions(|name| times.contains(&name)).collect_vec(), None);
         // Slurm quotes nothing, and the name of a job can hold a `|`.
         let ends_with_name = is_of_slurm && self.names.last().is_some_and(|name| name == "JobName");
         for row in rows(text).skip(1) {
@@ -265,7 +273,7 @@ impl Table<'_> {
             // Slurm lists the steps of a job below it, as `123.batch`.
             let id = column.and_then(|column| row.get(column)).map_or("", |cell| &cell.text);
             if id.split_once('.').is_some_and(|(job, _)| ids.contains(job)) {
-                left_out.extend((!is_of_slurm).then(|| ("that are steps of others", id.to_owned())));
+                left_out.extend((!is_of_slurm).then(|| ("that Slurm would call steps", id.to_owned())));
                 continue;
             }
             let is_long =
@@ -286,7 +294,11 @@ impl Table<'_> {
                 Ok((job, arrives)) => {
                     jobs.push((job, arrives, line));
                     list.ids.extend(column.map(|_| id.into()));
+                    let mut cells = times.iter().filter_map(|column| Some(&row.get(*column)?.text));
+                    short_time = short_time
+                        .or_else(|| cells.find(|time| is_short_time(time)).map(|time| quoted(time)));
                 }
+                Err(_) if !has_values(&row) => left_out.push(("without any value", name())),
                 Err(Unfit::Unknown) => left_out.push((UNKNOWN_RUN, name())),
                 Err(Unfit::Idle) => left_out.push(("that need nothing and take no time", name())),
                 Err(Unfit::Wrong(why)) => wrong.extend((wrong.len() < REFUSED_MAX).then_some((line, why))),
@@ -310,27 +322,13 @@ impl Table<'_> {
             };
             list.jobs.push(Listed { arrives, ..job });
         }
-        if !is_of_slurm && let Some(cell) = self.short_time(text) {
+        if !is_of_slurm && let Some(time) = short_time {
             let notice = "is read as minutes and seconds, as in Slurm; write hours and minutes as `08:30:00`";
-            self.at.findings.notice(format!("{}: {} {notice}", self.at.path(), quoted(&cell)));
+            self.at.findings.notice(format!("{}: {time} {notice}", self.at.path()));
         }
         wrong.iter().for_each(|(line, why)| self.at.refuse(format!("line {line} of the table: {why}"), None));
         list.kinds.retain(|kind| kind.weight > 0.0);
         finish(&self.at, Some(list).filter(|_| wrong.is_empty())?, "table", &left_out)
-    }
-
-    /// The first time of a job that has two numbers, such as `08:30`. A spreadsheet means hours and minutes by that.
-    fn short_time(&self, text: &str) -> Option<String> {
-        let Columns { arrival, lifetime, estimate, .. } = &self.columns;
-        let used = [arrival, lifetime, estimate]
-            .into_iter()
-            .flatten()
-            .flat_map(Expression::attributes)
-            .collect_vec();
-        let cells = rows(text).skip(1).flat_map(|row| row.into_iter().zip(self.names));
-        let is_short = |time: &str| time.split(':').map(|part| part.parse::<u32>().is_ok()).eq([true, true]);
-        let mut times = cells.filter(|(_, name)| used.contains(name)).map(|(cell, _)| cell.text);
-        times.find(|time| is_short(time)).map(String::from)
     }
 
     /// Reads a row: a job, and when it arrives in seconds. A kind that is not `known` is added.
@@ -436,7 +434,7 @@ impl Table<'_> {
             _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
             Some(name) if cell(name).is_empty() => Unfit::Wrong(format!("{} is empty", quoted(name))),
             Some(name) => Unfit::Wrong(format!(
-                "{} is {}, expected a number, a size, a duration or a valid date",
+                "{} is {}, expected a number, a size, a duration or a valid date such as `2024-05-01`",
                 quoted(name),
                 quoted(cell(name))
             )),
@@ -486,10 +484,19 @@ fn time_spent(text: &str) -> Option<f64> {
             clock => (days, clock),
         });
     let (days, clock) = in_words.or_else(|| text.split_once('-')).unwrap_or(("0", text));
-    let parts: Vec<f64> = clock.split(':').map(|part| part.parse().ok()).collect::<Option<_>>()?;
+    let parts: Vec<f64> = clock
+        .split(':')
+        .map(|part| part.parse().ok().filter(|_| !part.starts_with('-')))
+        .collect::<Option<_>>()?;
     let unit = if parts.len() == 2 && clock != text { 60.0 } else { 1.0 };
     let seconds = unit * parts.iter().fold(0.0, |sum, part| sum * 60.0 + part);
     (2..=3).contains(&parts.len()).then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
+}
+
+/// Whether a time has two numbers, such as `08:30`. A spreadsheet means hours and minutes by that.
+fn is_short_time(text: &str) -> bool {
+    text.split_once(':')
+        .is_some_and(|(one, other)| one.parse::<u32>().is_ok() && other.parse::<u32>().is_ok())
 }
 
 /// The position of a column, or a finding.
