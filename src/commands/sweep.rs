@@ -186,7 +186,7 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     }
     let done = run(&runner, journal, &todo, arguments.parallel, console.shows_progress());
     let (done, all) =
-        (done.map_err(|failure| failure.keep_schedule(&results.output))?, todo.done() + todo.len());
+        (done.map_err(|failure| failure.keep_schedule(&results.output))?, todo.done() + todo.missing());
     if done < all {
         let runs = format!("{} of {} runs", count(done), count(all));
         let without = only_if(arguments.fresh, " without --fresh".to_owned());
@@ -221,7 +221,7 @@ fn run(
     shows_progress: bool,
 ) -> Result<u64, Failure> {
     let (pipeline, journal, caller) = (Pipeline::start(false)?, Mutex::new(journal), Caller::current());
-    let all = todo.done() + todo.len();
+    let all = todo.done() + todo.missing();
     let is_shown = shows_progress && caller.is_none();
     let bar = if is_shown { ProgressBar::new(all) } else { ProgressBar::hidden() };
     bar.set_style(style("{msg} {bar:30} {human_pos} of {human_len} runs, {per_sec}, {eta} left"));
@@ -232,15 +232,16 @@ fn run(
         None => Ok(0),
     };
     let mut synced = Instant::now();
-    let ran = pipeline.run(todo.len(), threads(&runner.heaviest, todo.len(), parallel), work, |ended| {
-        bar.inc(ended);
-        caller.iter().for_each(|caller| caller.tell(Some((bar.position(), all)), bar.message()));
-        if synced.elapsed() >= SYNC_INTERVAL {
-            synced = Instant::now();
-            journal.lock().sync()?;
-        }
-        Ok(())
-    });
+    let ran =
+        pipeline.run(todo.missing(), threads(&runner.heaviest, todo.missing(), parallel), work, |ended| {
+            bar.inc(ended);
+            caller.iter().for_each(|caller| caller.tell(Some((bar.position(), all)), bar.message()));
+            if synced.elapsed() >= SYNC_INTERVAL {
+                synced = Instant::now();
+                journal.lock().sync()?;
+            }
+            Ok(())
+        });
     let done = bar.position();
     bar.finish_and_clear();
     ran?;

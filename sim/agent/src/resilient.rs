@@ -84,11 +84,6 @@ impl<S: Insight> Resilient<S> {
     pub fn strategy(&self, problem: u32) -> &S {
         &self.strategies[problem as usize]
     }
-
-    /// The time-outs.
-    pub fn timing(&self) -> &Timing {
-        &self.timing
-    }
 }
 
 /// The position of the problem, and the inner agent's snapshot.

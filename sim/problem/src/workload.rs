@@ -35,8 +35,6 @@ mod rule;
 
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
-
 use crate::model::{
     Composition, CompositionCondition, Condition, Container, ContainerId, Request, RequestId, RequestNode,
     TYPE_ATTRIBUTE, Value, amount,
@@ -226,7 +224,7 @@ pub struct Workload {
 }
 
 /// A job.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Job {
     /// When it arrives.
     pub arrives: Nanos,

@@ -72,14 +72,6 @@ impl EventFormat {
     /// All formats.
     pub const ALL: [Self; 2] = [Self::Parquet, Self::Csv];
 
-    /// Its name on the command line.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Parquet => "parquet",
-            Self::Csv => "csv",
-        }
-    }
-
     /// Name of the file in the run's folder.
     pub fn file_name(self) -> &'static str {
         match self {

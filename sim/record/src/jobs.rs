@@ -213,11 +213,6 @@ pub const LOAD_FILE_NAME: &str = "load.csv";
 pub const NODES_FILE_NAME: &str = "nodes.csv";
 
 impl JobsRecording {
-    /// Whether the run recorded only its summary.
-    pub fn is_empty(&self) -> bool {
-        self.course.is_empty()
-    }
-
     /// Reads the files beside a summary back.
     ///
     /// # Errors

@@ -15,7 +15,7 @@ use crate::plan::Nanos;
 
 named! {
     /// The state in which a job ended.
-    #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+    #[derive(Clone, Copy, PartialEq, Eq, Debug)]
     pub enum JobState {
         /// It ran as long as it should.
         Finished = "finished",

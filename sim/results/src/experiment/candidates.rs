@@ -4,7 +4,7 @@ use huddle_problem::model::Instance;
 use huddle_record::{ValidatorSummary, ViolationSummary};
 use huddle_solver::exhaustive::{Candidate, candidates, count_candidates};
 use indexmap::IndexMap;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use crate::summarise::{by_name, validators, violations};
 
@@ -15,7 +15,7 @@ const JUDGED_MAX: usize = 100_000;
 const STITCHES_MAX: usize = 1_000_000;
 
 /// The candidates of a problem: all ways to stitch every request node to container nodes of fitting types in one part.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct CandidatesSummary {
     /// Number of candidates (2⁶⁴ − 1 if there are more).
     pub all: u64,
@@ -30,7 +30,7 @@ pub struct CandidatesSummary {
 }
 
 /// A candidate with its verdicts.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct CandidateSummary {
     /// Request node → container node.
     pub stitching: IndexMap<String, String>,

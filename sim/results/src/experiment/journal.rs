@@ -107,18 +107,13 @@ pub struct Todo {
 
 impl Todo {
     /// Number of missing runs.
-    pub fn len(&self) -> u64 {
+    pub fn missing(&self) -> u64 {
         self.holes.len() as u64 + self.count - self.next
-    }
-
-    /// Whether all runs are in the journal.
-    pub fn is_empty(&self) -> bool {
-        self.len() == 0
     }
 
     /// Number of runs in the journal.
     pub fn done(&self) -> u64 {
-        self.count - self.len()
+        self.count - self.missing()
     }
 
     /// The run number of the n-th missing run, from 0.

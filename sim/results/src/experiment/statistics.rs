@@ -89,7 +89,7 @@ impl Spread {
 }
 
 /// A difference between pairs, and how certain it is.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Difference {
     /// The mean difference of all pairs with its interval.
     #[serde(flatten)]
@@ -101,7 +101,7 @@ pub struct Difference {
 }
 
 /// How a difference was tested.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Test {
     /// Student's t-test of the differences.

@@ -171,7 +171,7 @@ fn a_journal_that_ends_at_any_byte_is_completed_to_the_same_table() {
         let (mut journal, todo) = Journal::open(&folder, &whole).unwrap();
         let lines = bytes[..cut].iter().filter(|byte| **byte == b'\n').count() as u64;
         assert_eq!(todo.done(), lines.saturating_sub(1), "cut at {cut}: only incomplete lines are lost");
-        (0..todo.len()).for_each(|n| journal.append(&swept.rows[todo.run(n) as usize]).unwrap());
+        (0..todo.missing()).for_each(|n| journal.append(&swept.rows[todo.run(n) as usize]).unwrap());
         drop(journal);
         let read = InOrder::open(&[folder.join(Journal::FILE_NAME)]).unwrap().map(Result::unwrap);
         assert_eq!(tables(&folder, &swept.study, read), expected, "cut at {cut}");
@@ -186,8 +186,8 @@ fn more_seeds_keep_the_runs_of_a_finished_sweep() {
         let folder = few.place.path().join("whole");
         let path = fill(&folder, &heading(&few, Shard::WHOLE), &few.rows, 0..18);
         let (mut journal, todo) = Journal::open(&folder, &heading(&more, Shard::WHOLE)).unwrap();
-        assert_eq!((todo.done(), todo.len()), (18, 12));
-        (0..todo.len()).for_each(|n| journal.append(&more.rows[todo.run(n) as usize]).unwrap());
+        assert_eq!((todo.done(), todo.missing()), (18, 12));
+        (0..todo.missing()).for_each(|n| journal.append(&more.rows[todo.run(n) as usize]).unwrap());
         drop(journal);
         let read: Vec<Run> = InOrder::open(&[path]).unwrap().map(Result::unwrap).collect();
         assert_eq!(read, more.rows, "as if all had run together");
