@@ -629,3 +629,14 @@ fn a_manifest_whose_rollout_is_held_up_gets_a_notice() {
     let (text, _) = ask_about(Cluster::with(&["a"], 1), &(saved_web() + &manifest), "pending");
     assert!(text.contains("not as its manifest"), "{text}");
 }
+
+#[test]
+fn a_container_that_only_outdated_pods_have_gets_a_notice() {
+    let web = |own| controller("Deployment", "web", "cpu: 1", [own, ""]);
+    let [up_to_date, old] = rolled_out(&web(""));
+    let told = |saved: &str| {
+        let objects = [saved, &beside(&old, "proxy", 1), &web("replicas: 2, paused: false")].concat();
+        ask_about(Cluster::with(&["a"], 1), &objects, "pending").0.contains("a container proxy")
+    };
+    assert!(told(&saved(&web("paused: true"))) && !told(&up_to_date));
+}

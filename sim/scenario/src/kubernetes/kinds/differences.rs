@@ -9,7 +9,7 @@ use itertools::{Itertools, chain};
 use super::{DIFFER, GOES_ON, Kind, is_on_silent_node, is_ordered, next_requests, other_scheduler};
 use crate::kubernetes::admission::{HASH, REVISION};
 use crate::kubernetes::cluster::Cluster;
-use crate::kubernetes::object::{Object, Pod, PodSpec, is_not_ready};
+use crate::kubernetes::object::{Object, Pod, PodSpec, is_not_ready, named};
 use crate::kubernetes::objects::{Identity, Objects, identity};
 use crate::kubernetes::owners::Family;
 use crate::kubernetes::quantity::exceeds;
@@ -45,6 +45,17 @@ pub(super) fn displaced(objects: &Objects, cluster: &Cluster) -> impl Iterator<I
         format!("{place}: pods that are nominated for a node, such as {}, {consequence}", metadata.name)
     });
     chain!(away, foreign, leaving, nominated)
+}
+
+/// If no pod is of the saved template, a container that only the pods have. A webhook may have added it, or the template has dropped it.
+fn doubtful_container<'o>(family: &Family<'o>, kind: &str) -> Option<&'o str> {
+    let saved = family.saved.or(family.controller).filter(|it| !it.metadata.is_written())?;
+    let is_unused = ["Deployment", "StatefulSet"].contains(&kind) && saved.status.updated_replicas == 0;
+    let mut containers = family.pods.iter().filter(|_| is_unused).flat_map(|pod| &pod.spec.containers);
+    let lacks = |template: &Pod, name| named(&template.spec.containers, name).is_none();
+    containers
+        .find(|it| lacks(family.origin(), &it.name) && lacks(family.model(), &it.name))
+        .map(|it| &*it.name)
 }
 
 /// Notices on what is not as the objects say.
@@ -132,6 +143,9 @@ pub(super) fn differences(
         }),
         made.clone().any(|own| own.priority.is_some_and(|own| own != spec.priority.unwrap_or(0))).then(|| {
             format!("pods of {name} have another priority than new ones would get; here, all have that of new ones")
+        }),
+        doubtful_container(family, kind).filter(|_| makes_pods || family.is_replaced).map(|container| {
+            format!("the old pods of {name} have a container {container}, which its template lacks; here, new pods get it too, as if the cluster adds it")
         }),
         is_lowered.then(|| {
             format!("the template of {name} requests less than its pods, and so do new pods here; if a VPA raises their requests, fewer fit")
