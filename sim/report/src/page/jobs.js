@@ -307,7 +307,9 @@ function showDisturbed() {
   if (!disturbed || disturbed.events_total === 0 || SUMMARY.jobs.arrived === 0) return;
   const { interrupted, resumed, lost, waiting, longest_outage_ms: longest, events } = disturbed, outage = (milliseconds) => (milliseconds === null ? "–" : milliseconds === 0 ? "at once" : timeText(milliseconds * 1e3));
   const rest = [[lost, "found no other node"], [waiting, "still waited at the end"]].filter(([count]) => count > 0).map(([count, what]) => `${trimmed(count)} ${what}`);
+  const title = `What events did to ${JOB}s`;
   byId("happened").hidden = false;
+  byId("happened-title").textContent = title;
   byId("happened-text").textContent = interrupted === 0 ? `No ${JOB} lost its node.` : [
     `${FRAMEWORKS.length > 0 ? "Hosts" : "Jobs"} lost their node ${interrupted === 1 ? "once" : `${trimmed(interrupted)} times`}`,
     resumed === interrupted ? `and always ran again${longest > 0 ? `, after at most ${outage(longest)}` : " at once"}.` : `and ran again ${resumed === 1 ? "once" : `${trimmed(resumed)} times`}; ${rest.join(", ")}.`,
@@ -319,7 +321,7 @@ function showDisturbed() {
     if (others > 0) what.append(element("div", `and for ${counted(others, `other ${JOB}`)}`, "bad small"));
     return [linkedCell(timeText(event.at_ms * 1e3), () => go(event.at_ms * 1e3), "Show the nodes at this time"), what, trimmed(event.interrupted), trimmed(event.resumed), outage(event.median_outage_ms), outage(event.longest_outage_ms), ...(SUMMARY.messages > 0 ? [trimmed(event.messages)] : [])];
   });
-  byId("happened").append(framed("What events did to jobs", table(["at", "event", "#lost their node", "#ran again", "#half of these within", "#all of these within", ...(SUMMARY.messages > 0 ? ["#messages"] : [])], rows, disturbed.events_total)));
+  byId("happened").append(framed(title, table(["at", "event", "#lost their node", "#ran again", "#half of these within", "#all of these within", ...(SUMMARY.messages > 0 ? ["#messages"] : [])], rows, disturbed.events_total)));
   if (MOVES.length === 0) return;
   const more = element("details", undefined, "small");
   more.append(element("summary", `The ${JOB}s that lost their node (${trimmed(MOVES.length)})`), framed(MOVED, movesTable(MOVES.slice(0, MOST_ROWS), MOVES.length, AXIS.end)));
