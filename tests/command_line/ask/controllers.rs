@@ -1,5 +1,7 @@
 //! Which pods the controllers of Kubernetes make and own, and where these may run.
 
+use serde_json::{Value, json};
+
 use super::objects::{ask_about, object};
 use super::{Cluster, cores};
 
@@ -40,7 +42,8 @@ fn a_daemonset_tolerates_only_the_taints_that_its_controller_names() {
     let web = controller("Deployment", "web", "cpu: 3", ["", "tolerations: [{operator: Exists}]"]);
     let fits = |taint: &str| {
         let mut cluster = Cluster::with(&["a"], 1);
-        cluster.items[0]["spec"] = serde_json::json!({"taints": [{"key": format!("node.kubernetes.io/{taint}"), "effect": "NoSchedule"}]});
+        cluster.items[0]["spec"] =
+            json!({"taints": [{"key": format!("node.kubernetes.io/{taint}"), "effect": "NoSchedule"}]});
         all_fit(cluster, &[&agent, &web])
     };
     assert!(fits("lifecycle") && !fits("disk-pressure"));
@@ -92,7 +95,7 @@ fn the_old_label_of_a_zone_counts_for_volumes_and_for_choices_unless_other_nodes
     let with_old = |nodes: usize| {
         let mut cluster = Cluster::with(&["a", "b"], 1).deploy("web", cores("3"), &["a-0"]);
         for (node, zone) in cluster.items.iter_mut().zip(["a", "b"]).take(nodes) {
-            node["metadata"]["labels"] = serde_json::json!({"failure-domain.beta.kubernetes.io/zone": zone});
+            node["metadata"]["labels"] = json!({"failure-domain.beta.kubernetes.io/zone": zone});
         }
         cluster
     };
@@ -233,8 +236,7 @@ fn a_pod_with_a_typo_in_a_unit_waits_and_changes_nothing_for_others() {
 fn a_pod_on_a_dead_node_takes_no_room_elsewhere_if_its_job_has_no_retry_left() {
     let fits = |objects: &str| {
         let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
-        cluster.items[1]["status"]["conditions"] =
-            serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+        cluster.items[1]["status"]["conditions"] = json!([{"type": "Ready", "status": "Unknown"}]);
         ask_about(cluster, objects, "fit web").0
     };
     let stranded = pod("last", ("Job", "work"), (3, "a-1"), RUNS);
@@ -270,7 +272,7 @@ fn a_toleration_may_compare_numbers() {
     let fits = |operator: &str| {
         let mut cluster = Cluster::with(&["a"], 1);
         cluster.items[0]["spec"] =
-            serde_json::json!({"taints": [{"key": "sla", "value": "990", "effect": "NoSchedule"}]});
+            json!({"taints": [{"key": "sla", "value": "990", "effect": "NoSchedule"}]});
         let toleration = format!("tolerations: [{{key: sla, operator: {operator}, value: '950'}}]");
         all_fit(cluster, &[&controller("Deployment", "web", "cpu: 1", ["", &toleration])])
     };
@@ -280,7 +282,7 @@ fn a_toleration_may_compare_numbers() {
 /// What `question` says of the Job `work` with these fields, and of two of its pods, on three nodes. The last node is not ready.
 fn about_job(spec: &str, nodes: [&str; 2], (more, question): (&str, &str)) -> (String, Option<i32>) {
     let mut cluster = Cluster::with(&["a"], 3);
-    cluster.items[2]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+    cluster.items[2]["status"]["conditions"] = json!([{"type": "Ready", "status": "Unknown"}]);
     let pods = [("one", nodes[0]), ("two", nodes[1])]
         .map(|(name, node)| pod(name, ("Job", "work"), (1, node), RUNS));
     let job = object("batch/v1", "Job", "work", &format!("spec: {{parallelism: 2, {spec}}}"));
@@ -335,8 +337,7 @@ fn a_work_queue_makes_no_pod_again_once_one_has_succeeded() {
 fn a_job_may_wait_for_the_end_of_a_pod_whose_node_does_not_answer() {
     let fits = |spec| {
         let mut cluster = Cluster::with(&["a"], 2);
-        cluster.items[1]["status"]["conditions"] =
-            serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+        cluster.items[1]["status"]["conditions"] = json!([{"type": "Ready", "status": "Unknown"}]);
         all_fit(
             cluster,
             &[
@@ -537,7 +538,7 @@ fn new_pods_get_the_tolerations_that_the_cluster_adds_but_not_those_that_a_manif
     let tolerates = |key| format!("tolerations: [{{key: {key}, operator: Exists}}]");
     let fits = |written: &str, (requests, wanted): (&str, &str)| {
         let mut cluster = Cluster::with(&["a"], 1);
-        cluster.items[0]["spec"] = serde_json::json!({"taints": [{"key": "gpu", "effect": "NoSchedule"}]});
+        cluster.items[0]["spec"] = json!({"taints": [{"key": "gpu", "effect": "NoSchedule"}]});
         let [saved, old] = rolled_out(&controller("Deployment", "web", "cpu: 1", ["", written]));
         let old = old.replace("nodeName", &format!("{}, nodeName", tolerates("gpu")));
         all_fit(cluster, &[&saved, &old, &controller("Deployment", "web", requests, ["", wanted])])
@@ -575,8 +576,7 @@ fn a_new_pod_can_have_the_local_disk_of_the_ephemeral_claim_that_it_replaces() {
 fn a_statefulset_that_shrinks_waits_for_a_surplus_pod_on_a_silent_node_only_if_it_goes_in_order() {
     let fits = |policy: &str| {
         let mut cluster = Cluster::with(&["a"], 2);
-        cluster.items[1]["status"]["conditions"] =
-            serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+        cluster.items[1]["status"]["conditions"] = json!([{"type": "Ready", "status": "Unknown"}]);
         let set = |requests, pods: u32| {
             controller(
                 "StatefulSet",
@@ -592,9 +592,11 @@ fn a_statefulset_that_shrinks_waits_for_a_surplus_pod_on_a_silent_node_only_if_i
     assert!(fits("Parallel") && !fits("OrderedReady"));
 }
 
-/// A saved object with the manifest that `kubectl apply` has applied last.
-fn applied(saved: &str, last: &str) -> String {
-    let last = serde_json::json!(last);
+/// A saved controller with the `spec` of the manifest that `kubectl apply` has applied last.
+fn applied(saved: &str, spec: Value) -> String {
+    let last =
+        json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "it"}, "spec": spec});
+    let last = json!(last.to_string());
     let annotation = format!("annotations: {{kubectl.kubernetes.io/last-applied-configuration: {last}}}");
     saved.replacen("metadata: {", &format!("metadata: {{{annotation}, "), 1)
 }
@@ -602,14 +604,34 @@ fn applied(saved: &str, last: &str) -> String {
 #[test]
 fn what_a_manifest_leaves_out_is_removed_only_if_the_previous_one_had_it() {
     let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), objects);
-    let [plain, suspended] = ["", "suspend: true"].map(|own| controller("Job", "it", "cpu: 5", [own, ""]));
-    assert!(fits(&[&applied(&saved(&suspended), &plain), &plain]));
-    assert!(!fits(&[&applied(&saved(&suspended), &suspended), &plain]));
+    let plain = controller("Job", "it", "cpu: 5", ["", ""]);
+    for (field, value) in [("suspend", json!(true)), ("parallelism", json!(0))] {
+        let stopped = saved(&controller("Job", "it", "cpu: 5", [&format!("{field}: {value}"), ""]));
+        assert!(fits(&[&applied(&stopped, json!({})), &plain]), "{field}");
+        assert!(!fits(&[&applied(&stopped, json!({field: value})), &plain]), "{field}");
+    }
 
     let [one, four] = ["", "replicas: 4"].map(|own| controller("Deployment", "web", "cpu: 1", [own, ""]));
     let [saved, old] = rolled_out(&one).map(|object| beside(&object, "proxy", 1));
-    assert!(!fits(&[&applied(&saved, &one), &old, &four]), "the proxy was added with `kubectl patch`");
-    assert!(fits(&[&applied(&saved, &beside(&one, "proxy", 1)), &old, &four]));
+    let with = |containers| applied(&saved, json!({"template": {"spec": {"containers": containers}}}));
+    assert!(!fits(&[&with(json!([{"name": "c"}])), &old, &four]), "the proxy was added with `kubectl patch`");
+    assert!(fits(&[&with(json!([{"name": "c"}, {"name": "proxy"}])), &old, &four]));
+    let is_guessed = |saved: &str| {
+        ask_about(Cluster::with(&["a"], 1), &[saved, &old, &four].concat(), "pending")
+            .0
+            .contains("leaves out")
+    };
+    assert!(is_guessed(&saved) && !is_guessed(&with(json!([{"name": "proxy"}]))));
+}
+
+#[test]
+fn a_partition_that_was_patched_in_goes_with_the_strategy_that_a_manifest_drops() {
+    let set = |requests, own| controller("StatefulSet", "db", requests, [own, ""]);
+    let partitioned = saved(&set("cpu: 1", "updateStrategy: {rollingUpdate: {partition: 1}}"));
+    let old = pod("db-0", ("StatefulSet", "db"), (1, "a-0"), RUNS);
+    let fits =
+        |last| all_fit(Cluster::with(&["a"], 1), &[&applied(&partitioned, last), &old, &set("cpu: 5", "")]);
+    assert!(fits(json!({})) && !fits(json!({"updateStrategy": {"type": "RollingUpdate"}})));
 }
 
 #[test]

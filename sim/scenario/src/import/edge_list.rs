@@ -72,8 +72,11 @@ fn is_comment(line: &str) -> bool {
 
 /// An end of an edge that would have a blank if only tabs separated words.
 fn name_with_blank(line: &str) -> Option<&str> {
-    let ends = line.split(" {").next()?.split(" #").next().filter(|_| !is_comment(line))?;
-    ends.split('\t').take(2).map(str::trim).find(|name| name.contains(' '))
+    let ends = line.split(" {").next().filter(|_| !is_comment(line))?;
+    // `Rack #1` is more likely a name than a comment.
+    let starts_comment = |at: &usize| !ends[at + 2..].starts_with(|next: char| next.is_ascii_digit());
+    let end = ends.match_indices(" #").map(|(at, _)| at).find(starts_comment).unwrap_or(ends.len());
+    ends[..end].split('\t').take(2).map(str::trim).find(|name| name.contains(' '))
 }
 
 /// The edge of a line, if it has one. If the list `has_tabs`, only these separate words.

@@ -158,7 +158,7 @@ pub(super) fn gather<'o>(
             let place = &family.model().place;
             notices.push(format!("{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its HorizontalPodAutoscaler says"));
         }
-        // A manifest without `replicas` leaves the number as it is.
+        // Without `replicas`, something else may have scaled it.
         let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
         let scale = if is_given || kind == "Pod" { wanted } else { wanted.max(family.pods.len()) };
         if family.controller.is_some_and(|it| it.status.is_held_up) && !family.pods.is_empty() {

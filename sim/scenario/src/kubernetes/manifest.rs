@@ -6,9 +6,10 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use serde::de::IgnoredAny;
 
 use super::Source;
-use super::object::{Controller, ControllerSpec, HOOK, Object, PodContainer, PodSpec, named};
+use super::object::{Controller, ControllerSpec, HOOK, Object, PodContainer, named};
 use super::objects::Objects;
 use super::owners::wanted;
 
@@ -17,7 +18,23 @@ const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
 /// Lets a manifest take the place of a saved controller.
 pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
-    merge(&mut manifest.spec, &saved.spec, &previous(saved));
+    let merged = |last: &ControllerSpec| {
+        let mut spec = manifest.spec.clone();
+        merge(&mut spec, &saved.spec, last);
+        spec
+    };
+    (manifest.spec, manifest.status.is_guessed) = match previous(saved) {
+        Some(last) => (merged(&last), false),
+        // Helm and `--server-side` keep it elsewhere, and it had the template. After `kubectl create`, there is none.
+        None => {
+            let spec = merged(&ControllerSpec {
+                template: saved.spec.template.clone(),
+                ..ControllerSpec::default()
+            });
+            let is_guessed = spec.template.spec != merged(&ControllerSpec::default()).template.spec;
+            (spec, is_guessed)
+        }
+    };
     let (new, old) = (&manifest.spec.template.spec, &saved.spec.template.spec);
     let is_changed = new.requests() != old.requests()
         || !new.has_rules_of(old)
@@ -53,13 +70,12 @@ fn rolls(ControllerSpec { paused, update_strategy, .. }: &ControllerSpec) -> boo
         && update_strategy.rolling_update.partition.unwrap_or(0) == 0
 }
 
-/// The manifest that was applied last. Helm and `--server-side` do not save it: then it is taken to have had the template, and no more.
-fn previous(saved: &Controller) -> ControllerSpec {
-    let read =
-        |text: &String| Objects::read(&[Source { file: LAST_APPLIED.into(), text: text.clone() }]).ok();
-    let known = saved.metadata.annotations.get(LAST_APPLIED).and_then(|text| read(text)?.controllers.pop());
-    let assumed = || ControllerSpec { template: saved.spec.template.clone(), ..ControllerSpec::default() };
-    known.map_or_else(assumed, |(_, manifest)| manifest.spec)
+/// The manifest that was applied last, if the saved controller has it. It is always JSON.
+fn previous(saved: &Controller) -> Option<ControllerSpec> {
+    let text = saved.metadata.annotations.get(LAST_APPLIED)?.clone();
+    serde_json::from_str::<IgnoredAny>(&text).ok()?;
+    let mut objects = Objects::as_written(&[Source { file: LAST_APPLIED.into(), text }]).ok()?;
+    Some(objects.controllers.pop()?.1.spec)
 }
 
 /// Gives a new manifest what the cluster has, and neither it nor the last one sets.
@@ -69,19 +85,30 @@ fn merge(new: &mut ControllerSpec, saved: &ControllerSpec, last: &ControllerSpec
             $(keep(&mut $new.$($field).+, &$saved.$($field).+, &$last.$($field).+);)+
         };
     }
-    keep!(new, saved, last: replicas, paused, suspend, update_strategy.r#type, update_strategy.rolling_update.partition);
-    let (new, saved, last): (&mut PodSpec, _, _) =
-        (&mut new.template.spec, &saved.template.spec, &last.template.spec);
-    keep!(new, saved, last: affinity.node_affinity, affinity.pod_affinity, affinity.pod_anti_affinity, tolerations,
-        topology_spread_constraints, priority_class_name, runtime_class_name, host_network);
+    keep!(new, saved, last: replicas, parallelism, completions, backoff_limit, ordinals, paused, suspend);
+    if !is_dropped(&new.update_strategy, &last.update_strategy) {
+        keep!(new, saved, last: update_strategy.r#type, update_strategy.rolling_update.partition);
+    }
+    let (new, saved, last) = (&mut new.template, &saved.template, &last.template);
+    keep_entries(&mut new.metadata.labels, &saved.metadata.labels, &last.metadata.labels);
+    let (new, saved, last) = (&mut new.spec, &saved.spec, &last.spec);
+    keep!(new, saved, last: tolerations, priority_class_name, runtime_class_name, host_network, resources);
+    if !is_dropped(&new.affinity, &last.affinity) {
+        let (new, saved, last) = (&mut new.affinity, &saved.affinity, &last.affinity);
+        keep!(new, saved, last: node_affinity.required, pod_affinity.required, pod_anti_affinity.required);
+        keep!(new, saved, last: node_affinity.preferred, pod_affinity.preferred, pod_anti_affinity.preferred);
+    }
     keep_entries(&mut new.node_selector, &saved.node_selector, &last.node_selector);
     keep_containers(&mut new.containers, &saved.containers, &last.containers);
     keep_containers(&mut new.init_containers, &saved.init_containers, &last.init_containers);
-    for volume in &saved.volumes {
-        if new.volumes.iter().chain(&last.volumes).all(|other| other.name != volume.name) {
-            new.volumes.push(volume.clone());
-        }
-    }
+    keep_items(&mut new.volumes, &saved.volumes, &last.volumes, |volume| &volume.name);
+    let [saved, last] = [saved, last].map(|spec| &spec.topology_spread_constraints);
+    keep_items(&mut new.topology_spread_constraints, saved, last, |spread| &spread.topology_key);
+}
+
+/// Whether a manifest leaves out a field that the last one had. That removes all that is in it.
+fn is_dropped<T: Default + PartialEq>(new: &T, last: &T) -> bool {
+    *new == T::default() && *last != T::default()
 }
 
 fn keep<T: Clone + Default + PartialEq>(new: &mut T, saved: &T, last: &T) {
@@ -90,13 +117,23 @@ fn keep<T: Clone + Default + PartialEq>(new: &mut T, saved: &T, last: &T) {
     }
 }
 
-fn keep_entries<T: Clone>(
+fn keep_entries<T: Clone + PartialEq>(
     new: &mut BTreeMap<String, T>,
     saved: &BTreeMap<String, T>,
     last: &BTreeMap<String, T>,
 ) {
-    for (key, value) in saved.iter().filter(|(key, _)| !last.contains_key(*key)) {
-        new.entry(key.clone()).or_insert_with(|| value.clone());
+    if !is_dropped(new, last) {
+        for (key, value) in saved.iter().filter(|(key, _)| !last.contains_key(*key)) {
+            new.entry(key.clone()).or_insert_with(|| value.clone());
+        }
+    }
+}
+
+/// For lists that are merged by a key, and not replaced.
+fn keep_items<T: Clone + PartialEq>(new: &mut Vec<T>, saved: &[T], last: &Vec<T>, key: fn(&T) -> &String) {
+    if !is_dropped(new, last) {
+        let is_unnamed = |item: &&T| new.iter().chain(last).all(|other| key(other) != key(item));
+        new.extend(saved.iter().filter(is_unnamed).cloned().collect_vec());
     }
 }
 

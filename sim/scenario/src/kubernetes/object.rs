@@ -188,6 +188,8 @@ objects! {
         #[serde(skip)] replaces_pods: bool,
         /// Whether it would do so, but is paused, or has a `partition` or `OnDelete`.
         #[serde(skip)] is_held_up: bool,
+        /// Whether it leaves out something of the saved template, and the dump does not tell if that is removed.
+        #[serde(skip)] is_guessed: bool,
     }
     CronJob { suspend: Option<bool>, job_template: Controller }
     ReplicationController { replicas: Option<u16>, selector: Labels, template: Pod }

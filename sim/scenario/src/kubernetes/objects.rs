@@ -127,8 +127,17 @@ fn is_irrelevant(group: &str, kind: &str) -> bool {
 }
 
 impl Objects {
-    /// Reads all files.
+    /// Reads all files, and applies manifests to the saved objects.
     pub fn read(sources: &[Source]) -> Result<Self, Vec<Finding>> {
+        let mut objects = Self::as_written(sources)?;
+        for (id, saved) in &objects.overwritten {
+            apply(&id[0], &mut objects.controllers[id], saved);
+        }
+        Ok(objects)
+    }
+
+    /// Only reads them.
+    pub fn as_written(sources: &[Source]) -> Result<Self, Vec<Finding>> {
         let (mut objects, mut findings) = (Self::default(), Vec::new());
         for Source { file, text } in sources {
             let shown = escaped(&file.display().to_string());
@@ -138,9 +147,6 @@ impl Objects {
                 let field = field.trim_start_matches('.').to_owned();
                 findings.push(Finding { file: file.clone(), place, field, message, hint: None });
             }
-        }
-        for (id, saved) in &objects.overwritten {
-            apply(&id[0], &mut objects.controllers[id], saved);
         }
         if findings.is_empty() { Ok(objects) } else { Err(findings) }
     }

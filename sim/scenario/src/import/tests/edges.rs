@@ -147,6 +147,7 @@ fn a_list_with_tabs_gets_a_notice_if_a_blank_may_be_part_of_a_name() {
     assert!(
         notices("# two racks\ncore\tRack 1\ncore\tRack 2\n").contains("`Rack 1` is read as several words")
     );
+    assert!(notices("core\tRack #1\n").contains("`Rack #1`"));
     for plain in ["a\tb {'delay': 5}\n", "a\tb #uplink\n", "1\t2 5\n", "a\tb 5\nb c 5\n", "# a\tb c\na\tb\n"]
     {
         assert_eq!(notices(plain), "", "{plain}");

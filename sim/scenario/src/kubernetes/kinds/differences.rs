@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use huddle_problem::wording::counted;
 use itertools::{Itertools, chain};
 
 use super::{DIFFER, GOES_ON, Kind, is_on_silent_node, is_ordered, next_requests, other_scheduler};
@@ -126,6 +127,9 @@ pub(super) fn differences(
             true => format!("the manifest changes the pods of {name}; here, they are all replaced at once"),
             false => format!("the manifest changes the pods of {name}; here, the old ones stay. `ask pending` says whether the new ones fit"),
         }),
+        family.controller.is_some_and(|it| it.status.is_guessed && family.is_changed()).then(|| {
+            format!("what the manifest of {name} leaves out is removed here, as Helm does it; if `kubectl create` has made {name}, `kubectl apply` keeps that")
+        }),
         (is_sick && !outdated.is_empty()).then(|| {
             format!("no pod of the new revision of {name} is ready; in the cluster, its other pods may start again with that revision, but here they are ready")
         }),
@@ -171,7 +175,7 @@ pub(super) fn differences(
         (kind == "CronJob" && pods == 0 && family.jobs.is_empty())
             .then(|| format!("{name} is a CronJob: one run of it takes its room")),
         (is_controlled && pods > wanted && !family.is_replaced)
-            .then(|| format!("{name} asks for {wanted} pods and has {pods}: all are imported")),
+            .then(|| format!("{name} asks for {} and has {pods}: all are imported", counted(wanted as u64, "pod"))),
         (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
         (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),
         claims_devices
