@@ -46,7 +46,9 @@ const OPTIONS: [&str; 13] = [
 ];
 
 /// Ends the browser and removes its folder once nobody holds the other end of standard input: also if the tests are killed.
-const GUARD: &str = r#"folder=$1; shift; "$@" </dev/null & cat; kill $!; wait $!; rm -rf "$folder""#;
+/// The program can be a script that starts the browser, so this ends its whole process group, and waits until all have closed their output.
+const GUARD: &str =
+    r#"folder=$1; shift; { "$@" </dev/null & cat; kill 0; } | { trap '' TERM; cat; rm -rf "$folder"; }"#;
 
 /// How long a browser may take to start.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -83,7 +85,10 @@ impl Browser {
         let mut data = OsString::from("--user-data-dir=");
         data.push(&profile);
         let log = File::create(profile.join("log")).expect("a file in the temporary folder");
-        let mut guard = Command::new("sh")
+        let mut shell = Command::new("sh");
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::process_group(&mut shell, 0);
+        let mut guard = shell
             .args(["-c", GUARD, "sh"])
             .args([folder.as_os_str(), program.as_os_str()])
             .args(OPTIONS)
