@@ -327,14 +327,14 @@ impl<'a> Moment<'a> {
         });
         let (name, state) = (&*kinds[kind].name, record.state.name());
         let node = record.places.first().map(|place| container.name(place.node));
-        let why = self
-            .is_orphan
-            .then(|| "its framework went down, so nobody looked for another node".to_owned())
-            .or_else(|| {
-                let nodes = Nodes { container, before: &plan.instance.container, rooms, is_up: &is_up };
-                (node.is_none() && with_room + unwilling == 0)
-                    .then(|| Refusal::new(workload, scorer, kind, &nodes, &tally).to_string())
-            });
+        let why = if self.is_orphan {
+            Some("its framework went down, so nobody looked for another node".to_owned())
+        } else if node.is_none() && with_room + unwilling == 0 {
+            let nodes = Nodes { container, before: &plan.instance.container, rooms, is_up: &is_up };
+            Some(Refusal::new(workload, scorer, kind, &nodes, &tally).to_string())
+        } else {
+            None
+        };
         if format == Format::Json {
             let bids = best.map(|(node, credits, losses)| {
                 let losses = losses.map(|(jobs, kind)| json!({"jobs": jobs, "kind": kind})).collect_vec();

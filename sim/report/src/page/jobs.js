@@ -2,7 +2,7 @@
 
 /** In a run with frameworks, the jobs of the cluster are their hosts. */
 const FRAMEWORKS = Object.entries(SUMMARY.frameworks ?? {}), JOB = FRAMEWORKS.length > 0 || RUN.about?.has_frameworks ? "host" : "job";
-const MOVED = `${JOB === "host" ? "Hosts" : "Jobs"} that lost their node`;
+const JOBS_TITLE = JOB === "host" ? "Hosts" : "Jobs", MOVED = `${JOBS_TITLE} that lost their node`;
 const COURSE = RUN.course;
 const LINES = ["line1", "line2", "line3", "line4", "line5", "line6"];
 const OUTAGES = STAGE.news.filter(({ is_loss: isLoss }) => isLoss);
@@ -268,7 +268,7 @@ function inspectTile(tile, time) {
   parts.push(facts([["state", state], ...(state === "down" ? [] : uses), ...STAGE.attributes.map(({ name, values, of }) => [name, of[tile] === null ? "–" : values[of[tile]]])]));
   if (JOBS.length === 0) return parts;
   const here = STAYS.filter(({ from, to, places }) => from <= time && to > time && places.some(([on]) => on === tile));
-  parts.push(element("h3", JOB === "host" ? "Hosts" : "Jobs"));
+  parts.push(element("h3", JOBS_TITLE));
   parts.push(here.length > 0 ? table(["#", "kind", "#since"], here.slice(0, 40).map(({ job, from }) => [jobCell(job), STAGE.kinds[JOBS[job][0]][0], timeText(from, AXIS.end, 4)]), here.length) : element("p", "None at this time.", "muted"));
   return parts;
 }
@@ -311,7 +311,7 @@ function showDisturbed() {
   byId("happened").hidden = false;
   byId("happened-title").textContent = title;
   byId("happened-text").textContent = interrupted === 0 ? `No ${JOB} lost its node.` : [
-    `${FRAMEWORKS.length > 0 ? "Hosts" : "Jobs"} lost their node ${interrupted === 1 ? "once" : `${trimmed(interrupted)} times`}`,
+    `${JOBS_TITLE} lost their node ${interrupted === 1 ? "once" : `${trimmed(interrupted)} times`}`,
     resumed === interrupted ? `and always ran again${longest > 0 ? `, after at most ${outage(longest)}` : " at once"}.` : `and ran again ${resumed === 1 ? "once" : `${trimmed(resumed)} times`}; ${rest.join(", ")}.`,
   ].join(" ");
   const rows = events.map((event) => {
