@@ -17,111 +17,75 @@ use std::borrow::Cow;
 use std::path::Path;
 
 use huddle_problem::diagnostic::{Diagnostics, Finding, escaped_json};
-use huddle_scenario::format::shape::{Form, Key, Map, Rule, Section};
+use huddle_scenario::format::shape::{Form, Key, Section, by};
 use huddle_scenario::reading::{At, Content, Findings, located, parse, unparsed};
-use huddle_scenario::source;
+use huddle_scenario::{declare, source};
 
 use super::design::Design;
 use super::factor::{Factor, Levels};
 use super::study::{CONTAINER_SEED, MOST_RUNS, Study};
 
 /// The keys of a study file.
-pub static STUDY: Section = Section {
-    name: "study",
-    about: "Which fields of a scenario vary, and how often to run each combination of their values.",
-    keys: &[
-        Key::new("version", "the version of the format", Form::Whole(1, 1)).required(),
-        Key::new(
-            "name",
-            "the name of folders, tables and charts; by default the name of the file",
-            Form::Name("the study"),
-        )
-        .such_as(&["boosts"]),
-        Key::new("description", "one line for readers", Form::Text).or("\"\""),
-        Key::new(
-            "scenario",
-            "the scenario file, relative to this file; a list for several, each with a problem of its own",
-            Form::Any(&[Form::Text, Form::List(&Form::Text, 1)]),
-        )
-        .required()
-        .such_as(&["../scenarios/triangle.yaml"]),
-        Key::new("set", "fields to change in all runs, as for `--set`", Form::Map(&SET))
-            .such_as(&["{network.latency: {uniform: [1ms, 20ms]}}"]),
-        Key::new(
-            "vary",
-            "the fields that vary, with their values; `contender` is a strategy or a solver with its settings, as for `huddle compare --with`",
-            Form::Map(&VARY),
-        )
-        .required()
-        .such_as(&["{network.latency: [1ms, 5ms], network.loss: {between: [0.0, 0.5]}}"]),
-        Key::new(
-            "design",
-            "`grid`: every combination, where the last field varies fastest; or a number of random points",
-            Form::Any(&[Form::Word(&["grid"]), Form::Section(&DESIGN)]),
-        )
-        .or("grid")
-        .such_as(&["{latin_hypercube: 200}"]),
-        Key::new(
-            "seeds",
-            "number of runs of each combination on each problem, with seeds from the scenario's `run.seed` on",
-            Form::Whole(1, MOST_RUNS as i128),
-        )
-        .or("1"),
-        Key::new(
-            "problems",
-            "number of random problems that are drawn from the scenario; by default it is one problem for all runs",
-            Form::Whole(1, MOST_RUNS as i128),
-        )
-        .such_as(&["50"]),
-        Key::new("draw", "the fields that have a new seed for each problem, besides `run.seed`", Form::Any(&[Form::Text, Form::List(&Form::Text, 0)]))
-            .or("[container.seed]")
-            .such_as(&["[entities.taxi.walk.seed]"]),
-        Key::new(
-            "seed",
-            "the seed of random points, unrelated to the seeds of runs",
-            Form::Whole(0, u64::MAX as i128),
-        )
-        .or("1"),
-    ],
-    others: None,
-    rules: &[],
+pub static STUDY: Section = *FILE.section();
+
+const FILE: Form = declare! {
+    /// Which fields of a scenario vary, and how often to run each combination of their values.
+    ("study") {
+        /// the version of the format
+        "version" = Whole(1, 1).required(),
+        /// the name of folders, tables and charts; by default the name of the file
+        "name" = Name("the study").such_as(&["boosts"]),
+        /// one line for readers
+        "description" = Text.or("\"\""),
+        /// the scenario file, relative to this file; a list for several, each with a problem of its own
+        "scenario" = Any(&[Text, List(&Text, 1)]).required().such_as(&["../scenarios/triangle.yaml"]),
+        /// fields to change in all runs, as for `--set`
+        "set" = Map(&by(PATHS, Anything, 0)).such_as(&["{network.latency: {uniform: [1ms, 20ms]}}"]),
+        /// the fields that vary, with their values; `contender` is a strategy or a solver with its settings, as for `huddle compare --with`
+        "vary" = Map(&by(PATHS, Any(&[List(&Anything, 1), LEVELS]), 1)).required()
+            .such_as(&["{network.latency: [1ms, 5ms], network.loss: {between: [0.0, 0.5]}}"]),
+        /// `grid`: every combination, where the last field varies fastest; or a number of random points
+        "design" = Any(&[Word(&["grid"]), DESIGN]).or("grid").such_as(&["{latin_hypercube: 200}"]),
+        /// number of runs of each combination on each problem, with seeds from the scenario's `run.seed` on
+        "seeds" = Whole(1, MOST_RUNS as i128).or("1"),
+        /// number of random problems that are drawn from the scenario; by default it is one problem for all runs
+        "problems" = Whole(1, MOST_RUNS as i128).such_as(&["50"]),
+        /// the fields that have a new seed for each problem, besides `run.seed`
+        "draw" = Any(&[Text, List(&Text, 0)]).or("[container.seed]").such_as(&["[entities.taxi.walk.seed]"]),
+        /// the seed of random points, unrelated to the seeds of runs
+        "seed" = Whole(0, u64::MAX as i128).or("1"),
+    }
 };
 
-static SET: Map = Map { from: "dotted paths of fields", to: Form::Anything, least: 0 };
+const PATHS: &str = "dotted paths of fields";
 
-static VARY: Map = Map {
-    from: "dotted paths of fields",
-    to: Form::Any(&[Form::List(&Form::Anything, 1), Form::Section(&LEVELS)]),
-    least: 1,
+const DESIGN: Form = declare! {
+    /// Random points.
+    ("design") {
+        /// number of points; each value is drawn independently
+        "random" = Whole(1, MOST_POINTS as i128).such_as(&["200"]),
+        /// number of points; they are spread evenly over every range
+        "latin_hypercube" = Whole(1, MOST_POINTS as i128).such_as(&["200"]),
+    }
+    Single;
 };
 
-static DESIGN: Section = Section {
-    name: "design",
-    about: "Random points.",
-    keys: &[
-        Key::new("random", "number of points; each value is drawn independently", POINTS).such_as(&["200"]),
-        Key::new("latin_hypercube", "number of points; they are spread evenly over every range", POINTS)
-            .such_as(&["200"]),
-    ],
-    others: None,
-    rules: &[Rule::Single],
-};
-
-const POINTS: Form = Form::Whole(1, MOST_POINTS as i128);
-
-static LEVELS: Section = Section {
-    name: "vary",
-    about: "A range with decimal steps, or a range to draw from. Only whole numbers are drawn if both ends are written without \
-            a decimal point. Numbers may have a unit, the same for all.",
-    keys: &[
-        Key::new("from", "the first value", QUANTITY).such_as(&["1.0", "1ms"]),
-        Key::new("to", "the last value", QUANTITY).such_as(&["2.0", "9ms"]),
-        Key::new("step", "the difference between two values", QUANTITY).such_as(&["0.05", "2ms"]),
-        Key::new("between", "the two ends of the range to draw from", Form::Pair(&QUANTITY))
-            .such_as(&["[0.0, 0.5]"]),
-    ],
-    others: None,
-    rules: &[Rule::One(&["from", "between"]), Rule::With("from", &["to"]), Rule::With("from", &["step"])],
+const LEVELS: Form = declare! {
+    /// A range with decimal steps, or a range to draw from. Only whole numbers are drawn if both ends are written without
+    /// a decimal point. Numbers may have a unit, the same for all.
+    ("vary") {
+        /// the first value
+        "from" = QUANTITY.such_as(&["1.0", "1ms"]),
+        /// the last value
+        "to" = QUANTITY.such_as(&["2.0", "9ms"]),
+        /// the difference between two values
+        "step" = QUANTITY.such_as(&["0.05", "2ms"]),
+        /// the two ends of the range to draw from
+        "between" = Pair(&QUANTITY).such_as(&["[0.0, 0.5]"]),
+    }
+    One(&["from", "between"]);
+    With("from", &["to"]);
+    With("from", &["step"]);
 };
 
 const QUANTITY: Form = Form::Any(&[Form::Number(f64::MIN, f64::MAX), Form::Text]);
@@ -162,12 +126,9 @@ pub fn parse_study(text: &str, path: &Path) -> Result<Study, Diagnostics> {
 
 fn read(at: &At, path: &Path) -> Option<Study> {
     at.refuse_duplicate_keys();
-    if let Content::Map(entries) = &at.node.content
-        && entries.iter().any(|(key, _)| matches!(key.text.as_str(), "container" | "request"))
-    {
-        let hint = "use --vary FIELD=VALUES to vary its fields, or give a study file".to_owned();
-        at.refuse("this is a scenario, not a study", Some(hint));
-        return None;
+    if at.has("container") || at.has("request") {
+        let hint = "use --vary FIELD=VALUES to vary its fields, or give a study file";
+        return at.fail("this is a scenario, not a study", hint);
     }
     let fields = at.fields(&STUDY)?;
     fields.required("version", At::integer::<i64>);
@@ -200,7 +161,7 @@ fn read_design(at: &At, seed: u64) -> Option<Design> {
     if at.node.content == Content::Text("grid".to_owned()) {
         return Some(Design::Grid);
     }
-    let (name, at) = at.choice(&DESIGN)?;
+    let (name, at) = at.choice(DESIGN.section())?;
     let points = at.integer()?;
     Some(match name {
         "random" => Design::Random { points, seed },
@@ -231,12 +192,12 @@ fn read_factors(at: &At) -> Vec<Factor> {
 fn read_levels(at: &At) -> Option<Levels> {
     let levels = match &at.node.content {
         Content::List(_) => Levels::list(at.list()?.map(|value| as_yaml(&value)).collect()),
-        Content::Map(entries) if !entries.is_empty() && !LEVELS.names().any(|key| at.has(key)) => {
+        Content::Map(entries) if !entries.is_empty() && !LEVELS.section().names().any(|key| at.has(key)) => {
             let hint = format!("join the keys with dots, as in `{}.{}`", at.key(), entries[0].0.text);
             return at.fail("expected a list of values, or a range with `from` or `between`", &*hint);
         }
         Content::Map(_) => {
-            let fields = at.fields(&LEVELS)?;
+            let fields = at.fields(LEVELS.section())?;
             if let Some(between) = fields.get("between") {
                 let [low, high] = between.pair()?;
                 Levels::range(&as_decimal(&low), &as_decimal(&high), None)

@@ -44,6 +44,8 @@ pub struct Reader<T> {
 }
 
 /// The [`Form`] of a section, for keys that are all read by hand. `others` says what fits under keys of the user's own.
+#[macro_export]
+#[doc(hidden)]
 macro_rules! declare {
     ($(#[doc = $about:literal])+ ($path:literal $(, others: $others:expr)?) {
         $($(#[doc = $key_about:literal])* $($quoted:literal)? $($key:ident)? = $fits:expr,)+
