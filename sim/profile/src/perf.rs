@@ -177,6 +177,8 @@ struct Reader {
     events: u64,
     /// Whether frames are printed with their files.
     has_files: bool,
+    /// Whether the last comment has the command that was recorded. It can go on for several lines.
+    is_in_command: bool,
 }
 
 struct OpenEvent {
@@ -226,17 +228,24 @@ impl Reader {
     fn take(&mut self, line: &str) -> Result<(), Mistake> {
         // The name of a thread can begin like a comment.
         let is_comment = line.starts_with("# ") || line.starts_with('#') && !HEADERS[0].is_match(line);
+        if is_comment {
+            self.is_in_command = line.starts_with("# cmdline :");
+        }
         // Records of processes and memory say nothing about where time goes.
         if line.trim_end().is_empty() || is_comment || line.contains(RECORD) && !line.starts_with('\t') {
             self.close();
             return Ok(());
         }
         if let Some(header) = Header::parse(line)? {
+            self.is_in_command = false;
             self.close();
             return self.open(header);
         }
         let frame = Frame::parse(line);
-        if !line.starts_with([' ', '\t']) && frame.is_none_or(|frame| frame.file.is_empty()) {
+        if !self.is_in_command
+            && !line.starts_with([' ', '\t'])
+            && frame.is_none_or(|frame| frame.file.is_empty())
+        {
             return Err(not_an_event(line));
         }
         self.has_files |= frame.is_some_and(|frame| !frame.file.is_empty());
@@ -260,6 +269,12 @@ impl Reader {
         // `perf script` prints times with at least six decimals.
         let is_time =
             |word: &str| word.strip_suffix(':').is_some_and(|time| time.len() > 7 && nanos(time).is_some());
+        if is_time(process) {
+            return Err(Mistake::of_line(
+                "the event names no program",
+                "add `comm` to the fields of `perf script -F`",
+            ));
+        }
         if has_frames || self.lines == 1 && rest.split(' ').any(is_time) {
             return Err(Mistake::of_line(
                 "several lines have become one: line breaks are missing",
@@ -400,7 +415,9 @@ impl<'a> Frame<'a> {
         if !address.bytes().all(|byte| byte.is_ascii_hexdigit()) {
             return None;
         }
-        let (function, file) = without_file(named.trim_start());
+        // `perf script --fields +insn,+insnlen` adds the instruction.
+        let end = [" ilen: ", " insn: "].iter().filter_map(|field| named.find(field)).min();
+        let (function, file) = without_file(named[..end.unwrap_or(named.len())].trim());
         let function = match function.rsplit_once("+0x") {
             Some((function, offset)) if offset.bytes().all(|byte| byte.is_ascii_hexdigit()) => function,
             _ => function,
@@ -500,6 +517,24 @@ mod tests {
         assert_eq!(folded("#comment\n# a 1 2.0: b:\n#1 pool 7 1.5: 3 cycles:"), "#1_pool;f 3\n");
         assert_eq!(folded("app        412 page-faults: "), "app;f 412\n");
         assert_eq!(folded("app     412 page-faults: "), "app;f 1\n");
+    }
+
+    #[test]
+    fn a_command_of_several_lines_and_the_bytes_of_an_instruction_change_no_stack() {
+        let folded = |text: &str| read_text(text).unwrap().profile.folded();
+        let event = "app 7 1.500000: 3 cycles: 1f f+0x28 (/a)";
+        assert_eq!(
+            folded(&format!("# cmdline : perf record python3 -c \nimport os\n# event : x\n{event}")),
+            "app;f 3\n"
+        );
+        assert_eq!(folded(&format!("{event} ilen: 3 insn: 48 89 c7\n{event} insn: c3 \n")), "app;f 6\n");
+        assert!(read_text(&format!("# cmdline : perf record\n{event}\nimport os")).is_err());
+    }
+
+    #[test]
+    fn a_time_is_not_taken_for_the_name_of_a_program() {
+        let error = read_text("33860.356451:    2004008 cpu-clock: \n\t 1f f (/a)\n").unwrap_err();
+        assert!(error.to_string().contains("names no program"), "{error}");
     }
 
     #[test]
