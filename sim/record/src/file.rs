@@ -31,9 +31,16 @@ pub fn write_json(path: &Path, value: &impl Serialize) -> io::Result<()> {
 }
 
 /// Writes CSV: the names of the fields, then one line per row. Errors are those of [`write_file`].
-pub fn write_rows(path: &Path, mut rows: impl Iterator<Item = impl Serialize>) -> io::Result<()> {
+pub fn write_rows<Row: Serialize + Default>(
+    path: &Path,
+    mut rows: impl Iterator<Item = Row>,
+) -> io::Result<()> {
     write_file(path, |file| {
-        let mut table = csv::Writer::from_writer(file);
+        // The writer only gives the names together with a row, and there may be none.
+        let mut sample = csv::Writer::from_writer(Vec::new());
+        sample.serialize(Row::default()).map_err(io::Error::from).and_then(|()| sample.flush())?;
+        file.write_all(sample.get_ref().split_inclusive(|byte| *byte == b'\n').next().unwrap_or_default())?;
+        let mut table = csv::WriterBuilder::new().has_headers(false).from_writer(file);
         rows.try_for_each(|row| table.serialize(row))?;
         table.flush()
     })

@@ -69,7 +69,7 @@ pub struct RatioFigures {
 }
 
 /// A framework at one moment: a row of `frameworks.csv`.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct MomentRecord {
     /// The framework.
     pub framework: String,

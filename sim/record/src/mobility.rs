@@ -51,7 +51,7 @@ pub struct HandOffRecord {
 }
 
 /// An entity obeys a leader for a while: a row of `terms.csv`.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct TermRecord {
     /// The entity.
     pub entity: String,

@@ -262,12 +262,12 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
     // Without a limit, a run goes on until all jobs have ended.
     let limit = at.node.get("run").and_then(|run| run.get("until")?.get("time")).map(|_| plan.run.until.time);
     plan.run.until.time = limit.unwrap_or(huddle_problem::plan::LONGEST_RUN);
-    let mobility = at.optional("entities", |at| clusters::read(at, limit)).map(Arc::new);
     let frameworks = at.optional("frameworks", |at| frameworks::read_all(at, limit)).unwrap_or_default();
     let mut workload = match at.get("workload") {
         Some(at) => workload::read(&at),
         None => Some(frameworks::hosts(&frameworks, at.resources.unwrap_or_default())),
     };
+    let mobility = at.optional("entities", |at| clusters::read(at, limit, workload.as_mut())).map(Arc::new);
     let once = workload.iter().flat_map(|workload| &workload.kinds).find(|kind| kind.at_most_once);
     if let (Some(kind), Some(clusters)) = (once, at.get("clusters"))
         && let Some(jobs) = clusters.get("jobs")

@@ -667,31 +667,35 @@ fn what_does_not_fit_is_reported_where_it_stands() {
     }
 }
 
+/// The straight drive with a recorded way in its place. The first file is the trace; `fields` are those of the trace and of the scenario.
+fn traced(files: &[(&str, &str)], [own, more]: [&str; 2]) -> Result<Plan, String> {
+    let folder = tempfile::tempdir().expect("there is room");
+    files
+        .iter()
+        .for_each(|(name, text)| std::fs::write(folder.path().join(name), text).expect("there is room"));
+    let trace = format!("{{trace: {{file: {}, {own}}}}}", files[0].0);
+    let text = STRAIGHT_DRIVE
+        .replace("{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}", &trace)
+        .replace("mast,", "mast, cpu: 1,")
+        + more;
+    load_text(&text, &folder.path().join("a.yaml"), &Overrides::default(), &Registry::default().specs())
+        .map_err(|error| error.to_string())
+}
+
+fn entities_in(file: &str, text: &str) -> Vec<Entity> {
+    traced(&[(file, text)], ["", ""]).unwrap().mobility().expect("there are entities").entities.clone()
+}
+
 #[test]
 fn sumos_export_gives_the_same_ways_as_a_table() {
-    let folder = tempfile::tempdir().expect("there is room");
-    let write =
-        |name: &str, text: &str| std::fs::write(folder.path().join(name), text).expect("there is room");
-    write("a.csv", "time,entity,x,y\n12,b,7,8\n10,b,5,6\n11.5,c,1,2\n13,b,-1073741824.00,-1073741824.00\n");
-    write(
-        "a.xml",
-        "<fcd-export><timestep time=\"10\"><vehicle id=\"b\" x=\"5\" y=\"6\" speed=\"1\"/></timestep>\
+    let table = "time,entity,x,y\n12,b,7,8\n10,b,5,6\n11.5,c,1,2\n13,b,-1073741824.00,-1073741824.00\n";
+    let export = "<fcd-export><timestep time=\"10\"><vehicle id=\"b\" x=\"5\" y=\"6\" speed=\"1\"/></timestep>\
          <timestep time=\"11.5\"><person id=\"c\" x=\"1\" y=\"2\"/></timestep>\
          <timestep time=\"12\"><vehicle id=\"b\" x=\"7\" y=\"8\"/></timestep>\
-         <timestep time=\"13\"><vehicle id=\"b\" x=\"-1073741824.00\" y=\"-1073741824.00\"/></timestep></fcd-export>",
-    );
-    let entities = ["a.csv", "a.xml"].map(|file| {
-        let trace = format!("{{trace: {{file: {file}}}}}");
-        write(
-            "test.yaml",
-            &STRAIGHT_DRIVE.replace("{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}", &trace),
-        );
-        let file = folder.path().join("test.yaml");
-        let plan = load(&file, &Overrides::default(), &Registry::default().specs()).expect("it is valid");
-        plan.mobility().expect("there are entities").entities.clone()
-    });
-    assert_eq!(entities[0], entities[1]);
-    let [b, c] = entities[0].as_slice() else { panic!("{entities:?}") };
+         <timestep time=\"13\"><vehicle id=\"b\" x=\"-1073741824.00\" y=\"-1073741824.00\"/></timestep></fcd-export>";
+    let entities = entities_in("a.csv", table);
+    assert_eq!(entities, entities_in("a.xml", export));
+    let [b, c] = entities.as_slice() else { panic!("{entities:?}") };
     assert_eq!([&*b.name, &*c.name], ["car-b", "car-c"]);
     // At 13 s it has no position.
     assert_eq!(b.way.last(), Some(&WayPoint { at: 2 * SECOND, place: point(7.0, 8.0) }));
@@ -699,18 +703,59 @@ fn sumos_export_gives_the_same_ways_as_a_table() {
 
 #[test]
 fn times_of_sumo_count_from_its_first_step_even_if_that_is_empty() {
-    let folder = tempfile::tempdir().expect("there is room");
     let step = |time| format!("<timestep time='{time}'><vehicle id='b' x='{time}' y='0'/></timestep>");
     let export = format!("<fcd-export><timestep time='0'/>{}{}</fcd-export>", step(5), step(6));
-    std::fs::write(folder.path().join("a.xml"), export).expect("there is room");
-    let text =
-        STRAIGHT_DRIVE.replace("{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}", "{trace: {file: a.xml}}");
-    let plan =
-        load_text(&text, &folder.path().join("a.yaml"), &Overrides::default(), &Registry::default().specs());
-    assert_eq!(
-        plan.expect("it is valid").mobility().expect("there are entities").entities[0].way[0].at,
-        5 * SECOND
-    );
+    assert_eq!(entities_in("a.xml", &export)[0].way[0].at, 5 * SECOND);
+}
+
+const SAME_IDS: &str = "<fcd-export><timestep time='0'><vehicle id='0' x='0' y='0'/><person id='0' x='9' y='0'/></timestep></fcd-export>";
+
+#[test]
+fn a_vehicle_and_a_person_with_the_same_id_are_two_entities() {
+    let names: Vec<_> = entities_in("a.xml", SAME_IDS).iter().map(|it| it.name.to_string()).collect();
+    assert_eq!(names, ["car-0", "car-person-0"]);
+}
+
+#[test]
+fn a_trace_that_would_be_misread_is_refused() {
+    let in_degrees = format!("<!-- <fcd-output.geo value=\"true\"/> -->{SAME_IDS}");
+    for (file, own, message) in [
+        (("a.xml", &*in_degrees), "", "the places are in degrees"),
+        (("a.xml", SAME_IDS), "columns: {entity: type}", "has no columns"),
+        (("a.csv", "time,entity,x,y\n0,a,0,0\n1,,0,0\n"), "", "a.csv:3:3"),
+    ] {
+        let error = traced(&[file], [own, ""]).expect_err("it is refused");
+        assert!(error.contains(message), "{error}");
+    }
+}
+
+#[test]
+fn points_far_from_all_nodes_and_entities_that_are_never_there_get_a_notice() {
+    let notices = |x: u32, own| {
+        let table = format!("time,x,y\n0,0,0\n60,{x},0\n");
+        traced(&[("a.csv", &table)], [own, ""]).unwrap().notices.join("\n")
+    };
+    assert_eq!(notices(50_000, "gap: 60s"), "");
+    assert!(notices(5_000_000, "").contains("1 point far from all nodes, up to 5,000 km"));
+    assert!(notices(500, "gap: 59s").contains("never there: 1 of 1"));
+}
+
+#[test]
+fn a_table_of_jobs_and_a_trace_keep_the_distance_of_their_dates() {
+    let starts = |job: &str| {
+        let trace = "time,x,y\n2024-05-01 08:00,0,0\n2024-05-01 09:00,500,0\n";
+        let more =
+            "resources: {cpu: {}}\nworkload: {file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: start}}";
+        let plan = traced(&[("a.csv", trace), ("jobs.csv", &format!("start\n{job}\n"))], ["", more]).unwrap();
+        let jobs = plan.workload().expect("there are jobs").jobs(&plan.instance.container, 0);
+        [
+            plan.mobility().expect("there are entities").entities[0].way[0].at / SECOND,
+            jobs[0].arrives / SECOND,
+        ]
+    };
+    assert_eq!(starts("2024-05-01 08:45"), [0, 2_700]);
+    assert_eq!(starts("2024-05-01 07:59"), [60, 0]);
+    assert_eq!(starts("2019-05-01 08:45"), [0, 0]);
 }
 
 #[test]

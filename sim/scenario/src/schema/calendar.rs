@@ -4,7 +4,11 @@
 
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime};
 use huddle_problem::plan::Nanos;
+use huddle_problem::wording::milliseconds;
+use huddle_problem::workload::{Source, Workload};
 use itertools::Itertools;
+
+use crate::findings::Findings;
 
 /// Larger times are taken to count from 1970. As floats, they are exact only to a microsecond.
 pub const CALENDAR: f64 = 1e8;
@@ -28,19 +32,44 @@ pub fn moment(text: &str) -> Option<f64> {
     Some(moment.and_utc().timestamp_micros() as f64 / 1e6)
 }
 
-/// For files with a date of their start (in seconds since 1970) and a length, how long after the start of the run each begins, if that is
-/// later. They keep their distance, so that one log can be divided among files. A file that begins more than a week after all earlier ones
-/// have ended is taken for another log, and begins with the run.
-pub fn delays<File>(files: impl IntoIterator<Item = (f64, Nanos, File)>) -> Vec<(File, Nanos)> {
+/// A file with dates, as it was read.
+pub struct Dated<'a> {
+    /// The field that names it.
+    pub field: String,
+    /// Its first date, in seconds since 1970.
+    pub date: f64,
+    /// All its times, which count from that date.
+    pub times: Vec<&'a mut Nanos>,
+}
+
+impl<'a> Dated<'a> {
+    /// The table of a workload, if it has dates.
+    pub fn jobs(field: String, workload: &'a mut Workload) -> Option<Self> {
+        let Source::Listed(jobs) = &mut workload.source else { return None };
+        Some(Self {
+            field,
+            date: workload.date?,
+            times: jobs.iter_mut().map(|job| &mut job.arrives).collect(),
+        })
+    }
+}
+
+/// Lets files begin when their dates say. They keep their distance, so that one log can be divided among files. A file that begins more
+/// than a week after all earlier ones have ended is taken for another log, and begins with the run.
+pub fn put_on_one_clock<'a>(files: impl Iterator<Item = Dated<'a>>, findings: &Findings) {
     const WEEK: f64 = 7.0 * 24.0 * 3_600.0;
     let (mut first, mut last) = (0.0, f64::NEG_INFINITY);
-    let files = files.into_iter().sorted_by(|one, other| one.0.total_cmp(&other.0));
-    let delays = files.map(|(date, length, file)| {
+    for Dated { field, date, times } in files.sorted_by(|one, other| one.date.total_cmp(&other.date)) {
         if date > last + WEEK {
             first = date;
         }
-        last = last.max(date + length as f64 / 1e9);
-        (file, (((date - first) * 1e6).round() as Nanos).saturating_mul(1_000))
-    });
-    delays.filter(|(_, delay)| *delay > 0).collect()
+        last = last.max(date + times.iter().map(|time| **time).max().unwrap_or(0) as f64 / 1e9);
+        let delay = (((date - first) * 1e6).round() as Nanos).saturating_mul(1_000);
+        times.into_iter().for_each(|time| *time = time.saturating_add(delay));
+        if delay > 0 {
+            let later = milliseconds(delay as f64 / 1e6);
+            findings
+                .notice(format!("{field}: by its dates, the file begins {later} after the start of the run"));
+        }
+    }
 }

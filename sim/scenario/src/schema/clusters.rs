@@ -1,6 +1,7 @@
 //! The section `clusters`: who leads, and how entities choose whom they obey.
 
 use huddle_problem::mobility::{Leaders, Mobility, Obedience, Preference, Signal};
+use huddle_problem::workload::Workload;
 
 use super::entities::{self, Plane};
 use super::lookup::{NODE_LIST, read_listed};
@@ -51,7 +52,7 @@ choice! {
 }
 
 /// Reads what moves, which stands at `entities`, and the clusters that it moves among. Ways end with the limit on the time of the run.
-pub fn read(entities: &At, limit: Option<Nanos>) -> Option<Mobility> {
+pub fn read(entities: &At, limit: Option<Nanos>, workload: Option<&mut Workload>) -> Option<Mobility> {
     let at = entities.sibling("clusters")?;
     let mut obedience = (CLUSTERS.read)(&at)?;
     if !at.has("range") {
@@ -80,7 +81,7 @@ pub fn read(entities: &At, limit: Option<Nanos>) -> Option<Mobility> {
     let leaders = at.optional("leaders", read_leaders).map_or(Leaders::Elected(preference), Leaders::Given);
     let jobs_follow = at.field("jobs") == Some("follow");
     let plane = Plane::of(at.field("scale")?, entities)?;
-    let mut entities = entities.strictly(|at| entities::read(at, &plane))?;
+    let mut entities = entities.strictly(|at| entities::read(at, &plane, workload))?;
     let is_cut = limit.is_some_and(|limit| {
         entities.iter().any(|entity| entity.way.last().is_some_and(|last| last.at > limit))
     });

@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use huddle_problem::mobility::{Entity, Point, WayPoint};
 use huddle_problem::random::{Purpose, draw, unit};
-use huddle_problem::wording::milliseconds;
+use huddle_problem::workload::Workload;
 
-use super::calendar;
+use super::calendar::{Dated, put_on_one_clock};
 use super::prelude::*;
 pub use plane::Plane;
 use trace::Trace;
@@ -58,38 +58,34 @@ section! {
     }
 }
 
-/// Reads the section; what does not fit is left out.
-pub fn read(at: &At, plane: &Plane) -> Option<Vec<Entity>> {
-    let (mut entities, mut points): (Vec<Entity>, usize) = (Vec::new(), 0);
-    let mut dated = Vec::new();
+/// Reads the section; what does not fit is left out. A table of jobs with dates keeps its distance to traces with dates.
+pub fn read(at: &At, plane: &Plane, workload: Option<&mut Workload>) -> Option<Vec<Entity>> {
+    let (mut groups, mut count, mut points) = (Vec::new(), 0, 0);
     for (number, entry) in at.entries()?.enumerate() {
         let Some(group) = Movers::read(&entry) else { continue };
         let kind = group.r#type.clone().unwrap_or_default();
         let longest_leg = group.trace.as_ref().and_then(|trace| trace.gap).unwrap_or(Nanos::MAX);
         let (ways, date) = group.ways(&entry, plane, (number as u64) << 32).unwrap_or_default();
-        let end = || ways.iter().filter_map(|(_, way)| Some(way.last()?.at)).max().unwrap_or(0);
-        dated.extend(date.map(|date| {
-            (date, end(), (entry.key().to_owned(), entities.len()..entities.len() + ways.len()))
-        }));
+        count += ways.len();
         points += ways.iter().map(|(_, way)| way.len()).sum::<usize>();
-        for (name, way) in ways {
-            let name =
-                if name.is_empty() { entry.key().to_owned() } else { format!("{}-{name}", entry.key()) };
-            entities.push(Entity { name: name.into(), kind: Arc::clone(&kind), way, longest_leg });
-        }
-        if entities.len() > MOST_ENTITIES || points > MOST_POINTS {
+        if count > MOST_ENTITIES || points > MOST_POINTS {
             let message = format!("more than {MOST_ENTITIES} entities or {MOST_POINTS} points are too many");
             return entry.fail(message, None);
         }
+        let entities = ways.into_iter().map(|(name, way)| {
+            let name =
+                if name.is_empty() { entry.key().to_owned() } else { format!("{}-{name}", entry.key()) };
+            Entity { name: name.into(), kind: Arc::clone(&kind), way, longest_leg }
+        });
+        groups.push((entry.path().to_string(), date, entities.collect_vec()));
     }
-    for ((group, own), delay) in calendar::delays(dated) {
-        let points = entities[own].iter_mut().flat_map(|entity| &mut entity.way);
-        points.for_each(|point| point.at = point.at.saturating_add(delay));
-        let later = milliseconds(delay as f64 / 1e6);
-        at.findings.notice(format!(
-            "entities.{group}: by its dates, the trace begins {later} after the start of the run"
-        ));
-    }
+    let traces = groups.iter_mut().filter_map(|(field, date, entities)| {
+        let times = entities.iter_mut().flat_map(|entity| &mut entity.way).map(|point| &mut point.at);
+        Some(Dated { field: field.clone(), date: (*date)?, times: times.collect() })
+    });
+    let jobs = workload.and_then(|workload| Dated::jobs("workload".to_owned(), workload));
+    put_on_one_clock(traces.chain(jobs), at.findings);
+    let entities = groups.into_iter().flat_map(|(.., entities)| entities).collect_vec();
     if let Some(name) = entities.iter().map(|entity| &entity.name).duplicates().next() {
         return at.fail(format!("two entities are called {}", quoted(name)), "rename one of their groups");
     }

@@ -4,10 +4,9 @@ use std::sync::Arc;
 
 use huddle_problem::framework::*;
 use huddle_problem::model::Demand;
-use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{Kind, Resource, Room, Source, Until, Workload};
 
-use super::calendar;
+use super::calendar::{Dated, put_on_one_clock};
 use super::prelude::*;
 use super::workload;
 
@@ -116,23 +115,13 @@ pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
         let (name, entry) = (at.key().into(), entry.unwrap_or(ContainerId::at(number % container.len())));
         Some(Framework { name, workload: Arc::new(workload), entry, host, idle, startup, controller })
     };
-    let frameworks: Option<Vec<_>> = at.entries()?.enumerate().map(read).collect_vec().into_iter().collect();
-    Some(on_one_clock(at, frameworks?))
-}
-
-/// Lets tables with dates begin when their dates say.
-fn on_one_clock(at: &At, mut frameworks: Vec<Framework>) -> Vec<Framework> {
+    let all = at.entries()?.enumerate().map(read).collect_vec();
+    let mut frameworks: Vec<_> = all.into_iter().collect::<Option<_>>()?;
     let dated = frameworks.iter_mut().filter_map(|Framework { name, workload, .. }| {
-        let date = workload.date?;
-        let Source::Listed(jobs) = &mut Arc::make_mut(workload).source else { return None };
-        Some((date, jobs.last()?.arrives, (name, jobs)))
+        Dated::jobs(format!("frameworks.{name}"), Arc::make_mut(workload))
     });
-    for ((name, jobs), delay) in calendar::delays(dated) {
-        jobs.iter_mut().for_each(|job| job.arrives = job.arrives.saturating_add(delay));
-        let later = milliseconds(delay as f64 / 1e6);
-        at.findings.notice(format!("frameworks.{name}: by the dates in its table, its first job arrives {later} after the start of the run"));
-    }
-    frameworks
+    put_on_one_clock(dated, at.findings);
+    Some(frameworks)
 }
 
 /// Reads the jobs of a framework. They need an end, since hosts come back only then.

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use huddle_problem::diagnostic::{Finding, TextPosition};
 use huddle_problem::mobility::{Point, WayPoint};
-use huddle_problem::wording::counted;
+use huddle_problem::wording::{count, counted};
 use indexmap::{IndexMap, IndexSet};
 
 use super::{NamedWay, Plane};
@@ -64,6 +64,12 @@ const MOST_NAMES: usize = 20_000;
 /// Seconds in a hundred years: no point may be farther from the first one in the file.
 const CENTURY: f64 = 3_155_760_000.0;
 
+/// A point is suspicious if it is so many metres farther from the middle of the nodes than they are apart.
+const FAR: f64 = 100_000.0;
+
+/// What SUMO writes into the comment at the top of a file that has degrees.
+const IN_DEGREES: &str = r#"<fcd-output.geo value="true""#;
+
 /// What SUMO writes for both coordinates of something that is nowhere, such as a person who has not set out yet.
 const NOWHERE: f64 = -1_073_741_824.0;
 
@@ -72,6 +78,9 @@ impl Trace {
     pub fn ways(&self, at: &At, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
         let (path, file) = (at.findings.file(&self.file), at.get("file")?);
         let is_fcd = self.file.to_lowercase().trim_end_matches(".gz").ends_with(".xml");
+        if let Some(columns) = at.get("columns").filter(|_| is_fcd) {
+            return columns.on_key().fail("the FCD export of SUMO has no columns", "leave out `columns`");
+        }
         let mut stops =
             Stops { path: &path, plane, first: None, by_entity: IndexMap::new(), likely_column: None };
         let text = source::read_text_up_to(&path, BYTES_MAX);
@@ -86,23 +95,44 @@ impl Trace {
         read.map_err(|finding| file.report(finding)).ok()?;
         let (start, column) = (stops.start(), stops.likely_column.take());
         let (ways, dropped) = stops.ways(start);
-        if let Some(column) = column {
-            at.findings.notice(format!(
-                "{}: all points are taken for the way of one entity; if {} tells several apart, write `columns: {{entity: {column}}}`",
-                file.path(),
-                quoted(&column)
-            ));
-        }
-        if dropped > 0 {
-            at.findings.notice(format!(
-                "{}: {} left out, since the same entity is somewhere else at that time; if they belong to several entities, name their \
-                 column with `columns: {{entity: NAME}}`",
-                file.path(),
-                counted(dropped, "point")
-            ));
+        let column = column.map(|column| {
+            let name = quoted(&column);
+            format!("all points are taken for the way of one entity; if {name} tells several apart, write `columns: {{entity: {column}}}`")
+        });
+        let dropped = (dropped > 0).then(|| {
+            let advice =
+                "; if they belong to several entities, name their column with `columns: {entity: NAME}`";
+            let (points, advice) = (counted(dropped, "point"), if is_fcd { "" } else { advice });
+            format!("{points} left out, since the same entity is somewhere else at that time{advice}")
+        });
+        for remark in [column, dropped, far_away(&ways, plane), self.never_there(&ways)].into_iter().flatten()
+        {
+            at.findings.notice(format!("{}: {remark}", file.path()));
         }
         Some((ways, Some(start).filter(|start| *start > CALENDAR)))
     }
+
+    /// Says so if entities never go from one point to the next.
+    fn never_there(&self, ways: &[NamedWay]) -> Option<String> {
+        let is_leg = |[from, to]: &[WayPoint; 2]| self.gap.is_none_or(|gap| to.at - from.at <= gap);
+        let absent = ways.iter().filter(|(_, way)| !way.array_windows().any(is_leg)).count();
+        let why =
+            if self.gap.is_some() { "no two points within `gap` of each other" } else { "a single point" };
+        (absent > 0).then(|| format!("entities with {why} are never there: {absent} of {}", ways.len()))
+    }
+}
+
+/// Says so if points are so far from all nodes that they are probably wrong, such as the `0,0` of a receiver without a signal.
+fn far_away(ways: &[NamedWay], Plane { corners: [low, high], .. }: &Plane) -> Option<String> {
+    let (middle, most) =
+        (Point { x: low.x.midpoint(high.x), y: low.y.midpoint(high.y) }, FAR + low.distance(*high));
+    let distances = ways.iter().flat_map(|(_, way)| way).map(|point| point.place.distance(middle));
+    let far = distances.filter(|metres| *metres > most).collect_vec();
+    let (points, farthest) = (counted(far.len() as u64, "point"), far.into_iter().reduce(f64::max)? / 1e3);
+    Some(format!(
+        "the ways have {points} far from all nodes, up to {} km; look for rows without a real position, and for swapped columns",
+        count(farthest.round() as u64)
+    ))
 }
 
 /// The lowest and the highest number that fits.
@@ -161,10 +191,10 @@ impl Stops<'_> {
     }
 
     /// Adds a point by its coordinates, in the order of the columns, unless it is nowhere.
-    fn add(&mut self, entity: Option<&str>, time: f64, [x, y]: [f64; 2]) {
+    fn add(&mut self, entity: &str, time: f64, [x, y]: [f64; 2]) {
         if x != NOWHERE && y != NOWHERE {
             let place = self.plane.project([x, y]).unwrap_or(Point { x, y });
-            self.by_entity.entry(entity.unwrap_or_default().to_owned()).or_default().push((time, place));
+            self.by_entity.entry(entity.to_owned()).or_default().push((time, place));
         }
     }
 
@@ -221,7 +251,12 @@ impl Stops<'_> {
                 number(one, &|cell| self.coordinate(cell, 0))?,
                 number(other, &|cell| self.coordinate(cell, 1))?,
             ];
-            self.add(entity.map(|entity| &*row[entity].text), time, place);
+            if let Some(column) = entity.filter(|column| row[*column].text.is_empty()) {
+                let message =
+                    format!("the cell in the column {} is empty, expected a name", quoted(heading[column]));
+                return Err(Mistake::new(row[column].at, message));
+            }
+            self.add(entity.map_or("", |entity| &row[entity].text), time, place);
             others.retain_mut(|(column, names, numbers)| {
                 let number = names.insert_full(row[*column].text.to_string()).0;
                 numbers.resize(self.by_entity.values().map(Vec::len).sum(), number);
@@ -257,6 +292,21 @@ impl Stops<'_> {
                 mistake((place.row as usize, place.col as usize, message))
             })
         };
+        if let Some(start) = text[..document.root_element().range().start].find(IN_DEGREES)
+            && !self.plane.is_on_earth()
+        {
+            let (place, hint) = (
+                document.text_pos_at(start),
+                "run SUMO without `--fcd-output.geo`, or give nodes only `latitude` and `longitude`",
+            );
+            let message = "the places are in degrees, but the nodes have `x` and `y` in metres".to_owned();
+            return Err(Finding {
+                hint: Some(hint.to_owned()),
+                ..mistake((place.row as usize, place.col as usize, message))
+            });
+        }
+        // A vehicle and a person can have the same id.
+        let mut first_tags = HashMap::new();
         for step in document.root_element().children().filter(|node| node.has_tag_name("timestep")) {
             let time = number(step, "time", &|value| self.time(value))?;
             self.first.get_or_insert(time);
@@ -265,7 +315,9 @@ impl Stops<'_> {
                 let names = if self.plane.is_on_earth() { ["y", "x"] } else { ["x", "y"] };
                 let [one, other] =
                     [0, 1].map(|axis| number(entity, names[axis], &|value| self.coordinate(value, axis)));
-                self.add(entity.attribute("id"), time, [one?, other?]);
+                let (id, tag) = (entity.attribute("id").unwrap_or_default(), entity.tag_name().name());
+                let apart = (*first_tags.entry(id).or_insert(tag) != tag).then(|| format!("{tag}-{id}"));
+                self.add(apart.as_deref().unwrap_or(id), time, [one?, other?]);
             }
         }
         if self.by_entity.is_empty() {
