@@ -26,7 +26,7 @@ use crate::wording::list;
 
 pub const HELP: &str = "\
 Examples:
-  kubectl get no,ns,po,deploy,sts,ds,jobs,pdb,pvc,pv,sc,pc,quota,limits \\
+  kubectl get no,ns,po,deploy,sts,ds,jobs,hpa,pdb,pvc,pv,sc,pc,quota,limits \\
       -A -o json > cluster.json
   huddle ask lose --each zone -f cluster.json
       does everything run again if a zone is lost? Which pods do not, and why?

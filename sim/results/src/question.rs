@@ -289,8 +289,16 @@ impl<'a> Cluster<'a> {
         let Some(first) = groups.first() else { return Ok(None) };
         let pods = counted(groups.iter().map(|group| group.count).sum(), "running pod");
         let more = if groups.iter().all(|group| group.of == first.of) { "" } else { " and other workloads" };
+        let fails = |owner: &&Owner| {
+            let lost: u64 = groups.iter().filter(|it| it.of == owner.to_string()).map(|it| it.count).sum();
+            lost > 0 && owner.retries.is_some_and(|retries| retries.is_exceeded(lost as usize))
+        };
+        let failing = self.directory.owners.values().filter(|owner| owner.retries.is_some()).find(fails);
+        let failure = failing.map_or(String::new(), |job| {
+            format!(" In the cluster, {job} then fails: it has too few retries left.")
+        });
         Ok(Some(format!(
-            " This assumes that waiting pods of a higher priority first preempt {pods} of {}{more}.",
+            " This assumes that waiting pods of a higher priority first preempt {pods} of {}{more}.{failure}",
             first.of
         )))
     }

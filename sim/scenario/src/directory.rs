@@ -48,7 +48,7 @@ pub struct Owner {
     pub kind: String,
     /// Its namespace; empty for a kind of job.
     pub namespace: String,
-    /// Its name.
+    /// Its name; empty for the kind that stands in for pods if there are none.
     pub name: String,
     /// The labels of its pods.
     pub labels: Labels,
@@ -248,7 +248,8 @@ impl Directory {
         let found = self.owners.iter().filter(|(_, owner)| is_meant(owner));
         let Some((_, first)) = found.clone().next() else {
             let place = namespace.map_or(String::new(), |namespace| format!(" in the namespace {namespace}"));
-            let hint = advice(name, self.owners.values().map(|owner| &owner.name));
+            let hint =
+                advice(name, self.owners.values().map(|owner| &owner.name).filter(|it| !it.is_empty()));
             let ended = if matches!(wanted, Some("job" | "cronjob")) {
                 ", or it is suspended or has ended"
             } else {

@@ -145,8 +145,7 @@ fn convert(sources: &[Source], name: &str, interest: Interest) -> Result<(Adopte
         missing: objects.missing(),
     };
     if directory.owners.is_empty() {
-        let name = page::EXAMPLE.to_owned();
-        directory.owners.insert(name.clone(), Owner { name, is_planned: true, ..Owner::default() });
+        directory.owners.insert(page::EXAMPLE.to_owned(), Owner { is_planned: true, ..Owner::default() });
     }
     Ok((Adopted { text, notices }, directory))
 }

@@ -662,3 +662,149 @@ fn a_container_that_only_outdated_pods_have_gets_a_notice() {
     };
     assert!(told(&saved(&web("paused: true"))) && !told(&up_to_date));
 }
+
+/// A Deployment in a dump whose pods have a core each, and run on these nodes.
+fn web_on(nodes: &[&str]) -> String {
+    let web = saved(&controller("Deployment", "web", "cpu: 1", [&format!("replicas: {}", nodes.len()), ""]));
+    let pods =
+        (0..).zip(nodes).map(|(n, node)| pod(&format!("web-{n}"), ("Deployment", "web"), (1, node), RUNS));
+    web + &pods.collect::<String>()
+}
+
+#[test]
+fn a_new_daemonset_waits_on_a_full_node_unless_it_may_preempt() {
+    let waiting = |of_pods: &str| {
+        let agent = controller("DaemonSet", "agent", "cpu: 500m", ["", of_pods]);
+        let (text, code) = ask_about(Cluster::with(&["a"], 1), &(web_on(&["a-0"; 4]) + &agent), "pending");
+        assert_eq!(code, Some(1), "{text}");
+        ["daemonset/agent -n shop: 1 of 1", "deployment/web -n shop: 1 of 4"]
+            .map(|group| text.contains(group))
+    };
+    assert_eq!(waiting(""), [true, false]);
+    assert_eq!(waiting("priorityClassName: system-node-critical"), [false, true]);
+    assert_eq!(waiting("priority: 9, preemptionPolicy: Never"), [true, false]);
+}
+
+#[test]
+fn a_pod_that_a_daemonset_preempts_takes_room_on_another_node() {
+    let agent = controller("DaemonSet", "agent", "cpu: 1", ["", "priorityClassName: system-node-critical"]);
+    let (text, _) =
+        ask_about(Cluster::with(&["a"], 2), &(web_on(&["a-0"; 4]) + &agent), "fit deployment/web");
+    assert!(text.starts_with("Yes: 2 more"), "{text}");
+}
+
+#[test]
+fn a_manifest_replaces_the_pods_of_a_daemonset() {
+    let agent = |requests, of_pods| controller("DaemonSet", "agent", requests, ["", of_pods]);
+    let before = saved(&agent("cpu: 2", ""))
+        + &pod("agent-1", ("DaemonSet", "agent"), (2, "a-0"), RUNS)
+        + &web_on(&["a-0"; 2]);
+    let more = controller("Deployment", "more", "cpu: 1", ["", ""]);
+    let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), &[&before, &objects.concat()]);
+    assert!(fits(&[&agent("cpu: 2", "")]) && !fits(&[&agent("cpu: 2", ""), &more]));
+    assert!(!fits(&[&agent("cpu: 3", "")]));
+    assert!(fits(&[&agent("cpu: 1", ""), &more]));
+    assert!(fits(&[&agent("cpu: 2", "nodeSelector: {gpu: a100}"), &more]));
+}
+
+#[test]
+fn the_pod_of_a_daemonset_waits_if_a_limit_range_rejects_it() {
+    let range = object("v1", "LimitRange", "all", "spec: {limits: [{type: Container, max: {cpu: 1}}]}");
+    let agent = controller("DaemonSet", "agent", "cpu: 2", ["", ""]);
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&range, &agent]));
+}
+
+#[test]
+fn a_controller_that_is_scaled_down_deletes_the_pods_that_wait_and_then_the_crowded_ones() {
+    let before = web_on(&["a-1", "a-0", "a-0", "a-0", "''"]);
+    let wide = controller("Deployment", "wide", "cpu: 3", ["replicas: 2", ""]);
+    let fits = |manifest: &str| all_fit(Cluster::with(&["a"], 2), &[&before, manifest, &wide]);
+    let web = |own| controller("Deployment", "web", "cpu: 1", [own, ""]);
+    assert!(fits(&web("replicas: 2")) && !fits(&web("replicas: 3")));
+    let limit = |most: u32| {
+        let spec = format!("spec: {{scaleTargetRef: {{kind: Deployment, name: web}}, maxReplicas: {most}}}");
+        object("autoscaling/v2", "HorizontalPodAutoscaler", "web", &spec)
+    };
+    assert!(fits(&limit(2)) && !fits(&(limit(9) + &web("replicas: 2"))));
+}
+
+#[test]
+fn a_statefulset_that_is_scaled_down_deletes_the_pods_with_the_highest_numbers() {
+    let set = |own| controller("StatefulSet", "db", "cpu: 3", [own, ""]);
+    let fits = |nodes: [&str; 2]| {
+        let pods = [0, 1].map(|n| {
+            pod(
+                &format!("db-{n}"),
+                ("StatefulSet", "db"),
+                (5 - 2 * u32::from(nodes[n] == "a-0"), nodes[n]),
+                RUNS,
+            )
+        });
+        all_fit(Cluster::with(&["a"], 1), &[&saved(&set("replicas: 2")), &pods.concat(), &set("replicas: 1")])
+    };
+    assert!(fits(["a-0", "''"]) && !fits(["''", "a-0"]));
+}
+
+#[test]
+fn a_job_that_is_suspended_gives_up_its_room() {
+    let job = |own| controller("Job", "it", "cpu: 3", [own, ""]);
+    let before = saved(&job("")) + &pod("it-1", ("Job", "it"), (3, "a-0"), RUNS);
+    let web = controller("Deployment", "web", "cpu: 3", ["", ""]);
+    let fits = |own| all_fit(Cluster::with(&["a"], 1), &[&before, &job(own), &web]);
+    assert!(fits("suspend: true") && !fits(""));
+}
+
+#[test]
+fn pending_says_if_preemption_makes_a_job_fail() {
+    let says = |retries: u32| {
+        let job = saved(&controller(
+            "Job",
+            "it",
+            "cpu: 2",
+            [&format!("parallelism: 2, backoffLimit: {retries}"), ""],
+        ));
+        let pods = ["it-1", "it-2"].map(|name| pod(name, ("Job", "it"), (2, "a-0"), RUNS)).concat();
+        let urgent = controller("Deployment", "urgent", "cpu: 4", ["", "priority: 9"]);
+        ask_about(Cluster::with(&["a"], 1), &[job, pods, urgent].concat(), "pending").0.contains("then fails")
+    };
+    assert!(says(1) && !says(2));
+}
+
+#[test]
+fn a_manifest_that_changes_nothing_does_not_get_around_a_quota() {
+    let web = controller("Deployment", "web", "cpu: 1", ["", ""]);
+    let refused =
+        "status: {conditions: [{type: ReplicaFailure, status: 'True', reason: FailedCreate}]}, spec:";
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&saved(&web).replacen("spec:", refused, 1), &web]));
+}
+
+#[test]
+fn the_manifest_of_a_limit_range_counts_before_the_dump_too() {
+    let range = |cores: u32| {
+        object(
+            "v1",
+            "LimitRange",
+            "all",
+            &format!("spec: {{limits: [{{type: Container, defaultRequest: {{cpu: {cores}}}}}]}}"),
+        )
+    };
+    let web = controller("Deployment", "web", "", ["", ""]);
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&range(5), &saved(&range(1)), &web]));
+}
+
+#[test]
+fn a_budget_without_a_namespace_gets_a_notice_if_default_has_no_pods() {
+    let budget = object("policy/v1", "PodDisruptionBudget", "web", "spec: {minAvailable: 1}");
+    let says = |budget: &str| {
+        ask_about(Cluster::with(&["a"], 1), &(web_on(&["a-0"]) + budget), "pending")
+            .0
+            .contains("has no `metadata.namespace`")
+    };
+    assert!(says(&budget.replace("namespace: shop", "")) && !says(&budget));
+}
+
+#[test]
+fn the_kind_that_stands_in_for_pods_cannot_be_asked_about() {
+    let ended = Cluster::with(&["a"], 1).place().run("ask fit example -f cluster.json");
+    assert_eq!(ended.error, "error: there is no `example`\n");
+}

@@ -106,9 +106,8 @@ fn a_daemon_set_takes_room_on_new_nodes_but_not_where_it_cannot_run() {
     let cluster = || Cluster::with(&["a"], 2).deploy("web", cores("3"), &[""]);
     let on_first = made_pod("name: agent-1, labels: {app: agent}", 2, "nodeName: a-0", "");
     assert_eq!(pending_with(cluster(), &(daemon_set("cpu: 2") + &on_first)).0, "1 of 1 pod waits.");
-    assert!(
-        pending_with(cluster(), &daemon_set("cpu: 2, nvidia.com/gpu: 1")).0.starts_with("No pod has to wait")
-    );
+    let (line, _) = pending_with(cluster(), &daemon_set("cpu: 2, nvidia.com/gpu: 1"));
+    assert_eq!(line, "2 of 3 pods wait. There is room for 1 more without a node yet.");
 }
 
 #[test]
@@ -438,7 +437,7 @@ fn what_the_cluster_says_of_a_budget_or_of_a_pod_is_not_passed_over() {
 fn a_new_daemon_set_has_no_room_where_other_pods_hold_it() {
     let fields = format!("spec: {{template: {{spec: {}}}}}", cores("2"));
     let (_, all) = pending_with(one_on_each_node(), &object("apps/v1", "DaemonSet", "agent", &fields));
-    assert!(all.contains("agent has no room on the node a-0 and 2 more"), "{all}");
+    assert!(all.contains("has no room on the node a-0 (too little cpu) and 2 more"), "{all}");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::object::{
-    Labels, Machine, NodeTerm, NodeTerms, Object, PORT, PodSpec, Taint, has_all, is_not_ready,
+    Labels, Machine, NodeTerm, NodeTerms, Object, PORT, Pod, PodSpec, Taint, has_all, is_not_ready,
 };
 use super::objects::Objects;
 use super::quantity::{Amounts, Quantity, is_bytes};
@@ -51,6 +51,13 @@ impl<'o> Node<'o> {
         let amounts = if status.allocatable.is_empty() { &status.capacity } else { &status.allocatable };
         let amounts = if is_ready { amounts.clone() } else { Amounts::new() };
         Self { name: &metadata.name, labels, taints, is_ready, amounts, marks: Vec::new() }
+    }
+
+    /// Sets aside what a pod needs that never leaves it.
+    pub fn take(&mut self, needs: &Amounts) {
+        for (resource, free) in &mut self.amounts {
+            free.0 = (free.0 - needs.get(resource).map_or(0, |amount| amount.0)).max(0);
+        }
     }
 
     pub fn is_cordoned(&self) -> bool {
@@ -103,6 +110,8 @@ pub(super) struct Cluster<'o> {
     pub nodes: Vec<Node<'o>>,
     /// The position of each node that is ready, by name.
     positions: BTreeMap<&'o str, usize>,
+    /// The pods that have lost their room to one of a DaemonSet, by their numbers.
+    pub preempted: BTreeSet<usize>,
     /// The labels that become attributes, with their names as such.
     pub labels: BTreeMap<String, String>,
     /// The same for resources.
@@ -220,6 +229,11 @@ impl<'o> Cluster<'o> {
     /// The position of the node on which a pod runs, if that node is there and ready.
     pub fn node_of(&self, pod: &PodSpec) -> Option<usize> {
         self.positions.get(&*pod.node_name).copied()
+    }
+
+    /// The same, unless the pod has lost its room there.
+    pub fn runs(&self, pod: &Pod) -> Option<usize> {
+        self.node_of(&pod.spec).filter(|_| !self.preempted.contains(&pod.number))
     }
 
     /// Whether any node has some of a resource.

@@ -6,6 +6,8 @@ mod fixed;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use huddle_problem::wording::counted;
+use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::Interest;
@@ -13,12 +15,12 @@ use super::budgets;
 use super::cluster::Cluster;
 use super::object::{Controller, Object, PORT, Pod, PodSpec, StatusCondition, is_not_ready};
 use super::objects::{Identity, Objects, identity};
-use super::owners::{Family, families, misplaced, without_hash};
-use super::quantity::{Amounts, Quantity};
+use super::owners::{Family, families, misplaced, ordinal, wanted, without_effect, without_hash};
+use super::quantity::{Amounts, Quantity, combined};
 use super::volumes::{Claimant, DISK, Reach, Volumes};
 use crate::directory::Owner;
-use differences::{differences, displaced};
-use fixed::place_fixed;
+use differences::{about_manifest, differences, displaced};
+use fixed::{add_missing, is_fixed, keep_running};
 
 /// Notices for those who run the scenario. They say nothing about where the pods of the cluster go.
 const DIFFER: &str = "differ in what they need, and become a kind for each";
@@ -36,6 +38,7 @@ pub(super) fn is_about_pods(notice: &str) -> bool {
 }
 
 /// All pods.
+#[derive(Default)]
 pub(super) struct Workload<'o> {
     pub kinds: Vec<Kind<'o>>,
     /// Pods that never leave their nodes (those of a DaemonSet, and static pods): one of each sort, and the nodes with such pods.
@@ -102,17 +105,10 @@ pub(super) fn gather<'o>(
         (families(objects), selected_labels(objects, interest), autoscalers(objects));
     // Questions about lost nodes compare with what runs now, so there the old pods stay.
     families.values_mut().for_each(|it| it.is_replaced = it.is_changed() && interest != Interest::Moves);
-    let [running, replaced] = [false, true].map(|is_replaced| {
-        let pods = families.values().filter(|it| it.is_replaced == is_replaced).flat_map(|it| &it.pods);
-        pods.copied().filter(|pod| cluster.node_of(&pod.spec).is_some()).collect_vec()
-    });
-    let mut volumes = Volumes::new(&running, &replaced, objects);
-    let bound = objects.pods.values().filter(|pod| !pod.has_ended());
-    let mut used = bound.filter_map(|pod| Some((cluster.node_of(&pod.spec)?, pod))).into_group_map();
-    let replaced = BTreeSet::from_iter(replaced.iter().map(|pod| pod.number));
-    used.values_mut().for_each(|pods| pods.retain(|pod| !replaced.contains(&pod.number)));
-    let (mut kinds, mut fixed, mut daemons) = (Vec::new(), Vec::new(), BTreeMap::new());
-    notices.splice(..0, misplaced(objects));
+    for (owner, family) in &mut families {
+        scale(owner, family, scaled.get(owner), objects, cluster, notices);
+    }
+    notices.splice(..0, misplaced(objects).or_else(|| without_effect(objects)));
     notices.extend(displaced(objects, cluster));
     let is_single =
         |([kind, ..], family): &(&Identity, &Family)| kind == "Pod" && family.model().spec.is_bound();
@@ -120,26 +116,25 @@ pub(super) fn gather<'o>(
         notices
             .push(format!("{}: pods without a controller, such as {name}, {RETURN}", family.model().place));
     }
-    let is_fixed = |kind: &str| kind == "DaemonSet" || kind == "Node";
-    let on_each_node = families.iter().filter(|([kind, ..], _)| is_fixed(kind));
-    // Where room is short, those of a higher priority get it.
-    for ([kind, namespace, name], family) in
-        on_each_node.sorted_by_key(|(_, family)| Reverse(family.model().spec.priority.unwrap_or(0)))
-    {
-        let placed = place_fixed((name, family), &used, cluster, notices);
-        if kind == "DaemonSet" && !placed.is_empty() {
-            let nodes = placed.iter().flat_map(|(_, nodes)| nodes).copied();
-            daemons.insert(format!("daemonset/{name} -n {namespace}"), nodes.collect());
-        }
-        fixed.extend(placed);
-    }
+    let mut workload = Workload::default();
+    let mut unplaced = place_fixed(&families, objects, cluster, &mut workload, notices);
+    let [running, replaced] = [false, true].map(|is_replaced| {
+        let pods = families.values().filter(|it| it.is_replaced == is_replaced).flat_map(|it| &it.pods);
+        pods.copied().filter(|pod| cluster.runs(pod).is_some()).collect_vec()
+    });
+    let mut volumes = Volumes::new(&running, &replaced, objects);
+    let Workload { kinds, fixed, .. } = &mut workload;
     for (number, (owner, mut family)) in families.into_iter().enumerate() {
         let owner @ [kind, _, name] = &owner;
-        if is_fixed(kind) {
+        if let Some(unplaced) = unplaced.remove(owner) {
+            if !matches!(interest, Interest::Waiting(_)) {
+                continue;
+            }
+            kinds.extend(kinds_of(&family, owner, (number, 0), unplaced, &selected, cluster));
             // Those that wait are like any other pods. Their affinity names their node.
-            family.pods.retain(|pod| !pod.spec.is_bound());
-            family.controller = None;
-            if family.pods.is_empty() || !matches!(interest, Interest::Waiting(_)) {
+            family.pods.retain(|pod| !pod.spec.is_bound() && !family.is_replaced);
+            (family.controller, family.wanted) = (None, 0);
+            if family.pods.is_empty() {
                 continue;
             }
         }
@@ -148,30 +143,18 @@ pub(super) fn gather<'o>(
             |pod: &&Pod| waits_for_old_pods && !pod.has_ended() && is_stuck(pod, objects, cluster);
         family.pods.extend(family.gone.iter().copied().filter(is_awaited));
         family.stranded = family.pods.iter().filter(|pod| is_on_silent_node(pod, objects, cluster)).count();
-        let own = family.wanted(kind);
-        // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the target that a manifest brings.
-        let limits = scaled.get(owner).filter(|(.., is_able)| own > 0 && (*is_able || family.is_written()));
-        // After a manifest, it goes back to as many pods as there are now.
-        let needed = if family.is_replaced { own.max(family.pods.len()) } else { own };
-        let wanted = limits.map_or(own, |(least, most, _)| needed.clamp(*least, *most));
-        if wanted != own && !family.is_written() {
-            let place = &family.model().place;
-            notices.push(format!("{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its HorizontalPodAutoscaler says"));
-        }
+        let wanted = family.wanted;
         // Without `replicas`, something else may have scaled it.
         let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
         let scale = if is_given || kind == "Pod" { wanted } else { wanted.max(family.pods.len()) };
-        if family.controller.is_some_and(|it| it.status.is_held_up) && !family.pods.is_empty() {
-            let (place, fields) = (&family.model().place, "`paused`, a `partition` or `OnDelete`");
-            notices.push(format!("{place}: the pods of {name} are not as its manifest says; here, they all stay, since it has {fields}"));
-        }
+        notices.extend(about_manifest(&family, name).map(|it| format!("{}: {it}", family.model().place)));
         // While a rollout is paused, the ReplicaSet of each pod makes another like it, whatever the template says.
         if family.has_outdated_pods(kind) && wanted <= family.pods.len() {
             family.controller.take_if(|it| it.spec.paused == Some(true));
         }
         let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name))
             || family.pods.iter().any(|pod| interest == Interest::More(&pod.metadata.name));
-        let mut replicas = replicas((owner, &family), (wanted, with_next), objects, cluster, &mut volumes);
+        let mut replicas = replicas((owner, &family), with_next, objects, cluster, &mut volumes);
         // Other questions are about what happens once such a node is gone.
         if (kind == "StatefulSet" || waits_for_old_pods) && matches!(interest, Interest::Waiting(_)) {
             let is_held =
@@ -185,17 +168,81 @@ pub(super) fn gather<'o>(
             |it: &Replica| family.controller.is_none() && interest == Interest::More(&it.pod.metadata.name);
         replicas.iter_mut().for_each(|it| it.is_model |= is_named(it));
         let made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
-        notices.extend(differences(&family, owner, (wanted, with_next), &made, &selected, cluster));
+        notices.extend(differences(&family, owner, with_next, &made, &selected, cluster));
         kinds.extend(made);
     }
     volumes.finish(cluster, notices);
     // Ports that only pods on each node need are taken, and nobody else asks for them.
     let is_asked = |resource: &str| kinds.iter().any(|kind| kind.requests.contains_key(resource));
     cluster.resources.retain(|resource, _| !resource.starts_with(PORT) || is_asked(resource));
-    budgets::keep(objects, &mut kinds, &fixed, notices);
-    notices.extend(make_room(&kinds, cluster));
-    name_apart(&mut kinds);
-    Workload { kinds, fixed, daemons }
+    budgets::keep(objects, kinds, fixed, notices);
+    notices.extend(make_room(kinds, cluster));
+    name_apart(kinds);
+    workload
+}
+
+/// Enters the pods that never leave their nodes. Returns those that are yet to be made and cannot start, for each family of such pods.
+fn place_fixed<'o>(
+    families: &IndexMap<Identity, Family<'o>>,
+    objects: &Objects,
+    cluster: &mut Cluster,
+    Workload { fixed, daemons, .. }: &mut Workload<'o>,
+    notices: &mut Vec<String>,
+) -> HashMap<Identity, Vec<Replica<'o>>> {
+    let (on_each_node, movable): (Vec<_>, Vec<_>) =
+        families.iter().partition(|([kind, ..], _)| is_fixed(kind));
+    let movable = movable.iter().filter(|(_, it)| !it.is_replaced).flat_map(|(_, it)| &it.pods);
+    let mut others = movable.filter_map(|pod| Some((cluster.node_of(&pod.spec)?, *pod))).into_group_map();
+    let bound = objects.pods.values().filter(|pod| !pod.has_ended());
+    bound.filter_map(|pod| cluster.node_of(&pod.spec)).for_each(|node| _ = others.entry(node).or_default());
+    // Those that run keep their room. Where it is short, those of a higher priority get the rest.
+    let all = on_each_node.into_iter().map(|(owner, family)| (owner, family, keep_running(family, cluster)));
+    let all = all.sorted_by_key(|(_, family, _)| Reverse(family.model().spec.priority.unwrap_or(0)));
+    let unplaced = all.map(|(owner @ [kind, namespace, name], family, mut placed)| {
+        let (open, unplaced) = add_missing((owner, family), &others, cluster, notices);
+        placed.extend(open.into_iter().map(|node| (family.model(), node)));
+        if kind == "DaemonSet" && !placed.is_empty() {
+            daemons
+                .insert(format!("daemonset/{name} -n {namespace}"), placed.iter().map(|it| it.1).collect());
+        }
+        let traits = |pod: &'o Pod| (pod.metadata.namespace(), &pod.metadata.labels);
+        let runs = placed.chunk_by(|one, other| traits(one.0) == traits(other.0));
+        fixed.extend(runs.map(|run| (run[0].0, run.iter().map(|(_, node)| *node).collect())));
+        (owner.clone(), unplaced)
+    });
+    unplaced.collect()
+}
+
+/// Enters how many pods a family wants, within the `limits` of its autoscaler. If that is fewer than before, it deletes the others.
+fn scale(
+    [kind, _, name]: &Identity,
+    family: &mut Family,
+    limits: Option<&(usize, usize, bool)>,
+    objects: &Objects,
+    cluster: &Cluster,
+    notices: &mut Vec<String>,
+) {
+    let (own, place) = (family.asks_for(kind), &family.model().place);
+    // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the target that a manifest brings.
+    let limits = limits.filter(|(.., is_able)| own > 0 && (*is_able || family.is_written()));
+    // After a manifest, it goes back to as many pods as there are now.
+    let needed = if family.saved.is_some() { own.max(family.pods.len()) } else { own };
+    family.wanted = limits.map_or(own, |(least, most, _)| needed.clamp(*least, *most));
+    if family.wanted != own && !family.is_written() {
+        let wanted = family.wanted;
+        notices.push(format!("{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its HorizontalPodAutoscaler says"));
+    }
+    let before = family.saved.filter(|_| kind != "CronJob").map_or(own, |saved| wanted(kind, saved));
+    if family.wanted < before && !family.is_replaced {
+        let mut surplus = family.surplus(kind);
+        surplus.retain(|pod| kind != "StatefulSet" || !is_on_silent_node(pod, objects, cluster));
+        notices.extend(surplus.first().map(|first| {
+            let (pods, first) = (counted(surplus.len() as u64, "pod"), &first.metadata.name);
+            format!("{place}: {name} is scaled down; here, it deletes {pods}, such as {first}")
+        }));
+        let surplus = BTreeSet::from_iter(surplus.iter().map(|pod| pod.number));
+        family.pods.retain(|pod| !surplus.contains(&pod.number));
+    }
 }
 
 /// For the target of each autoscaler: the fewest and the most pods, and whether it is able to scale.
@@ -240,19 +287,19 @@ fn demand(pod: &Pod) -> Amounts {
 /// template does.
 fn replicas<'o>(
     ([kind, _, name], family): (&Identity, &Family<'o>),
-    (wanted, with_next): (usize, bool),
+    with_next: bool,
     objects: &Objects,
     cluster: &Cluster,
     volumes: &mut Volumes,
 ) -> Vec<Replica<'o>> {
-    let (pods, model) = (&family.pods, family.model());
+    let (pods, wanted, model) = (&family.pods, family.wanted, family.model());
     let claims = family.controller.map_or(&[][..], |controller| &controller.spec.volume_claim_templates);
     let some_run = pods.iter().any(|pod| pod.spec.is_bound());
     let no_replacement = family.no_replacement(kind);
     let serving: BTreeSet<_> =
         pods.iter().filter(|pod| pod.spec.is_bound()).filter_map(|pod| other_scheduler(&pod.spec)).collect();
     let mut replica = |pod: &'o Pod, name: &str, state| {
-        let node = cluster.node_of(&pod.spec);
+        let node = cluster.runs(pod);
         let claimant = Claimant {
             pod,
             name,
@@ -286,10 +333,9 @@ fn replicas<'o>(
         };
         Replica { pod, state, requests, node, reach, is_ready, budgets, is_model: state == State::Next }
     };
-    let number = |name: &str| name.rsplit('-').next()?.parse::<u64>().ok();
     let start = family.controller.map_or(0, |controller| u64::from(controller.spec.ordinals.start));
     let is_in_order = family.controller.is_some_and(|controller| is_ordered(kind, controller));
-    let is_awaited = |pod: &Pod| is_in_order || number(&pod.metadata.name) < Some(start + wanted as u64);
+    let is_awaited = |pod: &Pod| is_in_order || ordinal(&pod.metadata.name) < Some(start + wanted as u64);
     // A StatefulSet cannot replace a pod whose node does not answer. If it goes in order, it also waits for one that it no longer wants.
     let stays = |pod: &&Pod| {
         !family.is_replaced
@@ -300,15 +346,15 @@ fn replicas<'o>(
     if family.controller.is_none() {
         return replicas;
     }
-    let next = next_requests(family, kind);
+    let next = next_requests(family, kind).unwrap_or_default();
     let names = (start..).map(|number| format!("{name}-{number}"));
     let free = names.filter(|name| pods.iter().all(|pod| pod.metadata.name != *name));
     let states = std::iter::repeat_n(State::Wanted, wanted.saturating_sub(pods.len()));
     let not_ready = replicas.iter().filter(|it| !it.is_ready && is_in_order);
-    let first_not_ready = not_ready.filter_map(|it| number(&it.pod.metadata.name)).min();
+    let first_not_ready = not_ready.filter_map(|it| ordinal(&it.pod.metadata.name)).min();
     for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
         let mut missing = replica(model, &name, state);
-        missing.is_ready = first_not_ready.is_none_or(|first| number(&name) < Some(first));
+        missing.is_ready = first_not_ready.is_none_or(|first| ordinal(&name) < Some(first));
         let old = || objects.pods.get(&identity("Pod", model.metadata.namespace(), &name));
         if kind == "StatefulSet"
             && state == State::Wanted
@@ -317,10 +363,7 @@ fn replicas<'o>(
             missing.reach.held =
                 Some("is not made until the old pod is gone, whose node is not ready".to_owned());
         }
-        for (resource, amount) in next.iter().flatten() {
-            let own = missing.requests.entry(resource.clone()).or_default();
-            *own = *amount.max(own);
-        }
+        missing.requests = combined(missing.requests, &next, i128::max);
         replicas.push(missing);
     }
     replicas
@@ -428,7 +471,10 @@ fn kinds_of<'o>(
         let spreads = pod.spec.topology_spread_constraints.iter().filter(|spread| spread.is_hard());
         let (counting, honouring): (Vec<_>, Vec<_>) =
             spreads.partition(|spread| spread.counts_tainted_nodes());
-        let homeless = made.clone().enumerate().filter(|(_, it)| it.node.is_none() && it.pod.spec.is_bound());
+        let homeless = made
+            .clone()
+            .enumerate()
+            .filter(|(_, it)| it.pod.spec.is_bound() && cluster.node_of(&it.pod.spec).is_none());
         let owner = Owner {
             kind: kind.to_lowercase(),
             namespace: family.model().metadata.namespace().to_owned(),

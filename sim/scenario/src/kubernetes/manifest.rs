@@ -42,10 +42,14 @@ pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
         || new.priority_class_name != old.priority_class_name
         || new.runtime_class_name != old.runtime_class_name;
     let was_held_up = !rolls(&saved.spec) && saved.status.updated_replicas < wanted(kind, saved);
-    let differs = (is_changed || was_held_up) && ["Deployment", "StatefulSet"].contains(&kind);
+    let differs = (is_changed || was_held_up) && ["Deployment", "StatefulSet", "DaemonSet"].contains(&kind);
     manifest.status.replaces_pods = differs && rolls(&manifest.spec);
     manifest.status.is_held_up = differs && !rolls(&manifest.spec);
     manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
+    // What kept the cluster from making these pods, such as a quota, still does.
+    if !is_changed && kind != "Job" {
+        manifest.status.conditions.clone_from(&saved.status.conditions);
+    }
     // A Job does not start again, unless Helm deletes it first.
     if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {
         manifest.status.clone_from(&saved.status);

@@ -3,7 +3,7 @@
 use serde::de::{self, DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Deserializer};
 
-use super::quantity::{Amounts, Quantity};
+use super::quantity::{Amounts, Quantity, combined};
 pub(super) use crate::directory::Labels;
 
 /// The beginning of the resources that stand for ports of a node.
@@ -531,13 +531,4 @@ impl PodSpec {
         let of_spreads = self.topology_spread_constraints.iter().map(|spread| &spread.topology_key);
         self.node_selector.keys().chain(of_nodes).chain(pods.map(|term| &term.topology_key)).chain(of_spreads)
     }
-}
-
-/// Combines amounts resource by resource; missing ones are 0.
-fn combined(mut amounts: Amounts, other: &Amounts, combine: fn(i128, i128) -> i128) -> Amounts {
-    for (resource, amount) in other {
-        let known = amounts.entry(resource.clone()).or_default();
-        known.0 = combine(known.0, amount.0);
-    }
-    amounts
 }

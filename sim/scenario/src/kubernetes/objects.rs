@@ -24,8 +24,8 @@ pub(super) fn identity(kind: &str, namespace: &str, name: &str) -> Identity {
     [kind, namespace, name].map(str::to_owned)
 }
 
-/// Objects in the order of the files. Of two with the same identity, the later one counts. The manifest of a controller or a budget also counts
-/// if it comes before the saved object.
+/// Objects in the order of the files. Of two with the same identity, the later one counts. A manifest also counts if it comes before the
+/// saved object, unless that is a node, a pod, a volume or a claim.
 #[derive(Default)]
 pub(super) struct Objects {
     pub machines: IndexMap<Identity, Machine>,
@@ -78,7 +78,7 @@ impl Incoming<'_> {
         let is_to_be_applied = kept.get(&identity).is_some_and(|earlier| earlier.metadata.is_written());
         if is_to_be_applied
             && !metadata.is_written()
-            && ["PodDisruptionBudget", "HorizontalPodAutoscaler"].contains(&kind)
+            && !["Node", "Pod", "PersistentVolume", "PersistentVolumeClaim"].contains(&kind)
         {
             return Ok(());
         }

@@ -7,7 +7,7 @@ use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
 use super::admission::HASH;
-use super::object::{Controller, ControllerStatus, Object, Pod, StatusCondition};
+use super::object::{Controller, ControllerStatus, Metadata, Object, Pod, StatusCondition, is_not_ready};
 use super::objects::{Identity, Objects, identity};
 use super::quantity::{Amounts, exceeds};
 use crate::directory::Retries;
@@ -27,6 +27,8 @@ pub(super) struct Family<'o> {
     is_deleted: bool,
     /// Whether the question is about the time after a manifest has replaced its pods.
     pub is_replaced: bool,
+    /// How many pods it wants here, after manifests and autoscalers.
+    pub wanted: usize,
     /// How many of its pods are on nodes that are not ready.
     pub stranded: usize,
 }
@@ -47,10 +49,28 @@ impl<'o> Family<'o> {
         self.model().spec.requests_like(&pod.spec, &self.origin().spec)
     }
 
-    /// How many pods it wants to run at once.
-    pub fn wanted(&self, kind: &str) -> usize {
+    /// How many pods its controller asks for at once.
+    pub fn asks_for(&self, kind: &str) -> usize {
         let own = self.controller.filter(|_| self.jobs.is_empty());
         chain(own, self.jobs.iter().copied()).map(|controller| wanted(kind, controller)).sum()
+    }
+
+    /// The pods that it deletes if it has more than it wants. A StatefulSet goes by their numbers, and the others as in
+    /// `ActivePodsWithRanks` of Kubernetes: first those without a node or that are not ready, then the cheap, the crowded and the young ones.
+    pub fn surplus(&self, kind: &str) -> Vec<&'o Pod> {
+        let pods = self.pods.iter().copied();
+        if let Some(set) = self.controller.filter(|_| kind == "StatefulSet") {
+            let end = u64::from(set.spec.ordinals.start) + self.wanted as u64;
+            return pods.filter(|pod| ordinal(&pod.metadata.name) >= Some(end)).collect();
+        }
+        let neighbours = pods.clone().filter(|_| kind != "Job").counts_by(|pod| &pod.spec.node_name);
+        let pods = pods.sorted_by_key(|Object { metadata, spec, status, .. }| {
+            let cost = metadata.annotations.get("controller.kubernetes.io/pod-deletion-cost");
+            let cost = cost.and_then(|cost| cost.parse().ok()).unwrap_or(0_i32);
+            let health = (spec.is_bound(), status.phase != "Pending", !is_not_ready(&status.conditions));
+            (health, cost, Reverse((neighbours.get(&spec.node_name), &metadata.creation_timestamp)))
+        });
+        pods.take(self.pods.len().saturating_sub(self.wanted)).collect()
     }
 
     /// Whether its template requests more of something than one of its pods does.
@@ -173,7 +193,9 @@ pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
             owner.and_then(|owner| Some(identity("Deployment", namespace, without_hash(&owner.name, pod)?)));
         let mut owners = chain(&named, &deployment);
         let known = owners.clone().find(|id| families.contains_key(*id)).cloned();
-        if known.is_none() && owners.any(|id| objects.controllers.get(id).is_some_and(deletes_its_pods)) {
+        if known.is_none()
+            && owners.any(|id| objects.controllers.get(id).is_some_and(|it| deletes_its_pods(&id[0], it)))
+        {
             continue;
         }
         let owner = named.as_ref().and_then(|id| objects.controllers.get(id));
@@ -199,6 +221,11 @@ pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
 /// The name of a ReplicaSet without the hash of its pod's template: that of its Deployment. `None` if it does not end with the hash.
 pub(super) fn without_hash<'n>(name: &'n str, pod: &Pod) -> Option<&'n str> {
     name.strip_suffix(pod.metadata.labels.get(HASH)?)?.strip_suffix('-')
+}
+
+/// The number at the end of the name of a StatefulSet's pod.
+pub(super) fn ordinal(name: &str) -> Option<u64> {
+    name.rsplit('-').next()?.parse().ok()
 }
 
 /// The Deployment of a ReplicaSet, or the CronJob of a Job unless that is suspended; otherwise the controller itself. Operators own
@@ -231,10 +258,11 @@ fn has_result(job: &Controller) -> bool {
 }
 
 /// Whether the pods of a controller are about to be deleted. They run on as long as a finalizer holds it, unless they go first.
-fn deletes_its_pods(controller @ Object { metadata, .. }: &Controller) -> bool {
+fn deletes_its_pods(kind: &str, controller @ Object { metadata, spec, .. }: &Controller) -> bool {
     let is_held =
         !metadata.finalizers.is_empty() && !metadata.finalizers.iter().any(|it| it == "foregroundDeletion");
-    has_result(controller) || metadata.deletion_timestamp.is_some() && !is_held
+    let is_suspended = kind == "Job" && spec.suspend == Some(true);
+    has_result(controller) || is_suspended || metadata.deletion_timestamp.is_some() && !is_held
 }
 
 /// Without `completions`, a Job makes no more pods once one has succeeded.
@@ -341,5 +369,19 @@ pub(super) fn misplaced(objects: &Objects) -> Option<String> {
         Some(format!(
             "{place}: {name} has no `metadata.namespace`, so it is a new {kind} in default, and does not replace the one in {other}"
         ))
+    })
+}
+
+/// A notice on a manifest without a namespace that only acts on pods, although there are none in `default`.
+pub(super) fn without_effect(objects: &Objects) -> Option<String> {
+    let mut all = chain!(
+        objects.autoscalers.values().map(|it| (&it.place, &it.metadata)),
+        objects.budgets.values().map(|it| (&it.place, &it.metadata)),
+        objects.limits.values().map(|it| (&it.place, &it.metadata)),
+    );
+    let (place, Metadata { name, .. }) = all.find(|(_, metadata)| metadata.namespace.is_none())?;
+    let is_empty = objects.pods_and_templates().all(|pod| pod.metadata.namespace() != "default");
+    is_empty.then(|| {
+        format!("{place}: {name} has no `metadata.namespace`, so it is in default, which has no pods")
     })
 }

@@ -17,6 +17,15 @@ pub(super) fn exceeds(amounts: &Amounts, others: &Amounts) -> bool {
     amounts.iter().any(|(resource, amount)| others.get(resource) < Some(amount))
 }
 
+/// Combines amounts resource by resource; missing ones are 0.
+pub(super) fn combined(mut amounts: Amounts, other: &Amounts, combine: fn(i128, i128) -> i128) -> Amounts {
+    for (resource, amount) in other {
+        let known = amounts.entry(resource.clone()).or_default();
+        known.0 = combine(known.0, amount.0);
+    }
+    amounts
+}
+
 /// Suffixes for the powers of 1024, from the first.
 const BINARY: [&str; 6] = ["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
 

@@ -59,16 +59,33 @@ fn doubtful_container<'o>(family: &Family<'o>, kind: &str) -> Option<&'o str> {
         .map(|it| &*it.name)
 }
 
+/// What becomes of the pods that a manifest changes.
+pub(super) fn about_manifest(family: &Family, name: &str) -> impl Iterator<Item = String> + use<> {
+    let notices = [
+        family.controller.is_some_and(|it| it.status.is_held_up && !family.pods.is_empty()).then(|| {
+            format!("the pods of {name} are not as its manifest says; here, they all stay, since it has `paused`, a `partition` or `OnDelete`")
+        }),
+        family.is_changed().then(|| match family.is_replaced {
+            true => format!("the manifest changes the pods of {name}; here, they are all replaced at once"),
+            false => format!("the manifest changes the pods of {name}; here, the old ones stay. `ask pending` says whether the new ones fit"),
+        }),
+        family.controller.is_some_and(|it| it.status.is_guessed && family.is_changed()).then(|| {
+            format!("what the manifest of {name} leaves out is removed here, as Helm does it; if `kubectl create` has made {name}, `kubectl apply` keeps that")
+        }),
+    ];
+    notices.into_iter().flatten()
+}
+
 /// Notices on what is not as the objects say.
 pub(super) fn differences(
     family: &Family,
     [kind, _, name]: &Identity,
-    (wanted, has_next): (usize, bool),
+    has_next: bool,
     kinds: &[Kind],
     selected: &BTreeMap<&String, BTreeSet<&String>>,
     cluster: &Cluster,
 ) -> Vec<String> {
-    let (is_controlled, pods) = (family.controller.is_some(), family.pods.len());
+    let (is_controlled, pods, wanted) = (family.controller.is_some(), family.pods.len(), family.wanted);
     let mut ports =
         kinds.iter().flat_map(|kind| &kind.spec.containers).flat_map(|container| &container.ports);
     let needs_address = ports.any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str()));
@@ -123,13 +140,6 @@ pub(super) fn differences(
     let has_shrunk = family.has_outdated_pods(kind)
         && outdated.iter().any(|pod| exceeds(&pod.spec.requests(), &spec.requests()));
     let notices = [
-        family.is_changed().then(|| match family.is_replaced {
-            true => format!("the manifest changes the pods of {name}; here, they are all replaced at once"),
-            false => format!("the manifest changes the pods of {name}; here, the old ones stay. `ask pending` says whether the new ones fit"),
-        }),
-        family.controller.is_some_and(|it| it.status.is_guessed && family.is_changed()).then(|| {
-            format!("what the manifest of {name} leaves out is removed here, as Helm does it; if `kubectl create` has made {name}, `kubectl apply` keeps that")
-        }),
         (is_sick && !outdated.is_empty()).then(|| {
             format!("no pod of the new revision of {name} is ready; in the cluster, its other pods may start again with that revision, but here they are ready")
         }),

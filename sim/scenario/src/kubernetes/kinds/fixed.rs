@@ -2,54 +2,43 @@
 //!
 //! They become no jobs. A node of 4 cores with such a pod of half a core has 3.5 cores here.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
 
 use huddle_problem::wording::counted;
 use itertools::Itertools;
 
-use super::demand;
+use super::differences::about_manifest;
+use super::{Replica, State, demand, next_requests};
 use crate::kubernetes::cluster::{Cluster, Node};
-use crate::kubernetes::object::{Pod, Taint};
+use crate::kubernetes::object::{Pod, PodSpec, Taint};
+use crate::kubernetes::objects::Identity;
 use crate::kubernetes::owners::Family;
-use crate::kubernetes::quantity::Amounts;
+use crate::kubernetes::quantity::{Amounts, combined};
+use crate::kubernetes::volumes::Reach;
 
-/// Takes what pods need off the nodes that they never leave. Returns those nodes, for each run of pods that are alike. `used` has the pods of
-/// each node that has any.
-pub(super) fn place_fixed<'o>(
-    (name, family): (&str, &Family<'o>),
-    used: &HashMap<usize, Vec<&Pod>>,
+/// Whether the pods of this kind of owner never leave their nodes.
+pub(super) fn is_fixed(kind: &str) -> bool {
+    kind == "DaemonSet" || kind == "Node"
+}
+
+/// Takes what the pods of a family need off their nodes, and returns them with these nodes.
+pub(super) fn keep_running<'o>(family: &Family<'o>, cluster: &mut Cluster) -> Vec<(&'o Pod, usize)> {
+    let pods = family.pods.iter().filter(|_| !family.is_replaced);
+    let running = pods.filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?))).collect_vec();
+    running.iter().for_each(|(pod, node)| cluster.nodes[*node].take(&demand(pod)));
+    running
+}
+
+/// Makes the pods that a DaemonSet lacks, and takes what they need off their nodes. Returns those nodes, and the pods that cannot start.
+/// `others` has an entry for each node with any pod, and in it those that could run elsewhere.
+pub(super) fn add_missing<'o>(
+    ([kind, _, name], family): (&Identity, &Family<'o>),
+    others: &HashMap<usize, Vec<&'o Pod>>,
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
-) -> Vec<(&'o Pod, Vec<usize>)> {
+) -> (Vec<usize>, Vec<Replica<'o>>) {
     let template = family.model();
-    // Such pods tolerate what Kubernetes itself finds wrong with a node, unless they need its network.
-    let bears = |taint: &Taint| {
-        let is_borne = match (taint.key.strip_prefix("node.kubernetes.io/"), &*taint.effect) {
-            (Some("not-ready" | "unreachable"), "NoExecute") => true,
-            (Some("disk-pressure" | "memory-pressure" | "pid-pressure" | "unschedulable"), "NoSchedule") => {
-                true
-            }
-            (Some("network-unavailable"), "NoSchedule") => template.spec.host_network,
-            _ => false,
-        };
-        is_borne || !taint.is_hard() || template.spec.tolerates(taint)
-    };
-    let needs = demand(template);
-    // It can take the room of lower priorities only. That of pods like its own is taken off the node.
-    let stays = |pod: &&&Pod| {
-        pod.metadata.controller().is_none_or(|owner| !["DaemonSet", "Node"].contains(&&*owner.kind))
-            && pod.spec.priority.unwrap_or(0) >= template.spec.priority.unwrap_or(0)
-            && pod.metadata.deletion_timestamp.is_none()
-    };
-    let has_room = |node: &usize| {
-        let others = used.get(node).into_iter().flatten().filter(stays).map(|pod| demand(pod)).collect_vec();
-        needs.iter().all(|(name, amount)| {
-            let of = |amounts: &Amounts| amounts.get(name).map_or(0, |has| has.0);
-            (of(&cluster.nodes[*node].amounts) - others.iter().map(of).sum::<i128>()).max(0) >= amount.0
-        })
-    };
-    let gets_one =
-        |node: &Node| node.is_ready && node.is_selected_by(&template.spec) && node.taints.iter().all(bears);
     // A pod that was evicted or is being replaced is made again on its node.
     let nodes_of =
         |pods: &[&Pod]| BTreeSet::from_iter(pods.iter().filter_map(|pod| cluster.node_of(&pod.spec)));
@@ -57,39 +46,99 @@ pub(super) fn place_fixed<'o>(
     let lacks_one = |node: &usize| {
         let is_for_it = |pod: &&Pod| !pod.spec.is_bound() && cluster.nodes[*node].is_selected_by(&pod.spec);
         // A node without any pod was added to the files by hand.
-        let is_new = family.controller.is_some() && !used.contains_key(node);
+        let is_new = family.controller.is_some() && !others.contains_key(node);
         let is_due = (is_new || emptied.contains(node)) && !family.pods.iter().any(is_for_it);
-        template.spec.rejected.is_none() && (family.pods.is_empty() || is_due)
+        family.pods.is_empty() || family.is_replaced || is_due
     };
-    let nodes = cluster.nodes.iter().positions(gets_one).filter(lacks_one);
-    let (open, full): (Vec<_>, Vec<_>) = nodes.partition(has_room);
-    notices.extend(full.first().map(|first| {
-        let (place, first) = (&template.place, cluster.nodes[*first].name);
-        let more = if full.len() == 1 { String::new() } else { format!(" and {} more", full.len() - 1) };
-        format!(
-            "{place}: {name} has no room on the node {first}{more}: its pod would wait there, and is left out"
-        )
-    }));
-    if family.pods.is_empty() && family.gone.is_empty() && !family.is_written() && !open.is_empty() {
-        let (place, nodes) = (&template.place, counted(open.len() as u64, "node"));
-        notices.push(format!("{place}: {name} has no pods in these files; here, it takes room on {nodes}"));
-    }
-    notices.extend(family.asks_for_more().then(|| {
-        format!(
-            "{}: pods of {name} request less than its template; here, they keep what they have",
-            template.place
-        )
-    }));
-    let made = family.pods.iter().filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?)));
-    let placed = made.chain(open.into_iter().map(|node| (template, node))).collect_vec();
-    for (pod, node) in &placed {
-        for (resource, amount) in demand(pod) {
-            if let Some(free) = cluster.nodes[*node].amounts.get_mut(&resource) {
-                free.0 = (free.0 - amount.0).max(0);
+    let nodes = cluster.nodes.iter().positions(|node| gets_one(node, &template.spec)).filter(lacks_one);
+    let next = family.controller.and_then(|_| next_requests(family, kind)).unwrap_or_default();
+    let needs = combined(demand(template), &next, i128::max);
+    let (mut open, mut full, mut preempted) = (Vec::new(), Vec::new(), Vec::new());
+    for node in nodes.collect_vec() {
+        let here = others.get(&node).into_iter().flatten().copied();
+        let here = here.filter(|pod| cluster.runs(pod).is_some());
+        match victims(&template.spec, &needs, &cluster.nodes[node], here) {
+            Ok(victims) if template.spec.rejected.is_none() => {
+                cluster.nodes[node].take(&needs);
+                preempted.extend(victims);
+                open.push(node);
             }
+            lack => full.push((cluster.nodes[node].name, lack.err().unwrap_or_default())),
         }
     }
-    let traits = |pod: &'o Pod| (pod.metadata.namespace(), &pod.metadata.labels);
-    let runs = placed.chunk_by(|one, other| traits(one.0) == traits(other.0));
-    runs.map(|run| (run[0].0, run.iter().map(|(_, node)| *node).collect())).collect()
+    cluster.preempted.extend(preempted.iter().map(|pod| pod.number));
+    let held = full.first().map(|(first, resource)| {
+        let more = if full.len() == 1 { String::new() } else { format!(" and {} more", full.len() - 1) };
+        let no_room = || format!("has no room on the node {first} (too little {resource}){more}");
+        template.spec.rejected.clone().unwrap_or_else(no_room)
+    });
+    let is_unseen = family.pods.is_empty() && family.gone.is_empty() && !family.is_written();
+    let remarks = [
+        held.as_ref().map(|held| format!("the pod of {name} {held}")),
+        preempted.first().map(|first| {
+            let (pods, first) = (counted(preempted.len() as u64, "pod"), &first.metadata.name);
+            format!("{name} preempts {pods} of a lower priority, such as {first}; here, preempted pods look for another node")
+        }),
+        (is_unseen && !open.is_empty()).then(|| {
+            let nodes = counted(open.len() as u64, "node");
+            format!("{name} has no pods in these files; here, it takes room on {nodes}")
+        }),
+        (family.asks_for_more() && !family.is_replaced)
+            .then(|| format!("pods of {name} request less than its template; here, they keep what they have")),
+    ];
+    let remarks = about_manifest(family, name).chain(remarks.into_iter().flatten());
+    notices.extend(remarks.map(|remark| format!("{}: {remark}", template.place)));
+    let waiting = full.iter().map(|_| Replica {
+        pod: template,
+        state: State::Wanted,
+        requests: needs.clone(),
+        node: None,
+        reach: Reach { held: held.clone(), ..Reach::default() },
+        is_ready: true,
+        budgets: Vec::new(),
+        is_model: false,
+    });
+    (open, waiting.collect())
+}
+
+/// Whether a DaemonSet makes a pod for a node. Such pods tolerate what Kubernetes itself finds wrong with it, unless they need its network.
+fn gets_one(node: &Node, pod: &PodSpec) -> bool {
+    let bears = |taint: &Taint| {
+        let is_borne = match (taint.key.strip_prefix("node.kubernetes.io/"), &*taint.effect) {
+            (Some("not-ready" | "unreachable"), "NoExecute") => true,
+            (Some("disk-pressure" | "memory-pressure" | "pid-pressure" | "unschedulable"), "NoSchedule") => {
+                true
+            }
+            (Some("network-unavailable"), "NoSchedule") => pod.host_network,
+            _ => false,
+        };
+        is_borne || !taint.is_hard() || pod.tolerates(taint)
+    };
+    node.is_ready && node.is_selected_by(pod) && node.taints.iter().all(bears)
+}
+
+/// The pods that leave a node so that another one has room, or the resource of which it has too little even then. The more important and the
+/// older ones stay as long as they fit, as in `SelectVictimsOnNode` of the scheduler.
+fn victims<'o>(
+    pod: &PodSpec,
+    needs: &Amounts,
+    node: &Node,
+    others: impl Iterator<Item = &'o Pod>,
+) -> Result<Vec<&'o Pod>, String> {
+    let priority = |pod: &PodSpec| pod.priority.unwrap_or(0);
+    let lack = |left: &Amounts| {
+        let mut needed = needs.iter().filter(|(_, amount)| amount.0 > 0);
+        needed.find(|(resource, amount)| left.get(*resource) < Some(amount)).map(|it| it.0.clone())
+    };
+    let (mut free, mut victims) = (node.amounts.clone(), Vec::new());
+    for other in others.sorted_by_key(|it| (Reverse(priority(&it.spec)), &it.metadata.creation_timestamp)) {
+        let left = combined(free.clone(), &demand(other), i128::saturating_sub);
+        if priority(&other.spec) < priority(pod) && pod.preemption_policy != "Never" && lack(&left).is_some()
+        {
+            victims.push(other);
+        } else {
+            free = left;
+        }
+    }
+    lack(&free).map_or(Ok(victims), Err)
 }
