@@ -44,7 +44,7 @@ use huddle_problem::plan::Plan;
 use itertools::Itertools;
 
 pub use differing::{Differing, DifferingField, differing};
-pub use overrides::{Overrides, parameter, parameter_name};
+pub use overrides::{KEEPS_AT, Overrides, parameter, parameter_name};
 pub use schema::SCENARIO;
 pub use schema::duration::parse as parse_duration;
 

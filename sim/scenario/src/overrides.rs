@@ -119,6 +119,10 @@ impl Overrides {
     }
 }
 
+/// A strategy keeps the parameters that the scenario gives it, and this one changes what it is.
+pub const KEEPS_AT: &str = "`central` is a scheduler on a node here, since it keeps the `at` of the scenario. For the one that sends no \
+                            messages, use `--set bidding.strategy=central`";
+
 /// Applies the edits in order, those of a strategy's parameters last; the n-th, from 1, is the origin of what it sets.
 pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findings: &Findings) {
     let numbered = edits.iter().enumerate();
@@ -134,6 +138,11 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
         let before = keys(root);
         if let Some(notice) = makes_up(root, &edit.path) {
             findings.notice(notice);
+        }
+        let at =
+            ["bidding", "strategy", &edit.value, "at"].iter().try_fold(&*root, |node, key| node.get(key));
+        if edit.option == "--strategy" && at.is_some() {
+            findings.notice(KEEPS_AT.to_owned());
         }
         if let Err((message, hint)) = apply_one(root, edit, strategies, mark) {
             findings.refuse(&Spot { mark, field: edit.path.clone() }, message, hint);

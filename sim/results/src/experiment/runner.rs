@@ -195,7 +195,7 @@ impl<'a> Runner<'a> {
             && self.study.factors.len() > 1
             && self.study.factors.iter().any(varies_seed);
         self.about.notices.extend(has_fixed_seeds.then(|| FIXED_SEEDS.to_owned()));
-        self.about.notices.extend(keeps_at.then(|| KEEPS_AT.to_owned()));
+        self.about.notices.extend(keeps_at.then(|| huddle_scenario::KEEPS_AT.to_owned()));
         Ok(())
     }
 
@@ -464,10 +464,6 @@ impl<K: PartialEq, V: Clone> Cache<K, V> {
         slot.get_or_init(compute).clone()
     }
 }
-
-/// A strategy keeps the parameters that the scenario gives it, and this one changes what it is.
-const KEEPS_AT: &str = "`central` is a scheduler on a node here, since it keeps the `at` of the scenario. For the one that sends no \
-                        messages, add `--set bidding.strategy=central`";
 
 const FIXED_SEEDS: &str = "A seed varies like any other field, so the differences hold for these values of it only. To learn what holds for \
                            all seeds, leave that field out and use `--seeds` or `--problems`.";
