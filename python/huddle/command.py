@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import ctypes
 import hashlib
+import inspect
 import json
+import random
 import re
 import sys
 import threading
@@ -99,14 +101,25 @@ class Strategies:
             raise ValueError(f"{name!r} cannot name a strategy: tables would take it for a number")
         if self.own.setdefault(name, strategy) is not strategy:
             raise ValueError(f"two strategies are called {name}")
-        warn_of_shared_state(type(strategy))
+        check_class(type(strategy))
         return name
 
 
-def warn_of_shared_state(strategy: type[Node]) -> None:
-    """Warns of lists, dicts and sets in the body of a class, unless their names mark them as constants."""
+def check_class(strategy: type[Node]) -> None:
+    """Warns of what can change in the body of a class, unless its name marks it as a constant.
+
+    Raises `TypeError` if a method would never run, since it is a generator or a coroutine.
+    """
+    for name in ("start", "receive"):
+        method = getattr(strategy, name, None)
+        if inspect.isgeneratorfunction(method) or inspect.iscoroutinefunction(method):
+            raise TypeError(
+                f"`{strategy.__name__}.{name}` cannot use `yield` or `async`: to wait, call `self.after`"
+            )
     for name in dir(strategy):
-        is_mutable = isinstance(getattr(strategy, name, None), (list, dict, set, deque))
+        value = getattr(strategy, name, None)
+        is_mutable = isinstance(value, (list, dict, set, deque, bytearray, random.Random))
+        is_mutable |= type(value).__name__ in ("ndarray", "Generator", "RandomState")
         if is_mutable and not name.isupper() and not re.fullmatch(r"_.*_", name):
             warnings.warn(
                 f"all nodes and all runs share `{strategy.__name__}.{name}`. If it changes, set it in "

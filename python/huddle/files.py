@@ -8,7 +8,7 @@ from pathlib import Path
 from types import ModuleType
 
 from huddle._huddle import Node
-from huddle.command import warn_of_shared_state
+from huddle.command import check_class
 
 # What each file said when it was loaded last.
 _SOURCES: dict[Path, bytes] = {}
@@ -24,7 +24,7 @@ def load(name: str) -> tuple[type[Node], str, list[tuple[str, bool | int | float
     found = getattr(_module(Path(file).resolve()), class_name, None)
     if not (isinstance(found, type) and issubclass(found, Node)):
         raise TypeError(f"{file} has no class {class_name} that derives from huddle.Node")
-    warn_of_shared_state(found)
+    check_class(found)
     arguments = inspect.signature(found).parameters.values()
     required = [one.name for one in arguments if one.default is one.empty and one.kind < one.VAR_POSITIONAL]
     if required:

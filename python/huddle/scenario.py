@@ -57,7 +57,8 @@ class Scenario:
 
         `container` is a networkx graph, or what a scenario has under that key. Nodes need the attribute
         `type`. Attributes that are neither numbers, texts nor truth values are left out, with a warning.
-        So are attributes of edges that are called `from` or `to`.
+        So are attributes of edges that are called `from` or `to`. An attribute of edges is their latency only
+        with `network={"latency": {"attribute": "delay"}}`.
         `request` has the attributes of each request node, or is a networkx graph. Of its edges, only a
         `latency` counts. A scenario with a `workload` has none.
         `mapping` says which types of container nodes can take which types of request nodes; by default, each
@@ -67,6 +68,12 @@ class Scenario:
 
         Raises `ScenarioError` with everything that is wrong.
         """
+        is_listed = isinstance(request, Mapping) and all(isinstance(one, Mapping) for one in request.values())
+        if not (request is None or is_listed or _is_graph(request)):
+            raise TypeError(
+                "`request` must be a networkx graph, or a dict with the attributes of each node, "
+                'such as `frame.to_dict("index")`'
+            )
         self._nodes: dict[str, Hashable] = {}
         self._named_files: dict[Path, File] = {}
         if _is_graph(container):
@@ -108,10 +115,15 @@ class Scenario:
 
     def _named(self, value: Any, field: str = "") -> Any:
         """The same value with texts as keys, and with their names for nodes such as `(0, 1)`."""
+        if isinstance(value, Path):
+            return str(value.absolute())
         if field.rpartition(".")[2] in _WITHOUT_NODES and isinstance(value, (list, tuple)):
             return list(value)
         if isinstance(value, Mapping):
-            return {str(self._names.get(key, key)): self._named(one, str(key)) for key, one in value.items()}
+            named = {str(self._names.get(key, key)): self._named(one, str(key)) for key, one in value.items()}
+            if len(named) < len(value):
+                raise ValueError(f"two keys of `{field}` are the same when they are written as text")
+            return named
         with suppress(KeyError, TypeError):
             return self._names[value]
         return [self._named(one) for one in value] if isinstance(value, (list, tuple)) else value
@@ -145,7 +157,7 @@ class Scenario:
         """The same scenario with other values of some fields: `{"network.latency": "3ms"}`.
 
         The command `huddle run --set` takes the same fields and values. So a text is read as YAML:
-        write `"'1'"` for the text `1`. Name a file by its whole path.
+        write `"'1'"` for the text `1`. Name a file by a `Path`, or by its whole path.
 
         Raises `ScenarioError` if a field does not exist or a value does not fit.
         """
@@ -271,10 +283,13 @@ def _located(field: str, value: Any) -> Any:
 
 
 def _without_gaps(graph: Any) -> Any:
-    """A graph whose nodes lack the attributes that are empty cells in a table of pandas."""
+    """A graph whose nodes and edges lack the attributes that are empty cells in a table of pandas."""
     if not isinstance(graph, Mapping) or not isinstance(graph.get("nodes"), Mapping):
         return graph
-    return {**graph, "nodes": {name: _filled(node) for name, node in graph["nodes"].items()}}
+    filled = {**graph, "nodes": {name: _filled(node) for name, node in graph["nodes"].items()}}
+    if isinstance(graph.get("edges"), list):
+        filled["edges"] = [_filled(edge) for edge in graph["edges"]]
+    return filled
 
 
 def _filled(value: Any) -> Any:

@@ -152,7 +152,20 @@ def sweep(
     """
     known, labels, folder = Strategies(), {}, Folder(output)
     arguments = options(format="json", output=folder.path, problems=problems)
-    arguments += scenario._arguments(without=vary) + seed_options(seeds)
+    levels = {}
+    for field, values in vary.items():
+        if isinstance(values, str):
+            levels[field] = values
+        elif field == "bidding.strategy":
+            labels = _labels(values, known)
+            levels[field] = ",".join(labels)
+        elif isinstance(values, Mapping):
+            raise TypeError(f'the values of `{field}` must be a list, or a range such as "0..5/1"')
+        else:
+            levels[field] = ",".join(_level(scenario._named(value, field)) for value in values)
+    # A value such as `+5` depends on what `replace` has set, so that must not be dropped.
+    replaced = [field for field, text in levels.items() if not re.search(r"(^|,)\s*\+", text)]
+    arguments += scenario._arguments(without=replaced) + seed_options(seeds)
     name = "-".join([scenario.name, "by", *(field.rpartition(".")[2] for field in vary)])
     if strategy is not None:
         if "bidding.strategy" in vary:
@@ -164,13 +177,7 @@ def sweep(
             arguments += settings([("bidding.strategy", chosen)])
     # Sweeps of other fields or strategies have other folders, so that none replaces this one.
     arguments += options(name=re.sub(r"[^\w.-]+", "_", name))
-    for field, values in vary.items():
-        if field == "bidding.strategy" and not isinstance(values, str):
-            labels = _labels(values, known)
-            values = ",".join(labels)
-        elif not isinstance(values, str):
-            values = ",".join(_level(scenario._named(value, field)) for value in values)
-        arguments.append(f"--vary={field}={values}")
+    arguments += [f"--vary={field}={text}" for field, text in levels.items()]
     arguments += options(fresh=bool(known.own) if resume is None else not resume)
     _, printed = call("sweep", *arguments, strategies=known, progress=progress)
     return Study(printed, folder, labels)
@@ -184,9 +191,12 @@ def _level(value: object) -> str:
 
 def _labels(strategies: Iterable[Any], known: Strategies) -> dict[str, str]:
     """Adds strategies to those that are known. Returns what the user calls each, by its name in commands."""
+    if isinstance(strategies, str):
+        raise TypeError(f"expected a list of strategies, such as [{strategies!r}]")
     labels = {}
     named = strategies.items() if isinstance(strategies, Mapping) else [(None, one) for one in strategies]
     for label, strategy in named:
+        label = None if label is None else str(label)
         name = known.add(strategy, label)
         if name in labels:
             raise ValueError(f"the strategy {name} is listed twice")

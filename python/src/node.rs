@@ -148,7 +148,8 @@ impl Node {
     /// Raises `ValueError` if `to` is not the name of a neighbour.
     fn send(&mut self, to: &Bound<'_, PyAny>, message: &Bound<'_, PyAny>) -> PyResult<()> {
         let Site { name, neighbours, .. } = self.site()?;
-        let unknown = |_| PyValueError::new_err(format!("`{to}` is not a neighbour of `{name}`"));
+        let unknown =
+            |_| PyValueError::new_err(format!("`{to}` is not a neighbour of `{name}`{}", as_text(to)));
         let position = neighbours.bind(to.py()).index(to).map_err(unknown)?;
         self.effects.push(Effect::Send(position, copied(message)?.unbind()));
         Ok(())
@@ -194,4 +195,13 @@ impl Node {
 fn missing(node: &Bound<'_, Node>, method: &str) -> PyErr {
     let class = node.get_type().name().map_or_else(|_| "this class".to_owned(), |name| name.to_string());
     PyNotImplementedError::new_err(format!("{class} needs a method `{method}`"))
+}
+
+/// The end of a message about an unknown name, if that is not even a text.
+pub(crate) fn as_text(name: &Bound<'_, PyAny>) -> String {
+    if name.is_instance_of::<PyString>() {
+        String::new()
+    } else {
+        format!("; names are texts, such as '{name}'")
+    }
 }

@@ -16,7 +16,7 @@ use serde::de::Error as _;
 use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::node::{Effect, Node, Site};
+use crate::node::{Effect, Node, Site, as_text};
 use crate::value::{copied, describe, describe_sent, pickled, size, unpickled};
 
 /// The longest text of a message in a story.
@@ -206,7 +206,7 @@ impl PythonStrategy {
 }
 
 fn unknown(graph: &str, name: &Bound<'_, PyAny>) -> PyErr {
-    PyValueError::new_err(format!("`holders` names `{name}`, which is no {graph} node"))
+    PyValueError::new_err(format!("`holders` names `{name}`, which is no {graph} node{}", as_text(name)))
 }
 
 impl Message {

@@ -341,3 +341,22 @@ def test_notices_about_a_scenario_are_warnings_once():
     with pytest.warns(huddle.Notice, match="has none named `4`") as found:
         typo.replace({"container.nodes.4.cpu": 1})
     assert len(found) == 1
+
+
+def test_a_request_that_would_be_misread_is_refused():
+    container = {"nodes": {"A": {"type": "host"}}}
+    with pytest.raises(TypeError, match="a dict with the attributes of each node"):
+        huddle.Scenario(container, {"nodes": {"a": {"type": "host"}}, "edges": []})
+    with pytest.raises(ValueError, match="the same when they are written as text"):
+        huddle.Scenario(container, {1: {"type": "host"}, "1": {"type": "host"}})
+
+
+def test_edges_may_have_empty_cells_and_a_file_can_be_replaced_by_its_path(tmp_path):
+    nodes = {"A": {"type": "host"}, "B": {"type": "host"}}
+    edges = [{"from": "A", "to": "B", "delay": float("nan")}]
+    scenario = huddle.Scenario({"nodes": nodes, "edges": edges}, {"a": {"type": "host"}})
+    path = nx.path_graph("ABC")
+    nx.set_node_attributes(path, "host", "type")
+    nx.write_gml(path, tmp_path / "path.gml")
+    other = scenario.replace({"container": {"file": tmp_path / "path.gml"}})
+    assert (len(scenario.container), len(other.container)) == (2, 3)

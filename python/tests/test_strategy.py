@@ -4,6 +4,7 @@ import subprocess
 import sys
 from concurrent.futures import ProcessPoolExecutor
 
+import numpy as np
 import pytest
 from conftest import EXAMPLES, ROOT
 from loudest import Loudest
@@ -649,3 +650,45 @@ def test_a_class_is_found_in_the_scenario_of_a_study(tmp_path):
     (tmp_path / "it.yaml").write_text(f"{text}\nbidding:\n  strategy:\n    {name}\n")
     (tmp_path / "study.yaml").write_text("version: 1\nscenario: it.yaml\nvary: {network.loss: [0]}\n")
     subprocess.run([*HUDDLE, "sweep", "--no-charts", "study.yaml"], cwd=tmp_path, check=True)
+
+
+def test_random_numbers_and_arrays_in_the_body_of_a_class_get_a_warning(triangle):
+    for shared in (random.Random(1), np.zeros(3), np.random.default_rng(1)):
+        with pytest.warns(UserWarning, match="Shared.state"):
+            triangle.run(strategy=type("Shared", (Loudest,), {"state": shared})())
+
+
+def test_a_method_that_would_never_run_is_refused(triangle):
+    class Waiting(Loudest):
+        def start(self):
+            yield 1
+
+    with pytest.raises(TypeError, match="cannot use `yield`"):
+        triangle.run(strategy=Waiting())
+
+
+def test_a_number_in_place_of_a_name_gets_a_hint(triangle):
+    class Counting(Loudest):
+        def start(self):
+            self.send(1, "hello")
+
+    with pytest.raises(huddle.StrategyError, match="names are texts, such as '1'"):
+        triangle.run(strategy=Counting())
+
+
+def test_a_sweep_does_not_drop_the_value_to_which_it_adds(triangle):
+    field = "container.nodes.A.cores"
+    with pytest.raises(Exception, match="is set, but it also varies"):
+        huddle.sweep(triangle.replace({field: 10}), {field: ["+0", "+5"]})
+
+
+def test_what_is_no_list_of_values_or_strategies_is_refused(triangle):
+    with pytest.raises(TypeError, match="must be a list, or a range"):
+        huddle.sweep(triangle, {"container.nodes.A.cores": {"from": 0, "to": 5, "step": 1}})
+    with pytest.raises(TypeError, match="expected a list of strategies"):
+        huddle.compare("cbba", triangle)
+
+
+def test_strategies_can_be_labelled_with_numbers(triangle):
+    study = huddle.compare({0: "cbba", 1: "classic"}, triangle, seeds=1)
+    assert len(study.to_pandas()) == 2
