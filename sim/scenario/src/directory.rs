@@ -83,7 +83,7 @@ pub struct Retries {
     pub left: usize,
     /// The field of the Job that says so, such as `backoffLimit`.
     pub field: &'static str,
-    /// Its pods on nodes that are not ready. It has not counted them as lost yet.
+    /// Its pods on nodes that are not ready, and those that a DaemonSet preempts. It has not counted them as lost yet.
     pub stranded: usize,
 }
 

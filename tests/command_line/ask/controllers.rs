@@ -771,11 +771,57 @@ fn pending_says_if_preemption_makes_a_job_fail() {
 }
 
 #[test]
-fn a_manifest_that_changes_nothing_does_not_get_around_a_quota() {
-    let web = controller("Deployment", "web", "cpu: 1", ["", ""]);
-    let refused =
-        "status: {conditions: [{type: ReplicaFailure, status: 'True', reason: FailedCreate}]}, spec:";
-    assert!(!all_fit(Cluster::with(&["a"], 1), &[&saved(&web).replacen("spec:", refused, 1), &web]));
+fn a_manifest_gets_past_what_the_cluster_has_refused_but_not_past_a_quota_with_the_same_pods() {
+    let web = |requests| controller("Deployment", "web", requests, ["", ""]);
+    let ask = |message: &str, requests| {
+        let state =
+            format!("{{type: ReplicaFailure, status: 'True', reason: FailedCreate, message: {message}}}");
+        let saved =
+            saved(&web("cpu: 2")).replacen("spec:", &format!("status: {{conditions: [{state}]}}, spec:"), 1);
+        let (text, code) = ask_about(Cluster::with(&["a"], 1), &(saved + &web(requests)), "pending");
+        (code, text.contains("has refused"))
+    };
+    assert_eq!(ask("exceeded quota", "cpu: 2"), (Some(1), false));
+    assert_eq!(
+        [ask("exceeded quota", "cpu: 1"), ask("violates PodSecurity", "cpu: 2")],
+        [(Some(0), true); 2]
+    );
+}
+
+#[test]
+fn pods_that_a_daemonset_preempts_count_against_the_retries_of_their_job() {
+    let fits = |retries: u32, of_pods| {
+        let job = saved(&controller(
+            "Job",
+            "it",
+            "cpu: 1",
+            [&format!("parallelism: 4, backoffLimit: {retries}"), ""],
+        ));
+        let pods = ["a", "b", "c", "d"].map(|name| pod(name, ("Job", "it"), (1, "a-0"), RUNS)).concat();
+        all_fit(
+            Cluster::with(&["a"], 2),
+            &[&job, &pods, &controller("DaemonSet", "agent", "cpu: 2", ["", of_pods])],
+        )
+    };
+    assert!(fits(2, "priority: 9") && !fits(1, "priority: 9"));
+    assert!(!fits(2, "priority: 9, schedulingGates: [{name: later}]"));
+}
+
+#[test]
+fn the_extra_pod_of_a_rollout_and_the_pods_behind_a_sick_one_survive_a_scale_down() {
+    let more = |cores: &str| controller("Deployment", "more", cores, ["", ""]);
+    let surged = web_on(&["a-0"; 4]).replace("replicas: 4", "replicas: 3");
+    let web = controller("Deployment", "web", "cpu: 1", ["replicas: 1", ""]);
+    let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), objects);
+    assert!(fits(&[&surged, &web, &more("cpu: 2")]) && !fits(&[&surged, &web, &more("cpu: 3")]));
+
+    let set = |own| controller("StatefulSet", "db", "cpu: 1", [own, ""]);
+    let shrinks = |phase| {
+        let pods = [("db-0", phase), ("db-1", "Running")]
+            .map(|(name, phase)| pod(name, ("StatefulSet", "db"), (1, "a-0"), ["", phase]));
+        fits(&[&saved(&set("replicas: 2")), &pods.concat(), &set("replicas: 1"), &more("cpu: 3")])
+    };
+    assert!(shrinks("Running") && !shrinks("Running, conditions: [{type: Ready, status: 'False'}]"));
 }
 
 #[test]

@@ -437,7 +437,7 @@ fn what_the_cluster_says_of_a_budget_or_of_a_pod_is_not_passed_over() {
 fn a_new_daemon_set_has_no_room_where_other_pods_hold_it() {
     let fields = format!("spec: {{template: {{spec: {}}}}}", cores("2"));
     let (_, all) = pending_with(one_on_each_node(), &object("apps/v1", "DaemonSet", "agent", &fields));
-    assert!(all.contains("has no room on the node a-0 (too little cpu) and 2 more"), "{all}");
+    assert!(all.contains("has no room on the node a-0 (too little cpu), nor on 2 other nodes"), "{all}");
 }
 
 #[test]

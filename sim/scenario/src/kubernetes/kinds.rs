@@ -13,9 +13,9 @@ use itertools::Itertools;
 use super::Interest;
 use super::budgets;
 use super::cluster::Cluster;
-use super::object::{Controller, Object, PORT, Pod, PodSpec, StatusCondition, is_not_ready};
+use super::object::{Object, PORT, Pod, PodSpec, StatusCondition, is_not_ready};
 use super::objects::{Identity, Objects, identity};
-use super::owners::{Family, families, misplaced, ordinal, wanted, without_effect, without_hash};
+use super::owners::{self, Family, families, is_ordered, misplaced, ordinal, without_effect, without_hash};
 use super::quantity::{Amounts, Quantity, combined};
 use super::volumes::{Claimant, DISK, Reach, Volumes};
 use crate::directory::Owner;
@@ -106,7 +106,7 @@ pub(super) fn gather<'o>(
     // Questions about lost nodes compare with what runs now, so there the old pods stay.
     families.values_mut().for_each(|it| it.is_replaced = it.is_changed() && interest != Interest::Moves);
     for (owner, family) in &mut families {
-        scale(owner, family, scaled.get(owner), objects, cluster, notices);
+        settle_number(owner, family, scaled.get(owner), objects, cluster, notices);
     }
     notices.splice(..0, misplaced(objects).or_else(|| without_effect(objects)));
     notices.extend(displaced(objects, cluster));
@@ -126,10 +126,11 @@ pub(super) fn gather<'o>(
     let Workload { kinds, fixed, .. } = &mut workload;
     for (number, (owner, mut family)) in families.into_iter().enumerate() {
         let owner @ [kind, _, name] = &owner;
-        if let Some(unplaced) = unplaced.remove(owner) {
+        if is_fixed(kind) {
             if !matches!(interest, Interest::Waiting(_)) {
                 continue;
             }
+            let unplaced = unplaced.remove(owner).unwrap_or_default();
             kinds.extend(kinds_of(&family, owner, (number, 0), unplaced, &selected, cluster));
             // Those that wait are like any other pods. Their affinity names their node.
             family.pods.retain(|pod| !pod.spec.is_bound() && !family.is_replaced);
@@ -142,7 +143,7 @@ pub(super) fn gather<'o>(
         let is_awaited =
             |pod: &&Pod| waits_for_old_pods && !pod.has_ended() && is_stuck(pod, objects, cluster);
         family.pods.extend(family.gone.iter().copied().filter(is_awaited));
-        family.stranded = family.pods.iter().filter(|pod| is_on_silent_node(pod, objects, cluster)).count();
+        family.stranded = family.pods.iter().filter(|pod| is_stranded(pod, objects, cluster)).count();
         let wanted = family.wanted;
         // Without `replicas`, something else may have scaled it.
         let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
@@ -196,9 +197,11 @@ fn place_fixed<'o>(
     let bound = objects.pods.values().filter(|pod| !pod.has_ended());
     bound.filter_map(|pod| cluster.node_of(&pod.spec)).for_each(|node| _ = others.entry(node).or_default());
     // Those that run keep their room. Where it is short, those of a higher priority get the rest.
-    let all = on_each_node.into_iter().map(|(owner, family)| (owner, family, keep_running(family, cluster)));
-    let all = all.sorted_by_key(|(_, family, _)| Reverse(family.model().spec.priority.unwrap_or(0)));
-    let unplaced = all.map(|(owner @ [kind, namespace, name], family, mut placed)| {
+    let mut all =
+        on_each_node.into_iter().map(|(owner, it)| (owner, it, keep_running(it, cluster))).collect_vec();
+    all.sort_by_key(|(_, family, _)| Reverse(family.model().spec.priority.unwrap_or(0)));
+    let mut waiting = HashMap::new();
+    for (owner @ [kind, namespace, name], family, mut placed) in all {
         let (open, unplaced) = add_missing((owner, family), &others, cluster, notices);
         placed.extend(open.into_iter().map(|node| (family.model(), node)));
         if kind == "DaemonSet" && !placed.is_empty() {
@@ -208,13 +211,13 @@ fn place_fixed<'o>(
         let traits = |pod: &'o Pod| (pod.metadata.namespace(), &pod.metadata.labels);
         let runs = placed.chunk_by(|one, other| traits(one.0) == traits(other.0));
         fixed.extend(runs.map(|run| (run[0].0, run.iter().map(|(_, node)| *node).collect())));
-        (owner.clone(), unplaced)
-    });
-    unplaced.collect()
+        waiting.insert(owner.clone(), unplaced);
+    }
+    waiting
 }
 
 /// Enters how many pods a family wants, within the `limits` of its autoscaler. If that is fewer than before, it deletes the others.
-fn scale(
+fn settle_number(
     [kind, _, name]: &Identity,
     family: &mut Family,
     limits: Option<&(usize, usize, bool)>,
@@ -232,9 +235,9 @@ fn scale(
         let wanted = family.wanted;
         notices.push(format!("{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its HorizontalPodAutoscaler says"));
     }
-    let before = family.saved.filter(|_| kind != "CronJob").map_or(own, |saved| wanted(kind, saved));
+    let before = family.saved.filter(|_| kind != "CronJob").map_or(own, |saved| owners::wanted(kind, saved));
     if family.wanted < before && !family.is_replaced {
-        let mut surplus = family.surplus(kind);
+        let mut surplus = family.surplus(kind, before);
         surplus.retain(|pod| kind != "StatefulSet" || !is_on_silent_node(pod, objects, cluster));
         notices.extend(surplus.first().map(|first| {
             let (pods, first) = (counted(surplus.len() as u64, "pod"), &first.metadata.name);
@@ -311,7 +314,7 @@ fn replicas<'o>(
         };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
         let rejected = match state {
-            State::Made if is_on_silent_node(pod, objects, cluster) => no_replacement(pod, 0),
+            State::Made if is_stranded(pod, objects, cluster) => no_replacement(pod, 0),
             State::Made if pod.spec.is_bound() => no_replacement(pod, 1),
             State::Made => pod.spec.rejected.clone(),
             State::Wanted | State::Next => pod.spec.rejected.clone().or_else(|| family.no_more()),
@@ -369,14 +372,14 @@ fn replicas<'o>(
     replicas
 }
 
-/// Whether a controller makes a pod only when all with lower numbers are ready.
-fn is_ordered(kind: &str, controller: &Controller) -> bool {
-    kind == "StatefulSet" && controller.spec.pod_management_policy != "Parallel"
-}
-
 /// Whether a pod is being deleted on a node that is not ready. That goes on until the node answers, or is deleted itself.
 fn is_stuck(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
     pod.metadata.deletion_timestamp.is_some() && is_on_silent_node(pod, objects, cluster)
+}
+
+/// Whether a pod has lost its place before anything is asked.
+fn is_stranded(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
+    is_on_silent_node(pod, objects, cluster) || cluster.preempted.contains(&pod.number)
 }
 
 /// Whether the node of a pod is there, but not ready.

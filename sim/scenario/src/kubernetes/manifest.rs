@@ -9,7 +9,7 @@ use itertools::Itertools;
 use serde::de::IgnoredAny;
 
 use super::Source;
-use super::object::{Controller, ControllerSpec, HOOK, Object, PodContainer, named};
+use super::object::{Controller, ControllerSpec, HOOK, Object, PodContainer, PodSpec, named};
 use super::objects::Objects;
 use super::owners::wanted;
 
@@ -46,9 +46,11 @@ pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
     manifest.status.replaces_pods = differs && rolls(&manifest.spec);
     manifest.status.is_held_up = differs && !rolls(&manifest.spec);
     manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
-    // What kept the cluster from making these pods, such as a quota, still does.
-    if !is_changed && kind != "Job" {
-        manifest.status.conditions.clone_from(&saved.status.conditions);
+    // A quota that is used up keeps out the same pods again. What else the cluster has refused, the manifest may well mend.
+    let amounts = |pod: &PodSpec| pod.containers.iter().map(|it| it.resources.clone()).collect_vec();
+    if !is_changed && amounts(new) == amounts(old) {
+        let of_quota = saved.status.conditions.iter().filter(|it| it.message.contains("exceeded quota"));
+        manifest.status.conditions.extend(of_quota.cloned());
     }
     // A Job does not start again, unless Helm deletes it first.
     if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {

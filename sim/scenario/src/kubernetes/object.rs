@@ -71,7 +71,7 @@ objects! {
         finalizers: Vec<String>,
     }
     Reference { kind: String, name: String, controller: bool }
-    StatusCondition { r#type: String, status: String, reason: String }
+    StatusCondition { r#type: String, status: String, reason: String, message: String }
     Phase {
         phase: String,
         nominated_node_name: String,

@@ -29,7 +29,7 @@ pub(super) struct Family<'o> {
     pub is_replaced: bool,
     /// How many pods it wants here, after manifests and autoscalers.
     pub wanted: usize,
-    /// How many of its pods are on nodes that are not ready.
+    /// How many of its pods have lost their place: their node is not ready, or a DaemonSet preempts them.
     pub stranded: usize,
 }
 
@@ -55,13 +55,16 @@ impl<'o> Family<'o> {
         chain(own, self.jobs.iter().copied()).map(|controller| wanted(kind, controller)).sum()
     }
 
-    /// The pods that it deletes if it has more than it wants. A StatefulSet goes by their numbers, and the others as in
-    /// `ActivePodsWithRanks` of Kubernetes: first those without a node or that are not ready, then the cheap, the crowded and the young ones.
-    pub fn surplus(&self, kind: &str) -> Vec<&'o Pod> {
+    /// The pods that it deletes if it wants fewer than it did `before`. A StatefulSet goes by their numbers. The others first delete those that
+    /// have no node or are not ready, then go by the deletion cost, the pods per node and the age (`ActivePodsWithRanks` of Kubernetes).
+    pub fn surplus(&self, kind: &str, before: usize) -> Vec<&'o Pod> {
         let pods = self.pods.iter().copied();
         if let Some(set) = self.controller.filter(|_| kind == "StatefulSet") {
             let end = u64::from(set.spec.ordinals.start) + self.wanted as u64;
-            return pods.filter(|pod| ordinal(&pod.metadata.name) >= Some(end)).collect();
+            let (surplus, kept): (Vec<_>, Vec<_>) =
+                pods.partition(|pod| ordinal(&pod.metadata.name) >= Some(end));
+            let is_sick = |pod: &&Pod| !pod.spec.is_bound() || is_not_ready(&pod.status.conditions);
+            return if is_ordered(kind, set) && kept.iter().any(is_sick) { Vec::new() } else { surplus };
         }
         let neighbours = pods.clone().filter(|_| kind != "Job").counts_by(|pod| &pod.spec.node_name);
         let pods = pods.sorted_by_key(|Object { metadata, spec, status, .. }| {
@@ -70,7 +73,8 @@ impl<'o> Family<'o> {
             let health = (spec.is_bound(), status.phase != "Pending", !is_not_ready(&status.conditions));
             (health, cost, Reverse((neighbours.get(&spec.node_name), &metadata.creation_timestamp)))
         });
-        pods.take(self.pods.len().saturating_sub(self.wanted)).collect()
+        // The extra pods of a rollout stay.
+        pods.take(self.pods.len().min(before).saturating_sub(self.wanted)).collect()
     }
 
     /// Whether its template requests more of something than one of its pods does.
@@ -134,12 +138,9 @@ impl<'o> Family<'o> {
 
     /// Why the pods that it lacks are not made: the cluster has refused them, as it does when a quota is used up.
     pub fn no_more(&self) -> Option<String> {
-        let has_failed = |state: &StatusCondition| {
-            state.r#type == "ReplicaFailure" && state.status == "True" && state.reason == "FailedCreate"
-        };
         let why =
             "is not made: the cluster refuses to create it (ReplicaFailure; `kubectl describe` says why)";
-        self.controller?.status.conditions.iter().any(has_failed).then(|| why.to_owned())
+        is_refused(self.controller?).then(|| why.to_owned())
     }
 
     /// Whether its controller is a manifest that the cluster has yet to carry out.
@@ -247,6 +248,17 @@ fn is_over(controller @ Object { metadata, spec, .. }: &Controller) -> bool {
         || metadata.is_idle_hook()
 }
 
+/// Whether the cluster refuses to create the pods of a controller.
+pub(super) fn is_refused(controller: &Controller) -> bool {
+    let mut failures = controller.status.conditions.iter().filter(|state| state.r#type == "ReplicaFailure");
+    failures.any(|state| state.status == "True" && state.reason == "FailedCreate")
+}
+
+/// Whether a controller makes and deletes a pod only when all with lower numbers are ready.
+pub(super) fn is_ordered(kind: &str, controller: &Controller) -> bool {
+    kind == "StatefulSet" && controller.spec.pod_management_policy != "Parallel"
+}
+
 /// Whether a controller is being deleted, or a Job has its result.
 fn has_ended(controller: &Controller) -> bool {
     controller.metadata.deletion_timestamp.is_some() || has_result(controller)
@@ -318,7 +330,7 @@ pub(super) fn left_out(objects: &Objects) -> impl Iterator<Item = String> {
     ];
     sorts.into_iter().filter_map(|(sort, first)| {
         first.map(|(place, metadata)| {
-            format!("{place}: {sort}, such as {}, get no more pods here", metadata.name)
+            format!("{place}: {sort}, such as {}, get no new pods here", metadata.name)
         })
     })
 }

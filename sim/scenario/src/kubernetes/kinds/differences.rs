@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::wording::counted;
 use itertools::{Itertools, chain};
 
-use super::{DIFFER, GOES_ON, Kind, is_on_silent_node, is_ordered, next_requests, other_scheduler};
+use super::{DIFFER, GOES_ON, Kind, is_on_silent_node, next_requests, other_scheduler};
 use crate::kubernetes::admission::{HASH, REVISION};
 use crate::kubernetes::cluster::Cluster;
 use crate::kubernetes::object::{Object, Pod, PodSpec, is_not_ready, named};
 use crate::kubernetes::objects::{Identity, Objects, identity};
-use crate::kubernetes::owners::Family;
+use crate::kubernetes::owners::{Family, is_ordered, is_refused};
 use crate::kubernetes::quantity::exceeds;
 
 /// The labels that tell the pods of a StatefulSet apart.
@@ -64,6 +64,9 @@ pub(super) fn about_manifest(family: &Family, name: &str) -> impl Iterator<Item 
     let notices = [
         family.controller.is_some_and(|it| it.status.is_held_up && !family.pods.is_empty()).then(|| {
             format!("the pods of {name} are not as its manifest says; here, they all stay, since it has `paused`, a `partition` or `OnDelete`")
+        }),
+        (family.saved.is_some_and(is_refused) && family.no_more().is_none()).then(|| {
+            format!("the cluster has refused pods of {name} (ReplicaFailure); here, it accepts those of the manifest")
         }),
         family.is_changed().then(|| match family.is_replaced {
             true => format!("the manifest changes the pods of {name}; here, they are all replaced at once"),

@@ -9,9 +9,9 @@ use huddle_problem::wording::counted;
 use itertools::Itertools;
 
 use super::differences::about_manifest;
-use super::{Replica, State, demand, next_requests};
+use super::{Replica, State, demand, held, next_requests};
 use crate::kubernetes::cluster::{Cluster, Node};
-use crate::kubernetes::object::{Pod, PodSpec, Taint};
+use crate::kubernetes::object::{PORT, Pod, PodSpec, Taint};
 use crate::kubernetes::objects::Identity;
 use crate::kubernetes::owners::Family;
 use crate::kubernetes::quantity::{Amounts, combined};
@@ -53,24 +53,23 @@ pub(super) fn add_missing<'o>(
     let nodes = cluster.nodes.iter().positions(|node| gets_one(node, &template.spec)).filter(lacks_one);
     let next = family.controller.and_then(|_| next_requests(family, kind)).unwrap_or_default();
     let needs = combined(demand(template), &next, i128::max);
+    let never = held(&template.spec, None).or(template.spec.rejected.clone());
     let (mut open, mut full, mut preempted) = (Vec::new(), Vec::new(), Vec::new());
     for node in nodes.collect_vec() {
-        let here = others.get(&node).into_iter().flatten().copied();
-        let here = here.filter(|pod| cluster.runs(pod).is_some());
-        match victims(&template.spec, &needs, &cluster.nodes[node], here) {
-            Ok(victims) if template.spec.rejected.is_none() => {
+        let here = others.get(&node).into_iter().flatten().copied().filter(|pod| cluster.runs(pod).is_some());
+        match never.clone().map_or_else(|| victims(&template.spec, &needs, &cluster.nodes[node], here), Err) {
+            Ok(victims) => {
                 cluster.nodes[node].take(&needs);
                 preempted.extend(victims);
                 open.push(node);
             }
-            lack => full.push((cluster.nodes[node].name, lack.err().unwrap_or_default())),
+            Err(why) => full.push(why),
         }
     }
     cluster.preempted.extend(preempted.iter().map(|pod| pod.number));
-    let held = full.first().map(|(first, resource)| {
-        let more = if full.len() == 1 { String::new() } else { format!(" and {} more", full.len() - 1) };
-        let no_room = || format!("has no room on the node {first} (too little {resource}){more}");
-        template.spec.rejected.clone().unwrap_or_else(no_room)
+    let held = full.first().map(|why| match full.len() as u64 - 1 {
+        more @ 1.. if never.is_none() => format!("{why}, nor on {}", counted(more, "other node")),
+        _ => why.clone(),
     });
     let is_unseen = family.pods.is_empty() && family.gone.is_empty() && !family.is_written();
     let remarks = [
@@ -117,8 +116,8 @@ fn gets_one(node: &Node, pod: &PodSpec) -> bool {
     node.is_ready && node.is_selected_by(pod) && node.taints.iter().all(bears)
 }
 
-/// The pods that leave a node so that another one has room, or the resource of which it has too little even then. The more important and the
-/// older ones stay as long as they fit, as in `SelectVictimsOnNode` of the scheduler.
+/// The pods that leave a node so that another one has room, or why it has none even then. The more important and the older ones stay as
+/// long as they fit. So it is in `SelectVictimsOnNode` of the scheduler, which also looks at budgets.
 fn victims<'o>(
     pod: &PodSpec,
     needs: &Amounts,
@@ -140,5 +139,9 @@ fn victims<'o>(
             free = left;
         }
     }
-    lack(&free).map_or(Ok(victims), Err)
+    let Some(resource) = lack(&free) else { return Ok(victims) };
+    let why = resource
+        .strip_prefix(PORT)
+        .map_or(format!("too little {resource}"), |port| format!("port {port} is taken"));
+    Err(format!("has no room on the node {} ({why})", node.name))
 }
