@@ -23,8 +23,8 @@ pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<P
     let started = Instant::now();
     let mut plan = scenario::load(file, overrides, &registry.specs())?;
     tracing::info!(file = %file.display(), took = ?started.elapsed(), "scenario read");
-    if overrides.threads > Some(1) && plan.jobs().is_some() {
-        plan.notices.push("--threads has no effect here: one thread simulates jobs".to_owned());
+    if plan.run.threads > 1 && plan.jobs().is_some() {
+        plan.notices.push("more threads have no effect here: one thread simulates jobs".to_owned());
     }
     Ok(plan)
 }

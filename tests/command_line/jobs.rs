@@ -367,3 +367,35 @@ fn validate_finds_an_upgrade_with_more_steps_than_a_run_can_have() {
     let ended = Place::with(&[("it.yaml", text)]).run("validate it.yaml");
     assert!(ended.code == Some(2) && ended.output.contains("raise `at_once`"), "{ended:?}");
 }
+
+/// What a run prints in which jobs of a core come to the node `a` with one core, beside the node `s` with none.
+fn beside_a_server(kind: &str, workload: &str, rest: &str, options: &str) -> String {
+    let scenario = format!(
+        "version: 1\nname: s\ncontainer: {{nodes: {{a: {{cpu: 1}}, s: {{cpu: 0}}}}, edges: [[a, s]]}}\nresources: {{cpu: {{}}}}
+workload: {{jobs: {{k: {{demand: {{cpu: 1}}, {kind}}}}}, when_full: wait, {workload}}}\n{rest}"
+    );
+    Place::with(&[("s.yaml", &scenario)]).run(&format!("run s.yaml --no-charts {options}")).output
+}
+
+#[test]
+fn a_run_says_if_waiting_jobs_were_forgotten_or_no_server_knew_the_running_ones() {
+    let run = |kind, event: &str| {
+        let rest = format!("bidding: {{strategy: {{central: {{at: s}}}}}}\nevents: [{event}]");
+        beside_a_server(kind, "arrivals: {interval: 1s}, until: {jobs: 3}", &rest, "")
+    };
+    let crash =
+        |memory: bool| run("lifetime: 40s", &format!("{{at: 39s, crash: s, lasts: 30s, memory: {memory}}}"));
+    assert!(
+        crash(false).contains("2 jobs arrived but never started") && !crash(true).contains("never started")
+    );
+    let is_told = |kind| run(kind, "{at: 5s, join: s}").contains("All servers join later");
+    assert!(is_told("running: [a]") && !is_told("lifetime: 1s"));
+}
+
+#[test]
+fn a_run_of_jobs_says_once_that_it_uses_one_thread() {
+    for (rest, options) in [("run: {threads: 2}", ""), ("", "--threads 2")] {
+        let screen = beside_a_server("", "order: listed", rest, options);
+        assert!(screen.contains("one thread simulates jobs") && !screen.contains("instead of 2"), "{screen}");
+    }
+}

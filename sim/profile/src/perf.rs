@@ -177,7 +177,7 @@ struct Reader {
     events: u64,
     /// Whether frames are printed with their files.
     has_files: bool,
-    /// Whether the last comment has the command that was recorded. It can go on for several lines.
+    /// Whether the lines are those of the command that was recorded, which can have several.
     is_in_command: bool,
 }
 
@@ -228,9 +228,8 @@ impl Reader {
     fn take(&mut self, line: &str) -> Result<(), Mistake> {
         // The name of a thread can begin like a comment.
         let is_comment = line.starts_with("# ") || line.starts_with('#') && !HEADERS[0].is_match(line);
-        if is_comment {
-            self.is_in_command = line.starts_with("# cmdline :");
-        }
+        self.is_in_command =
+            line.starts_with("# cmdline :") || self.is_in_command && !line.starts_with("# event :");
         // Records of processes and memory say nothing about where time goes.
         if line.trim_end().is_empty() || is_comment || line.contains(RECORD) && !line.starts_with('\t') {
             self.close();
@@ -524,7 +523,7 @@ mod tests {
         let folded = |text: &str| read_text(text).unwrap().profile.folded();
         let event = "app 7 1.500000: 3 cycles: 1f f+0x28 (/a)";
         assert_eq!(
-            folded(&format!("# cmdline : perf record python3 -c \nimport os\n# event : x\n{event}")),
+            folded(&format!("# cmdline : perf record python3 -c \n# why\nimport os\n# event : x\n{event}")),
             "app;f 3\n"
         );
         assert_eq!(folded(&format!("{event} ilen: 3 insn: 48 89 c7\n{event} insn: c3 \n")), "app;f 6\n");

@@ -205,6 +205,8 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     });
     chain!(
         time_up,
+        forgotten(plan, outcome),
+        late_servers(plan),
         cut_short,
         kept,
         late,
@@ -220,6 +222,28 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         unseen_by_clusters(plan)
     )
     .collect()
+}
+
+/// Says if jobs count as refused that were waiting at first. Whoever looks only for lost jobs would miss them.
+fn forgotten(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
+    let jobs =
+        outcome.jobs.iter().filter(|job| job.state == JobState::EntryDown && job.ended.is_none()).count();
+    (jobs > 0 && plan.frameworks().is_empty()).then(|| {
+        format!(
+            "{} arrived but never started, since the nodes that knew of them went down. Such jobs count as refused (`entry_down`), not as `lost`.",
+            counted(jobs as u64, "job")
+        )
+    })
+}
+
+/// Says if jobs run from the start, but no server is there to know of them.
+fn late_servers(plan: &Plan) -> Option<String> {
+    let servers = ControlPlane::servers(&plan.bidding.parameters, &plan.instance.container);
+    let absent = plan.faults.absent();
+    let are_late = !servers.is_empty() && servers.iter().all(|server| absent.contains(server));
+    (are_late && workload(plan).kinds.iter().any(|kind| !kind.running.is_empty())).then(|| {
+        "All servers join later, with empty disks. So nodes stop the jobs that are `running` from the start.".to_owned()
+    })
 }
 
 /// Says if the first job without a place was not announced to all nodes, although the scenario asks for the greatest reach.

@@ -94,8 +94,13 @@ pub fn refusals(
             refusal.with_open_nodes(
                 "with room, but out of reach, or the job waits until its old node is heard again",
             )
-        } else if workload.kinds[kind].demands.len() > 1 && !workload.kinds[kind].at_most_once {
-            refusal.with_open_nodes("with room for a task, but no room for all tasks was found in reach")
+        } else if workload.kinds[kind].demands.len() > 1 {
+            refusal.with_open_nodes(match workload.kinds[kind].at_most_once {
+                true => {
+                    "with room for a task, but without permits, or no room for all tasks was found in reach"
+                }
+                false => "with room for a task, but no room for all tasks was found in reach",
+            })
         } else {
             refusal
         })

@@ -742,11 +742,15 @@ fn points_far_from_all_nodes_and_entities_that_are_never_there_get_a_notice() {
 
 #[test]
 fn a_table_of_jobs_and_a_trace_keep_the_distance_of_their_dates() {
-    let starts = |job: &str| {
+    let planned = |job: &str, limit: &str| {
         let trace = "time,x,y\n2024-05-01 08:00,0,0\n2024-05-01 09:00,500,0\n";
+        let columns = "{demand: {cpu: '1'}, arrival: start}";
         let more =
-            "resources: {cpu: {}}\nworkload: {file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: start}}";
-        let plan = traced(&[("a.csv", trace), ("jobs.csv", &format!("start\n{job}\n"))], ["", more]).unwrap();
+            format!("resources: {{cpu: {{}}}}\nworkload: {{file: jobs.csv, columns: {columns}, {limit}}}");
+        traced(&[("a.csv", trace), ("jobs.csv", &format!("start\n{job}\n"))], ["", &more]).unwrap()
+    };
+    let starts = |job: &str| {
+        let plan = planned(job, "");
         let jobs = plan.workload().expect("there are jobs").jobs(&plan.instance.container, 0);
         [
             plan.mobility().expect("there are entities").entities[0].way[0].at / SECOND,
@@ -756,6 +760,8 @@ fn a_table_of_jobs_and_a_trace_keep_the_distance_of_their_dates() {
     assert_eq!(starts("2024-05-01 08:45"), [0, 2_700]);
     assert_eq!(starts("2024-05-01 07:59"), [60, 0]);
     assert_eq!(starts("2019-05-01 08:45"), [0, 0]);
+    let notices = planned("2024-05-01 08:45", "until: {time: 10min}").notices.join("\n");
+    assert!(notices.contains("over before the first job arrives"), "{notices}");
 }
 
 #[test]

@@ -374,6 +374,7 @@ impl Engine<'_> {
         let (plan, mut notices) = (&self.environment.plan, self.simulation.notices());
         if let (threads @ 2.., None, Some(obstacle)) =
             (plan.run.threads, self.division.windows, obstacle(plan))
+            && plan.jobs().is_none()
         {
             notices.push(format!(
                 "The run used one thread instead of {threads}, because {obstacle}. The outcome is the same."

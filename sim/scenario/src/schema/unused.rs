@@ -23,6 +23,11 @@ pub fn notice(at: &At, workload: &Workload) {
             "workload.order: each kind comes as often as any other, whatever its `weight`".to_owned(),
         );
     }
+    if let (Source::Listed(jobs), Some(limit), None) = (source, workload.until.time, workload.arrivals)
+        && jobs.first().is_some_and(|first| first.arrives > limit)
+    {
+        at.findings.notice("workload.until.time: it is over before the first job arrives".to_owned());
+    }
     if let Some((kind, what)) = kinds.iter().find_map(|kind| Some((kind, ignored_wish(kind, rule)?))) {
         at.findings.notice(format!("credits: {} has {what}", quoted(&kind.name)));
     }
