@@ -110,9 +110,9 @@ def check_class(strategy: type[Node]) -> None:
 
     Raises `TypeError` if a method would never run, since it is a generator or a coroutine.
     """
+    lazy = (inspect.isgeneratorfunction, inspect.iscoroutinefunction, inspect.isasyncgenfunction)
     for name in ("start", "receive"):
-        method = getattr(strategy, name, None)
-        if inspect.isgeneratorfunction(method) or inspect.iscoroutinefunction(method):
+        if any(is_lazy(getattr(strategy, name, None)) for is_lazy in lazy):
             raise TypeError(
                 f"`{strategy.__name__}.{name}` cannot use `yield` or `async`: to wait, call `self.after`"
             )

@@ -151,7 +151,10 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
     if let Some(file) = page.filter(|_| !is_interrupted) {
         let maps = answer.cases.iter().take(MOST_MAPS).map(|case| cluster.before_and_after(&case.variant));
         let maps = maps.collect::<io::Result<Vec<_>>>()?;
-        files::write(&file, html(&answer, &maps, &screen::sure(&answer, &notices)))?;
+        files::write(
+            &file,
+            html(&answer, &maps, &changes.unwrap_or_default(), &screen::sure(&answer, &notices)),
+        )?;
     }
     Ok(match answer.yes {
         _ if is_interrupted => Exit::Interrupted,
@@ -180,7 +183,13 @@ impl Question {
             Self::Pending { namespace, selector } => {
                 format!("pending{}{}", option("-n", namespace), option("-l", selector))
             }
-            Self::Fit { object, namespace } => format!("fit {}{}", object.join(" "), option("-n", namespace)),
+            Self::Fit { object, namespace } => {
+                let object = object.join("/");
+                let in_full = object
+                    .split_once('/')
+                    .and_then(|(kind, name)| Some(format!("{}/{name}", directory::kind(kind)?)));
+                format!("fit {}{}", in_full.unwrap_or(object), option("-n", namespace))
+            }
             Self::Lose { nodes, .. } if !nodes.is_empty() => format!("lose {}", nodes.join(" ")),
             Self::Lose { selector, each, .. } => {
                 format!("lose{}{}", option("-l", selector), option("--each", each))

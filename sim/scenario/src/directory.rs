@@ -250,10 +250,10 @@ impl Directory {
             let place = namespace.map_or(String::new(), |namespace| format!(" in the namespace {namespace}"));
             let hint =
                 advice(name, self.owners.values().map(|owner| &owner.name).filter(|it| !it.is_empty()));
-            let ended = if matches!(wanted, Some("job" | "cronjob")) {
-                ", or it is suspended or has ended"
-            } else {
-                ""
+            let ended = match wanted {
+                Some("job") => ", or it is suspended or has ended",
+                Some("cronjob") => ", or it is suspended, or `cronjobs` was not in `kubectl get`",
+                _ => "",
             };
             return Err(format!("there is no {}{place}{ended}{hint}", quoted(object)));
         };

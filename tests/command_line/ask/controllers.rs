@@ -781,7 +781,12 @@ fn a_manifest_gets_past_what_the_cluster_has_refused_but_not_past_a_quota_with_t
         let (text, code) = ask_about(Cluster::with(&["a"], 1), &(saved + &web(requests)), "pending");
         (code, text.contains("has refused"))
     };
-    assert_eq!(ask("exceeded quota", "cpu: 2"), (Some(1), false));
+    for (message, requests) in
+        [("exceeded quota", "cpu: 2"), ("exceeded quota", "cpu: 3"), ("failed quota", "cpu: 2")]
+    {
+        assert_eq!(ask(message, requests), (Some(1), false), "{message}, {requests}");
+    }
+    assert_eq!(ask("failed quota", "cpu: 2, memory: 1Mi"), (Some(0), true));
     assert_eq!(
         [ask("exceeded quota", "cpu: 1"), ask("violates PodSecurity", "cpu: 2")],
         [(Some(0), true); 2]
@@ -814,14 +819,49 @@ fn the_extra_pod_of_a_rollout_and_the_pods_behind_a_sick_one_survive_a_scale_dow
     let web = controller("Deployment", "web", "cpu: 1", ["replicas: 1", ""]);
     let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), objects);
     assert!(fits(&[&surged, &web, &more("cpu: 2")]) && !fits(&[&surged, &web, &more("cpu: 3")]));
+    assert!(fits(&[&surged, &web.replace("replicas: 1", "replicas: 0"), &more("cpu: 4")]));
 
     let set = |own| controller("StatefulSet", "db", "cpu: 1", [own, ""]);
-    let shrinks = |phase| {
-        let pods = [("db-0", phase), ("db-1", "Running")]
-            .map(|(name, phase)| pod(name, ("StatefulSet", "db"), (1, "a-0"), ["", phase]));
-        fits(&[&saved(&set("replicas: 2")), &pods.concat(), &set("replicas: 1"), &more("cpu: 3")])
+    let shrinks = |sick: &[u32]| {
+        let phase = |n| {
+            if sick.contains(&n) {
+                "Running, conditions: [{type: Ready, status: 'False'}]"
+            } else {
+                "Running"
+            }
+        };
+        let pods =
+            [0, 1, 2].map(|n| pod(&format!("db-{n}"), ("StatefulSet", "db"), (1, "a-0"), ["", phase(n)]));
+        fits(&[&saved(&set("replicas: 3")), &pods.concat(), &set("replicas: 1"), &more("cpu: 3")])
     };
-    assert!(shrinks("Running") && !shrinks("Running, conditions: [{type: Ready, status: 'False'}]"));
+    assert!(shrinks(&[]) && shrinks(&[1]) && !shrinks(&[0]) && !shrinks(&[1, 2]));
+}
+
+#[test]
+fn the_pod_of_a_statefulset_that_is_being_deleted_on_a_silent_node_is_lost_with_that_node() {
+    let lose = |replicas: u32| {
+        let mut cluster = Cluster::with(&["a", "b"], 1);
+        cluster.items[0]["status"]["conditions"] = json!([{"type": "Ready", "status": "Unknown"}]);
+        let set = saved(&controller("StatefulSet", "db", "cpu: 5", [&format!("replicas: {replicas}"), ""]));
+        let stuck = pod("db-0", ("StatefulSet", "db"), (5, "a-0"), [DELETED, "Running"]);
+        ask_about(cluster, &(set + &stuck), "lose node/a-0").1
+    };
+    assert_eq!([lose(1), lose(0)], [Some(1), Some(0)]);
+}
+
+#[test]
+fn an_earlier_answer_may_spell_the_kind_otherwise_and_the_page_says_what_has_changed() {
+    let web = |nodes: &[&str]| Cluster::with(&["a"], 1).deploy("web", cores("1"), nodes).place();
+    let earlier = web(&["a-0"]).run("ask fit deploy web -f cluster.json --format json").output;
+    let place = web(&["a-0", "a-0"]);
+    std::fs::write(place.path("earlier.json"), earlier).expect("there is room");
+    let ended = place.run("ask fit deployment/web -f cluster.json --against earlier.json --page it.html");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    assert!(
+        std::fs::read_to_string(place.path("it.html"))
+            .expect("it is written")
+            .contains("before: Yes: 3 more")
+    );
 }
 
 #[test]

@@ -1,6 +1,6 @@
 // The answer to a question about a cluster: its nodes by zone before and after, and the pods that matter.
 
-const { answer: ANSWER, maps: MAPS, notes: NOTES, colors: SCALE } = JSON.parse(byId("run").textContent);
+const { answer: ANSWER, maps: MAPS, changes: CHANGES, notes: NOTES, colors: SCALE } = JSON.parse(byId("run").textContent);
 /** The width of tiles for up to so many nodes. */
 const SIZES = [[300, 18], [1500, 10], [Infinity, 5]];
 
@@ -101,6 +101,10 @@ function showLegend() {
 byId("answer").textContent = ANSWER.answer;
 byId("answer").className = ANSWER.yes ? "good" : "bad";
 byId("question").textContent = `huddle ask ${ANSWER.question}`;
+if (CHANGES.length) {
+  const list = built("ul", {}, ...CHANGES.map((change) => element("li", change)));
+  byId("question").after(built("details", { id: "changes" }, element("summary", "What has changed since the earlier answer"), list));
+}
 showLegend();
 if (ANSWER.cases.length > 1) byId("legend").before(built("div", { id: "overview" }, overview()));
 byId("cases").append(...MAPS.map((maps, position) => showCase(ANSWER.cases[position], maps, position)));

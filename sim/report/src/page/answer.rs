@@ -20,12 +20,14 @@ const STEPS: usize = 21;
 struct Data<'a> {
     answer: &'a Answer,
     maps: &'a [[Map; 2]],
+    changes: &'a [String],
     notes: &'a [String],
     colors: Vec<String>,
 }
 
-/// The page as an HTML document. `maps` has the nodes before and after each case, `notes` say how sure the answer is.
-pub fn html(answer: &Answer, maps: &[[Map; 2]], notes: &[String]) -> String {
+/// The page as an HTML document. `maps` has the nodes before and after each case, `changes` say what differs from an earlier answer, and
+/// `notes` how sure this one is.
+pub fn html(answer: &Answer, maps: &[[Map; 2]], changes: &[String], notes: &[String]) -> String {
     let colors = style::sequential_steps(STEPS).map(style::css).collect();
-    composed(&SHEET, &Data { answer, maps, notes, colors }, "")
+    composed(&SHEET, &Data { answer, maps, changes, notes, colors }, "")
 }

@@ -87,7 +87,11 @@ impl Copies {
                 .to_owned();
         }
         let (first, up) = self.worst_start(at_once);
-        if !self.are_too_few(up) || first.len() > MOST_NAMED {
+        if !self.are_too_few(up) {
+            return format!(
+                "its budget asks for {budget}, which is broken once earlier steps have moved or stopped copies"
+            );
+        } else if first.len() > MOST_NAMED {
             return format!("its budget asks for {budget}");
         }
         let names = first.iter().map(|node| cluster.container().name(*node).to_owned()).sorted();

@@ -125,7 +125,7 @@ pub(super) fn gather<'o>(
     let mut volumes = Volumes::new(&running, &replaced, objects);
     let Workload { kinds, fixed, .. } = &mut workload;
     for (number, (owner, mut family)) in families.into_iter().enumerate() {
-        let owner @ [kind, _, name] = &owner;
+        let owner @ [kind, namespace, name] = &owner;
         if is_fixed(kind) {
             if !matches!(interest, Interest::Waiting(_)) {
                 continue;
@@ -140,9 +140,14 @@ pub(super) fn gather<'o>(
             }
         }
         let waits_for_old_pods = family.waits_for_old_pods(kind);
-        let is_awaited =
-            |pod: &&Pod| waits_for_old_pods && !pod.has_ended() && is_stuck(pod, objects, cluster);
-        family.pods.extend(family.gone.iter().copied().filter(is_awaited));
+        // A StatefulSet cannot make a pod while another one has its name.
+        let set = family.controller.filter(|_| kind == "StatefulSet");
+        let numbers =
+            set.into_iter().flat_map(|set| (u64::from(set.spec.ordinals.start)..).take(family.wanted));
+        let namesakes =
+            numbers.filter_map(|it| objects.pods.get(&identity("Pod", namespace, &format!("{name}-{it}"))));
+        let awaited = family.gone.iter().copied().filter(|_| waits_for_old_pods).chain(namesakes);
+        family.pods.extend(awaited.filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)));
         family.stranded = family.pods.iter().filter(|pod| is_stranded(pod, objects, cluster)).count();
         let wanted = family.wanted;
         // Without `replicas`, something else may have scaled it.
@@ -338,7 +343,7 @@ fn replicas<'o>(
     };
     let start = family.controller.map_or(0, |controller| u64::from(controller.spec.ordinals.start));
     let is_in_order = family.controller.is_some_and(|controller| is_ordered(kind, controller));
-    let is_awaited = |pod: &Pod| is_in_order || ordinal(&pod.metadata.name) < Some(start + wanted as u64);
+    let is_awaited = |pod: &Pod| is_in_order || family.wants(pod);
     // A StatefulSet cannot replace a pod whose node does not answer. If it goes in order, it also waits for one that it no longer wants.
     let stays = |pod: &&Pod| {
         !family.is_replaced
@@ -358,14 +363,6 @@ fn replicas<'o>(
     for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
         let mut missing = replica(model, &name, state);
         missing.is_ready = first_not_ready.is_none_or(|first| ordinal(&name) < Some(first));
-        let old = || objects.pods.get(&identity("Pod", model.metadata.namespace(), &name));
-        if kind == "StatefulSet"
-            && state == State::Wanted
-            && old().is_some_and(|old| is_stuck(old, objects, cluster))
-        {
-            missing.reach.held =
-                Some("is not made until the old pod is gone, whose node is not ready".to_owned());
-        }
         missing.requests = combined(missing.requests, &next, i128::max);
         replicas.push(missing);
     }

@@ -12,6 +12,7 @@ use super::Source;
 use super::object::{Controller, ControllerSpec, HOOK, Object, PodContainer, PodSpec, named};
 use super::objects::Objects;
 use super::owners::wanted;
+use super::quantity::exceeds;
 
 /// The annotation in which `kubectl apply` keeps the previous manifest.
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
@@ -46,16 +47,26 @@ pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
     manifest.status.replaces_pods = differs && rolls(&manifest.spec);
     manifest.status.is_held_up = differs && !rolls(&manifest.spec);
     manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
-    // A quota that is used up keeps out the same pods again. What else the cluster has refused, the manifest may well mend.
-    let amounts = |pod: &PodSpec| pod.containers.iter().map(|it| it.resources.clone()).collect_vec();
-    if !is_changed && amounts(new) == amounts(old) {
-        let of_quota = saved.status.conditions.iter().filter(|it| it.message.contains("exceeded quota"));
-        manifest.status.conditions.extend(of_quota.cloned());
-    }
+    let refusals = saved.status.conditions.iter().filter(|it| is_kept_out(&it.message, new, old));
+    manifest.status.conditions.extend(refusals.cloned());
     // A Job does not start again, unless Helm deletes it first.
     if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {
         manifest.status.clone_from(&saved.status);
     }
+}
+
+/// Whether a quota that has refused the old pods with this message refuses the new ones, too. Any other refusal, a manifest may well mend.
+fn is_kept_out(message: &str, new: &PodSpec, old: &PodSpec) -> bool {
+    let has_more = |one: &PodSpec, other: &PodSpec| {
+        one.containers.iter().any(|PodContainer { name, resources: own, .. }| {
+            named(&other.containers, name).is_none_or(|PodContainer { resources, .. }| {
+                exceeds(&own.requests, &resources.requests) || exceeds(&own.limits, &resources.limits)
+            })
+        })
+    };
+    // A quota fails if pods do not say what they need.
+    message.contains("exceeded quota") && !has_more(old, new)
+        || message.contains("failed quota") && !has_more(new, old)
 }
 
 /// Whether the pods of an earlier controller are up to date, and request what the template of this one does.

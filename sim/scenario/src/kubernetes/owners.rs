@@ -60,11 +60,15 @@ impl<'o> Family<'o> {
     pub fn surplus(&self, kind: &str, before: usize) -> Vec<&'o Pod> {
         let pods = self.pods.iter().copied();
         if let Some(set) = self.controller.filter(|_| kind == "StatefulSet") {
-            let end = u64::from(set.spec.ordinals.start) + self.wanted as u64;
-            let (surplus, kept): (Vec<_>, Vec<_>) =
-                pods.partition(|pod| ordinal(&pod.metadata.name) >= Some(end));
+            let number = |pod: &&Pod| ordinal(&pod.metadata.name);
             let is_sick = |pod: &&Pod| !pod.spec.is_bound() || is_not_ready(&pod.status.conditions);
-            return if is_ordered(kind, set) && kept.iter().any(is_sick) { Vec::new() } else { surplus };
+            // In order, it waits for every pod that is not ready, except to delete the lowest of these.
+            let first = pods.clone().filter(is_sick).min_by_key(number).filter(|_| is_ordered(kind, set));
+            let may_go = |pod: &&Pod| {
+                first.is_none_or(|first| !self.wants(first) && (!is_sick(pod) || pod.number == first.number))
+            };
+            let surplus = pods.filter(|pod| !self.wants(pod)).sorted_by_key(|pod| Reverse(number(pod)));
+            return surplus.take_while(may_go).collect();
         }
         let neighbours = pods.clone().filter(|_| kind != "Job").counts_by(|pod| &pod.spec.node_name);
         let pods = pods.sorted_by_key(|Object { metadata, spec, status, .. }| {
@@ -73,8 +77,15 @@ impl<'o> Family<'o> {
             let health = (spec.is_bound(), status.phase != "Pending", !is_not_ready(&status.conditions));
             (health, cost, Reverse((neighbours.get(&spec.node_name), &metadata.creation_timestamp)))
         });
-        // The extra pods of a rollout stay.
-        pods.take(self.pods.len().min(before).saturating_sub(self.wanted)).collect()
+        // A rollout keeps its extra pods, up to the usual `maxSurge` of a quarter.
+        let extra = self.pods.len().saturating_sub(before).min(self.wanted.div_ceil(4));
+        pods.take(self.pods.len().saturating_sub(self.wanted + extra)).collect()
+    }
+
+    /// Whether the number of a StatefulSet's pod is among those that it wants.
+    pub fn wants(&self, pod: &Pod) -> bool {
+        let start = self.controller.map_or(0, |set| u64::from(set.spec.ordinals.start));
+        ordinal(&pod.metadata.name) < Some(start + self.wanted as u64)
     }
 
     /// Whether its template requests more of something than one of its pods does.
