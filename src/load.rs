@@ -7,6 +7,7 @@ use huddle_sim::Registry;
 use huddle_sim::diagnostic::{Diagnostics, Finding};
 use huddle_sim::plan::Plan;
 use huddle_sim::record::Summary;
+use huddle_sim::runtime::faults::FaultTimeline;
 use huddle_sim::scenario::{self, Overrides};
 use itertools::Itertools;
 use serde_json::{Value as Json, json};
@@ -29,9 +30,14 @@ pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<P
     Ok(plan)
 }
 
-/// The mistake in a file whose strategy cannot place its jobs.
+/// The mistake in a file whose strategy cannot place its jobs, or whose faults cannot happen in their order.
 pub fn refusal(file: &Path, plan: &Plan, overrides: &Overrides) -> Option<Diagnostics> {
-    Registry::refusal(plan).map(|refusal| scenario::refuse(file, overrides, &registry().specs(), refusal))
+    let of_faults = || {
+        let error = plan.needs_resilience().then(|| FaultTimeline::new(plan, plan.run.seed))?.err()?;
+        Some(("events", error.to_string()))
+    };
+    let refusal = Registry::refusal(plan).or_else(of_faults)?;
+    Some(scenario::refuse(file, overrides, &registry().specs(), refusal))
 }
 
 /// The plan of a file, with this seed and these values in place of its own.

@@ -2,10 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::plan::{Jobs, Plan};
-use huddle_sim::runtime::faults::FaultTimeline;
-use huddle_sim::scenario::{self, Overrides};
 use itertools::Itertools;
 use serde_json::json;
 
@@ -46,7 +43,6 @@ pub fn validate(arguments: Arguments, console: &mut Console) -> Result<Exit, Fai
     for file in &arguments.files {
         let plan = load(file, &overrides, &registry)
             .and_then(|plan| refusal(file, &plan, &overrides).map_or(Ok(plan), Err))
-            .and_then(|plan| impossible_faults(file, &plan, &overrides).map_or(Ok(plan), Err))
             .inspect_err(|_| exit = Exit::BadInput);
         console.result(&match (plan, printing) {
             (Ok(_), Printing::Problems) => String::new(),
@@ -58,12 +54,6 @@ pub fn validate(arguments: Arguments, console: &mut Console) -> Result<Exit, Fai
         })?;
     }
     Ok(exit)
-}
-
-/// What a run would refuse when it puts the faults in order.
-fn impossible_faults(file: &Path, plan: &Plan, overrides: &Overrides) -> Option<Diagnostics> {
-    let error = plan.needs_resilience().then(|| FaultTimeline::new(plan, plan.run.seed))?.err()?;
-    Some(scenario::refuse(file, overrides, &registry().specs(), ("events", error.to_string())))
 }
 
 /// What is to be placed.

@@ -264,3 +264,37 @@ conditions:
     let told = place.run("explain output/it db2").output;
     assert!(told.contains("spread") && !told.contains("not the best"), "{told}");
 }
+
+/// No node can take `y`, to which a condition ties `x`.
+const TIED: &str = "\
+version: 1
+name: tied
+container: {nodes: {A: {type: a}, B: {type: b}}, edges: [[A, B]]}
+request: {nodes: {x: {type: t}, y: {type: u}}}
+mapping: {t: a, u: b}
+conditions: [share: {nodes: [x, y], attribute: type}, eq: {node: y, attribute: type, value: a}]
+";
+
+#[test]
+fn a_conflict_names_the_condition_that_ties_a_request_node_to_it_and_counts_the_nodes_that_are_gone() {
+    let explained = |more: &str| {
+        let place = Place::with(&[("tied.yaml", &format!("{TIED}{more}"))]);
+        place.run("run --no-charts tied.yaml");
+        place.run("explain output/tied x").output
+    };
+    let screen = explained("");
+    let conflict = screen.lines().find(|line| line.contains("demands conflict")).expect("there is one");
+    assert!(conflict.contains("share") && !conflict.contains("smallest"), "{screen}");
+    assert!(explained("events: [{at: 1s, crash: B}]").contains("1 of 2 container nodes"));
+}
+
+#[test]
+fn nothing_runs_if_the_faults_of_a_later_scenario_cannot_happen() {
+    let dead = format!("{TIED}events: [{{at: 1s, crash: [A, B]}}]");
+    let place = Place::with(&[("two.yaml", TWO_GROUPS), ("dead.yaml", &dead)]);
+    let ended = place.run("run two.yaml dead.yaml");
+    assert!(
+        ended.code == Some(2) && ended.error.contains("dead.yaml:7") && !place.path("output").exists(),
+        "{ended:?}"
+    );
+}

@@ -46,8 +46,8 @@ pub fn whole(explanation: &Explanation) -> String {
         let over = printable(&violation.nodes.join(", "));
         format!("this violates {} over {over}", styled_name(WRONG, &violation.condition))
     }));
-    let (bidders, nodes) =
-        (count(explanation.bidders as u64), counted(explanation.nodes as u64, "container node"));
+    let nodes = explanation.bidders + explanation.ruled_out.iter().map(|it| it.nodes).sum::<usize>();
+    let (bidders, nodes) = (count(explanation.bidders as u64), counted(nodes as u64, "container node"));
     let ruled_out = explanation.ruled_out.iter().map(ruled_out).join("; ");
     let ruled_out = only_if(!ruled_out.is_empty(), format!("; ruled out: {ruled_out}"));
     lines.push(format!("{bidders} of {nodes} could hold it{ruled_out}"));

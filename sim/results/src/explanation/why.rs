@@ -69,7 +69,9 @@ impl Explainer<'_> {
         // It can be beyond the limit of one bid.
         let gain = Credits::from_micros((gain * 1e6).round() as i64);
         match (stitched.cmp(&before), gain.cmp(&Credits::ZERO)) {
-            _ if !holds && proven => format!("letting it have {name} is no better than leaving {name} out"),
+            _ if !holds && proven => {
+                format!("giving it {name} is impossible, or no better than leaving {name} out")
+            }
             _ if !holds => "no stitching with it was found".to_owned(),
             _ if !self.is_valid => {
                 let all = self.instance.request.requested().count();
