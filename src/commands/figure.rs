@@ -27,6 +27,7 @@ Examples:
 
 Writes a PDF file beside each chart, and replaces an earlier one. All lines and
 letters are outlines, so the figure is sharp at any size and needs no fonts.
+Copy what you want to keep: running a study again replaces its whole folder.
 
 The size of the smallest letters is printed: most journals ask for 5 points or
 more.";

@@ -1,14 +1,13 @@
 //! What `compare`, `sweep`, `merge` and `run --repeat` leave and print: files, charts, and one screen for all studies.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use huddle_sim::metric::{self, Metric, Unit};
 use huddle_sim::record::RunFolder;
 use huddle_sim::report::study::draw_study;
 use huddle_sim::results::experiment::{
     CandidatesSummary, ConflictSummary, Factor, Levels, MetricSummary, OptimumSummary, OutcomeCount, Results,
-    StudySummary, VariantSummary,
+    Study, StudySummary, VariantSummary,
 };
 use itertools::{Itertools, chain};
 
@@ -57,18 +56,22 @@ pub fn finish(
     if results.summary.interrupted > 0 {
         folder.mark_interrupted();
     }
+    let has_replaced = folder.target().exists();
     let folder = folder.commit()?;
     console.result(&match console.printing(options.format) {
         Printing::Json => {
             console::json_line_with_folder(&BTreeMap::from([("study", &results.summary)]), &folder)
         }
         Printing::Problems => String::new(),
-        Printing::Screen => screen(results, &folder),
+        Printing::Screen => screen(
+            results,
+            &(console::printable_path(&folder) + &only_if(has_replaced, ", in place of all that was there")),
+        ),
     })?;
     Ok(if results.summary.is_broken { Exit::Unmet } else { Exit::Done })
 }
 
-fn screen(results: &Results, folder: &Path) -> String {
+fn screen(results: &Results, folder: &str) -> String {
     let summary = &results.summary;
     let sentences = summary.contrasts.iter().take(SENTENCES_MAX).map(|contrast| contrast.sentence());
     let facts = summary.problem.iter().flat_map(|problem| {
@@ -77,8 +80,8 @@ fn screen(results: &Results, folder: &Path) -> String {
     });
     let told = facts.chain(sentences).map(|text| wrapped(&printable(&text)).join("\n") + "\n").join("");
     let table = match summary.variants.as_slice() {
-        [only] => distribution(only, summary),
-        variants if variants.len() <= VARIANTS_MAX => tables(results, variants),
+        [only] => distribution(only),
+        variants if variants.len() <= VARIANTS_MAX => tables(&results.study, variants),
         _ => String::new(),
     };
     format!("{}\n{told}\n{table}{}\n", heading(summary), notes(summary, folder))
@@ -128,18 +131,23 @@ fn short_name(number: usize, variant: &VariantSummary) -> Option<String> {
 }
 
 /// The main metrics of all variants, in as many tables as it takes to fit the screen.
-fn tables(Results { study, summary, .. }: &Results, variants: &[VariantSummary]) -> String {
-    let fields = study.factors.iter().filter_map(|factor| factor.field.rsplit('.').next()).join(", ");
+fn tables(study: &Study, variants: &[VariantSummary]) -> String {
+    let fields = study.factors.iter().map(|factor| study.short(&factor.field)).join(", ");
     let name = |(number, variant)| short_name(number, variant).unwrap_or_else(|| printable(&variant.name));
     let names =
         chain([format!("{fields:.NAME_WIDTH$}")], variants.iter().enumerate().map(name)).collect_vec();
     let width = |column: &[String]| column.iter().map(|cell| cell.chars().count()).max().unwrap_or(0) + 2;
     let (mut tables, mut room) = (Vec::<Vec<Vec<String>>>::new(), 0);
-    for (_, key, metric) in study.main_metrics() {
+    // The share of the optimum stands for the welfare, but a stitching of fewer request nodes has none.
+    let lacks_share =
+        |it: &VariantSummary| !it.metrics.contains_key("optimality") || it.part_with("optimality").is_some();
+    let welfare = metric::find("welfare").filter(|it| !study.is_main(it) && variants.iter().any(lacks_share));
+    let main = study.main_metrics().map(|(_, key, metric)| (key, metric));
+    for (key, metric) in main.chain(welfare.map(|metric| ("welfare", metric))) {
         if !variants.iter().any(|variant| is_shown(variant, key)) {
             continue;
         }
-        let cell = |variant| mean(summary, variant, (key, metric));
+        let cell = |variant| mean(variant, (key, metric));
         let column = chain([printable(&metric.label(key))], variants.iter().map(cell)).collect_vec();
         if width(&column) > room {
             tables.push(names.iter().map(|name| vec![name.clone()]).collect());
@@ -157,17 +165,17 @@ fn is_shown(variant: &VariantSummary, key: &str) -> bool {
     variant.metrics.contains_key(key) && !(is_calm && key.starts_with("disturbed."))
 }
 
-/// The mean with its interval, and how many runs or problems have the metric unless all do.
-fn mean(summary: &StudySummary, variant: &VariantSummary, (key, metric): (&str, &Metric)) -> String {
+/// The mean with its interval, and how many runs have the metric unless all do.
+fn mean(variant: &VariantSummary, (key, metric): (&str, &Metric)) -> String {
     let Some(MetricSummary { estimate, .. }) = variant.metrics.get(key) else { return "–".to_owned() };
     let ends = estimate.low.zip(estimate.high).map(|ends| metric.within_bounds(estimate.mean, ends));
-    let part = variant.part_with(key, summary.problems).map_or(String::new(), |part| format!(" in {part}"));
+    let part = variant.part_with(key).map_or(String::new(), |part| format!(" in {part}"));
     let mean = with_interval(estimate.mean, ends, |value| metric.unit.text(value));
     format!("{}{mean}{part}", only_if(variant.has_waiting(key), "≥ "))
 }
 
 /// The metrics of a single variant, with their distributions.
-fn distribution(variant: &VariantSummary, summary: &StudySummary) -> String {
+fn distribution(variant: &VariantSummary) -> String {
     let mut table = vec![heads(&["", "mean", "median", "90 % up to", "range"])];
     table.extend(variant.metrics.iter().filter_map(|(key, MetricSummary { spread, .. })| {
         let metric = metric::find(key).filter(|metric| metric.is_main || metric.key == "flips");
@@ -176,7 +184,7 @@ fn distribution(variant: &VariantSummary, summary: &StudySummary) -> String {
         let range = format!("{} to {}", text(spread.least), text(spread.most));
         let spread = [text(spread.median), text(spread.ninth_decile), range];
         let spread = spread.map(|cell| only_if(!matches!(metric.unit, Unit::Truth), cell));
-        Some(chain([printable(&metric.label(key)), mean(summary, variant, (key, metric))], spread).collect())
+        Some(chain([printable(&metric.label(key)), mean(variant, (key, metric))], spread).collect())
     }));
     aligned(&table, 1) + "\n"
 }
@@ -196,7 +204,7 @@ fn outcome(outcome: &OutcomeCount, all: u64) -> String {
     )
 }
 
-fn notes(summary: &StudySummary, folder: &Path) -> String {
+fn notes(summary: &StudySummary, folder: &str) -> String {
     let (mut rows, variants) = (Rows::default(), &summary.variants);
     for (number, variant) in variants.iter().enumerate().filter(|_| variants.len() <= VARIANTS_MAX) {
         short_name(number, variant).inspect(|short| rows.add(short, wrapped(&printable(&variant.name))));
@@ -240,7 +248,7 @@ fn notes(summary: &StudySummary, folder: &Path) -> String {
         summary.tests().iter().flat_map(|tests| wrapped(tests)).map(|line| styled(FAINT, line)),
     );
     rows.add("notices", summary.about.notices.iter().flat_map(|notice| wrapped(&printable(notice))));
-    rows.add("output", [console::printable_path(folder)]);
+    rows.add("output", [folder.to_owned()]);
     rows.text
 }
 

@@ -521,3 +521,85 @@ fn contenders_and_runtimes_can_vary_like_other_fields() {
         .run("compare it.yaml --vary contender=classic:bid_boost=1..2,classic:bid_boost=2");
     assert!(twice.error.contains("`classic:bid_boost=2` is listed twice"), "{twice:?}");
 }
+
+#[test]
+fn a_mean_over_problems_says_how_many_runs_it_leaves_out() {
+    let place = Place::with(&[("it.yaml", &shipped("edge-city.yaml"))]);
+    let sweep = "sweep it.yaml --name it --no-charts --set bidding.strategy=classic --vary run.until.time=1s,5s --problems 3 --seeds 4";
+    let screen = place.run(sweep).output;
+    let runs = fs::read_to_string(place.path("output/it/sweep/runs.csv")).expect("it is written");
+    let converged = runs.lines().filter(|row| row.contains(",1s,converged,")).count();
+    assert!(
+        (3..12).contains(&converged) && screen.contains(&format!("] in {converged} of 12")),
+        "{converged}: {screen}"
+    );
+    assert!(
+        !screen.contains("in place of") && place.run(sweep).output.contains("in place of all that was there")
+    );
+}
+
+#[test]
+fn runs_that_all_stop_at_a_limit_get_a_caveat_and_no_chart_of_their_convergence() {
+    let place = Place::with(&[("it.yaml", &shipped("lossy-network.yaml"))]);
+    let screen = place
+        .run("sweep it.yaml --name it --set run.until.time=20ms --vary network.loss=0.1,0.9 --seeds 3")
+        .output;
+    assert!(
+        screen.split_whitespace().collect::<Vec<_>>().join(" ").contains("in 3 of 3 runs, at least one"),
+        "{screen}"
+    );
+    let [study, ecdf] =
+        ["study", "ecdf"].map(|chart| place.path(&format!("output/it/sweep/{chart}.svg")).exists());
+    assert!(study && !ecdf);
+}
+
+#[test]
+fn fields_with_the_same_last_key_are_told_apart() {
+    let text = two_nodes("a: {demand: {cpu: 1}}, b: {demand: {cpu: 1}}", "");
+    let screen = compared(
+        &text,
+        "--seeds 1 --with central --vary workload.jobs.a.demand.cpu=1,2 --vary workload.jobs.b.demand.cpu=1,2",
+    );
+    assert!(
+        screen.contains("a.demand.cpu 2 instead of a.demand.cpu 1, on average over b.demand.cpu"),
+        "{screen}"
+    );
+}
+
+#[test]
+fn the_number_farthest_from_the_first_is_tested_and_a_title_does_not_speak_for_the_others() {
+    let study = |values: &str| {
+        let line = compared(
+            APART,
+            &format!("--format json --seeds 3 --with coalition --vary run.until.time={values}"),
+        );
+        serde_json::from_str::<serde_json::Value>(&line).expect("it is JSON")["study"].take()
+    };
+    let [three, two] = ["50s,90s,60s", "50s,60s"].map(study);
+    assert_eq!(three["contrasts"][0]["to"], "90s");
+    assert_eq!(three["headline"], "3 variants: no test shows a difference, but not all values were tested");
+    assert_eq!(two["headline"], "2 variants: no test shows a difference");
+}
+
+#[test]
+fn the_table_of_runs_names_their_scenarios_and_the_screen_has_the_welfare_of_incomplete_stitchings() {
+    let place = Place::with(&[("city.yaml", &shipped("edge-city.yaml")), ("two.yaml", TWO_GROUPS)]);
+    let screen =
+        place.run("compare --no-charts city.yaml two.yaml --problems 1 --with classic,coalition").output;
+    assert!(screen.contains("welfare"), "{screen}");
+    let runs = files_below(&place.path("output"))
+        .into_iter()
+        .find(|file| file.ends_with("runs.csv"))
+        .expect("it is written");
+    let runs = fs::read_to_string(place.path("output").join(runs)).expect("it can be read");
+    assert!(runs.contains(",0,city.yaml,") && runs.contains(",1,two.yaml,"), "{runs}");
+}
+
+#[test]
+fn random_points_from_ranges_make_a_table_but_no_figure() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    place.run("sweep two.yaml --name it --no-charts --vary network.latency=1ms..9ms --latin-hypercube 3");
+    let figure = |format: &str| place.run(&format!("figure --format {format} output/it/sweep/study.json"));
+    assert_eq!(figure("markdown").code, Some(0));
+    assert!(figure("pdf").error.contains("write a table instead"));
+}

@@ -136,7 +136,8 @@ impl Panel {
         let points = self.series.iter().flat_map(|series| series.points.iter().flatten());
         let ends = points.flat_map(|point| point.interval.map_or([point.mean; 2], Into::into));
         // Amounts start at 0, so that their heights can be compared.
-        if self.is_share { Axis::shares() } else { Axis::rounded(ends.chain([0.0]), 5) }
+        let top = if ends.clone().all(|end| end == 0.0) { 1.0 } else { 0.0 };
+        if self.is_share { Axis::shares() } else { Axis::rounded(ends.chain([0.0, top]), 5) }
     }
 }
 

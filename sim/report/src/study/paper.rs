@@ -22,8 +22,8 @@ use crate::wording::with_half;
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum PaperError {
-    /// The file is none of a study, or its fields vary at random.
-    #[error("not the study.json of a grid: {0}")]
+    /// The file is none of a study.
+    #[error("not the study.json of a comparison or a sweep: {0}")]
     Unread(#[from] serde_json::Error),
     /// No variant has this metric.
     #[error("no variant has the metric `{0}`; there are {1}")]
@@ -70,9 +70,7 @@ pub enum Markup {
 /// The parts of `study.json` that are needed.
 #[derive(Deserialize)]
 struct StudyFile {
-    fields: IndexMap<String, Vec<String>>,
-    #[serde(default)]
-    problems: u64,
+    fields: IndexMap<String, serde_json::Value>,
     #[serde(default)]
     variants_total: usize,
     variants: Vec<VariantSummary>,
@@ -82,12 +80,17 @@ impl Paper {
     /// Reads `study.json`. Fields, values and metrics are called by their `names`, where they have one.
     ///
     /// # Errors
-    /// When it is no study of a grid, or lacks something that should be renamed.
+    /// When it is no study, or lacks something that should be renamed.
     pub fn read(text: &str, names: HashMap<String, String>) -> Result<Self, PaperError> {
-        let StudyFile { fields, problems, variants_total, variants } = serde_json::from_str(text)?;
+        let StudyFile { fields, variants_total, variants } = serde_json::from_str(text)?;
         if variants.len() < variants_total {
             return Err(PaperError::TooLarge(variants.len(), variants_total));
         }
+        // A range to draw from has no list of values.
+        let fields: IndexMap<String, Vec<String>> = fields
+            .into_iter()
+            .map(|(field, values)| (field, serde_json::from_value(values).unwrap_or_default()))
+            .collect();
         let is_known = |name: &&String| {
             fields.iter().any(|(field, values)| field == *name || values.contains(name))
                 || variants.iter().any(|variant| variant.metrics.contains_key(*name))
@@ -98,7 +101,7 @@ impl Paper {
         let factors =
             fields.into_iter().map(|(field, values)| Factor { field, levels: Levels::List(values) });
         let study = Study { factors: factors.collect(), seeds: 1, ..Study::default() };
-        let summary = StudySummary { problems, variants, ..StudySummary::default() };
+        let summary = StudySummary { variants, ..StudySummary::default() };
         Ok(Self { results: Results { study, summary, runs: Vec::new() }, names })
     }
 
@@ -202,11 +205,7 @@ impl Paper {
         let mut rows = vec![fields.iter().map(|factor| self.name(&factor.field)).chain(heads).collect_vec()];
         for variant in variants {
             let values = variant.values.iter().map(|value| self.name(value));
-            rows.push(
-                values
-                    .chain(columns.iter().map(|column| cell(variant, column, self.results.summary.problems)))
-                    .collect(),
-            );
+            rows.push(values.chain(columns.iter().map(|column| cell(variant, column))).collect());
         }
         Ok(match markup {
             Markup::Latex => latex(&rows, fields.len()),
@@ -216,7 +215,7 @@ impl Paper {
 }
 
 /// The mean with half of its interval: `89.4 ± 3.8`. The interval of a share of runs has different halves: `90 [70–97]`.
-fn cell(variant: &VariantSummary, column: &Column<'_>, problems: u64) -> String {
+fn cell(variant: &VariantSummary, column: &Column<'_>) -> String {
     let Some(found) = variant.metrics.get(column.key) else { return "–".to_owned() };
     let Estimate { mean, low, high, .. } = found.estimate;
     let half = low.zip(high).map(|(low, high)| (column.value(high) - column.value(low)).abs() / 2.0);
@@ -224,7 +223,7 @@ fn cell(variant: &VariantSummary, column: &Column<'_>, problems: u64) -> String 
         Unit::Truth => with_interval(mean, low.zip(high), whole_percent),
         _ => with_half(column.value(mean), half),
     };
-    let part = variant.part_with(column.key, problems).map_or(String::new(), |part| format!(" (in {part})"));
+    let part = variant.part_with(column.key).map_or(String::new(), |part| format!(" (in {part})"));
     format!("{}{text}{part}", if variant.has_waiting(column.key) { "≥ " } else { "" })
 }
 
@@ -288,7 +287,7 @@ mod tests {
         let variant = |(number, (loss, rule)): (usize, (&str, &str))| {
             let mean = 1_000 * (number + 1);
             let metric = format!(
-                r#"{{"mean": {mean}, "low": {}, "high": {}, "first_decile": 1, "median": 1, "ninth_decile": 1, "least": 1, "most": 1, "runs": 9}}"#,
+                r#"{{"mean": {mean}, "low": {}, "high": {}, "first_decile": 1, "median": 1, "ninth_decile": 1, "least": 1, "most": 1, "runs": 9, "missing": 0}}"#,
                 mean - 90,
                 mean + 90
             );
@@ -318,7 +317,8 @@ mod tests {
     fn a_mean_of_only_some_runs_says_so() {
         let mut paper = paper(&[]);
         assert_eq!(paper.caveat("messages"), None);
-        paper.results.summary.variants[1].runs = 12;
+        let variant = &mut paper.results.summary.variants[1];
+        (variant.runs, variant.metrics["messages"].missing) = (12, 3);
         let table = paper.table(&[], Markup::Markdown).unwrap();
         assert_eq!(table.lines().positions(|row| row.contains("(in 9 of 12)")).collect_vec(), [3], "{table}");
         assert!(paper.caveat("messages").unwrap().contains("9 of 12 with 0, classic"));

@@ -103,7 +103,10 @@ fn ecdf(results: &Results) -> Option<Scene> {
         notes.push(format!("{shown} of {all} drawn, evenly chosen; runs.csv has all."));
     }
     let title = results.summary.headline(&["converged", "converged_at_ms", "messages"]);
-    (!curves.is_empty()).then(|| ecdf::compose(&title, &which(&results.summary), &curves, notes))
+    curves
+        .iter()
+        .any(|curve| !curve.converged.is_empty())
+        .then(|| ecdf::compose(&title, &which(&results.summary), &curves, notes))
 }
 
 pub(super) enum Shape {
@@ -202,16 +205,13 @@ impl<'a> Column<'a> {
 
     /// Says which means leave out runs that do not have this metric.
     pub fn caveat(&self, summary: &StudySummary) -> Option<String> {
-        let part = |it: &VariantSummary| {
-            Some(format!("{} with {}", it.part_with(self.key, summary.problems)?, it.name))
-        };
+        let part = |it: &VariantSummary| Some(format!("{} with {}", it.part_with(self.key)?, it.name));
         let parts = match summary.variants.iter().filter_map(part).collect_vec() {
             parts if parts.is_empty() => return None,
             parts if parts.len() <= MOST_SERIES => parts.join("; "),
             parts => format!("not all with {}", counted(parts.len(), "variant")),
         };
-        let units = if summary.problems > 1 { "problems" } else { "runs" };
-        Some(format!("{}: means of only the {units} that have one ({parts}).", self.name))
+        Some(format!("{}: means of only the runs that have one ({parts}).", self.name))
     }
 
     fn point(&self, variant: &VariantSummary) -> Option<Point> {

@@ -35,6 +35,9 @@ fn is_only_spent(key: &str, valid_pairs: Option<u64>) -> bool {
 pub struct Contrast {
     /// The field.
     pub field: String,
+    /// What sentences call it.
+    #[serde(skip)]
+    pub short: String,
     /// Its first value.
     pub from: String,
     /// The other value.
@@ -43,7 +46,7 @@ pub struct Contrast {
     pub pairs: u64,
     /// Number of pairs in which both stitchings are valid; `null` for jobs.
     pub valid_pairs: Option<u64>,
-    /// Number of pairs in which just one of the two runs stopped at a limit, or both did after different numbers of jobs.
+    /// Number of pairs in which a run stopped at a limit, unless both did after the same number of jobs.
     pub cut_pairs: u64,
     /// The other fields that vary. All figures are means over their values.
     #[serde(skip)]
@@ -92,7 +95,7 @@ impl MetricContrast {
     }
 }
 
-/// Compares each value of a field with the first one; of numbers, only the last. Empty unless all combinations of values ran, and if there are too
+/// Compares each value of a field with the first one; of numbers, only the one farthest from it. Empty unless all combinations of values ran, and if there are too
 /// many runs to keep them.
 pub fn contrasts(study: &Study, runs: &[Run]) -> Vec<Contrast> {
     if study.design != Design::Grid || runs.is_empty() {
@@ -104,8 +107,12 @@ pub fn contrasts(study: &Study, runs: &[Run]) -> Vec<Contrast> {
         step /= levels.len() as u64;
         let is_first = |run: &&Run| (study.place(run.run).variant / step).is_multiple_of(levels.len() as u64);
         let firsts = runs.iter().filter(is_first).collect_vec();
-        let first = if factor.quantities().is_some() { levels.len() - 1 } else { 1 };
-        for (level, value) in levels.iter().enumerate().skip(first.max(1)) {
+        let farthest = factor.quantities().and_then(|(numbers, _)| {
+            numbers.iter().map(|number| (number - numbers[0]).abs()).position_max_by(f64::total_cmp)
+        });
+        for (level, value) in
+            levels.iter().enumerate().skip(1).filter(|(level, _)| farthest.is_none_or(|it| it == *level))
+        {
             let pairs = firsts.iter().filter_map(|&first| {
                 let other = first.run + level as u64 * step * study.runs_each();
                 Some((first, &runs[runs.binary_search_by_key(&other, |run| run.run).ok()?]))
@@ -146,13 +153,15 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
     let is_cut = |run: &Run| run.verdict == Verdict::Exhausted.name();
     let arrived = study.position("jobs.arrived");
     let cut_at = |run: &Run| is_cut(run).then(|| arrived.and_then(|position| run.values[position]));
-    let cut_pairs = pairs.iter().filter(|(one, other)| cut_at(one) != cut_at(other)).count() as u64;
+    let is_unfair = |(one, other): &&(&Run, &Run)| cut_at(one) != cut_at(other) || cut_at(one) == Some(None);
+    let cut_pairs = pairs.iter().filter(is_unfair).count() as u64;
     let others = study
         .factors
         .iter()
         .filter(|it| it.field != field && it.levels.listed().is_some_and(|levels| levels.len() > 1));
-    let others = others.map(|factor| short(&factor.field).to_owned()).collect();
+    let others = others.map(|factor| study.short(&factor.field).to_owned()).collect();
     Contrast {
+        short: study.short(&field).to_owned(),
         field,
         from,
         to,
@@ -171,13 +180,17 @@ fn difference(study: &Study, metric: &Metric, pairs: &[Pair], is_sample: bool) -
     let units = |of: fn(&Pair) -> f64| by_unit(study, pairs.iter().map(|pair| (pair.0, of(pair))));
     let differences = units(|(_, first, second)| second - first);
     let count = |wanted: f64| differences.iter().filter(|found| **found == wanted).count() as u64;
-    let difference = match metric.unit {
+    let mut difference = match metric.unit {
         // Each pair is then a unit of its own.
         Unit::Truth if differences.len() == pairs.len() => {
             Difference::of_property(count(1.0), count(-1.0), pairs.len() as u64, is_sample)
         }
         _ => Difference::of_numbers(&differences, is_sample),
     }?;
+    if metric.unit == Unit::Truth {
+        let Estimate { low, high, .. } = &mut difference.estimate;
+        low.iter_mut().chain(high).for_each(|end| *end = end.clamp(-1.0, 1.0));
+    }
     let mean = |values: Vec<f64>| Estimate::mean(&values, false).map(|found| found.mean);
     let mut alike: IndexMap<u64, (Vec<f64>, Vec<f64>)> = IndexMap::new();
     for (run, first, second) in pairs.iter().filter(|_| is_sample && metric.unit != Unit::Truth) {
@@ -212,7 +225,7 @@ impl Contrast {
     pub fn names(&self) -> (String, String) {
         let name = |value: &str| match self.field.as_str() {
             CONTENDER | "bidding.strategy" => value.to_owned(),
-            field => format!("{} {value}", short(field)),
+            _ => format!("{} {value}", self.short),
         };
         (name(&self.to), name(&self.from))
     }
@@ -300,11 +313,6 @@ impl Contrast {
 /// So many figures are named in a sentence. Each framework adds several.
 const MOST_NAMED: usize = 12;
 
-/// The last key of a field.
-fn short(field: &str) -> &str {
-    field.rsplit('.').next().unwrap_or(field)
-}
-
 /// `3 of 20 runs`.
 fn of_runs(some: u64, all: u64) -> String {
     format!("{} of {}", count(some), counted(all, "run"))
@@ -377,11 +385,14 @@ impl StudySummary {
             });
             return main.take(2).join("; ");
         }
+        let values = self.fields.values().filter_map(|values| values.as_array());
+        let others: usize = values.map(|values| values.len().saturating_sub(1)).sum();
         let tests = match &self.contrasts[..] {
             [] => "",
             all if self.drawn && all.iter().all(Contrast::is_single) => {
                 ": one run of each is too few for a test"
             }
+            all if all.len() < others => ": no test shows a difference, but not all values were tested",
             _ => ": no test shows a difference",
         };
         format!("{}{tests}", counted(self.variants_total, "variant"))

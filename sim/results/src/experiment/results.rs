@@ -140,6 +140,8 @@ pub struct MetricSummary {
     /// The distribution over all runs.
     #[serde(flatten)]
     pub spread: Spread,
+    /// Number of runs that lack it, such as those without a time to converge.
+    pub missing: u64,
 }
 
 /// What is known of a problem.
@@ -305,12 +307,11 @@ impl Results {
 }
 
 impl VariantSummary {
-    /// How many runs, or of several `problems` how many of these, have a metric: `2 of 12`. `None` if all do, or none. A run that does not converge has
-    /// no time to converge, so the mean is that of the others.
-    pub fn part_with(&self, key: &str, problems: u64) -> Option<String> {
-        let some = self.metrics.get(key)?.estimate.runs;
-        let all = if problems > 1 { problems.min(self.runs) } else { self.runs };
-        (some < all).then(|| format!("{} of {}", count(some), count(all)))
+    /// How many runs have a metric: `2 of 12`. `None` if all do, or none. A run that does not converge has no time to converge, so the mean is
+    /// that of the others.
+    pub fn part_with(&self, key: &str) -> Option<String> {
+        let missing = self.metrics.get(key)?.missing;
+        (missing > 0).then(|| format!("{} of {}", count(self.runs.saturating_sub(missing)), count(self.runs)))
     }
 
     /// Whether a metric is a time for which jobs have waited, and some still wait, so that it would have become longer.
@@ -356,7 +357,7 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
         Unit::Truth => Estimate::share(numbers.iter().sum(), numbers.len() as u64, is_sample),
         _ => Estimate::mean(&numbers, is_sample),
     };
-    Some(MetricSummary { estimate: estimate?, spread })
+    Some(MetricSummary { estimate: estimate?, spread, missing: (runs.len() - found().count()) as u64 })
 }
 
 /// Whether the runs of a variant differ. The plan cannot tell: jobs from a file give equal runs, and a strategy may have random numbers of its

@@ -138,6 +138,13 @@ impl Study {
         metric.is_main || (metric.key == "welfare" && !has_share())
     }
 
+    /// The last keys of a field: as few as tell it from the other fields that vary.
+    pub fn short<'f>(&self, field: &'f str) -> &'f str {
+        let others = self.factors.iter().map(|factor| &factor.field).filter(|other| *other != field);
+        let mut ends = field.rmatch_indices('.').map(|(dot, _)| &field[dot..]);
+        ends.find(|end| !others.clone().any(|other| other.ends_with(end))).map_or(field, |end| &end[1..])
+    }
+
     /// Checks the fields together.
     ///
     /// # Errors

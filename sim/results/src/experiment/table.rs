@@ -14,6 +14,10 @@ pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
     columns.whole("run", |run| run.run);
     columns.whole("variant", |run| study.place(run.run).variant);
     columns.whole("problem", |run| study.place(run.run).problem);
+    if study.scenarios.len() > 1 {
+        let number = |run: &Run| study.place(run.run).problem / study.problems.unwrap_or(1);
+        columns.text("scenario", move |run| study.scenarios[number(run) as usize].display());
+    }
     columns.seed(|run| run.seed);
     for (position, Factor { field, levels }) in study.factors.iter().enumerate() {
         let value = move |run: &Run| study.values(study.place(run.run).variant).swap_remove(position);
