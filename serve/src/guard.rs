@@ -4,6 +4,8 @@
 //!   addresses, `localhost` and the name from the command line are accepted.
 //! - A foreign page that sends a form or opens a socket sends its own `Origin`. So an `Origin` must be that of this server.
 //!   Programs other than browsers send none.
+//! - A foreign page can also load an address as an image, which may make the server run a scenario again. The browser then says so in
+//!   `Sec-Fetch-Site` and `Sec-Fetch-Dest`. Only links from elsewhere are followed.
 
 use std::net::IpAddr;
 
@@ -71,7 +73,10 @@ fn refusal(headers: &HeaderMap, method: &Method, served: &str) -> Option<&'stati
     // Requests for a socket have this header, however they spell the path.
     let is_open = method.is_safe() && !headers.contains_key(header::UPGRADE);
     let is_foreign = |origin: &str| !origin.eq_ignore_ascii_case(&format!("http://{host}"));
-    (!is_open && text(header::ORIGIN).is_some_and(is_foreign))
+    let [site, purpose] =
+        ["sec-fetch-site", "sec-fetch-dest"].map(|name| text(HeaderName::from_static(name)));
+    let is_embedded = matches!(site, Some("cross-site" | "same-site")) && purpose != Some("document");
+    (is_embedded || !is_open && text(header::ORIGIN).is_some_and(is_foreign))
         .then_some("Only pages of this server may do this.")
 }
 

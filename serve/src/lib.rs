@@ -34,6 +34,7 @@ mod traces;
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, ToSocketAddrs};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
@@ -130,8 +131,8 @@ impl Server {
             scenarios,
             runs: Runs::new(folder),
             host,
-            page_permit: Semaphore::new(1),
-            rerun_permit: Semaphore::new(1),
+            page_permit: Arc::new(Semaphore::new(1)),
+            rerun_permit: Arc::new(Semaphore::new(1)),
         };
         Ok(Self { bound: listener.local_addr()?, listener, shared: Data::new(shared) })
     }
@@ -209,9 +210,9 @@ struct Shared {
     /// The host from the settings.
     host: String,
     /// Pages of large runs take time and memory, so only one is made at a time.
-    page_permit: Semaphore,
+    page_permit: Arc<Semaphore>,
     /// Pages for which a scenario runs again take far longer, so others do not wait for them.
-    rerun_permit: Semaphore,
+    rerun_permit: Arc<Semaphore>,
 }
 
 impl Shared {

@@ -1,6 +1,7 @@
 //! The addresses of the server. A query names runs and scenarios; they are looked up among those that the server has found.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use actix_web::error::JsonPayloadError;
 use actix_web::http::StatusCode;
@@ -11,6 +12,7 @@ use actix_web::{HttpRequest, HttpResponse, ResponseError, guard};
 use huddle_sim::Registry;
 use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::plan::RuntimeKind;
+use huddle_sim::profile::perf::GZIP;
 use huddle_sim::record::{Measured, Recording, Summary};
 use huddle_sim::report::page::comparison::{self, CompareError, RUNS_MAX};
 use huddle_sim::report::page::{self, Live, Sheet, served};
@@ -120,13 +122,26 @@ async fn foreign(
     foreign_with(&shared.page_permit, shared.clone(), make).await
 }
 
+/// Waits for a permit, and holds it until the work is done, even if the client has gone meanwhile.
+async fn in_turn<T: Send + 'static>(
+    permits: &Arc<Semaphore>,
+    shared: Data<Shared>,
+    make: impl FnOnce(&Shared) -> Result<T, Refusal> + Send + 'static,
+) -> Result<T, Refusal> {
+    let permit = Arc::clone(permits).acquire_owned().await;
+    let work = move |shared: &Shared| {
+        let _permit = permit;
+        make(shared)
+    };
+    blocking(shared, work).await
+}
+
 async fn foreign_with(
-    permit: &Semaphore,
+    permits: &Arc<Semaphore>,
     shared: Data<Shared>,
     make: impl FnOnce(&Shared) -> Result<String, Refusal> + Send + 'static,
 ) -> Answer {
-    let _permit = permit.acquire().await;
-    let mut response = html(blocking(shared, make).await?);
+    let mut response = html(in_turn(permits, shared, make).await?);
     response.headers_mut().insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(FOREIGN_POLICY));
     Ok(response)
 }
@@ -272,11 +287,14 @@ async fn trace(query: Pairs, shared: Data<Shared>) -> Answer {
 
 /// A trace as it was posted, to save it.
 async fn posted(query: Pairs, shared: Data<Shared>) -> Answer {
-    let _permit = shared.page_permit.acquire().await;
     let id = values(query, "trace").into_iter().next().unwrap_or_default();
-    let trace = blocking(shared.clone(), move |shared| shared.traces.posted(&id)).await?;
-    let attachment = (CONTENT_DISPOSITION, "attachment; filename=\"trace.txt\"");
-    Ok(HttpResponse::Ok().content_type(ContentType::plaintext()).insert_header(attachment).body(trace))
+    let trace = in_turn(&shared.page_permit, shared.clone(), move |shared| shared.traces.posted(&id)).await?;
+    let (kind, name) = match trace.starts_with(&GZIP) {
+        true => (ContentType::octet_stream(), "trace.txt.gz"),
+        false => (ContentType::plaintext(), "trace.txt"),
+    };
+    let attachment = (CONTENT_DISPOSITION, format!("attachment; filename=\"{name}\""));
+    Ok(HttpResponse::Ok().content_type(kind).insert_header(attachment).body(trace))
 }
 
 async fn follow(

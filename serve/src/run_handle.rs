@@ -40,7 +40,8 @@ pub enum Command {
     Stop,
     /// Sets the speed of the run.
     Pace {
-        /// Simulated time per second, in nanoseconds; `None` for as fast as possible.
+        /// Simulated time per second, in nanoseconds; `null` for as fast as possible. It must be given, so that a typo does not mean that.
+        #[serde(deserialize_with = "Option::deserialize")]
         pace: Option<Nanos>,
     },
 }

@@ -6,7 +6,7 @@
 use std::fs::{self, DirEntry, File};
 use std::io::{self, BufReader, Write};
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
 use actix_web::http::StatusCode;
 use actix_web::web::Payload;
@@ -37,6 +37,9 @@ const FOLDER: &str = "traces";
 const SUFFIX: &str = ".txt";
 /// Of traces that are still arriving. The list ignores them, as they have no time, but they take their place among the others.
 const TEMPORARY_PREFIX: &str = ".posted-";
+
+/// An upload that has not grown for so long was given up.
+const PATIENCE: Duration = Duration::from_secs(3_600);
 
 /// Characters that are encoded in names of files.
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_');
@@ -100,7 +103,8 @@ impl Traces {
     fn place(&self) -> Result<NamedTempFile, Refusal> {
         let _placing = self.placing.lock();
         fs::create_dir_all(&self.folder).map_err(refused)?;
-        if fs::read_dir(&self.folder).map_err(refused)?.count() >= TRACES_MAX {
+        let entries = fs::read_dir(&self.folder).map_err(refused)?.flatten();
+        if entries.filter(takes_a_place).count() >= TRACES_MAX {
             let folder = self.folder.display();
             let reason =
                 format!("{TRACES_MAX} traces are kept, and no more. To make room, delete files in {folder}.");
@@ -163,6 +167,15 @@ impl Traces {
     fn file(&self, id: &str) -> PathBuf {
         self.folder.join(format!("{id}{SUFFIX}"))
     }
+}
+
+/// Whether a file is a trace, or one that is still arriving. Removes one whose upload was given up, or whose server was ended.
+fn takes_a_place(entry: &DirEntry) -> bool {
+    if !entry.file_name().to_string_lossy().starts_with(TEMPORARY_PREFIX) {
+        return listed(entry).is_some();
+    }
+    let age = entry.metadata().and_then(|it| it.modified()).ok().and_then(|time| time.elapsed().ok());
+    age < Some(PATIENCE) || fs::remove_file(entry.path()).is_err()
 }
 
 /// A file as pages list it; `None` if it is no trace.
@@ -238,5 +251,15 @@ mod tests {
         traces.keep(arriving, "x").unwrap();
         assert_eq!(traces.list().len(), TRACES_MAX);
         assert_eq!(traces.place().unwrap_err().status, StatusCode::INSUFFICIENT_STORAGE);
+    }
+
+    #[test]
+    fn uploads_that_were_given_up_long_ago_make_room() {
+        let place = tempfile::tempdir().unwrap();
+        let traces = Traces::new(place.path());
+        let left: Vec<_> = (0..TRACES_MAX).map(|_| posted(&traces, "fn")).collect();
+        assert!(traces.place().is_err());
+        left[0].as_file().set_modified(SystemTime::now() - 2 * PATIENCE).unwrap();
+        assert!(traces.place().is_ok() && !left[0].path().exists());
     }
 }

@@ -468,3 +468,23 @@ fn a_long_run_keeps_its_figures_although_many_began_after_it_and_they_are_those_
     assert_eq!(sample(&metrics, "huddle_node_capacity", "node=\"a-0\""), 0.0);
     assert_eq!(sample(&metrics, "huddle_runs", "phase=\"running\""), 0.0);
 }
+
+#[test]
+fn a_foreign_page_may_link_to_the_server_but_not_load_from_it_and_a_pace_must_be_named() {
+    let place = Place::with(&[]);
+    let serving = Serving::of(&place, "");
+    let status = |purpose| {
+        serving
+            .request(
+                "GET",
+                "/",
+                &[("Host", "localhost"), ("Sec-Fetch-Site", "cross-site"), ("Sec-Fetch-Dest", purpose)],
+                "",
+            )
+            .status
+    };
+    assert_eq!(["document", "image"].map(status), [200, 403]);
+    let status =
+        |key: &str| serving.post("/command", &json!({"run": "none", "act": "pace", key: null})).status;
+    assert_eq!(["pace", "pase"].map(status), [404, 400]);
+}

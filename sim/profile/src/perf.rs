@@ -46,7 +46,7 @@ const PERIOD_WIDTH: usize = 10;
 const ADDRESS_WIDTH: usize = 16;
 
 /// The first bytes of what gzip has compressed.
-const GZIP: [u8; 2] = [0x1f, 0x8b];
+pub const GZIP: [u8; 2] = [0x1f, 0x8b];
 
 /// The process that runs when a CPU has nothing to do. It also lends its name to interrupts that come meanwhile.
 const IDLE_PROCESS: &str = "swapper";
