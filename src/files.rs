@@ -16,8 +16,7 @@ use crate::exit::{Failure, ensure};
 /// When it is a folder or another special file, exists and must not be replaced, or cannot be made.
 pub fn check_new(file: &Path, force: bool, alternative: &str) -> Result<(), Failure> {
     let shown = file.display();
-    let is_folder = file.is_dir() || file.to_string_lossy().ends_with(std::path::is_separator);
-    ensure!(!is_folder, "{shown} is a folder; name a file in it");
+    refuse_folder(file)?;
     let Ok(metadata) = file.metadata() else {
         // The folders that are missing would be made in the nearest one that exists.
         let mut folders = file.ancestors().skip(1).map(|folder| Path::new(".").join(folder));
@@ -35,7 +34,7 @@ pub fn check_new(file: &Path, force: bool, alternative: &str) -> Result<(), Fail
 /// # Errors
 /// When it is something else.
 pub fn check_replaces(file: &Path, mark: &str, what: &str) -> Result<(), Failure> {
-    ensure!(!file.is_dir(), "{} is a folder; name a file in it", file.display());
+    refuse_folder(file)?;
     let mut beginning = Vec::new();
     if file.is_file() && !is_stream(file) {
         let read = fs::File::open(file).and_then(|old| old.take(4096).read_to_end(&mut beginning));
@@ -43,6 +42,12 @@ pub fn check_replaces(file: &Path, mark: &str, what: &str) -> Result<(), Failure
     }
     let fits = beginning.is_empty() || String::from_utf8_lossy(&beginning).contains(mark);
     ensure!(fits, "{} exists, and is not {what}; name another file, or remove it", file.display());
+    Ok(())
+}
+
+fn refuse_folder(file: &Path) -> Result<(), Failure> {
+    let is_folder = file.is_dir() || file.to_string_lossy().ends_with(std::path::is_separator);
+    ensure!(!is_folder, "{} is a folder; name a file in it", file.display());
     Ok(())
 }
 

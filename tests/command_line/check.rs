@@ -295,3 +295,21 @@ fn crashes_are_not_explored_for_a_request_that_all_nodes_must_answer() {
         Place::with(&[("pair.yaml", PAIR)]).run("check pair.yaml --strategy contract_net --crashes 1");
     assert!(ended.code == Some(2) && ended.error.contains("all nodes must answer"), "{ended:?}");
 }
+
+#[test]
+fn the_counterexamples_of_a_dutch_auction_can_be_replayed() {
+    let scenario = "version: 1\nname: dutch
+container: {nodes: {A: {type: a, rank: 2}, B: {type: a, rank: 2}}, edges: [[A, B]]}
+request: {nodes: {x: {type: t}, y: {type: t}}}\nmapping: {t: a}
+conditions: [gte: {node: x, attribute: rank, value: 1}, gte: {node: y, attribute: rank, value: 1}, diff: {nodes: [x, y]}]
+bidding: {strategy: classic_sync, auction: {dutch: {duration: 1s}}}";
+    let place = Place::with(&[("dutch.yaml", scenario)]);
+    assert_eq!(place.run("check dutch.yaml --random 50").code, Some(1));
+    let stitchings = [1, 2].map(|number| {
+        let schedule = format!("output/dutch/check-classic_sync-{number}.yaml");
+        let ended = place.run(&format!("run dutch.yaml --no-charts --format json --schedule {schedule}"));
+        assert_eq!(ended.error, "");
+        ended.json_lines()[0]["stitching"].clone()
+    });
+    assert_ne!(stitchings[0], stitchings[1]);
+}

@@ -169,7 +169,7 @@ impl Case {
             expectations.push(ExpectationSummary { name, ok: false, expected: true.into(), found });
         }
         overrides.seed = (overrides.seed.is_some() || seed != plan.run.seed).then_some(seed);
-        overrides.repeat = (plan.run.repeat > 1).then_some(1);
+        overrides.repeat = (plan.run.repeat > 1 || overrides.repeat.is_some()).then_some(1);
         let replay = format!("huddle run{} {}", shell::options(&overrides), shell::path(&self.file));
         self.failures.push(FailedRun { seed, verdict, expectations, replay });
     }

@@ -136,12 +136,7 @@ impl<'a> Agents<'a> {
     }
 
     /// One step of the agent of a node.
-    pub fn step(
-        &mut self,
-        (node, agent): (ContainerId, &AgentRef),
-        input: Input<MessageRef>,
-        now: Nanos,
-    ) -> Reaction {
+    pub fn step(&mut self, (node, agent): (ContainerId, &AgentRef), input: Input<MessageRef>) -> Reaction {
         let id = agent.id as usize;
         let key = match &input {
             Input::Message { message, .. } => (Some(message.id as u32), None),
@@ -159,7 +154,7 @@ impl<'a> Agents<'a> {
             _ => Input::Start,
         };
         let (mut agent, mut outbox) = (agent.value.clone(), Outbox::new());
-        self.rules.strategy.step(&mut agent, input, now, &mut outbox);
+        self.rules.strategy.step(&mut agent, input, 0, &mut outbox);
         let Outbox { sent, timers, notes } = outbox;
         // A graph records nothing.
         let notes = if self.remembers { Vec::new() } else { notes };

@@ -9,7 +9,6 @@ use huddle_agent::{Description, Input, Insight, Timer};
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::order::Order;
-use huddle_problem::plan::Nanos;
 use smallvec::{SmallVec, smallvec};
 
 use super::LinkOrder;
@@ -160,7 +159,7 @@ impl Local {
     }
 
     /// Lets an event happen. Returns `None`, and changes nothing, if it cannot happen now.
-    pub fn step(&mut self, agents: &mut Agents<'_>, kind: StepKind, now: Nanos) -> Option<Output> {
+    pub fn step(&mut self, agents: &mut Agents<'_>, kind: StepKind) -> Option<Output> {
         let (rules, node) = (agents.rules, self.node);
         let mut probe = None;
         let input = match kind {
@@ -196,7 +195,7 @@ impl Local {
                 Input::Message { neighbour: in_flight.neighbour(), message: Rc::clone(&in_flight.message) }
             }
         };
-        let reaction = agents.step((node, &self.agent), input, now);
+        let reaction = agents.step((node, &self.agent), input);
         let (agent, outbox) = &*reaction;
         self.agent = Rc::clone(agent);
         self.timers.extend_from_slice(&outbox.timers);

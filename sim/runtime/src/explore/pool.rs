@@ -283,7 +283,7 @@ impl<'a> Pool<'a> {
 
     /// Lets an event happen, and returns the position of its action.
     fn act(&mut self, local: &mut Local, kind: StepKind) -> Option<u32> {
-        let (sent, _) = local.step(&mut self.agents, kind, 0)?;
+        let (sent, _) = local.step(&mut self.agents, kind)?;
         let sent = sent.iter().map(|in_flight| (in_flight.arrival.node, in_flight.id as MessageId)).collect();
         let (steps, faults) = (smallvec![Step { node: local.node, kind }], FaultCount::default().after(kind));
         Some(self.enter_action(Action { steps, faults, sent }))

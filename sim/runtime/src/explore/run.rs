@@ -2,7 +2,7 @@
 
 use huddle_agent::{AnyValue, Insight};
 use huddle_problem::model::ContainerId;
-use huddle_problem::plan::{Distribution, Latency, Nanos, Start};
+use huddle_problem::plan::{Distribution, Latency, Start};
 use indexmap::IndexMap;
 
 use super::LinkOrder;
@@ -52,9 +52,9 @@ impl<'a> Run<'a> {
         &self.locals[node.index()].agent.value
     }
 
-    /// Takes a step at this time; `None` if it cannot happen now.
-    pub fn take(&mut self, step: Step, now: Nanos) -> Option<Output> {
-        let (sent, notes) = self.locals[step.node.index()].step(&mut self.agents, step.kind, now)?;
+    /// Takes a step; `None` if it cannot happen now. For the nodes, it is always time 0.
+    pub fn take(&mut self, step: Step) -> Option<Output> {
+        let (sent, notes) = self.locals[step.node.index()].step(&mut self.agents, step.kind)?;
         for in_flight in &sent {
             self.locals[in_flight.arrival.node.index()].expect(&mut self.agents, in_flight.clone());
         }
@@ -65,7 +65,7 @@ impl<'a> Run<'a> {
 
     /// Takes steps that are known to be possible.
     pub fn take_all(&mut self, steps: &[Step]) {
-        steps.iter().for_each(|step| assert!(self.take(*step, 0).is_some(), "{step:?} is not pending"));
+        steps.iter().for_each(|step| assert!(self.take(*step).is_some(), "{step:?} is not pending"));
     }
 
     /// Everything that can happen next, except faults. With [`LinkOrder::Any`], that is all that is pending.
@@ -114,7 +114,7 @@ impl<'a> Run<'a> {
         let heard = heard.map(|heard| strategy.summarise(&heard.message.value));
         let mut line = step.in_words(container);
         line.extend(heard.filter(|what| !what.is_empty()).map(|what| format!(": {what}")));
-        let (sent, _) = self.take(step, 0).expect("it was taken before");
+        let (sent, _) = self.take(step).expect("it was taken before");
         let mut receivers: IndexMap<String, Vec<&str>> = IndexMap::new();
         for in_flight in sent.iter().filter(|in_flight| in_flight.is_message()) {
             let what = strategy.summarise(&in_flight.message.value);

@@ -80,7 +80,8 @@ impl Replayer<'_> {
         let (&Rules { strategy, plan, .. }, node) = (self.run.agents.rules, step.node);
         self.now = position as Nanos * MILLISECOND;
         let before = strategy.fingerprint(self.run.agent(node));
-        let taken = self.run.take(step, self.now);
+        // As in the check that found the schedule, no time passes for the nodes. It only does in the record.
+        let taken = self.run.take(step);
         let (sent, notes) = taken.ok_or_else(|| misfit(&plan.instance.container, step, position))?;
         match step.kind {
             StepKind::Delivery { .. } => self.deliver(step)?,
