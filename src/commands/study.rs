@@ -65,7 +65,7 @@ pub fn finish(
         Printing::Problems => String::new(),
         Printing::Screen => screen(
             results,
-            &(console::printable_path(&folder) + &only_if(has_replaced, ", in place of all that was there")),
+            &(console::printable_path(&folder) + &only_if(has_replaced, ", in place of an earlier folder")),
         ),
     })?;
     Ok(if results.summary.is_broken { Exit::Unmet } else { Exit::Done })

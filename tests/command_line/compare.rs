@@ -534,7 +534,7 @@ fn a_mean_over_problems_says_how_many_runs_it_leaves_out() {
         "{converged}: {screen}"
     );
     assert!(
-        !screen.contains("in place of") && place.run(sweep).output.contains("in place of all that was there")
+        !screen.contains("in place of") && place.run(sweep).output.contains("in place of an earlier folder")
     );
 }
 

@@ -276,7 +276,7 @@ conditions: [share: {nodes: [x, y], attribute: type}, eq: {node: y, attribute: t
 ";
 
 #[test]
-fn a_conflict_names_the_condition_that_ties_a_request_node_to_it_and_counts_the_nodes_that_are_gone() {
+fn an_explanation_names_the_request_nodes_that_are_tied_to_one_and_counts_the_nodes_that_are_gone() {
     let explained = |more: &str| {
         let place = Place::with(&[("tied.yaml", &format!("{TIED}{more}"))]);
         place.run("run --no-charts tied.yaml");
@@ -284,7 +284,7 @@ fn a_conflict_names_the_condition_that_ties_a_request_node_to_it_and_counts_the_
     };
     let screen = explained("");
     let conflict = screen.lines().find(|line| line.contains("demands conflict")).expect("there is one");
-    assert!(conflict.contains("share") && !conflict.contains("smallest"), "{screen}");
+    assert!(conflict.contains("and y, to which a condition ties it"), "{screen}");
     assert!(explained("events: [{at: 1s, crash: B}]").contains("1 of 2 container nodes"));
 }
 

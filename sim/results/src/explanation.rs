@@ -66,7 +66,7 @@ pub struct Explanation {
     pub violations: Vec<ViolationSummary>,
     /// Its holder; `None` if it is unstitched.
     pub holder: Option<Holder>,
-    /// Number of container nodes in the part of the container that the stitching belongs to.
+    /// Number of all container nodes.
     pub nodes: usize,
     /// Number of those that could take it if nothing else were stitched.
     pub bidders: usize,
@@ -298,8 +298,8 @@ impl<'a> Explainer<'a> {
         let instance = &*self.instance;
         let name = instance.request.name(request).to_owned();
         let (rivals, bidders, mut ruled_out) = self.rivals(request);
-        let nodes = bidders + ruled_out.iter().map(|ruled_out| ruled_out.nodes).sum::<usize>();
-        let elsewhere = instance.container.len() - nodes;
+        let nodes = instance.container.len();
+        let elsewhere = nodes - bidders - ruled_out.iter().map(|ruled_out| ruled_out.nodes).sum::<usize>();
         if elsewhere > 0 {
             let reason = "gone at the end of the run, or in another component of the container".to_owned();
             ruled_out.push(RuledOut { reason, nodes: elsewhere, names: Vec::new() });

@@ -17,6 +17,9 @@ use crate::{hint, labels};
 const SERVER_ROLES: [&str; 3] = ["control-plane", "controlplane", "master"];
 const ETCD: &str = "etcd";
 
+/// Why a pod does not run again as long as its node is in the cluster.
+pub const AWAITS_NODE: &str = "is not replaced while its node is not ready";
+
 /// Labels with their values.
 pub type Labels = BTreeMap<String, String>;
 
@@ -83,7 +86,7 @@ pub struct Retries {
     pub left: usize,
     /// The field of the Job that says so, such as `backoffLimit`.
     pub field: &'static str,
-    /// Its pods on nodes that are not ready, and those that a DaemonSet preempts. It has not counted them as lost yet.
+    /// Its pods that have lost their place already, such as those on nodes that are not ready. It has not counted them as lost yet.
     pub stranded: usize,
 }
 

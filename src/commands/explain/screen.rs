@@ -46,8 +46,8 @@ pub fn whole(explanation: &Explanation) -> String {
         let over = printable(&violation.nodes.join(", "));
         format!("this violates {} over {over}", styled_name(WRONG, &violation.condition))
     }));
-    let nodes = explanation.bidders + explanation.ruled_out.iter().map(|it| it.nodes).sum::<usize>();
-    let (bidders, nodes) = (count(explanation.bidders as u64), counted(nodes as u64, "container node"));
+    let (bidders, nodes) =
+        (count(explanation.bidders as u64), counted(explanation.nodes as u64, "container node"));
     let ruled_out = explanation.ruled_out.iter().map(ruled_out).join("; ");
     let ruled_out = only_if(!ruled_out.is_empty(), format!("; ruled out: {ruled_out}"));
     lines.push(format!("{bidders} of {nodes} could hold it{ruled_out}"));
@@ -95,9 +95,16 @@ fn conflict(shortfall: &Shortfall) -> String {
         Shortfall::Conflict { demands, .. } if demands.is_empty() => {
             "no container node is there to hold it".to_owned()
         }
-        Shortfall::Conflict { demands, smallest } => {
+        Shortfall::Conflict { demands, smallest, tied_to } => {
+            let tied = only_if(
+                !tied_to.is_empty(),
+                format!(" and {}, to which a condition ties it", printable(&list(tied_to))),
+            );
             let fewest = only_if(*smallest, " (the smallest conflict)");
-            format!("with the other stitches, these demands conflict{fewest}: {}", printable(&list(demands)))
+            format!(
+                "with the other stitches{tied}, these demands conflict{fewest}: {}",
+                printable(&list(demands))
+            )
         }
     }
 }

@@ -23,7 +23,7 @@ use crate::wording::with_half;
 #[non_exhaustive]
 pub enum PaperError {
     /// The file is none of a study.
-    #[error("not the study.json of a comparison or a sweep: {0}")]
+    #[error("not the study.json of a comparison or a sweep by this version: {0}")]
     Unread(#[from] serde_json::Error),
     /// No variant has this metric.
     #[error("no variant has the metric `{0}`; there are {1}")]
@@ -347,7 +347,7 @@ mod tests {
         let variant = |mean: &f64| {
             format!(
                 r#"{{"name": "", "values": [], "runs": 1, "verdicts": {{}}, "outcomes": 1, "limit_reached": 0, "broken": [], "metrics": {{"optimality":
-                    {{"mean": {mean}, "first_decile": 1, "median": 1, "ninth_decile": 1, "least": 1, "most": 1, "runs": 1}}}}}}"#
+                    {{"mean": {mean}, "first_decile": 1, "median": 1, "ninth_decile": 1, "least": 1, "most": 1, "runs": 1, "missing": 0}}}}}}"#
             )
         };
         let text =

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use huddle_problem::model::*;
 use itertools::Itertools;
 
-pub type Requests = BTreeSet<RequestId>;
+type Requests = BTreeSet<RequestId>;
 
 /// The first reason why a node cannot take a request node and those that must be on the same node; `None` if it can.
 /// Reasons do not name the node, so that many nodes can share one.

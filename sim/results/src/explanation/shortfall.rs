@@ -2,13 +2,12 @@
 
 use std::time::Duration;
 
-use huddle_problem::model::{Composition, Enforce, Instance, RequestId, Stitching};
+use huddle_problem::model::{Composition, Instance, RequestId, Stitching};
 use huddle_solver::Limits;
 use huddle_solver::conflict::{self, Finding};
-use itertools::Itertools;
 use serde::Serialize;
 
-use super::obstacle::{Requests, tied};
+use super::obstacle::tied;
 
 /// Why a request node is unstitched.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -20,6 +19,8 @@ pub enum Shortfall {
         demands: Vec<String>,
         /// Whether no smaller set of demands conflicts.
         smallest: bool,
+        /// The other unstitched request nodes without which it cannot be stitched.
+        tied_to: Vec<String>,
     },
     /// It could be stitched in addition to the others: the stitching is not the best.
     Possible,
@@ -31,16 +32,8 @@ impl Shortfall {
     /// Why a stitching leaves out this request node.
     pub fn of(instance: &Instance, stitching: &Stitching, request: RequestId, time: Duration) -> Self {
         let stitched = stitching.stitches().map(|(request, _)| request);
-        let asked: Requests = stitched.chain([request]).collect();
-        let wanted = tied(instance, asked.clone(), Composition::all_or_none);
-        // The search takes for granted that request nodes come along, so it does not name the conditions that make them.
-        let ties = instance.composition_conditions().filter(|(_, condition)| {
-            let is_added = |node: &RequestId| wanted.contains(node) && !asked.contains(node);
-            condition.enforce == Enforce::Hard
-                && condition.composition.all_or_none()
-                && condition.nodes.iter().any(is_added)
-        });
-        let ties = ties.map(|(position, _)| instance.describe_condition(position));
+        let wanted = tied(instance, stitched.chain([request]).collect(), Composition::all_or_none);
+        let added = wanted.iter().filter(|other| **other != request && stitching.get(**other).is_none());
         let mut narrowed = instance.clone();
         for id in instance.request.ids().filter(|id| !wanted.contains(id)) {
             narrowed.request.nodes[id.index()].fits.clear();
@@ -48,14 +41,11 @@ impl Shortfall {
         match conflict::find(&narrowed, Limits::time(time)) {
             Finding::Completable => Self::Possible,
             Finding::Unknown => Self::Unknown,
-            Finding::Conflict(conflict) => {
-                let found = conflict.demands.iter().map(|demand| demand.describe(instance)).collect_vec();
-                let ties = ties.filter(|tie| !found.is_empty() && !found.contains(tie)).dedup().collect_vec();
-                Self::Conflict {
-                    smallest: conflict.is_smallest() && ties.is_empty(),
-                    demands: [found, ties].concat(),
-                }
-            }
+            Finding::Conflict(conflict) => Self::Conflict {
+                smallest: conflict.is_smallest(),
+                tied_to: added.map(|other| instance.request.name(*other).to_owned()).collect(),
+                demands: conflict.demands.iter().map(|demand| demand.describe(instance)).collect(),
+            },
         }
     }
 }

@@ -153,7 +153,7 @@ fn an_unstitched_request_node_lists_how_many_nodes_each_condition_rules_out_and_
     assert_eq!(y.bidders, 1);
     let demands = ["mapping of x", "mapping of y", "rank gt 5 for x", "rank gt 5 for y", "diff over x, y"];
     let demands = demands.map(str::to_owned).to_vec();
-    assert_eq!(y.shortfall, Some(Shortfall::Conflict { demands, smallest: true }));
+    assert_eq!(y.shortfall, Some(Shortfall::Conflict { demands, smallest: true, tied_to: Vec::new() }));
 }
 
 #[test]
@@ -292,7 +292,7 @@ fn nodes_that_were_lost_neither_complete_a_stitching_nor_compete_for_it() {
     let recording = run(&plan, 1);
     let explainer = Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
     let left_out = explainer.explain(explainer.find("t").expect("it exists"));
-    assert_eq!((left_out.holder, left_out.nodes, left_out.bidders), (None, 2, 2));
+    assert_eq!((left_out.holder, left_out.nodes, left_out.bidders), (None, plan.instance.container.len(), 2));
     assert!(matches!(left_out.shortfall, Some(Shortfall::Conflict { .. })), "{:?}", left_out.shortfall);
     let alternatives = left_out.rivals.iter().map(|rival| rival.alternative.expect("it was sought").stitched);
     assert_eq!(alternatives.collect::<Vec<_>>(), [2, 2]);

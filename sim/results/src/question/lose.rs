@@ -1,5 +1,6 @@
 //! Does everything run again without some nodes?
 
+use std::collections::BTreeSet;
 use std::io;
 
 use huddle_problem::model::ContainerId;
@@ -59,6 +60,21 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
         cases.push(Case::new(name, lost == 0, &numbers, groups, Variant { order, ..variant }));
     }
     let mut sentence = sentence(&cases);
+    if cluster.jobs.len() > cluster.settled() {
+        let before = cluster.run(&Variant::default())?;
+        let counted: BTreeSet<_> =
+            places.iter().flat_map(|(_, nodes)| homeless(cluster, &before, nodes)).collect();
+        let waiting = before
+            .jobs
+            .iter()
+            .positions(|record| record.state != JobState::Running)
+            .filter(|job| !counted.contains(job));
+        sentence += &match waiting.count() {
+            0 => String::new(),
+            1 => " 1 pod waits already, and does not count.".to_owned(),
+            pods => format!(" {pods} pods wait already, and do not count."),
+        };
+    }
     if most_preempted > 0 {
         let up_to = if cases.len() > 1 { "up to " } else { "" };
         sentence += &format!(

@@ -20,7 +20,15 @@ pub(super) const USUAL_RESOURCES: [&str; 3] = ["cpu", "memory", "pods"];
 
 const UNSCHEDULABLE: &str = "node.kubernetes.io/unschedulable";
 const NOT_READY: &str = "node.kubernetes.io/not-ready";
-const UNREACHABLE: &str = "node.kubernetes.io/unreachable";
+pub(super) const UNREACHABLE: &str = "node.kubernetes.io/unreachable";
+
+/// The taints of nodes that are about to be removed.
+const LEAVING: [&str; 4] = [
+    "ToBeDeletedByClusterAutoscaler",
+    "karpenter.sh/disrupted",
+    "node.kubernetes.io/out-of-service",
+    "node.cloudprovider.kubernetes.io/shutdown",
+];
 
 /// A node.
 pub(super) struct Node<'o> {
@@ -60,8 +68,9 @@ impl<'o> Node<'o> {
         }
     }
 
+    /// Whether it takes no new pods, or is about to be removed.
     pub fn is_cordoned(&self) -> bool {
-        self.taints.iter().any(|taint| taint.key == UNSCHEDULABLE)
+        self.taints.iter().any(|taint| taint.key == UNSCHEDULABLE || LEAVING.contains(&&*taint.key))
     }
 
     /// The labels that it has by their old names only.

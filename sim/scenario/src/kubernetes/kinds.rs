@@ -12,13 +12,13 @@ use itertools::Itertools;
 
 use super::Interest;
 use super::budgets;
-use super::cluster::Cluster;
-use super::object::{Object, PORT, Pod, PodSpec, StatusCondition, is_not_ready};
+use super::cluster::{Cluster, UNREACHABLE};
+use super::object::{Object, PORT, Pod, PodSpec, StatusCondition, Taint};
 use super::objects::{Identity, Objects, identity};
 use super::owners::{self, Family, families, is_ordered, misplaced, ordinal, without_effect, without_hash};
 use super::quantity::{Amounts, Quantity, combined};
 use super::volumes::{Claimant, DISK, Reach, Volumes};
-use crate::directory::Owner;
+use crate::directory::{AWAITS_NODE, Owner};
 use differences::{about_manifest, differences, displaced};
 use fixed::{add_missing, is_fixed, keep_running};
 
@@ -148,7 +148,11 @@ pub(super) fn gather<'o>(
             numbers.filter_map(|it| objects.pods.get(&identity("Pod", namespace, &format!("{name}-{it}"))));
         let awaited = family.gone.iter().copied().filter(|_| waits_for_old_pods).chain(namesakes);
         family.pods.extend(awaited.filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)));
-        family.stranded = family.pods.iter().filter(|pod| is_stranded(pod, objects, cluster)).count();
+        // Such a Job counts a pod that is being deleted only when that has ended.
+        let is_ending =
+            |pod: &&&Pod| waits_for_old_pods && !pod.has_ended() && !is_stuck(pod, objects, cluster);
+        family.stranded = family.pods.iter().filter(|pod| is_stranded(pod, cluster)).count()
+            + family.gone.iter().filter(is_ending).count();
         let wanted = family.wanted;
         // Without `replicas`, something else may have scaled it.
         let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
@@ -161,14 +165,16 @@ pub(super) fn gather<'o>(
         let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name))
             || family.pods.iter().any(|pod| interest == Interest::More(&pod.metadata.name));
         let mut replicas = replicas((owner, &family), with_next, objects, cluster, &mut volumes);
-        // Other questions are about what happens once such a node is gone.
-        if (kind == "StatefulSet" || waits_for_old_pods) && matches!(interest, Interest::Waiting(_)) {
-            let is_held =
-                |it: &&mut Replica| it.state == State::Made && is_on_silent_node(it.pod, objects, cluster);
-            for Replica { reach, .. } in replicas.iter_mut().filter(is_held) {
-                reach.held = Some("is not replaced while its node is not ready".to_owned());
+        // Other questions are about what happens once such a node is gone, unless the cluster has tried to replace the pod.
+        let is_held = |Replica { pod, state, .. }: &&mut Replica| match interest {
+            _ if *state != State::Made => false,
+            Interest::Waiting(_) => {
+                (kind == "StatefulSet" || waits_for_old_pods || is_never_evicted(pod, objects, cluster))
+                    && is_on_silent_node(pod, objects, cluster)
             }
-        }
+            _ => kind == "StatefulSet" && is_stuck(pod, objects, cluster),
+        };
+        replicas.iter_mut().filter(is_held).for_each(|it| it.reach.held = Some(AWAITS_NODE.to_owned()));
         // Without a template, more pods are like the one that is named.
         let is_named =
             |it: &Replica| family.controller.is_none() && interest == Interest::More(&it.pod.metadata.name);
@@ -242,8 +248,7 @@ fn settle_number(
     }
     let before = family.saved.filter(|_| kind != "CronJob").map_or(own, |saved| owners::wanted(kind, saved));
     if family.wanted < before && !family.is_replaced {
-        let mut surplus = family.surplus(kind, before);
-        surplus.retain(|pod| kind != "StatefulSet" || !is_on_silent_node(pod, objects, cluster));
+        let surplus = family.surplus(kind, before, |pod| is_on_silent_node(pod, objects, cluster));
         notices.extend(surplus.first().map(|first| {
             let (pods, first) = (counted(surplus.len() as u64, "pod"), &first.metadata.name);
             format!("{place}: {name} is scaled down; here, it deletes {pods}, such as {first}")
@@ -319,10 +324,10 @@ fn replicas<'o>(
         };
         let mut reach = volumes.reach(&claimant, claims, objects, cluster);
         let rejected = match state {
-            State::Made if is_stranded(pod, objects, cluster) => no_replacement(pod, 0),
+            State::Made if is_stranded(pod, cluster) => no_replacement(pod, 0),
             State::Made if pod.spec.is_bound() => no_replacement(pod, 1),
             State::Made => pod.spec.rejected.clone(),
-            State::Wanted | State::Next => pod.spec.rejected.clone().or_else(|| family.no_more()),
+            State::Wanted | State::Next => pod.spec.rejected.clone().or_else(|| family.no_more(kind)),
         };
         // Another scheduler that has placed some of these pods will place more, but it has its reasons for those that wait.
         let waits = state == State::Made && !pod.spec.is_bound();
@@ -333,8 +338,10 @@ fn replicas<'o>(
         let mut requests = demand(pod);
         reach.takes.iter().for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
         // Other controllers replace a pod whose node is not ready.
-        let stays = node.is_some() || (kind == "StatefulSet" && pod.spec.is_bound());
-        let is_ready = !(stays && is_not_ready(&pod.status.conditions));
+        let stays = node.is_some()
+            || (kind == "StatefulSet" && pod.spec.is_bound())
+            || is_never_evicted(pod, objects, cluster);
+        let is_ready = !stays || pod.is_ready();
         let budgets = match family.has_outdated_pods(kind) && !family.is_written() {
             true => objects.budgets.values().positions(|budget| budgets::selects(budget, pod)).collect(),
             false => Vec::new(),
@@ -374,9 +381,16 @@ fn is_stuck(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
     pod.metadata.deletion_timestamp.is_some() && is_on_silent_node(pod, objects, cluster)
 }
 
-/// Whether a pod has lost its place before anything is asked.
-fn is_stranded(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
-    is_on_silent_node(pod, objects, cluster) || cluster.preempted.contains(&pod.number)
+/// Whether a pod is on a node that is not ready, and tolerates that without a limit.
+fn is_never_evicted(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
+    let taint = Taint { key: UNREACHABLE.to_owned(), effect: "NoExecute".to_owned(), ..Taint::default() };
+    is_on_silent_node(pod, objects, cluster)
+        && pod.spec.toleration(&taint).is_some_and(|it| it.toleration_seconds.is_none())
+}
+
+/// Whether a pod has lost its place before anything is asked: its node is gone or not ready, or a DaemonSet preempts it.
+fn is_stranded(pod: &Pod, cluster: &Cluster) -> bool {
+    pod.spec.is_bound() && cluster.runs(pod).is_none()
 }
 
 /// Whether the node of a pod is there, but not ready.

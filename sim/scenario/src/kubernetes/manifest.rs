@@ -5,14 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 use serde::de::IgnoredAny;
 
 use super::Source;
 use super::object::{Controller, ControllerSpec, HOOK, Object, PodContainer, PodSpec, named};
 use super::objects::Objects;
 use super::owners::wanted;
-use super::quantity::exceeds;
+use super::quantity::{Amounts, combined, exceeds};
 
 /// The annotation in which `kubectl apply` keeps the previous manifest.
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
@@ -55,18 +55,22 @@ pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
     }
 }
 
-/// Whether a quota that has refused the old pods with this message refuses the new ones, too. Any other refusal, a manifest may well mend.
+/// Whether a quota that has refused the old pods with this message refuses the new ones, too. A manifest may fix any other refusal.
 fn is_kept_out(message: &str, new: &PodSpec, old: &PodSpec) -> bool {
-    let has_more = |one: &PodSpec, other: &PodSpec| {
-        one.containers.iter().any(|PodContainer { name, resources: own, .. }| {
-            named(&other.containers, name).is_none_or(|PodContainer { resources, .. }| {
-                exceeds(&own.requests, &resources.requests) || exceeds(&own.limits, &resources.limits)
-            })
-        })
+    let all = |pod: &PodSpec| {
+        chain(&pod.containers, &pod.init_containers).map(|it| it.resources.clone()).collect_vec()
     };
-    // A quota fails if pods do not say what they need.
-    message.contains("exceeded quota") && !has_more(old, new)
-        || message.contains("failed quota") && !has_more(new, old)
+    let limits =
+        |pod| all(pod).iter().fold(Amounts::new(), |sum, it| combined(sum, &it.limits, i128::saturating_add));
+    let needs_less = exceeds(&old.requests(), &new.requests()) || exceeds(&limits(old), &limits(new));
+    // A quota fails if some container does not name the amounts that it counts.
+    let names = |pod| {
+        all(pod)
+            .into_iter()
+            .map(|it| [it.requests, it.limits].map(|amounts| amounts.into_keys().collect_vec()))
+    };
+    message.contains("exceeded quota") && !needs_less
+        || message.contains("failed quota") && names(new).eq(names(old))
 }
 
 /// Whether the pods of an earlier controller are up to date, and request what the template of this one does.

@@ -113,7 +113,7 @@ objects! {
     ClaimName { claim_name: String }
     Ephemeral { volume_claim_template: Claim }
     Resources { requests: Amounts, limits: Amounts }
-    Toleration { key: String, operator: String, value: String, effect: String }
+    Toleration { key: String, operator: String, value: String, effect: String, toleration_seconds: Option<i64> }
     Spread {
         max_skew: usize,
         topology_key: String,
@@ -360,6 +360,11 @@ impl Pod {
         self.status.conditions.iter().any(|it| it.r#type == "PodScheduled" && it.reason == "Unschedulable")
     }
 
+    /// Whether it has a node, has started there, and does not say that it is not ready.
+    pub fn is_ready(&self) -> bool {
+        self.spec.is_bound() && self.status.phase != "Pending" && !is_not_ready(&self.status.conditions)
+    }
+
     pub fn has_ended(&self) -> bool {
         ["Succeeded", "Failed"].contains(&self.status.phase.as_str())
     }
@@ -487,7 +492,12 @@ impl PodSpec {
     }
 
     pub fn tolerates(&self, taint: &Taint) -> bool {
-        self.tolerations.iter().any(|Toleration { key, operator, value, effect }| {
+        self.toleration(taint).is_some()
+    }
+
+    /// The first of its tolerations that fits a taint.
+    pub fn toleration(&self, taint: &Taint) -> Option<&Toleration> {
+        self.tolerations.iter().find(|Toleration { key, operator, value, effect, .. }| {
             (effect.is_empty() || *effect == taint.effect)
                 && (key.is_empty() || *key == taint.key)
                 && match (operator.as_str(), taint.value.parse::<i64>().ok().zip(value.parse().ok())) {

@@ -44,6 +44,8 @@ pub(super) struct Objects {
     pub claims: IndexMap<Identity, Claim>,
     pub volumes: IndexMap<Identity, Volume>,
     pub storage: IndexMap<Identity, Plain<StorageClass>>,
+    /// The namespaces that are being deleted, and since when.
+    leaving: BTreeMap<String, String>,
     /// How many there are of all kinds.
     count: usize,
     /// Other kinds: the place of the first one, and how many there are.
@@ -127,11 +129,17 @@ fn is_irrelevant(group: &str, kind: &str) -> bool {
 }
 
 impl Objects {
-    /// Reads all files, and applies manifests to the saved objects.
+    /// Reads all files, applies manifests to the saved objects, and deletes what is in a namespace that is being deleted.
     pub fn read(sources: &[Source]) -> Result<Self, Vec<Finding>> {
         let mut objects = Self::as_written(sources)?;
         for (id, saved) in &objects.overwritten {
             apply(&id[0], &mut objects.controllers[id], saved);
+        }
+        let controllers = objects.controllers.values_mut().map(|it| &mut it.metadata);
+        for metadata in objects.pods.values_mut().map(|it| &mut it.metadata).chain(controllers) {
+            if let Some(since) = objects.leaving.get(metadata.namespace()) {
+                metadata.deletion_timestamp = Some(since.clone());
+            }
         }
         Ok(objects)
     }
@@ -197,6 +205,7 @@ impl Objects {
                 new.keep_controller(Object { metadata, spec, ..Object::default() }, self)
             }
             ("", "Namespace") => document.read().map(|Object { metadata, .. }: Plain<IgnoredAny>| {
+                self.leaving.extend(metadata.deletion_timestamp.map(|since| (metadata.name.clone(), since)));
                 self.namespaces.insert(metadata.name, metadata.labels);
             }),
             (group, kind) if is_irrelevant(group, kind) => Ok(()),

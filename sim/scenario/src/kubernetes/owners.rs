@@ -29,7 +29,7 @@ pub(super) struct Family<'o> {
     pub is_replaced: bool,
     /// How many pods it wants here, after manifests and autoscalers.
     pub wanted: usize,
-    /// How many of its pods have lost their place: their node is not ready, or a DaemonSet preempts them.
+    /// How many of its pods have lost their place, although it has not counted them as failed yet.
     pub stranded: usize,
 }
 
@@ -57,17 +57,21 @@ impl<'o> Family<'o> {
 
     /// The pods that it deletes if it wants fewer than it did `before`. A StatefulSet goes by their numbers. The others first delete those that
     /// have no node or are not ready, then go by the deletion cost, the pods per node and the age (`ActivePodsWithRanks` of Kubernetes).
-    pub fn surplus(&self, kind: &str, before: usize) -> Vec<&'o Pod> {
+    pub fn surplus(&self, kind: &str, before: usize, is_unreachable: impl Fn(&Pod) -> bool) -> Vec<&'o Pod> {
         let pods = self.pods.iter().copied();
         if let Some(set) = self.controller.filter(|_| kind == "StatefulSet") {
-            let number = |pod: &&Pod| ordinal(&pod.metadata.name);
-            let is_sick = |pod: &&Pod| !pod.spec.is_bound() || is_not_ready(&pod.status.conditions);
-            // In order, it waits for every pod that is not ready, except to delete the lowest of these.
-            let first = pods.clone().filter(is_sick).min_by_key(number).filter(|_| is_ordered(kind, set));
+            let (kept, surplus): (Vec<_>, Vec<_>) = pods.partition(|pod| self.wants(pod));
+            let surplus = surplus.into_iter().sorted_by_key(|pod| Reverse(ordinal(&pod.metadata.name)));
+            if !is_ordered(kind, set) {
+                return surplus.filter(|pod| !is_unreachable(pod)).collect();
+            }
+            // It waits for every pod that is missing or not ready, but deletes the lowest of these if that is not wanted.
+            let is_sick = |pod: &&Pod| !pod.is_ready();
+            let is_whole = kept.len() == self.wanted && !kept.iter().any(is_sick);
+            let lowest = surplus.clone().rfind(is_sick).map(|pod| pod.number);
             let may_go = |pod: &&Pod| {
-                first.is_none_or(|first| !self.wants(first) && (!is_sick(pod) || pod.number == first.number))
+                is_whole && !is_unreachable(pod) && (!is_sick(pod) || Some(pod.number) == lowest)
             };
-            let surplus = pods.filter(|pod| !self.wants(pod)).sorted_by_key(|pod| Reverse(number(pod)));
             return surplus.take_while(may_go).collect();
         }
         let neighbours = pods.clone().filter(|_| kind != "Job").counts_by(|pod| &pod.spec.node_name);
@@ -96,7 +100,9 @@ impl<'o> Family<'o> {
 
     /// The Job that has made its pods. Each Job of a CronJob has retries of its own, so there is none if several have pods.
     fn job(&self, kind: &str) -> Option<&'o Controller> {
-        let mut jobs = self.pods.iter().map(|pod| pod.metadata.controller().map(|owner| &owner.name));
+        let ending = self.gone.iter().filter(|pod| self.pods.is_empty() && !pod.has_ended());
+        let mut jobs =
+            self.pods.iter().chain(ending).map(|pod| pod.metadata.controller().map(|owner| &owner.name));
         let is_job = kind.ends_with("Job") && jobs.all_equal_value().is_ok();
         self.jobs.iter().copied().exactly_one().ok().or(self.controller).filter(|_| is_job)
     }
@@ -147,11 +153,16 @@ impl<'o> Family<'o> {
         }
     }
 
-    /// Why the pods that it lacks are not made: the cluster has refused them, as it does when a quota is used up.
-    pub fn no_more(&self) -> Option<String> {
-        let why =
-            "is not made: the cluster refuses to create it (ReplicaFailure; `kubectl describe` says why)";
-        is_refused(self.controller?).then(|| why.to_owned())
+    /// Why the pods that it lacks are not made: its Job is about to fail, or the cluster has refused them, as it does when a quota is used up.
+    pub fn no_more(&self, kind: &str) -> Option<String> {
+        let why = match self.retries(kind).filter(|retries| retries.is_exceeded(0)) {
+            Some(retries) => &retries.to_string(),
+            None if is_refused(self.controller?) => {
+                "the cluster refuses to create it (ReplicaFailure; `kubectl describe` says why)"
+            }
+            None => return None,
+        };
+        Some(format!("is not made: {why}"))
     }
 
     /// Whether its controller is a manifest that the cluster has yet to carry out.

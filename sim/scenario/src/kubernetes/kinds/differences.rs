@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::wording::counted;
 use itertools::{Itertools, chain};
 
-use super::{DIFFER, GOES_ON, Kind, is_on_silent_node, next_requests, other_scheduler};
+use super::{DIFFER, GOES_ON, Kind, is_on_silent_node, is_stuck, next_requests, other_scheduler};
 use crate::kubernetes::admission::{HASH, REVISION};
 use crate::kubernetes::cluster::Cluster;
 use crate::kubernetes::object::{Object, Pod, PodSpec, is_not_ready, named};
@@ -34,6 +34,13 @@ pub(super) fn displaced(objects: &Objects, cluster: &Cluster) -> impl Iterator<I
         let consequence = "follow the rules of the default scheduler here, which knows no gangs or queues";
         Some(format!("{place}: pods that the scheduler {other} has placed, such as {name}, {consequence}"))
     });
+    let keeps_others_away = |pod: &&Pod| {
+        !pod.spec.affinity.pod_anti_affinity.required.is_empty() || pod.spec.claims().next().is_some()
+    };
+    let stuck = bound.clone().filter(|pod| is_stuck(pod, objects, cluster)).find(keeps_others_away).map(|Object { place, metadata, .. }| {
+        let consequence = "may keep other pods waiting until that node is deleted, by their anti-affinity or their volumes; here, they do not";
+        format!("{place}: pods that are being deleted on a node that is not ready, such as {}, {consequence}", metadata.name)
+    });
     let leaving = bound
         .find(|pod| pod.metadata.deletion_timestamp.is_some() && !is_on_silent_node(pod, objects, cluster))
         .map(|Object { place, metadata, .. }| {
@@ -45,7 +52,7 @@ pub(super) fn displaced(objects: &Objects, cluster: &Cluster) -> impl Iterator<I
         let consequence = "may go to any node here; in the cluster, their room is kept for them";
         format!("{place}: pods that are nominated for a node, such as {}, {consequence}", metadata.name)
     });
-    chain!(away, foreign, leaving, nominated)
+    chain!(away, foreign, stuck, leaving, nominated)
 }
 
 /// If no pod is of the saved template, a container that only the pods have. A webhook may have added it, or the template has dropped it.
@@ -65,7 +72,7 @@ pub(super) fn about_manifest(family: &Family, name: &str) -> impl Iterator<Item 
         family.controller.is_some_and(|it| it.status.is_held_up && !family.pods.is_empty()).then(|| {
             format!("the pods of {name} are not as its manifest says; here, they all stay, since it has `paused`, a `partition` or `OnDelete`")
         }),
-        (family.saved.is_some_and(is_refused) && family.no_more().is_none()).then(|| {
+        (family.saved.is_some_and(is_refused) && !family.controller.is_some_and(is_refused)).then(|| {
             format!("the cluster has refused pods of {name} (ReplicaFailure); here, it accepts those of the manifest")
         }),
         family.is_changed().then(|| match family.is_replaced {
@@ -117,6 +124,9 @@ pub(super) fn differences(
     let has_more_rules = is_controlled
         && !family.has_outdated_pods(kind)
         && family.pods.iter().any(|pod| rules(&pod.spec) > rules(spec));
+    let gains_rules = family.has_outdated_pods(kind)
+        && !family.is_written()
+        && family.pods.iter().any(|pod| rules(&pod.spec) < rules(spec));
     let makes_pods = wanted > pods || kinds.iter().any(|kind| kind.owner.is_planned);
     let is_lowered = makes_pods
         && !family.is_replaced
@@ -130,8 +140,7 @@ pub(super) fn differences(
     let last =
         ordered.map(|it| format!("{name}-{}", (it.spec.ordinals.start as usize + wanted).saturating_sub(1)));
     let holds_up = |pod: &&Pod| {
-        last.as_ref().is_some_and(|last| *last != pod.metadata.name || has_next)
-            && (is_not_ready(&pod.status.conditions) || !pod.spec.is_bound())
+        last.as_ref().is_some_and(|last| *last != pod.metadata.name || has_next) && !pod.is_ready()
     };
     let revision = family.controller.and_then(|it| it.status.update_revision.as_ref());
     let (updated, outdated): (Vec<&Pod>, Vec<&Pod>) = family
@@ -166,6 +175,9 @@ pub(super) fn differences(
         }),
         is_lowered.then(|| {
             format!("the template of {name} requests less than its pods, and so do new pods here; if a VPA raises their requests, fewer fit")
+        }),
+        gains_rules.then(|| {
+            format!("{name} is being rolled out, and its new pods have more affinities or spread constraints; the rollout may need more nodes than its pods do here")
         }),
         has_more_rules.then(|| {
             format!("pods of {name} have more affinities or spread constraints than its template, as if a webhook adds them; here, only those of the template hold")
