@@ -284,7 +284,7 @@ fn an_explanation_names_the_request_nodes_that_are_tied_to_one_and_counts_the_no
     };
     let screen = explained("");
     let conflict = screen.lines().find(|line| line.contains("demands conflict")).expect("there is one");
-    assert!(conflict.contains("and y, to which a condition ties it"), "{screen}");
+    assert!(conflict.contains("a condition ties it to y;"), "{screen}");
     assert!(explained("events: [{at: 1s, crash: B}]").contains("1 of 2 container nodes"));
 }
 

@@ -61,7 +61,7 @@ use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::{Job, WhenFull, Workload};
 use huddle_runtime::{Control, Registry};
-use huddle_scenario::directory::{AWAITS_NODE, Directory, Owner};
+use huddle_scenario::directory::{Directory, Owner, awaits};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
@@ -189,14 +189,13 @@ impl<'a> Cluster<'a> {
                 }
             }
         }
-        let is_deleted = |name: &str| {
-            let is_it = |event: &FaultEvent| matches!(event.fault, Fault::Crash(node) if self.container().name(node) == name);
-            !variant.keeps_nodes && variant.events.iter().any(is_it)
-        };
-        for (number, kind) in workload.kinds.iter_mut().enumerate() {
-            kind.held.take_if(|why| {
-                **why == *AWAITS_NODE && self.owner(number).homeless.iter().any(|(_, node)| is_deleted(node))
-            });
+        for event in variant.events.iter().filter(|_| !variant.keeps_nodes) {
+            if let Fault::Crash(node) = event.fault
+                && self.directory.not_ready.contains(&node.index())
+            {
+                let why = awaits(self.container().name(node));
+                workload.kinds.iter_mut().for_each(|kind| _ = kind.held.take_if(|held| **held == *why));
+            }
         }
         // Those that run already come first, so that others can take their room.
         let mut running = workload.kinds.iter().map(|kind| kind.running.iter()).collect_vec();

@@ -17,8 +17,10 @@ use crate::{hint, labels};
 const SERVER_ROLES: [&str; 3] = ["control-plane", "controlplane", "master"];
 const ETCD: &str = "etcd";
 
-/// Why a pod does not run again as long as its node is in the cluster.
-pub const AWAITS_NODE: &str = "is not replaced while its node is not ready";
+/// Why a pod does not run again as long as this node is in the cluster.
+pub fn awaits(node: &str) -> String {
+    format!("is not replaced while its node {node} is not ready")
+}
 
 /// Labels with their values.
 pub type Labels = BTreeMap<String, String>;

@@ -98,11 +98,11 @@ fn conflict(shortfall: &Shortfall) -> String {
         Shortfall::Conflict { demands, smallest, tied_to } => {
             let tied = only_if(
                 !tied_to.is_empty(),
-                format!(" and {}, to which a condition ties it", printable(&list(tied_to))),
+                format!("a condition ties it to {}; ", printable(&list(tied_to))),
             );
             let fewest = only_if(*smallest, " (the smallest conflict)");
             format!(
-                "with the other stitches{tied}, these demands conflict{fewest}: {}",
+                "{tied}with the other stitches, these demands conflict{fewest}: {}",
                 printable(&list(demands))
             )
         }

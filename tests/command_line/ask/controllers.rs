@@ -850,6 +850,18 @@ fn the_pod_of_a_statefulset_that_is_being_deleted_on_a_silent_node_is_made_again
 }
 
 #[test]
+fn the_loss_of_one_silent_node_does_not_free_the_pod_of_another() {
+    let set =
+        saved(&controller("StatefulSet", "db", "cpu: 3", ["replicas: 2, podManagementPolicy: Parallel", ""]));
+    let pods = [0, 1].map(|n| {
+        pod(&format!("db-{n}"), ("StatefulSet", "db"), (3, &format!("a-{n}")), [DELETED, "Running"])
+    });
+    let mut cluster = with_a_silent_node();
+    cluster.items[1]["status"] = cluster.items[0]["status"].clone();
+    assert_eq!(ask_about(cluster, &(set + &pods.concat()), "lose node/a-1").1, Some(0));
+}
+
+#[test]
 fn an_earlier_answer_may_spell_the_kind_otherwise_and_the_page_says_what_has_changed() {
     let web = |nodes: &[&str]| Cluster::with(&["a"], 1).deploy("web", cores("1"), nodes).place();
     let earlier = web(&["a-0"]).run("ask fit deploy web -f cluster.json --format json").output;
@@ -909,6 +921,7 @@ fn a_pod_that_tolerates_a_silent_node_without_a_limit_is_not_replaced() {
         all_fit(with_a_silent_node(), &[&web_on(&["a-0"]).replace("nodeName", &toleration)])
     };
     assert!(moves("tolerationSeconds: 300") && !moves(""));
+    assert!(moves("key: node.kubernetes.io/not-ready") && !moves("key: node.kubernetes.io/unreachable"));
 }
 
 #[test]

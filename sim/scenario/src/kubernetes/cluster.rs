@@ -19,7 +19,7 @@ pub(super) const REGION: &str = "topology.kubernetes.io/region";
 pub(super) const USUAL_RESOURCES: [&str; 3] = ["cpu", "memory", "pods"];
 
 const UNSCHEDULABLE: &str = "node.kubernetes.io/unschedulable";
-const NOT_READY: &str = "node.kubernetes.io/not-ready";
+pub(super) const NOT_READY: &str = "node.kubernetes.io/not-ready";
 pub(super) const UNREACHABLE: &str = "node.kubernetes.io/unreachable";
 
 /// The taints of nodes that are about to be removed.

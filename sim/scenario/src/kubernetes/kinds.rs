@@ -12,13 +12,13 @@ use itertools::Itertools;
 
 use super::Interest;
 use super::budgets;
-use super::cluster::{Cluster, UNREACHABLE};
+use super::cluster::{Cluster, NOT_READY, UNREACHABLE};
 use super::object::{Object, PORT, Pod, PodSpec, StatusCondition, Taint};
 use super::objects::{Identity, Objects, identity};
 use super::owners::{self, Family, families, is_ordered, misplaced, ordinal, without_effect, without_hash};
 use super::quantity::{Amounts, Quantity, combined};
 use super::volumes::{Claimant, DISK, Reach, Volumes};
-use crate::directory::{AWAITS_NODE, Owner};
+use crate::directory::{Owner, awaits};
 use differences::{about_manifest, differences, displaced};
 use fixed::{add_missing, is_fixed, keep_running};
 
@@ -169,12 +169,15 @@ pub(super) fn gather<'o>(
         let is_held = |Replica { pod, state, .. }: &&mut Replica| match interest {
             _ if *state != State::Made => false,
             Interest::Waiting(_) => {
-                (kind == "StatefulSet" || waits_for_old_pods || is_never_evicted(pod, objects, cluster))
+                (kind == "StatefulSet" || waits_for_old_pods || is_never_evicted(pod, objects))
                     && is_on_silent_node(pod, objects, cluster)
             }
             _ => kind == "StatefulSet" && is_stuck(pod, objects, cluster),
         };
-        replicas.iter_mut().filter(is_held).for_each(|it| it.reach.held = Some(AWAITS_NODE.to_owned()));
+        replicas
+            .iter_mut()
+            .filter(is_held)
+            .for_each(|it| it.reach.held = Some(awaits(&it.pod.spec.node_name)));
         // Without a template, more pods are like the one that is named.
         let is_named =
             |it: &Replica| family.controller.is_none() && interest == Interest::More(&it.pod.metadata.name);
@@ -340,7 +343,7 @@ fn replicas<'o>(
         // Other controllers replace a pod whose node is not ready.
         let stays = node.is_some()
             || (kind == "StatefulSet" && pod.spec.is_bound())
-            || is_never_evicted(pod, objects, cluster);
+            || is_never_evicted(pod, objects);
         let is_ready = !stays || pod.is_ready();
         let budgets = match family.has_outdated_pods(kind) && !family.is_written() {
             true => objects.budgets.values().positions(|budget| budgets::selects(budget, pod)).collect(),
@@ -382,10 +385,16 @@ fn is_stuck(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
 }
 
 /// Whether a pod is on a node that is not ready, and tolerates that without a limit.
-fn is_never_evicted(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
-    let taint = Taint { key: UNREACHABLE.to_owned(), effect: "NoExecute".to_owned(), ..Taint::default() };
-    is_on_silent_node(pod, objects, cluster)
-        && pod.spec.toleration(&taint).is_some_and(|it| it.toleration_seconds.is_none())
+fn is_never_evicted(pod: &Pod, objects: &Objects) -> bool {
+    let node = objects.machines.get(&identity("Node", "default", &pod.spec.node_name));
+    let ready = node.and_then(|node| node.status.conditions.iter().find(|state| state.r#type == "Ready"));
+    let key = match ready.map(|state| state.status.as_str()) {
+        None | Some("True") => return false,
+        Some("False") => NOT_READY,
+        Some(_) => UNREACHABLE,
+    };
+    let taint = Taint { key: key.to_owned(), effect: "NoExecute".to_owned(), ..Taint::default() };
+    pod.spec.toleration(&taint).is_some_and(|it| it.toleration_seconds.is_none())
 }
 
 /// Whether a pod has lost its place before anything is asked: its node is gone or not ready, or a DaemonSet preempts it.

@@ -17,8 +17,8 @@ use super::quantity::{Amounts, combined, exceeds};
 /// The annotation in which `kubectl apply` keeps the previous manifest.
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
-/// Lets a manifest take the place of a saved controller.
-pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
+/// Lets a manifest take the place of a saved controller. If another one gives the namespace new defaults, a quota may accept its pods now.
+pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller, has_new_defaults: bool) {
     let merged = |last: &ControllerSpec| {
         let mut spec = manifest.spec.clone();
         merge(&mut spec, &saved.spec, last);
@@ -47,7 +47,8 @@ pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller) {
     manifest.status.replaces_pods = differs && rolls(&manifest.spec);
     manifest.status.is_held_up = differs && !rolls(&manifest.spec);
     manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
-    let refusals = saved.status.conditions.iter().filter(|it| is_kept_out(&it.message, new, old));
+    let refusals =
+        saved.status.conditions.iter().filter(|it| !has_new_defaults && is_kept_out(&it.message, new, old));
     manifest.status.conditions.extend(refusals.cloned());
     // A Job does not start again, unless Helm deletes it first.
     if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {

@@ -133,7 +133,9 @@ impl Objects {
     pub fn read(sources: &[Source]) -> Result<Self, Vec<Finding>> {
         let mut objects = Self::as_written(sources)?;
         for (id, saved) in &objects.overwritten {
-            apply(&id[0], &mut objects.controllers[id], saved);
+            let mut ranges = objects.limits.values().map(|range| &range.metadata);
+            let has_new_defaults = ranges.any(|range| range.is_written() && range.namespace() == id[1]);
+            apply(&id[0], &mut objects.controllers[id], saved, has_new_defaults);
         }
         let controllers = objects.controllers.values_mut().map(|it| &mut it.metadata);
         for metadata in objects.pods.values_mut().map(|it| &mut it.metadata).chain(controllers) {
@@ -269,7 +271,11 @@ impl Objects {
             };
             format!("{place}: the {kind}{more} is left out: {consequence}")
         });
-        chain!(notices, left_out(self), self.one_namespace()).collect()
+        let leaving = self
+            .leaving
+            .keys()
+            .map(|name| format!("the namespace {name} is being deleted, so all that is in it is left out"));
+        chain!(notices, leaving, left_out(self), self.one_namespace()).collect()
     }
 
     /// Says so if the files look like those of `kubectl get` without `-A`.

@@ -26,7 +26,7 @@ pub(super) fn displaced(objects: &Objects, cluster: &Cluster) -> impl Iterator<I
     let away =
         bound.clone().find(is_away).map(|Object { place, spec: PodSpec { node_name, .. }, .. }| {
             format!(
-                "{place}: pods on nodes that are in no file, such as {node_name}, look for another node here"
+                "{place}: pods on nodes that are in no file, such as {node_name}, look for another node here, unless their Job fails"
             )
         });
     let foreign = bound.clone().find_map(|Object { place, metadata, spec, .. }| {
@@ -140,7 +140,8 @@ pub(super) fn differences(
     let last =
         ordered.map(|it| format!("{name}-{}", (it.spec.ordinals.start as usize + wanted).saturating_sub(1)));
     let holds_up = |pod: &&Pod| {
-        last.as_ref().is_some_and(|last| *last != pod.metadata.name || has_next) && !pod.is_ready()
+        last.as_ref().is_some_and(|last| *last != pod.metadata.name || has_next)
+            && (!pod.is_ready() || pod.metadata.deletion_timestamp.is_some())
     };
     let revision = family.controller.and_then(|it| it.status.update_revision.as_ref());
     let (updated, outdated): (Vec<&Pod>, Vec<&Pod>) = family
@@ -158,7 +159,7 @@ pub(super) fn differences(
         has_shrunk.then(|| {
             format!("old pods of {name} request more than its template; here, they keep their requests if they start again, and new pods follow the template whatever the `partition`")
         }),
-        family.pods.iter().any(holds_up).then(|| {
+        chain(&family.pods, family.gone.iter().filter(|pod| !pod.has_ended())).any(holds_up).then(|| {
             format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
         }),
         (is_rolled_out && !family.is_replaced).then(|| {
