@@ -125,7 +125,7 @@ pub(super) fn gather<'o>(
     let mut volumes = Volumes::new(&running, &replaced, objects);
     let Workload { kinds, fixed, .. } = &mut workload;
     for (number, (owner, mut family)) in families.into_iter().enumerate() {
-        let owner @ [kind, namespace, name] = &owner;
+        let owner @ [kind, _, name] = &owner;
         if is_fixed(kind) {
             if !matches!(interest, Interest::Waiting(_)) {
                 continue;
@@ -139,20 +139,7 @@ pub(super) fn gather<'o>(
                 continue;
             }
         }
-        let waits_for_old_pods = family.waits_for_old_pods(kind);
-        // A StatefulSet cannot make a pod while another one has its name.
-        let set = family.controller.filter(|_| kind == "StatefulSet");
-        let numbers =
-            set.into_iter().flat_map(|set| (u64::from(set.spec.ordinals.start)..).take(family.wanted));
-        let namesakes =
-            numbers.filter_map(|it| objects.pods.get(&identity("Pod", namespace, &format!("{name}-{it}"))));
-        let awaited = family.gone.iter().copied().filter(|_| waits_for_old_pods).chain(namesakes);
-        family.pods.extend(awaited.filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)));
-        // Such a Job counts a pod that is being deleted only when that has ended.
-        let is_ending =
-            |pod: &&&Pod| waits_for_old_pods && !pod.has_ended() && !is_stuck(pod, objects, cluster);
-        family.stranded = family.pods.iter().filter(|pod| is_stranded(pod, cluster)).count()
-            + family.gone.iter().filter(is_ending).count();
+        enter_losses(owner, &mut family, objects, cluster);
         let wanted = family.wanted;
         // Without `replicas`, something else may have scaled it.
         let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
@@ -169,7 +156,7 @@ pub(super) fn gather<'o>(
         let is_held = |Replica { pod, state, .. }: &&mut Replica| match interest {
             _ if *state != State::Made => false,
             Interest::Waiting(_) => {
-                (kind == "StatefulSet" || waits_for_old_pods || is_never_evicted(pod, objects))
+                (kind == "StatefulSet" || family.waits_for_old_pods(kind) || is_never_evicted(pod, objects))
                     && is_on_silent_node(pod, objects, cluster)
             }
             _ => kind == "StatefulSet" && is_stuck(pod, objects, cluster),
@@ -259,6 +246,27 @@ fn settle_number(
         let surplus = BTreeSet::from_iter(surplus.iter().map(|pod| pod.number));
         family.pods.retain(|pod| !surplus.contains(&pod.number));
     }
+}
+
+/// Enters the pods for whose end a family waits in vain, and how many pods it has lost without having counted them.
+fn enter_losses<'o>(
+    [kind, namespace, name]: &Identity,
+    family: &mut Family<'o>,
+    objects: &'o Objects,
+    cluster: &Cluster,
+) {
+    let waits_for_old_pods = family.waits_for_old_pods(kind);
+    // A StatefulSet cannot make a pod while another one has its name.
+    let set = family.controller.filter(|_| kind == "StatefulSet");
+    let numbers = set.into_iter().flat_map(|set| (u64::from(set.spec.ordinals.start)..).take(family.wanted));
+    let namesakes =
+        numbers.filter_map(|it| objects.pods.get(&identity("Pod", namespace, &format!("{name}-{it}"))));
+    let awaited = family.gone.iter().copied().filter(|_| waits_for_old_pods).chain(namesakes);
+    family.pods.extend(awaited.filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)));
+    // A Job that waits for its old pods counts them only when they have ended.
+    let is_ending = |pod: &&&Pod| waits_for_old_pods && !pod.has_ended() && !is_stuck(pod, objects, cluster);
+    family.stranded = family.pods.iter().filter(|pod| is_stranded(pod, cluster)).count()
+        + family.gone.iter().filter(is_ending).count();
 }
 
 /// For the target of each autoscaler: the fewest and the most pods, and whether it is able to scale.
