@@ -1,6 +1,8 @@
 //! `huddle ask`: the answers to questions about clusters.
 
 mod controllers;
+mod incidents;
+mod manifests;
 mod objects;
 
 use std::path::Path;

@@ -1,12 +1,12 @@
 //! Which pods the controllers of Kubernetes make and own, and where these may run.
 
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::objects::{ask_about, object};
 use super::{Cluster, cores};
 
 /// A controller whose pods have the label `app: NAME` and one container, with more fields of its own and of its pods.
-fn controller(kind: &str, name: &str, requests: &str, [own, of_pods]: [&str; 2]) -> String {
+pub fn controller(kind: &str, name: &str, requests: &str, [own, of_pods]: [&str; 2]) -> String {
     let pods = format!("{{containers: [{{name: c, resources: {{requests: {{{requests}}}}}}}], {of_pods}}}");
     let labels = format!("{{app: {name}}}");
     let template = format!("{{metadata: {{labels: {labels}}}, spec: {pods}}}");
@@ -20,7 +20,7 @@ fn controller(kind: &str, name: &str, requests: &str, [own, of_pods]: [&str; 2])
 }
 
 /// Whether `ask pending` finds room for all pods.
-fn all_fit(cluster: Cluster, objects: &[&str]) -> bool {
+pub fn all_fit(cluster: Cluster, objects: &[&str]) -> bool {
     ask_about(cluster, &objects.concat(), "pending").1 == Some(0)
 }
 
@@ -115,7 +115,7 @@ fn the_old_label_of_a_zone_counts_for_volumes_and_for_choices_unless_other_nodes
 }
 
 /// A pod in a dump with so many cores on a node. `more` has further fields of its metadata, and its phase.
-fn pod(
+pub fn pod(
     name: &str,
     (kind, owner): (&str, &str),
     (cores, node): (u32, &str),
@@ -128,8 +128,8 @@ fn pod(
     )
 }
 
-const RUNS: [&str; 2] = ["", "Running"];
-const DELETED: &str = "deletionTimestamp: '2026-01-02T00:00:00Z',";
+pub const RUNS: [&str; 2] = ["", "Running"];
+pub const DELETED: &str = "deletionTimestamp: '2026-01-02T00:00:00Z',";
 
 #[test]
 fn more_copies_of_a_pod_of_a_custom_resource_are_like_that_pod() {
@@ -154,7 +154,7 @@ fn a_pod_of_a_daemonset_that_was_evicted_or_is_being_replaced_keeps_its_room() {
 }
 
 /// A Job of four pods with three cores each, with more fields of its metadata, its `spec` and its `status`.
-fn job([metadata, spec, status]: [&str; 3]) -> String {
+pub fn job([metadata, spec, status]: [&str; 3]) -> String {
     let template = "template: {spec: {containers: [{name: c, resources: {requests: {cpu: 3}}}]}}";
     format!(
         "---\n{{apiVersion: batch/v1, kind: Job, metadata: {{name: work, namespace: shop, {metadata}}},
@@ -406,265 +406,12 @@ fn a_job_fails_by_preemption_only_if_the_room_of_those_that_fail_anyway_is_not_e
 }
 
 /// The same object as if it was saved from a cluster.
-fn saved(manifest: &str) -> String {
+pub fn saved(manifest: &str) -> String {
     manifest.replacen("metadata: {", "metadata: {creationTimestamp: '2026-01-01T00:00:00Z', ", 1)
 }
 
-/// A saved Deployment `web` with two pods of one core each.
-fn saved_web() -> String {
-    let pods = ["one", "two"].map(|name| pod(name, ("Deployment", "web"), (1, "a-0"), RUNS));
-    saved(&controller("Deployment", "web", "cpu: 1", ["replicas: 2", ""])) + &pods.concat()
-}
-
-#[test]
-fn a_manifest_replaces_the_pods_whose_requests_it_changes_whichever_file_comes_first() {
-    let fits = |requests, own| {
-        let manifest = controller("Deployment", "web", requests, [own, ""]);
-        [[&*saved_web(), &manifest], [&manifest, &saved_web()]]
-            .map(|both| all_fit(Cluster::with(&["a"], 1), &both))
-    };
-    assert_eq!(fits("cpu: 2", ""), [true; 2]);
-    assert_eq!(fits("cpu: 3", ""), [false; 2]);
-    assert_eq!(fits("cpu: 3", "replicas: 1"), [true; 2]);
-    assert_eq!(fits("cpu: 3", "paused: true"), [true; 2]);
-    let large = controller("Deployment", "web", "cpu: 3", ["", ""]);
-    assert!(!all_fit(Cluster::with(&["a"], 1), &[&large, &saved_web(), &large]));
-    let (text, _) = ask_about(Cluster::with(&["a"], 1), &(saved_web() + &large), "lose a-0");
-    assert!(text.starts_with("No") && text.contains("old ones stay"), "{text}");
-}
-
-#[test]
-fn a_manifest_without_a_namespace_is_said_not_to_replace_an_object_in_another_one() {
-    let manifest = controller("Deployment", "web", "cpu: 1", ["", ""]).replace("namespace: shop", "");
-    let (text, _) = ask_about(Cluster::with(&["a"], 1), &(saved_web() + &manifest), "pending");
-    assert!(text.contains("has no `metadata.namespace`"), "{text}");
-}
-
-#[test]
-fn a_manifest_starts_a_finished_job_again_only_as_a_hook_of_helm() {
-    let done = saved(&job(["", "", "conditions: [{type: Complete, status: 'True'}]"]));
-    let fits = |metadata| all_fit(Cluster::with(&["a"], 1), &[&done, &job([metadata, "", ""])]);
-    assert!(fits("") && !fits("annotations: {helm.sh/hook: pre-upgrade}"));
-}
-
-#[test]
-fn a_replaced_pod_leaves_its_volume_and_its_room_and_can_still_be_named() {
-    let claim = "spec: {accessModes: [ReadWriteOncePod], volumeName: disk}";
-    let claim = object("v1", "PersistentVolumeClaim", "data", claim);
-    let volumes = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]";
-    let web = |requests, own| controller("Deployment", "web", requests, [own, volumes]);
-    let old = pod("old", ("Deployment", "web"), (4, "a-0"), RUNS)
-        .replace("nodeName", &format!("{volumes}, nodeName"));
-    let agent = controller("DaemonSet", "agent", "cpu: 1", ["", ""]);
-    let objects =
-        [claim, saved(&web("cpu: 4", "paused: true")), old, web("cpu: 3", "paused: false"), agent].concat();
-    let (text, code) = ask_about(Cluster::with(&["a"], 1), &objects, "pending");
-    assert!(code == Some(0) && text.contains("changes the pods") && !text.contains("has no room"), "{text}");
-    assert_eq!(ask_about(Cluster::with(&["a"], 1), &objects, "fit pod/old").1, Some(1));
-}
-
-/// Adds a container before the first one of a pod or a template.
-fn beside(object: &str, name: &str, cores: u32) -> String {
-    object.replace(
-        "containers: [",
-        &format!("containers: [{{name: {name}, resources: {{requests: {{cpu: {cores}}}}}}}, "),
-    )
-}
-
-/// A Deployment `web` that is up to date, from its manifest, and its one pod with one core.
-fn rolled_out(manifest: &str) -> [String; 2] {
-    let saved = saved(manifest).replacen("spec: {", "status: {updatedReplicas: 1}, spec: {", 1);
-    [saved, pod("old", ("Deployment", "web"), (1, "a-0"), RUNS)]
-}
-
-#[test]
-fn new_pods_get_the_containers_that_the_cluster_adds_but_not_those_that_a_manifest_removes() {
-    let web =
-        |replicas: u32| controller("Deployment", "web", "cpu: 1", [&format!("replicas: {replicas}"), ""]);
-    let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), objects);
-    let [plain, old] = rolled_out(&web(1));
-    let with_proxy = beside(&old, "proxy", 1);
-    assert!(fits(&[&plain, &with_proxy, &beside(&web(1), "log", 2)]));
-    assert!(!fits(&[&plain, &with_proxy, &beside(&web(2), "log", 1)]), "the proxy is injected");
-    assert!(fits(&[&beside(&plain, "proxy", 1), &with_proxy, &web(4)]), "the proxy is removed");
-    let renamed = web(8).replace("name: c,", "name: app,").replace("cpu: 1", "cpu: 500m");
-    assert!(fits(&[&plain, &old, &renamed]));
-}
-
-#[test]
-fn new_pods_do_not_need_the_port_or_the_memory_that_a_manifest_removes() {
-    let web = controller("Deployment", "web", "cpu: 1", ["", ""]);
-    let other = controller("Deployment", "other", "cpu: 1", ["", ""]);
-    for needs in
-        ["ports: [{containerPort: 80, hostPort: 80}], resources: {", "resources: {limits: {memory: 10Gi}, "]
-    {
-        let before = rolled_out(&web).concat() + &other;
-        let before = before.replace("resources: {", needs);
-        assert!(!all_fit(Cluster::with(&["a"], 1), &[&before]), "{needs}");
-        assert!(all_fit(Cluster::with(&["a"], 1), &[&before, &web]), "{needs}");
-    }
-}
-
-#[test]
-fn a_manifest_replaces_the_pods_if_it_lets_a_paused_rollout_go_on_and_not_if_it_says_nothing() {
-    let web = |own| controller("Deployment", "web", "cpu: 3", [own, ""]);
-    let paused = saved_web() + &saved(&web("replicas: 2, paused: true"));
-    assert!(!all_fit(Cluster::with(&["a"], 1), &[&paused, &web("paused: false")]));
-    let (text, code) = ask_about(Cluster::with(&["a"], 1), &(paused + &web("")), "fit web");
-    assert!(code == Some(0) && text.contains("2 more"), "{text}");
-}
-
-#[test]
-fn a_manifest_that_says_nothing_leaves_a_job_suspended() {
-    let job = |own| controller("Job", "it", "cpu: 5", [own, ""]);
-    assert!(all_fit(Cluster::with(&["a"], 1), &[&saved(&job("suspend: true")), &job("")]));
-    assert!(!all_fit(Cluster::with(&["a"], 1), &[&saved(&job("suspend: true")), &job("suspend: false")]));
-}
-
-#[test]
-fn a_manifest_replaces_the_pods_whose_claim_it_changes() {
-    let claim = object("v1", "PersistentVolumeClaim", "data", "spec: {volumeName: disk}");
-    let web = |claim: &str| {
-        let volumes = format!("volumes: [{{name: it, persistentVolumeClaim: {{claimName: {claim}}}}}]");
-        controller("Deployment", "web", "cpu: 1", ["", &volumes])
-    };
-    let before = claim + &rolled_out(&web("data")).concat();
-    assert!(all_fit(Cluster::with(&["a"], 1), &[&before, &web("data")]));
-    assert!(!all_fit(Cluster::with(&["a"], 1), &[&before, &web("typo")]));
-}
-
-#[test]
-fn new_pods_get_the_tolerations_that_the_cluster_adds_but_not_those_that_a_manifest_changes() {
-    let tolerates = |key| format!("tolerations: [{{key: {key}, operator: Exists}}]");
-    let fits = |written: &str, (requests, wanted): (&str, &str)| {
-        let mut cluster = Cluster::with(&["a"], 1);
-        cluster.items[0]["spec"] = json!({"taints": [{"key": "gpu", "effect": "NoSchedule"}]});
-        let [saved, old] = rolled_out(&controller("Deployment", "web", "cpu: 1", ["", written]));
-        let old = old.replace("nodeName", &format!("{}, nodeName", tolerates("gpu")));
-        all_fit(cluster, &[&saved, &old, &controller("Deployment", "web", requests, ["", wanted])])
-    };
-    assert!(fits("", ("cpu: 2", "")));
-    assert!(!fits(&tolerates("gpu"), ("cpu: 1", &tolerates("other"))));
-}
-
-#[test]
-fn a_new_pod_can_have_the_local_disk_of_the_ephemeral_claim_that_it_replaces() {
-    const RECLAIMED: &str = "persistentVolumeReclaimPolicy: Delete";
-    let spec = "storageClassName: local, accessModes: [ReadWriteOnce]";
-    let disks = [
-        object("storage.k8s.io/v1", "StorageClass", "local", "provisioner: kubernetes.io/no-provisioner"),
-        object(
-            "v1",
-            "PersistentVolume",
-            "disk",
-            &format!("spec: {{{spec}, {RECLAIMED}}}, status: {{phase: Bound}}"),
-        )
-        .replace("namespace: shop", ""),
-        object("v1", "PersistentVolumeClaim", "old-it", &format!("spec: {{{spec}, volumeName: disk}}")),
-    ];
-    let volumes =
-        format!("volumes: [{{name: it, ephemeral: {{volumeClaimTemplate: {{spec: {{{spec}}}}}}}}}]");
-    let web = |requests, own| controller("Deployment", "web", requests, [own, &volumes]);
-    let before = disks.concat()
-        + &rolled_out(&web("cpu: 1", "")).concat().replace("nodeName", &format!("{volumes}, nodeName"));
-    assert!(all_fit(Cluster::with(&["a"], 1), &[&before, &web("cpu: 2", "")]));
-    assert!(!all_fit(Cluster::with(&["a"], 1), &[&before, &web("cpu: 2", "replicas: 2")]));
-    assert!(!all_fit(Cluster::with(&["a"], 1), &[&before.replace("Delete", "Retain"), &web("cpu: 2", "")]));
-}
-
-#[test]
-fn a_statefulset_that_shrinks_waits_for_a_surplus_pod_on_a_silent_node_only_if_it_goes_in_order() {
-    let fits = |policy: &str| {
-        let mut cluster = Cluster::with(&["a"], 2);
-        cluster.items[1]["status"]["conditions"] = json!([{"type": "Ready", "status": "Unknown"}]);
-        let set = |requests, pods: u32| {
-            controller(
-                "StatefulSet",
-                "db",
-                requests,
-                [&format!("replicas: {pods}, podManagementPolicy: {policy}"), ""],
-            )
-        };
-        let pods = [("db-0", "a-0"), ("db-1", "a-1")]
-            .map(|(name, node)| pod(name, ("StatefulSet", "db"), (1, node), RUNS));
-        all_fit(cluster, &[&saved(&set("cpu: 1", 2)), &pods.concat(), &set("cpu: 3", 1)])
-    };
-    assert!(fits("Parallel") && !fits("OrderedReady"));
-}
-
-/// A saved controller with the `spec` of the manifest that `kubectl apply` has applied last.
-fn applied(saved: &str, spec: Value) -> String {
-    let last =
-        json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "it"}, "spec": spec});
-    let last = json!(last.to_string());
-    let annotation = format!("annotations: {{kubectl.kubernetes.io/last-applied-configuration: {last}}}");
-    saved.replacen("metadata: {", &format!("metadata: {{{annotation}, "), 1)
-}
-
-#[test]
-fn what_a_manifest_leaves_out_is_removed_only_if_the_previous_one_had_it() {
-    let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), objects);
-    let plain = controller("Job", "it", "cpu: 5", ["", ""]);
-    for (field, value) in [("suspend", json!(true)), ("parallelism", json!(0))] {
-        let stopped = saved(&controller("Job", "it", "cpu: 5", [&format!("{field}: {value}"), ""]));
-        assert!(fits(&[&applied(&stopped, json!({})), &plain]), "{field}");
-        assert!(!fits(&[&applied(&stopped, json!({field: value})), &plain]), "{field}");
-    }
-
-    let [one, four] = ["", "replicas: 4"].map(|own| controller("Deployment", "web", "cpu: 1", [own, ""]));
-    let [saved, old] = rolled_out(&one).map(|object| beside(&object, "proxy", 1));
-    let with = |containers| applied(&saved, json!({"template": {"spec": {"containers": containers}}}));
-    assert!(!fits(&[&with(json!([{"name": "c"}])), &old, &four]), "the proxy was added with `kubectl patch`");
-    assert!(fits(&[&with(json!([{"name": "c"}, {"name": "proxy"}])), &old, &four]));
-    let is_guessed = |saved: &str| {
-        ask_about(Cluster::with(&["a"], 1), &[saved, &old, &four].concat(), "pending")
-            .0
-            .contains("leaves out")
-    };
-    assert!(is_guessed(&saved) && !is_guessed(&with(json!([{"name": "proxy"}]))));
-}
-
-#[test]
-fn a_partition_that_was_patched_in_goes_with_the_strategy_that_a_manifest_drops() {
-    let set = |requests, own| controller("StatefulSet", "db", requests, [own, ""]);
-    let partitioned = saved(&set("cpu: 1", "updateStrategy: {rollingUpdate: {partition: 1}}"));
-    let old = pod("db-0", ("StatefulSet", "db"), (1, "a-0"), RUNS);
-    let fits =
-        |last| all_fit(Cluster::with(&["a"], 1), &[&applied(&partitioned, last), &old, &set("cpu: 5", "")]);
-    assert!(fits(json!({})) && !fits(json!({"updateStrategy": {"type": "RollingUpdate"}})));
-}
-
-#[test]
-fn a_new_init_container_runs_before_the_sidecar_that_comes_after_it() {
-    let sidecar = "{name: proxy, restartPolicy: Always, resources: {requests: {cpu: 1}}}";
-    let init = |before: &str| format!("initContainers: [{before} {sidecar}]");
-    let web = |before| controller("Deployment", "web", "cpu: 1", ["", &init(before)]);
-    let [saved, old] = rolled_out(&web(""));
-    let old = old.replace("nodeName", &format!("{}, nodeName", init("")));
-    let manifest = web("{name: migrate, resources: {requests: {cpu: 4}}},");
-    assert!(all_fit(Cluster::with(&["a"], 1), &[&saved, &old, &manifest]));
-}
-
-#[test]
-fn a_manifest_whose_rollout_is_held_up_gets_a_notice() {
-    let manifest = controller("Deployment", "web", "cpu: 3", ["paused: true", ""]);
-    let (text, _) = ask_about(Cluster::with(&["a"], 1), &(saved_web() + &manifest), "pending");
-    assert!(text.contains("not as its manifest"), "{text}");
-}
-
-#[test]
-fn a_container_that_only_outdated_pods_have_gets_a_notice() {
-    let web = |own| controller("Deployment", "web", "cpu: 1", [own, ""]);
-    let [up_to_date, old] = rolled_out(&web(""));
-    let told = |saved: &str| {
-        let objects = [saved, &beside(&old, "proxy", 1), &web("replicas: 2, paused: false")].concat();
-        ask_about(Cluster::with(&["a"], 1), &objects, "pending").0.contains("a container proxy")
-    };
-    assert!(told(&saved(&web("paused: true"))) && !told(&up_to_date));
-}
-
 /// A Deployment in a dump whose pods have a core each, and run on these nodes.
-fn web_on(nodes: &[&str]) -> String {
+pub fn web_on(nodes: &[&str]) -> String {
     let web = saved(&controller("Deployment", "web", "cpu: 1", [&format!("replicas: {}", nodes.len()), ""]));
     let pods =
         (0..).zip(nodes).map(|(n, node)| pod(&format!("web-{n}"), ("Deployment", "web"), (1, node), RUNS));
@@ -694,64 +441,10 @@ fn a_pod_that_a_daemonset_preempts_takes_room_on_another_node() {
 }
 
 #[test]
-fn a_manifest_replaces_the_pods_of_a_daemonset() {
-    let agent = |requests, of_pods| controller("DaemonSet", "agent", requests, ["", of_pods]);
-    let before = saved(&agent("cpu: 2", ""))
-        + &pod("agent-1", ("DaemonSet", "agent"), (2, "a-0"), RUNS)
-        + &web_on(&["a-0"; 2]);
-    let more = controller("Deployment", "more", "cpu: 1", ["", ""]);
-    let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), &[&before, &objects.concat()]);
-    assert!(fits(&[&agent("cpu: 2", "")]) && !fits(&[&agent("cpu: 2", ""), &more]));
-    assert!(!fits(&[&agent("cpu: 3", "")]));
-    assert!(fits(&[&agent("cpu: 1", ""), &more]));
-    assert!(fits(&[&agent("cpu: 2", "nodeSelector: {gpu: a100}"), &more]));
-}
-
-#[test]
 fn the_pod_of_a_daemonset_waits_if_a_limit_range_rejects_it() {
     let range = object("v1", "LimitRange", "all", "spec: {limits: [{type: Container, max: {cpu: 1}}]}");
     let agent = controller("DaemonSet", "agent", "cpu: 2", ["", ""]);
     assert!(!all_fit(Cluster::with(&["a"], 1), &[&range, &agent]));
-}
-
-#[test]
-fn a_controller_that_is_scaled_down_deletes_the_pods_that_wait_and_then_the_crowded_ones() {
-    let before = web_on(&["a-1", "a-0", "a-0", "a-0", "''"]);
-    let wide = controller("Deployment", "wide", "cpu: 3", ["replicas: 2", ""]);
-    let fits = |manifest: &str| all_fit(Cluster::with(&["a"], 2), &[&before, manifest, &wide]);
-    let web = |own| controller("Deployment", "web", "cpu: 1", [own, ""]);
-    assert!(fits(&web("replicas: 2")) && !fits(&web("replicas: 3")));
-    let limit = |most: u32| {
-        let spec = format!("spec: {{scaleTargetRef: {{kind: Deployment, name: web}}, maxReplicas: {most}}}");
-        object("autoscaling/v2", "HorizontalPodAutoscaler", "web", &spec)
-    };
-    assert!(fits(&limit(2)) && !fits(&(limit(9) + &web("replicas: 2"))));
-}
-
-#[test]
-fn a_statefulset_that_is_scaled_down_deletes_the_pods_with_the_highest_numbers() {
-    let set = |own| controller("StatefulSet", "db", "cpu: 3", [own, ""]);
-    let fits = |nodes: [&str; 2]| {
-        let pods = [0, 1].map(|n| {
-            pod(
-                &format!("db-{n}"),
-                ("StatefulSet", "db"),
-                (5 - 2 * u32::from(nodes[n] == "a-0"), nodes[n]),
-                RUNS,
-            )
-        });
-        all_fit(Cluster::with(&["a"], 1), &[&saved(&set("replicas: 2")), &pods.concat(), &set("replicas: 1")])
-    };
-    assert!(fits(["a-0", "''"]) && !fits(["''", "a-0"]));
-}
-
-#[test]
-fn a_job_that_is_suspended_gives_up_its_room() {
-    let job = |own| controller("Job", "it", "cpu: 3", [own, ""]);
-    let before = saved(&job("")) + &pod("it-1", ("Job", "it"), (3, "a-0"), RUNS);
-    let web = controller("Deployment", "web", "cpu: 3", ["", ""]);
-    let fits = |own| all_fit(Cluster::with(&["a"], 1), &[&before, &job(own), &web]);
-    assert!(fits("suspend: true") && !fits(""));
 }
 
 #[test]
@@ -768,29 +461,6 @@ fn pending_says_if_preemption_makes_a_job_fail() {
         ask_about(Cluster::with(&["a"], 1), &[job, pods, urgent].concat(), "pending").0.contains("then fails")
     };
     assert!(says(1) && !says(2));
-}
-
-#[test]
-fn a_manifest_gets_past_what_the_cluster_has_refused_but_not_past_a_quota_with_the_same_pods() {
-    let web = |requests| controller("Deployment", "web", requests, ["", ""]);
-    let ask = |message: &str, requests| {
-        let state =
-            format!("{{type: ReplicaFailure, status: 'True', reason: FailedCreate, message: {message}}}");
-        let saved =
-            saved(&web("cpu: 2")).replacen("spec:", &format!("status: {{conditions: [{state}]}}, spec:"), 1);
-        let (text, code) = ask_about(Cluster::with(&["a"], 1), &(saved + &web(requests)), "pending");
-        (code, text.contains("has refused"))
-    };
-    for (message, requests) in
-        [("exceeded quota", "cpu: 2"), ("exceeded quota", "cpu: 3"), ("failed quota", "cpu: 2")]
-    {
-        assert_eq!(ask(message, requests), (Some(1), false), "{message}, {requests}");
-    }
-    assert_eq!(ask("failed quota", "cpu: 2, memory: 1Mi"), (Some(0), true));
-    assert_eq!(
-        [ask("exceeded quota", "cpu: 1"), ask("violates PodSecurity", "cpu: 2")],
-        [(Some(0), true); 2]
-    );
 }
 
 #[test]
@@ -813,55 +483,6 @@ fn pods_that_a_daemonset_preempts_count_against_the_retries_of_their_job() {
 }
 
 #[test]
-fn the_extra_pod_of_a_rollout_and_the_pods_behind_a_sick_one_survive_a_scale_down() {
-    let more = |cores: &str| controller("Deployment", "more", cores, ["", ""]);
-    let surged = web_on(&["a-0"; 4]).replace("replicas: 4", "replicas: 3");
-    let web = controller("Deployment", "web", "cpu: 1", ["replicas: 1", ""]);
-    let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), objects);
-    assert!(fits(&[&surged, &web, &more("cpu: 2")]) && !fits(&[&surged, &web, &more("cpu: 3")]));
-    assert!(fits(&[&surged, &web.replace("replicas: 1", "replicas: 0"), &more("cpu: 4")]));
-
-    let set = |own| controller("StatefulSet", "db", "cpu: 1", [own, ""]);
-    let shrinks = |sick: &[u32]| {
-        let phase = |n| {
-            if sick.contains(&n) {
-                "Running, conditions: [{type: Ready, status: 'False'}]"
-            } else {
-                "Running"
-            }
-        };
-        let pods =
-            [0, 1, 2].map(|n| pod(&format!("db-{n}"), ("StatefulSet", "db"), (1, "a-0"), ["", phase(n)]));
-        fits(&[&saved(&set("replicas: 3")), &pods.concat(), &set("replicas: 1"), &more("cpu: 3")])
-    };
-    assert!(shrinks(&[]) && shrinks(&[1]) && !shrinks(&[0]) && !shrinks(&[1, 2]));
-}
-
-#[test]
-fn the_pod_of_a_statefulset_that_is_being_deleted_on_a_silent_node_is_made_again_only_if_that_is_lost() {
-    let ask = |cores: u32, question| {
-        let set = saved(&controller("StatefulSet", "db", &format!("cpu: {cores}"), ["replicas: 2", ""]));
-        let db = |name, place, state| pod(name, ("StatefulSet", "db"), place, state);
-        let pods = db("db-0", (cores, "a-0"), [DELETED, "Running"]) + &db("db-1", (3, "a-1"), RUNS);
-        ask_about(with_a_silent_node(), &(set + &pods), question).1
-    };
-    assert_eq!([ask(5, "lose node/a-0"), ask(3, "lose node/a-0")], [Some(1), Some(0)]);
-    assert_eq!([ask(3, "lose node/a-1"), ask(3, "upgrade")], [Some(0); 2]);
-}
-
-#[test]
-fn the_loss_of_one_silent_node_does_not_free_the_pod_of_another() {
-    let set =
-        saved(&controller("StatefulSet", "db", "cpu: 3", ["replicas: 2, podManagementPolicy: Parallel", ""]));
-    let pods = [0, 1].map(|n| {
-        pod(&format!("db-{n}"), ("StatefulSet", "db"), (3, &format!("a-{n}")), [DELETED, "Running"])
-    });
-    let mut cluster = with_a_silent_node();
-    cluster.items[1]["status"] = cluster.items[0]["status"].clone();
-    assert_eq!(ask_about(cluster, &(set + &pods.concat()), "lose node/a-1").1, Some(0));
-}
-
-#[test]
 fn an_earlier_answer_may_spell_the_kind_otherwise_and_the_page_says_what_has_changed() {
     let web = |nodes: &[&str]| Cluster::with(&["a"], 1).deploy("web", cores("1"), nodes).place();
     let earlier = web(&["a-0"]).run("ask fit deploy web -f cluster.json --format json").output;
@@ -877,110 +498,7 @@ fn an_earlier_answer_may_spell_the_kind_otherwise_and_the_page_says_what_has_cha
 }
 
 #[test]
-fn the_manifest_of_a_limit_range_counts_before_the_dump_too() {
-    let range = |cores: u32| {
-        object(
-            "v1",
-            "LimitRange",
-            "all",
-            &format!("spec: {{limits: [{{type: Container, defaultRequest: {{cpu: {cores}}}}}]}}"),
-        )
-    };
-    let web = controller("Deployment", "web", "", ["", ""]);
-    assert!(!all_fit(Cluster::with(&["a"], 1), &[&range(5), &saved(&range(1)), &web]));
-}
-
-#[test]
-fn a_budget_without_a_namespace_gets_a_notice_if_default_has_no_pods() {
-    let budget = object("policy/v1", "PodDisruptionBudget", "web", "spec: {minAvailable: 1}");
-    let says = |budget: &str| {
-        ask_about(Cluster::with(&["a"], 1), &(web_on(&["a-0"]) + budget), "pending")
-            .0
-            .contains("has no `metadata.namespace`")
-    };
-    assert!(says(&budget.replace("namespace: shop", "")) && !says(&budget));
-}
-
-#[test]
 fn the_kind_that_stands_in_for_pods_cannot_be_asked_about() {
     let ended = Cluster::with(&["a"], 1).place().run("ask fit example -f cluster.json");
     assert_eq!(ended.error, "error: there is no `example`\n");
-}
-
-/// Three nodes of a zone, of which the first is not ready.
-fn with_a_silent_node() -> Cluster {
-    let mut cluster = Cluster::with(&["a"], 3);
-    cluster.items[0]["status"]["conditions"] = json!([{"type": "Ready", "status": "Unknown"}]);
-    cluster
-}
-
-#[test]
-fn a_pod_that_tolerates_a_silent_node_without_a_limit_is_not_replaced() {
-    let moves = |more: &str| {
-        let toleration = format!("tolerations: [{{operator: Exists, effect: NoExecute, {more}}}], nodeName");
-        all_fit(with_a_silent_node(), &[&web_on(&["a-0"]).replace("nodeName", &toleration)])
-    };
-    assert!(moves("tolerationSeconds: 300") && !moves(""));
-    assert!(moves("key: node.kubernetes.io/not-ready") && !moves("key: node.kubernetes.io/unreachable"));
-}
-
-#[test]
-fn pods_of_a_vanished_node_and_those_that_a_job_waits_for_use_up_its_retries() {
-    let fits = |own: &str, node, state| {
-        let job = saved(&controller("Job", "it", "cpu: 1", [own, ""]));
-        let pods = ["one", "two"].map(|name| pod(name, ("Job", "it"), (1, node), state)).concat();
-        all_fit(Cluster::with(&["a"], 1), &[&job, &pods])
-    };
-    for (more, node, state) in
-        [("", "spot", RUNS), ("podReplacementPolicy: Failed", "a-0", [DELETED, "Running"])]
-    {
-        let with =
-            |retries: u32| fits(&format!("parallelism: 2, backoffLimit: {retries}, {more}"), node, state);
-        assert!(with(2) && !with(1), "{node}");
-    }
-}
-
-#[test]
-fn shrink_removes_the_node_that_an_autoscaler_is_removing() {
-    let mut cluster = Cluster::with(&["a"], 2);
-    cluster.items[0]["spec"] =
-        json!({"taints": [{"key": "ToBeDeletedByClusterAutoscaler", "effect": "NoSchedule"}]});
-    let (line, _) = ask_about(cluster, &web_on(&["a-0"; 3]), "shrink --format json");
-    assert!(line.contains(r#""names":["a-0"]"#), "{line}");
-}
-
-#[test]
-fn a_pod_that_has_not_started_on_its_node_does_not_count_for_a_budget() {
-    let budget = object("policy/v1", "PodDisruptionBudget", "web", "spec: {selector: {}, minAvailable: 1}");
-    let code = |phase| {
-        let pods = web_on(&["a-0", "a-1"]).replacen("Running", phase, 1);
-        ask_about(Cluster::with(&["a"], 3), &(pods + &budget), "upgrade").1
-    };
-    assert_eq!(["Running", "Pending"].map(code), [Some(0), Some(1)]);
-}
-
-#[test]
-fn what_is_in_a_namespace_that_is_being_deleted_needs_no_node() {
-    let code = |more: &str| {
-        let namespace =
-            format!("---\n{{apiVersion: v1, kind: Namespace, metadata: {{{more} name: shop}}}}\n");
-        ask_about(Cluster::with(&["a"], 1), &(web_on(&["a-0"]) + &namespace), "lose node/a-0").1
-    };
-    assert_eq!(["", DELETED].map(code), [Some(1), Some(0)]);
-}
-
-#[test]
-fn answers_in_an_incident_say_what_they_leave_out() {
-    let says = |objects: &str, words: &str| {
-        let (line, _) = ask_about(with_a_silent_node(), objects, "lose node/a-2 --format json");
-        line.contains(words)
-    };
-    let apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}]}}";
-    let stuck = pod("old", ("Deployment", "web"), (1, "a-0"), [DELETED, "Running"]);
-    let keeps = "may keep other pods waiting";
-    assert!(says(&stuck.replace("nodeName", &format!("{apart}, nodeName")), keeps) && !says(&stuck, keeps));
-    let web = |requests, of_pods| saved(&controller("Deployment", "web", requests, ["", of_pods]));
-    assert!(says(&web("cpu: 9", ""), "1 pod waits already") && !says(&web("cpu: 1", ""), "already"));
-    let rolled = |of_pods| web("cpu: 1", of_pods) + &pod("old", ("Deployment", "web"), (1, "a-1"), RUNS);
-    assert!(says(&rolled(apart), "may need more nodes") && !says(&rolled(""), "may need more nodes"));
 }
