@@ -40,7 +40,7 @@ pub enum Command {
     Stop,
     /// Sets the speed of the run.
     Pace {
-        /// Simulated time per second, in nanoseconds; `null` for as fast as possible. It must be given, so that a typo does not mean that.
+        /// Simulated time per second, in nanoseconds; `null` for as fast as possible. It is required, so that a misspelt key is an error.
         #[serde(deserialize_with = "Option::deserialize")]
         pace: Option<Nanos>,
     },

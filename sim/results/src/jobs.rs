@@ -230,7 +230,7 @@ fn forgotten(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
         outcome.jobs.iter().filter(|job| job.state == JobState::EntryDown && job.ended.is_none()).count();
     (jobs > 0 && plan.frameworks().is_empty()).then(|| {
         format!(
-            "{} arrived but never started, since the nodes that knew of them went down. Such jobs count as refused (`entry_down`), not as `lost`.",
+            "{} arrived but never started. If the nodes that know of a job go down before it starts, it counts as refused (`entry_down`), not as `lost`.",
             counted(jobs as u64, "job")
         )
     })

@@ -95,8 +95,8 @@ impl MetricContrast {
     }
 }
 
-/// Compares each value of a field with the first one, or only the farthest if they are numbers. Empty unless all combinations of values ran, and if there are too
-/// many runs to keep them.
+/// Compares each value of a field with the first one, or only the farthest if they are numbers. Empty unless all combinations
+/// of values ran, and if there are too many runs to keep them.
 pub fn contrasts(study: &Study, runs: &[Run]) -> Vec<Contrast> {
     if study.design != Design::Grid || runs.is_empty() {
         return Vec::new();

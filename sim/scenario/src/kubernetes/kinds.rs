@@ -248,7 +248,7 @@ fn settle_number(
     }
 }
 
-/// Enters the pods for whose end a family waits in vain, and how many pods it has lost without having counted them.
+/// Gives a family back the stuck pods that it cannot replace, and enters how many pods it has lost but not yet counted.
 fn enter_losses<'o>(
     [kind, namespace, name]: &Identity,
     family: &mut Family<'o>,
@@ -257,16 +257,15 @@ fn enter_losses<'o>(
 ) {
     let waits_for_old_pods = family.waits_for_old_pods(kind);
     // A StatefulSet cannot make a pod while another one has its name.
-    let set = family.controller.filter(|_| kind == "StatefulSet");
-    let numbers = set.into_iter().flat_map(|set| (u64::from(set.spec.ordinals.start)..).take(family.wanted));
+    let numbers = if kind == "StatefulSet" { family.ordinals() } else { 0..0 };
     let namesakes =
         numbers.filter_map(|it| objects.pods.get(&identity("Pod", namespace, &format!("{name}-{it}"))));
-    let awaited = family.gone.iter().copied().filter(|_| waits_for_old_pods).chain(namesakes);
-    family.pods.extend(awaited.filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)));
+    family.pods.extend(namesakes.filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)));
     // A Job that waits for its old pods counts them only when they have ended.
-    let is_ending = |pod: &&&Pod| waits_for_old_pods && !pod.has_ended() && !is_stuck(pod, objects, cluster);
-    family.stranded = family.pods.iter().filter(|pod| is_stranded(pod, cluster)).count()
-        + family.gone.iter().filter(is_ending).count();
+    let awaited = family.terminating().filter(|_| waits_for_old_pods);
+    let (stuck, ending): (Vec<_>, Vec<_>) = awaited.partition(|pod| is_stuck(pod, objects, cluster));
+    family.pods.extend(stuck);
+    family.stranded = family.pods.iter().filter(|pod| is_stranded(pod, cluster)).count() + ending.len();
 }
 
 /// For the target of each autoscaler: the fewest and the most pods, and whether it is able to scale.
@@ -359,7 +358,6 @@ fn replicas<'o>(
         };
         Replica { pod, state, requests, node, reach, is_ready, budgets, is_model: state == State::Next }
     };
-    let start = family.controller.map_or(0, |controller| u64::from(controller.spec.ordinals.start));
     let is_in_order = family.controller.is_some_and(|controller| is_ordered(kind, controller));
     let is_awaited = |pod: &Pod| is_in_order || family.wants(pod);
     // A StatefulSet cannot replace a pod whose node does not answer. If it goes in order, it also waits for one that it no longer wants.
@@ -373,7 +371,7 @@ fn replicas<'o>(
         return replicas;
     }
     let next = next_requests(family, kind).unwrap_or_default();
-    let names = (start..).map(|number| format!("{name}-{number}"));
+    let names = (family.ordinals().start..).map(|number| format!("{name}-{number}"));
     let free = names.filter(|name| pods.iter().all(|pod| pod.metadata.name != *name));
     let states = std::iter::repeat_n(State::Wanted, wanted.saturating_sub(pods.len()));
     let not_ready = replicas.iter().filter(|it| !it.is_ready && is_in_order);

@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
+use std::ops::Range;
 
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
@@ -86,10 +87,20 @@ impl<'o> Family<'o> {
         pods.take(self.pods.len().saturating_sub(self.wanted + extra)).collect()
     }
 
-    /// Whether the number of a StatefulSet's pod is among those that it wants.
-    pub fn wants(&self, pod: &Pod) -> bool {
+    /// The numbers of the pods that it wants, if it is a StatefulSet.
+    pub fn ordinals(&self) -> Range<u64> {
         let start = self.controller.map_or(0, |set| u64::from(set.spec.ordinals.start));
-        ordinal(&pod.metadata.name) < Some(start + self.wanted as u64)
+        start..start + self.wanted as u64
+    }
+
+    /// Whether the number of a StatefulSet's pod is low enough for it to stay.
+    pub fn wants(&self, pod: &Pod) -> bool {
+        ordinal(&pod.metadata.name) < Some(self.ordinals().end)
+    }
+
+    /// Its pods that are being deleted, and have not ended yet.
+    pub fn terminating(&self) -> impl Iterator<Item = &'o Pod> {
+        self.gone.iter().copied().filter(|pod| !pod.has_ended())
     }
 
     /// Whether its template requests more of something than one of its pods does.
@@ -100,9 +111,8 @@ impl<'o> Family<'o> {
 
     /// The Job that has made its pods. Each Job of a CronJob has retries of its own, so there is none if several have pods.
     fn job(&self, kind: &str) -> Option<&'o Controller> {
-        let ending = self.gone.iter().filter(|pod| self.pods.is_empty() && !pod.has_ended());
-        let mut jobs =
-            self.pods.iter().chain(ending).map(|pod| pod.metadata.controller().map(|owner| &owner.name));
+        let pods = self.pods.iter().copied().chain(self.terminating().filter(|_| self.pods.is_empty()));
+        let mut jobs = pods.map(|pod| pod.metadata.controller().map(|owner| &owner.name));
         let is_job = kind.ends_with("Job") && jobs.all_equal_value().is_ok();
         self.jobs.iter().copied().exactly_one().ok().or(self.controller).filter(|_| is_job)
     }

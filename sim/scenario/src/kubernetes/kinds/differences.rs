@@ -137,9 +137,8 @@ pub(super) fn differences(
     let is_raised = is_controlled && !family.has_outdated_pods(kind) && family.pods.iter().any(has_grown);
     let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
     let ordered = family.controller.filter(|it| is_ordered(kind, it));
-    let last =
-        ordered.map(|it| format!("{name}-{}", (it.spec.ordinals.start as usize + wanted).saturating_sub(1)));
-    let holds_up = |pod: &&Pod| {
+    let last = ordered.map(|_| format!("{name}-{}", family.ordinals().end.saturating_sub(1)));
+    let holds_up = |pod: &Pod| {
         last.as_ref().is_some_and(|last| *last != pod.metadata.name || has_next)
             && (!pod.is_ready() || pod.metadata.deletion_timestamp.is_some())
     };
@@ -159,7 +158,7 @@ pub(super) fn differences(
         has_shrunk.then(|| {
             format!("old pods of {name} request more than its template; here, they keep their requests if they start again, and new pods follow the template whatever the `partition`")
         }),
-        chain(&family.pods, family.gone.iter().filter(|pod| !pod.has_ended())).any(holds_up).then(|| {
+        family.pods.iter().copied().chain(family.terminating()).any(holds_up).then(|| {
             format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
         }),
         (is_rolled_out && !family.is_replaced).then(|| {

@@ -53,11 +53,15 @@ pub(super) fn add_missing<'o>(
     let nodes = cluster.nodes.iter().positions(|node| gets_one(node, &template.spec)).filter(lacks_one);
     let next = family.controller.and_then(|_| next_requests(family, kind)).unwrap_or_default();
     let needs = combined(demand(template), &next, i128::max);
-    let never = held(&template.spec, None).or(template.spec.rejected.clone());
+    let rejection = held(&template.spec, None).or(template.spec.rejected.clone());
     let (mut open, mut full, mut preempted) = (Vec::new(), Vec::new(), Vec::new());
     for node in nodes.collect_vec() {
         let here = others.get(&node).into_iter().flatten().copied().filter(|pod| cluster.runs(pod).is_some());
-        match never.clone().map_or_else(|| victims(&template.spec, &needs, &cluster.nodes[node], here), Err) {
+        let room = match &rejection {
+            Some(why) => Err(why.clone()),
+            None => victims(&template.spec, &needs, &cluster.nodes[node], here),
+        };
+        match room {
             Ok(victims) => {
                 cluster.nodes[node].take(&needs);
                 preempted.extend(victims);
@@ -67,13 +71,13 @@ pub(super) fn add_missing<'o>(
         }
     }
     cluster.preempted.extend(preempted.iter().map(|pod| pod.number));
-    let held = full.first().map(|why| match full.len() as u64 - 1 {
-        more @ 1.. if never.is_none() => format!("{why}, nor on {}", counted(more, "other node")),
+    let reason = full.first().map(|why| match full.len() as u64 - 1 {
+        more @ 1.. if rejection.is_none() => format!("{why}, nor on {}", counted(more, "other node")),
         _ => why.clone(),
     });
     let is_unseen = family.pods.is_empty() && family.gone.is_empty() && !family.is_written();
     let remarks = [
-        held.as_ref().map(|held| format!("the pod of {name} {held}")),
+        reason.as_ref().map(|reason| format!("the pod of {name} {reason}")),
         preempted.first().map(|first| {
             let (pods, first) = (counted(preempted.len() as u64, "pod"), &first.metadata.name);
             format!("{name} preempts {pods} of a lower priority, such as {first}; here, preempted pods look for another node")
@@ -92,7 +96,7 @@ pub(super) fn add_missing<'o>(
         state: State::Wanted,
         requests: needs.clone(),
         node: None,
-        reach: Reach { held: held.clone(), ..Reach::default() },
+        reach: Reach { held: reason.clone(), ..Reach::default() },
         is_ready: true,
         budgets: Vec::new(),
         is_model: false,
@@ -117,7 +121,7 @@ fn gets_one(node: &Node, pod: &PodSpec) -> bool {
 }
 
 /// The pods that leave a node so that another one has room, or why it has none even then. The more important and the older ones stay as
-/// long as they fit. So it is in `SelectVictimsOnNode` of the scheduler, which also looks at budgets.
+/// long as they fit. The scheduler does the same in `SelectVictimsOnNode`, but also looks at budgets.
 fn victims<'o>(
     pod: &PodSpec,
     needs: &Amounts,

@@ -64,7 +64,7 @@ const MOST_NAMES: usize = 20_000;
 /// Seconds in a hundred years: no point may be farther from the first one in the file.
 const CENTURY: f64 = 3_155_760_000.0;
 
-/// A point is suspicious if it is so many metres farther from the middle of the nodes than they are apart.
+/// A point is suspicious if its distance from the middle of all nodes exceeds their diagonal by this many metres.
 const FAR: f64 = 100_000.0;
 
 /// What SUMO writes into the comment at the top of a file that has degrees.
