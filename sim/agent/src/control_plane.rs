@@ -131,7 +131,7 @@ pub struct Report {
     orders: (u32, u32),
     /// Whether it is about to stop.
     leaves: bool,
-    /// What the leader has not confirmed yet.
+    /// The oldest news that the leader has not confirmed yet.
     news: Vec<JobUpdate>,
 }
 
@@ -281,6 +281,10 @@ const REPEAT: Nanos = SECOND;
 
 /// Some time after the last fault, what nobody confirms after so many times is given up, so that the run can end.
 const MOST_REPEATS: u32 = 30;
+
+/// A report has at most so many news; the rest follow once these are confirmed. Otherwise a node that is cut off would send all that has
+/// happened since, again and again.
+const MOST_NEWS: usize = 64;
 
 /// Each incarnation of a server has so many numbers for its beacons.
 const BEACONS: u64 = 1 << 32;
@@ -651,14 +655,24 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     fn tell_leader(&mut self, job: u32, what: What) {
         self.note(job, what);
-        self.report(false);
+        if !self.holds_news_back() {
+            self.report(false);
+        }
     }
 
     /// Keeps news for the next report.
     fn note(&mut self, job: u32, what: What) {
         self.node.told += 1;
         self.node.news.push(JobUpdate { number: self.node.told, job, what });
-        self.node.repeats.1 = 0;
+        if !self.holds_news_back() {
+            self.node.repeats.1 = 0;
+        }
+    }
+
+    /// Whether there are more news than a report has. A leader on this node hears all at once.
+    fn holds_news_back(&self) -> bool {
+        let is_here = |leader: u8| self.net.servers[usize::from(leader)] == self.node.id;
+        self.node.news.len() > MOST_NEWS && !self.node.leader.is_some_and(is_here)
     }
 
     fn repeat(&mut self) {
@@ -670,7 +684,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     fn report(&mut self, leaves: bool) {
         self.node.reported += 1;
         let Node { id, incarnation, reported: number, problem, orders, ref news, .. } = *self.node;
-        let report = Report { node: id, incarnation, number, problem, orders, leaves, news: news.clone() };
+        // The last report of a node that leaves must say everything.
+        let news = if self.holds_news_back() && !leaves { &news[..MOST_NEWS] } else { news }.to_vec();
+        let report = Report { node: id, incarnation, number, problem, orders, leaves, news };
         if let Some(leader) = self.node.leader {
             self.post(leader, Route::new(), Content::Report(report));
         }
@@ -750,8 +766,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if is_outdated || incarnation != self.node.incarnation {
             return;
         }
-        let is_known = |news: &JobUpdate| news.number <= heard;
-        let known: Vec<_> = self.node.news.extract_if(.., |news| is_known(news)).collect();
+        let has_held_back = self.holds_news_back();
+        let known: Vec<_> = self.node.news.extract_if(.., |news| news.number <= heard).collect();
+        let may_tell_more = has_held_back && !known.is_empty();
+        if may_tell_more {
+            self.node.repeats = (self.now, 0);
+        }
         known
             .iter()
             .filter(|news| news.what == What::Arrived)
@@ -775,7 +795,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 self.begin(job, held);
             }
         }
-        if is_new {
+        if is_new || may_tell_more {
             self.report(false);
         }
     }

@@ -90,10 +90,8 @@ pub fn refusals(
             )
         } else if is_late || !is_complete {
             refusal.with_open_nodes(Refusal::ROOM_AT_THE_END)
-        } else if workload.kinds[kind].at_most_once && ControlPlane::is_meant(&plan.bidding.parameters) {
-            refusal.with_open_nodes(
-                "with room, but out of reach, or the job waits until its old node is heard again",
-            )
+        } else if let Some(what) = unused_by_scheduler(plan, schedule, kind, at) {
+            refusal.with_open_nodes(what)
         } else if workload.kinds[kind].demands.len() > 1 {
             refusal.with_open_nodes(match workload.kinds[kind].at_most_once {
                 true => {
@@ -153,5 +151,33 @@ pub fn refusal_at(
     let nodes = Nodes { container, before: &plan.instance.container, rooms: &rooms, is_up: &is_up };
     let scorer = Scorer::new(workload, instance, 0);
     let tally = scorer.affinities().tally(kind, &open.map(|it| (kind_of(it), it.node)).collect_vec());
-    Refusal::new(workload, &scorer, kind, &nodes, &tally)
+    let refusal = Refusal::new(workload, &scorer, kind, &nodes, &tally);
+    match unused_by_scheduler(plan, schedule, kind, at) {
+        Some(what) => refusal.with_open_nodes(what),
+        None => refusal,
+    }
+}
+
+/// Words for the nodes with room, if a scheduler on a node has a reason of its own to give them no job of a kind at a moment.
+fn unused_by_scheduler(
+    plan: &Plan,
+    schedule: Option<&FaultTimeline>,
+    kind: usize,
+    at: Nanos,
+) -> Option<&'static str> {
+    let container = &plan.instance.container;
+    let servers =
+        Some(ControlPlane::servers(&plan.bidding.parameters, container)).filter(|it| !it.is_empty())?;
+    let is_up = |node| schedule.is_none_or(|it| !it.is_down(node, at));
+    let works =
+        |link| is_up(container.target(link)) && schedule.is_none_or(|it| !it.is_cut(container, link, at, at));
+    let has_majority = |server: &ContainerId| {
+        let joined = container.by_hops(*server, works).filter(|(node, _)| servers.contains(node));
+        is_up(*server) && joined.count() > servers.len() / 2
+    };
+    if !servers.iter().any(has_majority) {
+        return Some("with room, but too many servers of the scheduler are down or cut off");
+    }
+    let waits = "with room, but out of reach, or the job waits until its old node is heard again";
+    plan.workload()?.kinds[kind].at_most_once.then_some(waits)
 }

@@ -450,3 +450,40 @@ fn jobs_of_time_0_are_not_refused_before_all_nodes_have_reported() {
         assert!(places(&run(&plan, seed)).iter().all(Option::is_some), "seed {seed}");
     }
 }
+
+#[test]
+fn a_node_that_is_cut_off_sends_no_more_as_the_cut_gets_longer() {
+    let sent = |seconds: u64| {
+        let mut plan = plan(&["n0"], seconds);
+        let workload = plan.workload().expect("it has jobs");
+        plan.work = Workload { kinds: vec![Kind::single("web", [1])], ..Workload::clone(workload) }.into();
+        happens(&mut plan, SECOND, Fault::Partition(vec![ContainerId(0)]), Some(seconds * SECOND));
+        let outcome = Registry::default().run(&plan, 1, None, &Control::default()).expect("it can be run");
+        let bytes = summarise(&plan, 1, &outcome, Measured::default()).bytes;
+        let is_placed = |it: &JobRecord| it.started.is_some_and(|at| at < (seconds + 30) * SECOND);
+        assert!(outcome.into_jobs().jobs.iter().all(is_placed));
+        bytes
+    };
+    let (short, long) = (sent(1_000), sent(4_000));
+    assert!(long < 4 * short, "{short} bytes, and {long} in four times as long a cut");
+}
+
+#[test]
+fn a_burst_of_jobs_reaches_the_scheduler_without_any_timer() {
+    let mut plan = plan(&["n0", "n1", "n2"], 3_000);
+    let workload = Workload::clone(plan.workload().expect("it has jobs"));
+    let (kinds, arrivals) = (vec![Kind::single("web", [1])], Some(Distribution::Constant(1)));
+    plan.work = Workload { kinds, arrivals, ..workload }.into();
+    assert!(run(&plan, 1).jobs.iter().all(|it| it.started.is_some_and(|at| at < SECOND)));
+}
+
+#[test]
+fn jobs_that_wait_for_a_scheduler_without_a_majority_say_so() {
+    let why = |crashed: u32| {
+        let mut plan = plan(&["n0", "n1", "n2"], 4);
+        (0..crashed).for_each(|node| happens(&mut plan, SECOND / 2, Fault::Crash(ContainerId(node)), None));
+        let outcome = run(&plan, 1);
+        String::from_iter((0..4).filter_map(|job| Some(outcome.refusal(job)?.to_string())))
+    };
+    assert!(why(2).contains("too many servers") && !why(1).contains("scheduler"), "{}", why(2));
+}

@@ -39,7 +39,7 @@ const TERMS_PER_ROUND: u32 = 8;
 pub type LostNodes = Vec<(ContainerId, Nanos)>;
 
 /// What a server knows of a job.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 struct Record {
     /// Where it should run; `None` if it waits.
     place: Option<(ContainerId, Held)>,
@@ -133,6 +133,8 @@ pub struct Server {
     /// The nodes that the last leader has found to be lost.
     lost: LostNodes,
     records: BTreeMap<u32, Record>,
+    /// The job of each change since it last began to lead, so that it need not search all records for what others lack.
+    changed: Vec<u32>,
     /// The term and the version of the last change that it knows.
     last: (u32, u32),
     /// The version that most servers know.
@@ -168,6 +170,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             waits_until: 0,
             lost: Vec::new(),
             records: settled.collect_one_by_one(),
+            changed: Vec::new(),
             last: (u32::from(is_first), u32::from(is_first)),
             agreed: 0,
             peers: vec![Peer::default(); self.net.servers.len()],
@@ -278,6 +281,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             server.views[node.index()].lost = Some(since.max(earliest));
         }
         server.waiting.clear();
+        server.changed.clear();
         for (job, record) in server.records.iter().filter(|(_, record)| !record.is_over) {
             match &record.place {
                 Some((node, units)) => {
@@ -377,15 +381,14 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let Some(server) = &mut self.node.server else { return };
         let Some(record) = server.records.get_mut(&job) else { return };
         let Some((node, _)) = record.place.take() else { return };
-        server.last.1 += 1;
-        record.version = server.last.1;
-        let view = &mut server.views[node.index()];
-        view.jobs.remove(&job);
-        view.stops.push((job, record.version));
-        (view.latest.version, view.latest.needs) = (record.version, record.version);
         if !record.is_over {
             server.waiting.insert((Reverse(net.kind(job).priority), job));
         }
+        let version = server.change(job);
+        let view = &mut server.views[node.index()];
+        view.jobs.remove(&job);
+        view.stops.push((job, version));
+        (view.latest.version, view.latest.needs) = (version, version);
         server.count_room(net, node);
     }
 
@@ -499,7 +502,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let answering = server.peers.iter().filter(|peer| !peer.is_silent(now)).count();
         let spares_silent = !resigns && answering > server.peers.len() / 2;
         let mut letters = Vec::new();
-        for (number, peer) in (0..).zip(&mut server.peers).filter(|(number, _)| *number != own) {
+        for number in (0..server.peers.len() as u8).filter(|number| *number != own) {
+            let peer = server.peers[usize::from(number)];
             let is_busy = peer.asked.is_some()
                 && now < peer.sent + REPEAT
                 && server.last.1 > peer.version + MOST_UNCONFIRMED;
@@ -509,12 +513,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             let (version, is_complete, changes) = if spares_silent && peer.is_silent(now) {
                 (0, false, Vec::new())
             } else {
-                let changed = server.records.iter().filter(|(_, record)| record.version > peer.version);
-                let changes = changed.map(|(job, record)| Change(*job, record.clone())).collect();
-                (server.last.1, peer.version == 0, changes)
+                (server.last.1, peer.version == 0, server.changes_since(peer.version))
             };
-            peer.asked.get_or_insert(now);
-            peer.sent = now;
+            server.peers[usize::from(number)] = Peer { asked: peer.asked.or(Some(now)), sent: now, ..peer };
             let lost = lost.clone();
             letters.push((
                 number,
@@ -575,22 +576,19 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     fn learn(&mut self, node: ContainerId, job: u32, what: What) {
         let Some(server) = &mut self.node.server else { return };
-        let next = server.last.1 + 1;
         match (server.records.get_mut(&job), what) {
             (None, What::Arrived) => {
-                server.last.1 = next;
-                let record = Record { place: None, has_run: false, is_over: false, version: next };
-                server.records.insert(job, record);
-                server.views[node.index()].latest.needs = next;
+                server.records.insert(job, Record::default());
+                server.views[node.index()].latest.needs = server.change(job);
                 server.waiting.insert((Reverse(self.net.kind(job).priority), job));
                 self.tell_whether_held(job);
             }
             (Some(record), What::Ended) if !record.is_over => {
-                (record.is_over, record.version) = (true, next);
-                server.last.1 = next;
+                record.is_over = true;
+                let (place, version) = (record.place.take_if(|(at, _)| *at == node), server.change(job));
                 let view = &mut server.views[node.index()];
-                view.latest.needs = next;
-                match record.place.take_if(|(at, _)| *at == node) {
+                view.latest.needs = version;
+                match place {
                     Some(_) => {
                         view.jobs.remove(&job);
                         server.count_room(self.net, node);
@@ -608,8 +606,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             }
             // With a new version, it is part of the next orders.
             (Some(record), What::Stopped) if record.place.as_ref().is_some_and(|(at, _)| *at == node) => {
-                (server.last.1, record.version) = (next, next);
-                server.views[node.index()].order_start(job, next);
+                let version = server.change(job);
+                server.views[node.index()].order_start(job, version);
             }
             _ => {}
         }
@@ -652,11 +650,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 is_stuck[kind] |= may_wait;
                 if !may_wait {
                     server.waiting.remove(&(priority, job));
-                    server.last.1 += 1;
-                    server
-                        .records
-                        .entry(job)
-                        .and_modify(|record| (record.is_over, record.version) = (true, server.last.1));
+                    server.records.entry(job).and_modify(|record| record.is_over = true);
+                    server.change(job);
                     self.world.tell(job, JobEvent::Refused);
                     self.world.tell(job, JobEvent::LetGo);
                 }
@@ -664,12 +659,11 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             };
             may_fit_now |= net.problems[0].1.affinities().watchers(kind).any(|watcher| is_stuck[watcher]);
             server.waiting.remove(&(priority, job));
-            server.last.1 += 1;
-            let version = server.last.1;
-            server.views[node.index()].order_start(job, version);
             server
                 .records
-                .insert(job, Record { place: Some((node, held)), has_run: true, is_over: false, version });
+                .insert(job, Record { place: Some((node, held)), has_run: true, ..Record::default() });
+            let version = server.change(job);
+            server.views[node.index()].order_start(job, version);
         }
         may_fit_now
     }
@@ -741,6 +735,34 @@ impl View {
 }
 
 impl Server {
+    /// Gives the record of a job the next version, and returns that.
+    fn change(&mut self, job: u32) -> u32 {
+        self.last.1 += 1;
+        self.changed.push(job);
+        self.records.entry(job).and_modify(|record| record.version = self.last.1);
+        self.last.1
+    }
+
+    /// The records that are newer than a version.
+    fn changes_since(&self, version: u32) -> Vec<Change> {
+        let change = |job: &u32| Change(*job, self.records[job].clone());
+        match self.changed.len().checked_sub(self.last.1.saturating_sub(version) as usize) {
+            Some(first) => {
+                let changed = self.changed[first..].iter().zip(version + 1..);
+                changed
+                    .filter(|(job, version)| self.records[job].version == *version)
+                    .map(|(job, _)| change(job))
+                    .collect()
+            }
+            None => self
+                .records
+                .iter()
+                .filter(|(_, it)| it.version > version)
+                .map(|(job, _)| change(job))
+                .collect(),
+        }
+    }
+
     /// Whether most servers, with this one, have answered within this time.
     fn hears_most(&self, now: Nanos, within: Nanos) -> bool {
         let is_near =
@@ -818,9 +840,9 @@ impl Server {
         let tally = match affinities.is_plain(kind) {
             true => affinities.tally(kind, &[]),
             false => {
-                let placed = self.records.iter().filter(|(_, record)| !record.is_over);
-                let others =
-                    placed.filter_map(|(job, record)| Some((net.job(*job).kind, record.place.as_ref()?.0)));
+                let others = self.views.iter().enumerate().flat_map(|(node, view)| {
+                    view.jobs.keys().map(move |job| (net.job(*job).kind, ContainerId::at(node)))
+                });
                 affinities.tally(kind, &others.collect::<Vec<_>>())
             }
         };
