@@ -213,3 +213,22 @@ events: [{at: 30s, crash: c}]
     assert!(told.matches("its framework went down").count() == 3, "{told}");
     assert!(place.run("explain it.yaml big").error.contains("there is no host `big`"));
 }
+
+#[test]
+fn a_job_is_refused_if_a_cut_leaves_too_few_hosts_in_reach() {
+    // Three hops reach all of the ring, but only four nodes of the line that is left.
+    let text = "version: 1
+name: ring
+container: {pools: {n: {count: 7, cpu: 1}}, generate: {topology: ring}}
+resources: {cpu: {}}
+frameworks:
+  q:
+    workload: {order: listed, jobs: {first: {demand: {cpu: 1}}, large: {demand: {cpu: 6}}, last: {demand: {cpu: 4}}}, lifetime: 30s, arrivals: {interval: 60s}}
+    host: {cpu: 1}
+    control: greedy
+bidding: {strategy: {contract_net: {reach: 3}}}
+events: [{at: 10s, link_down: [n-0, n-1]}]
+";
+    let jobs = &crate::place::summary(text, "")["frameworks"]["q"]["jobs"];
+    assert!(jobs["finished"] == 2 && jobs["waiting"] == 0, "{jobs}");
+}

@@ -18,10 +18,9 @@ mod tracker;
 use std::sync::Arc;
 
 use huddle_problem::framework::Framework;
-use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::model::{Container, ContainerId, LinkId};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::{Job, Room};
-use rustc_hash::FxHashSet;
 
 use self::hosts::WorkingHosts;
 use crate::faults::FaultTimeline;
@@ -71,29 +70,27 @@ impl Frameworks {
             let jobs = framework.jobs(number, container, seed).into_iter();
             jobs.map(|job| (job, framework.hosts_for(job.kind as usize))).collect()
         };
-        let in_reach = |framework: &Framework, hosts: &dyn Fn(ContainerId) -> u32| {
-            let Some(reach) = reach else { return container.nodes().map(hosts).fold(0, u32::saturating_add) };
-            let near =
-                container.by_hops(framework.entry, |_| true).take_while(|(_, hops)| *hops <= reach.into());
-            near.map(|(node, _)| hosts(node)).fold(0, u32::saturating_add)
+        // Only auctions need links.
+        let in_reach = |framework: &Framework, works: &dyn Fn(LinkId) -> bool| match reach {
+            Some(reach) => {
+                let near =
+                    container.by_hops(framework.entry, works).take_while(|(_, hops)| *hops <= reach.into());
+                near.map(|(node, _)| node).collect()
+            }
+            None => container.nodes().collect::<Vec<_>>(),
         };
         let most = |framework| {
-            in_reach(framework, &|node| {
-                problems.iter().map(|it| hosts_on(framework, &it.container, node)).max().unwrap_or(0)
-            })
+            let hosts = |node| problems.iter().map(|it| hosts_on(framework, &it.container, node)).max();
+            in_reach(framework, &|_| true).into_iter().filter_map(hosts).fold(0, u32::saturating_add)
         };
         let most_in_the_end = |framework: &Framework| {
             let (Some(faults), end) = (faults, FaultTimeline::END) else { return u32::MAX };
             let works = |link| {
                 !faults.is_cut(container, link, end, end) && !faults.is_down(container.target(link), end)
             };
-            let joined: FxHashSet<_> =
-                container.by_hops(framework.entry, works).map(|(node, _)| node).collect();
-            // Only auctions need links.
-            let is_left =
-                |node| if reach.is_some() { joined.contains(&node) } else { !faults.is_down(node, end) };
-            let last = &faults.final_problem().container;
-            in_reach(framework, &|node| if is_left(node) { hosts_on(framework, last, node) } else { 0 })
+            let left = in_reach(framework, &works).into_iter().filter(|node| !faults.is_down(*node, end));
+            left.map(|node| hosts_on(framework, &faults.final_problem().container, node))
+                .fold(0, u32::saturating_add)
         };
         let most_in_the_end = plan.frameworks().iter().map(most_in_the_end).collect();
         let last_event = faults.map_or(0, FaultTimeline::last);
