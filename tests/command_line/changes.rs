@@ -195,3 +195,19 @@ fn a_validator_counts_the_edges_of_a_type_that_an_event_sets() {
     let ended = Place::with(&[("it.yaml", text)]).run("test it.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
 }
+
+#[test]
+fn the_conditions_of_a_request_node_hold_again_when_it_returns() {
+    let text = |nodes: &str| {
+        format!(
+            "version: 1\nname: it\ncontainer: {{nodes: {{A: {{type: s, disk: hdd}}, B: {{type: s, disk: ssd}}}}, edges: [[A, B]]}}
+request: {{nodes: {{web: {{type: j}}, db: {{type: j, replicas: 2}}}}}}\nmapping: {{j: s}}
+conditions: [eq: {{node: db, attribute: disk, value: ssd}}]
+events: [{{at: 1s, request: {{nodes: {{web: {{type: j}}}}}}}}, {{at: 2s, request: {{nodes: {{{nodes}}}}}}}]"
+        )
+    };
+    let stitching = &crate::place::summary(&text("db: {type: j, replicas: 2}"), "")["stitching"];
+    assert!(stitching["db-1"] == "B" && stitching["db-2"] == "B", "{stitching}");
+    let grown = Place::with(&[("it.yaml", &text("db: {type: j, replicas: 3}"))]).run("run it.yaml");
+    assert!(grown.error.contains("`db` gets more copies"), "{grown:?}");
+}

@@ -57,3 +57,22 @@ fn nested_fields_of_a_study_get_one_error_with_their_path() {
     let error = Place::with(&[("it.yaml", JOBS), ("study.yaml", study)]).run("sweep study.yaml").error;
     assert!(error.matches("error:").count() == 1 && error.contains("`network.latency`"), "{error}");
 }
+
+#[test]
+fn an_event_that_ends_no_outage_is_named() {
+    let notices = |events: &str| {
+        let text = JOBS.replace("zone: b}}", "zone: b}}, edges: [[A, B]]") + &format!("events: [{events}]");
+        summary(&text, "")["notices"].to_string()
+    };
+    for (outage, other, end) in [
+        ("crash: A", "crash: B", "restart: A"),
+        ("link_down: [B, A]", "partition: A", "link_up: [A, B]"),
+        ("partition: A", "link_down: [A, B]", "heal: true"),
+    ] {
+        let is_idle =
+            |first: &str| notices(&format!("{{at: 2s, {end}}}, {{{first}}}")).contains("has no effect");
+        assert!(is_idle(&format!("at: 1s, {other}")) && is_idle(&format!("at: 3s, {outage}")), "{end}");
+        assert!(!is_idle(&format!("at: 1s, {outage}")), "{end}");
+    }
+    assert!(!notices("{at: 2s, restart: A}, {rate: 1, until: 1s, crash: any}").contains("has no effect"));
+}

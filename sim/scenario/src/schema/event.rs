@@ -36,7 +36,7 @@ section! {
         memory: bool = Boolean.or("false"),
         /// nodes stop without notice; at a rate, one of these nodes, or of `any`
         "crash" = NODES.such_as(&["B", "{zone: a}", "any"]),
-        /// nodes start again
+        /// nodes that are down start again; a reboot is a `crash` with `lasts`
         "restart" = NODES.such_as(&["B"]),
         /// nodes tell their neighbours and leave; at a rate, one of these nodes, or of `any`
         "leave" = NODES.such_as(&["D"]),
@@ -48,7 +48,7 @@ section! {
         "upgrade" = Upgrade::FORM.such_as(&["{nodes: {zone: a}, takes: 30s}"]),
         /// the link between two nodes fails, both ways; at a rate also one of the links at a node, at several, or at `any`
         "link_down" = Any(&[LINK, ContainerId::FORM, NODE_LIST, SELECTOR]).such_as(&["[A, B]"]),
-        /// the link between two nodes works again
+        /// the link between two nodes works again, unless a partition cuts it
         "link_up" = LINK.such_as(&["[A, B]"]),
         /// cuts these nodes off from the others; at a rate, the nodes around a random one
         "partition" = Any(&[ContainerId::FORM, NODE_LIST, SELECTOR, AROUND.form])
@@ -118,7 +118,7 @@ section! {
 }
 
 const REQUEST: Form = declare! {
-    /// The request from now on. Without `conditions`, the old ones stay while enough of their nodes are requested.
+    /// The request from now on. Without `conditions`, the old ones hold whenever enough of their nodes are requested.
     ("event.request") {
         "nodes" = request::NODES,
         /// all conditions
@@ -137,17 +137,27 @@ const DRAWN_MAX: f64 = 100_000.0;
 struct Events {
     /// The names of request nodes after the events so far: the number of copies can change.
     names: Option<RequestNames>,
+    /// The same when `conditions` were last given: only these copies are covered by them.
+    covered: Option<RequestNames>,
     /// The request after the events so far; `None` where it has findings, or where there is none.
     latest: Option<RequestChange>,
     /// Request nodes and conditions of all changes so far.
     changed: usize,
+    has_rates: bool,
     faults: Faults,
 }
 
 /// Reads the section; entries that do not fit are left out. `start` is the request at the start of the run.
 pub fn read(at: &At, start: Option<RequestChange>) -> Option<Faults> {
-    let mut events =
-        Events { names: at.requests.cloned(), latest: start, changed: 0, faults: Faults::default() };
+    let (names, has_rates) = (at.requests.cloned(), at.items().any(|entry| entry.has("rate")));
+    let mut events = Events {
+        covered: names.clone(),
+        names,
+        latest: start,
+        changed: 0,
+        has_rates,
+        faults: Faults::default(),
+    };
     at.list()?.sorted_by_cached_key(|entry| time_of(entry.node)).for_each(|entry| _ = events.read(&entry));
     Some(events.faults)
 }
@@ -216,9 +226,33 @@ impl Events {
             _ if has_request => vec![Fault::Request(Arc::new(self.read_request(entry, &at)?))],
             _ => at.on_key().fail("there is no `request` that could change", None)?,
         };
+        self.notice_idle(&at, &faults);
         event.at.map(|at| {
             self.faults.events.extend(faults.into_iter().map(|fault| FaultEvent { at, fault, lasts }))
         })
+    }
+
+    /// Adds a notice if an event ends outages that no earlier one has begun.
+    fn notice_idle(&self, at: &At, faults: &[Fault]) {
+        let why = match at.key() {
+            "restart" => "no earlier event stops these nodes; a reboot is a `crash` with `lasts`",
+            "link_up" => "no earlier `link_down` cuts this link; a partition ends with `heal`",
+            "heal" => "there is no earlier `partition`",
+            _ => return,
+        };
+        let ends = |fault: &Fault, earlier: &Fault| match (fault, earlier) {
+            (Fault::Restart { node, .. }, Fault::Crash(down) | Fault::Pause(down) | Fault::Leave(down)) => {
+                node == down
+            }
+            (Fault::LinkUp(from, to), Fault::LinkDown(one, other)) => {
+                [(one, other), (other, one)].contains(&(from, to))
+            }
+            _ => matches!((fault, earlier), (Fault::Heal, Fault::Partition(_))),
+        };
+        let mut earlier = self.faults.events.iter().rev();
+        if !self.has_rates && !earlier.any(|earlier| faults.iter().any(|fault| ends(fault, &earlier.fault))) {
+            at.findings.notice(format!("{}: this has no effect, since {why}", at.path()));
+        }
     }
 
     /// Drains nodes, so many at a time, and takes them down for a while. A request has no jobs that could be drained.
@@ -242,14 +276,8 @@ impl Events {
     fn read_request(&mut self, entry: &At, at: &At) -> Option<RequestChange> {
         let at = Some(at).filter(|_| self.changed <= CHANGES_MAX)?.declared_fields()?;
         let (listed, names) = at.optional("nodes", |at| request::read_nodes(at, request::NODE)).unzip();
-        // The first copy of each node that has more copies from now on.
-        let mut grown = Vec::new();
         if let Some((known, listed)) = self.names.as_mut().zip(names) {
-            let before = std::mem::replace(&mut known.copies, listed.copies);
-            let more = before.into_iter().filter(|(name, count)| known.copies.get(name) > Some(count));
-            grown.extend(
-                more.filter_map(|(name, _)| Some((known.names.get_index_of(&format!("{name}-1"))?, name))),
-            );
+            known.copies = listed.copies;
         }
         let conditions =
             At { requests: self.names.as_ref(), ..at }.optional("conditions", condition::read_of_request);
@@ -268,17 +296,22 @@ impl Events {
                 latest.request.nodes[position] = node;
             }
         }
-        let stays = conditions.is_none();
-        let (of_request, before): (Vec<_>, Vec<_>) = latest.conditions.drain(..).partition(is_of_request);
-        let before = before.into_iter().filter(|_| stays).filter_map(|old| kept(old, &latest.request));
-        let before = before.collect_vec();
-        if let Some((_, name)) = grown.iter().find(|(copy, _)| before.iter().any(|old| is_about(old, *copy)))
+        // Conditions are kept whole, since nodes that are removed can return.
+        if let Some(conditions) = conditions {
+            latest.conditions =
+                conditions.into_iter().chain(latest.conditions.drain(..).filter(is_of_request)).collect();
+            self.covered.clone_from(&self.names);
+        }
+        let (known, covered) = self.names.as_ref().zip(self.covered.as_ref())?;
+        let is_named = |copy| latest.conditions.iter().any(|it| !is_of_request(it) && is_about(it, copy));
+        let mut grown = covered.copies.iter().filter(|(name, count)| known.copies.get(*name) > Some(count));
+        if let Some((name, _)) =
+            grown.find(|(name, _)| known.names.get_index_of(&format!("{name}-1")).is_some_and(is_named))
         {
             let message = format!("`{name}` gets more copies, but the conditions so far do not cover them");
             entry.refuse(message, "give all `conditions` anew in this change");
+            self.covered.clone_from(&self.names);
         }
-        // What the section `request` demands is kept whole, since nodes that are removed can return.
-        latest.conditions = conditions.into_iter().flatten().chain(before).chain(of_request).collect();
         Some(RequestChange { request: latest.request.clone(), conditions: in_force(latest) })
     }
 }
