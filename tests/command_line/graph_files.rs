@@ -40,3 +40,39 @@ fn a_container_can_come_from_any_regular_file() {
         }
     }
 }
+
+/// What `huddle validate` says of a request on this graph file, with more keys.
+fn validated(file: &str, graph: &str, more: &str) -> String {
+    let scenario = format!(
+        "version: 1\nname: it\ncontainer: {{file: {file}, attributes: {{type: {{constant: h}}}}}}\n\
+         request: {{nodes: {{x: {{type: t}}}}}}\nmapping: {{t: h}}\n{more}"
+    );
+    let ended = Place::with(&[(file, graph), ("it.yaml", &scenario)]).run("validate it.yaml");
+    ended.output + &ended.error
+}
+
+#[test]
+fn files_of_other_tools_are_not_read_as_another_graph() {
+    let says = |file, graph, more, expected: &str| {
+        let said = validated(file, graph, more);
+        assert!(said.contains(expected), "{file}: {said}");
+    };
+    says("of-r.edges", "\"from\" \"to\"\n\"1\" 1 2\n", "", "found a heading");
+    let igraph = "graph [ node [ id 0 name 1 ] node [ id 1 name 2 ] edge [ source 0 target 1 ] ]";
+    says("of-igraph.gml", igraph, "", "not by their name");
+    let pandas = r#"{"nodes": [{"id": 1}, {"id": 2}], "edges": [{"source": 1.0, "target": 2.0}]}"#;
+    says("of-pandas.json", pandas, "", "2 nodes, 1 edge");
+    let condition = "conditions: [eq: {node: x, attribute: label, value: a}]";
+    says("of-graphviz.dot", "graph { node [label=\"\\N\"]; a -- b }", condition, "has the attribute `label`");
+}
+
+#[test]
+fn text_is_not_taken_for_a_missing_rank_or_position() {
+    let graph = r#"{"nodes": [{"id": "a", "rank": "9", "latitude": 52, "longitude": "13,4"}, {"id": "b"}],
+        "edges": [{"source": "a", "target": "b"}]}"#;
+    let said = validated("it.json", graph, "validate: {max_incoming_rank: {h: {edges: 1, rank: 7}}}");
+    assert!(said.contains("is the string `9`, expected a number"), "{said}");
+    let geographic = "network: {latency: {geographic: {latitude: latitude, longitude: longitude, per_km: 5us, default: 1ms}}}";
+    let said = validated("it.json", graph, geographic);
+    assert!(said.contains("node `a` has the longitude 13,4"), "{said}");
+}

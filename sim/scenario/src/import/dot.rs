@@ -61,7 +61,8 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         return Err(Mistake::new(tokens.at, format!("found {} after the graph", tokens.found())));
     }
     for (node, (defaults, own)) in graph.nodes.iter().enumerate() {
-        for (name, value) in merged(defaults, own) {
+        // Graphviz writes `label="\N"` to say that a node shows its name.
+        for (name, value) in merged(defaults, own).filter(|(_, value)| value.as_text() != Some("\\N")) {
             draft.attribute(ContainerId::at(node), &name, value)?;
         }
     }

@@ -113,7 +113,10 @@ fn read_line(
         );
         return Err(Mistake::new(at, message).with_hint(HINT));
     }
-    let is_heading = |name| END_COLUMNS.as_flattened().iter().any(|column| column.eq_ignore_ascii_case(name));
+    // R writes a heading in quotes.
+    let is_heading = |name: &str| {
+        END_COLUMNS.as_flattened().iter().any(|column| column.eq_ignore_ascii_case(name.trim_matches('"')))
+    };
     if draft.is_empty() && is_heading(from) && is_heading(to) {
         let (last_at, last) = words.last().unwrap_or((to_at, to));
         let heading = quoted(&text[at..last_at + last.len()]);

@@ -66,14 +66,16 @@ pub fn notice_lookalikes(container: &Container, at: &At) {
             ));
         }
     }
-    // networkx writes GML like this, if its nodes are numbers.
-    let labels = || container.values("label").map(|(node, label)| (node, label.to_string()));
-    let other = labels().find(|(node, label)| container.find(label).is_some_and(|other| other != *node));
-    if let Some((node, label)) = other.filter(|_| labels().map(|(_, label)| label).all_unique()) {
-        let (path, name, label) = (at.path(), quoted(container.name(node)), quoted(&label));
-        at.findings.notice(format!(
-            "{path}: node {name} has the label {label}, which is the name of another node; scenarios and results name nodes by their id, not by their label"
-        ));
+    // networkx and igraph write GML like this, if their nodes are numbers.
+    for key in ["label", "name"] {
+        let labels = || container.values(key).map(|(node, label)| (node, label.to_string()));
+        let other = labels().find(|(node, label)| container.find(label).is_some_and(|other| other != *node));
+        if let Some((node, label)) = other.filter(|_| labels().map(|(_, label)| label).all_unique()) {
+            let (path, name, label) = (at.path(), quoted(container.name(node)), quoted(&label));
+            at.findings.notice(format!(
+                "{path}: node {name} has the {key} {label}, which is the id of another node; scenarios and results name nodes by their id, not by their {key}"
+            ));
+        }
     }
 }
 

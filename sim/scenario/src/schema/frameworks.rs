@@ -144,6 +144,7 @@ fn read_workload(at: &At) -> Option<Workload> {
         }
     };
     refuse_idle(at, &["guards"]);
+    at.get("columns").inspect(|columns| refuse_idle(columns, &["worth", "estimate"]));
     if let Some(jobs) = at.get("jobs") {
         let keys = ["worth", "at_most_once", "preempts", "available", "counts_as", "mapping"];
         jobs.each_entry().for_each(|kind| refuse_idle(&kind, &keys));

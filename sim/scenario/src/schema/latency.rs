@@ -149,14 +149,17 @@ fn from_distance(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
         return at.get("per_km")?.fail(message, "light in a fibre takes about `5us`");
     }
     let container = at.container()?;
-    let is_beyond_pole = |value: &Value| number(value).is_some_and(|degrees| degrees.abs() > 90.0);
-    if let Some((node, value)) = container.values(&latitude).find(|(_, value)| is_beyond_pole(value)) {
-        let message = format!("node {} has the latitude {value}", quoted(container.name(node)));
-        return at
-            .get("latitude")
-            .as_ref()
-            .unwrap_or(at)
-            .fail(message, "a latitude is in degrees, from -90 to 90");
+    for (key, attribute, most, hint) in [
+        ("latitude", &latitude, 90.0, "a latitude is in degrees, from -90 to 90"),
+        ("longitude", &longitude, f64::MAX, "a longitude is in degrees, such as 13.4"),
+    ] {
+        let is_empty = |value: &Value| value.as_text().is_some_and(|text| text.trim().is_empty());
+        let fits =
+            |value: &Value| is_empty(value) || number(value).is_some_and(|degrees| degrees.abs() <= most);
+        if let Some((node, value)) = container.values(attribute).find(|(_, value)| !fits(value)) {
+            let message = format!("node {} has the {key} {value}", quoted(container.name(node)));
+            return at.get(key).as_ref().unwrap_or(at).fail(message, hint);
+        }
     }
     let position = |link: LinkId| {
         let degrees = |name: &str| number(container.attribute(container.target(link), name)?);

@@ -109,7 +109,7 @@ pub fn described(value: &Value) -> String {
 }
 
 /// Refuses an attribute that no node has, and values of it that do not fit: where they are written, or at `at`.
-fn check_values(at: &At, name: &str, (fits, expected): &Fitting) -> Option<()> {
+pub(super) fn check_values(at: &At, name: &str, (fits, expected): &Fitting) -> Option<()> {
     at.check_attribute(name);
     let (container, document) = (at.container()?, at.document());
     let section = document.get("container")?;

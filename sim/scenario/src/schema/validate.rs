@@ -3,6 +3,7 @@
 use huddle_problem::model::Validator;
 
 use super::prelude::*;
+use super::resources::check_values;
 
 /// The section.
 pub const VALIDATE: Form = declare! {
@@ -50,7 +51,7 @@ pub fn read(at: &At) -> Option<Vec<Validator>> {
     for limits in VALIDATE.section().names().filter_map(|key| at.get(key)) {
         for entry in limits.each_entry() {
             let limit = if limits.key() == "max_incoming_rank" {
-                entry.check_attribute("rank");
+                check_values(&entry, "rank", &(|_| true, "a number".to_owned()));
                 (BY_RANK.read)(&entry)
             } else if entry.is_mapping() {
                 (BY_EDGES.read)(&entry)

@@ -34,6 +34,10 @@ impl Plane {
             plane.places =
                 pairs.iter().map(|pair| pair.map(|[x, y]| Point { x: x * scale, y: y * scale })).collect();
         } else if let Some(degrees) = pairs(["latitude", "longitude"]) {
+            if scale != 1.0 {
+                let message = "`scale` is for `x` and `y`, but nodes have `latitude` and `longitude`";
+                return at.get("scale").as_ref().unwrap_or(at).fail(message, "leave it out");
+            }
             if let Some(node) =
                 degrees.iter().position(|place| place.is_some_and(|[north, _]| north.abs() > 90.0))
             {
