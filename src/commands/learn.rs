@@ -20,7 +20,7 @@ use crate::load::load_one;
 use crate::options::{assignment, positive};
 use crate::pipeline::{Pipeline, threads};
 use crate::table::{aligned, heads};
-use crate::wording::{count, decimal, list, percent};
+use crate::wording::{count, counted, decimal, list, percent};
 
 pub const HELP: &str = "\
 Examples:
@@ -150,6 +150,14 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
     let (scenario, reward) = (name.clone(), reward_in_words(&plan));
     let mut text =
         format!("{name}: {} episodes in {seconds:.0} s\n  reward      {reward}\n", count(episodes));
+    let jobs = workload.jobs(container, seed);
+    let seen = jobs.iter().filter(|job| job.arrives <= plan.run.until.time).count();
+    if seen < jobs.len() {
+        let (seen, all) = (count(seen as u64), counted(jobs.len() as u64, "job"));
+        text += &format!(
+            "  notice      episodes stop at `run.until.time`, when only {seen} of {all} have arrived\n"
+        );
+    }
     let trained_on = TrainedOn { scenario, episodes: before + episodes, seed, reward, nodes };
     // As with runs, a partial result replaces no earlier one.
     let output = match pipeline.is_interrupted() && output.exists() {
@@ -297,7 +305,10 @@ impl Trainer<'_> {
                     "means of {DRAWS} draws; {tests}\n  every draw has the same list in the same order, {only}"
                 )
             }
-            (true, _) => format!("means of {DRAWS} draws of jobs that were not learned from; {tests}"),
+            (true, Source::Shuffled(_)) => {
+                format!("means of {DRAWS} draws; {tests}\n  every draw shuffles the same list, {only}")
+            }
+            (true, Source::Kinds) => format!("means of {DRAWS} draws of jobs that were not learned from; {tests}"),
         };
         Ok(format!("{text}\n\n{}  {note}\n", aligned(&rows, 1)))
     }

@@ -195,3 +195,19 @@ fn credits_cannot_be_set_since_they_are_what_is_learned() {
         Place::with(&[("it.yaml", ONE_SLOT)]).run("learn it.yaml --episodes 4 --set credits=first_fit");
     assert!(ended.code == Some(2) && ended.error.contains("use --from"), "{ended:?}");
 }
+
+#[test]
+fn a_time_limit_that_cuts_episodes_short_is_named() {
+    let place = Place::with(&[("it.yaml", ONE_SLOT)]);
+    let told = |limit| {
+        place
+            .run(&format!(
+                "learn it.yaml --episodes 4 --set workload.until.jobs=20 --set run.until.time={limit}"
+            ))
+            .output
+    };
+    assert!(
+        told("9500ms").contains("when only 10 of 20 jobs have arrived")
+            && !told("1h").contains("have arrived")
+    );
+}

@@ -9,7 +9,7 @@ use huddle_sim::plan::Plan;
 use huddle_sim::report::study::{
     Grid, HeatMap, HeatMaps, Lines, Panel, Places, Point, Series, StudyChart, Words,
 };
-use huddle_sim::workload::{Learned, Room, Rule, Scorer, WhenFull, Workload};
+use huddle_sim::workload::{Learned, Room, Rule, Scorer, Source, WhenFull, Workload};
 
 use super::Round;
 use crate::exit::Failure;
@@ -142,10 +142,14 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
 /// What was gained since the start. The rewards themselves would not show it: they differ more by the jobs of a round.
 fn curve(plan: &Plan, rounds: &[Round]) -> Lines {
     let point = |round: &Round| Some(Point { mean: round.gain * 100.0, interval: None });
+    let jobs = match plan.workload().map(|workload| &workload.source) {
+        Some(Source::Kinds) => "with jobs that were new to it",
+        _ => "all with the same list of jobs",
+    };
     Lines {
         words: Words {
             title: "How much better the table became".to_owned(),
-            which: format!("{MARK} {}; a point for each round, with jobs that were new to it", plan.name),
+            which: format!("{MARK} {}; a point for each round, {jobs}", plan.name),
             reading: "0: as good as the table from which learning started, on the same jobs.".to_owned(),
             notes: Vec::new(),
         },
