@@ -111,7 +111,9 @@ impl Entries {
 }
 
 fn damaged(path: &Path) -> io::Error {
+    // Each process has a folder of its own in that of the checkpoints, and they can only start over together.
+    let (file, folder) = (path.display(), path.ancestors().nth(2).unwrap_or(path).display());
     let message =
-        format!("{} is missing or damaged; remove its folder to start the run over", path.display());
+        format!("{file} is missing or damaged; to start the run over, remove {folder} on all machines");
     io::Error::new(io::ErrorKind::InvalidData, message)
 }
