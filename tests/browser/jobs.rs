@@ -435,3 +435,17 @@ fn a_page_of_very_many_jobs_counts_only_the_nodes_that_were_lost_until_then() {
     assert_eq!(numbers(&mut tab)[1].0, "80");
     tab.complains_of_nothing();
 }
+
+#[test]
+fn jobs_that_are_lost_are_not_said_to_wait() {
+    let Some(browser) = Browser::start() else { return };
+    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 2}, b: {cpu: 2}}, edges: [[a, b]]}, resources: {cpu: {}},
+        workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 3}, arrivals: {interval: 1s}}, bidding: {strategy: contract_net},
+        events: [{at: 10s, crash: [a, b], lasts: 60s}]}";
+    let run = Run::of(text, "");
+    let mut tab = browser.open(&run.page());
+    for share in [0.9, 1.0] {
+        go(&mut tab, share);
+        assert_eq!(numbers(&mut tab)[0].1, "of 3 jobs run, 3 lost for good");
+    }
+}

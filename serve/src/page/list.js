@@ -36,7 +36,7 @@ function runRow({ id, when, run, study, wrong }) {
   if (study) return [noChoice, twoLines(linkTo("/study?run", id, study.name), id), twoLines(element("span", `${study.is_good ? "✓ " : ""}study`, study.is_good ? "good" : "other"), study.result), whenCell(when)];
   if (!run) return [noChoice, twoLines(element("span", id), "cannot be read"), element("td", wrong, "bad"), whenCell(when)];
   const first = twoLines(linkTo("/report?run", id, run.scenario), `seed ${run.seed} · ${run.strategy} · ${run.runtime} · ${counted(run.nodes, "node")}`);
-  if (!id.startsWith(`${run.scenario}/`) || id.split("/").length > 2) first.append(element("div", id, "muted small"));
+  if (id !== `${run.scenario}/seed${run.seed}-${run.strategy}-${run.runtime}`) first.append(element("div", id, "muted small"));
   return [choiceCell(SELECTED, id, id, showSelected), first, twoLines(verdictMark(run), outcomeText(run)), whenCell(when)];
 }
 

@@ -42,7 +42,17 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         corners.last().into_iter().for_each(|last| scene.disc(*last, 3.0, color));
         scene.line(corners, 2.0, color);
     }
-    draw_in_flight(&mut scene, &in_flight, course);
+    match summary.watches_all_in_flight() {
+        true => draw_in_flight(&mut scene, &in_flight, course),
+        // Nothing is known of the time between two samples.
+        false => {
+            let samples = course.time_ms.iter().zip(&course.in_flight);
+            for (at, messages) in samples.filter(|(at, messages)| at.is_finite() && **messages > 0) {
+                let (x, top) = (in_flight.x(*at), in_flight.y(*messages as f64));
+                scene.fill(Area::new(x - 1.0, top, x + 1.0, in_flight.area.bottom), style::SKY);
+            }
+        }
+    }
     in_flight.draw_axis_below(&mut scene);
     let plots = [agreement, welfare, in_flight];
     plots.iter().for_each(|plot| disturbances::mark(&mut scene, plot, &summary.disturbances));
@@ -109,8 +119,8 @@ fn notes(summary: &Summary) -> Vec<String> {
     notes
 }
 
-/// Draws a bar from each sample to the next. Its height is the number of messages in flight at the second sample, or the maximum
-/// in between if the run recorded it. Bars narrower than a point are merged, with the greatest height.
+/// Draws a bar from each sample to the next. Its height is the most messages that were in flight in between.
+/// Bars narrower than a point are merged, with the greatest height.
 fn draw_in_flight(scene: &mut Scene, plot: &Plot, course: &CourseRecord) {
     let mut bars = vec![plot.between((0.0, 0.0), (0.0, 0.0))];
     for (at, messages) in course.time_ms.iter().zip(&course.in_flight).filter(|(at, _)| at.is_finite()) {

@@ -162,7 +162,7 @@ function cut(letters, width, measure, others) {
   let from = differs + 1;
   while (from > 0 && ends[differs + 1] - ends[from - 1] <= room - measure("…")) from--;
   const kept = text(from, differs + 1);
-  if (kept && !others.some((other) => other.includes(kept))) return `…${kept}…`;
+  if (kept && others.length > 0 && !others.some((other) => other.includes(kept))) return `…${kept}…`;
   return splits.length ? halves(splits.find(isOwn) ?? splits[0]) : "";
 }
 

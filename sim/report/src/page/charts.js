@@ -41,7 +41,7 @@ const LONG_STEPS = [1, 2, 5, 10, 20, 30, 60, 120, 180, 360, 720, 1440, 2880, 720
 /** The smallest round step of a time axis that fits at most so many times into a length. */
 function timeStep(length, most) {
   const round = roundStep(length, most);
-  return round <= 2e7 ? round : LONG_STEPS.find((one) => length / one <= most) ?? round;
+  return round <= 2e7 ? round : LONG_STEPS.find((one) => length / one <= most) ?? roundStep(length / 8.64e10, most) * 8.64e10;
 }
 
 /** The times to label in a window, with their texts. */
@@ -123,13 +123,14 @@ function axisUpwards(plot, low, high, text = (value) => trimmed(value)) {
 }
 
 /** Draws a line through samples, and lets `tell(value, sample)` say what is under the pointer. A value is valid until the next sample; with
- * `looksBack`, since the one before; with `isStraight`, lines connect samples. Where values are null, there is a gap. */
-function addLine(plot, at, values, { color, dash = [], wide = 2 }, tell, { looksBack = false, isStraight = false, end = AXIS.end } = {}) {
+ * `looksBack`, since the one before; with `isStraight`, lines connect samples; with `isStems`, it holds only at its sample. Where values are null, there is a gap. */
+function addLine(plot, at, values, { color, dash = [], wide = 2 }, tell, { looksBack = false, isStraight = false, isStems = false, end = AXIS.end } = {}) {
   let path = "", last = null;
   const place = (time, value) => `${plot.x(time).toFixed(1)} ${plot.y(value).toFixed(1)}`;
   at.forEach((time, sample) => {
     const value = values[sample] ?? null;
-    if (last === null && value !== null) path += `M${place(looksBack && sample === 0 ? 0 : time, value)}`;
+    if (isStems) path += `M${place(time, 0)}`;
+    else if (last === null && value !== null) path += `M${place(looksBack && sample === 0 ? 0 : time, value)}`;
     else if (last !== null && !isStraight) path += looksBack && value !== null ? `V${plot.y(value).toFixed(1)}` : `H${plot.x(time).toFixed(1)}`;
     if (value !== null) path += `L${place(time, value)}`;
     last = value;
@@ -149,6 +150,7 @@ const MOST_TOLD_ROWS = 14;
 
 /** Rows of bars over time: {name, spans}, with {from, to, name, color} for each span. */
 function addBands(plot, rows) {
+  const holders = [...new Set(rows.flatMap(({ spans }) => spans.map(({ name }) => name)))];
   rows.forEach(({ name, spans }, row) => {
     const top = plot.top + row * ROW_HEIGHT;
     draw(plot.svg, "text", { x: EDGE, y: top + 9, fill: COLORS.muted }, fitting(name, plot.width - 20, rows.map((other) => other.name)));
@@ -156,7 +158,7 @@ function addBands(plot, rows) {
       const left = Math.max(plot.x(from), 0), wide = Math.max(Math.min(plot.x(to), plot.width) - left, 0.8);
       if (left > plot.width || plot.x(to) < 0) continue;
       draw(plot.inner, "rect", { x: left.toFixed(1), y: top + 13, width: Math.max(wide - (wide > 4 ? 1 : 0), 0.8).toFixed(1), height: 15, fill: color });
-      const text = wide < 24 ? "" : fitting(held, wide - 8, [], 600).replace(/^.?….?$/, "");
+      const text = wide < 24 ? "" : fitting(held, wide - 8, holders, 600).replace(/^.?….?$/, "");
       if (text) draw(plot.inner, "text", { x: left + 4, y: top + 25, fill: readableOn(color), "font-weight": 600 }, text);
     }
   });

@@ -138,11 +138,11 @@ function showConditions() {
 }
 
 /** Adds a chart with a line for each run that has samples and is selected. */
-function addCurves([name, meaning], height, key, isShare, tell, shape) {
+function addCurves([name, meaning], height, key, isShare, tell, shapeOf) {
   const values = RUNS.flatMap(({ course }) => course?.[key] ?? []);
   addChart(name, meaning, height, (plot) => {
     axisUpwards(plot, Math.min(0, ...values), isShare ? 1 : Math.max(key === "welfare" ? 0 : 1, ...values), isShare ? percent : trimmed);
-    RUNS.forEach(({ course, end }, position) => course && SHOWN[position] && addLine(plot, course.at, course[key], strokeOf(position), (value) => `${LETTERS[position]}: ${tell(value)}`, { end, ...shape }));
+    RUNS.forEach(({ course, end }, position) => course && SHOWN[position] && addLine(plot, course.at, course[key], strokeOf(position), (value) => `${LETTERS[position]}: ${tell(value)}`, { end, ...shapeOf?.(course) }));
   });
 }
 
@@ -159,8 +159,8 @@ function showCurves() {
   const { captions } = DATA;
   addCurves(captions.agreement, 170, "agreement", true, percent);
   addCurves(captions.welfare, 150, "welfare", false, trimmed);
-  addCurves(["Messages", "sent so far; straight lines connect samples"], 150, "messages", false, trimmed, { isStraight: true });
-  addCurves(captions.in_flight, 130, "in_flight", false, trimmed, { looksBack: true });
+  addCurves(["Messages", "sent so far; straight lines connect samples"], 150, "messages", false, trimmed, () => ({ isStraight: true }));
+  addCurves(captions.in_flight, 130, "in_flight", false, trimmed, (course) => ({ looksBack: true, isStems: !course.watches_all_in_flight }));
   RUNS.forEach((run, position) => {
     if (!run.course) return;
     const box = on(built("input", { type: "checkbox", checked: "" }), "change", () => {

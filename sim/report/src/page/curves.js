@@ -30,7 +30,7 @@ function addCourse() {
     axisUpwards(plot, 0, Math.max(1, ...course.in_flight));
     addLine(plot, course.at, course.in_flight, line(), (flying, sample) => (course.watches_all_in_flight
       ? `at most ${counted(flying, "message")} in flight, ${trimmed(course.messages[sample - 1] ?? 0)} sent before the previous sample`
-      : `${counted(flying, "message")} in flight at the next sample, ${trimmed(course.messages[sample])} sent before it`), { looksBack: true });
+      : `${counted(flying, "message")} in flight at the next sample, ${trimmed(course.messages[sample])} sent before it`), { looksBack: true, isStems: !course.watches_all_in_flight });
   });
   const count = Math.min(REQUESTS.length, MOST_BANDS);
   if (count === 0) return;

@@ -106,6 +106,8 @@ const linked = (text, act, title = "") => on(built("button", { class: "link", ty
 
 /** The same as a cell of a table. */
 const linkedCell = (...button) => built("td", {}, linked(...button));
+/** A cell with a time that leads there. */
+const momentCell = (text, time, ...more) => built("td", { class: "moment" }, linked(text, () => go(time), ...more));
 
 /** Adds a list of choices, by default above the map; `changed` gets the value of the chosen one. */
 function addChoice(id, label, options, chosen, changed, parent = byId("choices")) {

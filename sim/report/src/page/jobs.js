@@ -10,8 +10,10 @@ const STATES = RUN.states, stateOf = (job) => STATES[JOBS[job][3]];
 const IS_REFUSED = STATES.map((state) => state.startsWith("refused"));
 const ARRIVED_AT = JOBS.map(([, , arrives]) => arrives);
 const refusedAt = (job) => RUN.replay.refused_at[job] ?? JOBS[job][2];
-/** When a job was given up. One that nobody knows any more waits until the run ends. */
-const waitsUntil = (job) => RUN.replay.refused_at[job] ?? (stateOf(job) === "lost" ? RUN.end : 0);
+/** When a job was given up; 0 if nobody did. */
+const waitsUntil = (job) => RUN.replay.refused_at[job] ?? 0;
+/** Courses count jobs that are lost as waiting. */
+const HAS_LOST = SUMMARY.jobs.lost > 0 && FRAMEWORKS.length === 0;
 /** The refused jobs, by the time of their refusal. */
 const REFUSED = JOBS.flatMap(([, , , state], job) => (IS_REFUSED[state] ? [job] : [])).sort((one, other) => refusedAt(one) - refusedAt(other)), REFUSED_AT = REFUSED.map(refusedAt);
 const MOST_LISTED = 12;
@@ -47,18 +49,19 @@ function roughly(time) {
 /** The columns that say most about a time: the kept states, or their means. */
 const courseAt = (time) => (roughly(time) ? COURSE.means : COURSE);
 
-/** How many jobs have arrived, run, wait and were refused. Large and live runs only know that of the last sample, or its means. */
+/** How many jobs have arrived, run, wait, were refused and are lost. Large and live runs only know that of the last sample, or its means. */
 function countsAt(time) {
   if (JOBS.length === 0) {
     const count = (column) => Math.round(column[sampleAt(time)] ?? 0), states = courseAt(time);
     const running = count(states.running), waiting = count(states.waiting), refused = count(COURSE.refused);
     return { arrived: Math.max(count(COURSE.arrived), roughly(time) ? running + waiting + refused : 0), running, waiting, refused };
   }
-  const counts = { arrived: upTo(ARRIVED_AT, time), running: 0, waiting: 0, refused: upTo(REFUSED_AT, time) };
+  const counts = { arrived: upTo(ARRIVED_AT, time), running: 0, waiting: 0, refused: upTo(REFUSED_AT, time), lost: 0 };
   for (let job = 0; job < counts.arrived; job++) {
     const stays = JOBS[job][4];
     if (stays.some(([from, to]) => from <= time && (to ?? Infinity) > time)) counts.running++;
     else if (stays.some(([from]) => from > time) || stateOf(job) === "waiting" || waitsUntil(job) > time) counts.waiting++;
+    else if (stateOf(job) === "lost") counts.lost++;
   }
   return counts;
 }
@@ -121,13 +124,13 @@ function frameworkNumbers(time) {
 
 function jobNumbers(time) {
   if (FRAMEWORKS.length > 0) return frameworkNumbers(time);
-  const scene = sceneAt(time), main = RESOURCES[MAP.resource], sample = sampleAt(time), { arrived, running, waiting, refused } = countsAt(time);
+  const scene = sceneAt(time), main = RESOURCES[MAP.resource], sample = sampleAt(time), { arrived, running, waiting, refused, lost: gone } = countsAt(time);
   const isOver = SUMMARY.jobs.finished > 0 && time >= RUN.end, mean = SUMMARY.allocated[main];
   const inUse = [roughly(time) + percent(shareAt(time, MAP.resource)), `of all ${main} in use${isOver ? `; ${percent(mean)} on average over the run` : ""}`];
   if (OUTAGES.length > 0) {
     const lost = outagesAt(time), again = MOVES.filter(({ at }) => at <= time), longest = again.reduce((most, { lost: since, at }) => Math.max(most, at - since), 0);
     const how = again.length === 0 || MOVES.length < lost ? "" : `; ${again.length === lost ? "all" : trimmed(again.length)} ran again${longest > 0 ? ` within ${timeText(longest)}` : " at once"}`;
-    const twice = COURSE.twice[sample] ?? 0, more = [[twice, "twice"], [waiting, "wait"]].filter(([count]) => count > 0).map(([count, what]) => `, ${roughly(time)}${trimmed(count)} ${what}`);
+    const twice = COURSE.twice[sample] ?? 0, more = [[twice, "twice"], [waiting, HAS_LOST && gone === undefined ? "wait or are lost" : "wait"], [gone, "lost for good"]].filter(([count]) => count > 0).map(([count, what]) => `, ${roughly(time)}${trimmed(count)} ${what}`);
     return [[roughly(time) + trimmed(running), `of ${counted(arrived, JOB)} run${more.join("")}`], [trimmed(lost), `${lost === 1 ? "time" : "times"} a ${JOB} lost its node${how}`], inUse];
   }
   const first = REFUSED_AT[0];
@@ -165,7 +168,7 @@ function jobBand(frame) {
     }
   }
   const jobs = FRAMEWORKS.length > 0 ? "jobs " : "";
-  paintNames(frame, [[`${jobs}running`, runs], ...(isTwice ? [["some running twice", runsTwice]] : []), ...(waiting.some((count) => count > 0) ? [[`${jobs}waiting`, waits]] : []), ...(hasRefused ? [[width < NARROW ? "refused" : "refused, of those that arrive", RUN.palette[5]]] : [])]);
+  paintNames(frame, [[`${jobs}running`, runs], ...(isTwice ? [["some running twice", runsTwice]] : []), ...(waiting.some((count) => count > 0) ? [[`${jobs}waiting${HAS_LOST ? " or lost" : ""}`, waits]] : []), ...(hasRefused ? [[width < NARROW ? "refused" : "refused, of those that arrive", RUN.palette[5]]] : [])]);
 }
 
 // ---- why
@@ -233,7 +236,7 @@ function inspectJob(job) {
   const parts = [element("h3", `${JOB === "host" ? "Host" : "Job"} ${trimmed(job)}`), facts([["kind", STAGE.kinds[kind][0]], ["needs", needs(kind)], ["arrived", linked(timeText(arrives, AXIS.end, 4), () => go(arrives), "Go there")], ["at node", STAGE.names[entry]], ["in the end", worded(STATES[state])]])];
   if (stays.length > 0) {
     const where = (places) => [...new Set(places.map(([tile]) => tile))];
-    const rows = stays.map(([from, to, places]) => [where(places).length === 1 ? nodeCell(places[0][0]) : where(places).map((tile) => STAGE.names[tile]).join(", "), linkedCell(timeText(from, AXIS.end, 4), () => go(from)), to === null ? "the end" : timeText(to, AXIS.end, 4)]);
+    const rows = stays.map(([from, to, places]) => [where(places).length === 1 ? nodeCell(places[0][0]) : where(places).map((tile) => STAGE.names[tile]).join(", "), momentCell(timeText(from, AXIS.end, 4), from), to === null ? "the end" : timeText(to, AXIS.end, 4)]);
     parts.push(element("h3", "Where it ran"), table(["node", "from", "until"], rows));
   }
   const why = ["waiting", "lost"].includes(STATES[state]) && UNPLACED.find((one) => one.kind === STAGE.kinds[kind][0])?.why;
@@ -275,7 +278,7 @@ function inspectTile(tile, time) {
 
 /** Jobs that lost their node, with where they run again, as known at a time. */
 const movesTable = (moves, all, time) => table(["#job", "from", "to", "#after"], moves.map(({ job, lost, at, from, to }) => [
-  JOBS[job] ? jobCell(job) : trimmed(job), STAGE.names[from] ?? "–", at > time ? "no other yet" : STAGE.names[to] ?? "–", at > time ? "–" : at === lost ? "at once" : timeText(at - lost),
+  JOBS[job] ? jobCell(job) : trimmed(job), STAGE.names[from] ?? "–", at > time ? (JOBS[job] && at === Infinity && stateOf(job) === "lost" ? "no other" : "no other yet") : STAGE.names[to] ?? "–", at > time ? "–" : at === lost ? "at once" : timeText(at - lost),
 ]), all);
 
 function inspectAll(time) {
@@ -287,7 +290,7 @@ function inspectAll(time) {
     parts.push(element("h3", name), facts([["hosts held", now("held")], ["hosts wanted", now("wanted")], ["jobs running", now("running")], ["jobs waiting", now("waiting")], ["ratio", ratio]]));
   }
   const isListed = !STAGE.more_news || time <= STAGE.news.at(-1).at, news = STAGE.news.filter(({ at }) => isListed && at <= time).slice(-MOST_LISTED).reverse();
-  if (news.length > 0) parts.push(element("h3", "What happened"), table(["at", "event"], news.map(({ at, what }) => [linkedCell(timeText(at, at, 4), () => go(at)), what]), STAGE.news.filter(({ at }) => at <= time).length));
+  if (news.length > 0) parts.push(element("h3", "What happened"), table(["at", "event"], news.map(({ at, what }) => [momentCell(timeText(at, at, 4), at), what]), STAGE.news.filter(({ at }) => at <= time).length));
   const lost = MOVES.filter((move) => move.lost <= time), refused = upTo(REFUSED_AT, time);
   if (lost.length > 0) parts.push(element("h3", MOVED), movesTable(lost.slice(-MOST_LISTED).reverse(), lost.length, time));
   if (refused > 0 && FRAMEWORKS.length === 0) {
@@ -319,7 +322,7 @@ function showDisturbed() {
     for (const { kind, jobs, why } of event.unplaced) what.append(element("div", `No other node for ${trimmed(jobs)} ${kind}: ${why}`, "bad small"));
     const others = event.interrupted - event.resumed - sumOf(event.unplaced.map(({ jobs }) => jobs));
     if (others > 0) what.append(element("div", `and for ${counted(others, `other ${JOB}`)}`, "bad small"));
-    return [linkedCell(timeText(event.at_ms * 1e3), () => go(event.at_ms * 1e3), "Show the nodes at this time"), what, trimmed(event.interrupted), trimmed(event.resumed), outage(event.median_outage_ms), outage(event.longest_outage_ms), ...(SUMMARY.messages > 0 ? [trimmed(event.messages)] : [])];
+    return [momentCell(timeText(event.at_ms * 1e3), event.at_ms * 1e3, "Show the nodes at this time"), what, trimmed(event.interrupted), trimmed(event.resumed), outage(event.median_outage_ms), outage(event.longest_outage_ms), ...(SUMMARY.messages > 0 ? [trimmed(event.messages)] : [])];
   });
   byId("happened").append(framed(title, table(["at", "event", "#lost their node", "#ran again", "#half of these within", "#all of these within", ...(SUMMARY.messages > 0 ? ["#messages"] : [])], rows, disturbed.events_total)));
   if (MOVES.length === 0) return;
@@ -394,7 +397,7 @@ function addJobCharts() {
 
 const VIEWER = {
   which: [
-    ...(SUMMARY.jobs.arrived > 0 || JOB === "host" ? [SUMMARY.strategy, SUMMARY.credits && `credits ${SUMMARY.credits}`] : []), `seed ${RUN.seed}`, `${SUMMARY.runtime} runtime`,
+    ...(SUMMARY.jobs.arrived > 0 || JOB === "host" || (RUN.isLive && !RUN.about.only_moves) ? [SUMMARY.strategy, SUMMARY.credits && `credits ${SUMMARY.credits}`] : []), `seed ${RUN.seed}`, `${SUMMARY.runtime} runtime`,
     `${counted(SUMMARY.nodes, "container node")}, ${counted(SUMMARY.edges, "edge")}`, SUMMARY.jobs.arrived > 0 && counted(SUMMARY.jobs.arrived, JOB),
   ],
   verdict: () => [toned(SUMMARY.verdict === "completed" && !SUMMARY.partial ? true : null, `${SUMMARY.verdict === "exhausted" ? "reached its limit" : SUMMARY.verdict}${SUMMARY.partial ? ", interrupted" : ""}`, "verdict")],

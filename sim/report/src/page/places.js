@@ -18,8 +18,8 @@ if (STATUSES && !GRAPH.grouped) STATUSES.place.forEach((place, index) => {
   UPS[place].at.push(STATUSES.at[index]);
   UPS[place].up.push(STATUSES.up[index]);
 });
-// A run in progress has no events yet, but its faults are known, unless they are so many that their list was cut short.
-const FAULTS_OF_NODES = RUN.isLive && !GRAPH?.grouped && DISTURBANCES.length < MOST_DISTURBANCES ? DISTURBANCES.filter(({ node }) => node) : [];
+// Runs without events, and those in progress, still know their faults, unless they are so many that their list was cut short.
+const FAULTS_OF_NODES = !STATUSES && !GRAPH?.grouped && DISTURBANCES.length < MOST_DISTURBANCES ? DISTURBANCES.filter(({ node }) => node) : [];
 for (const { at_ms: at, what, node } of FAULTS_OF_NODES) {
   const ups = UPS[PLACES.findIndex(({ name }) => name === node)], isUp = what === "starts" || what === "continues";
   if (!ups) continue;

@@ -149,7 +149,7 @@ const nodeName = (node) => (node === null || node === undefined ? "nobody" : PLA
 const entityCell = (entity) => linkedCell(PLANE.ways[entity].name, () => lookAt({ entity }));
 
 function inspectPlane(time) {
-  const { node, entity } = VIEW, at = element("p", `At ${momentText(time)}:`, "muted small"), since = (from) => linkedCell(timeText(from, AXIS.end, 4), () => go(from));
+  const { node, entity } = VIEW, at = element("p", `At ${momentText(time)}:`, "muted small"), since = (from) => momentCell(timeText(from, AXIS.end, 4), from);
   if (entity !== null) {
     const { name, kind } = PLANE.ways[entity], terms = TERMS[entity].filter(({ from }) => from <= time), now = termAt(entity, time);
     return [element("h3", name), at, facts([["type", kind || "none"], ["obeys", now ? nodeName(now.leader) : "nobody"], ["leaders so far", trimmed(terms.length)]]), element("h3", "Whom it obeyed"), table(["from", "leader"], terms.slice(-15).reverse().map(({ from, leader }) => [since(from), nodeName(leader)]), terms.length)];
@@ -179,7 +179,7 @@ const PLANE_VIEWER = {
     for (let left = EDGE; left < width - EDGE; left += 5) counts.push([left, upTo(HAND_OFFS_AT, ((left + 5 - EDGE) / (width - 2 * EDGE)) * AXIS.end) - upTo(HAND_OFFS_AT, ((left - EDGE) / (width - 2 * EDGE)) * AXIS.end - 1e-6)]);
     const most = Math.max(1, ...counts.map(([, count]) => count));
     context.fillStyle = RUN.palette[0];
-    for (const [left, count] of counts) context.fillRect(left, bottom - (count / most) * (bottom - top - 18), 4, (count / most) * (bottom - top - 18));
+    for (const [left, count] of counts) context.fillRect(left, bottom - (count / most) * (bottom - top - NAMES_HEIGHT), 4, (count / most) * (bottom - top - NAMES_HEIGHT));
     paintNames(frame, [["hand-offs", RUN.palette[0]]]);
     return x;
   },

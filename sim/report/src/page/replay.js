@@ -250,7 +250,7 @@ function nameable() {
 function paintLabels(context, holders) {
   const named = nameable();
   const order = [VIEW.node, ZOOM.hover, ...holders, ...named].filter((place) => place !== null);
-  const done = new Set(), labels = named.map(labelOf);
+  const done = new Set(), labels = named.map((place) => (GRAPH.grouped ? labelOf(place) : PLACES[place].name));
   const taken = named.map((place) => {
     const [x, y] = seen(place), radius = radiusOf(place) + 1;
     return [x - radius, y - radius, x + radius, y + radius];
@@ -266,7 +266,10 @@ function paintLabels(context, holders) {
     // Names are only shortened where the whole name finds no room.
     let text = "", wide = 0, free;
     for (const room of [FRAME.width / 3, important ? 170 : 110]) {
-      text = shortened(context, labelOf(place), room, labels);
+      // The value behind a name would make it look unlike the others.
+      const label = labelOf(place), name = GRAPH.grouped ? label : PLACES[place].name, value = label.slice(name.length);
+      text = shortened(context, name, room - context.measureText(value).width, labels);
+      if (text) text += value;
       wide = context.measureText(text).width / 2 + 3;
       const spots = [[0, away], [0, -away], [wide + away - 6, 0], [-wide - away + 6, 0], [wide, away], [-wide, away], [wide, -away], [-wide, -away]];
       free = spots.map(([dx, dy]) => box(x + dx, y + dy, wide)).find((area) => area && !taken.some((other) => overlap(area, other)));

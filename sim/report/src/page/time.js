@@ -92,9 +92,12 @@ function paintBand() {
   if (AXIS.to - AXIS.from < AXIS.end) strokeBox(context, [x(AXIS.from), 1, x(AXIS.to) - x(AXIS.from), bottom - 2], COLORS.blue, 2);
 }
 
+/** The top of the band is left to its names. */
+const NAMES_HEIGHT = 17;
+
 /** Fills the area between two lines of steps. */
 function paintArea({ context, x, top, bottom }, at, upper, lower, most, color) {
-  const y = (value) => bottom - (value / Math.max(most, 1e-9)) * (bottom - top - 4);
+  const y = (value) => bottom - (value / Math.max(most, 1e-9)) * (bottom - top - NAMES_HEIGHT);
   const steps = (value) => at.flatMap((time, sample) => [time, at[sample + 1] ?? Math.max(time, knownUntil())].map((end) => [x(end), y(value(sample))]));
   context.beginPath();
   traceLine(context, steps(upper).concat(steps(lower).reverse()));
