@@ -131,7 +131,7 @@ pub struct Report {
     orders: (u32, u32),
     /// Whether it is about to stop.
     leaves: bool,
-    /// The oldest news that the leader has not confirmed yet.
+    /// What the leader has not confirmed yet.
     news: Vec<JobUpdate>,
 }
 
@@ -209,6 +209,8 @@ pub struct Node {
     /// The jobs that run here, what they hold, and since when.
     running: BTreeMap<u32, (Held, Nanos)>,
     news: Vec<JobUpdate>,
+    /// Since when it has waited for the leader to confirm any news.
+    unanswered_since: Nanos,
     /// The number of the last news.
     told: u32,
     /// The number of the last report.
@@ -282,9 +284,8 @@ const REPEAT: Nanos = SECOND;
 /// Some time after the last fault, what nobody confirms after so many times is given up, so that the run can end.
 const MOST_REPEATS: u32 = 30;
 
-/// A report has at most so many news; the rest follow once these are confirmed. Otherwise a node that is cut off would send all that has
-/// happened since, again and again.
-const MOST_NEWS: usize = 64;
+/// Each report has all updates that are not confirmed. With more than these, a node reports less often while it gets no answer.
+const FEW_UPDATES: usize = 64;
 
 /// Each incarnation of a server has so many numbers for its beacons.
 const BEACONS: u64 = 1 << 32;
@@ -413,6 +414,7 @@ impl ControlPlane {
             room: self.workload.room(self.container(0), id),
             running: BTreeMap::new(),
             news: Vec::new(),
+            unanswered_since: 0,
             told: 0,
             reported: 0,
             ways: vec![(None, 0); self.servers.len()],
@@ -655,24 +657,30 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     fn tell_leader(&mut self, job: u32, what: What) {
         self.note(job, what);
-        if !self.holds_news_back() {
+        let will_repeat = self.node.repeats.0 > self.now;
+        if !(will_repeat && self.has_backlog(REPEAT)) {
             self.report(false);
         }
     }
 
     /// Keeps news for the next report.
     fn note(&mut self, job: u32, what: What) {
+        if self.node.news.is_empty() {
+            self.node.unanswered_since = self.now;
+        }
         self.node.told += 1;
         self.node.news.push(JobUpdate { number: self.node.told, job, what });
-        if !self.holds_news_back() {
-            self.node.repeats.1 = 0;
-        }
+        self.node.repeats.1 = 0;
     }
 
-    /// Whether there are more news than a report has. A leader on this node hears all at once.
-    fn holds_news_back(&self) -> bool {
-        let is_here = |leader: u8| self.net.servers[usize::from(leader)] == self.node.id;
-        self.node.news.len() > MOST_NEWS && !self.node.leader.is_some_and(is_here)
+    /// Whether it has many updates, and the leader has confirmed none for this long.
+    fn has_backlog(&self, time: Nanos) -> bool {
+        self.node.news.len() > FEW_UPDATES && self.now >= self.node.unanswered_since.saturating_add(time)
+    }
+
+    /// Whether it saves its reports for the next beacon of the leader. Otherwise traffic would grow with the square of an outage.
+    fn is_cut_off(&self) -> bool {
+        self.is_watchful() && self.has_backlog(self.net.times.not_ready)
     }
 
     fn repeat(&mut self) {
@@ -683,18 +691,18 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     fn report(&mut self, leaves: bool) {
         self.node.reported += 1;
-        let Node { id, incarnation, reported: number, problem, orders, ref news, .. } = *self.node;
-        // The last report of a node that leaves must say everything.
-        let news = if self.holds_news_back() && !leaves { &news[..MOST_NEWS] } else { news }.to_vec();
-        let report = Report { node: id, incarnation, number, problem, orders, leaves, news };
-        if let Some(leader) = self.node.leader {
+        let is_saved = !leaves && self.is_cut_off();
+        if let Some(leader) = self.node.leader.filter(|_| !is_saved) {
+            let Node { id, incarnation, reported: number, problem, orders, ref news, .. } = *self.node;
+            let report =
+                Report { node: id, incarnation, number, problem, orders, leaves, news: news.clone() };
             self.post(leader, Route::new(), Content::Report(report));
         }
         let (at, times) = self.node.repeats;
         let may_be_lost = self.is_watchful() || self.net.reliability.is_some() && times < MOST_REPEATS;
         if may_be_lost && !self.node.news.is_empty() && at <= self.now {
             let pause = (REPEAT << times.min(10)).min(self.net.times.heartbeat);
-            self.node.repeats = (self.now + pause, times + 1);
+            self.node.repeats = (self.now + pause, times + u32::from(!is_saved));
             self.set(self.now + pause, Alarm::Repeat);
         }
     }
@@ -751,8 +759,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     fn follow(&mut self, server: u8, term: u32) {
-        if term > self.node.term {
-            (self.node.term, self.node.leader) = (term, Some(server));
+        let is_back = self.node.leader == Some(server) && term == self.node.term && self.is_cut_off();
+        if term > self.node.term || is_back {
+            (self.node.term, self.node.leader, self.node.unanswered_since) = (term, Some(server), self.now);
             self.report(false);
         } else if self.node.leader == Some(server) && term < self.node.term {
             self.node.leader = None;
@@ -766,11 +775,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if is_outdated || incarnation != self.node.incarnation {
             return;
         }
-        let has_held_back = self.holds_news_back();
         let known: Vec<_> = self.node.news.extract_if(.., |news| news.number <= heard).collect();
-        let may_tell_more = has_held_back && !known.is_empty();
-        if may_tell_more {
-            self.node.repeats = (self.now, 0);
+        if !known.is_empty() {
+            self.node.unanswered_since = self.now;
         }
         known
             .iter()
@@ -795,7 +802,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 self.begin(job, held);
             }
         }
-        if is_new || may_tell_more {
+        if is_new {
             self.report(false);
         }
     }

@@ -133,7 +133,7 @@ pub struct Server {
     /// The nodes that the last leader has found to be lost.
     lost: LostNodes,
     records: BTreeMap<u32, Record>,
-    /// The job of each change since it last began to lead, so that it need not search all records for what others lack.
+    /// For each version since it began to lead, the job that changed. So it need not search all records for what others lack.
     changed: Vec<u32>,
     /// The term and the version of the last change that it knows.
     last: (u32, u32),
@@ -141,8 +141,8 @@ pub struct Server {
     agreed: u32,
     peers: Vec<Peer>,
     views: Vec<View>,
-    /// The jobs that wait, in the order in which they are tried.
-    waiting: BTreeSet<(Reverse<i64>, u32)>,
+    /// The jobs that wait, as (kind, job).
+    waiting: BTreeSet<(u32, u32)>,
     beacon: u64,
     /// When it looks after others next, and how often it may still do so without an answer.
     watches_at: Nanos,
@@ -291,7 +291,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     view.jobs.insert(*job, record.version);
                 }
                 None => {
-                    server.waiting.insert((Reverse(net.kind(*job).priority), *job));
+                    server.waiting.insert((net.job(*job).kind, *job));
                 }
             }
         }
@@ -382,7 +382,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let Some(record) = server.records.get_mut(&job) else { return };
         let Some((node, _)) = record.place.take() else { return };
         if !record.is_over {
-            server.waiting.insert((Reverse(net.kind(job).priority), job));
+            server.waiting.insert((net.job(job).kind, job));
         }
         let version = server.change(job);
         let view = &mut server.views[node.index()];
@@ -580,7 +580,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             (None, What::Arrived) => {
                 server.records.insert(job, Record::default());
                 server.views[node.index()].latest.needs = server.change(job);
-                server.waiting.insert((Reverse(self.net.kind(job).priority), job));
+                server.waiting.insert((self.net.job(job).kind, job));
                 self.tell_whether_held(job);
             }
             (Some(record), What::Ended) if !record.is_over => {
@@ -595,7 +595,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     }
                     // It ended beyond a partition. Another copy waits or runs.
                     None => {
-                        server.waiting.retain(|(_, waiting)| *waiting != job);
+                        server.waiting.remove(&(self.net.job(job).kind, job));
                         self.take_back(job);
                     }
                 }
@@ -639,8 +639,16 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             return false;
         };
         let (mut is_stuck, mut may_fit_now) = (vec![false; net.workload.kinds.len()], false);
-        for (priority, job) in server.waiting.clone() {
-            let kind = net.job(job).kind as usize;
+        // The next job of each kind, by priority and then first come first. A long queue has few kinds.
+        let turn = |&(_, job): &(u32, u32)| (Reverse(net.kind(job).priority), job);
+        let next_kind = |(kind, _): &&(u32, u32)| server.waiting.range((kind + 1, 0)..).next();
+        let mut next: BTreeSet<_> =
+            std::iter::successors(server.waiting.first(), next_kind).map(turn).collect();
+        while let Some((_, job)) = next.pop_first() {
+            let (number, kind) = (net.job(job).kind, net.job(job).kind as usize);
+            if !is_stuck[kind] || net.workload.when_full == WhenFull::Refuse {
+                next.extend(server.waiting.range((number, job + 1)..(number + 1, 0)).next().map(turn));
+            }
             let Some(record) = server.records.get(&job) else { continue };
             let may_wait = record.has_run || net.workload.when_full != WhenFull::Refuse;
             if is_stuck[kind] && may_wait {
@@ -649,7 +657,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             let Some((node, held)) = server.find(net, job) else {
                 is_stuck[kind] |= may_wait;
                 if !may_wait {
-                    server.waiting.remove(&(priority, job));
+                    server.waiting.remove(&(number, job));
                     server.records.entry(job).and_modify(|record| record.is_over = true);
                     server.change(job);
                     self.world.tell(job, JobEvent::Refused);
@@ -658,7 +666,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 continue;
             };
             may_fit_now |= net.problems[0].1.affinities().watchers(kind).any(|watcher| is_stuck[watcher]);
-            server.waiting.remove(&(priority, job));
+            server.waiting.remove(&(number, job));
             server
                 .records
                 .insert(job, Record { place: Some((node, held)), has_run: true, ..Record::default() });
