@@ -349,7 +349,9 @@ impl Step<'_> {
             };
             is_excluded_by(&|_| true) && !is_excluded_by(&is_accepted) && !is_excluded_by(&is_settled)
         };
-        (0..places.len()).find(is_misplaced).map(|position| places[position].0)
+        // Among jobs that are all accepted, none is misplaced. In a quiet group, that is all of them.
+        let first = places.iter().position(|it| !is_accepted(it))?;
+        (first..places.len()).find(is_misplaced).map(|position| places[position].0)
     }
 
     /// Whether other jobs keep a job away from a node. Conditions that bring jobs together count only when one is placed.
