@@ -232,3 +232,53 @@ fn a_host_that_goes_down_with_its_framework_has_not_looked_for_another_node() {
         summary(text, "--strategy central")["disturbed"]["events"][0]["unplaced"][0]["why"].to_string();
     assert!(found.contains("its framework"), "{found}");
 }
+
+/// When each job of a table (`at,cpu,nodes,runs`, in seconds) starts on nodes with four cores, in whole seconds.
+fn starts(nodes: &str, rows: &str, workload: &str, events: &str) -> Vec<u64> {
+    let text = format!(
+        "{{version: 1, name: it, container: {{pools: {{n: {{count: {nodes}, cpu: 4}}}}}}, resources: {{cpu: {{}}}}, events: [{events}], workload: {{
+        file: jobs.csv, columns: {{arrival: at, demand: {{cpu: cpu}}, parts: nodes, lifetime: runs}}, {workload}}}}}"
+    );
+    let place = Place::with(&[("it.yaml", &text), ("jobs.csv", &format!("at,cpu,nodes,runs\n{rows}"))]);
+    let ended = place.run("run --no-charts --format json it.yaml");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    let folder = place.path(ended.json_lines()[0]["output"].as_str().unwrap());
+    let mut table = csv::Reader::from_path(folder.join("jobs.csv")).unwrap();
+    let rows = table.deserialize::<std::collections::HashMap<String, String>>();
+    rows.map(|row| row.unwrap()["started_ms"].parse::<f64>().unwrap() as u64 / 1_000).collect()
+}
+
+#[test]
+fn backfilling_does_not_delay_a_first_job_that_waits_for_a_node() {
+    // The first job needs three nodes. The one that runs leaves it just enough when the others are back.
+    let rows = "0,4,1,5000\n10,4,3,50\n20,4,1,1000\n20,4,1,30\n";
+    for outage in ["crash", "drain"] {
+        let events = format!("{{at: 0s, {outage}: [n-2, n-3], lasts: 100s}}");
+        let starts = starts("4", rows, "when_full: backfill", &events);
+        assert!(starts[1] == 100 && starts[2] > 100 && starts[3] < 100, "{outage}: {starts:?}");
+    }
+    let events = "{at: 0s, crash: n-1, lasts: 100s}, {at: 0s, crash: n-2, lasts: 9000s}";
+    assert_eq!(starts("3", "10,4,2,50\n20,4,1,5000\n", "when_full: backfill", events), [100, 150]);
+    // A return comes long before the end of a job that would help, too.
+    let events = "{at: 2s, crash: n-1, lasts: 100s}";
+    assert_eq!(
+        starts("3", "0,4,1,9000\n10,4,2,50\n20,4,1,5000\n", "when_full: backfill", events),
+        [0, 102, 152]
+    );
+    // One of two nodes returns without room.
+    let events = "{at: 2s, crash: [n-1, n-2], lasts: 100s}, {at: 3s, drain: n-2, lasts: 3000s}";
+    assert_eq!(
+        starts("3", "0,1,1,1\n10,4,2,50\n20,4,1,5000\n", "when_full: backfill", events),
+        [0, 102, 152]
+    );
+}
+
+#[test]
+fn overtaking_changes_nothing_among_equal_jobs() {
+    let burst = "0,0.001,1,1\n".repeat(8_000);
+    for rows in ["0,4,1,100\n10,4,1,100\n100,4,1,100\n200,4,1,100\n", &burst] {
+        let starts =
+            |overtaking| starts("1", rows, &format!("when_full: wait, overtaking: {overtaking}"), "");
+        assert!(starts(true) == starts(false));
+    }
+}

@@ -52,7 +52,7 @@ use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::workload::affinity::{Tally, Ties};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
-use huddle_problem::workload::placement::{Best, Candidate, Place, Shape, best};
+use huddle_problem::workload::placement::{Best, Place, Shape, best_of_all};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::relation::settled;
 use huddle_problem::workload::{Job, Room, Scorer, WhenFull, Workload};
@@ -292,11 +292,11 @@ impl Central<'_> {
         }
         let kind = self.kind_of(job);
         let is_first = self.first().is_none_or(|first| self.priority(first) < self.priority(job as u32));
-        let is_outranked = self.next_in_queue.is_some()
-            && self.queue.next().is_some_and(|(next, _)| self.priority(next) > self.priority(job as u32));
+        let must_queue = self.next_in_queue.is_some()
+            && self.queue.next().is_some_and(|(next, _)| self.priority(next) >= self.priority(job as u32));
         let may_pass = !waits
             || is_first && self.queue.is_empty()
-            || self.workload.overtaking && !self.queue.is_stuck(kind) && !is_outranked;
+            || self.workload.overtaking && !self.queue.is_stuck(kind) && !must_queue;
         if may_pass && self.start(job) {
             self.admit_waiting();
             return self.place_evicted();
@@ -656,34 +656,7 @@ impl Central<'_> {
         rooms: &[Room],
         is_up: &[bool],
     ) -> Best {
-        let shape = &self.shapes[kind];
-        // A search takes much longer than this sum.
-        let is_too_much = |resource: usize| {
-            let free = rooms.iter().map(|room| room.amount(resource)).fold(0, u64::saturating_add);
-            self.workload.kinds[kind].total(resource) > free
-        };
-        if (0..self.workload.resources.len()).any(is_too_much) {
-            return Best::default();
-        }
-        let mut candidates: Vec<Vec<Candidate>> = Vec::with_capacity(shape.items.len());
-        for (position, item) in shape.items.iter().enumerate() {
-            if shape.alike[position] < position {
-                candidates.push(Vec::new());
-                continue;
-            }
-            let may_run = |node| item.iter().all(|task| scorer.may_run(kind, usize::from(*task), node));
-            let bids =
-                container.nodes().filter(|node| is_up[node.index()] && may_run(*node)).filter_map(|node| {
-                    let credits = scorer.bid(job, kind, item, node, &rooms[node.index()])?;
-                    Some(Candidate { node, credits })
-                });
-            let mut bids: Vec<Candidate> = bids.collect();
-            bids.sort_by_key(|bid| (Reverse(bid.credits), bid.node));
-            candidates.push(bids);
-        }
-        let candidates: Vec<&[Candidate]> =
-            shape.alike.iter().map(|first| candidates[*first].as_slice()).collect();
-        best((kind, shape), scorer, container, &candidates, |node| &rooms[node.index()])
+        best_of_all((job, kind, &self.shapes[kind]), scorer, container, rooms, is_up)
     }
 
     /// Gives back what a job has.

@@ -119,6 +119,44 @@ fn is_diff(condition: &CompositionCondition) -> bool {
     condition.composition == Composition::Diff && condition.enforce == Enforce::Hard
 }
 
+/// Finds the best placement of a job, given with its kind and its shape, among the bids of all nodes that are up. `rooms` and `is_up` have an entry
+/// for each node.
+pub fn best_of_all(
+    (job, kind, shape): (usize, usize, &Shape),
+    scorer: &Scorer,
+    container: &Container,
+    rooms: &[Room],
+    is_up: &[bool],
+) -> Best {
+    // A search takes much longer than this sum.
+    let is_too_much = |resource: usize| {
+        let free = rooms.iter().map(|room| room.amount(resource)).fold(0, u64::saturating_add);
+        scorer.kind(kind).total(resource) > free
+    };
+    if (0..scorer.kind(kind).demands[0].len()).any(is_too_much) {
+        return Best::default();
+    }
+    let mut candidates: Vec<Vec<Candidate>> = Vec::with_capacity(shape.items.len());
+    for (position, item) in shape.items.iter().enumerate() {
+        if shape.alike[position] < position {
+            candidates.push(Vec::new());
+            continue;
+        }
+        let may_run = |node| item.iter().all(|task| scorer.may_run(kind, usize::from(*task), node));
+        let bids =
+            container.nodes().filter(|node| is_up[node.index()] && may_run(*node)).filter_map(|node| {
+                let credits = scorer.bid(job, kind, item, node, &rooms[node.index()])?;
+                Some(Candidate { node, credits })
+            });
+        let mut bids: Vec<Candidate> = bids.collect();
+        bids.sort_by_key(|bid| (Reverse(bid.credits), bid.node));
+        candidates.push(bids);
+    }
+    let candidates: Vec<&[Candidate]> =
+        shape.alike.iter().map(|first| candidates[*first].as_slice()).collect();
+    best((kind, shape), scorer, container, &candidates, |node| &rooms[node.index()])
+}
+
 /// Finds the best placement of a job of a kind. `candidates` has the nodes that can take each item, best first. `room` says what a node has
 /// free.
 pub fn best<'r>(

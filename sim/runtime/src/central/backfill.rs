@@ -11,6 +11,7 @@
 //!
 //! The reservation only looks at room. So a job that the first one must avoid starts only if it should have ended by then.
 
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -25,10 +26,11 @@ use super::Central;
 use super::waiting::needed_nearby;
 use crate::faults::{NodeStep, Step};
 
-/// When the first waiting job will start, and what nodes have free then.
+/// When the first waiting job will start, what nodes have free then, and which are up.
 struct Reservation {
     at: Nanos,
     rooms: Vec<Room>,
+    is_up: Vec<bool>,
 }
 
 impl Central<'_> {
@@ -41,11 +43,8 @@ impl Central<'_> {
             return;
         };
         let (now, first) = (self.job_tracker.load.at, first as usize);
-        let mut reservation = self.reservation(first);
-        // If no end of a job helps the first one, a node that returns may. Jobs that take its room must have ended by then.
-        let has_time = reservation.at < Nanos::MAX;
-        let is_up = if has_time { self.is_up.clone() } else { self.will_be_up() };
-        let can_start = has_time || self.wait_for_nodes(first, &mut reservation, &is_up);
+        let (mut reservation, can_start) = self.reservation(first);
+        let is_up = std::mem::take(&mut reservation.is_up);
         // Jobs that the first one needs nearby must start, and so must all others if nothing else will make way for it.
         let needed: Vec<u32> = needed_nearby(self.workload, self.kind_of(first)).flatten().copied().collect();
         let keeps_away = reservation.at < Nanos::MAX && self.has_neighbours(self.kind_of(first));
@@ -102,57 +101,35 @@ impl Central<'_> {
         }
     }
 
-    /// Plans with the nodes that will return or grow, and returns whether a job then has room. If so, the reservation is for the first such moment.
-    fn wait_for_nodes(&self, job: usize, reservation: &mut Reservation, will_be_up: &[bool]) -> bool {
-        let (kind, before) = (self.kind_of(job), reservation.rooms.clone());
-        self.add_coming_room(&mut reservation.rooms);
-        if !self.has_room(job, kind, &reservation.rooms, will_be_up) {
-            return false;
-        }
+    /// The reservation of a job, and whether it has room then. Nodes that return or grow may let it start before enough jobs have ended.
+    fn reservation(&self, job: usize) -> (Reservation, bool) {
+        let by_ends = self.first_room(job, &[]);
+        let latest = by_ends.0.at;
+        let steps = || self.steps.iter().take_while(|step| step.at < latest);
         let grows = |node: ContainerId, problem: u32| {
             let container = &self.problems[problem as usize].container;
             let mut resources = 0..self.workload.resources.len();
             resources
                 .any(|it| self.workload.amount(it, container, node) > self.empty[node.index()].amount(it))
         };
-        let helpful = self.steps.iter().filter(|NodeStep { node, step, .. }| match *step {
+        let helpful = steps().filter(|NodeStep { node, step, .. }| match *step {
             Step::Up { .. } => !self.is_up[node.index()],
-            Step::ProblemChanged(problem) => grows(*node, problem),
+            // A node that is down may have another size when it returns.
+            Step::ProblemChanged(problem) => grows(*node, problem) || !self.is_up[node.index()],
             Step::Down { .. } => false,
         });
         let helpful = Vec::from_iter(helpful);
-        // Room only grows along these steps, so few of them need a search.
-        let is_too_early = |last: &&NodeStep| {
-            let (mut rooms, mut is_up) = (before.clone(), self.is_up.clone());
-            for NodeStep { node, step, .. } in helpful.iter().take_while(|step| step.at <= last.at) {
-                match step {
-                    Step::Up { .. } => is_up[node.index()] = true,
-                    _ => rooms[node.index()] = reservation.rooms[node.index()].clone(),
-                }
-            }
-            !self.has_room(job, kind, &rooms, &is_up)
-        };
-        let enough = helpful.get(helpful.partition_point(is_too_early)).copied();
+        let (mut reservation, can_start) =
+            if helpful.is_empty() { by_ends } else { self.first_room(job, &helpful) };
         // A label may let it start earlier.
-        let opening = self.steps.iter().find(|it| match it.step {
-            Step::ProblemChanged(problem) => self.opens(kind, it.node, &self.problems[problem as usize]),
+        let opening = steps().filter(|_| can_start).find(|it| match it.step {
+            Step::ProblemChanged(problem) => {
+                self.opens(self.kind_of(job), it.node, &self.problems[problem as usize])
+            }
             _ => false,
         });
-        reservation.at = enough.into_iter().chain(opening).map(|step| step.at).min().unwrap_or(Nanos::MAX);
-        true
-    }
-
-    /// Gives the nodes that will grow their largest room, without what jobs hold for ever.
-    fn add_coming_room(&self, rooms: &mut [Room]) {
-        let largest = self.largest_rooms();
-        for (node, _) in self.changes().filter(|(node, _)| largest[node.index()] != self.empty[node.index()])
-        {
-            let mut room = largest[node.index()].clone();
-            let jobs: BTreeSet<usize> = self.tenants[node.index()].iter().map(|job| *job as usize).collect();
-            let for_ever = jobs.into_iter().filter(|job| self.job_tracker.jobs[*job].job.runs.is_none());
-            self.refill(node, &mut room, for_ever);
-            rooms[node.index()] = room;
-        }
+        reservation.at = opening.map_or(reservation.at, |step| step.at.min(reservation.at));
+        (reservation, can_start)
     }
 
     /// What is left of these rooms if a job of a kind has these places.
@@ -189,7 +166,8 @@ impl Central<'_> {
         self.has_room(first, self.kind_of(first), &rest, will_be_up).then_some(places)
     }
 
-    fn reservation(&self, job: usize) -> Reservation {
+    /// The first moment at which a job has room, if running jobs end as expected and these steps happen, and whether there is one.
+    fn first_room(&self, job: usize, steps: &[&NodeStep]) -> (Reservation, bool) {
         let now = self.job_tracker.load.at;
         // Jobs that never end are not among these.
         let ends =
@@ -209,28 +187,43 @@ impl Central<'_> {
         let lower: BTreeSet<usize> =
             tenants.filter(|other| self.is_below(self.kind_of(*other), kind)).collect();
         ends.retain(|(_, job)| !lower.contains(job));
-        let rooms_after = |ended: usize| {
-            let mut rooms = self.rooms.clone();
-            for job in ends[..ended].iter().map(|(_, job)| job).chain(&lower) {
+        let state = |at: Nanos| {
+            let (mut rooms, mut is_up) = (self.rooms.clone(), self.is_up.clone());
+            let ended = &ends[..ends.partition_point(|(end, _)| *end <= at)];
+            let gone = || ended.iter().map(|(_, job)| job).chain(&lower);
+            for job in gone() {
                 let record = &self.job_tracker.jobs[*job];
                 let demands = &self.workload.kinds[record.job.kind as usize].demands;
                 for (place, demand) in record.places.iter().zip(demands) {
                     rooms[place.node.index()].give_back(demand, &place.held);
                 }
             }
-            rooms
-        };
-        // The more jobs have ended, the more room there is.
-        let (mut too_few, mut enough) = (0, ends.len() + 1);
-        while enough - too_few > 1 {
-            let middle = too_few.midpoint(enough);
-            match self.has_room(job, kind, &rooms_after(middle), &self.is_up) {
-                true => enough = middle,
-                false => too_few = middle,
+            let gone = LazyCell::new(|| FxHashSet::from_iter(gone()));
+            let size =
+                |room: &Room| Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)));
+            for NodeStep { node, step, .. } in steps.iter().take_while(|step| step.at <= at) {
+                let Step::ProblemChanged(problem) = *step else {
+                    is_up[node.index()] = true;
+                    continue;
+                };
+                let mut room = self.workload.room(&self.problems[problem as usize].container, *node);
+                let jobs: BTreeSet<usize> =
+                    self.tenants[node.index()].iter().map(|job| *job as usize).collect();
+                self.refill(*node, &mut room, jobs.into_iter().filter(|job| !gone.contains(job)));
+                if size(&room) > size(&rooms[node.index()]) || !self.is_up[node.index()] {
+                    rooms[node.index()] = room;
+                }
             }
-        }
-        let at = ends.get(enough - 1).map_or(Nanos::MAX, |(at, _)| *at);
-        Reservation { at, rooms: rooms_after(ends.partition_point(|(end, _)| *end <= at)) }
+            Reservation { at, rooms, is_up }
+        };
+        let mut moments = Vec::from_iter(ends.iter().map(|(at, _)| *at).chain(steps.iter().map(|it| it.at)));
+        moments.order();
+        // Room only grows from one moment to the next, so few of them need a search.
+        let has_room = |it: &Reservation| self.has_room(job, kind, &it.rooms, &it.is_up);
+        let first = moments.get(moments.partition_point(|at| !has_room(&state(*at))));
+        let reservation = state(first.copied().unwrap_or(Nanos::MAX));
+        let can_start = first.is_some() || has_room(&reservation);
+        (reservation, can_start)
     }
 }
 

@@ -94,7 +94,7 @@ impl Central<'_> {
     }
 
     /// The nodes that events will change, each with the problem from then on.
-    pub(super) fn changes(&self) -> impl Iterator<Item = (ContainerId, &Arc<Instance>)> {
+    fn changes(&self) -> impl Iterator<Item = (ContainerId, &Arc<Instance>)> {
         self.steps.iter().filter_map(|NodeStep { node, step, .. }| match step {
             Step::ProblemChanged(problem) => Some((*node, &self.problems[*problem as usize])),
             _ => None,
@@ -102,7 +102,7 @@ impl Central<'_> {
     }
 
     /// For each node, the largest room that it has or will have. A drain can end, for example.
-    pub(super) fn largest_rooms(&self) -> Cow<'_, [Room]> {
+    fn largest_rooms(&self) -> Cow<'_, [Room]> {
         let size = |room: &Room| Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)));
         let mut rooms = Cow::Borrowed(&self.empty[..]);
         for (node, problem) in self.changes() {

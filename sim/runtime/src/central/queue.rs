@@ -64,7 +64,9 @@ impl Queue {
     /// A job of this kind has found no room.
     pub fn set_stuck(&mut self, kind: usize) {
         self.stuck.insert(kind);
-        self.ready.retain(|(_, ready)| *ready != kind);
+        if let Some((position, _)) = self.kinds[kind].first_key_value() {
+            self.ready.remove(&(*position, kind));
+        }
     }
 
     /// Jobs of this kind may find room again.

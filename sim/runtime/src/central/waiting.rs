@@ -14,8 +14,8 @@ use indexmap::IndexSet;
 
 use super::Central;
 
-/// How long the scheduler looks at a job that waits, so that it is clear which of several starts first.
-const TIME_PER_JOB: Nanos = MILLISECOND;
+/// How long the scheduler looks at a job that waits: just enough for tables to tell which of several starts first.
+const TIME_PER_JOB: Nanos = MILLISECOND / 1_000;
 
 /// A line of waiting jobs: their priority, and their kind if they must run near others, or others near them. While none of the jobs that
 /// they need runs, the line is passed over, since they may be waiting behind it.
