@@ -893,3 +893,13 @@ fn slips_in_amounts_budgets_and_selectors_are_refused() {
         assert!(ended.code == Some(2) && ended.error.contains(why), "{ended:?}");
     }
 }
+
+#[test]
+fn a_job_of_several_tasks_that_runs_at_another_time_must_still_fit() {
+    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {pools: {n: {count: 3, cpu: 8}}}, events: [{at: 1s, crash: n-0}],
+        workload: {order: listed, arrivals: {interval: 1h}, lifetime: 10min, jobs: {
+        mpi: {replicas: 3, together: true, demand: {cpu: 5}}, large: {replicas: 2, together: true, demand: {cpu: 8}}}}}";
+    let ended = Place::with(&[("it.yaml", text)]).run("ask lose n-0 -f it.yaml");
+    assert!(ended.code == Some(1) && ended.output.contains("mpi"), "{ended:?}");
+    assert!((ended.output + &ended.error).contains("`events` of the scenario are left out"));
+}

@@ -135,6 +135,11 @@ impl<'a> Cluster<'a> {
         let mut jobs = jobs.filter(is_there).collect_vec();
         let absent = moment::keep_fullest(&mut jobs, &mut plan);
         let jobs = jobs.into_iter().map(|job| Job { arrives: 0, runs: None, ..job }).collect();
+        if !plan.faults.is_empty() {
+            plan.notices.push(
+                "the `events` of the scenario are left out, so all of its nodes count as up".to_owned(),
+            );
+        }
         (plan.bidding, plan.network, plan.faults) =
             (Bidding::of_jobs(), Network::default(), Faults::default());
         plan.run.runtime = RuntimeKind::Virtual;
@@ -334,12 +339,8 @@ impl<'a> Cluster<'a> {
 
     /// The kinds of other times that fit nowhere without these nodes, even if all others are empty.
     fn stranded(&self, gone: &[ContainerId]) -> impl Iterator<Item = usize> {
-        let (workload, container) = (self.workload(), self.container());
-        let gone: BTreeSet<_> = gone.iter().collect();
-        let left = container.nodes().filter(|node| !gone.contains(node)).collect_vec();
-        let fits =
-            move |kind: &usize| moment::fits_empty_nodes(&workload.kinds[*kind], workload, container, &left);
-        self.absent.iter().copied().filter(move |kind| !fits(kind))
+        let fits = moment::fits_empty_nodes(&self.plan, gone);
+        self.absent.iter().copied().filter(move |kind| !fits(*kind))
     }
 
     /// How many pods run already. They are the first jobs of each run.

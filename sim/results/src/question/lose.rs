@@ -47,7 +47,7 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
             of: cluster.owner(kind).to_string(),
             count: 1,
             total: 1,
-            why: "comes at another time, and fits none of the other nodes".to_owned(),
+            why: "comes at another time, and does not fit on the remaining nodes".to_owned(),
             ..Group::default()
         });
         let stranded = stranded.collect_vec();

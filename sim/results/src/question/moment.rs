@@ -2,12 +2,14 @@
 //!
 //! If a job arrives each second and runs for three, a question is about three of them.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use huddle_problem::model::{Composition, Container, ContainerId, RequestId};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::wording::{count, counted, milliseconds};
-use huddle_problem::workload::{Demand, Job, Kind, Relation, Workload};
+use huddle_problem::workload::placement::{Shape, best_of_all};
+use huddle_problem::workload::{Job, Relation, Scorer, Workload};
 use itertools::Itertools;
 
 /// When a job ends if it starts at once. One that takes no time is still there when it arrives.
@@ -33,31 +35,28 @@ fn fullest_moment(jobs: &[Job], workload: &Workload, container: &Container) -> N
     loads.max().map_or(0, |(.., at)| at)
 }
 
-/// Whether each task of a kind fits one of some nodes if they are empty, and together they have enough for all tasks.
-pub fn fits_empty_nodes(
-    kind: &Kind,
-    workload: &Workload,
-    container: &Container,
-    nodes: &[ContainerId],
-) -> bool {
-    let fits = |(demand, task): (&Demand, u32)| {
-        let takes = |node| {
-            kind.base(container, node, RequestId(task)).is_some()
-                && workload.room(container, node).fits(demand)
+/// Tells for a kind whether one of its jobs fits if these nodes are gone and all others are empty.
+pub fn fits_empty_nodes<'p>(plan: &'p Plan, gone: &[ContainerId]) -> impl Fn(usize) -> bool + use<'p> {
+    let (workload, container) = (plan.workload().expect("a cluster has jobs"), &plan.instance.container);
+    let mut is_up = vec![true; container.len()];
+    gone.iter().for_each(|node| is_up[node.index()] = false);
+    // `shrink` asks this for many sets of nodes, and only jobs of several tasks need a search.
+    let empty = LazyCell::new(move || {
+        let workload = workload.with_counts();
+        let rooms = container.nodes().map(|node| workload.room(container, node)).collect_vec();
+        (Scorer::new(&workload, &plan.instance, 0), rooms)
+    });
+    move |number| {
+        let kind = &workload.kinds[number];
+        let [demand] = &kind.demands[..] else {
+            let found = best_of_all((0, number, &Shape::of(kind)), &empty.0, container, &empty.1, &is_up);
+            return found.places.is_some() || found.is_cut_short;
         };
-        nodes.iter().copied().any(takes)
-    };
-    // `shrink` asks this for many kinds and sets of nodes, and the first few nodes are nearly always enough.
-    let is_enough = |resource| {
-        let mut amounts = nodes.iter().map(|node| workload.amount(resource, container, *node));
-        let mut missing = kind.total(resource);
-        missing == 0
-            || amounts.any(|amount| {
-                missing = missing.saturating_sub(amount);
-                missing == 0
-            })
-    };
-    (0..workload.resources.len()).all(is_enough) && kind.demands.iter().zip(0..).all(fits)
+        let mut nodes = container.nodes().filter(|node| is_up[node.index()]);
+        nodes.any(|node| {
+            kind.base(container, node, RequestId(0)).is_some() && workload.room(container, node).fits(demand)
+        })
+    }
 }
 
 /// Leaves out the jobs that are not there at the fullest moment, and says so in a notice of the plan. Returns the kinds that have no
@@ -67,9 +66,7 @@ pub fn keep_fullest(jobs: &mut Vec<Job>, plan: &mut Plan) -> Vec<usize> {
         return Vec::new();
     };
     let container = &plan.instance.container;
-    let nodes = container.nodes().collect_vec();
-    let fits =
-        workload.kinds.iter().map(|kind| fits_empty_nodes(kind, workload, container, &nodes)).collect_vec();
+    let fits = (0..workload.kinds.len()).map(fits_empty_nodes(plan, &[])).collect_vec();
     let placed = jobs.iter().filter(|job| fits[job.kind as usize]).copied().collect_vec();
     let (all, at) = (jobs.len() as u64, fullest_moment(&placed, workload, container));
     let is_near = |it: &&Relation| matches!(it.composition, Composition::Same | Composition::Share(_));
