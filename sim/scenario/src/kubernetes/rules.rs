@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::workload::refusal::{TAINT, VOLUMES};
 use itertools::Itertools;
 
-use super::cluster::{Cluster, HOSTNAME, names};
+use super::cluster::{Cluster, HOSTNAME, ZONE, names};
 use super::kinds::{Kind, Workload};
 use super::object::{Expression, NodeTerm, PreferredNodes, Taint};
 use super::objects::Objects;
@@ -174,14 +174,28 @@ impl Writer<'_, '_> {
             }
         }
         if !reach.nodes.is_empty() {
-            self.marked(VOLUMES.trim_end_matches(':'), &reach.nodes, None);
+            // Each pod of a StatefulSet is a kind, and most have their disks in one of a few zones. So these share an attribute.
+            let nodes = self.cluster.nodes.iter().zip(&reach.nodes).filter(|(_, is_reached)| **is_reached);
+            let place = match nodes.map(|(node, _)| node).exactly_one() {
+                Ok(only) => Some(only.name),
+                Err(nodes) => nodes
+                    .map(|node| node.labels.get(ZONE).map(String::as_str))
+                    .all_equal_value()
+                    .ok()
+                    .flatten(),
+            };
+            self.marked_as(&format!("{VOLUMES}{}", place.unwrap_or(&self.kind.name)), &reach.nodes, None);
         }
     }
 
     /// For what no condition can express: an attribute of the nodes for which it holds.
     fn marked(&mut self, what: &str, nodes: &[bool], weight: Option<f64>) {
+        self.marked_as(&format!("{what}:{}", self.kind.name), nodes, weight);
+    }
+
+    fn marked_as(&mut self, name: &str, nodes: &[bool], weight: Option<f64>) {
         self.open.iter_mut().zip(nodes).for_each(|(open, holds)| *open &= *holds || weight.is_some());
-        let attribute = self.cluster.mark(&format!("{what}:{}", self.kind.name), nodes);
+        let attribute = self.cluster.mark(name, nodes);
         self.add_test("exists", &attribute, None, weight);
     }
 
