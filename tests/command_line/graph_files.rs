@@ -76,3 +76,14 @@ fn text_is_not_taken_for_a_missing_rank_or_position() {
     let said = validated("it.json", graph, geographic);
     assert!(said.contains("node `a` has the longitude 13,4"), "{said}");
 }
+
+#[test]
+fn latencies_of_edges_that_messages_do_not_take_are_named() {
+    let is_named =
+        |more| validated("it.csv", "source,target,latency\na,b,35ms\n", more).contains("only with `network");
+    assert!(
+        is_named("")
+            && !is_named("network: {latency: {attribute: latency}}")
+            && !is_named("network: {latency: 1ms}")
+    );
+}

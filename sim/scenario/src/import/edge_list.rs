@@ -117,7 +117,7 @@ fn read_line(
     let is_heading = |name: &str| {
         END_COLUMNS.as_flattened().iter().any(|column| column.eq_ignore_ascii_case(name.trim_matches('"')))
     };
-    if draft.is_empty() && is_heading(from) && is_heading(to) {
+    if draft.is_empty() && (is_heading(from) && is_heading(to) || [from, to] == ["\"V1\"", "\"V2\""]) {
         let (last_at, last) = words.last().unwrap_or((to_at, to));
         let heading = quoted(&text[at..last_at + last.len()]);
         let message = format!("found a heading, {heading}, but lines of edges have none");

@@ -129,6 +129,11 @@ pub fn read(at: &At, run_seed: u64) -> Option<Built> {
     }
     let container = builder?.build();
     super::comparable::notice_lookalikes(&container, at);
+    let has_latencies = || container.edges().iter().any(|edge| edge.attributes.contains_key("latency"));
+    if !at.document().get("network").is_some_and(|network| network.has("latency")) && has_latencies() {
+        let how = "messages take that long only with `network: {latency: {attribute: latency}}`";
+        at.findings.notice(format!("{}: edges have the attribute `latency`, but {how}", at.path()));
+    }
     Some(Built { doubtful, seed, ..container.into() })
 }
 

@@ -27,7 +27,7 @@ const MEAN: Key = Form::Duration.required().such_as(&["5ms"]);
 pub const LEAST: Key = Form::Duration.or("0ms").named("least", "the shortest duration");
 
 const NORMAL: Reader<Distribution> = reader! {
-    /// A normal distribution, cut off below.
+    /// A normal distribution; shorter draws count as `least`.
     Distribution::Normal("distribution.normal") {
         /// the mean
         mean = MEAN,
@@ -38,7 +38,7 @@ const NORMAL: Reader<Distribution> = reader! {
 };
 
 const LOG_NORMAL: Reader<Distribution> = reader! {
-    /// A log-normal distribution, cut off below.
+    /// A log-normal distribution; shorter draws count as `least`.
     Distribution::LogNormal("distribution.log_normal") {
         /// the median
         median = MEAN,

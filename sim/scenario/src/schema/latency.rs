@@ -11,6 +11,7 @@ use huddle_problem::random::sample_distribution;
 use super::distribution::{DRAWN, LEAST};
 use super::duration;
 use super::prelude::*;
+use super::workload::is_missing;
 
 /// The mean radius of the earth in kilometres (IUGG: (2a + b) / 3 of the GRS 80 ellipsoid).
 const EARTH_RADIUS_KM: f64 = 6_371.008_8;
@@ -153,7 +154,7 @@ fn from_distance(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
         ("latitude", &latitude, 90.0, "a latitude is in degrees, from -90 to 90"),
         ("longitude", &longitude, f64::MAX, "a longitude is in degrees, such as 13.4"),
     ] {
-        let is_empty = |value: &Value| value.as_text().is_some_and(|text| text.trim().is_empty());
+        let is_empty = |value: &Value| value.as_text().is_some_and(|text| is_missing(text.trim()));
         let fits =
             |value: &Value| is_empty(value) || number(value).is_some_and(|degrees| degrees.abs() <= most);
         if let Some((node, value)) = container.values(attribute).find(|(_, value)| !fits(value)) {

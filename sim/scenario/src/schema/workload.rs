@@ -3,6 +3,8 @@
 mod kind;
 mod table;
 
+pub(super) use table::is_missing;
+
 use std::collections::HashMap;
 use std::sync::Arc;
 

@@ -453,7 +453,7 @@ fn time(seconds: f64, verb: &str) -> Result<Nanos, Unfit> {
 const UNKNOWN: [&str; 5] = ["Unknown", "None", "None assigned", "UNLIMITED", "Partition_Limit"];
 
 /// Whether a cell says that it has no value, in the words of Slurm, pandas, R or a database.
-fn is_missing(text: &str) -> bool {
+pub fn is_missing(text: &str) -> bool {
     UNKNOWN.contains(&text)
         || ["", "nan", "nat", "na", "n/a", "<na>", "null"].contains(&&*text.to_lowercase())
 }
