@@ -416,7 +416,11 @@ impl Checker<'_> {
         let has_queues =
             self.plan.network.has_processing() || self.plan.network.impairment.least_bandwidth().is_some();
         let all = self.outcome.stays().sorted_by_key(|stay| (stay.started, stay.turns.start)).collect_vec();
-        // For each kind, the earlier stays.
+        // For each kind, the earlier stays that may still last, and all stays by their end.
+        let mut by_end: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
+        for stay in all.iter().sorted_by_key(|stay| stay.ended) {
+            by_end[self.outcome.jobs[stay.job as usize].job.kind as usize].push(stay);
+        }
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
         for (position, stay @ Stay { job, started, places, turns, .. }) in all.iter().enumerate() {
             let (Job { kind: number, entry, arrives, .. }, kind) =
@@ -454,8 +458,12 @@ impl Checker<'_> {
                             *started - it.ended < delay.max(queued) || it.ended >= unheard_since
                         };
                         let before = kinds.iter().filter(|_| delay > 0 || delays.is_some());
-                        let before = before.flat_map(|kind| &earlier[*kind as usize]);
-                        let ended = before.filter(|it| it.ended <= *started).filter(may_count);
+                        let ended = before.map(|kind| &by_end[*kind as usize]).flat_map(|stays| {
+                            stays[..stays.partition_point(|it| it.ended <= *started)]
+                                .iter()
+                                .rev()
+                                .take_while(may_count)
+                        });
                         let next = all[position..].iter().take_while(|it| it.started - *started < delay);
                         let next =
                             next.filter(|it| kinds.contains(&self.outcome.jobs[it.job as usize].job.kind));
@@ -477,7 +485,13 @@ impl Checker<'_> {
                     return Err(format!("job {job} starts on {name}, which `{key}` rules out"));
                 }
             }
-            earlier[number as usize].push(stay);
+            // Stays that are over leave whenever the list would have to grow.
+            let own = &mut earlier[number as usize];
+            if own.len() == own.capacity() {
+                own.retain(|it| it.ended >= *started);
+                own.reserve(own.len());
+            }
+            own.push(stay);
         }
         Ok(())
     }
