@@ -446,6 +446,6 @@ fn jobs_that_are_lost_are_not_said_to_wait() {
     let mut tab = browser.open(&run.page());
     for share in [0.9, 1.0] {
         go(&mut tab, share);
-        assert_eq!(numbers(&mut tab)[0].1, "of 3 jobs run, 3 lost for good");
+        assert_eq!(numbers(&mut tab)[0].1, "of 3 jobs run, 3 will never run again");
     }
 }

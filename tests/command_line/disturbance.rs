@@ -212,3 +212,12 @@ fn a_node_that_loses_one_of_its_resources_is_not_drained() {
     let screen = Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml").output;
     assert!(screen.contains("1 with too little gpu"), "{screen}");
 }
+
+#[test]
+fn a_reason_from_the_end_of_the_run_says_so() {
+    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {a: {cpu: 4}, b: {cpu: 4}}},
+        workload: {order: listed, jobs: {web: {replicas: 2, demand: {cpu: 4}}}}, events: [{at: 10s, crash: a}, {at: 1h, crash: b}]}";
+    let events = &crate::place::summary(text, "")["disturbed"]["events"];
+    let why = |event: usize| events[event]["unplaced"][0]["why"].as_str();
+    assert_eq!([why(0), why(1)], [Some("at the end, 0 of 2 nodes: 2 down"), Some("0 of 2 nodes: 2 down")]);
+}

@@ -298,3 +298,24 @@ fn nothing_runs_if_the_faults_of_a_later_scenario_cannot_happen() {
         "{ended:?}"
     );
 }
+
+#[test]
+fn a_refused_job_is_not_said_to_have_had_room_that_another_job_held() {
+    let text = |rest: &str| format!("version: 1\nname: it\nresources: {{cpu: {{}}}}\n{rest}");
+    let preempted = text(
+        "container: {nodes: {a: {cpu: 4}}}
+workload: {order: listed, jobs: {batch: {demand: {cpu: 4}}, report: {demand: {cpu: 2}}, urgent: {demand: {cpu: 2}, priority: 5}}}",
+    );
+    let broken = text(
+        "container: {nodes: {a: {cpu: 4}, b: {cpu: 4}, c: {cpu: 4}}, edges: [[a, b], [b, c], [a, c]]}
+workload: {order: listed, arrivals: {interval: 15s}, jobs: {train: {replicas: 3, together: true, demand: {cpu: 4}}, web: {demand: {cpu: 2}}}}
+bidding: {strategy: contract_net}
+events: [{at: 10s, crash: c}]",
+    );
+    for text in [preempted, broken] {
+        let told = Place::with(&[("it.yaml", &text)]).run("explain it.yaml 1").output;
+        assert!(told.contains("no node bid") && told.contains("with too little cpu"), "{told}");
+        let why = crate::place::summary(&text, "")["unplaced"].to_string();
+        assert!(why.contains("with too little cpu") && !why.contains("with room, but out of reach"), "{why}");
+    }
+}

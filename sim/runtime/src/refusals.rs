@@ -20,6 +20,8 @@ const FEW_KINDS: usize = 20;
 /// More kinds are looked at if their passes take no more steps than this together.
 const MOST_STEPS: usize = 10_000_000;
 
+const NO_MAJORITY: &str = "with room (but too many servers of the scheduler are down or cut off)";
+
 /// For each kind with jobs that have no place, what is wrong with all nodes: at the end or, if they have gained room, when the last was refused.
 pub fn refusals(
     plan: &Plan,
@@ -56,6 +58,7 @@ pub fn refusals(
     };
     let may_add_room = |step: &NodeStep| step.at <= at && !matches!(step.step, Step::Down { .. });
     let has_gained_room = outcome.jobs.iter().any(|record| record.state == JobState::Finished)
+        || !outcome.interrupted.is_empty()
         || schedule.is_some_and(|schedule| schedule.steps().iter().any(may_add_room));
     let total = |resource| workload.total(resource, before).max(workload.total(resource, nodes.container));
     let totals: Vec<u64> = (0..workload.resources.len()).map(total).collect();
@@ -82,16 +85,18 @@ pub fn refusals(
                 true => {
                     "with room when the last was refused, which the scheduler may have given away already"
                 }
-                false => "with room when the last was refused",
+                false => "with room when the last was refused (perhaps out of reach)",
             })
         } else if !waits[kind] && !found_no_room[kind] && is_complete {
             refusal.with_open_nodes(
                 "with room at the end of the run, but nobody looks after these jobs any more",
             )
+        } else if let Some(what) = unused_by_scheduler(plan, schedule, kind, at)
+            .filter(|what| !is_late && (is_complete || *what == NO_MAJORITY))
+        {
+            refusal.with_open_nodes(what)
         } else if is_late || !is_complete {
             refusal.with_open_nodes(Refusal::ROOM_AT_THE_END)
-        } else if let Some(what) = unused_by_scheduler(plan, schedule, kind, at) {
-            refusal.with_open_nodes(what)
         } else if workload.kinds[kind].demands.len() > 1 {
             refusal.with_open_nodes(match workload.kinds[kind].at_most_once {
                 true => {
@@ -171,13 +176,16 @@ fn unused_by_scheduler(
     let is_up = |node| schedule.is_none_or(|it| !it.is_down(node, at));
     let works =
         |link| is_up(container.target(link)) && schedule.is_none_or(|it| !it.is_cut(container, link, at, at));
-    let has_majority = |server: &ContainerId| {
+    let joined = |server: &ContainerId| {
         let joined = container.by_hops(*server, works).filter(|(node, _)| servers.contains(node));
-        is_up(*server) && joined.count() > servers.len() / 2
+        if is_up(*server) { joined.count() } else { 0 }
     };
-    if !servers.iter().any(has_majority) {
-        return Some("with room, but too many servers of the scheduler are down or cut off");
+    let most = servers.iter().map(joined).max()?;
+    if most <= servers.len() / 2 {
+        return Some(NO_MAJORITY);
     }
     let waits = "with room, but out of reach, or the job waits until its old node is heard again";
-    plan.workload()?.kinds[kind].at_most_once.then_some(waits)
+    // A server that has lost its disk can only vote together with all others.
+    let unelected = "with room (but out of reach, or the remaining servers cannot elect a leader)";
+    plan.workload()?.kinds[kind].at_most_once.then_some(waits).or((most < servers.len()).then_some(unelected))
 }

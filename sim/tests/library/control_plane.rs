@@ -481,6 +481,7 @@ fn a_burst_of_jobs_reaches_the_scheduler_without_any_timer() {
 fn jobs_that_wait_for_a_scheduler_without_a_majority_say_so() {
     let why = |crashed: u32| {
         let mut plan = plan(&["n0", "n1", "n2"], 4);
+        plan.run.until.time = 60 * SECOND;
         (0..crashed).for_each(|node| happens(&mut plan, SECOND / 2, Fault::Crash(ContainerId(node)), None));
         let outcome = run(&plan, 1);
         String::from_iter((0..4).filter_map(|job| Some(outcome.refusal(job)?.to_string())))

@@ -160,16 +160,30 @@ impl<'a> Moment<'a> {
                 // A framework that gives up returns its other hosts in the same moment.
                 let is_own = !plan.frameworks().is_empty()
                     && outcome.jobs[other.job as usize].job.kind == record.job.kind;
+                let takes_its_room =
+                    |it: &JobRecord| it.started == Some(moment) && it.turns.start == other.turns.end;
+                let leaves_later =
+                    || other.is_preempted && outcome.jobs.iter().skip(position).any(takes_its_room);
                 (other.started, other.job as usize) < (moment, position)
-                    && (other.ended > moment || other.ended == moment && is_own)
+                    && (other.ended > moment || other.ended == moment && (is_own || leaves_later()))
             }
         };
+        let mut counted = HashSet::from([job as u32]);
         for other in outcome.stays().filter(|other| other.job as usize != job && was_running(other)) {
+            counted.insert(other.job);
             let kind = outcome.jobs[other.job as usize].job.kind;
             for (place, demand) in other.places.iter().zip(&workload.kinds[kind as usize].demands) {
                 rooms[place.node.index()].keep([(demand, &place.held)].into_iter());
                 tasks.push((kind, place.node));
             }
+        }
+        // A job that has lost one node keeps its room on the others until they notice.
+        let open =
+            outcome.reservations.iter().filter(|it| it.from < moment && it.to.is_none_or(|to| to > moment));
+        for other in open.filter(|it| !counted.contains(&it.job)) {
+            let demands = &workload.kinds[outcome.jobs[other.job as usize].job.kind as usize].demands;
+            rooms[other.node.index()]
+                .keep(other.tasks.iter().map(|(task, held)| (&demands[usize::from(*task)], held)));
         }
         let made_room = |stay: &&Stay| {
             stay.is_preempted
@@ -402,6 +416,9 @@ impl<'a> Moment<'a> {
             }
             (None, _) if ControlPlane::is_meant(&plan.bidding.parameters) => {
                 "  The scheduler may not have heard of the job, or may have given this room away already.\n"
+            }
+            (None, _) if !is_known && !central::is_meant(plan) => {
+                "  Another job may have taken this room first, or these nodes were out of `reach`, or their bids were lost.\n"
             }
             (None, _) => "",
         };

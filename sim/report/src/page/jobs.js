@@ -130,7 +130,7 @@ function jobNumbers(time) {
   if (OUTAGES.length > 0) {
     const lost = outagesAt(time), again = MOVES.filter(({ at }) => at <= time), longest = again.reduce((most, { lost: since, at }) => Math.max(most, at - since), 0);
     const how = again.length === 0 || MOVES.length < lost ? "" : `; ${again.length === lost ? "all" : trimmed(again.length)} ran again${longest > 0 ? ` within ${timeText(longest)}` : " at once"}`;
-    const twice = COURSE.twice[sample] ?? 0, more = [[twice, "twice"], [waiting, HAS_LOST && gone === undefined ? "wait or are lost" : "wait"], [gone, "lost for good"]].filter(([count]) => count > 0).map(([count, what]) => `, ${roughly(time)}${trimmed(count)} ${what}`);
+    const twice = COURSE.twice[sample] ?? 0, more = [[twice, "twice"], [waiting, HAS_LOST && gone === undefined ? "wait or are lost" : "wait"], [gone, "will never run again"]].filter(([count]) => count > 0).map(([count, what]) => `, ${roughly(time)}${trimmed(count)} ${what}`);
     return [[roughly(time) + trimmed(running), `of ${counted(arrived, JOB)} run${more.join("")}`], [trimmed(lost), `${lost === 1 ? "time" : "times"} a ${JOB} lost its node${how}`], inUse];
   }
   const first = REFUSED_AT[0];
@@ -283,7 +283,7 @@ const movesTable = (moves, all, time) => table(["#job", "from", "to", "#after"],
 
 function inspectAll(time) {
   const parts = [element("h3", `At ${momentText(time)}`)];
-  const counts = Object.entries(countsAt(time)).map(([name, count]) => [`${JOB}s ${name}`, count]);
+  const counts = Object.entries(countsAt(time)).map(([name, count]) => [`${JOB}s ${name === "lost" ? "that get lost" : name}`, count]);
   if (hasJobs && FRAMEWORKS.length === 0) parts.push(facts(counts.filter(([, count]) => count > 0).map(([name, count]) => [name, roughly(time) + trimmed(count)])));
   for (const [name] of FRAMEWORKS) {
     const { now, ratio } = frameworkAt(name, time);

@@ -10,7 +10,6 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::workload::Workload;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome, Reservation, Stay};
-use huddle_problem::workload::refusal::Refusal;
 use huddle_record::jobs::{DisturbanceSummary, Disturbed, MOVES, Unplaced};
 use huddle_record::table::Columns;
 use huddle_runtime::faults::{FaultTimeline, news};
@@ -42,12 +41,15 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
         }
     }
     let listed = events.iter().sorted_by_key(|(_, hit)| Reverse(hit.len())).take(Disturbed::MOST_EVENTS);
-    let why = |kind, at: Option<Nanos>| {
-        let refusal =
-            refusal_at(plan, outcome, Some(&schedule), &reservations, kind, at.unwrap_or(outcome.quiet_at()));
-        // The job might have found this room a moment later.
-        let is_cut_short = at.is_none() && outcome.ended_at >= plan.run.until.time;
-        if is_cut_short { refusal.with_open_nodes(Refusal::ROOM_AT_THE_END) } else { refusal }.to_string()
+    let why = |stay: &Stay| {
+        let kind = outcome.jobs[stay.job as usize].job.kind as usize;
+        let refusal = |at| refusal_at(plan, outcome, Some(&schedule), &reservations, kind, at);
+        if let Some(at) = stay.settled {
+            return refusal(at).to_string();
+        }
+        let last = outcome.refusal(stay.job as usize).cloned().unwrap_or_else(|| refusal(outcome.quiet_at()));
+        let has_changed = schedule.steps().iter().any(|it| stay.ended < it.at && it.at <= outcome.ended_at);
+        if has_changed { format!("at the end, {last}") } else { last.to_string() }
     };
     let listed = listed.sorted_by_key(|(news, _)| news[0].at).map(|(news, hit)| DisturbanceSummary {
         at_ms: milliseconds(news[0].at),
@@ -170,21 +172,21 @@ pub(super) fn write_moves(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> 
     columns.csv_and_parquet(folder, MOVES)?.write(&outcome.interrupted)
 }
 
-/// The jobs of these outages that never ran again, by kind. `why` tells the reason for a kind, at the time when it was given up.
+/// The jobs of these outages that never ran again, by kind. `why` tells the reason for the first of a kind.
 fn unplaced(
     plan: &Plan,
     outcome: &JobsOutcome,
     schedule: &FaultTimeline,
     outages: &[&Stay],
-    why: impl Fn(usize, Option<Nanos>) -> String,
+    why: impl Fn(&Stay) -> String,
 ) -> Vec<Unplaced> {
-    let mut kinds: IndexMap<(usize, bool), (u64, Option<Nanos>)> = IndexMap::new();
+    let mut kinds: IndexMap<(usize, bool), (u64, &Stay)> = IndexMap::new();
     for stay in outages.iter().filter(|stay| stay.resumed().is_none()) {
         let record = &outcome.jobs[stay.job as usize];
         let framework = plan.frameworks().get(record.job.kind as usize);
         let is_orphan = framework.is_some_and(|framework| schedule.is_down(framework.entry, stay.ended));
         let is_forgotten = record.state == JobState::Lost && (stay.settled.is_none() || is_orphan);
-        kinds.entry((record.job.kind as usize, is_forgotten)).or_insert((0, stay.settled)).0 += 1;
+        kinds.entry((record.job.kind as usize, is_forgotten)).or_insert((0, stay)).0 += 1;
     }
     let forgotten = if !plan.frameworks().is_empty() {
         "its framework gave it back, or was lost"
@@ -194,8 +196,8 @@ fn unplaced(
         "the node that looked after it was lost, too"
     };
     let kinds = kinds.into_iter().sorted_by_key(|(_, (jobs, _))| Reverse(*jobs));
-    let unplaced = kinds.take(Disturbed::MOST_UNPLACED).map(|((kind, is_forgotten), (jobs, at))| {
-        let why = if is_forgotten { forgotten.to_owned() } else { why(kind, at) };
+    let unplaced = kinds.take(Disturbed::MOST_UNPLACED).map(|((kind, is_forgotten), (jobs, stay))| {
+        let why = if is_forgotten { forgotten.to_owned() } else { why(stay) };
         Unplaced { kind: workload(plan).kinds[kind].name.to_string(), jobs, why }
     });
     unplaced.collect()
