@@ -22,6 +22,7 @@ mod jobs;
 mod json;
 mod kubernetes;
 mod learn;
+mod like_central;
 mod networks;
 mod new;
 mod options;

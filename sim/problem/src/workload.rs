@@ -36,8 +36,8 @@ mod rule;
 use std::sync::Arc;
 
 use crate::model::{
-    Composition, CompositionCondition, Condition, Container, ContainerId, Request, RequestId, RequestNode,
-    TYPE_ATTRIBUTE, Value, amount,
+    Composition, CompositionCondition, Condition, Container, ContainerId, Enforce, Request, RequestId,
+    RequestNode, TYPE_ATTRIBUTE, Value, amount,
 };
 use crate::plan::{Distribution, Nanos};
 
@@ -84,6 +84,14 @@ pub struct Kind {
 }
 
 impl Kind {
+    /// For each hard condition that keeps its jobs near others, the positions of their kinds.
+    pub fn needs_nearby(&self) -> impl Iterator<Item = &[u32]> {
+        let is_near = |Relation { composition, enforce, .. }: &&Relation| {
+            matches!((composition, enforce), (Composition::Same | Composition::Share(_), Enforce::Hard))
+        };
+        self.relations.iter().filter(is_near).map(|relation| &relation.kinds[..])
+    }
+
     /// The conditions that relate the tasks of one job.
     fn between_tasks(&self) -> impl Iterator<Item = &CompositionCondition> {
         self.conditions.iter().filter_map(Condition::as_composition)

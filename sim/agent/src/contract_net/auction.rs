@@ -314,7 +314,7 @@ impl Step<'_> {
             });
             match affinities.is_plain(kind) {
                 true => keep_best(&mut auction.bids, &self.net.workload.kinds[kind], shape, container, lot),
-                false => keep_best_of_places(&mut auction.bids, kind, affinities),
+                false => keep_best_of_places(&mut auction.bids, kind, affinities, lot),
             }
         }
         self.answer_if_complete(position);

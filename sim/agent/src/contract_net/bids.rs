@@ -71,13 +71,7 @@ pub(super) fn keep_best(
     let most = shape.items.len() + 1;
     bids.order_by_key(|bid| (bid.item, bid.node));
     bids.dedup_by_key(|bid| (bid.item, bid.node));
-    bids.order_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node));
-    if let Some(Lot { seed, is_for_ties }) = lot {
-        bids.order_by_key(|bid| {
-            let do_credits_count = is_for_ties || bid.credits <= Some(BEST_LAST_RESORT);
-            (bid.item, do_credits_count.then_some(Reverse(bid.credits)), mix(seed ^ u64::from(bid.node.0)))
-        });
-    }
+    rank(bids, lot);
     // Most jobs are a single task.
     if shape.items.len() == 1 && kind.conditions.is_empty() {
         return bids.truncate(most);
@@ -101,6 +95,18 @@ pub(super) fn keep_best(
         values[position].1 += 1;
         values[position].1 <= most && !(is_apart && position >= most)
     });
+}
+
+/// Orders the bids on each item, the best first, or by lot.
+#[inline]
+pub(super) fn rank(bids: &mut Bids, lot: Option<Lot>) {
+    match lot {
+        None => bids.order_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node)),
+        Some(Lot { seed, is_for_ties }) => bids.order_by_key(|bid| {
+            let do_credits_count = is_for_ties || bid.credits <= Some(BEST_LAST_RESORT);
+            (bid.item, do_credits_count.then_some(Reverse(bid.credits)), mix(seed ^ u64::from(bid.node.0)))
+        }),
+    }
 }
 
 /// The attributes by which conditions relate an item to others, and whether all of them ask for different values. `None` if it matters which

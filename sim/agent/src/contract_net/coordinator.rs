@@ -10,7 +10,6 @@
 //!
 //! Jobs that run already when the run starts are here, too.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::ContainerId;
@@ -23,6 +22,7 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::bids::Bids;
+use super::bids::{Lot, rank};
 use super::claim_log::{Claim, Phase};
 use super::holding::Holding;
 use super::packet::Content;
@@ -41,8 +41,8 @@ const SILENT_LEASES: u64 = 30;
 pub struct Group {
     /// The job whose turn it is.
     placing: Option<u32>,
-    /// Those that wait for their turn, first come first.
-    queue: BTreeSet<u32>,
+    /// Those that wait for their turn, as (has been announced before, since when, job). So retries hold up no job that is new or has lost its node.
+    queue: BTreeSet<(bool, Nanos, u32)>,
     members: BTreeMap<u32, Member>,
     /// The running jobs that are known not to exclude each other, each with the `born` and the holder of its claim.
     accepted: BTreeSet<(u32, u32, ContainerId)>,
@@ -131,10 +131,10 @@ impl ContractNet {
     }
 }
 
-/// Keeps the two best bids in each combination of places, and of those without room one.
-pub(super) fn keep_best_of_places(bids: &mut Bids, kind: usize, affinities: &Affinities) {
+/// Keeps the two best bids in each combination of places, and of those without room one. With a `lot`, chance decides which.
+pub(super) fn keep_best_of_places(bids: &mut Bids, kind: usize, affinities: &Affinities, lot: Option<Lot>) {
     const MOST: usize = 2;
-    bids.order_by_key(|bid| (Reverse(bid.credits), bid.node));
+    rank(bids, lot);
     let mut counts: FxHashMap<SmallVec<[u32; 8]>, usize> = FxHashMap::default();
     let mut known: FxHashSet<ContainerId> = FxHashSet::default();
     bids.retain(|bid| {
@@ -192,7 +192,7 @@ impl Step<'_> {
         let known = self.node.groups.entry(group).or_default();
         let has_turn = *known.placing.get_or_insert(job) == job;
         if !has_turn {
-            known.queue.insert(job);
+            known.queue.insert((self.node.held.get(&job).is_some_and(Holding::is_retried), self.now, job));
         }
         has_turn
     }
@@ -210,7 +210,7 @@ impl Step<'_> {
                     break;
                 }
                 known.placing = None;
-                let Some(next) = known.queue.pop_first() else { break };
+                let Some((.., next)) = known.queue.pop_first() else { break };
                 if self.node.held.get(&next).is_some_and(Holding::queues) {
                     self.look_for_place(next);
                 }
@@ -227,6 +227,7 @@ impl Step<'_> {
             members.insert(job, Member { claim, ends, heard: self.now });
             self.accept(job, claim, group);
             self.try_others_again(job, group);
+            self.wake_dependants(job, group);
         }
     }
 
@@ -251,7 +252,25 @@ impl Step<'_> {
         for (other, held) in self.node.held.iter_mut().filter(waits) {
             if self.net.group(*other) == Some(group) {
                 held.queue(self.now);
-                known.queue.insert(*other);
+                known.queue.insert((true, self.now, *other));
+            }
+        }
+    }
+
+    /// A job has started. Those that must run near it might otherwise pause until it has ended. Only the first of each kind is woken, since they
+    /// may lack something else. If that one starts, it wakes the next.
+    fn wake_dependants(&mut self, job: u32, group: u32) {
+        let (net, started) = (self.net, self.net.job(job).kind);
+        let mut woken = FxHashSet::default();
+        for (other, held) in self.node.held.iter_mut().filter(|(_, held)| held.has_no_place()) {
+            if net.group(*other) != Some(group) {
+                continue;
+            }
+            let kind = net.job(*other).kind;
+            let mut needed = net.kind(*other).needs_nearby().flatten();
+            if needed.any(|needed| *needed == started || kind == started) && woken.insert(kind) {
+                held.queue(self.now);
+                self.node.groups.entry(group).or_default().queue.insert((true, self.now, *other));
             }
         }
     }

@@ -162,6 +162,16 @@ impl Holding {
         self.state == State::Queues
     }
 
+    /// Whether it has been announced since it arrived or lost its node.
+    pub(super) fn is_retried(&self) -> bool {
+        self.announced > 0
+    }
+
+    /// Whether it found no place, and waits for its next try.
+    pub(super) fn has_no_place(&self) -> bool {
+        self.state == State::Pauses && self.bids.is_empty()
+    }
+
     /// Whether it found no place, and nothing but other jobs can change that.
     pub(super) fn waits_for_ever(&self) -> bool {
         self.state == State::Pauses && self.due == Nanos::MAX

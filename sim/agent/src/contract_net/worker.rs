@@ -99,7 +99,7 @@ impl ContractNet {
     }
 
     /// The jobs of lower priorities that must leave a node so that it can take a job of one task. `None` if there is room, or if that is no help.
-    /// A node does not know how many jobs of a kind run elsewhere, and takes it that all do.
+    /// A node does not know how many jobs of a kind run elsewhere, and takes it that all `replicas` do, or else only those that it runs itself.
     pub(super) fn victims(&self, node: &Node, job: u32) -> Option<Victims> {
         let kind = self.kind(job);
         let has_place =
@@ -125,7 +125,10 @@ impl ContractNet {
         lower.order_by_key(|(job, _)| (Reverse(self.kind(*job).priority), *job));
         let mut room =
             Candidate { net: self, node, room: node.room.clone(), kind: self.job(job).kind as usize };
-        Victims::among(&mut room, &lower, &self.workload, |kind| self.workload.kinds[kind].replicas)
+        let here = |kind: usize| lower.iter().filter(|(_, other)| *other == kind).count() as u32;
+        Victims::among(&mut room, &lower, &self.workload, |kind| {
+            self.workload.kinds[kind].replicas.max(here(kind))
+        })
     }
 
     /// A bid for which jobs must leave. It is lower than all others, and the lower the more is lost: one step for each of their number, more for

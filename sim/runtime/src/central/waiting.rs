@@ -6,10 +6,10 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use huddle_problem::model::{Composition, ContainerId, Enforce};
+use huddle_problem::model::ContainerId;
 use huddle_problem::order::Ordered;
 use huddle_problem::plan::{MILLISECOND, Nanos};
-use huddle_problem::workload::{Relation, WhenFull, Workload};
+use huddle_problem::workload::{WhenFull, Workload};
 use indexmap::IndexSet;
 
 use super::Central;
@@ -39,11 +39,7 @@ pub(super) fn lines(workload: &Workload) -> Vec<Line> {
 
 /// For each condition that keeps a kind near jobs of other kinds, these kinds.
 pub(super) fn needed_nearby(workload: &Workload, kind: usize) -> impl Iterator<Item = &[u32]> {
-    let is_near = |Relation { composition, enforce, .. }: &&Relation| {
-        matches!((composition, enforce), (Composition::Same | Composition::Share(_), Enforce::Hard))
-    };
-    let near = workload.kinds[kind].relations.iter().filter(is_near);
-    near.map(|relation| &relation.kinds[..]).filter(move |kinds| !kinds.contains(&(kind as u32)))
+    workload.kinds[kind].needs_nearby().filter(move |kinds| !kinds.contains(&(kind as u32)))
 }
 
 impl Central<'_> {

@@ -18,6 +18,9 @@ use crate::contract_net::packet::{self, Content, Route};
 use crate::contract_net::worker::{BEST_LAST_RESORT, Worker};
 use crate::contract_net::{AuctionId, Bid, ContractNet, JobEvent, Outlook, Step};
 
+/// The pause of a job that finds no room doubles so many times.
+const DOUBLINGS: u16 = 3;
+
 /// With priorities, a waiting job is announced so many times after the last job has ended. By then, all other waiting jobs have tried, too.
 const TRIES_AFTER_LAST_END: u16 = 4;
 
@@ -408,14 +411,18 @@ impl Step<'_> {
     fn try_next(&mut self, job: u32, refused: ContainerId) {
         let (net, now, others) = (self.net, self.now, self.others(job));
         let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let mut may_miss_room = false;
         if net.scorer(self.node.problem).affinities().is_plain(net.job(job).kind as usize) {
             holding.bids.retain(|bid| bid.node != refused);
         } else {
+            // Only two bids of each place were kept, so other nodes there may still have free room.
+            let had_room = |bid: &Bid| bid.node == refused && bid.credits > Some(BEST_LAST_RESORT);
+            may_miss_room = holding.announced < net.attempts && holding.bids.iter().any(had_room);
             // Its bid may be the only sign of its place, which still counts for a `spread`.
             holding.bids.iter_mut().filter(|bid| bid.node == refused).for_each(|bid| bid.credits = None);
         }
         let workers = net.choose(self.node.problem, job, &holding.bids, &others);
-        if !workers.is_empty() {
+        if workers.first().is_some_and(|worker| !(worker.preempts && may_miss_room)) {
             holding.attempts = holding.attempts.saturating_add(1);
             return self.offer(job, workers);
         }
@@ -454,8 +461,15 @@ impl Step<'_> {
         self.world.tell(job, JobEvent::Waits);
         holding.turn(State::Pauses, now);
         holding.bids.clear();
-        let doublings = holding.announced.min(3);
-        let next = if may_change { now + (net.pause << doublings) } else { Nanos::MAX };
+        let mut pause = net.pause << holding.announced.min(DOUBLINGS);
+        // The first pauses are drawn. Otherwise jobs that arrived together would all try at the same times, with room free in between.
+        if holding.announced <= net.attempts.saturating_add(DOUBLINGS) {
+            pause -= below(
+                pause / 2 + 1,
+                draw(net.seed, Purpose::Pause, job.into(), !u64::from(holding.announced)),
+            );
+        }
+        let next = if may_change { now + pause } else { Nanos::MAX };
         self.wake(job, next);
     }
 }
