@@ -186,3 +186,19 @@ fn a_node_remembers_the_end_of_a_task_even_if_it_has_lost_an_earlier_copy_long_b
     );
     assert_eq!(summary(&text, "")["disturbed"]["repeated"], 0);
 }
+
+#[test]
+fn a_cut_that_is_shorter_than_the_patience_of_the_detector_restarts_no_auction() {
+    let text = "{version: 1, name: it, container: {nodes: {a: {type: h}, b: {type: h}, c: {type: h}}, edges: [[a, b], [b, c]]},
+        request: {nodes: {x: {type: t}}}, mapping: {t: h}, network: {latency: 3ms, detector: {interval: 100ms, lost_after: 10s}},
+        events: [{at: 1ms, partition: c, lasts: 4s}]}";
+    let bids = |text: &str| {
+        let place = Place::with(&[("it.yaml", text)]);
+        let summary = place.run("run --no-charts --format json --events csv it.yaml").json_lines().remove(0);
+        let events =
+            std::fs::read_to_string(place.path(summary["output"].as_str().unwrap()).join("events.csv"));
+        events.unwrap().lines().filter(|line| line.contains(",bid,")).count()
+    };
+    let calm = bids(&text.replace("lasts: 4s", "lasts: 1ms"));
+    assert!(calm > 0 && bids(text) == calm && bids(&text.replace("lasts: 4s", "lasts: 20s")) > calm);
+}

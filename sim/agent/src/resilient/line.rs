@@ -97,8 +97,9 @@ impl<M: Clone> ReliableLine<M> {
 
     /// Declares the neighbour lost if it is overdue. Returns whether it was.
     pub fn give_up_overdue(&mut self, timing: &Timing, now: Nanos) -> bool {
-        let is_silent = now <= timing.declare_until && self.mutual_at.saturating_add(timing.lost_after) < now;
-        let is_deaf = timing.probe_until > 0 && self.attempts > self.attempts_most;
+        let is_overdue = self.mutual_at.saturating_add(timing.lost_after) < now;
+        let is_silent = is_overdue && now <= timing.declare_until;
+        let is_deaf = is_overdue && timing.probe_until > 0 && self.attempts > self.attempts_most;
         if !self.usable || !(is_silent || is_deaf) {
             return false;
         }
