@@ -223,3 +223,42 @@ events: [{at: 25s, crash: c, lasts: 20s}]
         assert!(moments.contains(ended), "{ended} is not among {moments:?}");
     }
 }
+
+/// The summary of a run in which entities follow a trace between two nodes.
+fn traced(rows: impl Iterator<Item = String>, gap: &str) -> serde_json::Value {
+    let text = format!(
+        "{{version: 1, name: it, container: {{nodes: {{west: {{x: 0, y: 0}}, east: {{x: 1000, y: 0}}}}}},
+        entities: {{car: {{trace: {{file: it.csv{gap}}}}}}}, clusters: {{leaders: all}}}}"
+    );
+    let place = Place::with(&[
+        ("it.yaml", &text),
+        ("it.csv", &format!("time,entity,x,y\n{}", String::from_iter(rows))),
+    ]);
+    place.run("run --no-charts --format json it.yaml").json_lines().remove(0)
+}
+
+#[test]
+fn a_gap_as_long_as_the_steps_of_a_trace_with_dates_keeps_all_legs() {
+    let rows = (0..=100)
+        .map(|step| format!("2024-05-01T08:00:{:04.1}Z,a,{},0\n", f64::from(step) / 10.0, step * 10));
+    assert_eq!(traced(rows, ", gap: 100ms")["km"], 1.0);
+}
+
+#[test]
+fn ways_of_centuries_in_all_are_summed_up_and_rows_without_a_date_are_named() {
+    let summary = traced((0..12).map(|car| format!("0,{car},0,0\n1714550400,{car},10,0\n")), "");
+    assert_eq!(summary["no_leader_ms"], 0.0);
+    assert!(summary["notices"].to_string().contains("without a real date"), "{summary}");
+}
+
+#[test]
+fn a_map_that_is_too_large_to_be_flat_gets_a_notice() {
+    let notices = |north: f64| {
+        let text = format!(
+            "{{version: 1, name: it, container: {{nodes: {{a: {{latitude: 52, longitude: 13}}, b: {{latitude: {north}, longitude: 13}}}}}},
+            entities: {{car: {{way: [[0s, 0, 0], [1s, 1, 0]]}}}}, clusters: {{leaders: all}}}}"
+        );
+        summary(&text, "")["notices"].to_string()
+    };
+    assert!(notices(60.0).contains("flat") && !notices(52.5).contains("flat"));
+}

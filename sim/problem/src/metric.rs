@@ -161,7 +161,7 @@ static GROUPS: &[Group] = &[
         metric("agreement", "agreement", Share, More, "the share of nodes that agree on the final stitching of their component"),
         metric("stitched", "stitched", Count, More, "how many request nodes are stitched").computed(stitched),
         metric("messages_per_edge", "messages per link", Number, Less, "messages by links between nodes").or_none("there are no links"),
-        metric("hops", "hops", Count, Less, "the longest causal chain of messages"),
+        metric("hops", "hops", Count, Less, "the longest causal chain of messages; with faults, it includes acknowledgements and probes"),
         metric("retained_max", "bids held by a node", Count, Less, "the most bids that a node held"),
     ]),
     Group("frameworks", Section::Frameworks, "the metrics of each framework, by name", &[]),

@@ -122,7 +122,8 @@ impl Plan {
         let is_fixed = !matches!(self.bidding.start, Start::All(time) if !time.is_constant())
             && self.network.latency.is_constant()
             && self.network.processing.is_constant()
-            && self.network.impairment.is_absent()
+            && !self.network.impairment.is_unreliable()
+            && self.network.impairment.held_back().is_none()
             && self
                 .network
                 .impairment

@@ -15,7 +15,7 @@ use huddle_problem::mobility::Leaders;
 use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
-use huddle_problem::wording::counted;
+use huddle_problem::wording::{self, counted};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation};
 use huddle_problem::workload::refusal::{Check, Refusal};
 use huddle_problem::workload::{Demand, Rule, WHOLE, WhenFull, Workload};
@@ -184,6 +184,13 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
     let no_heartbeats = is_silent.then(|| {
         "Nothing can fail in this run, so nodes send no heartbeats. In a real cluster, these would add to the traffic.".to_owned()
     });
+    let has_long_tail = ControlPlane::is_meant(&plan.bidding.parameters)
+        && !is_silent
+        && outcome.quiet_at() / 2 > outcome.ended_at;
+    let long_tail = has_long_tail.then(|| {
+        let [last, end] = [outcome.quiet_at(), outcome.ended_at].map(|at| wording::milliseconds(milliseconds(at)));
+        format!("Heartbeats went on until {last}, although the last job or event was at {end}. They raise the messages per job, and lower the mean traffic.")
+    });
     let container = &plan.instance.container;
     let is_apart = container.len() > 1 && container.directed_links() == 0 && !outcome.jobs.is_empty();
     let no_links = (is_apart && !huddle_runtime::central::is_meant(plan)).then(|| {
@@ -217,6 +224,7 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         beyond_reach(plan, outcome),
         no_preemption,
         no_heartbeats,
+        long_tail,
         no_links,
         overtakes,
         unseen_by_clusters(plan)

@@ -24,8 +24,9 @@ pub fn summarise(container: &Container, mobility: &Mobility, outcome: &MobilityO
     // An interrupted run has not followed all of them.
     let entities = &mobility.entities[..outcome.terms.len()];
     let km = entities.iter().map(|entity| entity.metres()).sum::<f64>() / 1e3;
-    let obeyed: Nanos = outcome.terms.iter().flatten().map(|term| term.to - term.from).sum();
-    let on_the_way: Nanos = entities.iter().map(|entity| entity.takes()).sum();
+    // A large fleet is on its way for more nanoseconds than 64 bits can count.
+    let obeyed: u128 = outcome.terms.iter().flatten().map(|term| u128::from(term.to - term.from)).sum();
+    let on_the_way: u128 = entities.iter().map(|entity| u128::from(entity.takes())).sum();
     let undone = hand_offs.windows(2).filter(|pair| is_undone(&pair[0], &pair[1])).count();
     let leader_of = container.nodes().zip(outcome.clusters[0].leader_of.iter());
     let record = |hand_off: &HandOff| HandOffRecord {
@@ -44,7 +45,7 @@ pub fn summarise(container: &Container, mobility: &Mobility, outcome: &MobilityO
         undone: (!hand_offs.is_empty()).then_some(undone as f64 / hand_offs.len() as f64),
         dead_leader_ms: milliseconds(outcome.under_dead_leader),
         two_leaders_ms: milliseconds(outcome.under_two_leaders),
-        no_leader_ms: milliseconds(on_the_way - obeyed),
+        no_leader_ms: (on_the_way - obeyed) as f64 / 1e6,
         election_messages: outcome.messages,
         hand_offs: hand_offs.iter().map(record).collect(),
     }

@@ -122,5 +122,5 @@ fn shared(terms: &[Vec<Term>], spans: &[Vec<(Nanos, Nanos)>]) -> Nanos {
         let spans = spans.get(term.leader.index()).into_iter().flatten();
         spans.map(|(from, to)| term.to.min(*to).saturating_sub(term.from.max(*from))).sum::<Nanos>()
     };
-    terms.iter().flatten().map(in_term).sum()
+    terms.iter().flatten().map(in_term).fold(0, Nanos::saturating_add)
 }

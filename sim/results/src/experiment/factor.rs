@@ -86,6 +86,7 @@ impl Levels {
     ///
     /// let count = |text| Levels::parse(text).unwrap().len();
     /// assert_eq!(count("1ms..5ms/1ms"), Some(5)); // a range with steps
+    /// assert_eq!(count("10kB/s..30kB/s/10kB/s"), Some(3));
     /// assert_eq!(count("0.0..0.5"), None); // a range to draw from
     /// assert_eq!(count("{uniform: [1ms, 9ms]},5ms"), Some(2)); // a list
     /// assert_eq!(count("../a.csv,../b.csv"), Some(2)); // a range needs a number on both sides of the dots
@@ -97,7 +98,9 @@ impl Levels {
         let text = text.trim();
         let range = text.split_once("..").filter(|(low, rest)| is_numeric(low) && is_numeric(rest));
         if let Some((low, rest)) = range {
-            let (high, step) = rest.split_once('/').map_or((rest, None), |(high, step)| (high, Some(step)));
+            // A unit can have a slash, too: `kB/s`.
+            let slash = rest.match_indices('/').map(|(at, _)| at).find(|at| !rest[at + 1..].starts_with('s'));
+            let (high, step) = slash.map_or((rest, None), |at| (&rest[..at], Some(&rest[at + 1..])));
             return Self::range(low, high, step);
         }
         let list = split(text, ',').map(str::to_owned).collect_vec();

@@ -48,7 +48,9 @@ pub fn enter(
             }
             jobs.push(Job { runs: Some(ran), ..leg });
             let left = leg.runs.map(|runs| runs - ran);
-            leg = Job { arrives: term.from, runs: left, entry: term.leader, ..leg };
+            let estimate =
+                leg.estimate.map(|all| if all == Nanos::MAX { all } else { all.saturating_sub(ran) });
+            leg = Job { arrives: term.from, runs: left, estimate, entry: term.leader, ..leg };
         }
         jobs.push(leg);
     }

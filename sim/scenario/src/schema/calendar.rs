@@ -3,7 +3,7 @@
 //! A log of Monday and one of Tuesday begin a day apart. A log of another year begins with the run.
 
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime, NaiveTime};
-use huddle_problem::plan::Nanos;
+use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::wording::milliseconds;
 use huddle_problem::workload::{Source, Workload};
 use itertools::Itertools;
@@ -16,6 +16,17 @@ pub const CALENDAR: f64 = 1e8;
 /// Rounds seconds to whole microseconds.
 pub fn in_micros(seconds: f64) -> f64 {
     (seconds * 1e6).round() / 1e6
+}
+
+/// The seconds from the first time of a file to another one. Dates are not exact to more than a microsecond.
+pub fn seconds_since(first: f64, time: f64) -> f64 {
+    if first > CALENDAR { in_micros(time - first) } else { time - first }
+}
+
+/// A remark if the times of a file span more than 30 years. A receiver without a signal writes the time 0, or a day in 1980.
+pub fn lacks_date(span: Nanos) -> Option<&'static str> {
+    let is_mixed = span / SECOND > 30 * 365 * 86_400;
+    is_mixed.then_some("the times span decades; look for rows without a real date")
 }
 
 /// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5`, `2024-05-01 12:00` or, with a zone, `2024-05-01 12:00:00+02:00` or `…+02`.

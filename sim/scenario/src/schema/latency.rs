@@ -81,7 +81,9 @@ pub fn read(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
 fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
     let ByAttribute { attribute, unit, default } = at.strictly(ByAttribute::read)?;
     let name = quoted(&attribute);
-    if let (Some(overlay), None, None) = (at.sibling("overlay"), shortcuts, default) {
+    let has_shortcuts = |it: &Container| (0..it.directed_links() as LinkId).any(|link| it.is_shortcut(link));
+    let overlay = at.sibling("overlay").filter(|_| at.container().is_none_or(has_shortcuts));
+    if let (Some(overlay), None, None) = (overlay, shortcuts, default) {
         let hint = "give `overlay` a `latency`, or `network.latency` a `default`";
         return overlay.fail(format!("shortcuts have no attribute {name}"), hint);
     }

@@ -8,6 +8,9 @@ use crate::schema::prelude::*;
 /// The mean radius of the Earth, in metres.
 const EARTH_RADIUS: f64 = 6_371_008.8;
 
+/// A map that stretches distances by a larger share gets a notice.
+const MOST_STRETCH: f64 = 0.02;
+
 /// How the attributes of nodes become places on a plane.
 pub struct Plane {
     /// Where each node stands, in metres.
@@ -54,6 +57,19 @@ impl Plane {
             let [low, high] = around(if width(around(180.0)) < width(around(0.0)) { 180.0 } else { 0.0 });
             plane.middle = Some([0, 1].map(|axis| (low[axis] + high[axis]) / 2.0));
             plane.places = degrees.iter().map(|degrees| plane.project((*degrees)?)).collect();
+            let width_at = |latitude: f64| libm::cos(latitude.to_radians());
+            let error = |latitude| (width_at(low[0].midpoint(high[0])) / width_at(latitude) - 1.0).abs();
+            // A line of latitude is longer than the great circle between its ends, by about this share.
+            let detour = ((high[1] - low[1]).to_radians()
+                * libm::sin(high[0].abs().max(low[0].abs()).to_radians()))
+            .powi(2)
+                / 24.0;
+            if error(low[0]).max(error(high[0])).max(detour) > MOST_STRETCH {
+                let percent = MOST_STRETCH * 100.0;
+                at.findings.notice(format!(
+                    "the nodes are too far apart for the flat map on which entities move: some distances are wrong by more than {percent} %"
+                ));
+            }
         } else {
             let hint = "give nodes `x` and `y` in metres, or `latitude` and `longitude` in small letters";
             return at.fail("no container node has a place, so that entities cannot hear any", hint);

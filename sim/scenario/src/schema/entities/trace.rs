@@ -14,7 +14,7 @@ use indexmap::{IndexMap, IndexSet};
 use super::{NamedWay, Plane};
 use crate::import::cells::{check_closed, has_values, rows};
 use crate::import::scanner::Mistake;
-use crate::schema::calendar::{CALENDAR, moment};
+use crate::schema::calendar::{CALENDAR, lacks_date, moment, seconds_since};
 use crate::schema::prelude::*;
 use crate::source;
 
@@ -105,7 +105,10 @@ impl Trace {
             let (points, advice) = (counted(dropped, "point"), if is_fcd { "" } else { advice });
             format!("{points} left out, since the same entity is somewhere else at that time{advice}")
         });
-        for remark in [column, dropped, far_away(&ways, plane), self.never_there(&ways)].into_iter().flatten()
+        let last = ways.iter().filter_map(|(_, way)| way.last()).map(|point| point.at).max().unwrap_or(0);
+        let undated = lacks_date(last).map(str::to_owned);
+        for remark in
+            [column, dropped, undated, far_away(&ways, plane), self.never_there(&ways)].into_iter().flatten()
         {
             at.findings.notice(format!("{}: {remark}", file.path()));
         }
@@ -332,7 +335,7 @@ impl Stops<'_> {
         let mut dropped = 0;
         // A time is at most two centuries after the first one.
         let point = |(time, place): (f64, Point)| WayPoint {
-            at: ((time - first) * SECOND as f64).round() as Nanos,
+            at: (seconds_since(first, time) * SECOND as f64).round() as Nanos,
             place,
         };
         let ways = self.by_entity.into_iter().map(|(name, stops)| {

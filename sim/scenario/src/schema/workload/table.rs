@@ -12,7 +12,7 @@ use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
 use super::kind::{self, WEIGHT_MAX, WORTH_MAX};
 use crate::import::cells::{Cell, check_closed, has_values, rows, separator};
 use crate::import::scanner::locator;
-use crate::schema::calendar::{CALENDAR, in_micros, moment};
+use crate::schema::calendar::{CALENDAR, in_micros, lacks_date, moment, seconds_since};
 use crate::schema::duration::in_nanos;
 use crate::schema::prelude::*;
 use crate::schema::resources::{demand, find_resource};
@@ -311,8 +311,7 @@ impl Table<'_> {
             .unwrap_or_default();
         list.date = Some(first).filter(|first| *first > CALENDAR);
         for (job, arrives, line) in jobs {
-            let later = if first > CALENDAR { in_micros(arrives - first) } else { arrives - first };
-            let Some(arrives) = in_nanos(later * SECOND as f64) else {
+            let Some(arrives) = in_nanos(seconds_since(first, arrives) * SECOND as f64) else {
                 // Either line may be the wrong one, and then all others would be named, too.
                 wrong.push((
                     line,
@@ -321,6 +320,9 @@ impl Table<'_> {
                 break;
             };
             list.jobs.push(Listed { arrives, ..job });
+        }
+        if let Some(remark) = lacks_date(list.jobs.iter().map(|job| job.arrives).max().unwrap_or(0)) {
+            self.at.findings.notice(format!("{}: {remark}, such as line {earliest}", self.at.path()));
         }
         if !is_of_slurm && let Some(time) = short_time {
             let notice = "is read as minutes and seconds, as in Slurm; write hours and minutes as `08:30:00`";
