@@ -678,7 +678,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.node.news.len() > FEW_UPDATES && self.now >= self.node.unanswered_since.saturating_add(time)
     }
 
-    /// Whether it saves its reports for the next beacon of the leader. Otherwise traffic would grow with the square of an outage.
+    /// Whether it puts off its reports until the next beacon of the leader. Otherwise traffic would grow with the square of an outage.
     fn is_cut_off(&self) -> bool {
         self.is_watchful() && self.has_backlog(self.net.times.not_ready)
     }
@@ -691,8 +691,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     fn report(&mut self, leaves: bool) {
         self.node.reported += 1;
-        let is_saved = !leaves && self.is_cut_off();
-        if let Some(leader) = self.node.leader.filter(|_| !is_saved) {
+        let is_put_off = !leaves && self.is_cut_off();
+        if let Some(leader) = self.node.leader.filter(|_| !is_put_off) {
             let Node { id, incarnation, reported: number, problem, orders, ref news, .. } = *self.node;
             let report =
                 Report { node: id, incarnation, number, problem, orders, leaves, news: news.clone() };
@@ -702,7 +702,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let may_be_lost = self.is_watchful() || self.net.reliability.is_some() && times < MOST_REPEATS;
         if may_be_lost && !self.node.news.is_empty() && at <= self.now {
             let pause = (REPEAT << times.min(10)).min(self.net.times.heartbeat);
-            self.node.repeats = (self.now + pause, times + u32::from(!is_saved));
+            self.node.repeats = (self.now + pause, times + u32::from(!is_put_off));
             self.set(self.now + pause, Alarm::Repeat);
         }
     }

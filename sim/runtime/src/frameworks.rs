@@ -85,9 +85,7 @@ impl Frameworks {
         };
         let most_in_the_end = |framework: &Framework| {
             let (Some(faults), end) = (faults, FaultTimeline::END) else { return u32::MAX };
-            let works = |link| {
-                !faults.is_cut(container, link, end, end) && !faults.is_down(container.target(link), end)
-            };
+            let works = |link| faults.carries(container, link, end);
             let left = in_reach(framework, &works).into_iter().filter(|node| !faults.is_down(*node, end));
             left.map(|node| hosts_on(framework, &faults.final_problem().container, node))
                 .fold(0, u32::saturating_add)

@@ -174,8 +174,7 @@ fn unused_by_scheduler(
     let servers =
         Some(ControlPlane::servers(&plan.bidding.parameters, container)).filter(|it| !it.is_empty())?;
     let is_up = |node| schedule.is_none_or(|it| !it.is_down(node, at));
-    let works =
-        |link| is_up(container.target(link)) && schedule.is_none_or(|it| !it.is_cut(container, link, at, at));
+    let works = |link| schedule.is_none_or(|it| it.carries(container, link, at));
     let joined = |server: &ContainerId| {
         let joined = container.by_hops(*server, works).filter(|(node, _)| servers.contains(node));
         if is_up(*server) { joined.count() } else { 0 }

@@ -21,8 +21,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::bids::Bids;
-use super::bids::{Lot, rank};
+use super::bids::{Bids, Lot, rank};
 use super::claim_log::{Claim, Phase};
 use super::holding::Holding;
 use super::packet::Content;

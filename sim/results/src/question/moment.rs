@@ -49,7 +49,8 @@ pub fn fits_empty_nodes<'p>(plan: &'p Plan, gone: &[ContainerId]) -> impl Fn(usi
     move |number| {
         let kind = &workload.kinds[number];
         let [demand] = &kind.demands[..] else {
-            let found = best_of_all((0, number, &Shape::of(kind)), &empty.0, container, &empty.1, &is_up);
+            let (scorer, rooms) = &*empty;
+            let found = best_of_all((0, number, &Shape::of(kind)), scorer, container, rooms, &is_up);
             return found.places.is_some() || found.is_cut_short;
         };
         let mut nodes = container.nodes().filter(|node| is_up[node.index()]);

@@ -129,10 +129,7 @@ impl History {
             let to = times.get(position + 1).copied().unwrap_or(ends).min(ends);
             let leads =
                 |node: ContainerId| leader_of[node.index()] == Some(node) && !schedule.is_down(node, *from);
-            let is_open = |link| {
-                !schedule.is_down(container.target(link), *from)
-                    && !schedule.is_cut(container, link, *from, *from)
-            };
+            let is_open = |link| schedule.carries(container, link, *from);
             for node in container.nodes().filter(|node| leads(*node)) {
                 let mut near = container.by_hops(node, is_open).take_while(|(_, far)| *far <= hops.into());
                 if near.any(|(other, _)| other != node && leads(other)) {

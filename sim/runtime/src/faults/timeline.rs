@@ -95,6 +95,11 @@ impl FaultTimeline {
         self.links.get(&pair).is_some_and(|outages| outages.overlap(from, to))
     }
 
+    /// Whether a link works at a moment, and the node to which it leads is up.
+    pub fn carries(&self, container: &Container, link: LinkId, at: Nanos) -> bool {
+        !self.is_cut(container, link, at, at) && !self.is_down(container.target(link), at)
+    }
+
     /// When a link is down.
     pub fn cuts(&self, container: &Container, link: LinkId) -> &[(Nanos, Nanos)] {
         self.links.get(&link.min(container.reverse(link))).map_or(&[], Outages::spans)

@@ -89,10 +89,7 @@ impl WorkingHosts {
             (self.phases[position], &self.instance.container, self.latest.lock());
         latest.take_if(|phase| phase.from != from);
         let phase = latest.get_or_insert_with(|| {
-            let is_open = |link| {
-                !self.faults.is_cut(container, link, from, from)
-                    && !self.faults.is_down(container.target(link), from)
-            };
+            let is_open = |link| self.faults.carries(container, link, from);
             let reached = container.by_hops(self.entry, is_open).map(|(node, _)| node.index());
             Phase { from, reached: reached.collect() }
         });

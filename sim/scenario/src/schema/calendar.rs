@@ -25,8 +25,7 @@ pub fn seconds_since(first: f64, time: f64) -> f64 {
 
 /// A remark if the times of a file span more than 30 years. A receiver without a signal writes the time 0, or a day in 1980.
 pub fn lacks_date(span: Nanos) -> Option<&'static str> {
-    let is_mixed = span / SECOND > 30 * 365 * 86_400;
-    is_mixed.then_some("the times span decades; look for rows without a real date")
+    (span / SECOND > 30 * 365 * 86_400).then_some("the times span decades; look for rows without a real date")
 }
 
 /// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5`, `2024-05-01 12:00` or, with a zone, `2024-05-01 12:00:00+02:00` or `…+02`.

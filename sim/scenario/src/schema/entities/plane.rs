@@ -57,14 +57,7 @@ impl Plane {
             let [low, high] = around(if width(around(180.0)) < width(around(0.0)) { 180.0 } else { 0.0 });
             plane.middle = Some([0, 1].map(|axis| (low[axis] + high[axis]) / 2.0));
             plane.places = degrees.iter().map(|degrees| plane.project((*degrees)?)).collect();
-            let width_at = |latitude: f64| libm::cos(latitude.to_radians());
-            let error = |latitude| (width_at(low[0].midpoint(high[0])) / width_at(latitude) - 1.0).abs();
-            // A line of latitude is longer than the great circle between its ends, by about this share.
-            let detour = ((high[1] - low[1]).to_radians()
-                * libm::sin(high[0].abs().max(low[0].abs()).to_radians()))
-            .powi(2)
-                / 24.0;
-            if error(low[0]).max(error(high[0])).max(detour) > MOST_STRETCH {
+            if stretch(low, high) > MOST_STRETCH {
                 let percent = MOST_STRETCH * 100.0;
                 at.findings.notice(format!(
                     "the nodes are too far apart for the flat map on which entities move: some distances are wrong by more than {percent} %"
@@ -105,6 +98,15 @@ impl Plane {
     pub fn is_on_earth(&self) -> bool {
         self.middle.is_some()
     }
+}
+
+/// The largest share by which a flat map gets distances wrong, between its corners in degrees.
+fn stretch(low: [f64; 2], high: [f64; 2]) -> f64 {
+    let ([south, west], [north, east]) = (low.map(f64::to_radians), high.map(f64::to_radians));
+    let error = |latitude| (libm::cos(south.midpoint(north)) / libm::cos(latitude) - 1.0).abs();
+    // A line of latitude is longer than the great circle between its ends, by about this share.
+    let detour = ((east - west) * libm::sin(north.abs().max(south.abs()))).powi(2) / 24.0;
+    error(south).max(error(north)).max(detour)
 }
 
 /// A longitude that means the same, and differs from another one by at most 180 degrees.
