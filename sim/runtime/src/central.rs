@@ -43,7 +43,7 @@ use std::io;
 use std::sync::Arc;
 
 use huddle_agent::control_plane::ControlPlane;
-use huddle_problem::model::{Container, ContainerId, Instance};
+use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::order::Order as _;
 use huddle_problem::order::Ordered;
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
@@ -644,19 +644,7 @@ impl Central<'_> {
     }
 
     fn search(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> Best {
-        self.search_in((&self.instance.container, &self.scorer), job, kind, rooms, is_up)
-    }
-
-    /// The same in any version of the container.
-    fn search_in(
-        &self,
-        (container, scorer): (&Container, &Scorer),
-        job: usize,
-        kind: usize,
-        rooms: &[Room],
-        is_up: &[bool],
-    ) -> Best {
-        best_of_all((job, kind, &self.shapes[kind]), scorer, container, rooms, is_up)
+        best_of_all((job, kind, &self.shapes[kind]), &self.scorer, &self.instance.container, rooms, is_up)
     }
 
     /// Gives back what a job has.

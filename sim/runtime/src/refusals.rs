@@ -96,7 +96,7 @@ pub fn refusals(
         {
             refusal.with_open_nodes(what)
         } else if is_late || !is_complete {
-            refusal.with_open_nodes(Refusal::ROOM_AT_THE_END)
+            refusal.with_open_nodes("with room at the end of the run")
         } else if workload.kinds[kind].demands.len() > 1 {
             refusal.with_open_nodes(match workload.kinds[kind].at_most_once {
                 true => {

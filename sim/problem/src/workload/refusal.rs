@@ -95,9 +95,6 @@ impl Refusal {
     /// How many of the nearest nodes are named.
     pub const MOST_MISSES: usize = 3;
 
-    /// What nodes with room are called if nobody has looked for a place since they have it.
-    pub const ROOM_AT_THE_END: &str = "with room at the end of the run";
-
     /// Finds out why no node takes a job of a kind; of several tasks, for the one that fits the fewest nodes.
     pub fn new(workload: &Workload, scorer: &Scorer, kind: usize, nodes: &Nodes, tally: &Tally) -> Self {
         let number = kind;

@@ -7,7 +7,7 @@ use std::cell::LazyCell;
 use std::sync::Arc;
 
 use huddle_problem::model::{ContainerId, Instance, RequestId};
-use huddle_problem::workload::placement::Best;
+use huddle_problem::workload::placement::{Best, best_of_all};
 use huddle_problem::workload::{Room, Scorer};
 use itertools::Itertools;
 
@@ -139,7 +139,9 @@ impl Central<'_> {
                     Scorer::new(self.workload, problem, self.seed),
                     empty_rooms(self.workload, &problem.container),
                 );
-                self.search_in((&problem.container, &scorer), 0, number, &rooms, &is_up).places.is_some()
+                best_of_all((0, number, &self.shapes[number]), &scorer, &problem.container, &rooms, &is_up)
+                    .places
+                    .is_some()
             },
         )
     }

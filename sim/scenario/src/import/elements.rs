@@ -97,9 +97,10 @@ impl Element<'_> {
             (name, _) if by_position => name.parse().ok().map(ContainerId::at),
             (name, at) => {
                 // In Python, 2.0 is the node 2, and rows of pandas turn whole numbers into such ends.
-                let is_number =
-                    matches!(self.get(key), Some(RawValue::Number(_))) && draft.find(name).is_none();
-                let whole = name.strip_suffix(".0").filter(|_| is_number).and_then(|name| draft.find(name));
+                let is_float = |_: &&str| {
+                    matches!(self.get(key), Some(RawValue::Number(_))) && draft.find(name).is_none()
+                };
+                let whole = name.strip_suffix(".0").filter(is_float).and_then(|name| draft.find(name));
                 whole.or_else(|| draft.end(name, at, || self.path(key)))
             }
         });
