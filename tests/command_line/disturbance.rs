@@ -221,3 +221,36 @@ fn a_reason_from_the_end_of_the_run_says_so() {
     let why = |event: usize| events[event]["unplaced"][0]["why"].as_str();
     assert_eq!([why(0), why(1)], [Some("at the end, 0 of 2 nodes: 2 down"), Some("0 of 2 nodes: 2 down")]);
 }
+
+#[test]
+fn a_finished_job_gets_no_permits_when_a_node_that_claimed_it_is_reached_again() {
+    for seconds in 61..=63 {
+        let text = format!(
+            "{{version: 1, name: it, container: {{pools: {{n: {{count: 4, cpu: 4}}}}, generate: {{topology: complete}}}}, resources: {{cpu: {{}}}},
+            workload: {{order: listed, jobs: {{ledger: {{demand: {{cpu: 1}}, at_most_once: true, lifetime: 30s}}}}}}, network: {{latency: 5ms}},
+            events: [{{at: 10s, partition: n-3, lasts: {seconds}s}}], bidding: {{strategy: contract_net}}}}"
+        );
+        for seed in 0..4 {
+            let found = crate::place::summary(&text, &format!("--seed {seed}"));
+            assert_eq!(found["disturbed"]["repeated"].as_u64().unwrap_or(0), 0, "{seconds} s, seed {seed}");
+        }
+    }
+}
+
+#[test]
+fn a_job_may_run_again_if_a_node_is_drained_before_it_hears_of_the_end() {
+    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: [[a, b]]}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {pair: {replicas: 2, together: true, demand: {cpu: 1}, lifetime: 10s}}},
+        bidding: {strategy: contract_net}, network: {latency: 50ms}, events: [{at: 10.22s, drain: b, lasts: 5s}]}";
+    let ended = crate::place::Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+}
+
+#[test]
+fn a_spread_over_two_places_holds_while_the_first_job_of_one_is_on_its_way() {
+    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 8, zone: a}, b: {cpu: 8, zone: b}}, edges: [[a, b]]}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {web: {replicas: 6, demand: {cpu: 1}, where: [spread: {attribute: zone, skew: 1, places: 2}]}}},
+        bidding: {strategy: {central: {at: a}}}, network: {latency: 5ms, duplication: 0.01}}";
+    let ended = crate::place::Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+}

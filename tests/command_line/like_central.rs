@@ -75,3 +75,36 @@ fn jobs_that_arrive_together_do_not_all_sleep_at_the_same_time() {
     let waited = by_bidding(2, jobs, "")["time_to_place_ms"]["p99"].as_f64().unwrap();
     assert!(waited < 120_000.0, "{waited} ms");
 }
+
+#[test]
+fn a_short_job_that_is_woken_by_its_partner_starts_once() {
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 12, cpu: 4}}, generate: {topology: ring}}, resources: {cpu: {}},
+        network: {latency: 50ms}, bidding: {strategy: {contract_net: {reach: all}}},
+        workload: {when_full: wait, arrivals: {rate: 0.4}, until: {jobs: 1000}, jobs: {web: {demand: {cpu: 2}, lifetime: 3s},
+        probe: {demand: {cpu: 1}, lifetime: 20ms, where: [same: {jobs: [web]}]}}}}";
+    let summary = summary(text, "--seed 1");
+    assert_eq!(summary["awards"]["made"], summary["jobs"]["finished"]);
+}
+
+#[test]
+fn a_job_that_has_lost_its_node_has_its_turn_before_new_ones() {
+    let jobs = "order: listed, arrivals: {interval: 1s}, jobs: {db: {replicas: 3, running: [a-0, b-0, c-0], demand: {cpu: 2}, where: [diff: {}]},
+        task: {replicas: 100, demand: {cpu: 0.1}, where: [diff: {jobs: [db]}]}}";
+    let summary =
+        by_bidding(4, jobs, r#"--set network.latency=15ms --set events=[{"at":"5s","drain":"a-0"}]"#);
+    assert!(summary["disturbed"]["median_outage_ms"].as_f64().unwrap() < 4_000.0, "{}", summary["disturbed"]);
+}
+
+#[test]
+fn a_zone_that_is_down_counts_for_no_spread_although_a_node_there_could_not_run_the_job() {
+    let text = "{version: 1, name: it, resources: {cpu: {}}, bidding: {strategy: contract_net},
+        container: {nodes: {b: {zone: b, cpu: 8, any: 1}, c: {zone: c, cpu: 8, any: 1}, a: {zone: a, cpu: 8, any: 1}, gpu: {zone: a, any: 1, taint: 1}},
+        edges: [[a, b], [b, c], [a, c], [gpu, a], [gpu, b]]}, workload: {order: listed, when_full: wait, jobs: {web: {replicas: 6,
+        running: [a, a, b, b, c, c], demand: {cpu: 1}, where: [not_exists: {attribute: taint}, spread: {attribute: zone, skew: 1, over: any}]}}}}";
+    for (crash, waiting) in [(r#"{"zone":"a"}"#, 0), (r#""a""#, 2)] {
+        for strategy in ["central", "contract_net"] {
+            let options = format!(r#"--strategy {strategy} --set events=[{{"at":"5s","crash":{crash}}}]"#);
+            assert_eq!(summary(text, &options)["jobs"]["waiting"], waiting, "{options}");
+        }
+    }
+}

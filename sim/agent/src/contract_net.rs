@@ -45,7 +45,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_problem::event::{MessageKind, Topic};
-use huddle_problem::model::{Container, ContainerId, Credits, Instance, Value};
+use huddle_problem::model::{Container, ContainerId, Instance, Value};
 use huddle_problem::order::Ordered;
 use huddle_problem::parameter::{ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes, whole};
 use huddle_problem::plan::{Nanos, SECOND};
@@ -797,14 +797,18 @@ impl ContractNet {
         let shared = (!is_alone).then(|| Arc::new(room.clone()));
         let mut bids = Bids::new();
         for (item, tasks) in shape.items.iter().enumerate() {
-            if shape.alike[item] < item
-                || !tasks.iter().all(|task| scorer.may_run(kind, usize::from(*task), id))
-            {
+            if shape.alike[item] < item {
                 continue;
             }
-            let credits: Option<Credits> = scorer.bid(job as usize, kind, tasks, id, room);
-            let credits =
-                credits.or_else(|| self.victims(node, job).map(|victims| self.last_resort(&victims)));
+            let credits = if tasks.iter().all(|task| scorer.may_run(kind, usize::from(*task), id)) {
+                let usual = scorer.bid(job as usize, kind, tasks, id, room);
+                usual.or_else(|| self.victims(node, job).map(|victims| self.last_resort(&victims)))
+            } else if scorer.affinities().spreads_over(kind, id).any(|counts| counts) {
+                // It only shows that its place is still there.
+                None
+            } else {
+                continue;
+            };
             if credits.is_some() || is_related {
                 bids.push(Bid {
                     item: item as u16,

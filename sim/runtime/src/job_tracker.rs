@@ -31,6 +31,7 @@ pub struct JobTracker {
     amounts: Vec<(Nanos, ContainerId, Demand)>,
     interrupted: Vec<Stay>,
     forgotten: Vec<(u32, ContainerId, Nanos)>,
+    started_again: Option<(u32, Nanos)>,
     /// Which nodes look after a job that waits.
     waiting: BTreeSet<(u32, ContainerId)>,
     /// The jobs in `interrupted`, each with the position of its last stay.
@@ -82,6 +83,7 @@ impl JobTracker {
             amounts: Vec::new(),
             interrupted: Vec::new(),
             forgotten: Vec::new(),
+            started_again: None,
             waiting: BTreeSet::new(),
             has_run: FxHashMap::default(),
             has_hosts: false,
@@ -180,7 +182,9 @@ impl JobTracker {
                 match self.jobs[job].state {
                     JobState::Waiting => {}
                     JobState::Running => self.interrupt(job),
-                    JobState::Finished => return,
+                    JobState::Finished => {
+                        return self.started_again = self.started_again.or(Some((job as u32, now)));
+                    }
                     // On the other side of a partition it was given up.
                     _ => self.load.waiting += 1,
                 }
@@ -586,6 +590,7 @@ impl JobTracker {
             jobs,
             interrupted: self.interrupted,
             forgotten: self.forgotten,
+            started_again: self.started_again,
             reservations,
             amounts: self.amounts,
             course,

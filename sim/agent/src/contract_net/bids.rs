@@ -23,7 +23,7 @@ pub struct Bid {
     pub node: ContainerId,
     /// How often it has restarted without memory.
     pub incarnation: u16,
-    /// What it bids. `None` if it has no room, but counts for conditions between jobs.
+    /// What it bids. `None` if it cannot take the job, but counts for conditions between jobs.
     pub credits: Option<Credits>,
     /// The way to the node; the next step is last.
     pub way: Route,

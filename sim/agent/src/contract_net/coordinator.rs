@@ -40,13 +40,21 @@ const SILENT_LEASES: u64 = 30;
 pub struct Group {
     /// The job whose turn it is.
     placing: Option<u32>,
-    /// Those that wait for their turn, as (has been announced before, since when, job). So retries hold up no job that is new or has lost its node.
-    queue: BTreeSet<(bool, Nanos, u32)>,
+    /// Those that wait for their turn, as (why, since when, job).
+    queue: BTreeSet<(Urgency, Nanos, u32)>,
     members: BTreeMap<u32, Member>,
     /// The running jobs that are known not to exclude each other, each with the `born` and the holder of its claim.
     accepted: BTreeSet<(u32, u32, ContainerId)>,
     /// A running job that an older one excludes, and when to look for another place for it.
     misplaced: Option<(u32, Nanos)>,
+}
+
+/// Why a job needs a turn, in the order in which jobs get one.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Urgency {
+    LostItsNode,
+    IsNew,
+    IsRetried,
 }
 
 #[cfg(test)]
@@ -191,7 +199,7 @@ impl Step<'_> {
         let known = self.node.groups.entry(group).or_default();
         let has_turn = *known.placing.get_or_insert(job) == job;
         if !has_turn {
-            known.queue.insert((self.node.held.get(&job).is_some_and(Holding::is_retried), self.now, job));
+            known.queue.extend(self.node.held.get(&job).map(|held| (held.urgency(), self.now, job)));
         }
         has_turn
     }
@@ -251,7 +259,7 @@ impl Step<'_> {
         for (other, held) in self.node.held.iter_mut().filter(waits) {
             if self.net.group(*other) == Some(group) {
                 held.queue(self.now);
-                known.queue.insert((true, self.now, *other));
+                known.queue.insert((Urgency::IsRetried, self.now, *other));
             }
         }
     }
@@ -269,7 +277,11 @@ impl Step<'_> {
             let mut needed = net.kind(*other).needs_nearby().flatten();
             if needed.any(|needed| *needed == started || kind == started) && woken.insert(kind) {
                 held.queue(self.now);
-                self.node.groups.entry(group).or_default().queue.insert((true, self.now, *other));
+                self.node.groups.entry(group).or_default().queue.insert((
+                    Urgency::IsRetried,
+                    self.now,
+                    *other,
+                ));
             }
         }
     }

@@ -23,6 +23,7 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::claim_log::{Claim, Phase};
+use super::coordinator::Urgency;
 use super::neighbour::GUARDS;
 use super::packet::{Content, Route};
 use super::permit::Permits;
@@ -162,9 +163,13 @@ impl Holding {
         self.state == State::Queues
     }
 
-    /// Whether it has been announced since it arrived or lost its node.
-    pub(super) fn is_retried(&self) -> bool {
-        self.announced > 0
+    /// Why it needs a turn in its group.
+    pub(super) fn urgency(&self) -> Urgency {
+        match (self.announced, self.is_new) {
+            (0, false) => Urgency::LostItsNode,
+            (0, true) => Urgency::IsNew,
+            _ => Urgency::IsRetried,
+        }
     }
 
     /// Whether it found no place, and waits for its next try.
@@ -191,8 +196,9 @@ impl Holding {
         workers
     }
 
+    /// Begins another state. A timer that was set in the last one has no meaning in it.
     fn turn(&mut self, state: State, now: Nanos) {
-        (self.state, self.since) = (state, now);
+        (self.state, self.since, self.due) = (state, now, Nanos::MAX);
     }
 }
 

@@ -94,6 +94,8 @@ pub enum Content {
     Permit(Nanos),
     /// Gives back the permits that the sender has asked for up to this time.
     Waive(Nanos),
+    /// Tells a voter that the job has finished.
+    Done(Claim),
     /// The job must leave this node, since one that excludes it was there before.
     Move,
     /// The job had to leave for one of a higher priority. The receiver, which coordinates its group, places it again.
@@ -136,9 +138,12 @@ impl Content {
             Self::Refused(_) | Self::Move | Self::TakeBack => MessageKind::Refused,
             Self::GiveBack => MessageKind::GiveBack,
             Self::Returned { .. } => MessageKind::Returned,
-            Self::Ask(_) | Self::Permit(_) | Self::Waive(_) | Self::AskTime | Self::Time(_) => {
-                MessageKind::Permit
-            }
+            Self::Ask(_)
+            | Self::Permit(_)
+            | Self::Waive(_)
+            | Self::Done(_)
+            | Self::AskTime
+            | Self::Time(_) => MessageKind::Permit,
         }
     }
 
@@ -158,6 +163,7 @@ impl Content {
             Self::Ask(_) => "may it run here?".to_owned(),
             Self::Permit(_) => "it may run".to_owned(),
             Self::Waive(_) => "it may run elsewhere".to_owned(),
+            Self::Done(_) => "it has finished".to_owned(),
             Self::Move => "it must leave".to_owned(),
             Self::TakeBack => "it had to leave, place it again".to_owned(),
         }
@@ -168,6 +174,7 @@ impl Content {
         match self {
             Self::Award(award) => 4 + award.workers.iter().map(Worker::wire_bytes).sum::<usize>(),
             Self::Accepted(..) => CLAIM + 8,
+            Self::Done(_) => CLAIM,
             Self::Refused(_) => 5,
             Self::Reserve(reserve) => 12 + reserve.tasks.len() * 2 + reserve.counts_from.map_or(0, |_| 8),
             Self::Reserved(held, time) => {
@@ -289,6 +296,7 @@ impl Step<'_> {
             Content::Ask(sent) => self.permit((from, back), job, version, sent),
             Content::Permit(sent) => self.permitted((from, back), job, version, sent),
             Content::Waive(sent) => self.waived(from, job, sent),
+            Content::Done(claim) => self.told_of_end(job, claim),
             Content::Move => self.must_move(job, version),
             Content::TakeBack => self.take_back(job, version),
         }

@@ -2,7 +2,7 @@
 //!
 //! Three *voters* are fixed with the job: the node where it arrives, and its first two neighbours. A node runs the job only with permits of most
 //! of them, and stops it when they run out. A voter permits one node at a time, for a lease. So where it reaches fewer than two, the job stands
-//! still.
+//! still. When it has finished, voters are told, and permit it no more.
 //!
 //! Long after the last fault, permits are not renewed any more, so that a run can end. A job still needs them to start: a cut may last for
 //! ever, and the job may run on its other side.
@@ -16,6 +16,7 @@ use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
 use smallvec::{SmallVec, smallvec};
 
+use super::claim_log::Claim;
 use super::holding::Holding;
 use super::packet::{Content, Route};
 use super::{ContractNet, Rule, Step};
@@ -156,7 +157,7 @@ impl Step<'_> {
         let is_taken = last.is_some_and(|last| last.to != to);
         // It may have permitted another one before it lost its memory.
         let may_have_forgotten = self.node.incarnation > 0 && now < self.node.started + lease;
-        if !is_taken && !may_have_forgotten {
+        if !is_taken && !may_have_forgotten && !self.node.over.contains_key(&job) {
             let asked = last.map_or(sent, |last| last.asked.max(sent));
             self.node.permits.insert(job, Grant { to, asked, until: now + lease });
             self.post(from, Some(back), job, attempt, Content::Permit(sent));
@@ -179,6 +180,25 @@ impl Step<'_> {
             let way = permits.by_voter.remove(&voter).map(|(_, way)| way);
             self.post(voter, way, job, 0, Content::Waive(now));
         }
+    }
+
+    /// A job has finished here. A node that has claimed it beyond a cut might otherwise get permits before it hears of that.
+    pub(super) fn tell_voters_of_end(&mut self, job: u32, claim: Claim) {
+        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        for (voter, (_, way)) in std::mem::take(&mut holding.permits.by_voter) {
+            if voter != self.node.id {
+                self.post(voter, Some(way), job, claim.version, Content::Done(claim));
+            }
+        }
+    }
+
+    /// A job that this node has permitted has finished. Other nodes only need to know that if the job is in the log.
+    pub(super) fn told_of_end(&mut self, job: u32, claim: Claim) {
+        if self.node.claims.get(job).is_some() {
+            return self.hear(job, claim, None);
+        }
+        self.end(job);
+        self.let_go(job);
     }
 
     /// A node gives back its permit. If it has asked again since then, this message is late.

@@ -222,7 +222,14 @@ impl Affinities {
     pub fn sort_of_node(&self, kind: usize, node: ContainerId) -> impl Iterator<Item = u32> {
         let wish = self.wishes[kind].as_ref().map(|wishes| wishes[node.index()]);
         let places = self.kinds[kind].iter().map(move |affinity| affinity.places.of(node));
+        let places = places.chain(self.spreads_over(kind, node).map(u32::from));
         places.chain(wish.into_iter().flat_map(|Wish { avoided, met }| [avoided, met]))
+    }
+
+    /// For each `spread` of a kind, whether it counts the place of a node. That node need not be one that may run its jobs.
+    pub fn spreads_over(&self, kind: usize, node: ContainerId) -> impl Iterator<Item = bool> {
+        let spreads = self.kinds[kind].iter().filter(|affinity| matches!(affinity.sort, Sort::Spread(_)));
+        spreads.map(move |affinity| affinity.counted.as_ref().is_none_or(|counted| counted[node.index()]))
     }
 
     /// Of so many nodes that may run a job, the best one is taken. In large clusters, the scheduler of Kubernetes looks at no others.

@@ -191,11 +191,13 @@ pub struct JobsOutcome {
     pub interrupted: Vec<Stay>,
     /// Jobs that waited on a node when it lost its memory, each with that node and the time.
     pub forgotten: Vec<(u32, ContainerId, Nanos)>,
+    /// The first job that started once more after it had finished, and when. Its record does not show that.
+    pub started_again: Option<(u32, Nanos)>,
     /// All reservations, in runs with faults.
     pub reservations: Vec<Reservation>,
     /// The amounts that nodes have from a moment on, by resource in millionths, where events change them.
     pub amounts: Vec<(Nanos, ContainerId, Demand)>,
-    /// The course of the run: an even selection of at most [`JobsOutcome::MOST_LOADS`] moments, and the last one.
+    /// The course of the run: at most [`JobsOutcome::MOST_LOADS`] moments, and the last one.
     pub course: Vec<Load>,
     /// What each node had free at the end.
     pub rooms: Vec<Room>,

@@ -6,7 +6,7 @@
 //! | `one_state` | every job ended in one state, and its times and nodes fit that state |
 //! | `nothing_leaks` | at the end, nodes lack exactly what running jobs hold; beyond a cut that never heals, a job may have another copy |
 //! | `placed_whole` | when a job starts, all of its tasks have room |
-//! | `never_twice` | no task has room on two nodes some time after the last fault, unless a scheduler on a node misses heartbeats; none of a job that may run at most once ever has. Room that several tasks gave back before they could start does not count |
+//! | `never_twice` | no task has room on two nodes some time after the last fault, unless a scheduler on a node misses heartbeats; none of a job that may run at most once ever has. Room that several tasks gave back before they could start does not count. If nothing fails, no job starts after it has finished |
 //! | `stays_put` | a running job stops only when a node of it is gone or has less than before, takes a job of a higher priority, or when another copy runs |
 //! | `none_is_lost` | a job that runs or waits is only lost with most of the nodes that knew it, or with most servers of a control plane |
 //! | `fits_others` | a job that is placed starts only where its conditions on other jobs allow it, unless something has just failed |
@@ -224,14 +224,24 @@ impl Checker<'_> {
 
     /// Room that is not given back is known to stay taken until `end`.
     fn never_twice(&self, end: Nanos) -> Result<(), String> {
+        // Lost heartbeats can make a scheduler evict a job at any time, and its node may not hear of that for long.
+        let has_losses = self.plan.network.impairment.worst_loss() > 0.0;
+        let misses_heartbeats = self.has_servers() && has_losses;
+        // With priorities, nodes watch each other, too. A job whose end they do not confirm runs again.
+        let has_events = |schedule: &FaultTimeline| schedule.has_outages() || schedule.problems().len() > 1;
+        let may_repeat = self.network.schedule.as_ref().is_some_and(has_events)
+            || misses_heartbeats
+            || has_losses && self.workload.has_priorities();
+        if let Some((job, at)) = self.outcome.started_again.filter(|_| !may_repeat) {
+            return Err(format!("at {} ms, job {job} starts again, although it has finished", ms(at)));
+        }
         // Only what nodes have reported can overlap.
         let lasting = used_room(self.workload, self.outcome).filter(|it| it.to != Some(it.from));
         let tasks = lasting.flat_map(|it| it.tasks.iter().map(move |(task, _)| ((it.job, *task), it)));
         for ((job, task), mut all) in tasks.into_group_map().into_iter().sorted_by_key(|(task, _)| *task) {
             all.sort_by_key(|reservation| reservation.from);
             let is_strict = self.kind(job).at_most_once;
-            if !is_strict && self.has_servers() && self.plan.network.impairment.worst_loss() > 0.0 {
-                // Lost heartbeats can make a scheduler evict a job at any time, and its node may not hear of that for long.
+            if !is_strict && misses_heartbeats {
                 continue;
             }
             for (position, one) in all.iter().enumerate() {
@@ -562,19 +572,17 @@ impl Neighbours<'_> {
                 let count = |jobs: &HashMap<_, usize>, place: &Option<String>| *jobs.get(place).unwrap_or(&0);
                 // A job that runs from the start may be out of reach. It counts, but its place only if nodes in reach are there, too.
                 let is_known = |node: &ContainerId| {
-                    !among.nodes.is_empty()
-                        || self.in_reach.as_ref().is_none_or(|known| known.contains(node.index()))
+                    self.in_reach.as_ref().is_none_or(|known| known.contains(node.index()))
                 };
-                let places = self
-                    .container
-                    .nodes()
-                    .filter(fits)
-                    .filter(is_known)
-                    .filter_map(|node| self.place(relation, node));
-                let counts = places.unique().map(Some).map(|it| count(&others, &it) + count(&uncertain, &it));
-                let counts = counts.collect_vec();
-                let least = counts.iter().min().filter(|_| counts.len() >= among.count);
-                here.is_some() && count(&others, &here) + own <= least.unwrap_or(&0) + *skew as usize + later
+                let nodes = || self.container.nodes().filter(fits);
+                let has_enough =
+                    among.count <= 1 || nodes().filter_map(place).unique().count() >= among.count;
+                let places = nodes().filter(is_known).filter_map(place).unique().map(Some);
+                let least = places
+                    .map(|it| count(&others, &it) + count(&uncertain, &it))
+                    .min()
+                    .filter(|_| has_enough);
+                here.is_some() && count(&others, &here) + own <= least.unwrap_or(0) + *skew as usize + later
             }
             _ => true,
         }

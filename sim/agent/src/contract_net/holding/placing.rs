@@ -50,8 +50,7 @@ impl ContractNet {
         if !affinities.is_plain(number) {
             let offers = bids.iter().filter_map(|bid| Some((bid.node, bid.credits?)));
             let known: FxHashSet<ContainerId> = bids.iter().map(|bid| bid.node).collect();
-            // Nodes that may not run the job never bid, but some conditions count them.
-            let is_there = |node| known.contains(&node) || !self.scorer(problem).may_run(number, 0, node);
+            let is_there = |node| known.contains(&node);
             let tally = affinities.tally(number, others);
             let is_usual = |(_, credits): &(_, _)| *credits > BEST_LAST_RESORT;
             // Wishes would outweigh what such a bid says about the jobs that must leave.

@@ -298,11 +298,12 @@ impl Step<'_> {
         self.world.tell(job, JobEvent::Finished);
         self.end(job);
         self.publish_if_known(job, claim);
+        self.tell_voters_of_end(job, claim);
         self.let_go(job);
     }
 
     /// Remembers that a job is over.
-    pub(super) fn end(&mut self, job: u32) {
+    pub fn end(&mut self, job: u32) {
         if self.net.has_outages() && !self.net.is_host(job) {
             self.node.over.entry(job).or_insert(self.now);
         }
