@@ -202,3 +202,16 @@ fn a_cut_that_is_shorter_than_the_patience_of_the_detector_restarts_no_auction()
     let calm = bids(&text.replace("lasts: 4s", "lasts: 1ms"));
     assert!(calm > 0 && bids(text) == calm && bids(&text.replace("lasts: 4s", "lasts: 20s")) > calm);
 }
+
+#[test]
+fn a_patient_detector_sends_a_dead_neighbour_little_more_than_probes() {
+    let text = "{version: 1, name: it, container: {nodes: {A: {type: h}, B: {type: h}}, edges: [[A, B]]}, request: {nodes: {x: {type: t}}},
+        mapping: {t: h}, network: {latency: 100us, detector: {interval: 10s, lost_after: 5min}}, events: [{at: 0s, crash: B}],
+        run: {until: {time: 1h}}}";
+    let messages = crate::place::summary(text, "")["messages"].as_u64().unwrap();
+    assert!(messages < 300, "{messages}");
+    // After a cut, the first probe ends the wait.
+    let cut = text.replace("crash: B", "link_down: [A, B], lasts: 25s");
+    let converged = crate::place::summary(&cut, "")["converged_at_ms"].as_f64().unwrap();
+    assert!(converged < 30_100.0, "{converged}");
+}

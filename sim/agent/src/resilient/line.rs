@@ -81,11 +81,16 @@ impl<M: Clone> ReliableLine<M> {
     }
 
     /// Records a packet of the neighbour's current incarnation.
-    pub fn hear(&mut self, now: Nanos, is_mutual: bool) {
+    pub fn hear(&mut self, timing: &Timing, now: Nanos, is_mutual: bool) {
         self.heard_at = now;
         if is_mutual {
             self.mutual_at = now;
             self.attempts = 0;
+        }
+        // It seemed to be gone, so it was asked only rarely.
+        if is_mutual && self.retry_after > timing.retry_most {
+            self.retry_after = timing.retry;
+            self.due = self.due.map(|due| due.min(now + timing.retry));
         }
     }
 
@@ -188,7 +193,10 @@ impl<M: Clone> ReliableLine<M> {
             return Vec::new();
         }
         self.attempts += 1;
-        self.retry_after = (self.retry_after * 2).min(timing.retry_most);
+        // A neighbour that has answered none of all these attempts is all but certainly gone, however long the detector waits.
+        let is_gone = timing.probe_until > 0 && self.attempts > self.attempts_most;
+        let longest = if is_gone { timing.retry_most.max(timing.probe_interval) } else { timing.retry_most };
+        self.retry_after = (self.retry_after * 2).min(longest);
         self.due = Some(now + self.retry_after);
         let bodies = self.waiting.iter().take(timing.resent_most).cloned().map(Some);
         // Without a message, the packet only tells the tag.

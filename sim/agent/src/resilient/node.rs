@@ -163,7 +163,7 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
         }
         let (was_usable, restarted) = (line.usable, line.usable && packet.incarnation > line.incarnation);
         let is_mutual = packet.hears_you && packet.heard_incarnation == self.agent.incarnation;
-        line.hear(self.now, is_mutual);
+        line.hear(&self.resilient.timing, self.now, is_mutual);
         line.incarnation = packet.incarnation;
         line.usable = (line.usable || is_mutual) && !packet.leaves;
         line.owes_answer |= packet.asks;
