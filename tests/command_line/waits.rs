@@ -282,3 +282,32 @@ fn overtaking_changes_nothing_among_equal_jobs() {
         assert!(starts(true) == starts(false));
     }
 }
+
+#[test]
+fn backfilling_counts_on_a_node_that_returns_and_is_drained_much_later() {
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 2, cpu: 4}}}, resources: {cpu: {}},
+        events: [{at: 2s, crash: n-1, lasts: 100s}, {at: 1000s, drain: n-1, lasts: 8000s}],
+        workload: {file: it.csv, columns: {arrival: at, demand: {cpu: cpu}, parts: nodes, lifetime: runs}, when_full: backfill}}";
+    let place =
+        Place::with(&[("it.yaml", text), ("it.csv", "at,cpu,nodes,runs\n0,1,1,1\n10,4,2,50\n20,4,1,5000\n")]);
+    let found = place.run("run it.yaml --no-charts --format json").json_lines().remove(0);
+    // The first job waits for 92 s, and the one behind it until that has ended.
+    assert_eq!(found["time_to_place_ms"]["p99"], 132_000.0);
+}
+
+#[test]
+fn a_busy_hour_does_not_crowd_quiet_days_out_of_the_load() {
+    let nightly = (0..30).map(|day| format!("{},14400\n", day * 86_400));
+    let burst = (0..9_000).map(|job| format!("{},0.2\n", 2_600_000.0 + f64::from(job) * 0.4));
+    let at_start = std::iter::repeat_n("0,0\n".to_owned(), 600);
+    let jobs = at_start.chain(nightly).chain(burst).fold("at,runs\n".to_owned(), |table, row| table + &row);
+    let text = cluster("{file: it.csv, columns: {arrival: at, demand: {cpu: '1'}, lifetime: runs}}");
+    let place = Place::with(&[("it.yaml", &text), ("it.csv", &jobs)]);
+    let output = place.run("run it.yaml --no-charts --format json").json_lines()[0]["output"].clone();
+    let load = std::fs::read_to_string(place.path(output.as_str().unwrap()).join("load.csv")).unwrap();
+    let times = load.lines().skip(1).map(|row| row.split(',').next().unwrap().parse::<f64>().unwrap());
+    assert!(
+        load.lines().count() <= 2_050 && times.filter(|ms| (1.0..2.59e9).contains(ms)).count() == 59,
+        "{load:.500}"
+    );
+}

@@ -190,7 +190,7 @@ pub struct ComponentOutcome {
     pub agreement: f64,
 }
 
-/// The course of a run: at most [`Course::MOST_SAMPLES`] samples, spread evenly.
+/// The course of a run: at most [`Course::MOST_SAMPLES`] samples.
 #[derive(Clone, Debug, Default)]
 pub struct Course {
     /// The shortest time between two samples; 0 means one sample whenever a view changes.

@@ -5,6 +5,7 @@
 
 use huddle_problem::plan::Nanos;
 use huddle_problem::thinned::Thinned;
+use itertools::Itertools;
 
 /// The state of something at one moment.
 pub trait State: Clone + PartialEq {
@@ -23,33 +24,41 @@ type Sample<T> = (T, Vec<u128>);
 
 /// States over time.
 pub struct Course<T> {
-    /// The last state of each moment, so that a burst does not use up the rows.
-    samples: Thinned<Sample<T>>,
+    /// The first state, and the last one of each span of time with a change.
+    samples: Vec<Sample<T>>,
+    /// The length of these spans. It grows whenever there are `most` samples.
+    span: Nanos,
+    most: usize,
     /// The states at time 0: to study packing, all jobs may arrive then.
     at_start: Thinned<Sample<T>>,
     /// Each value summed over time.
     sums: Vec<u128>,
-    /// Whether the state has changed in the present moment.
+    /// Whether the state has changed since the last sample.
     is_changed: bool,
 }
 
 impl<T: State> Course<T> {
     /// An empty course of at most `most` states like this one.
     pub fn new(like: &T, most: usize) -> Self {
-        let (samples, at_start) = (Thinned::new(most), Thinned::new(most));
-        Self { samples, at_start, sums: like.values().map(|_| 0).collect(), is_changed: false }
+        let sums = like.values().map(|_| 0).collect();
+        Self { samples: Vec::new(), span: 1, most, at_start: Thinned::new(most), sums, is_changed: false }
     }
 
     /// Whether no state was sampled yet.
     pub fn is_empty(&self) -> bool {
-        self.samples.total() == 0 && !self.is_changed
+        self.samples.is_empty() && !self.is_changed
     }
 
     /// A state has lasted until `now`.
     pub fn pass(&mut self, state: &T, now: Nanos) {
         let time = u128::from(now.saturating_sub(state.at()));
-        if time > 0 && std::mem::take(&mut self.is_changed) {
-            self.samples.push_with(|| (state.clone(), self.sums.clone()));
+        // Spans are powers of two, so two times are in the same one if only their lower bits differ.
+        let ends_span = (state.at() ^ now) >= self.span || self.samples.is_empty();
+        if time > 0 && ends_span && std::mem::take(&mut self.is_changed) {
+            self.samples.push((state.clone(), self.sums.clone()));
+            if self.samples.len() >= self.most {
+                self.span = thin(&mut self.samples, self.span, |(state, _)| state.at());
+            }
         }
         self.sums.iter_mut().zip(state.values()).for_each(|(sum, value)| *sum += time * u128::from(value));
     }
@@ -69,10 +78,14 @@ impl<T: State> Course<T> {
 
     /// At most `most` earlier states and the present one, each with its means.
     pub fn rows(&self, now: &T, most: usize) -> Vec<T> {
-        let (at_start, later) = (self.at_start.items(), self.samples.items());
+        let (at_start, later) = (self.at_start.items(), &self.samples);
         let mut samples = Vec::from_iter(some_of(at_start, most.saturating_sub(later.len()).max(most / 4)));
         samples.pop_if(|last| later.first() == Some(*last));
-        samples.extend(some_of(later, most - samples.len()));
+        let (mut later, mut span) = (Vec::from_iter(later), self.span);
+        while later.len() > most - samples.len() {
+            span = thin(&mut later, span, |(state, _)| state.at());
+        }
+        samples.append(&mut later);
         let last = (now.clone(), self.sums.clone());
         if samples.last() != Some(&&last) {
             samples.push(&last);
@@ -87,6 +100,28 @@ impl<T: State> Course<T> {
         };
         samples.iter().copied().zip(next).map(with_means).collect()
     }
+}
+
+/// A length of time that doubles `span` as often as it takes for these ascending times to fall into at most three quarters as many spans.
+///
+/// States over time are thinned out by keeping the last one of each span. To keep every second change would make brief states look as long as
+/// lasting ones, and a busy hour would crowd out quiet weeks.
+pub fn longer_span(span: Nanos, times: impl ExactSizeIterator<Item = Nanos> + Clone) -> Nanos {
+    let longer = std::iter::successors(Some(span.saturating_mul(2).max(1)), |span| span.checked_mul(2));
+    let mut fitting =
+        longer.filter(|span| times.clone().map(|at| at / span).dedup().count() * 4 <= times.len() * 3);
+    fitting.next().unwrap_or(Nanos::MAX)
+}
+
+/// Keeps the first sample, and the last one of each [longer span](longer_span). Returns the length of these.
+fn thin<S>(samples: &mut Vec<S>, span: Nanos, at: impl Fn(&S) -> Nanos) -> Nanos {
+    let span = longer_span(span, samples.iter().map(&at));
+    for sample in samples.split_off(1) {
+        let is_first = samples.len() == 1;
+        samples.pop_if(|last| !is_first && at(last) / span == at(&sample) / span);
+        samples.push(sample);
+    }
+    span
 }
 
 /// At most so many of some items, evenly. With a power of two between them, they stay the same while the run goes on, so that a live chart

@@ -20,7 +20,7 @@ use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Job, Room, WhenFull};
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Central;
 use super::waiting::needed_nearby;
@@ -201,16 +201,19 @@ impl Central<'_> {
             let gone = LazyCell::new(|| FxHashSet::from_iter(gone()));
             let size =
                 |room: &Room| Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)));
-            for NodeStep { node, step, .. } in steps.iter().take_while(|step| step.at <= at) {
+            let mut returned = FxHashMap::default();
+            for NodeStep { node, step, at } in steps.iter().take_while(|step| step.at <= at) {
                 let Step::ProblemChanged(problem) = *step else {
                     is_up[node.index()] = true;
+                    returned.entry(*node).or_insert(*at);
                     continue;
                 };
+                let is_away = !self.is_up[node.index()] && returned.get(node).is_none_or(|since| since == at);
                 let mut room = self.workload.room(&self.problems[problem as usize].container, *node);
                 let jobs: BTreeSet<usize> =
                     self.tenants[node.index()].iter().map(|job| *job as usize).collect();
                 self.refill(*node, &mut room, jobs.into_iter().filter(|job| !gone.contains(job)));
-                if size(&room) > size(&rooms[node.index()]) || !self.is_up[node.index()] {
+                if is_away || size(&room) > size(&rooms[node.index()]) {
                     rooms[node.index()] = room;
                 }
             }

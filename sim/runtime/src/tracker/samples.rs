@@ -12,8 +12,7 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::random::combine;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// A time between two samples is quiet if it is so many times as long as the next one.
-const QUIET: Nanos = 8;
+use crate::course::longer_span;
 
 /// Large containers are sampled when time passes a multiple of this, or of this times a power of two. Since it is a
 /// power of two itself, the windows of large runs fit between two samples.
@@ -102,40 +101,30 @@ impl Samples {
         if self.is_exact {
             sample.in_flight = sample.in_flight.max(peak);
         }
-        let span = sample.at.checked_div(self.kept_every);
-        let mut new =
-            LoggedSample { sample, phase: self.phases.len(), live, changes: self.changes.drain().collect() };
+        let changes = self.changes.drain().collect();
+        self.keep(LoggedSample { sample, phase: self.phases.len(), live, changes });
+        if self.samples.len() >= Course::MOST_SAMPLES {
+            self.thin();
+        }
+    }
+
+    /// Adds a sample, in place of an earlier one in the same span. The very first one stays.
+    fn keep(&mut self, mut new: LoggedSample) {
+        let span = new.sample.at.checked_div(self.kept_every).filter(|_| self.samples.len() > 1);
         if let Some(last) =
             self.samples.pop_if(|last| span.is_some_and(|span| last.sample.at / self.kept_every == span))
         {
             new.absorb(last, self.is_exact);
         }
         self.samples.push(new);
-        if self.samples.len() >= Course::MOST_SAMPLES {
-            self.thin();
-        }
     }
 
-    /// Halves the samples, and keeps half as many from now on. Small containers are still sampled at every change.
+    /// Keeps fewer samples, also from now on. Small containers are still sampled at every change.
     fn thin(&mut self) {
-        let (last, mut dropped) = (self.samples.len() - 1, None);
-        let mut is_kept =
-            Vec::from_iter((0..=last).map(|position| position.is_multiple_of(2) || position == last));
-        // The state before a quiet time stays, in place of the one after it.
-        let lasts = |position: usize| self.samples[position + 1].sample.at - self.samples[position].sample.at;
-        for odd in (1..last.saturating_sub(1)).step_by(2).filter(|odd| lasts(*odd) / QUIET > lasts(odd + 1)) {
-            is_kept.swap(odd, odd + 1);
-        }
-        for (mut sample, is_kept) in std::mem::take(&mut self.samples).into_iter().zip(is_kept) {
-            if let Some(earlier) = dropped.take() {
-                sample.absorb(earlier, self.is_exact);
-            }
-            if is_kept { self.samples.push(sample) } else { dropped = Some(sample) }
-        }
-        let even = self.last_at().unwrap_or(0) / Course::MOST_SAMPLES as Nanos;
-        if self.is_exact {
-            self.kept_every = (self.kept_every * 2).max(even).max(1);
-        } else {
+        self.kept_every = longer_span(self.kept_every, self.samples.iter().map(|it| it.sample.at));
+        std::mem::take(&mut self.samples).into_iter().for_each(|sample| self.keep(sample));
+        if !self.is_exact {
+            let even = self.last_at().unwrap_or(0) / Course::MOST_SAMPLES as Nanos;
             self.interval = (self.interval * 2).max(even.next_power_of_two());
         }
     }

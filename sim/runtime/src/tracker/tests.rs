@@ -3,6 +3,7 @@
 use huddle_problem::model::ContainerBuilder;
 use huddle_problem::outcome::Course;
 use huddle_samples::instances::{self, Mix};
+use itertools::Itertools;
 
 use super::*;
 
@@ -66,6 +67,20 @@ fn dropping_a_sample_keeps_its_peak_of_messages_in_flight() {
         assert_eq!(samples.iter().map(|sample| sample.in_flight).max(), Some(500), "sample {peak}");
         assert_eq!(samples.iter().filter(|sample| sample.in_flight == 500).count(), 1, "sample {peak}");
     }
+}
+
+#[test]
+fn thinning_does_not_make_brief_states_look_long() {
+    let instance = Arc::new(instances::random(1, &Mix::small()));
+    let mut tracker = Tracker::new(&instance, instance.container.division().clone());
+    // Four of five states last for 1 ns, and together for 0.4 % of the time.
+    for (round, step) in (0..5_000).cartesian_product(0..5) {
+        tracker.sample(round * 1_000 + step, Traffic::default(), &mut |_| nothing(&instance)).unwrap();
+    }
+    let outcome = tracker.finish(silent(5_000_000), &mut |_| nothing(&instance)).unwrap();
+    let samples = outcome.request().course.samples.iter().tuple_windows();
+    let brief: u64 = samples.filter(|(it, _)| it.at % 1_000 < 4).map(|(it, next)| next.at - it.at).sum();
+    assert!(brief < 100_000, "{brief} of 5,000,000 ns");
 }
 
 #[test]
