@@ -76,3 +76,45 @@ fn an_event_that_ends_no_outage_is_named() {
     }
     assert!(!notices("{at: 2s, restart: A}, {rate: 1, until: 1s, crash: any}").contains("has no effect"));
 }
+
+#[test]
+fn a_setting_that_the_strategy_does_not_read_is_named() {
+    let notices = |text, options: &str| summary(text, options)["notices"].to_string();
+    let net = "--set bidding.strategy.contract_net";
+    for (text, options, expected) in [
+        (JOBS, "--set network.latency=1s", "`central` without `at` does not use `network`"),
+        (JOBS, "--set workload.guards.over=zone", "does not use `workload.guards`"),
+        (JOBS, &format!("{net}.decision_budget=9 {net}.reach=1"), "for jobs does not use `decision_budget`."),
+        (REQUEST, &format!("{net}.decision_budget=9 {net}.reach=1"), "for a request does not use `reach`."),
+        (REQUEST, "--strategy classic_sync --set bidding.gossip_interval=1s", "`bidding.gossip_interval`"),
+        (REQUEST, "--strategy contract_net --set bidding.auction.dutch.duration=1s", "`bidding.auction`"),
+    ] {
+        assert!(notices(text, options).contains(expected), "{options}: {}", notices(text, options));
+    }
+    assert_eq!(notices(REQUEST, "--set bidding.gossip_interval=1s"), "[]");
+}
+
+const REQUEST: &str = "{version: 1, name: it, container: {nodes: {A: {type: a, zone: east, cpu: 8}, B: {type: a, cpu: 9}}, edges: [[A, B]]},
+    request: {nodes: {web: {type: t}}}, mapping: {t: a}, conditions: [eq: {node: web, attribute: zone, value: east, enforce: soft, weight: 50}]}";
+
+#[test]
+fn a_wish_that_a_formula_leaves_out_is_named_and_adds_nothing() {
+    let [with, without] =
+        ["base", "0-cpu"].map(|it| summary(REQUEST, &format!("--set credits={it}")).to_string());
+    assert!(with.contains("it adds 50") && !with.contains("as part of `base`"), "{with}");
+    assert!(!without.contains("it adds 50") && without.contains("as part of `base`"), "{without}");
+}
+
+#[test]
+fn a_priority_that_cannot_preempt_is_named() {
+    let db = "--set workload.jobs.db";
+    let found = summary(JOBS, &format!("{db}.replicas=2 {db}.together=true {db}.priority=9"));
+    assert!(found["notices"].to_string().contains("`db` has several tasks"), "{found}");
+}
+
+#[test]
+fn weights_that_the_order_of_a_framework_overrides_are_named() {
+    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}}}, resources: {cpu: {}}, frameworks: {f: {host: {cpu: 1},
+        workload: {jobs: {small: {weight: 9, demand: {cpu: 1}}, big: {demand: {cpu: 4}}}, order: listed, lifetime: 2s}}}}";
+    assert!(summary(text, "")["notices"].to_string().contains("frameworks.f.workload.order: each kind"));
+}

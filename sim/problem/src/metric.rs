@@ -238,7 +238,7 @@ static GROUPS: &[Group] = &[
         main("*", "allocated", Share, More, "of this resource").with_gap("not allocated"),
     ]),
     Group("", Section::Jobs, "", &[
-        main("earned", "earned", Share, More, "the share of the worth of all jobs that those had which ran, if kinds have a `worth`").with_gap("not earned"),
+        main("earned", "earned", Share, More, "the share of the worth of all jobs that those had which ran, if kinds differ in `worth`").with_gap("not earned"),
         main("refused_share", "refused", Share, Less, "refused jobs as a share of all").computed(refused_share),
         main("messages_per_job", "messages per job", Number, Less, "all messages by all jobs"),
         main("bytes", "bytes", Bytes, Less, "bytes sent").of_every_run(),

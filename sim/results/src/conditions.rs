@@ -36,6 +36,7 @@ fn attribute(instance: &Instance, condition: &AttributeCondition, stitching: &St
     };
     if let Enforce::Soft(weight) = condition.enforce
         && weight != Credits::ZERO
+        && instance.credits.as_ref().is_none_or(|formula| formula.uses_base())
     {
         let adds = if condition.test.passes(value) { weight } else { Credits::ZERO };
         message += &credits("adds", adds);

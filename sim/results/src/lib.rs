@@ -33,6 +33,7 @@ pub mod property;
 pub mod question;
 mod scope;
 mod summarise;
+mod unused;
 mod writer;
 
 use huddle_problem::model::{Container, ContainerId, Instance};

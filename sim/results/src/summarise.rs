@@ -16,7 +16,7 @@ use itertools::{Itertools, chain};
 
 use crate::conditions::judge_conditions;
 use crate::expectation::Judge;
-use crate::{fault_timeline, jobs, milliseconds};
+use crate::{fault_timeline, jobs, milliseconds, unused};
 
 /// Summarises one run of a plan, with verdicts on the headline stitching and on every expectation.
 ///
@@ -46,6 +46,7 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
             (PlacedSummary::Jobs(Box::new(section)), properties, notices)
         }
     };
+    let unused = unused::notice(plan);
     let mut summary = Summary {
         verdict: outcome.verdict.name().to_owned(),
         partial: outcome.partial,
@@ -56,7 +57,7 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
         bytes: outcome.bytes,
         ended_at_ms: milliseconds(outcome.ended_at),
         properties,
-        notices: chain!(&plan.notices, &outcome.notices, &notices).unique().cloned().collect(),
+        notices: chain!(&plan.notices, &unused, &outcome.notices, &notices).unique().cloned().collect(),
         measured,
         ..planned(plan, seed, outcome.ended_at)
     };

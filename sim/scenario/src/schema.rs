@@ -221,6 +221,7 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
         .unwrap_or_default();
     let (conditions, request) = (event::in_force(&problem), problem.request);
     at.optional("network", |at| network::check_latencies(at, &plan.network, &problem.conditions));
+    credits.iter().for_each(|formula| unused::notice_base(&at, formula, &request, &conditions));
     let (container, resources) = (Container::default(), at.resources?.to_vec());
     let instance =
         Arc::new(Instance { container, request, conditions, credits, resources, capacity, validators });

@@ -475,13 +475,6 @@ fn a_decision_whose_budget_runs_out_still_stitches_an_easy_request() {
 }
 
 #[test]
-fn a_run_says_if_its_strategy_has_no_dutch_clock() {
-    let mut plan = crowd(2, "", "contract_net");
-    plan.bidding.auction = Auction::Dutch { duration: MILLISECOND, start: None };
-    assert!(crate::support::run(&plan).notices.iter().any(|notice| notice.contains("no Dutch clock")));
-}
-
-#[test]
 fn a_condition_that_always_holds_costs_no_welfare() {
     let welfare = |more: &str| {
         let text = format!(

@@ -18,7 +18,7 @@ use huddle_problem::event::{EventKind, MessageKind, Topic};
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::order::Order;
 use huddle_problem::parameter::ParameterSpec;
-use huddle_problem::plan::{Auction, Bidding, Nanos, Start};
+use huddle_problem::plan::{Bidding, Nanos, Start};
 use huddle_problem::prefetch::prefetch;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -33,8 +33,6 @@ pub struct AskAll {
     rules: Coalition,
     /// The node of each connected component at which the request arrives, ascending.
     entries: Vec<ContainerId>,
-    /// Whether the scenario asks for a Dutch auction.
-    is_dutch: bool,
 }
 
 /// What nodes send each other.
@@ -77,11 +75,7 @@ impl AskAll {
         };
         let mut entries: Vec<ContainerId> = container.components().iter().enumerate().map(entry).collect();
         entries.order();
-        Self {
-            rules: Coalition::without_ceilings(instance, bidding),
-            entries,
-            is_dutch: bidding.auction != Auction::English,
-        }
+        Self { rules: Coalition::without_ceilings(instance, bidding), entries }
     }
 
     /// The parameters that limit its memory and its search. They are those of `coalition`.
@@ -278,8 +272,7 @@ impl Insight for AskAll {
     }
 
     fn notices(&self) -> Vec<String> {
-        let dutch = "`contract_net` has no Dutch clock: all nodes bid at once, as in an English auction.";
-        self.rules.notices().into_iter().chain(self.is_dutch.then(|| dutch.to_owned())).collect()
+        self.rules.notices()
     }
 }
 

@@ -246,10 +246,13 @@ fn read_metric(at: &At, metric: &Metric) -> Option<Expected> {
 }
 
 fn read_stitching(at: &At) -> Option<ExpectedStitching> {
-    let mut stitches = ExpectedStitching::new();
+    let (mut stitches, mut unknown) = (ExpectedStitching::new(), 0);
     for entry in at.entries()? {
+        let before = at.findings.count();
         let node = if entry.is_null() { None } else { ContainerId::read(&entry) };
-        for request in resolve(entry.key(), &entry.on_key()) {
+        let requests = resolve(entry.key(), &entry.on_key());
+        unknown += at.findings.count() - before;
+        for request in requests {
             if stitches.insert(request, node).is_some_and(|other| other != node) {
                 entry.on_key().refuse(
                     "an earlier entry expects the same request node elsewhere",
@@ -257,6 +260,11 @@ fn read_stitching(at: &At) -> Option<ExpectedStitching> {
                 );
             }
         }
+    }
+    // A single unknown name is more likely a typo.
+    if unknown > 1 {
+        let hint = "if the graphs have changed, remove `expect.stitching`; `--set expect={}` does that for one command";
+        at.refuse("this stitching is of other nodes", hint);
     }
     Some(stitches)
 }

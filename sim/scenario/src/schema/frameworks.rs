@@ -8,7 +8,7 @@ use huddle_problem::workload::{Kind, Resource, Room, Source, Until, Workload};
 
 use super::calendar::{Dated, put_on_one_clock};
 use super::prelude::*;
-use super::workload;
+use super::{unused, workload};
 
 /// The most hosts that a controller can ask for.
 const MOST_HOSTS: i128 = 10_000_000;
@@ -127,6 +127,7 @@ pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
 /// Reads the jobs of a framework. They need an end, since hosts come back only then.
 fn read_workload(at: &At) -> Option<Workload> {
     let workload = workload::read(at)?;
+    unused::notice_arrivals(at, &workload);
     let listed = match &workload.source {
         Source::Listed(jobs) | Source::Shuffled(jobs) => jobs.iter().all(|job| job.runs.is_some()),
         Source::Kinds => false,

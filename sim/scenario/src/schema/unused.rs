@@ -1,35 +1,56 @@
-//! Notices about fields of a scenario of jobs that are valid, but have no effect with the other settings.
+//! Notices about fields of a scenario that are valid, but have no effect with the other settings.
 //!
 //! These are not errors, since a comparison may well try the same jobs under a rule or a strategy for which they matter.
 
-use huddle_problem::model::{Composition, Condition, Credits, Enforce, Test};
+use huddle_problem::model::{Composition, Condition, Credits, Enforce, Expression, Request, Test};
 use huddle_problem::workload::{Kind, Relation, Resource, Rule, Source, Workload};
 
 use super::prelude::*;
 
 /// Adds the notices for a workload; `at` is the whole scenario.
 pub fn notice(at: &At, workload: &Workload) {
-    let Workload { rule, kinds, resources, source, .. } = workload;
+    let Workload { rule, kinds, resources, .. } = workload;
     let is_scored = |resource: &Resource| Workload::SCORED.iter().any(|[name, _]| *resource.name == **name);
     if rule.is_of_kubernetes() && !resources.iter().any(is_scored) {
         let why =
             "this rule only looks at the resources `cpu` and `memory`, so full and empty nodes bid alike";
         at.findings.notice(format!("credits: {why}"));
     }
+    at.get("workload").inspect(|at| notice_arrivals(at, workload));
+    let lowest = kinds.iter().map(|kind| kind.priority).min();
+    let is_above = |kind: &&Kind| kind.preempts && Some(kind.priority) > lowest;
+    if let Some(kind) = kinds.iter().filter(is_above).find(|kind| kind.demands.len() > 1) {
+        let name = quoted(&kind.name);
+        at.findings
+            .notice(format!("priority: {name} has several tasks, so it takes the room of no other job"));
+    }
+    if let Some((kind, what)) = kinds.iter().find_map(|kind| Some((kind, ignored_wish(kind, rule)?))) {
+        at.findings.notice(format!("credits: {} has {what}", quoted(&kind.name)));
+    }
+}
+
+/// Adds the notices about which jobs arrive; `at` is the workload, which may be that of a framework.
+pub fn notice_arrivals(at: &At, workload: &Workload) {
+    let (Workload { kinds, source, .. }, field) = (workload, at.path());
     let mut weights = kinds.iter().map(|kind| kind.weight).filter(|weight| *weight > 0.0);
-    let is_listed = at.get("workload").is_some_and(|at| at.has("jobs")) && !matches!(source, Source::Kinds);
-    if is_listed && !weights.all_equal() {
-        at.findings.notice(
-            "workload.order: each kind comes as often as any other, whatever its `weight`".to_owned(),
-        );
+    if at.has("jobs") && !matches!(source, Source::Kinds) && !weights.all_equal() {
+        at.findings
+            .notice(format!("{field}.order: each kind comes as often as any other, whatever its `weight`"));
     }
     if let (Source::Listed(jobs), Some(limit), None) = (source, workload.until.time, workload.arrivals)
         && jobs.first().is_some_and(|first| first.arrives > limit)
     {
-        at.findings.notice("workload.until.time: it is over before the first job arrives".to_owned());
+        at.findings.notice(format!("{field}.until.time: it is over before the first job arrives"));
     }
-    if let Some((kind, what)) = kinds.iter().find_map(|kind| Some((kind, ignored_wish(kind, rule)?))) {
-        at.findings.notice(format!("credits: {} has {what}", quoted(&kind.name)));
+}
+
+/// Adds a notice if the formula for the credits of a request leaves out what other fields give.
+pub fn notice_base(at: &At, formula: &Expression, request: &Request, conditions: &[Condition]) {
+    let has_wish =
+        conditions.iter().filter_map(Condition::as_attribute).any(|it| it.enforce != Enforce::Hard);
+    if !formula.uses_base() && (has_wish || request.nodes.iter().any(|node| !node.scores.is_empty())) {
+        let why = "a formula only counts `scores` and soft conditions on one node as part of `base`";
+        at.findings.notice(format!("credits: {why}"));
     }
 }
 

@@ -41,7 +41,7 @@ pub const KIND: Reader<Kind> = reader! {
         lifetime = Distribution::FORM,
         /// why its jobs cannot be placed; those that do not run from the start are refused, or wait
         held = Text.such_as(&["\"waits for the gate example.com/quota\""]),
-        /// jobs of a higher priority take the room of others if there is none; under `central` they are also placed first
+        /// jobs of a higher priority take the room of others if there is none, unless they have several tasks; under `central` they are also placed first
         priority = Whole(-PRIORITY_MAX, PRIORITY_MAX).or("0"),
         /// whether its jobs may take the room of others
         preempts = Boolean.or("true"),
