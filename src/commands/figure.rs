@@ -145,16 +145,18 @@ pub fn figure(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
 fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, PaperError> {
     let Arguments { width, letters, format, .. } = *arguments;
     let paper = Paper::read(text, arguments.names.iter().cloned().collect())?;
+    let caveat = |metrics: &[String]| {
+        paper.caveat(metrics).map_or(String::new(), |it| format!("\n  for the caption: {}", printable(&it)))
+    };
     let table = |markup, extension| {
         let content = paper.table(&arguments.metric, markup)?.into_bytes();
-        Ok(Output { file: file.with_extension(extension), content, about: String::new() })
+        Ok(Output { file: file.with_extension(extension), content, about: caveat(&arguments.metric) })
     };
     let metric = arguments.metric.first().map_or_else(|| paper.usual_metric(), String::as_str);
     let named = |extension: &str| file.with_file_name(format!("{metric}.{extension}"));
     let panel = || {
         let svg = paper.svg(metric, width, letters)?;
-        let caveat = paper.caveat(metric).map(|it| format!("\n  for the caption: {}", printable(&it)));
-        let notes = caveat.unwrap_or_default() + &only_if(svg.contains('…'), CUT_LABELS);
+        let notes = caveat(&[metric.to_owned()]) + &only_if(svg.contains('…'), CUT_LABELS);
         Ok::<_, PaperError>((svg, notes))
     };
     match format {

@@ -138,12 +138,7 @@ fn tables(study: &Study, variants: &[VariantSummary]) -> String {
         chain([format!("{fields:.NAME_WIDTH$}")], variants.iter().enumerate().map(name)).collect_vec();
     let width = |column: &[String]| column.iter().map(|cell| cell.chars().count()).max().unwrap_or(0) + 2;
     let (mut tables, mut room) = (Vec::<Vec<Vec<String>>>::new(), 0);
-    // The share of the optimum stands for the welfare, but a stitching of fewer request nodes has none.
-    let lacks_share =
-        |it: &VariantSummary| !it.metrics.contains_key("optimality") || it.part_with("optimality").is_some();
-    let welfare = metric::find("welfare").filter(|it| !study.is_main(it) && variants.iter().any(lacks_share));
-    let main = study.main_metrics().map(|(_, key, metric)| (key, metric));
-    for (key, metric) in main.chain(welfare.map(|metric| ("welfare", metric))) {
+    for (_, key, metric) in study.main_metrics() {
         if !variants.iter().any(|variant| is_shown(variant, key)) {
             continue;
         }
@@ -217,11 +212,8 @@ fn notes(summary: &StudySummary, folder: &str) -> String {
         let verdicts = only.verdicts.iter().map(|(verdict, runs)| format!("{} {verdict}", count(*runs)));
         rows.add("verdicts", [list(&verdicts.collect_vec())]);
     }
-    if let limited @ 1.. = variants.iter().map(|variant| variant.limit_reached).sum::<u64>() {
-        let runs = counted(limited, "run");
-        let note = format!("a search reached its limit in {runs}, so results may be worse than without it");
-        rows.add("limits", [styled(REMARKABLE, note)]);
-    }
+    let limits = summary.limits_reached().into_iter().flat_map(|note| wrapped(&printable(&note)));
+    rows.add("limits", limits.map(|line| styled(REMARKABLE, line)));
     let broken = variants.iter().filter(|variant| !variant.broken.is_empty());
     let properties = |variant: &VariantSummary| styled_name(WRONG, &variant.broken.iter().join(", "));
     let name = |variant: &VariantSummary| only_if(only.is_none(), printable(&variant.name) + ": ");

@@ -603,3 +603,31 @@ fn random_points_from_ranges_make_a_table_but_no_figure() {
     assert_eq!(figure("markdown").code, Some(0));
     assert!(figure("pdf").error.contains("write a table instead"));
 }
+
+/// The best stitching costs 5 credits, and 3 more since both nodes are in one zone.
+const COSTS: &str = "{version: 1, name: it, container: {nodes: {A: {type: h, zone: a}, B: {type: h, zone: a}}, edges: [[A, B]]}, mapping: {t: h},
+    request: {nodes: {x: {type: t, scores: {A: -1, B: -2}}, y: {type: t, scores: {A: -3, B: -90}}}},
+    conditions: [diff: {nodes: [x, y]}, nshare: {nodes: [x, y], attribute: zone, enforce: soft, weight: 3}]}";
+
+#[test]
+fn costs_are_compared_by_welfare_since_they_have_no_share_of_the_optimum() {
+    let output =
+        Place::with(&[("it.yaml", COSTS)]).run("compare it.yaml --with exact,greedy --no-charts").output;
+    assert!(output.contains("welfare −86"), "{output}");
+}
+
+#[test]
+fn a_run_shows_the_breaches_that_lower_its_welfare() {
+    let output = Place::with(&[("it.yaml", COSTS)]).run("run it.yaml --no-charts").output;
+    assert!(output.contains("breaches") && output.contains("it costs 3 credits"), "{output}");
+}
+
+#[test]
+fn a_table_for_a_paper_says_whose_search_reached_its_limit() {
+    let place = Place::with(&[("it.yaml", COSTS)]);
+    let study = place
+        .run("compare it.yaml --with exact,coalition:decision_budget=1 --seeds 2 --no-charts --format json");
+    let folder = study.json_lines()[0]["output"].as_str().unwrap().to_owned();
+    let ended = place.run(&format!("figure --format markdown {folder}/study.json"));
+    assert!(format!("{ended:?}").contains("in 2 runs with coalition:decision_budget=1"), "{ended:?}");
+}

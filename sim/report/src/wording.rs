@@ -38,12 +38,19 @@ pub fn number(value: f64, step: f64) -> String {
 }
 
 /// A mean with half of its interval, both with as many decimals as two digits of the interval need: `89.4 ± 3.8`. Without an interval, it has
-/// three digits or more.
-pub fn with_half(mean: f64, half: Option<f64>) -> String {
+/// three digits, and up to six if it takes these to show how far it is from the nearest of the `others`.
+pub fn with_half(mean: f64, half: Option<f64>, others: impl IntoIterator<Item = f64>) -> String {
     match half.filter(|half| *half > 0.0) {
         Some(half) => [mean, half].map(|value| number(value, power_of_ten(exponent(half) - 1))).join(" ± "),
         None if mean.fract() == 0.0 => number(mean, 1.0),
-        None => number(mean, power_of_ten(exponent(mean) - 2)),
+        None => {
+            let gaps = others.into_iter().map(|other| (other - mean).abs());
+            let finest = gaps.filter(|gap| *gap > mean.abs() * 1e-6).map(|gap| exponent(gap) - 1).min();
+            number(
+                mean,
+                power_of_ten(finest.unwrap_or(i32::MAX).clamp(exponent(mean) - 5, exponent(mean) - 2)),
+            )
+        }
     }
 }
 
@@ -120,10 +127,14 @@ mod tests {
         assert_eq!(number(2.5e12, 5e11), "2.5e12");
         assert_eq!(amount(-12.5), "−12.5");
         assert_eq!(
-            [with_half(2_243.2, Some(34.1)), with_half(89.36, Some(3.81))],
+            [with_half(2_243.2, Some(34.1), []), with_half(89.36, Some(3.81), [])],
             ["2,243 ± 34", "89.4 ± 3.8"]
         );
-        assert_eq!([with_half(100.0, None), with_half(0.12345, None)], ["100", "0.123"]);
+        assert_eq!([with_half(100.0, None, []), with_half(0.12345, None, [])], ["100", "0.123"]);
+        assert_eq!(
+            [with_half(170.43, None, [167.9, 170.43]), with_half(170.43, None, [20.0])],
+            ["170.4", "170"]
+        );
     }
 
     #[test]

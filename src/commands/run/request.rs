@@ -1,6 +1,6 @@
 //! What became of a request, on the screen of a run: stitching, agreement, cost and times.
 
-use huddle_sim::model::{Enforce, Instance, RequestId};
+use huddle_sim::model::{Condition, Enforce, Instance, RequestId};
 use huddle_sim::outcome::Verdict;
 use huddle_sim::record::{CycleSummary, RequestSummary, Summary};
 use huddle_sim::recorder::SavedRun;
@@ -39,6 +39,12 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
     rows.add("unstitched", first_rows(unstitched));
     let quality = quality(request.complete, request.valid);
     rows.add("welfare", [format!("{}; {quality}", decimal(request.welfare, 6))]);
+    // What they cost is part of the welfare, but of no bid.
+    let is_soft = |it: &Condition| matches!(it, Condition::Composition(it) if it.enforce != Enforce::Hard);
+    let judged = problem.conditions.iter().zip(&request.conditions);
+    let breaches = judged.filter(|(condition, verdict)| is_soft(condition) && verdict.ok == Some(false));
+    let breaches = breaches.map(|(_, it)| printable(&format!("{}: {}", it.condition, it.message)));
+    rows.add("breaches", first_rows(breaches.collect_vec().into_iter()));
     rows.add("limits", request.limits_reached().into_iter().map(|limit| styled(REMARKABLE, limit)));
     let violations = request.violations.iter().map(|violation| {
         let text = printable(&format!("{}: {}", violation.nodes.join(", "), violation.message));

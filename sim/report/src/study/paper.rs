@@ -181,10 +181,20 @@ impl Paper {
         Ok(charts::svg(&scene, "figure")?.replacen(&own, &asked, 1))
     }
 
-    /// What the caption of a panel must say: which means are lower bounds, and which leave out runs that do not have the metric.
-    pub fn caveat(&self, metric: &str) -> Option<String> {
-        let caveats = caveats(&[self.column(metric).ok()?], &self.results.summary);
-        (!caveats.is_empty()).then(|| caveats.join(" "))
+    /// What the caption of a panel or a table of these metrics must say: which means are lower bounds, which leave out runs that do not have the
+    /// metric, and where a search reached its limit.
+    pub fn caveat(&self, metrics: &[String]) -> Option<String> {
+        let summary = &self.results.summary;
+        let caveats = caveats(&self.chosen(metrics).ok()?, summary);
+        caveats.into_iter().chain(summary.limits_reached()).reduce(|all, next| format!("{all} {next}"))
+    }
+
+    /// The columns of these metrics; without any, those of the main ones that differ between variants.
+    fn chosen(&self, metrics: &[String]) -> Result<Vec<Column<'_>>, PaperError> {
+        match metrics {
+            [] => Ok(self.telling().collect()),
+            _ => metrics.iter().map(|key| self.column(key)).collect(),
+        }
     }
 
     /// A table with a row for each variant. Without metrics, it has the main ones that differ between variants.
@@ -193,10 +203,7 @@ impl Paper {
     /// When no variant has one of the metrics.
     pub fn table(&self, metrics: &[String], markup: Markup) -> Result<String, PaperError> {
         let (fields, variants) = (&self.results.study.factors, &self.results.summary.variants);
-        let mut columns: Vec<Column<'_>> = metrics.iter().map(|key| self.column(key)).try_collect()?;
-        if columns.is_empty() {
-            columns.extend(self.telling());
-        }
+        let columns = self.chosen(metrics)?;
         let heads = columns.iter().map(|column| match (column.metric.unit, column.unit) {
             (Unit::Truth, _) => format!("{} (%)", column.name),
             (_, "") => column.name.clone(),
@@ -205,7 +212,7 @@ impl Paper {
         let mut rows = vec![fields.iter().map(|factor| self.name(&factor.field)).chain(heads).collect_vec()];
         for variant in variants {
             let values = variant.values.iter().map(|value| self.name(value));
-            rows.push(values.chain(columns.iter().map(|column| cell(variant, column))).collect());
+            rows.push(values.chain(columns.iter().map(|column| cell(variant, column, variants))).collect());
         }
         Ok(match markup {
             Markup::Latex => latex(&rows, fields.len()),
@@ -215,13 +222,16 @@ impl Paper {
 }
 
 /// The mean with half of its interval: `89.4 ± 3.8`. The interval of a share of runs has different halves: `90 [70–97]`.
-fn cell(variant: &VariantSummary, column: &Column<'_>) -> String {
+fn cell(variant: &VariantSummary, column: &Column<'_>, all: &[VariantSummary]) -> String {
     let Some(found) = variant.metrics.get(column.key) else { return "–".to_owned() };
     let Estimate { mean, low, high, .. } = found.estimate;
     let half = low.zip(high).map(|(low, high)| (column.value(high) - column.value(low)).abs() / 2.0);
     let text = match column.metric.unit {
         Unit::Truth => with_interval(mean, low.zip(high), whole_percent),
-        _ => with_half(column.value(mean), half),
+        _ => {
+            let means = all.iter().filter_map(|other| other.metrics.get(column.key));
+            with_half(column.value(mean), half, means.map(|other| column.value(other.estimate.mean)))
+        }
     };
     let part = variant.part_with(column.key).map_or(String::new(), |part| format!(" (in {part})"));
     format!("{}{text}{part}", if variant.has_waiting(column.key) { "≥ " } else { "" })
@@ -316,12 +326,12 @@ mod tests {
     #[test]
     fn a_mean_of_only_some_runs_says_so() {
         let mut paper = paper(&[]);
-        assert_eq!(paper.caveat("messages"), None);
+        assert_eq!(paper.caveat(&["messages".to_owned()]), None);
         let variant = &mut paper.results.summary.variants[1];
         (variant.runs, variant.metrics["messages"].missing) = (12, 3);
         let table = paper.table(&[], Markup::Markdown).unwrap();
         assert_eq!(table.lines().positions(|row| row.contains("(in 9 of 12)")).collect_vec(), [3], "{table}");
-        assert!(paper.caveat("messages").unwrap().contains("9 of 12 with 0, classic"));
+        assert!(paper.caveat(&["messages".to_owned()]).unwrap().contains("9 of 12 with 0, classic"));
     }
 
     #[test]

@@ -284,12 +284,7 @@ pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<Str
 }
 
 fn notes(results: &Results) -> Vec<String> {
-    let limited: u64 = results.summary.variants.iter().map(|variant| variant.limit_reached).sum();
-    let runs = (limited > 0).then(|| counted(limited, "run"));
-    let limited = runs.map(|runs| {
-        format!("A search reached its limit in {runs}, so results may be worse than without it.")
-    });
-    results.summary.about.notices.iter().cloned().chain(limited).collect()
+    results.summary.about.notices.iter().cloned().chain(results.summary.limits_reached()).collect()
 }
 
 /// A panel for each metric, with lines along the field `along`, one for each value of the field `series`. It has no texts around it. `name`

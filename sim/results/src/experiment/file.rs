@@ -154,6 +154,7 @@ fn read(at: &At, path: &Path) -> Option<Study> {
         draw: fields.optional("draw", texts).unwrap_or_else(|| vec![CONTAINER_SEED.to_owned()]),
         seeds: fields.optional("seeds", At::integer).unwrap_or(1),
         metrics: Vec::new(),
+        lacks_optimality: false,
     })
 }
 

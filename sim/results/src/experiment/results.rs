@@ -6,7 +6,7 @@ use std::path::Path;
 
 use huddle_problem::metric::{self, Unit};
 use huddle_problem::plan::Plan;
-use huddle_problem::wording::count;
+use huddle_problem::wording::{count, counted};
 use huddle_record::CycleSummary;
 use huddle_record::file::write_json;
 use huddle_record::table::Table;
@@ -184,6 +184,20 @@ impl StudySummary {
     /// Name of its file.
     pub const FILE_NAME: &str = "study.json";
 
+    /// In how many runs, and of which variants, a search reached its limit, as a sentence; `None` if none did.
+    pub fn limits_reached(&self) -> Option<String> {
+        let limited = self.variants.iter().filter(|variant| variant.limit_reached > 0).collect_vec();
+        let runs = counted(limited.iter().map(|variant| variant.limit_reached).sum1()?, "run");
+        let which = match limited.len() {
+            _ if self.variants.len() == 1 => String::new(),
+            ..=3 => format!(" with {}", limited.iter().map(|variant| &variant.name).join("; ")),
+            many => format!(" of {many} variants"),
+        };
+        Some(format!(
+            "A search reached its limit, such as `decision_budget`, in {runs}{which}. Results may be worse than without it."
+        ))
+    }
+
     /// Adds a variant with its runs.
     fn add(&mut self, study: &Study, variant: VariantSummary, runs: &[Run]) {
         self.runs += variant.runs;
@@ -268,6 +282,8 @@ impl Results {
         }
         table.map(Table::finish).transpose()?;
         variants.map(Table::finish).transpose()?;
+        let lacks_optimality = kept.iter().any(|run| study.value(run, "optimality").is_none());
+        let study = &Study { lacks_optimality, ..study.clone() };
         let fields = study.factors.iter().map(|Factor { field, levels }| match levels {
             Levels::List(values) => (field.clone(), json!(values)),
             Levels::Between { .. } => (field.clone(), json!(levels)["between"].take()),

@@ -50,6 +50,10 @@ pub struct Study {
     /// The keys of all metrics that some run may have. They are found out from the plans.
     #[serde(default)]
     pub metrics: Vec<String>,
+    /// Whether some runs have no share of the optimum: their stitching is of fewer request nodes, or the optimum is not above 0. This is known
+    /// once they are done.
+    #[serde(skip)]
+    pub lacks_optimality: bool,
 }
 
 /// What a run is about.
@@ -134,7 +138,11 @@ impl Study {
     /// Whether tables, charts and sentences show a metric. They show welfare, too, unless its share of the optimum says the same.
     pub fn is_main(&self, metric: &Metric) -> bool {
         let is_contest = |factor: &Factor| factor.field == CONTENDER;
-        let has_share = || self.position("optimality").is_some() && self.factors.iter().all(is_contest);
+        let has_share = || {
+            self.position("optimality").is_some()
+                && !self.lacks_optimality
+                && self.factors.iter().all(is_contest)
+        };
         metric.is_main || (metric.key == "welfare" && !has_share())
     }
 
