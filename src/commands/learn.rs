@@ -62,7 +62,7 @@ pub struct Arguments {
     /// Where to write the table; replaces an earlier table
     #[arg(short, long, value_name = "FILE", default_value = "learned.json")]
     output: PathBuf,
-    /// Learn on from this table
+    /// Learn on from this table; rows of kinds that the scenario does not have are left out
     #[arg(long, value_name = "FILE")]
     from: Option<PathBuf>,
     /// Set any field, such as workload.arrivals.rate=10; the value is YAML; can be given several times
@@ -127,18 +127,13 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         bail!("{} has no `workload`, so there is nothing to learn from", file.display());
     };
     let (name, container) = (&plan.name, &plan.instance.container);
-    let start = if from.is_some() { "starting" } else { "untrained" };
-    let (base, before) = match from {
-        Some(from) => match learned::read(&from, workload, container) {
-            // A table that was learned without `worth` has no price yet.
-            Ok((base, trained_on)) => (
-                Learned { price: base.price.or(Learned::untrained(workload).price), ..base },
-                trained_on.episodes,
-            ),
-            Err((message, hint)) => bail!("{}: {message} ({hint})", from.display()),
-        },
-        None => (Learned::untrained(workload), 0),
+    let untrained = Learned::untrained(workload);
+    let (start, before) = match from.as_ref().map(|from| (from, learned::read(from, workload, container))) {
+        Some((_, Ok((table, trained_on)))) => (("starting", table), trained_on.episodes),
+        Some((from, Err((message, hint)))) => bail!("{}: {message} ({hint})", from.display()),
+        None => (("untrained", untrained.clone()), 0),
     };
+    let base = start.1.clone().completed_by(untrained);
     let (pipeline, training) = (&Pipeline::start(false)?, &Training::new(&plan, base, seed));
     let trainer = Trainer { training, pipeline, threads: threads(&plan, episodes, parallel) };
     pipeline.progress.begin(name.clone());
@@ -158,7 +153,7 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
             "  notice      episodes stop at `run.until.time`, when only {seen} of {all} have arrived\n"
         );
     }
-    let trained_on = TrainedOn { scenario, episodes: before + episodes, seed, reward, nodes };
+    let trained_on = TrainedOn { scenario, episodes: before.saturating_add(episodes), seed, reward, nodes };
     // As with runs, a partial result replaces no earlier one.
     let output = match pipeline.is_interrupted() && output.exists() {
         true => output.with_extension("interrupted.json"),
@@ -249,12 +244,17 @@ impl Trainer<'_> {
         Ok(rewards)
     }
 
-    /// Whether learning helped: the table beside the one from which it started, called `start`, and the named rules, on draws of jobs that no episode had.
-    fn compare(&self, workload: &Workload, settings: &[f64], start: &str) -> Result<String, Failure> {
+    /// Whether learning helped: the table beside the one from which it started, with its name, and the named rules, on draws of jobs that no episode had.
+    fn compare(
+        &self,
+        workload: &Workload,
+        settings: &[f64],
+        (start, table): (&str, Learned),
+    ) -> Result<String, Failure> {
         let has_units = workload.resources.iter().any(|resource| resource.in_units);
         let named = Rule::NAMES.into_iter().filter_map(Rule::named);
         let named = named.filter(|rule| has_units || !matches!(rule, Rule::Fragmentation));
-        let tables = [("learned", self.rule(settings)), (start, self.rule(&vec![0.0; settings.len()]))];
+        let tables = [("learned", self.rule(settings)), (start, Rule::Learned(table.into()))];
         let named = named.map(|rule| (rule.name().unwrap_or_default(), rule));
         let (names, rules): (Vec<&str>, Vec<Rule>) = chain(tables, named).unzip();
         // All rules get the same jobs.

@@ -211,3 +211,30 @@ fn a_time_limit_that_cuts_episodes_short_is_named() {
             && !told("1h").contains("have arrived")
     );
 }
+
+#[test]
+fn a_table_to_learn_on_from_is_judged_as_it_is_and_gains_rows_for_new_kinds() {
+    let plain = ONE_SLOT.replace("worth: 4", "worth: 1");
+    let more =
+        ONE_SLOT.replace("jobs: {small", "jobs: {rare: {weight: 0.2, worth: 2, demand: {slots: 0.5}}, small");
+    let place = Place::with(&[("plain.yaml", &plain), ("slot.yaml", &more)]);
+    place.run("learn plain.yaml --episodes 4 -o old.json");
+    let output = place.run("learn slot.yaml --episodes 4 --from old.json -o new.json").output;
+    let reward =
+        |name| output.lines().find_map(|line| line.trim().strip_prefix(name)?.split_whitespace().next());
+    // Without a price, it takes every job that fits.
+    assert!(reward("starting").is_some() && reward("starting") == reward("best_fit"), "{output}");
+    assert!(std::fs::read_to_string(place.path("new.json")).unwrap().contains("rare"));
+}
+
+#[test]
+fn a_misspelt_name_in_a_table_is_refused() {
+    let place = Place::with(&[("it.yaml", ONE_SLOT)]);
+    place.run("learn it.yaml --episodes 4 -o room.json");
+    let table = std::fs::read_to_string(place.path("room.json")).unwrap();
+    for (right, wrong) in [("\"price\"", "prize"), ("\"slots slots\"", "slots, slots")] {
+        std::fs::write(place.path("room.json"), table.replace(right, &format!("{wrong:?}"))).unwrap();
+        let ended = place.run("validate it.yaml --set credits.learned=room.json");
+        assert!(ended.code == Some(2) && ended.output.contains(wrong), "{ended:?}");
+    }
+}

@@ -37,6 +37,7 @@ pub struct TrainedOn {
 }
 
 #[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 struct File {
     about: String,
     version: u32,
@@ -49,6 +50,7 @@ struct File {
 }
 
 #[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 struct FileRow {
     kind: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -162,7 +164,7 @@ fn parse(text: &str, workload: &Workload, container: &Container) -> Result<(Lear
     let known =
         tasks.fold(0.0, |sum, (kind, _)| sum + shares[kind] / workload.kinds[kind].demands.len() as f64);
     if known < KNOWN_LEAST {
-        let (known, least) = (known * 100.0, KNOWN_LEAST * 100.0);
+        let (known, least) = ((known * 100.0).floor(), KNOWN_LEAST * 100.0);
         let jobs = if workload.has_worth() { "the worth of all jobs" } else { "the jobs" };
         return Err(format!(
             "{trained} and knows only {known:.0} % of {jobs} here, but must know {least:.0} %"
@@ -176,6 +178,11 @@ fn parse(text: &str, workload: &Workload, container: &Container) -> Result<(Lear
     let worth = |[one, other]: [&str; 2]| {
         worths.get(&format!("{one} {other}")).or(worths.get(&format!("{other} {one}")))
     };
+    if pairs(workload).filter_map(worth).count() < worths.len() {
+        let [found, pairs] =
+            [worths.keys().join("`, `"), pairs(workload).map(|pair| pair.join(" ")).join("`, `")];
+        return Err(format!("`together` has `{found}`; expected at most one entry for each of `{pairs}`"));
+    }
     together.iter_mut().flatten().set_from(pairs(workload).map(|pair| worth(pair).copied().unwrap_or(0.0)));
     // Without `worth`, no job is better than another, so there is nothing to keep room for.
     let price = price.filter(|_| workload.has_worth());

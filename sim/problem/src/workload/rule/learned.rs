@@ -59,6 +59,14 @@ impl Learned {
             price: workload.has_worth().then_some(1.0),
         }
     }
+
+    /// The table with what only `other` has: rows for kinds that are new to it, and a price if it was learned without `worth`.
+    #[must_use]
+    pub fn completed_by(mut self, mut other: Self) -> Self {
+        other.rows.retain(|new| self.rows.iter().all(|row| (row.kind, row.task) != (new.kind, new.task)));
+        self.rows.append(&mut other.rows);
+        Self { price: self.price.or(other.price), ..self }
+    }
 }
 
 /// Jobs for which a node no longer has room.
