@@ -14,6 +14,7 @@ use serde_json::json;
 use crate::console::{Console, json_line, message};
 use crate::destination::PageOutput;
 use crate::exit::{Exit, Failure, bail, ensure};
+use crate::files;
 use crate::load::run_folder;
 use crate::options::{Format, refuse_given};
 use crate::wording::count;
@@ -117,7 +118,11 @@ pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
         Source::Trace { name, trace } => Shown::of_trace(name.clone(), trace),
     });
     let usual = if let [Source::Run { folder, .. }] = &sources[..] { folder } else { Path::new("") };
-    let file = output.write(&profile::html(&shown.collect_vec()), usual.join(FILE_NAME))?;
+    let usual = usual.join(FILE_NAME);
+    if output.file.is_none() {
+        files::check_replaces(&usual, "Huddle profile", "a profile that Huddle made")?;
+    }
+    let file = output.write(&profile::html(&shown.collect_vec()), usual)?;
     output.show(&file, console)
 }
 

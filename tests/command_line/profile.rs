@@ -165,3 +165,11 @@ fn a_posted_trace_is_kept_as_it_came_and_shown() {
     assert_eq!(serving.get("/trace?trace=../../x").status, 404);
     assert_eq!(fs::read_dir(place.path("output/traces")).unwrap().count(), 1);
 }
+
+#[test]
+fn a_page_of_somebody_else_is_not_replaced() {
+    let place = Place::with(&[("trace.txt", TRACE), ("profile.html", "<h1>mine</h1>")]);
+    assert_eq!(place.run("profile trace.txt").code, Some(2));
+    fs::remove_file(place.path("profile.html")).unwrap();
+    assert_eq!([(); 2].map(|()| place.run("profile trace.txt").code), [Some(0); 2]);
+}

@@ -94,9 +94,9 @@ pub struct Replay {
     pub outages: Vec<(u64, u64)>,
     /// How many jobs had been refused of those that had arrived by each moment of `load.csv`.
     pub refused: Vec<u64>,
-    /// How many jobs ran on two nodes at once at each of these moments; empty if none ever did.
+    /// Moments from which another number of jobs ran on two nodes at once, each with that number.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub twice: Vec<u64>,
+    pub doubled: Vec<(u64, u64)>,
 }
 
 impl Replay {

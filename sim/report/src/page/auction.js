@@ -80,10 +80,14 @@ function paintAuction() {
   }
 }
 
+/** As `Auction::MOST_MESSAGES`. */
+const MOST_SAID = 2000;
+
 /** What has happened so far, in a sentence. */
 function auctionText({ nodes, asked, answered, started, winners, messages, end }, time) {
   const count = (times) => times.filter((at, node) => node > 0 && at <= time).length;
-  const spread = `${counted(count(asked), "node")} asked, ${trimmed(count(answered))} answered`;
+  const isCut = messages.length >= MOST_SAID && time >= messages.at(-1).sent;
+  const spread = isCut ? `only the first ${trimmed(MOST_SAID)} messages are shown` : `${counted(count(asked), "node")} asked, ${trimmed(count(answered))} answered`;
   if (started !== null && started <= time) return `${spread}; the job runs on ${winners.map((node) => nodes[node]).join(", ")}`;
   if (started === null && time >= end) return `${spread}; the job was refused`;
   return messages.some(({ step, sent }) => step === "award" && sent <= time) ? `${spread}; the best reserve room` : spread;

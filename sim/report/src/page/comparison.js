@@ -44,7 +44,7 @@ function showRuns() {
 function showPanes() {
   const end = Math.max(...RUNS.slice(0, DATA.panes.length).map((run) => run.end));
   const frames = DATA.panes.map((srcdoc, position) => built("iframe", { title: `${LETTERS[position]}: ${RUNS[position].name}`, name: "pane", srcdoc }));
-  /** When each page would begin by itself. Both begin where the first one does. */
+  /** When each page would begin by itself. Both begin at the later of these times, so that neither shows a run that is half done. */
   const begins = [];
   let most = 1;
   window.addEventListener("message", ({ source, data }) => {
@@ -52,7 +52,7 @@ function showPanes() {
     if (from < 0) return;
     if (data.begins !== undefined) {
       [begins[from], most] = [data.begins, Math.max(most, data.peak)];
-      if (frames.every((_, other) => begins[other] !== undefined)) frames.forEach((frame) => frame.contentWindow.postMessage({ end, time: begins[0], most, name: frame.title }, "*"));
+      if (frames.every((_, other) => begins[other] !== undefined)) frames.forEach((frame) => frame.contentWindow.postMessage({ end, time: Math.max(...begins), most, name: frame.title }, "*"));
     }
     if (data.height) frames[from].style.height = `${data.height + 4}px`;
     if (data.time !== undefined) frames.forEach((frame, other) => other !== from && frame.contentWindow.postMessage({ time: data.time }, "*"));

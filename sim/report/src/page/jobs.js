@@ -4,6 +4,7 @@
 const FRAMEWORKS = Object.entries(SUMMARY.frameworks ?? {}), JOB = FRAMEWORKS.length > 0 || RUN.about?.has_frameworks ? "host" : "job";
 const JOBS_TITLE = JOB === "host" ? "Hosts" : "Jobs", MOVED = `${JOBS_TITLE} that lost their node`;
 const COURSE = RUN.course;
+const DOUBLED = RUN.replay.doubled ?? [];
 const LINES = ["line1", "line2", "line3", "line4", "line5", "line6"];
 const OUTAGES = STAGE.news.filter(({ is_loss: isLoss }) => isLoss);
 const STATES = RUN.states, stateOf = (job) => STATES[JOBS[job][3]];
@@ -124,19 +125,21 @@ function frameworkNumbers(time) {
 
 function jobNumbers(time) {
   if (FRAMEWORKS.length > 0) return frameworkNumbers(time);
-  const scene = sceneAt(time), main = RESOURCES[MAP.resource], sample = sampleAt(time), { arrived, running, waiting, refused, lost: gone } = countsAt(time);
+  const scene = sceneAt(time), main = RESOURCES[MAP.resource], { arrived, running, waiting, refused, lost: gone } = countsAt(time);
   const isOver = SUMMARY.jobs.finished > 0 && time >= RUN.end, mean = SUMMARY.allocated[main];
   const inUse = [roughly(time) + percent(shareAt(time, MAP.resource)), `of all ${main} in use${isOver ? `; ${percent(mean)} on average over the run` : ""}`];
   if (OUTAGES.length > 0) {
     const lost = outagesAt(time), again = MOVES.filter(({ at }) => at <= time), longest = again.reduce((most, { lost: since, at }) => Math.max(most, at - since), 0);
     const how = again.length === 0 || MOVES.length < lost ? "" : `; ${again.length === lost ? "all" : trimmed(again.length)} ran again${longest > 0 ? ` within ${timeText(longest)}` : " at once"}`;
-    const twice = COURSE.twice[sample] ?? 0, more = [[twice, "twice"], [waiting, HAS_LOST && gone === undefined ? "wait or are lost" : "wait"], [gone, "will never run again"]].filter(([count]) => count > 0).map(([count, what]) => `, ${roughly(time)}${trimmed(count)} ${what}`);
+    const twice = DOUBLED.findLast(([at]) => at <= time)?.[1] ?? 0, more = [[twice, "twice"], [waiting, HAS_LOST && gone === undefined ? "wait or are lost" : "wait"], [gone, "will never run again"]].filter(([count]) => count > 0).map(([count, what]) => `, ${roughly(time)}${trimmed(count)} ${what}`);
     return [[roughly(time) + trimmed(running), `of ${counted(arrived, JOB)} run${more.join("")}`], [trimmed(lost), `${lost === 1 ? "time" : "times"} a ${JOB} lost its node${how}`], inUse];
   }
   const first = REFUSED_AT[0];
   const there = scene.has.map((amounts, tile) => (scene.states[tile] === "d" ? 0 : amounts[MAP.resource]));
   const unused = isDivided() ? wholeUnits(scene) : sumOf(there.filter((_, tile) => scene.used[MAP.resource][tile] < 1e-9));
-  const splinters = JOBS.length + LEVELS.length === 0 || !isSeen(time) || roughly(time) ? "free" : `free, ${unused < 1e-6 ? "none" : rounded(unused)} of it ${isDivided() ? "as whole units" : "on empty nodes"}`;
+  // The map of a large run has only some moments.
+  const isMapOfNow = JOBS.length > 0 || (RUN.isLive ? LEVELS.length > 0 : LEVELS.some(([at]) => at <= time && at >= COURSE.at[sampleAt(time)]));
+  const splinters = !isMapOfNow || !isSeen(time) || roughly(time) ? "free" : `free, ${unused < 1e-6 ? "none" : rounded(unused)} of it ${isDivided() ? "as whole units" : "on empty nodes"}`;
   return [
     inUse,
     [(refused > 0 ? roughly(time) : "") + trimmed(refused), `of ${counted(arrived, JOB)} refused${refused > 0 && first !== undefined ? `, from ${timeText(first)} on` : ""}${waiting > 0 ? `; ${roughly(time)}${trimmed(waiting)} wait` : ""}`],
@@ -147,16 +150,16 @@ function jobNumbers(time) {
 /** What ran and waited, and below it the share of arriving jobs that were refused. */
 function jobBand(frame) {
   const { context, x, bottom, width } = frame, { at: steps, running, waiting } = bandSeries();
-  const { at, refused, arrived, twice } = FRAMEWORKS.length > 0 ? {} : COURSE, hasRefused = refused?.at(-1) > 0;
+  const { at, refused, arrived } = FRAMEWORKS.length > 0 ? {} : COURSE, hasRefused = refused?.at(-1) > 0;
   const above = { ...frame, bottom: hasRefused ? bottom - 22 : bottom }, most = Math.max(PANE.most, peakOf({ running, waiting }));
-  const [runs, waits, runsTwice] = [RUN.palette[4], RUN.palette[1], RUN.palette[5]], isTwice = twice?.length > 0;
+  const [runs, waits, runsTwice] = [RUN.palette[4], RUN.palette[1], RUN.palette[5]], isTwice = FRAMEWORKS.length === 0 && DOUBLED.length > 0;
   if (steps.length > 0) {
     paintArea(above, steps, (sample) => running[sample], () => 0, most, runs);
     paintArea(above, steps, (sample) => running[sample] + waiting[sample], (sample) => running[sample], most, waits);
   }
   if (isTwice) {
     context.fillStyle = runsTwice;
-    twice.forEach((count, sample) => count > 0 && context.fillRect(x(at[sample]), above.bottom - 5, Math.max(1, x(at[sample + 1] ?? AXIS.end) - x(at[sample])), 5));
+    DOUBLED.forEach(([from, count], step) => count > 0 && context.fillRect(x(from), above.bottom - 5, Math.max(1, x(DOUBLED[step + 1]?.[0] ?? AXIS.end) - x(from)), 5));
   }
   if (hasRefused) {
     fillBox(context, [0, bottom - 21, width, 1], COLORS.grid);
@@ -363,7 +366,7 @@ function addJobCharts() {
         keys.forEach((key, position) => addLine(plot, at, course[key].map((value) => value && Math.min(value, most)), stroke(position), (_, sample) => `${rounded(course[key][sample])} ${key}`));
       });
     };
-    if (target !== null && course.ratio.some((value) => value !== null)) addChart(`${name}: ratio`, `the controller tries to reach ${trimmed(target)}, the dashed line`, 130, (plot) => {
+    if (target !== null && course.ratio.some((value) => value !== null)) addChart(`${name}: ratio`, `the controller tries to reach ${trimmed(target)}, the dashed line${course.ratio.some((value) => value > 4 * target) ? `; more than ${trimmed(4 * target)} is cut off` : ""}`, 130, (plot) => {
       axisUpwards(plot, 0, Math.min(4 * target, Math.max(target * 1.2, ...course.ratio)));
       draw(plot.inner, "line", { x1: 0, x2: plot.width, y1: plot.y(target), y2: plot.y(target), stroke: COLORS.line2, "stroke-dasharray": "5 4", "stroke-width": 1.5 });
       addLine(plot, at, course.ratio, stroke(0), (value) => `ratio ${rounded(value)}`);

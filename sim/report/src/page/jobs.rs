@@ -96,7 +96,6 @@ fn load(jobs: &JobsRecording, resources: usize) -> Value {
         "running": column(|load| load.running),
         "waiting": column(|load| load.waiting),
         "refused": jobs.replay.refused,
-        "twice": jobs.replay.twice,
         "requested": by_resource(|load| &load.requested),
         "allocated": by_resource(|load| &load.allocated),
         "means": {"allocated": by_resource(|load| &load.means), "running": mean(resources), "waiting": mean(resources + 1)},

@@ -122,18 +122,19 @@ function kindOf(stack) {
   const { tree } = PROFILE;
   let at = stack;
   while (tree.depths[at] > 3) at = tree.callers[at];
-  return tree.names[at];
+  return tree.depths[at] === 3 ? tree.names[at] : "not told apart"; // A rare stack counts for its caller.
 }
 
 /** Messages by kind over time. Times folded into columns would only show something if the run repeated itself. */
 function addKinds(view) {
-  const buckets = 120, length = view.columns * CELLS, kinds = new Map();
+  // Each bucket has equally many cells. Otherwise steady traffic would seem to swing.
+  const length = view.columns * CELLS, cells = Math.ceil(length / 120), buckets = Math.ceil(length / cells), kinds = new Map();
   view.at.forEach((cell, entry) => {
     const kind = kindOf(view.placed[view.stacks[entry]]);
     if (!kinds.has(kind)) kinds.set(kind, new Array(buckets).fill(0));
-    kinds.get(kind)[Math.floor((cell / length) * buckets)] += view.weights[entry];
+    kinds.get(kind)[Math.floor(cell / cells)] += view.weights[entry];
   });
-  const shown = [...kinds].sort((one, other) => sumOf(other[1]) - sumOf(one[1])).slice(0, 6), at = Array.from({ length: buckets }, (_, bucket) => cellTime((bucket / buckets) * length)), each = timeText(at[1]);
+  const shown = [...kinds].sort((one, other) => sumOf(other[1]) - sumOf(one[1])).slice(0, 6), at = Array.from({ length: buckets }, (_, bucket) => cellTime(bucket * cells)), each = timeText(at[1]);
   addChart("Messages by kind", `delivered in each ${each}`, 170, (plot) => {
     addNames(plot, shown.map(([kind], position) => [kind, COLORS[`line${position + 1}`]]));
     axisUpwards(plot, 0, Math.max(1, ...shown.flatMap(([, counts]) => counts)));
@@ -296,7 +297,7 @@ function showFound() {
     else tree.called[stack].forEach(search);
   };
   if (FLAME.wanted) search(0);
-  FLAME.found.textContent = FLAME.wanted ? sums.map((sum, position) => `${letterOf(position)}${sum > 0 ? `${weightText(sum, PROFILE.views[position])}, ${percent(sum / tree.weights[position][0])}` : "nothing found"}`).join(" · ") : "";
+  FLAME.found.textContent = FLAME.wanted ? sums.map((sum, position) => `${letterOf(position)}${sum > 0 ? `${weightText(sum, PROFILE.views[position])}, ${percent(sum / tree.weights[position][0])}` : "nothing found"}${PROFILE.views[position].more > 0 ? ", without rare stacks" : ""}`).join(" · ") : "";
 }
 
 /** A table of the frames whose weights differ most. */
@@ -388,7 +389,7 @@ function addProfile(data) {
   where.append(element("p", `${PROFILE.views.some(({ follows }) => follows) ? "Types of nodes, nodes, kinds of messages, and what they are about. Zoom the charts above to see a part of the time. " : PROFILE.views.some(({ has_times }) => has_times) ? heatMap : ""}Click a bar to zoom in.`, "muted small"));
   PROFILE.views.forEach((view, position) => {
     const notes = [...view.notes, view.more > 0 && `${counted(view.more, "rare stack")} count for their callers.`].filter(Boolean).join(" ");
-    if (view.follows) return undefined;
+    if (view.follows) return notes && where.append(element("p", notes, "small"));
     if (!view.has_times) return where.append(element("p", [isCompared() && `${letterOf(position)}${view.name}`, notes].filter(Boolean).join(" · "), "small"));
     view.heat = heat(view);
     const values = view.heat.flat().filter((count) => count !== null);

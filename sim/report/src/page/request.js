@@ -57,6 +57,7 @@ function notes() {
   }
   if (GRAPH.grouped) notes.push(`The container has ${trimmed(SUMMARY.nodes)} nodes, too many to show each of them. Each mark is a group of neighbouring nodes, with their number and the shape of the central node. There are ${trimmed(PLACES.length)} groups.`);
   if (!GRAPH.grouped) notes.push(GRAPH.cuts_note);
+  if (DISTURBANCES.length >= MOST_DISTURBANCES) notes.push(`Only the first ${trimmed(MOST_DISTURBANCES)} faults and returns are marked`);
   if (GRAPH.edges.length < GRAPH.edges_total) notes.push(`${trimmed(GRAPH.edges.length)} of ${trimmed(GRAPH.edges_total)} lines between them are drawn.`);
   if (!TRAFFIC) notes.push(RUN.isLive ? "" : "Bids and messages were not recorded (--record events records them).");
   else {

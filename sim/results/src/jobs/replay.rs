@@ -145,11 +145,14 @@ fn turns(schedule: &FaultTimeline, plan: &Plan, each: usize) -> Vec<(u64, u32, c
     turns
 }
 
-/// How often jobs had lost their node by each moment at which some did. Of very many moments, it has an even selection and the last one.
-fn outages(outcome: &JobsOutcome) -> Vec<(u64, u64)> {
-    let times = outcome.interrupted.iter().map(|stay| micros(stay.ended)).sorted_unstable();
+/// The sum of these changes by each moment at which there is one. Of very many moments, it has an even selection and the last one.
+fn counts_over_time(changes: impl Iterator<Item = (Nanos, i64)>) -> Vec<(u64, u64)> {
+    let sums = changes.sorted_unstable().scan(0, |sum, (at, change)| {
+        *sum += change;
+        Some((micros(at), (*sum).max(0) as u64))
+    });
     let last_first =
-        times.zip(1..).collect_vec().into_iter().rev().dedup_by(|one, other| one.0 == other.0).collect_vec();
+        sums.collect_vec().into_iter().rev().dedup_by(|one, other| one.0 == other.0).collect_vec();
     let step = last_first.len().div_ceil(MOST_OUTAGES).max(1);
     last_first.into_iter().step_by(step).rev().collect()
 }
@@ -160,18 +163,17 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     let moments = outcome.course.iter().map(|load| load.at);
     let refused = outcome.jobs.iter().filter(|job| job.state.is_refused()).map(|job| job.job.arrives);
     let refused = refused.sorted_unstable().collect_vec();
-    let refused = moments.clone().map(|at| refused.partition_point(|job| *job <= at) as u64).collect();
+    let refused = moments.map(|at| refused.partition_point(|job| *job <= at) as u64).collect();
     let doubled = doubled(plan, outcome);
-    let run_twice = |at| doubled.iter().filter(|(_, from, to)| (*from..*to).contains(&at)).count() as u64;
-    let twice = if doubled.is_empty() { Vec::new() } else { moments.map(run_twice).collect() };
+    let twice = counts_over_time(doubled.iter().flat_map(|(_, from, to)| [(*from, 1), (*to, -1)]));
     let copies = copies(outcome, doubled.iter().map(|(job, ..)| *job).collect());
     if outcome.jobs.len() > Replay::MOST_JOBS {
         return Replay {
             levels: levels(&stage, outcome, copies),
             stage,
             refused,
-            outages: outages(outcome),
-            twice,
+            outages: counts_over_time(outcome.interrupted.iter().map(|stay| (stay.ended, 1))),
+            doubled: twice,
             ..Replay::default()
         };
     }
@@ -201,7 +203,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
         levels: Vec::new(),
         refused,
         outages: Vec::new(),
-        twice,
+        doubled: twice,
         stage,
     }
 }
