@@ -104,6 +104,10 @@ pub fn refusals(
                 }
                 false => "with room for a task, but no room for all tasks was found in reach",
             })
+        } else if outcome.awards.outbid > 0 && !waits[kind] {
+            refusal.with_open_nodes(
+                "with room, but not tried within `attempts`, out of reach or ruled out by conditions",
+            )
         } else {
             refusal
         })

@@ -208,7 +208,9 @@ impl Directory {
     /// When it is no selector, or no pod fits.
     pub fn kinds_with(&self, selector: &str) -> Result<BTreeSet<&str>, String> {
         let kinds = self.owners.iter().map(|(kind, owner)| (kind.as_str(), &owner.labels));
-        selected(selector, kinds, "pod").map(BTreeSet::from_iter)
+        let aside =
+            if self.daemons.is_empty() { "" } else { "; pods of DaemonSets that have a node are left out" };
+        selected(selector, kinds, "pod").map(BTreeSet::from_iter).map_err(|error| error + aside)
     }
 
     /// Checks the name of a namespace.

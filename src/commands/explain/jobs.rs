@@ -141,9 +141,13 @@ impl<'a> Moment<'a> {
         // After a cut, a job may go on with its first copy. The end of the second one then is no part of its story.
         let is_earlier = |stay: &Stay| record.started.is_none_or(|started| stay.ended <= started);
         let left = outcome.interrupted.iter().rfind(|stay| stay.job as usize == job && is_earlier(stay));
-        let still_waits = record.state == JobState::Waiting && left.is_none();
+        let still_waits = record.state == JobState::Waiting;
         let last = if still_waits { outcome.ended_at.max(record.job.arrives) } else { record.job.arrives };
-        let moment = record.started.or(record.ended).or(left.map(|stay| stay.ended)).unwrap_or(last);
+        let moment = record
+            .started
+            .or(record.ended)
+            .or(left.filter(|_| !still_waits).map(|stay| stay.ended))
+            .unwrap_or(last);
         let problem = schedule.problem(moment);
         let container = &problem.container;
         let mut rooms = container.nodes().map(|node| workload.room(container, node)).collect_vec();

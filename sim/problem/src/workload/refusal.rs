@@ -137,8 +137,13 @@ impl Refusal {
             };
             miss.lacks.iter().map(share).sum::<u128>() as u64
         };
-        let nearness =
-            |(position, miss): (usize, &Miss)| (Reverse(miss.obstacle.check), lack(miss), position);
+        let nearness = |(position, miss): (usize, &Miss)| match miss.obstacle.check {
+            // A node that cannot use the volumes is further away than one that only lacks room.
+            Check::Room | Check::Volumes if miss.lacks.is_empty() => {
+                (Reverse(Check::Room), u64::MAX, position)
+            }
+            check => (Reverse(check), lack(miss), position),
+        };
         let mut nearest: Vec<_> = misses.iter().enumerate().map(nearness).collect();
         if nearest.len() > Self::MOST_MISSES {
             nearest.select_nth_unstable(Self::MOST_MISSES);
@@ -210,7 +215,11 @@ fn obstacle(
             true => "drained".to_owned(),
             false => format!("with too little {}", names.join(" and ")),
         };
-        return miss(Check::Room, what, lacking.iter().map(lacks).collect());
+        // The scheduler looks at room first, but more of it would be no help.
+        return match unmet(true) {
+            Some(volumes) => miss(Check::Room, format!("{volumes} ({what})"), Vec::new()),
+            None => miss(Check::Room, what, lacking.iter().map(lacks).collect()),
+        };
     }
     if let Some(what) = unmet(true) {
         return miss(Check::Volumes, what, Vec::new());

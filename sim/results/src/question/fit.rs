@@ -2,8 +2,9 @@
 
 use std::io;
 
-use huddle_problem::model::Enforce;
+use huddle_problem::model::{Enforce, RequestId};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
+use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::refusal::{Check, Refusal};
 use huddle_problem::workload::{Demand, Kind, Room};
 use itertools::Itertools;
@@ -50,8 +51,12 @@ pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
         1 => format!("Yes: 1 more copy of {of} fits. Then {scarce}."),
         copies => format!("Yes: {copies} more copies of {of} fit. Then {scarce}."),
     };
+    let may_run = |place: &Place| {
+        cluster.workload().kinds[kind].base(cluster.container(), place.node, RequestId(0)).is_some()
+    };
     let is_lower = |record: &JobRecord| {
         record.state == JobState::Running
+            && record.places.iter().any(may_run)
             && cluster.workload().kinds[record.job.kind as usize].priority < *priority
     };
     if *preempts

@@ -147,7 +147,9 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
             known.least = known.least.min(copies.least).min(copies.worst_start(at_once).1);
         }
     }
-    all.sort_by_cached_key(|_, copies| (!copies.has_broken_budget(), copies.least, Reverse(copies.all)));
+    all.sort_by_cached_key(|_, copies| {
+        (!copies.has_broken_budget(), copies.gone() == 0, copies.least, Reverse(copies.all))
+    });
     let budgets = all.values().filter(|copies| copies.has_broken_budget()).count();
     let owners = || all.values().filter(|copies| copies.is_owner);
     let workloads = owners().count();

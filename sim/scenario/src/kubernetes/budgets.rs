@@ -92,7 +92,7 @@ fn remarks(
     let is_split = covered.iter().map(|kind| kind.family).all_equal();
     let covers = if is_split { SPLIT } else { "covers several kinds of pods" };
     let several = (covered.len() > 1)
-        .then(|| format!("{covers}; where pods take the room of others, each kind alone can spare {spare}"));
+        .then(|| format!("{covers}; where pods take the room of others, and in an imported scenario, each kind alone can spare {spare}"));
     no_eviction.into_iter().chain(several)
 }
 

@@ -54,6 +54,8 @@ pub(super) struct Kind<'o> {
     pub owner: Owner,
     pub spec: &'o PodSpec,
     pub requests: Amounts,
+    /// What the scheduler counts in scores.
+    pub scored: Amounts,
     pub replicas: usize,
     /// The positions of the nodes on which copies run.
     pub running: Vec<usize>,
@@ -532,8 +534,20 @@ fn kinds_of<'o>(
                 .map(|it| cluster.attribute(&it.topology_key).map(str::to_owned))
                 .collect(),
         };
+        // Webhooks add containers to pods, but not to their template.
+        let mut scored = replicas[0].pod.spec.scored();
+        for (resource, amount) in &mut scored {
+            amount.0 = amount.0.max(replicas[0].requests.get(resource).map_or(0, |requested| requested.0));
+        }
         Kind {
-            name: if position == 1 { name.to_owned() } else { format!("{name}-{position}") },
+            name: match (position, kind, &owner.pods[..]) {
+                (1, ..) => name.to_owned(),
+                // With a number alone, it would be the name of another pod.
+                (_, "StatefulSet", [only]) if count == 1 => only.clone(),
+                (_, "StatefulSet", _) => format!("{name}-group-{position}"),
+                _ => format!("{name}-{position}"),
+            },
+            scored,
             owner,
             spec: &pod.spec,
             requests: replicas[0].requests.clone(),

@@ -63,8 +63,7 @@ pub(super) fn write(
 
 /// A kind of job: on one line if it fits there and has only simple rules.
 fn job(kind: &Kind, Rules { taints, fits, conditions }: &Rules, cluster: &Cluster) -> String {
-    let Kind { replicas, running, requests, spec, available, .. } = kind;
-    let scored = spec.scored();
+    let Kind { replicas, running, requests, scored, spec, available, .. } = kind;
     let counts_as_other = scored.iter().any(|(resource, amount)| requests.get(resource) != Some(amount));
     let nodes = running.iter().map(|node| writing::name(cluster.nodes[*node].name));
     let is_simple = conditions.is_empty() && taints.is_empty();
@@ -73,7 +72,7 @@ fn job(kind: &Kind, Rules { taints, fits, conditions }: &Rules, cluster: &Cluste
         (*replicas > 1).then(|| format!("replicas: {replicas}")),
         (!running.is_empty()).then(|| format!("running: {}", brackets(nodes))),
         Some(format!("demand: {}", braces(amounts(requests, cluster, false)))),
-        counts_as_other.then(|| format!("counts_as: {}", braces(amounts(&scored, cluster, false)))),
+        counts_as_other.then(|| format!("counts_as: {}", braces(amounts(scored, cluster, false)))),
         spec.priority.filter(|priority| *priority != 0).map(|priority| format!("priority: {priority}")),
         (spec.preemption_policy == "Never").then(|| "preempts: false".to_owned()),
         (*available > 0).then(|| format!("available: {available}")),
