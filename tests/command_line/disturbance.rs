@@ -254,3 +254,51 @@ fn a_spread_over_two_places_holds_while_the_first_job_of_one_is_on_its_way() {
     let ended = crate::place::Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
 }
+
+#[test]
+fn a_node_that_returns_after_hours_does_not_bring_back_a_job_that_has_finished_elsewhere() {
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 3, cpu: 1}}, generate: {topology: complete}}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {batch: {demand: {cpu: 1}, lifetime: 60s, running: [n-2]}}},
+        bidding: {strategy: contract_net}, events: [{at: 30s, crash: n-2, lasts: 2h}]}";
+    assert_eq!(crate::place::summary(text, "")["disturbed"]["repeated"].as_u64().unwrap_or(0), 0);
+}
+
+#[test]
+fn a_node_takes_the_job_that_arrives_in_the_moment_of_its_return() {
+    for (strategy, memory) in
+        itertools::iproduct!(["central", "contract_net", "{central: {at: A}}"], [true, false])
+    {
+        let text = format!(
+            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 9}}}}}}, resources: {{cpu: {{}}}}, bidding: {{strategy: {strategy}}},
+            workload: {{jobs: {{a: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{interval: 10s}}, until: {{jobs: 6}}}},
+            events: [{{at: 15s, crash: A, lasts: 15s, memory: {memory}}}]}}"
+        );
+        assert_eq!(crate::place::summary(&text, "")["jobs"]["finished"], 5, "{strategy}, {memory}");
+    }
+}
+
+#[test]
+fn a_change_of_a_node_that_is_down_is_listed_when_it_happens() {
+    let text = "{version: 1, name: it, container: {nodes: {A: {type: h, cpu: 9}, B: {type: h, cpu: 1}}, edges: [[A, B]]},
+        request: {nodes: {x: {type: t}}}, mapping: {t: h}, credits: cpu,
+        events: [{at: 1s, crash: A, lasts: 5s}, {at: 2s, attributes: {node: A, values: {cpu: 100}}}]}";
+    let found = crate::place::summary(text, "");
+    let change = found["disturbances"].as_array().unwrap().iter().find(|it| it["what"] == "problem");
+    assert_eq!(change.unwrap()["at_ms"], 2_000.0);
+}
+
+#[test]
+fn a_coordinator_does_not_bring_back_a_job_that_finished_hours_ago() {
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 4, cpu: 2}}, generate: {topology: complete}}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {ledger: {demand: {cpu: 1}, replicas: 2, lifetime: 60s, at_most_once: true, where: [diff: {}], running: [n-0, n-2]}}},
+        bidding: {strategy: contract_net}, events: [{at: 30s, leave: n-2, lasts: 20s}, {at: 2h, crash: n-3, lasts: 1s}]}";
+    assert_eq!(crate::place::summary(text, "")["disturbed"]["repeated"].as_u64().unwrap_or(0), 0);
+}
+
+#[test]
+fn a_crash_that_takes_no_time_explains_a_lost_job() {
+    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}}}, resources: {cpu: {}}, bidding: {strategy: contract_net},
+        workload: {order: listed, jobs: {a: {demand: {cpu: 1}, lifetime: 60s}}}, events: [{at: 10s, crash: A}, {at: 10s, restart: A}]}";
+    let ended = crate::place::Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+}

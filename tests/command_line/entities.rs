@@ -118,7 +118,7 @@ fn a_change_of_leader_at_the_end_of_a_way_is_no_hand_off() {
         entities: {car: {way: [[0s, 0, 0], [40s, 100, 0]]}}, clusters: {leaders: all, time_to_trigger: 5s},
         events: [{at: 30s, crash: a, lasts: 5s}]}";
     let ended = Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
-    assert!(ended.output.contains("car obeys b after a from 30.2 s on"), "{ended:?}");
+    assert!(ended.output.contains("car obeys b after a from 30.3 s on"), "{ended:?}");
 }
 
 #[test]

@@ -260,6 +260,8 @@ pub struct Reliability {
     pub drops_any: bool,
     /// Whether links may deliver a message twice.
     pub has_duplicates: bool,
+    /// Whether a node may return in the very moment in which it stops.
+    pub restarts_at_once: bool,
     /// For how long a neighbour may be silent before it counts as lost.
     pub lease: Nanos,
     /// Until when neighbours watch each other. Some time after the last fault nothing changes any more, and the run can end.
@@ -269,6 +271,11 @@ pub struct Reliability {
 }
 
 impl Reliability {
+    /// From when on arriving jobs are those of a node that returns now. If it has stopped in this same moment, it may have taken one already.
+    pub(crate) fn takes_jobs_from(this: Option<Self>, now: Nanos) -> Nanos {
+        now + u64::from(this.is_none_or(|it| it.restarts_at_once))
+    }
+
     /// Whether neighbours watch each other at a moment. They stop long after the last fault.
     fn watches(&self, at: Nanos) -> bool {
         self.has_outages && at < self.until
@@ -862,8 +869,12 @@ impl Step<'_> {
         if !std::mem::replace(&mut self.node.has_started, true) {
             self.node.started = self.now;
             self.node.neighbours.iter_mut().for_each(|neighbour| neighbour.is_heard_again(self.now));
-            // A job that arrived in the moment of a crash is not announced again.
-            self.skip_arrivals(self.now + u64::from(self.node.incarnation > 0));
+            let is_back = self.node.incarnation > 0;
+            self.skip_arrivals(if is_back {
+                Reliability::takes_jobs_from(self.net.reliability, self.now)
+            } else {
+                self.now
+            });
             self.expect_arrival();
             // If the node was drained in this very moment, its jobs have timers already.
             let running = self.node.held.iter().filter(|(_, holding)| holding.runs());
@@ -877,7 +888,7 @@ impl Step<'_> {
     fn resume(&mut self) {
         // It may have stopped before it started.
         self.start();
-        self.skip_arrivals(self.now + 1);
+        self.skip_arrivals(Reliability::takes_jobs_from(self.net.reliability, self.now));
         self.node.neighbours.iter_mut().for_each(|neighbour| neighbour.is_heard_again(self.now));
         self.claim_all();
         self.watch_again();

@@ -614,7 +614,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// Jobs that came while the node was down are not its own.
     fn skip_arrivals(&mut self) {
-        self.node.arrived = self.net.arrivals.before(self.node.id, self.now + 1);
+        let from = Reliability::takes_jobs_from(self.net.reliability, self.now);
+        self.node.arrived = self.net.arrivals.before(self.node.id, from);
     }
 
     fn next_arrival(&self) -> Option<(u32, Nanos)> {

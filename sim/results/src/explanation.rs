@@ -30,7 +30,7 @@ use std::time::Duration;
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestId, Stitching};
 use huddle_problem::plan::Plan;
 use huddle_record::{Reasons, Recording, Summary, ViolationSummary};
-use huddle_runtime::faults::FaultTimeline;
+use huddle_runtime::faults::{FaultTimeline, Step};
 use huddle_solver::{Limits, Status, exact};
 use itertools::Itertools;
 use serde::Serialize;
@@ -248,8 +248,13 @@ impl<'a> Explainer<'a> {
     pub fn new(plan: &Plan, recording: &'a Recording, settings: Settings) -> Result<Self, ExplainError> {
         let faults = FaultTimeline::new(plan, recording.summary.seed)?;
         let instance = faults.final_problem().clone();
-        let mut changes = faults.problem_changes().into_iter().map(|(at, _)| crate::milliseconds(at));
-        let changed_ms = changes.rfind(|at| *at <= recording.summary.ended_at_ms).unwrap_or(0.0);
+        // Nodes only bid anew once one of them is told of a change. One that returns hears of earlier changes late.
+        let told = faults.steps().iter().filter_map(|it| match it.step {
+            Step::ProblemChanged(problem) => Some((Reverse(problem), it.at)),
+            _ => None,
+        });
+        let told = told.filter(|(_, at)| crate::milliseconds(*at) <= recording.summary.ended_at_ms);
+        let changed_ms = told.min().map_or(0.0, |(_, at)| crate::milliseconds(at));
         let (container, found) = (&instance.container, recording.summary.request());
         let other_plan = |what: String| ExplainError::OtherPlan(format!("it has {what}"));
         let (nodes, ran) = (container.len(), recording.summary.nodes);

@@ -57,8 +57,13 @@ pub(super) enum Urgency {
     IsRetried,
 }
 
-#[cfg(test)]
 impl Group {
+    /// Forgets a job that ended long ago. It would otherwise be asked for, like one whose holder is gone.
+    pub(super) fn forget(&mut self, job: u32) {
+        self.members.remove(&job);
+    }
+
+    #[cfg(test)]
     pub fn has_member(&self, job: u32) -> bool {
         self.members.contains_key(&job)
     }

@@ -623,6 +623,12 @@ impl Step<'_> {
         for job in old {
             self.node.over.remove(&job);
             self.node.claims.forget(job);
+            // The last list of a neighbour that is still gone would bring the job back.
+            for neighbour in &mut self.node.neighbours {
+                neighbour.held.remove(&job);
+                neighbour.orphans.remove(&job);
+            }
+            self.node.groups.values_mut().for_each(|group| group.forget(job));
         }
     }
 

@@ -24,7 +24,7 @@ use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reserv
 use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Job, Kind, Relation, WHOLE, Workload};
 use huddle_record::PropertySummary;
-use huddle_runtime::faults::{FaultTimeline, reliability, slow_hop};
+use huddle_runtime::faults::{FaultTimeline, Step, reliability, slow_hop};
 use itertools::Itertools;
 
 use super::disturbed::used_room;
@@ -699,7 +699,9 @@ impl<'a> Network<'a> {
     /// The moments at which a node stops.
     fn stops(&self, node: ContainerId) -> impl Iterator<Item = Nanos> {
         let steps = self.schedule.iter().flat_map(FaultTimeline::steps).filter(move |step| step.node == node);
-        steps.map(|step| step.at).filter(move |at| self.is_down(node, *at))
+        steps
+            .filter(move |it| matches!(it.step, Step::Down { .. }) || self.is_down(node, it.at))
+            .map(|it| it.at)
     }
 
     /// Whether the jobs of a node may be lost with it: too many of those that knew them failed at about the same time, or none could hear of them.

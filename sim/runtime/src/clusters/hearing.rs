@@ -39,8 +39,8 @@ pub fn hear(
             false => Err((one, next)),
         };
         for (down, up) in schedule.outages(node).into_iter().coalesce(join) {
-            // Nothing is sent in the moment in which a node goes down.
-            let silent = next_beat(down).saturating_sub(interval) + lost_after;
+            // Nothing is sent in the moment in which a node goes down. Entities give it up at a beat, which also tells them of a new leader.
+            let silent = next_beat(next_beat(down).saturating_sub(interval) + lost_after);
             let heard = if up == Nanos::MAX { up } else { next_beat(up) };
             if silent < heard {
                 news.entry(if down == 0 { 0 } else { silent })

@@ -59,6 +59,7 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
         has_queues: false,
         drops_any: budget.losses > 0,
         has_duplicates: false,
+        restarts_at_once: true,
         lease,
         until,
         suspects_until: until,

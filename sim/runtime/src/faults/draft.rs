@@ -12,7 +12,7 @@ use huddle_problem::model::{
 };
 use huddle_problem::order::Order;
 use huddle_problem::plan::faults::Fault;
-use huddle_problem::plan::{Nanos, Plan, Work};
+use huddle_problem::plan::{Plan, Work};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::churn;
@@ -77,8 +77,7 @@ struct Draft<'a> {
     partitions: FxHashMap<usize, Vec<LinkId>>,
     /// What drained nodes will have of each resource afterwards.
     drained: FxHashMap<ContainerId, BTreeMap<String, Option<Value>>>,
-    /// When the problem changed last, and the nodes that were told since.
-    changed: Option<Nanos>,
+    /// The nodes that were told of the problem since it changed last.
     told: FxHashSet<ContainerId>,
 }
 
@@ -103,7 +102,6 @@ impl<'a> Draft<'a> {
             erased: FxHashSet::default(),
             partitions: FxHashMap::default(),
             drained: FxHashMap::default(),
-            changed: None,
             told: FxHashSet::default(),
         }
     }
@@ -276,8 +274,8 @@ impl<'a> Draft<'a> {
 
     /// The problem from now on. All changes at one moment make one version.
     fn problem(&mut self) -> Result<&mut Instance, String> {
-        let FaultTimeline { problems, last: now, .. } = &mut self.timeline;
-        if self.changed.replace(*now) != Some(*now) {
+        let FaultTimeline { problems, changes, last: now, .. } = &mut self.timeline;
+        if changes.last() != Some(now) {
             let nodes = self.container.len();
             // The first problem is not a change.
             let most = (MOST_PROBLEM_NODES / nodes.max(1)).clamp(2, MOST_PROBLEMS) - 1;
@@ -287,6 +285,7 @@ impl<'a> Draft<'a> {
                 ));
             }
             self.told.clear();
+            changes.push(*now);
             problems.extend(problems.last().cloned());
         }
         Ok(Arc::make_mut(problems.last_mut().expect("a run starts with a problem")))

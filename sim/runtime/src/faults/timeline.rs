@@ -46,6 +46,8 @@ pub struct FaultTimeline {
     /// By the lower of the two directed links of a pair.
     pub(super) links: BTreeMap<LinkId, Outages>,
     pub(super) problems: Vec<Arc<Instance>>,
+    /// When each problem after the first began.
+    pub(super) changes: Vec<Nanos>,
     pub(super) told_at_start: BTreeSet<(Nanos, ContainerId)>,
     pub(super) last: Nanos,
     pub(super) judged: Components,
@@ -164,16 +166,7 @@ impl FaultTimeline {
 
     /// When the problem changes, each time with the position of the new one.
     pub fn problem_changes(&self) -> Vec<(Nanos, usize)> {
-        let mut changes: Vec<(Nanos, usize)> = Vec::new();
-        for NodeStep { at, step, .. } in &self.steps {
-            // A node that returns hears of earlier changes late.
-            if let Step::ProblemChanged(problem) = *step
-                && changes.last().is_none_or(|(_, last)| *last < problem as usize)
-            {
-                changes.push((*at, problem as usize));
-            }
-        }
-        changes
+        self.changes.iter().copied().zip(1..).collect()
     }
 
     /// Whether a node that comes up at a moment hears of a changed problem right after that.
@@ -183,12 +176,7 @@ impl FaultTimeline {
 
     /// The problem as changes have left it at a moment.
     pub fn problem(&self, at: Nanos) -> &Arc<Instance> {
-        let changes = self.steps().iter().take_while(|step| step.at <= at);
-        let problem = changes.filter_map(|step| match step.step {
-            Step::ProblemChanged(problem) => Some(problem as usize),
-            _ => None,
-        });
-        &self.problems()[problem.max().unwrap_or(0)]
+        &self.problems[self.changes.partition_point(|change| *change <= at)]
     }
 
     /// The problem that is left at the end of the run, by which it is judged. Its container has only the parts that

@@ -146,6 +146,11 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
         has_queues: slow_hop(plan) - longest_way(plan) > longest_way(plan) / 10,
         drops_any: loss > 0.0,
         has_duplicates: plan.network.impairment.duplication > 0.0,
+        restarts_at_once: schedule
+            .nodes
+            .values()
+            .flat_map(|outages| outages.spans())
+            .any(|(down, up)| down == up),
         lease,
         until,
         suspects_until: until - spare,

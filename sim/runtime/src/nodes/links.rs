@@ -95,6 +95,7 @@ impl Links {
         let is_doubled = drawn[1].is_some();
         if is_doubled {
             report.traffic.doubled += 1;
+            report.peak = report.peak.max(Some(report.traffic.balance()));
             report.note(environment, now, node, EventKind::Doubled { to, bytes });
         }
         for _ in arrivals.iter().flatten().count()..1 + usize::from(is_doubled) {

@@ -354,6 +354,7 @@ impl Case {
             has_queues: false,
             drops_any: loss > 0.0,
             has_duplicates: false,
+            restarts_at_once: true,
             lease: LEASE,
             until,
             suspects_until: until,
