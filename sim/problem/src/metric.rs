@@ -162,7 +162,7 @@ static GROUPS: &[Group] = &[
         metric("stitched", "stitched", Count, More, "how many request nodes are stitched").computed(stitched),
         metric("messages_per_edge", "messages per link", Number, Less, "messages by links between nodes").or_none("there are no links"),
         metric("hops", "hops", Count, Less, "the longest causal chain of messages; with faults, it includes acknowledgements and probes"),
-        metric("retained_max", "bids held by a node", Count, Less, "the most bids that a node held"),
+        metric("retained_max", "bids held by a node", Count, Less, "the most bids that a node holds at the end; before that, it may have held more"),
     ]),
     Group("frameworks", Section::Frameworks, "the metrics of each framework, by name", &[]),
     Group("frameworks.*.jobs", Section::Frameworks, "how many of its jobs ended in each state", &[

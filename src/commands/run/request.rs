@@ -152,7 +152,7 @@ fn cost(summary: &Summary, request: &RequestSummary) -> String {
     let lost = only_if(summary.messages_lost > 0, format!(", {} lost", count(summary.messages_lost)));
     let (messages, hops) = (counted(summary.messages, "message"), counted(request.hops.into(), "hop"));
     let held = counted(request.retained_max as u64, "bid");
-    format!("{messages}{each}{lost}, {}, {hops}; at most {held} held by a node", bytes(summary.bytes))
+    format!("{messages}{each}{lost}, {}, {hops}; a node ends with at most {held}", bytes(summary.bytes))
 }
 
 /// The reassignments in one period of an oscillation, one row per request node.
