@@ -54,3 +54,14 @@ fn no_figure_replaces_another_one_of_the_same_command() {
     let ended = place.run("figure --metric messages a.json b.json");
     assert!(ended.code == Some(2) && !place.path("messages.pdf").exists(), "{ended:?}");
 }
+
+#[test]
+fn a_narrow_figure_has_a_scale_and_says_which_runs_stopped_at_a_limit() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    place.run("sweep two.yaml --vary network.bandwidth=11kB/s,19kB/s,15kB/s --set run.until.messages=5 --seeds 1 --no-charts --name it");
+    let ended = place.run("figure --metric messages --width 45mm --format svg output/it/sweep/study.json");
+    assert!(format!("{ended:?}").contains("Runs stopped at a limit"), "{ended:?}");
+    let svg = fs::read_to_string(place.path("output/it/sweep/messages.svg")).unwrap();
+    let numbers = (10..=20).filter(|number| svg.replace('\n', "").contains(&format!(">{number}<")));
+    assert!(svg.contains(", kB/s") && numbers.count() >= 2, "{svg}");
+}

@@ -164,6 +164,16 @@ impl Axis {
             Scale::Counts => self.step(fitting.min(most)).max(1.0),
             _ => self.step(fitting.min(most)),
         };
+        let ends =
+            |step: f64| ((self.low / step - 1e-6).ceil() as i64, (self.high / step + 1e-6).floor() as i64);
+        // One number alone is no scale, so a finer step is taken if its labels fit.
+        let is_linear = !matches!(self.scale, Scale::Logarithmic);
+        let least = if matches!(self.scale, Scale::Counts) { 1.0 } else { 0.0 };
+        let mut finer =
+            (fitting.min(most)..=fitting + 4).filter(|_| is_linear).map(|ticks| self.step(ticks).max(least));
+        let size = |step| if is_vertical { NOTE.size } else { NOTE.width(&number(self.high, step)) };
+        let has_room = |step: &f64| size(*step) + 10.0 <= length * step / (self.high - self.low);
+        let step = finer.find(|step| ends(*step).0 < ends(*step).1).filter(has_room).unwrap_or(step);
         let tick = |at: f64| match self.scale {
             Scale::Logarithmic => {
                 (power_of_ten(at as i32), number(power_of_ten(at as i32), power_of_ten(at as i32)))
@@ -171,8 +181,7 @@ impl Axis {
             Scale::Shares => (at, format!("{} %", number(at, step))),
             _ => (at, number(at, step)),
         };
-        let (first, last) =
-            ((self.low / step - 1e-6).ceil() as i64, (self.high / step + 1e-6).floor() as i64);
+        let (first, last) = ends(step);
         let ticks = (first..=last).map(|steps| tick(steps as f64 * step));
         ticks.map(|(value, label)| (value * self.unit, label)).collect()
     }

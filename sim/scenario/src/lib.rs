@@ -47,6 +47,7 @@ pub use differing::{Differing, DifferingField, differing};
 pub use overrides::{KEEPS_AT, Overrides, parameter, parameter_name};
 pub use schema::SCENARIO;
 pub use schema::duration::parse as parse_duration;
+pub use schema::network::parse_bandwidth;
 
 use findings::{Findings, Spot};
 use tree::SyntaxError;

@@ -21,7 +21,7 @@ mod expect;
 mod frameworks;
 mod latency;
 pub(crate) mod lookup;
-mod network;
+pub(crate) mod network;
 mod prelude;
 pub(super) mod reader;
 mod request;

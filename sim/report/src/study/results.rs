@@ -41,6 +41,9 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
             let letters = letters(&results.study.factors);
             words.notes.splice(..0, letters.iter().map(|(name, letter)| format!("{letter} is {name}.")));
             let name = |own: &str| letters.get(own).map_or_else(|| own.to_owned(), char::to_string);
+            let names = series.into_iter().flat_map(|field| values(&results.study.factors[field]).1);
+            let cut = names.filter(|own| LABEL.width(&name(own)) > NAME_WIDTH);
+            words.notes.extend(cut.map(|own| format!("In full: {own}.")));
             Some(Lines { words, ..lines(results, (along, series), &columns, &name) }.compose())
         }
         Some(Shape::HeatMaps) => Some(heat_maps(results).compose()),
@@ -86,7 +89,11 @@ fn ecdf(results: &Results) -> Option<Scene> {
         return None;
     }
     // Solvers have no simulated time.
-    let timed = variants.iter().positions(|variant| variant.metrics.contains_key("converged")).collect_vec();
+    let mut timed =
+        variants.iter().positions(|variant| variant.metrics.contains_key("converged")).collect_vec();
+    if let Some((ascending, _)) = study.factors.first().map(values) {
+        timed.sort_by_key(|variant| ascending.iter().position(|it| it == variant));
+    }
     let shown = timed.len().min(MOST_SERIES);
     let chosen = (0..shown).map(|number| timed[number * (timed.len() - 1) / (shown - 1).max(1)]);
     let curve = |variant: usize| {
@@ -270,17 +277,24 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
 
 /// Which means are lower bounds, and which leave out runs.
 pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<String> {
-    let waits = |variant: &&VariantSummary| columns.iter().any(|column| variant.has_waiting(column.key));
-    let waiting = summary.variants.iter().filter(waits).map(|variant| &*variant.name).collect_vec();
-    let waiting = match waiting.len() {
-        0 => None,
-        1..=MOST_SERIES => Some(waiting.join("; ")),
-        many => Some(counted(many, "variant")),
+    let named = |is_meant: &dyn Fn(&&VariantSummary) -> bool| {
+        let names = summary.variants.iter().filter(is_meant).map(|variant| &*variant.name).collect_vec();
+        match names.len() {
+            0 => None,
+            1..=MOST_SERIES => Some(names.join("; ")),
+            many => Some(counted(many, "variant")),
+        }
     };
+    let waiting = named(&|variant| columns.iter().any(|column| variant.has_waiting(column.key)));
     let waiting =
         waiting.map(|it| format!("Jobs still wait at the end with {it}, so their waits are lower bounds."));
+    let has_traffic = columns.iter().any(|column| ["messages", "bytes"].contains(&column.key));
+    let cut = named(&|variant| has_traffic && variant.verdicts.contains_key("exhausted"));
+    let cut = cut.map(|it| {
+        format!("Runs stopped at a limit with {it}, so their messages and bytes are lower bounds.")
+    });
     let partial = columns.iter().filter_map(|column| column.caveat(summary));
-    waiting.into_iter().chain(partial).collect()
+    waiting.into_iter().chain(cut).chain(partial).collect()
 }
 
 fn notes(results: &Results) -> Vec<String> {
@@ -311,7 +325,7 @@ pub(super) fn lines(
     let (unit, places) = match factor.quantities() {
         Some((numbers, unit)) => {
             let most = greatest(numbers.iter().copied());
-            let (unit, each) = if unit.is_empty() { (unit, 1.0) } else { time_unit(most) };
+            let (unit, each) = if unit == "ms" { time_unit(most) } else { (unit, 1.0) };
             (unit, Places::Numbers(positions.iter().map(|at| numbers[*at] / each).collect()))
         }
         None => {

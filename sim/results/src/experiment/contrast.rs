@@ -392,6 +392,10 @@ impl StudySummary {
             all if self.drawn && all.iter().all(Contrast::is_single) => {
                 ": one run of each is too few for a test"
             }
+            all if all.iter().any(|it| it.valid_pairs == Some(0)) => {
+                ": not all were compared, for lack of valid runs"
+            }
+            all if all.iter().any(|it| it.cut_pairs > 0) => ": some runs stopped at a limit",
             all if all.len() < others => ": no test shows a difference, but not all values were tested",
             _ => ": no test shows a difference",
         };

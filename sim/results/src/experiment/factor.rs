@@ -1,6 +1,6 @@
 //! A field that varies, and its values: a list, a range with steps, or a range to draw from.
 
-use huddle_scenario::parse_duration;
+use huddle_scenario::{parse_bandwidth, parse_duration};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
@@ -68,13 +68,16 @@ impl Factor {
         self.field.rsplit('.').next() == Some("seed")
     }
 
-    /// The values as numbers on an axis, with its unit: plain numbers, or durations in milliseconds. `None` for other values, for a
+    /// The values as numbers on an axis, with its unit: plain numbers, durations in milliseconds, or bandwidths in kB/s. `None` for other values, for a
     /// range to draw from, and for seeds: a higher seed is not more of anything.
     pub fn quantities(&self) -> Option<(Vec<f64>, &'static str)> {
         let values = self.levels.listed().filter(|_| !self.is_seed())?;
         let milliseconds = |value: &String| Some(parse_duration(value).ok()? as f64 / 1e6);
         let times = || values.iter().map(milliseconds).collect::<Option<Vec<f64>>>();
-        self.levels.numbers().map(|numbers| (numbers, "")).or_else(|| Some((times()?, "ms")))
+        let rates =
+            || values.iter().map(|value| Some(parse_bandwidth(value)? / 1e3)).collect::<Option<Vec<f64>>>();
+        let numbers = self.levels.numbers().map(|numbers| (numbers, ""));
+        numbers.or_else(|| Some((times()?, "ms"))).or_else(|| Some((rates()?, "kB/s")))
     }
 }
 

@@ -154,11 +154,15 @@ pub fn check_latencies(at: &At, network: &Network, conditions: &[Condition]) -> 
     at.fail(message, "such as `5ms` or `{uniform: [1ms, 10ms]}`")
 }
 
-fn read_bandwidth(at: &At) -> Option<u64> {
-    let text = at.text()?;
-    let bytes = BANDWIDTHS
+/// The bytes per second of a text such as `100kB/s`; `None` if it is no bandwidth.
+pub fn parse_bandwidth(text: &str) -> Option<f64> {
+    BANDWIDTHS
         .iter()
-        .find_map(|(unit, bytes)| Some(text.strip_suffix(unit)?.trim().parse::<f64>().ok()? * bytes));
+        .find_map(|(unit, bytes)| Some(text.strip_suffix(unit)?.trim().parse::<f64>().ok()? * bytes))
+}
+
+fn read_bandwidth(at: &At) -> Option<u64> {
+    let bytes = parse_bandwidth(at.text()?);
     bytes.filter(|bytes| (1.0..1e18).contains(bytes)).map(|bytes| bytes as u64).or_else(|| at.unfit())
 }
 
