@@ -64,7 +64,7 @@ pub fn brief(amount: f64) -> String {
     };
     let decimals = [99.95, 9.995, 0.0995].into_iter().filter(|limit| scaled.abs() < *limit).count();
     let decimals =
-        if amount != 0.0 && amount.abs() < 0.01 { (1 - exponent(amount)).min(9) as usize } else { decimals };
+        if amount != 0.0 && amount.abs() < 0.001 { (1 - exponent(amount)).min(9) as usize } else { decimals };
     decimal(scaled, decimals).replace('-', "−") + suffix
 }
 

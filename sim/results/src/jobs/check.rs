@@ -224,8 +224,8 @@ impl Checker<'_> {
 
     /// Room that is not given back is known to stay taken until `end`.
     fn never_twice(&self, end: Nanos) -> Result<(), String> {
-        // Lost heartbeats can make a scheduler evict a job at any time, and its node may not hear of that for long.
         let has_losses = self.plan.network.impairment.worst_loss() > 0.0;
+        // Lost heartbeats can make a scheduler evict a job at any time, and its node may not hear of that for long.
         let misses_heartbeats = self.has_servers() && has_losses;
         // With priorities, nodes watch each other, too. A job whose end they do not confirm runs again.
         let has_events = |schedule: &FaultTimeline| schedule.has_outages() || schedule.problems().len() > 1;
