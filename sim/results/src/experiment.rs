@@ -30,7 +30,7 @@ mod tests;
 
 pub use candidates::{CandidateSummary, CandidatesSummary};
 pub use contender::Contender;
-pub use contrast::{Contrast, MetricContrast, change};
+pub use contrast::{Contrast, MetricContrast, SPENT, change};
 pub use design::Design;
 pub use factor::{Factor, Levels, StudyError};
 pub use file::{STUDY, parse_study, read_study};

@@ -168,8 +168,8 @@ fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disturbance> {
     let links = schedule.link_changes().into_iter().flat_map(|(at, (failed, mended))| {
         [(at, Change::Fail, None, failed), (at, Change::Work, None, mended)]
     });
-    let problems = schedule.problem_changes().into_iter().filter(|_| plan.jobs().is_none());
-    let problems = problems.map(|(at, _)| (at, Change::Problem, None, 0));
+    let problems = schedule.problem_changes().iter().filter(|_| plan.jobs().is_none());
+    let problems = problems.map(|at| (*at, Change::Problem, None, 0));
     let all = nodes
         .chain(links.filter(|(.., links)| *links > 0))
         .chain(problems)

@@ -181,10 +181,8 @@ impl Tracker {
     /// The same for a run whose problem and links may change before it ends, at `end` at the latest.
     #[must_use]
     pub fn changing(self, faults: &FaultTimeline, end: Nanos) -> Self {
-        let (problems, changes) = (faults.problems(), faults.problem_changes());
-        let before = std::iter::once(0).chain(changes.iter().map(|(_, problem)| *problem));
-        let earlier =
-            changes.iter().zip(before).map(|((at, _), before)| (*at, Arc::clone(&problems[before])));
+        let problems = faults.problems();
+        let earlier = faults.problem_changes().iter().copied().zip(problems.iter().cloned());
         let earlier = earlier.take_while(|(at, _)| *at <= end).collect();
         let holders = Holders::new(&problems[0].request, self.instance.request.len());
         Self { holders, earlier, splits: faults.splits(end).into(), ..self }

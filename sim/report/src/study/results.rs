@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use huddle_problem::metric::{Metric, Unit};
 use huddle_record::GraphRecord;
-use huddle_results::experiment::{Design, Factor, Results, Run, StudySummary, VariantSummary};
+use huddle_results::experiment::{Design, Factor, Results, Run, SPENT, StudySummary, VariantSummary};
 use indexmap::IndexMap;
 use itertools::Itertools;
 
@@ -288,7 +288,7 @@ pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<Str
     let waiting = named(&|variant| columns.iter().any(|column| variant.has_waiting(column.key)));
     let waiting =
         waiting.map(|it| format!("Jobs still wait at the end with {it}, so their waits are lower bounds."));
-    let has_traffic = columns.iter().any(|column| ["messages", "bytes"].contains(&column.key));
+    let has_traffic = columns.iter().any(|column| SPENT.contains(&column.key));
     let cut = named(&|variant| has_traffic && variant.verdicts.contains_key("exhausted"));
     let cut = cut.map(|it| {
         format!("Runs stopped at a limit with {it}, so their messages and bytes are lower bounds.")

@@ -19,7 +19,7 @@ use super::statistics::{Difference, Estimate, Spread, Test, hedges, holm};
 use super::{CONTENDER, Design, Run, Study};
 
 /// What runs spend. One that stops early spends less.
-const SPENT: [&str; 2] = ["messages", "bytes"];
+pub const SPENT: [&str; 2] = ["messages", "bytes"];
 
 /// What a title about jobs names before all else: whether they run at all, and how soon.
 const FIRST_OF_JOBS: [&str; 6] =

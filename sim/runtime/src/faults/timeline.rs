@@ -164,9 +164,9 @@ impl FaultTimeline {
         &self.problems
     }
 
-    /// When the problem changes, each time with the position of the new one.
-    pub fn problem_changes(&self) -> Vec<(Nanos, usize)> {
-        self.changes.iter().copied().zip(1..).collect()
+    /// When each of the [problems](Self::problems) gives way to the next one.
+    pub fn problem_changes(&self) -> &[Nanos] {
+        &self.changes
     }
 
     /// Whether a node that comes up at a moment hears of a changed problem right after that.

@@ -32,7 +32,7 @@ pub struct JobsGlimpse {
     pub moves: Vec<Move>,
     /// Every time that a job lost a node, and when it ran again, if it did.
     pub outages: Vec<(Nanos, Option<Nanos>)>,
-    /// The run so far: an even selection of at most [`JobsGlimpse::MOST_LOADS`] moments, and the last change.
+    /// The run so far: at most [`JobsGlimpse::MOST_LOADS`] moments, and the last change.
     pub course: Vec<Load>,
 }
 
