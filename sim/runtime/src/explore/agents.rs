@@ -71,7 +71,7 @@ pub struct Agents<'a> {
     /// Whether messages without effect are dropped, and events that commute are explored in one order only.
     pub pruned: bool,
     remembers: bool,
-    pub agents: Store<u128, AnyValue, Option<Description>>,
+    agents: Store<u128, AnyValue, Option<Description>>,
     messages: Store<u128, AnyValue>,
     /// By the number of the message, and the arrival.
     pub in_flight: Store<(u64, Step), InFlight>,
@@ -93,8 +93,7 @@ impl<'a> Agents<'a> {
 
     /// Agents for a graph. Their steps must not depend on the time.
     pub fn of_graph(rules: &'a Rules<'a>, pruned: bool) -> Self {
-        let (agents, in_flight) = (Store::indexed(), Store::indexed());
-        Self { pruned, remembers: true, agents, in_flight, ..Self::of_run(rules) }
+        Self { pruned, remembers: true, in_flight: Store::indexed(), ..Self::of_run(rules) }
     }
 
     /// The agent of a node before it starts.
@@ -167,11 +166,17 @@ impl<'a> Agents<'a> {
     }
 
     /// What a message in flight can still do to this agent of its receiver.
+    #[inline]
     pub fn effect(&mut self, agent: &AgentRef, in_flight: &InFlight) -> Effect<AgentRef> {
-        let (id, key) = (agent.id as usize, in_flight.message.id as u32);
-        if let Some(effect) = self.memories.get(id).and_then(|memory| memory.effects.get(&key)) {
-            return effect.clone();
+        let memory = self.memories.get(agent.id as usize);
+        match memory.and_then(|memory| memory.effects.get(&(in_flight.message.id as u32))) {
+            Some(effect) => effect.clone(),
+            None => self.find_effect(agent, in_flight),
         }
+    }
+
+    fn find_effect(&mut self, agent: &AgentRef, in_flight: &InFlight) -> Effect<AgentRef> {
+        let (id, key) = (agent.id as usize, in_flight.message.id as u32);
         let (strategy, message) = (self.rules.strategy, &in_flight.message.value);
         let (node, neighbour) = (in_flight.arrival.node, in_flight.neighbour());
         let mut after = self.pruned.then(|| agent.value.clone());

@@ -85,7 +85,7 @@ impl<'a> Convergence<'a> {
     pub fn new(rules: &'a Rules<'a>, pruned: bool) -> Self {
         let Run { agents, locals, steps, faults } = Run::with(Agents::of_graph(rules, pruned)).started();
         let mut pool = Pool::new(agents);
-        let locals = locals.iter().map(|local| pool.enter(local)).collect();
+        let locals = locals.into_iter().map(|local| pool.enter(local)).collect();
         let start = State { locals, events: steps.len() as u32, faults };
         Self { rules, pool, start, endings: Endings::default(), next_look: FIRST_LOOK, patience_ends: None }
     }
@@ -167,7 +167,7 @@ impl<'a> Convergence<'a> {
             let (mut views, mut steps) = (Vec::new(), Vec::new());
             for (node, bursts) in nodes.iter().enumerate() {
                 let (silent, rest) = &bursts.rests[if node == varied { way } else { 0 }];
-                views.push(self.endings.view(self.rules.strategy, &self.pool.local(*rest)));
+                views.push(self.endings.view(self.rules.strategy, self.pool.without_inbox(*rest)));
                 steps.extend(self.pool.steps(*silent, None));
             }
             let cost = u64::from(state.events) + steps.len() as u64;

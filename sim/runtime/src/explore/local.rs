@@ -3,6 +3,7 @@
 //! Between two events at a node, only the messages in flight to it can change. So the state of the system consists of one local
 //! state per node, and what can happen next at a node depends on its local state alone.
 
+use std::cmp::Ordering;
 use std::rc::Rc;
 
 use huddle_agent::{Description, Input, Insight, Timer};
@@ -24,6 +25,7 @@ pub struct InFlight {
 
 impl InFlight {
     /// Position of the sender among the receiver's neighbours.
+    #[inline]
     pub fn neighbour(&self) -> usize {
         self.arrival.kind.neighbour().expect("it comes from a neighbour") as usize
     }
@@ -34,6 +36,7 @@ impl InFlight {
     }
 
     /// The sender and the kind of arrival, in one number.
+    #[inline]
     pub fn channel(&self) -> u64 {
         let kind = match self.arrival.kind {
             StepKind::Delivery { .. } => 0,
@@ -42,6 +45,12 @@ impl InFlight {
             _ => 3,
         };
         (self.neighbour() as u64) << 2 | kind
+    }
+
+    /// How many messages of an inbox were sent before this one on its channel.
+    fn ahead_in(&self, inbox: &[Awaited]) -> usize {
+        let others = inbox.iter().map(|other| &other.in_flight);
+        others.filter(|other| other.channel() == self.channel() && other.arrival < self.arrival).count()
     }
 
     /// A message to a neighbour of a node. `arrival` gets the position of that node among the receiver's neighbours.
@@ -72,6 +81,25 @@ impl InFlight {
     }
 }
 
+/// A message in an inbox, with what it can still do to the agent there.
+#[derive(Clone)]
+pub struct Awaited {
+    pub in_flight: InFlightRef,
+    pub effect: Rc<Description>,
+}
+
+impl Awaited {
+    /// The order of an inbox: by sender and effect, so that states with equal descriptions list their messages alike.
+    #[inline]
+    pub fn compare(&self, other: &Self) -> Ordering {
+        let by_channel = self.in_flight.channel().cmp(&other.in_flight.channel());
+        by_channel
+            .then_with(|| self.effect.plain().cmp(&other.effect.plain()))
+            .then_with(|| self.effect.readings().cmp(other.effect.readings()))
+            .then_with(|| self.in_flight.arrival.cmp(&other.in_flight.arrival))
+    }
+}
+
 /// The neighbour of a node at this position, and the position of the node among the neighbours of that one.
 pub fn other_end(container: &Container, node: ContainerId, neighbour: usize) -> (ContainerId, u32) {
     let link = container.links(node).start + neighbour as u32;
@@ -94,27 +122,26 @@ pub struct Local {
     pub start_pending: bool,
     pub timers: SmallVec<[Timer; 2]>,
     /// Messages sent so far, by neighbour.
-    sent: SmallVec<[u32; 4]>,
+    pub sent: SmallVec<[u32; 4]>,
     /// Number of crashes so far.
     pub incarnation: u16,
     /// Whether it has crashed and not restarted.
     pub is_down: bool,
-    /// Each message with what it can still do to the agent, which a packed state leaves out. Sorted by sender and this effect, so that
-    /// states with equal descriptions list their messages in the same order.
-    inbox: SmallVec<[(InFlightRef, Option<Rc<Description>>); 8]>,
+    /// In the order of [`Awaited::compare`].
+    pub inbox: Vec<Awaited>,
 }
 
 impl Local {
     /// A node in its initial state. It waits to be woken.
     pub fn new(agents: &mut Agents<'_>, node: ContainerId) -> Self {
         let sent = SmallVec::from_elem(0, agents.rules.container().neighbours(node).len());
-        let (agent, timers, inbox) = (agents.fresh(node, 0), SmallVec::new(), SmallVec::new());
+        let (agent, timers, inbox) = (agents.fresh(node, 0), SmallVec::new(), Vec::new());
         Self { node, agent, start_pending: false, timers, sent, incarnation: 0, is_down: false, inbox }
     }
 
     /// What is in flight to it.
     pub fn inbox(&self) -> impl Iterator<Item = &InFlightRef> {
-        self.inbox.iter().map(|(in_flight, _)| in_flight)
+        self.inbox.iter().map(|awaited| &awaited.in_flight)
     }
 
     /// Whether it is down for good.
@@ -128,24 +155,22 @@ impl Local {
         if self.is_down { self.is_gone(rules) } else { is_idle }
     }
 
-    /// Everything that can happen next at this node, except faults. With [`LinkOrder::Any`], that is all that is pending.
-    pub fn events(&self, rules: &Rules<'_>, order: LinkOrder) -> SmallVec<[StepKind; 8]> {
+    /// Everything that can happen next at this node with this inbox, except faults. With [`LinkOrder::Any`], that is all that is pending.
+    pub fn events(&self, inbox: &[Awaited], rules: &Rules<'_>, order: LinkOrder) -> SmallVec<[StepKind; 8]> {
         if self.is_down {
             return SmallVec::from_iter(rules.budget().restarts.then_some(StepKind::Restart));
         }
-        let mut events = SmallVec::from_iter(self.start_pending.then_some(StepKind::Start));
-        events.extend(self.timers.iter().copied().map(StepKind::Timer));
-        events.dedup();
-        let must_wait = |in_flight: &InFlight| in_flight.is_message() && self.ahead_of(in_flight) > 0;
-        let next = self.inbox().filter(|in_flight| order == LinkOrder::Any || !must_wait(in_flight));
-        events.extend(next.map(|in_flight| in_flight.arrival.kind));
+        let mut events = SmallVec::new();
+        if self.start_pending {
+            events.push(StepKind::Start);
+        }
+        self.timers.chunk_by(Timer::eq).for_each(|equal| events.push(StepKind::Timer(equal[0])));
+        for Awaited { in_flight, .. } in inbox {
+            if order == LinkOrder::Any || !in_flight.is_message() || in_flight.ahead_in(inbox) == 0 {
+                events.push(in_flight.arrival.kind);
+            }
+        }
         events
-    }
-
-    /// How many messages in flight were sent before this one on its channel.
-    fn ahead_of(&self, in_flight: &InFlight) -> usize {
-        let earlier = self.inbox().filter(|other| other.arrival < in_flight.arrival);
-        earlier.filter(|other| other.channel() == in_flight.channel()).count()
     }
 
     /// The wrong suspicions that this node can have now, if they are explored.
@@ -165,7 +190,7 @@ impl Local {
         let input = match kind {
             StepKind::Loss { neighbour, number } | StepKind::Unacknowledged { neighbour, number } => {
                 let position = self.position(StepKind::Delivery { neighbour, number })?;
-                let timeout = self.inbox[position].0.timeout(agents)?;
+                let timeout = self.inbox[position].in_flight.timeout(agents)?;
                 if matches!(kind, StepKind::Loss { .. }) {
                     self.inbox.remove(position);
                 }
@@ -191,7 +216,7 @@ impl Local {
                 Input::Message { neighbour, message }
             }
             _ => {
-                let (in_flight, _) = self.inbox.remove(self.position(kind)?);
+                let in_flight = self.inbox.remove(self.position(kind)?).in_flight;
                 Input::Message { neighbour: in_flight.neighbour(), message: Rc::clone(&in_flight.message) }
             }
         };
@@ -200,7 +225,7 @@ impl Local {
         self.agent = Rc::clone(agent);
         self.timers.extend_from_slice(&outbox.timers);
         self.timers.order();
-        self.arrange(agents, 0);
+        self.arrange(agents);
         let sent = outbox.sent.iter().map(|(to, message)| {
             // The node has yet to notice this crash again.
             if let Some(ended) = rules.faults.as_ref().and_then(|faults| (faults.crash_in)(&message.value)) {
@@ -228,10 +253,10 @@ impl Local {
         (self.is_down, self.start_pending) = (true, false);
         self.incarnation += 1;
         self.timers.clear();
-        self.inbox.retain(|(one, _)| restarts && matches!(one.arrival.kind, StepKind::Detection { .. }));
+        self.inbox.retain(|one| restarts && matches!(one.in_flight.arrival.kind, StepKind::Detection { .. }));
         if restarts {
             self.agent = agents.fresh(node, self.incarnation);
-            self.arrange(agents, 0);
+            self.arrange(agents);
         }
         let arrival = |neighbour| StepKind::Detection { neighbour, incarnation: self.incarnation.into() };
         let to = |to| {
@@ -243,17 +268,27 @@ impl Local {
 
     /// Adds a message in flight to the node, unless the node is down for good.
     pub fn expect(&mut self, agents: &mut Agents<'_>, in_flight: InFlightRef) {
-        if !self.is_gone(agents.rules) {
-            self.inbox.push((in_flight, None));
-            self.arrange(agents, self.inbox.iter().take_while(|(_, effect)| effect.is_some()).count());
+        if self.is_gone(agents.rules) {
+            return;
+        }
+        match agents.effect(&self.agent, &in_flight) {
+            Effect::Pending(effect) => {
+                self.inbox.push(Awaited { in_flight, effect });
+                self.inbox.order_by(Awaited::compare);
+            }
+            Effect::Absorbed(agent) => {
+                self.agent = agent;
+                self.arrange(agents);
+            }
         }
     }
 
-    /// Drops the messages that have no effect any more, and sorts the others. The effects before `position` are up to date.
-    pub fn arrange(&mut self, agents: &mut Agents<'_>, mut position: usize) {
-        while let Some((in_flight, known)) = self.inbox.get_mut(position) {
-            match agents.effect(&self.agent, in_flight) {
-                Effect::Pending(effect) => (*known, position) = (Some(effect), position + 1),
+    /// After a change of the agent, drops the messages that have no effect any more, and sorts the others.
+    fn arrange(&mut self, agents: &mut Agents<'_>) {
+        let mut position = 0;
+        while let Some(awaited) = self.inbox.get_mut(position) {
+            match agents.effect(&self.agent, &awaited.in_flight) {
+                Effect::Pending(effect) => (awaited.effect, position) = (effect, position + 1),
                 Effect::Absorbed(agent) => {
                     self.inbox.remove(position);
                     // The other messages may have another effect on the changed agent.
@@ -261,16 +296,7 @@ impl Local {
                 }
             }
         }
-        fn rank(effect: &Option<Rc<Description>>) -> impl Ord {
-            effect.as_ref().map(|effect| (effect.plain(), effect.readings()))
-        }
-        self.inbox.order_by(|(one, effect), (other, other_effect)| {
-            let by_effect = || rank(effect).cmp(&rank(other_effect));
-            one.channel()
-                .cmp(&other.channel())
-                .then_with(by_effect)
-                .then_with(|| one.arrival.cmp(&other.arrival))
-        });
+        self.inbox.order_by(Awaited::compare);
     }
 
     /// Its incarnation, whether it is down, and whether it has yet to start, in one number.
@@ -287,24 +313,8 @@ impl Local {
         packed
     }
 
-    /// The node that was packed, with these messages in flight to it. They are not [arranged](Self::arrange).
-    pub fn unpack(agents: &Agents<'_>, packed: &[u32], inbox: &[u32]) -> Self {
-        let ([node, agent, status, timers], rest) = packed.split_first_chunk().expect("it was packed");
-        let (timers, sent) = rest.split_at(*timers as usize);
-        Self {
-            node: ContainerId(*node),
-            agent: Rc::clone(&agents.agents[*agent]),
-            start_pending: status & 1 != 0,
-            timers: timers.iter().copied().map(Timer).collect(),
-            sent: SmallVec::from_slice(sent),
-            incarnation: (status >> 2) as u16,
-            is_down: status & 2 != 0,
-            inbox: inbox.iter().map(|id| (Rc::clone(&agents.in_flight[*id]), None)).collect(),
-        }
-    }
-
-    /// Describes all that can influence what the node does; `None` if the strategy cannot, or if an unpacked state was not arranged.
-    pub fn describe(&self, rules: &Rules<'_>) -> Option<Description> {
+    /// Describes all that can influence what the node does with this inbox; `None` if the strategy cannot.
+    pub fn describe(&self, inbox: &[Awaited], rules: &Rules<'_>) -> Option<Description> {
         let mut state = Description::default();
         state.word(u64::from(self.node.0) << 32 | u64::from(self.status()));
         self.timers.iter().for_each(|timer| state.word(timer.0.into()));
@@ -312,10 +322,10 @@ impl Local {
         if !self.is_gone(rules) {
             state.part(self.agent.summary.as_ref()?);
         }
-        for (in_flight, effect) in &self.inbox {
-            state.part(effect.as_ref()?);
+        for Awaited { in_flight, effect } in inbox {
+            state.part(effect);
             if rules.order == LinkOrder::Fifo {
-                state.word(self.ahead_of(in_flight) as u64);
+                state.word(in_flight.ahead_in(inbox) as u64);
             }
         }
         Some(state)

@@ -16,7 +16,8 @@
 //! A check with faults has millions of bursts. So local states, bursts and their steps are all kept as numbers, and of bursts that end
 //! alike only one is followed. For a triangle with a loss and a crash, that saves a quarter of the time and more than half of the memory.
 //! Most local states differ only in their inboxes, so what an event does is remembered for the *bare* node, without its inbox. That saves
-//! another seventh of the time.
+//! another seventh of the time. The states in the middle of a burst are not stored, since working them out again is faster than waiting
+//! for memory. Together with [`Keys`], that saves a fifth.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -28,10 +29,10 @@ use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
-use super::agents::Agents;
+use super::agents::{AgentRef, Agents, Effect};
 use super::faults::FaultCount;
-use super::key::{Key, Signature, key};
-use super::local::{Local, Packed};
+use super::key::{Key, Keys, Signature};
+use super::local::{Awaited, Local, Packed};
 use crate::schedule::{Step, StepKind};
 
 /// The most states that one node may reach without sending anything. A node that counts the ticks of a timer reaches ever more.
@@ -67,31 +68,47 @@ pub struct Move {
     after: LocalId,
 }
 
-/// The single events that can happen next in a local state.
-#[derive(Clone)]
-struct Moves {
-    /// The most messages that one of them may lose.
-    losses: u8,
-    /// Whether the node is at rest, or cannot go on.
-    stops: bool,
-    all: Rc<[Move]>,
+/// A node without its inbox, and what is known of it. With one table for all nodes, each look would wait for memory.
+struct Bare {
+    local: Local,
+    has_failed: bool,
+    suspicions: Vec<StepKind>,
+    /// By message: what its arrival does.
+    arrivals: FxHashMap<MessageId, Reaction>,
+    /// What the events without a message do.
+    reactions: SmallVec<[(StepKind, Reaction); 1]>,
+    /// The same node with other agents, by their numbers. Messages without effect lead there.
+    siblings: SmallVec<[(u32, BareId); 2]>,
+    /// Its local states.
+    locals: FxHashMap<Inbox, LocalId>,
 }
 
-/// What is known of a bare node, in sorted lists. With one hash table for all nodes, each look would wait for memory.
+/// The action of an event, and the node afterwards.
+type Reaction = (u32, BareId);
+
+/// The time-out for a message of an action, and that action with the loss of the message and with the loss of its acknowledgement.
+type Loss = (MessageId, [u32; 2]);
+
+/// What is known of a local state.
 #[derive(Default)]
-struct Memory {
-    /// Messages, each with the result of [`Pool::absorb`].
-    absorbed: Vec<(MessageId, Option<BareId>)>,
-    /// Events, each with its action and the node afterwards.
-    reactions: Vec<(Cause, (u32, BareId))>,
+struct Known {
+    signature: Option<Signature>,
+    bursts: Option<Rc<Bursts>>,
+    /// The local state with one more message in flight to it, in the order of these messages.
+    expected: Vec<(MessageId, LocalId)>,
 }
 
-/// An event, and the message that arrives in it.
-type Cause = (Option<MessageId>, StepKind);
-
-/// What a sorted list has for a key, or else the position for it.
-fn look_up<K: Ord, V: Copy>(list: &[(K, V)], key: &K) -> Result<V, usize> {
-    list.binary_search_by(|(other, _)| other.cmp(key)).map(|position| list[position].1)
+/// The messages of an inbox that still have an effect on a node, in the order of [`Local::inbox`].
+fn awaited(agents: &mut Agents<'_>, node: &Local, inbox: &[MessageId]) -> SmallVec<[Awaited; 7]> {
+    let mut all = SmallVec::new();
+    for message in inbox {
+        let in_flight = Rc::clone(&agents.in_flight[*message]);
+        if let Effect::Pending(effect) = agents.effect(&node.agent, &in_flight) {
+            all.push(Awaited { in_flight, effect });
+        }
+    }
+    all.order_by(Awaited::compare);
+    all
 }
 
 /// Steps at one node that send nothing.
@@ -108,7 +125,7 @@ pub struct Bursts {
     /// Ways to the node's next message.
     pub bursts: Vec<(Silent, Move)>,
     /// Ways to rest without a further message, and the node at rest: the shortest for each view that the node can end with.
-    pub rests: Vec<(Silent, LocalId)>,
+    pub rests: Vec<(Silent, BareId)>,
     /// The shortest way to a state in which the agent cannot go on, and why.
     pub failure: Option<(Silent, String)>,
     /// Bursts that a run cannot afford after so many faults are left out. This, and making signatures only when
@@ -122,46 +139,40 @@ pub struct Pool<'a> {
     pub is_described: bool,
     /// Whether a node could do so much without sending anything that its bursts are incomplete.
     pub is_too_large: bool,
-    bare: IndexSet<Packed, FxBuildHasher>,
-    /// By bare node.
-    memories: Vec<Memory>,
-    pub locals: IndexSet<(BareId, Inbox), FxBuildHasher>,
-    /// By local state, once they were asked for. They lie apart from the rest, since each transition reads one for every node.
-    signatures: Vec<Option<Signature>>,
-    moves: Vec<Option<Moves>>,
-    bursts: Vec<Option<Rc<Bursts>>>,
+    bare: Vec<Bare>,
+    bare_ids: FxHashMap<Packed, BareId>,
+    pub locals: Vec<(BareId, Inbox)>,
+    keys: Keys,
+    /// By local state.
+    known: Vec<Known>,
     actions: IndexSet<Action, FxBuildHasher>,
     /// The actions of silent steps, each with the position of the one before it.
     trails: Vec<(u32, u32)>,
-    /// The time-out if a message is lost.
-    timeouts: FxHashMap<MessageId, Option<MessageId>>,
-    expected: FxHashMap<(LocalId, MessageId), LocalId>,
+    /// By action and message; `None` if the sender waits for no acknowledgement.
+    losses: FxHashMap<(u32, MessageId), Option<Loss>>,
 }
 
 impl<'a> Pool<'a> {
     pub fn new(agents: Agents<'a>) -> Self {
-        let (locals, signatures, moves, bursts, actions, trails, timeouts, expected) = Default::default();
-        let (bare, memories) = Default::default();
+        let (bare, bare_ids, locals, keys, known, actions, trails, losses) = Default::default();
         Self {
             agents,
             is_described: true,
             is_too_large: false,
             bare,
-            memories,
+            bare_ids,
             locals,
-            signatures,
-            moves,
-            bursts,
+            keys,
+            known,
             actions,
             trails,
-            timeouts,
-            expected,
+            losses,
         }
     }
 
     /// The key of the state in which the nodes have these local states.
     pub fn key(&mut self, locals: &[LocalId]) -> Key {
-        key(locals.iter().map(|id| &self.signatures[*id as usize])).unwrap_or_else(|| {
+        self.keys.key(locals.iter().map(|id| self.known[*id as usize].signature)).unwrap_or_else(|| {
             locals.iter().for_each(|id| self.sign(*id));
             self.key(locals)
         })
@@ -169,23 +180,30 @@ impl<'a> Pool<'a> {
 
     /// Makes the signature of a local state, if it has none yet.
     fn sign(&mut self, id: LocalId) {
-        if self.signatures[id as usize].is_none() {
-            let description = self.local(id).describe(self.agents.rules);
+        if self.known[id as usize].signature.is_none() {
+            let (bare, inbox) = &self.locals[id as usize];
+            let bare = &self.bare[*bare as usize];
+            let description =
+                bare.local.describe(&awaited(&mut self.agents, &bare.local, inbox), self.agents.rules);
             self.is_described &= description.is_some();
-            self.signatures[id as usize] = Some(description.map(Signature::from).unwrap_or_default());
+            self.known[id as usize].signature =
+                Some(description.map(|it| self.keys.sign(&it)).unwrap_or_default());
         }
     }
 
     /// A local state in full.
     pub fn local(&mut self, id: LocalId) -> Local {
         let (bare, inbox) = &self.locals[id as usize];
-        let mut local = Local::unpack(&self.agents, &self.bare[*bare as usize], inbox);
-        local.arrange(&mut self.agents, 0);
-        local
+        let bare = &self.bare[*bare as usize];
+        Local { inbox: awaited(&mut self.agents, &bare.local, inbox).into_vec(), ..bare.local.clone() }
+    }
+
+    pub fn without_inbox(&self, bare: BareId) -> &Local {
+        &self.bare[bare as usize].local
     }
 
     /// The position of a local state, which is added if it is new.
-    pub fn enter(&mut self, local: &Local) -> LocalId {
+    pub fn enter(&mut self, local: Local) -> LocalId {
         let mut inbox: Inbox = local.inbox().map(|in_flight| in_flight.id as MessageId).collect();
         inbox.order();
         let bare = self.bare(local);
@@ -193,50 +211,64 @@ impl<'a> Pool<'a> {
     }
 
     /// The position of a node without its inbox, which is added if it is new.
-    fn bare(&mut self, local: &Local) -> BareId {
-        let (id, _) = self.bare.insert_full(local.pack());
-        self.memories.resize_with(self.bare.len(), Memory::default);
-        id as BareId
+    fn bare(&mut self, mut local: Local) -> BareId {
+        let rules = self.agents.rules;
+        *self.bare_ids.entry(local.pack()).or_insert_with(|| {
+            local.inbox = Vec::new();
+            let has_failed = rules.strategy.failure(&local.agent.value).is_some();
+            let (suspicions, (arrivals, reactions, siblings, locals)) =
+                (local.suspicions(rules), Default::default());
+            self.bare.push(Bare { local, has_failed, suspicions, arrivals, reactions, siblings, locals });
+            self.bare.len() as BareId - 1
+        })
     }
 
     /// The local state of a bare node with those of these messages that still have an effect.
-    fn join(&mut self, mut bare: BareId, mut inbox: Inbox) -> LocalId {
-        while let Some((position, after)) =
-            inbox.iter().enumerate().find_map(|(position, one)| Some((position, self.absorb(bare, *one)?)))
-        {
+    fn join(&mut self, bare: BareId, mut inbox: Inbox) -> LocalId {
+        let bare = self.settle(bare, &mut inbox);
+        *self.bare[bare as usize].locals.entry(inbox).or_insert_with_key(|inbox| {
+            self.locals.push((bare, Inbox::from_slice(inbox)));
+            self.known.push(Known::default());
+            self.locals.len() as LocalId - 1
+        })
+    }
+
+    /// Takes the messages that have no effect any more out of an inbox. Returns the node afterwards.
+    fn settle(&mut self, mut bare: BareId, inbox: &mut Inbox) -> BareId {
+        if self.without_inbox(bare).is_gone(self.agents.rules) {
+            inbox.clear();
+        }
+        let mut position = 0;
+        while let Some(message) = inbox.get(position) {
+            let (agent, in_flight) =
+                (&self.bare[bare as usize].local.agent, Rc::clone(&self.agents.in_flight[*message]));
+            let Effect::Absorbed(after) = self.agents.effect(agent, &in_flight) else {
+                position += 1;
+                continue;
+            };
             inbox.remove(position);
-            bare = after;
+            // The other messages may have another effect on a changed agent.
+            if !Rc::ptr_eq(agent, &after) {
+                (bare, position) = (self.with_agent(bare, after), 0);
+            }
         }
-        let (id, is_new) = self.locals.insert_full((bare, inbox));
-        if is_new {
-            self.signatures.push(None);
-            self.moves.push(None);
-            self.bursts.push(None);
-        }
-        id as LocalId
+        bare
     }
 
-    /// A bare node after a message that has no effect any more; `None` if it has one.
-    fn absorb(&mut self, bare: BareId, message: MessageId) -> Option<BareId> {
-        let position = match look_up(&self.memories[bare as usize].absorbed, &message) {
-            Ok(known) => return known,
-            Err(position) => position,
-        };
-        let mut local = Local::unpack(&self.agents, &self.bare[bare as usize], &[]);
-        let in_flight = Rc::clone(&self.agents.in_flight[message]);
-        local.expect(&mut self.agents, in_flight);
-        let after = local.inbox().next().is_none().then(|| self.bare(&local));
-        self.memories[bare as usize].absorbed.insert(position, (message, after));
-        after
+    /// A bare node with another agent.
+    fn with_agent(&mut self, bare: BareId, agent: AgentRef) -> BareId {
+        let (node, number) = (&self.bare[bare as usize], agent.id as u32);
+        if let Some((_, known)) = node.siblings.iter().find(|(other, _)| *other == number) {
+            return *known;
+        }
+        let sibling = self.bare(Local { agent, ..node.local.clone() });
+        self.bare[bare as usize].siblings.push((number, sibling));
+        sibling
     }
 
+    #[inline]
     pub fn action(&self, of: Move) -> &Action {
         &self.actions[of.action as usize]
-    }
-
-    /// The position of an action, which is added if it is new.
-    fn enter_action(&mut self, action: Action) -> u32 {
-        self.actions.insert_full(action).0 as u32
     }
 
     /// Silent steps one by one, and then those of a move.
@@ -264,13 +296,15 @@ impl<'a> Pool<'a> {
 
     /// The local state with one more message in flight to the node.
     fn expect(&mut self, id: LocalId, message: MessageId) -> LocalId {
-        if let Some(after) = self.expected.get(&(id, message)) {
-            return *after;
-        }
+        let known = &self.known[id as usize].expected;
+        let position = match known.binary_search_by_key(&message, |(other, _)| *other) {
+            Ok(position) => return known[position].1,
+            Err(position) => position,
+        };
         let (bare, mut inbox) = self.locals[id as usize].clone();
         inbox.insert(inbox.partition_point(|other| *other < message), message);
         let after = self.join(bare, inbox);
-        self.expected.insert((id, message), after);
+        self.known[id as usize].expected.insert(position, (message, after));
         after
     }
 
@@ -278,7 +312,7 @@ impl<'a> Pool<'a> {
     pub fn step(&mut self, id: LocalId, kind: StepKind) -> Option<Move> {
         let mut local = self.local(id);
         let action = self.act(&mut local, kind)?;
-        Some(Move { action, after: self.enter(&local) })
+        Some(Move { action, after: self.enter(local) })
     }
 
     /// Lets an event happen, and returns the position of its action.
@@ -286,30 +320,35 @@ impl<'a> Pool<'a> {
         let (sent, _) = local.step(&mut self.agents, kind)?;
         let sent = sent.iter().map(|in_flight| (in_flight.arrival.node, in_flight.id as MessageId)).collect();
         let (steps, faults) = (smallvec![Step { node: local.node, kind }], FaultCount::default().after(kind));
-        Some(self.enter_action(Action { steps, faults, sent }))
+        Some(self.actions.insert_full(Action { steps, faults, sent }).0 as u32)
     }
 
-    /// A pending event that is no loss and no crash. It takes at most its own message from the inbox.
-    fn react(&mut self, id: LocalId, kind: StepKind) -> Move {
-        let (bare, inbox) = &self.locals[id as usize];
-        let (bare, mut inbox) = (*bare, Inbox::from_slice(inbox));
+    /// A pending event that is no loss and no crash. It takes its message, if it has one, out of the inbox.
+    fn react(&mut self, bare: BareId, inbox: &mut Inbox, kind: StepKind) -> Reaction {
         let position = inbox.iter().position(|one| self.agents.in_flight[*one].arrival.kind == kind);
-        let message = position.map(|position| inbox.remove(position));
-        let known = look_up(&self.memories[bare as usize].reactions, &(message, kind));
-        let (action, after) = known.unwrap_or_else(|position| {
-            let mut local = Local::unpack(&self.agents, &self.bare[bare as usize], message.as_slice());
-            let action = self.act(&mut local, kind).expect("the event is pending");
-            let reaction = (action, self.bare(&local));
-            self.memories[bare as usize].reactions.insert(position, ((message, kind), reaction));
-            reaction
-        });
-        Move { action, after: self.join(after, inbox) }
+        let (node, message) = (&self.bare[bare as usize], position.map(|position| inbox.remove(position)));
+        let known = match message {
+            Some(message) => node.arrivals.get(&message),
+            None => node.reactions.iter().find(|(event, _)| *event == kind).map(|(_, known)| known),
+        };
+        if let Some(known) = known {
+            return *known;
+        }
+        let inbox = awaited(&mut self.agents, &node.local, message.as_slice()).into_vec();
+        let mut local = Local { inbox, ..node.local.clone() };
+        let reaction = (self.act(&mut local, kind).expect("the event is pending"), self.bare(local));
+        let node = &mut self.bare[bare as usize];
+        match message {
+            Some(message) => drop(node.arrivals.insert(message, reaction)),
+            None => node.reactions.push((kind, reaction)),
+        }
+        reaction
     }
 
     /// What can happen next in a local state, in a run that has had these faults. It may include bursts with too many. Of
     /// those that end alike, it has only the first.
     pub fn bursts(&mut self, id: LocalId, faults: FaultCount) -> Rc<Bursts> {
-        let spent = match &self.bursts[id as usize] {
+        let spent = match &self.known[id as usize].bursts {
             Some(known) if known.spent.losses <= faults.losses && known.spent.crashes <= faults.crashes => {
                 return Rc::clone(known);
             }
@@ -324,7 +363,7 @@ impl<'a> Pool<'a> {
         });
         found.bursts.shrink_to_fit();
         found.rests.shrink_to_fit();
-        Rc::clone(self.bursts[id as usize].insert(Rc::new(found)))
+        Rc::clone(self.known[id as usize].bursts.insert(Rc::new(found)))
     }
 
     /// The same with all bursts. Without pruning, every event is a burst of its own.
@@ -333,30 +372,38 @@ impl<'a> Pool<'a> {
         let mut found = Bursts { spent, ..Bursts::default() };
         let (mut seen, mut views) = (FxHashSet::default(), FxHashSet::default());
         // Breadth first, so that the shortest way to each outcome comes first.
-        let mut open = VecDeque::from([(from, Silent::default())]);
-        while let Some((id, silent)) = open.pop_front() {
+        let mut open = VecDeque::from([(self.locals[from as usize].clone(), Silent::default())]);
+        while let Some(((bare, inbox), silent)) = open.pop_front() {
             self.is_too_large |= seen.len() > MOST_SILENT;
             if self.is_too_large {
                 break;
             }
-            let moves = self.moves(id, rules.budget().losses - spent.losses);
-            if moves.stops {
-                let agent = self.local(id).agent;
-                if let Some(reason) = rules.strategy.failure(&agent.value) {
-                    return Bursts { failure: Some((silent, reason)), ..found };
-                }
-                found
-                    .rests
-                    .extend(views.insert(rules.strategy.fingerprint(&agent.value)).then_some((silent, id)));
+            let node @ Bare { local, .. } = &self.bare[bare as usize];
+            if node.has_failed {
+                let failure = rules.strategy.failure(&local.agent.value).map(|reason| (silent, reason));
+                return Bursts { failure, ..found };
             }
-            for next in moves.all.iter() {
-                let Action { steps, sent, .. } = self.action(*next);
-                if !self.agents.pruned || !sent.is_empty() || steps.len() > 1 {
-                    found.bursts.push((silent, *next));
-                } else if seen.insert(next.after) {
+            if inbox.is_empty()
+                && local.is_at_rest(rules)
+                && views.insert(rules.strategy.fingerprint(&local.agent.value))
+            {
+                found.rests.push((silent, bare));
+            }
+            let mut events = local.events(&awaited(&mut self.agents, local, &inbox), rules, rules.order);
+            node.suspicions.iter().for_each(|suspicion| events.push(*suspicion));
+            for kind in &events {
+                let mut inbox = Inbox::from_slice(&inbox);
+                let (action, after) = self.react(bare, &mut inbox, *kind);
+                if !self.agents.pruned || !self.actions[action as usize].sent.is_empty() {
+                    let last = Move { action, after: self.join(after, inbox) };
+                    self.add_with_losses(&mut found, silent, last);
+                    continue;
+                }
+                let after = self.settle(after, &mut inbox);
+                if seen.insert((after, Inbox::from_slice(&inbox))) {
                     let last = self.trails.len() as u32;
-                    self.trails.push((next.action, silent.last));
-                    open.push_back((next.after, Silent { length: silent.length + 1, last }));
+                    self.trails.push((action, silent.last));
+                    open.push_back(((after, inbox), Silent { length: silent.length + 1, last }));
                 }
             }
         }
@@ -368,44 +415,40 @@ impl<'a> Pool<'a> {
         found
     }
 
-    /// Every single event that can happen next in a local state, except a crash. A message that will be lost is lost when it is sent, because
-    /// nobody can tell the difference. They include all that lose up to so many messages.
-    fn moves(&mut self, id: LocalId, losses: u8) -> Moves {
-        if let Some(known) = self.moves[id as usize].as_ref().filter(|known| known.losses >= losses) {
-            return known.clone();
+    /// Adds a burst, and the same with every choice of losses that a run can still afford. A message that will be lost is lost when it is
+    /// sent, because nobody can tell the difference.
+    fn add_with_losses(&mut self, found: &mut Bursts, silent: Silent, whole: Move) {
+        let (first, losses) = (found.bursts.len(), self.agents.rules.budget().losses - found.spent.losses);
+        found.bursts.push((silent, whole));
+        if losses == 0 {
+            return;
         }
-        let (rules, local) = (self.agents.rules, self.local(id));
-        let has_failed = rules.strategy.failure(&local.agent.value).is_some();
-        let events = local.events(rules, rules.order);
-        let mut moves = SmallVec::<[Move; 32]>::new();
-        for kind in events.iter().chain(&local.suspicions(rules)).filter(|_| !has_failed) {
-            let first = moves.len();
-            moves.push(self.react(id, *kind));
-            for (_, message) in self.action(moves[first]).sent.clone() {
-                for known in first..moves.len() {
-                    if self.action(moves[known]).faults.losses < losses {
-                        moves.extend(self.lose(moves[known], message).into_iter().flatten());
-                    }
+        for (_, message) in self.action(whole).sent.clone() {
+            for known in first..found.bursts.len() {
+                let (_, known) = found.bursts[known];
+                if self.action(known).faults.losses < losses
+                    && let Some((timeout, actions)) = self.lose(known.action, message)
+                {
+                    let after = self.expect(known.after, timeout);
+                    found.bursts.extend(actions.map(|action| (silent, Move { action, after })));
                 }
             }
         }
-        let stops = has_failed || local.is_at_rest(rules);
-        self.moves[id as usize].insert(Moves { losses, stops, all: moves[..].into() }).clone()
     }
 
-    /// A move with the loss of one of its messages, and with the loss of the acknowledgement. `None` if the sender does not wait for one.
-    fn lose(&mut self, whole: Move, message: MessageId) -> Option<[Move; 2]> {
-        let in_flight = Rc::clone(&self.agents.in_flight[message]);
-        let timeout = || in_flight.timeout(&mut self.agents).map(|timeout| timeout.id as MessageId);
-        let timeout = (*self.timeouts.entry(message).or_insert_with(timeout))?;
-        let after = self.expect(whole.after, timeout);
-        let [mut lost, unacknowledged] = in_flight.losses().map(|loss| {
-            let mut action = self.action(whole).clone();
-            action.steps.push(loss);
-            action.faults = action.faults.after(loss.kind);
-            action
-        });
-        lost.sent.retain(|(_, other)| *other != message);
-        Some([lost, unacknowledged].map(|action| Move { action: self.enter_action(action), after }))
+    /// How a message of an action can be lost; `None` if the sender waits for no acknowledgement.
+    fn lose(&mut self, whole: u32, message: MessageId) -> Option<Loss> {
+        *self.losses.entry((whole, message)).or_insert_with(|| {
+            let in_flight = Rc::clone(&self.agents.in_flight[message]);
+            let timeout = in_flight.timeout(&mut self.agents)?.id as MessageId;
+            let [mut lost, unacknowledged] = in_flight.losses().map(|loss| {
+                let mut action = self.actions[whole as usize].clone();
+                action.steps.push(loss);
+                action.faults = action.faults.after(loss.kind);
+                action
+            });
+            lost.sent.retain(|(_, other)| *other != message);
+            Some((timeout, [lost, unacknowledged].map(|action| self.actions.insert_full(action).0 as u32)))
+        })
     }
 }

@@ -8,7 +8,7 @@ use indexmap::IndexMap;
 use super::LinkOrder;
 use super::agents::{Agents, Rules};
 use super::faults::FaultCount;
-use super::key::{Key, Signature, key};
+use super::key::{Key, key};
 use super::local::{Local, Output};
 use crate::durations::Durations;
 use crate::schedule::{Replay, Step, StepKind};
@@ -70,7 +70,7 @@ impl<'a> Run<'a> {
 
     /// Everything that can happen next, except faults. With [`LinkOrder::Any`], that is all that is pending.
     pub fn choices(&self, order: LinkOrder) -> Vec<Step> {
-        let at = |local: &Local| steps_at(local.node, local.events(self.agents.rules, order));
+        let at = |local: &Local| steps_at(local.node, local.events(&local.inbox, self.agents.rules, order));
         self.locals.iter().flat_map(at).collect()
     }
 
@@ -94,8 +94,8 @@ impl<'a> Run<'a> {
 
     /// The key of the state of the nodes; `None` if the strategy cannot describe it.
     pub fn key(&self) -> Option<Key> {
-        let signature = |local: &Local| local.describe(self.agents.rules).map(Signature::from);
-        key(self.locals.iter().map(signature).collect::<Vec<_>>().iter())
+        let nodes = self.locals.iter().map(|local| local.describe(&local.inbox, self.agents.rules));
+        Some(key(&nodes.collect::<Option<Vec<_>>>()?))
     }
 
     /// The schedule of this run, with its story.
