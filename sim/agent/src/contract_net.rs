@@ -36,6 +36,7 @@ mod holding;
 mod neighbour;
 mod packet;
 mod permit;
+mod shared;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -71,6 +72,7 @@ pub use neighbour::Hello;
 use neighbour::Neighbour;
 pub use packet::{Content, Packet, Route, Serial};
 use permit::Grant;
+use shared::Shared;
 use table::{Ring, Table};
 use worker::{Return, Tenancy};
 
@@ -360,6 +362,9 @@ struct Problem {
     scorer: Scorer,
 }
 
+/// The last version with which a node took room back or denied it, whether the job had it until then, and when that was.
+type GivenBack = ((u32, bool), Nanos);
+
 /// The state of a node.
 #[derive(Clone, Hash, Serialize, Deserialize)]
 pub struct Node {
@@ -380,24 +385,23 @@ pub struct Node {
     /// The number of the next one that it opens.
     next_auction: u32,
     /// Jobs that it looks after.
-    held: BTreeMap<u32, Holding>,
+    held: Shared<BTreeMap<u32, Holding>>,
     /// Rises with each change of what it holds.
     list: u32,
     /// Jobs that have room here.
-    tenancies: Table<u32, Tenancy>,
+    tenancies: Shared<Table<u32, Tenancy>>,
     /// Room on other nodes that it gives back.
     returns: Vec<Return>,
     returns_at: Nanos,
-    /// The last version with which room was given back or denied here, by job and holder, whether the job had it until then, and when that was.
-    /// A late request for it is void.
-    given_back: Ring<(u32, ContainerId), ((u32, bool), Nanos)>,
+    /// By job and holder. A late request for that room is void.
+    given_back: Shared<Ring<(u32, ContainerId), GivenBack>>,
     /// Awards that it has answered, by job and version, and whether it took the job.
-    answered: Ring<(u32, u32), bool>,
+    answered: Shared<Ring<(u32, u32), bool>>,
     /// Jobs that were handed over to it, whose givers wait for the news that they are safe.
     unconfirmed: Vec<u32>,
     /// Jobs that have run as long as they should, and when it heard so.
-    over: BTreeMap<u32, Nanos>,
-    claims: ClaimLog,
+    over: Shared<BTreeMap<u32, Nanos>>,
+    claims: Shared<ClaimLog>,
     neighbours: Vec<Neighbour>,
     /// How far it is from another zone, and the list of jobs since which it is so far.
     depth: u8,
@@ -412,7 +416,7 @@ pub struct Node {
     /// When it gave back its own permits for a job, as long as they could count.
     waived: BTreeMap<u32, Nanos>,
     /// Messages of which more copies may arrive.
-    seen: Ring<Serial, ()>,
+    seen: Shared<Ring<Serial, ()>>,
     last_serial: u32,
 }
 
@@ -639,16 +643,16 @@ impl ContractNet {
             room: self.workload.room(self.container(0), id),
             auctions: Auctions::new(neighbours),
             next_auction: u32::from(incarnation) << 20 & !AuctionId::LOTS,
-            held: BTreeMap::new(),
+            held: Shared::default(),
             list: 1,
-            tenancies: Table::default(),
+            tenancies: Shared::default(),
             returns: Vec::new(),
             returns_at: 0,
-            given_back: Ring::default(),
-            answered: Ring::default(),
+            given_back: Shared::default(),
+            answered: Shared::default(),
             unconfirmed: Vec::new(),
-            over: BTreeMap::new(),
-            claims: ClaimLog::default(),
+            over: Shared::default(),
+            claims: Shared::default(),
             neighbours: vec![Neighbour::default(); watched],
             depth: self.deepest + 1,
             deeper_since: 0,
@@ -657,7 +661,7 @@ impl ContractNet {
             groups: BTreeMap::new(),
             permits: BTreeMap::new(),
             waived: BTreeMap::new(),
-            seen: Ring::default(),
+            seen: Shared::default(),
             // Others remember the numbers that it gave before it lost its memory.
             last_serial: u32::from(incarnation) << 24,
         };

@@ -151,9 +151,11 @@ impl Step<'_> {
 
     /// Whether there may be more room here later, since a job ends or does not start after all. Only jobs that wait for room need to know.
     fn may_get_room(&self) -> bool {
-        let mut tenancies = self.node.tenancies.iter();
         self.net.has_waiting_jobs()
-            && tenancies
+            && self
+                .node
+                .tenancies
+                .iter()
                 .any(|(job, tenancy)| self.net.job(*job).runs.is_some() || tenancy.unsure_until > self.now)
     }
 

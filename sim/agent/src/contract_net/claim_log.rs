@@ -89,13 +89,15 @@ impl ClaimLog {
         self.waiting.iter().map(|job| (*job, &self.entries[job].claim))
     }
 
-    /// The numbers of all changes. If they are replaced, the log must be sorted again.
-    pub fn numbers(&mut self) -> impl Iterator<Item = &mut u32> {
-        let entries = self.entries.values_mut().map(|entry| &mut entry.number);
-        entries.chain([&mut self.last])
+    /// The numbers of all changes.
+    pub fn numbers(&self) -> impl Iterator<Item = u32> {
+        self.entries.values().map(|entry| entry.number).chain([self.last])
     }
 
-    pub fn sort(&mut self) {
+    /// Replaces these numbers, in the same order.
+    pub fn renumber(&mut self, numbers: &[u32]) {
+        let own = self.entries.values_mut().map(|entry| &mut entry.number).chain([&mut self.last]);
+        own.zip(numbers).for_each(|(own, number)| *own = *number);
         self.order = self.entries.iter().map(|(job, entry)| (entry.number, *job)).collect_one_by_one();
     }
 

@@ -141,6 +141,10 @@ impl Holding {
         self.giver.as_mut().map(|(_, _, list)| list)
     }
 
+    pub(super) fn has_giver(&self) -> bool {
+        self.giver.is_some()
+    }
+
     pub(super) fn runs(&self) -> bool {
         matches!(self.state, State::Runs | State::Ends)
     }
@@ -478,7 +482,7 @@ impl Step<'_> {
             self.let_go(job);
         }
         self.stop_all();
-        for (job, holding) in std::mem::take(&mut self.node.held) {
+        for (job, holding) in std::mem::take(&mut *self.node.held) {
             // Its tasks here had ended before the pause. After a short one, the other nodes still know whether theirs lasted.
             if holding.state == State::Ends && self.now < holding.since + self.net.lease / 2 {
                 self.node.held.insert(job, holding);

@@ -203,8 +203,12 @@ impl Node {
     /// Numbers its lists of jobs and its claims anew, without gaps. Only their order matters, so nodes that differ in nothing else become equal.
     pub fn renumber(&mut self) {
         let mut lists: Numbers = smallvec![&mut self.list, &mut self.deeper_since];
-        let mut claims: Numbers = self.claims.numbers().collect();
-        lists.extend(self.held.values_mut().filter_map(Holding::list_from_giver));
+        // Shared parts are borrowed for a change only where needed, since that copies them.
+        let mut logged: SmallVec<[u32; 8]> = self.claims.numbers().collect();
+        let mut claims: Numbers = logged.iter_mut().collect();
+        if self.held.values().any(Holding::has_giver) {
+            lists.extend(self.held.values_mut().filter_map(Holding::list_from_giver));
+        }
         for neighbour in &mut self.neighbours {
             lists.push(&mut neighbour.list_with_its_jobs);
             let unconfirmed = neighbour.unconfirmed.iter_mut().map(|(_, told)| told);
@@ -215,7 +219,7 @@ impl Node {
         }
         close_gaps(lists);
         if close_gaps(claims) {
-            self.claims.sort();
+            self.claims.renumber(&logged);
         }
     }
 
@@ -254,6 +258,11 @@ type Numbers<'a> = SmallVec<[&'a mut u32; 32]>;
 
 /// Replaces numbers by smaller ones in the same order. What is zero stays so. Returns whether any has changed.
 fn close_gaps(mut numbers: Numbers) -> bool {
+    // Most steps leave no gap. Then the numbers fill the lowest bits of a word.
+    let used = numbers.iter().fold(1_u64, |used, number| used | 1 << (**number).min(63));
+    if used.checked_add(1).is_some_and(u64::is_power_of_two) {
+        return false;
+    }
     numbers.sort_unstable_by_key(|number| **number);
     let (mut before, mut rank) = (0, 0);
     for number in numbers {
