@@ -278,6 +278,18 @@ fn a_node_takes_the_job_that_arrives_in_the_moment_of_its_return() {
 }
 
 #[test]
+fn a_node_that_returns_crashes_and_restarts_in_one_moment_gives_no_more_than_it_has() {
+    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 3}, B: {cpu: 3}}, edges: [[A, B]]}, resources: {cpu: {}},
+        workload: {jobs: {a: {demand: {cpu: 2}, lifetime: 20s, at_most_once: true}}, arrivals: {interval: 5s}, until: {jobs: 6}, when_full: wait},
+        bidding: {strategy: {central: {at: A}}},
+        events: [{at: 10s, drain: A, lasts: 10s}, {at: 20s, leave: A}, {at: 30s, restart: A, memory: true}, {at: 30s, crash: A}, {at: 30s, restart: A}]}";
+    for options in ["", "--processes 2"] {
+        let found = summary(text, options);
+        assert!(found["properties"].as_array().unwrap().iter().all(|it| it["ok"] == true), "{options}");
+    }
+}
+
+#[test]
 fn a_change_of_a_node_that_is_down_is_listed_when_it_happens() {
     let text = "{version: 1, name: it, container: {nodes: {A: {type: h, cpu: 9}, B: {type: h, cpu: 1}}, edges: [[A, B]]},
         request: {nodes: {x: {type: t}}}, mapping: {t: h}, credits: cpu,

@@ -249,6 +249,9 @@ impl Strategy for Auctions {
             Input::Disturbed(Disturbance::Leaving) => JobInput::Leaving,
             Input::Disturbed(Disturbance::ProblemChanged(problem)) => JobInput::ProblemChanged(problem),
         };
+        if matches!(input, JobInput::Resumed) || starts && seat.awaits_restart() {
+            outside.report(Entry::Back);
+        }
         self.net.step(node, input, now, &mut outside);
         if starts {
             seat.open(node, &mut outside);

@@ -49,7 +49,8 @@ struct Faults {
     reservations: Vec<Reservation>,
     /// The reservations that nodes hold, by job and node.
     open: FxHashMap<(u32, ContainerId), usize>,
-    /// When each node crashed last.
+    /// When each node stopped last, and when it crashed last.
+    stops: FxHashMap<ContainerId, Nanos>,
     crashes: FxHashMap<ContainerId, Nanos>,
     /// The moments at which a node returns or gets other amounts, and stops at once.
     relapses: FxHashSet<(ContainerId, Nanos)>,
@@ -124,6 +125,7 @@ impl JobTracker {
             problems: schedule.problems().to_vec(),
             reservations: Vec::new(),
             open: FxHashMap::default(),
+            stops: FxHashMap::default(),
             crashes: FxHashMap::default(),
         });
     }
@@ -325,6 +327,27 @@ impl JobTracker {
             let room = Room::of(&self.workload.resources, &faults.problems[problem as usize].container, node);
             return self.resized(at, node, room);
         }
+        faults.stops.insert(node, at);
+        if turn == Turn::Crashes {
+            faults.crashes.insert(node, at);
+            let waiting = self.waiting.extract_if(.., |(_, holder)| *holder == node);
+            self.forgotten.extend(waiting.map(|(job, _)| (job, node, at)));
+        }
+        self.end_reservations(at, node);
+    }
+
+    /// A node goes on after a stop. All stops of a moment are entered before its reports, so a reservation
+    /// that the node made in this moment, just before the stop, is still open.
+    pub fn node_is_back(&mut self, now: Nanos, node: ContainerId) {
+        let is_at_once = |faults: &Faults| faults.stops.get(&node) == Some(&now);
+        if self.faults.as_ref().is_some_and(is_at_once) && self.end_reservations(now, node) {
+            self.sample();
+        }
+    }
+
+    /// Ends all reservations of a node. Returns whether it had any.
+    fn end_reservations(&mut self, at: Nanos, node: ContainerId) -> bool {
+        let Some(faults) = &mut self.faults else { return false };
         let mut held: Vec<(u32, usize)> =
             faults.open.iter().filter(|((_, on), _)| *on == node).map(|((job, _), it)| (*job, *it)).collect();
         held.order();
@@ -334,12 +357,8 @@ impl JobTracker {
         }
         let since = held.iter().map(|(job, position)| (*job, faults.reservations[*position].from));
         let held: Vec<(u32, Nanos)> = since.collect();
-        if turn == Turn::Crashes {
-            faults.crashes.insert(node, at);
-            let waiting = self.waiting.extract_if(.., |(_, holder)| *holder == node);
-            self.forgotten.extend(waiting.map(|(job, _)| (job, node, at)));
-        }
-        held.into_iter().for_each(|(job, since)| self.lost_room(job as usize, node, since));
+        held.iter().for_each(|(job, since)| self.lost_room(*job as usize, node, *since));
+        !held.is_empty()
     }
 
     fn reserved(&mut self, now: Nanos, node: ContainerId, job: usize, tasks: Tasks) {

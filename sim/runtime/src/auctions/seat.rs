@@ -24,6 +24,7 @@ pub fn is_own<M>(input: &Input<M>) -> bool {
 pub struct Seat {
     /// How often the node has restarted without memory.
     incarnation: u16,
+    is_open: bool,
     schedulers: Vec<Scheduler>,
     /// The next timer that is set.
     wakes: Nanos,
@@ -31,7 +32,12 @@ pub struct Seat {
 
 impl Seat {
     pub fn new(incarnation: u16) -> Self {
-        Self { incarnation, schedulers: Vec::new(), wakes: Nanos::MAX }
+        Self { incarnation, is_open: false, schedulers: Vec::new(), wakes: Nanos::MAX }
+    }
+
+    /// Whether the node has lost its memory, and has not started since.
+    pub fn awaits_restart(&self) -> bool {
+        self.incarnation > 0 && !self.is_open
     }
 
     /// The node starts, or goes on after a pause. What its frameworks had before a pause is not safe any more, so they begin anew.
@@ -41,7 +47,7 @@ impl Seat {
         let here = auctions.frameworks.all.iter().enumerate();
         let here = here.filter(|(_, framework)| framework.entry == node.id()).map(|(number, _)| number);
         let new = here.map(|number| Scheduler::new(&auctions.frameworks, number, now, is_first)).collect();
-        self.wakes = Nanos::MAX;
+        (self.is_open, self.wakes) = (true, Nanos::MAX);
         for former in std::mem::replace(&mut self.schedulers, new) {
             for host in former.hosts() {
                 auctions.net.step(node, JobInput::GiveBack(host), now, outside);
