@@ -264,6 +264,15 @@ fn jobs_that_fill_a_node_exactly_or_wait_rightly_are_no_counterexamples() {
 }
 
 #[test]
+fn a_request_for_room_that_is_three_leases_late_gives_no_task_room_twice() {
+    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}, B: {cpu: 1}}, edges: [[A, B]]}, resources: {cpu: {}},
+        workload: {jobs: {pair: {demand: {cpu: 1}, lifetime: 30s, replicas: 2, together: true}}, arrivals: {rate: 1}, until: {jobs: 2}},
+        bidding: {strategy: contract_net}}";
+    let ended = Place::with(&[("it.yaml", text)]).run("check --losses 1 it.yaml");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+}
+
+#[test]
 fn a_job_that_runs_from_the_start_passes_the_check() {
     let scenario = "version: 1
 name: running

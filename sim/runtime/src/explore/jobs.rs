@@ -56,7 +56,8 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
         round_trip: lease / ROUND_TRIPS_PER_LEASE,
         attempts: u32::from(budget.losses) + 2,
         has_outages: budget.crashes > 0,
-        has_queues: false,
+        // A message that is held back can be late by any number of leases, as in a queue. Nodes must be set up for such a network.
+        has_queues: true,
         drops_any: budget.losses > 0,
         has_duplicates: false,
         restarts_at_once: true,
