@@ -60,7 +60,7 @@ pub struct FrameworkOutcome {
     pub jobs: Vec<QueuedJob>,
     /// Where jobs ran, by time of their start.
     pub stints: Vec<Stint>,
-    /// Its course: an even selection of at most [`FrameworkOutcome::MOST_MOMENTS`] moments, and the last one.
+    /// Its course: at most [`FrameworkOutcome::MOST_MOMENTS`] moments, and the last one.
     pub course: Vec<Moment>,
     /// The ratio over time. Only times with pending jobs count.
     pub ratio: RatioCourse,
