@@ -29,7 +29,7 @@ use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
-use super::agents::{AgentRef, Agents, Effect};
+use super::agents::Agents;
 use super::faults::FaultCount;
 use super::key::{Key, Keys, Signature};
 use super::local::{Awaited, Local, Packed};
@@ -71,20 +71,52 @@ pub struct Move {
 /// A node without its inbox, and what is known of it. With one table for all nodes, each look would wait for memory.
 struct Bare {
     local: Local,
-    has_failed: bool,
+    /// Why its agent cannot go on.
+    failure: Option<Box<str>>,
     suspicions: Vec<StepKind>,
-    /// By message: what its arrival does.
-    arrivals: FxHashMap<MessageId, Reaction>,
+    fates: FxHashMap<MessageId, Fate>,
     /// What the events without a message do.
-    reactions: SmallVec<[(StepKind, Reaction); 1]>,
-    /// The same node with other agents, by their numbers. Messages without effect lead there.
-    siblings: SmallVec<[(u32, BareId); 2]>,
+    own_events: SmallVec<[(StepKind, BareMove); 1]>,
     /// Its local states.
     locals: FxHashMap<Inbox, LocalId>,
 }
 
-/// The action of an event, and the node afterwards.
-type Reaction = (u32, BareId);
+impl Bare {
+    /// The messages of a [settled](Pool::settle) inbox, in the order of [`Local::inbox`].
+    fn awaited(&self, inbox: &[MessageId]) -> SmallVec<[Awaited; 7]> {
+        let mut all = SmallVec::new();
+        for message in inbox {
+            if let Fate::Awaited(awaited, _) = &self.fates[message] {
+                all.push(awaited.clone());
+            }
+        }
+        all.order_by(Awaited::compare);
+        all
+    }
+
+    fn with_inbox(&self, inbox: &[MessageId]) -> Local {
+        Local { inbox: self.awaited(inbox).into_vec(), ..self.local.clone() }
+    }
+
+    /// What an event does, if that is known.
+    fn known_move(&self, kind: StepKind, message: Option<MessageId>) -> Option<BareMove> {
+        match message.map(|message| &self.fates[&message]) {
+            Some(Fate::Awaited(_, arrival)) => *arrival,
+            _ => self.own_events.iter().find(|(event, _)| *event == kind).map(|(_, known)| *known),
+        }
+    }
+}
+
+/// What becomes of a message in flight to a bare node.
+enum Fate {
+    /// It has no effect any more. This is the node afterwards.
+    Absorbed(BareId),
+    /// It waits in the inbox. The move is that of its arrival, once this has been tried.
+    Awaited(Awaited, Option<BareMove>),
+}
+
+/// The action of an event, and the bare node afterwards.
+type BareMove = (u32, BareId);
 
 /// The time-out for a message of an action, and that action with the loss of the message and with the loss of its acknowledgement.
 type Loss = (MessageId, [u32; 2]);
@@ -96,19 +128,6 @@ struct Known {
     bursts: Option<Rc<Bursts>>,
     /// The local state with one more message in flight to it, in the order of these messages.
     expected: Vec<(MessageId, LocalId)>,
-}
-
-/// The messages of an inbox that still have an effect on a node, in the order of [`Local::inbox`].
-fn awaited(agents: &mut Agents<'_>, node: &Local, inbox: &[MessageId]) -> SmallVec<[Awaited; 7]> {
-    let mut all = SmallVec::new();
-    for message in inbox {
-        let in_flight = Rc::clone(&agents.in_flight[*message]);
-        if let Effect::Pending(effect) = agents.effect(&node.agent, &in_flight) {
-            all.push(Awaited { in_flight, effect });
-        }
-    }
-    all.order_by(Awaited::compare);
-    all
 }
 
 /// Steps at one node that send nothing.
@@ -183,8 +202,7 @@ impl<'a> Pool<'a> {
         if self.known[id as usize].signature.is_none() {
             let (bare, inbox) = &self.locals[id as usize];
             let bare = &self.bare[*bare as usize];
-            let description =
-                bare.local.describe(&awaited(&mut self.agents, &bare.local, inbox), self.agents.rules);
+            let description = bare.local.describe(&bare.awaited(inbox), self.agents.rules);
             self.is_described &= description.is_some();
             self.known[id as usize].signature =
                 Some(description.map(|it| self.keys.sign(&it)).unwrap_or_default());
@@ -192,10 +210,9 @@ impl<'a> Pool<'a> {
     }
 
     /// A local state in full.
-    pub fn local(&mut self, id: LocalId) -> Local {
+    pub fn local(&self, id: LocalId) -> Local {
         let (bare, inbox) = &self.locals[id as usize];
-        let bare = &self.bare[*bare as usize];
-        Local { inbox: awaited(&mut self.agents, &bare.local, inbox).into_vec(), ..bare.local.clone() }
+        self.bare[*bare as usize].with_inbox(inbox)
     }
 
     pub fn without_inbox(&self, bare: BareId) -> &Local {
@@ -215,10 +232,9 @@ impl<'a> Pool<'a> {
         let rules = self.agents.rules;
         *self.bare_ids.entry(local.pack()).or_insert_with(|| {
             local.inbox = Vec::new();
-            let has_failed = rules.strategy.failure(&local.agent.value).is_some();
-            let (suspicions, (arrivals, reactions, siblings, locals)) =
-                (local.suspicions(rules), Default::default());
-            self.bare.push(Bare { local, has_failed, suspicions, arrivals, reactions, siblings, locals });
+            let failure = rules.strategy.failure(&local.agent.value).map(Box::from);
+            let (suspicions, (fates, own_events, locals)) = (local.suspicions(rules), Default::default());
+            self.bare.push(Bare { local, failure, suspicions, fates, own_events, locals });
             self.bare.len() as BareId - 1
         })
     }
@@ -235,35 +251,32 @@ impl<'a> Pool<'a> {
 
     /// Takes the messages that have no effect any more out of an inbox. Returns the node afterwards.
     fn settle(&mut self, mut bare: BareId, inbox: &mut Inbox) -> BareId {
-        if self.without_inbox(bare).is_gone(self.agents.rules) {
-            inbox.clear();
-        }
         let mut position = 0;
-        while let Some(message) = inbox.get(position) {
-            let (agent, in_flight) =
-                (&self.bare[bare as usize].local.agent, Rc::clone(&self.agents.in_flight[*message]));
-            let Effect::Absorbed(after) = self.agents.effect(agent, &in_flight) else {
-                position += 1;
-                continue;
-            };
-            inbox.remove(position);
-            // The other messages may have another effect on a changed agent.
-            if !Rc::ptr_eq(agent, &after) {
-                (bare, position) = (self.with_agent(bare, after), 0);
+        while let Some(&message) = inbox.get(position) {
+            match self.bare[bare as usize].fates.get(&message) {
+                None => self.find_fate(bare, message),
+                Some(Fate::Awaited(..)) => position += 1,
+                Some(&Fate::Absorbed(after)) => {
+                    inbox.remove(position);
+                    // The other messages may have another fate at a changed node.
+                    if after != bare {
+                        (bare, position) = (after, 0);
+                    }
+                }
             }
         }
         bare
     }
 
-    /// A bare node with another agent.
-    fn with_agent(&mut self, bare: BareId, agent: AgentRef) -> BareId {
-        let (node, number) = (&self.bare[bare as usize], agent.id as u32);
-        if let Some((_, known)) = node.siblings.iter().find(|(other, _)| *other == number) {
-            return *known;
-        }
-        let sibling = self.bare(Local { agent, ..node.local.clone() });
-        self.bare[bare as usize].siblings.push((number, sibling));
-        sibling
+    fn find_fate(&mut self, bare: BareId, message: MessageId) {
+        let mut local = self.without_inbox(bare).clone();
+        let in_flight = Rc::clone(&self.agents.in_flight[message]);
+        local.expect(&mut self.agents, in_flight);
+        let fate = match local.inbox.pop() {
+            Some(awaited) => Fate::Awaited(awaited, None),
+            None => Fate::Absorbed(self.bare(local)),
+        };
+        self.bare[bare as usize].fates.insert(message, fate);
     }
 
     #[inline]
@@ -324,25 +337,20 @@ impl<'a> Pool<'a> {
     }
 
     /// A pending event that is no loss and no crash. It takes its message, if it has one, out of the inbox.
-    fn react(&mut self, bare: BareId, inbox: &mut Inbox, kind: StepKind) -> Reaction {
+    fn react(&mut self, bare: BareId, inbox: &mut Inbox, kind: StepKind) -> BareMove {
         let position = inbox.iter().position(|one| self.agents.in_flight[*one].arrival.kind == kind);
         let (node, message) = (&self.bare[bare as usize], position.map(|position| inbox.remove(position)));
-        let known = match message {
-            Some(message) => node.arrivals.get(&message),
-            None => node.reactions.iter().find(|(event, _)| *event == kind).map(|(_, known)| known),
-        };
-        if let Some(known) = known {
-            return *known;
+        if let Some(known) = node.known_move(kind, message) {
+            return known;
         }
-        let inbox = awaited(&mut self.agents, &node.local, message.as_slice()).into_vec();
-        let mut local = Local { inbox, ..node.local.clone() };
-        let reaction = (self.act(&mut local, kind).expect("the event is pending"), self.bare(local));
+        let mut local = node.with_inbox(message.as_slice());
+        let found = (self.act(&mut local, kind).expect("the event is pending"), self.bare(local));
         let node = &mut self.bare[bare as usize];
-        match message {
-            Some(message) => drop(node.arrivals.insert(message, reaction)),
-            None => node.reactions.push((kind, reaction)),
+        match message.and_then(|message| node.fates.get_mut(&message)) {
+            Some(Fate::Awaited(_, arrival)) => *arrival = Some(found),
+            _ => node.own_events.push((kind, found)),
         }
-        reaction
+        found
     }
 
     /// What can happen next in a local state, in a run that has had these faults. It may include bursts with too many. Of
@@ -379,9 +387,8 @@ impl<'a> Pool<'a> {
                 break;
             }
             let node @ Bare { local, .. } = &self.bare[bare as usize];
-            if node.has_failed {
-                let failure = rules.strategy.failure(&local.agent.value).map(|reason| (silent, reason));
-                return Bursts { failure, ..found };
+            if let Some(reason) = &node.failure {
+                return Bursts { failure: Some((silent, reason.to_string())), ..found };
             }
             if inbox.is_empty()
                 && local.is_at_rest(rules)
@@ -389,7 +396,7 @@ impl<'a> Pool<'a> {
             {
                 found.rests.push((silent, bare));
             }
-            let mut events = local.events(&awaited(&mut self.agents, local, &inbox), rules, rules.order);
+            let mut events = local.events(&node.awaited(&inbox), rules, rules.order);
             node.suspicions.iter().for_each(|suspicion| events.push(*suspicion));
             for kind in &events {
                 let mut inbox = Inbox::from_slice(&inbox);
