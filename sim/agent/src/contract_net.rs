@@ -393,7 +393,7 @@ pub struct Node {
     /// Room on other nodes that it gives back.
     returns: Vec<Return>,
     returns_at: Nanos,
-    /// By job and holder. A late request for that room is void.
+    /// The room that it has taken back or denied, by job and holder. A late request for that room is void.
     given_back: Shared<Ring<(u32, ContainerId), GivenBack>>,
     /// Awards that it has answered, by job and version, and whether it took the job.
     answered: Shared<Ring<(u32, u32), bool>>,

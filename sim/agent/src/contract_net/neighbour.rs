@@ -258,7 +258,7 @@ type Numbers<'a> = SmallVec<[&'a mut u32; 32]>;
 
 /// Replaces numbers by smaller ones in the same order. What is zero stays so. Returns whether any has changed.
 fn close_gaps(mut numbers: Numbers) -> bool {
-    // Most steps leave no gap. Then the numbers fill the lowest bits of a word.
+    // Numbers without a gap fill the lowest bits of a word, and need no sorting.
     let used = numbers.iter().fold(1_u64, |used, number| used | 1 << (**number).min(63));
     if used.checked_add(1).is_some_and(u64::is_power_of_two) {
         return false;

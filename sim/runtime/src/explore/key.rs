@@ -13,7 +13,7 @@ pub type Key = u128;
 /// In place of the position of a reading: it only marks others. It is sorted behind them.
 const MARK: u32 = u32::MAX;
 
-/// All orders are forgotten when there are so many. Under some strategies, they hardly repeat.
+/// All orders are forgotten when there are so many, which limits the memory that they take.
 const ORDERS_MAX: usize = 200_000;
 
 /// The key of the state in which the nodes have these descriptions.
