@@ -158,6 +158,8 @@ enum What {
 pub struct Orders {
     /// The incarnation of the node that they are for. They build on what that one has carried out and told.
     incarnation: u16,
+    /// The number of the last report that the leader had from the node.
+    reported: u32,
     term: u32,
     version: u32,
     /// Whether the node must stop all other jobs.
@@ -201,6 +203,8 @@ pub struct Node {
     has_started: bool,
     /// Whether it has said that it leaves, so that its jobs may run elsewhere.
     has_left: bool,
+    /// The number of the last report in which it said that it leaves; 0 if there was none.
+    farewell: u32,
     /// How many of the jobs that enter here have arrived.
     arrived: usize,
     problem: u32,
@@ -409,6 +413,7 @@ impl ControlPlane {
             incarnation,
             has_started: false,
             has_left: false,
+            farewell: 0,
             arrived: 0,
             problem: 0,
             room: self.workload.room(self.container(0), id),
@@ -447,6 +452,7 @@ impl ControlPlane {
             JobInput::Leaving => {
                 step.node.has_left = true;
                 step.report(true);
+                step.node.farewell = step.node.reported;
                 step.resign();
             }
             JobInput::ProblemChanged(problem) => step.adapt(problem),
@@ -488,7 +494,7 @@ impl ControlPlane {
             }
             Message::Down { way, orders } => {
                 let start = orders.start.iter().map(|(job, held)| 4 + held.len() * 3 + spec(*job));
-                HEADER + way.len() * 2 + 15 + start.sum::<usize>() + orders.stop.len() * 4
+                HEADER + way.len() * 2 + 19 + start.sum::<usize>() + orders.stop.len() * 4
             }
         };
         bytes as u32
@@ -771,9 +777,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// Runs what the leader wants.
     fn obey(&mut self, orders: Orders) {
-        let Orders { incarnation, term, version, is_complete, start, stop, heard } = orders;
+        let Orders { incarnation, reported, term, version, is_complete, start, stop, heard } = orders;
         let is_outdated = (term, version) < self.node.orders || term < self.node.term;
-        if is_outdated || incarnation != self.node.incarnation {
+        // When the leader hears that a node leaves, it places the jobs of its earlier orders elsewhere.
+        if is_outdated || incarnation != self.node.incarnation || reported < self.node.farewell {
             return;
         }
         let known: Vec<_> = self.node.news.extract_if(.., |news| news.number <= heard).collect();

@@ -703,6 +703,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             let stop = stop.filter(|job| !view.jobs.get(job).is_some_and(is_agreed));
             let orders = Orders {
                 incarnation: view.incarnation,
+                reported: view.reported,
                 term,
                 version: mark.version,
                 is_complete: since == 0,
