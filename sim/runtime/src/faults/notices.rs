@@ -105,9 +105,11 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
             }
             changes.entry(change).or_default().push(node);
         }
-        for (change, nodes) in changes {
+        for (change, mut nodes) in changes {
             let is_gone = matches!(change, NodeChange::Crashes | NodeChange::Leaves | NodeChange::Stops);
-            let hit = FxHashSet::from_iter(&nodes);
+            // The same can happen to a node twice in one moment.
+            let mut hit = FxHashSet::default();
+            nodes.retain(|node| hit.insert(*node));
             let is_hit = |node: ContainerId| hit.contains(&node) || (is_gone && down.contains(&node));
             let (who, is_one, count) = named(container, &nodes, resources, is_hit);
             let [one, many] = change.words();
