@@ -257,6 +257,10 @@ impl<S: Insight> Insight for Erased<S> {
         self.0.summarise(message.get())
     }
 
+    fn report_stop(&self, node: ContainerId, now: Nanos) {
+        self.0.report_stop(node, now);
+    }
+
     fn notices(&self) -> Vec<String> {
         self.0.notices()
     }
@@ -385,6 +389,10 @@ impl Insight for AnyStrategy {
 
     fn summarise(&self, message: &AnyValue) -> String {
         self.0.summarise(message)
+    }
+
+    fn report_stop(&self, node: ContainerId, now: Nanos) {
+        self.0.report_stop(node, now);
     }
 
     fn notices(&self) -> Vec<String> {

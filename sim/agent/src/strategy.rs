@@ -316,6 +316,11 @@ pub trait Insight: Strategy {
         let _ = reports;
     }
 
+    /// Notes in the reports that a node has stopped. The node cannot do that itself, since it takes no step when it crashes.
+    fn report_stop(&self, node: ContainerId, now: Nanos) {
+        let _ = (node, now);
+    }
+
     /// What the user should know about how this strategy reads the scenario, one sentence each.
     fn notices(&self) -> Vec<String> {
         Vec::new()

@@ -245,13 +245,17 @@ impl Strategy for Auctions {
                 JobInput::Message(neighbour as u16, message)
             }
             Input::Timer(timer) => JobInput::Timer(timer),
-            Input::Disturbed(Disturbance::Resumed) => JobInput::Resumed,
-            Input::Disturbed(Disturbance::Leaving) => JobInput::Leaving,
+            Input::Disturbed(Disturbance::Resumed) => {
+                seat.has_stopped = true;
+                JobInput::Resumed
+            }
+            Input::Disturbed(Disturbance::Leaving) => {
+                // Its jobs end before its last messages, which may already look for other places for them.
+                outside.report(Entry::Stopped);
+                JobInput::Leaving
+            }
             Input::Disturbed(Disturbance::ProblemChanged(problem)) => JobInput::ProblemChanged(problem),
         };
-        if matches!(input, JobInput::Resumed) || starts && seat.awaits_restart() {
-            outside.report(Entry::Back);
-        }
         self.net.step(node, input, now, &mut outside);
         if starts {
             seat.open(node, &mut outside);
@@ -296,6 +300,11 @@ impl Insight for Auctions {
 
     fn hear_reports(&self, reports: Vec<Vec<u8>>) {
         self.enter_all(&reports);
+    }
+
+    fn report_stop(&self, node: ContainerId, now: Nanos) {
+        self.pause(PausePoint::Between, now);
+        self.report(now, node, Entry::Stopped);
     }
 }
 

@@ -15,7 +15,7 @@ use huddle_problem::workload::{Demand, Job, Room, Workload};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::course::{Course, State};
-use crate::faults::{FaultTimeline, Step};
+use crate::faults::{FaultTimeline, NodeStep, Step};
 use crate::follow::{JobsGlimpse, Move};
 
 pub struct JobTracker {
@@ -43,29 +43,18 @@ pub struct JobTracker {
 
 /// What is needed in runs with faults.
 struct Faults {
-    /// When nodes stop and go on.
-    turns: VecDeque<(Nanos, ContainerId, Turn)>,
+    /// When nodes get other amounts: those of the problem at this position.
+    changes: VecDeque<(Nanos, ContainerId, u32)>,
     problems: Vec<Arc<Instance>>,
     reservations: Vec<Reservation>,
     /// The reservations that nodes hold, by job and node.
     open: FxHashMap<(u32, ContainerId), usize>,
-    /// When each node stopped last, and when it crashed last.
-    stops: FxHashMap<ContainerId, Nanos>,
+    /// The moments at which nodes stop and lose their memory.
+    memory_losses: FxHashSet<(ContainerId, Nanos)>,
+    /// When each node crashed last.
     crashes: FxHashMap<ContainerId, Nanos>,
-    /// The moments at which a node returns or gets other amounts, and stops at once.
-    relapses: FxHashSet<(ContainerId, Nanos)>,
     /// The jobs whose entry is down when they arrive. No node will ever hear of them.
     unheard: FxHashSet<usize>,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Turn {
-    /// The node stops, and will have forgotten everything.
-    Crashes,
-    /// The node stops, and will still know the jobs that it looked after.
-    Pauses,
-    /// The node has other amounts: those of the problem at this position.
-    Changes(u32),
 }
 
 impl JobTracker {
@@ -94,24 +83,14 @@ impl JobTracker {
 
     /// Follows these faults, too, and lists all reservations.
     pub fn expect_faults(&mut self, schedule: &FaultTimeline) {
-        let turns = schedule.steps().iter().enumerate().filter_map(|(position, step)| {
-            let turn = match step.step {
-                Step::Down { .. } if schedule.loses_memory(position) => Turn::Crashes,
-                Step::Down { .. } => Turn::Pauses,
-                Step::Up { .. } => return None,
-                Step::ProblemChanged(problem) => Turn::Changes(problem),
-            };
-            Some((step.at, step.node, turn))
-        });
-        let returns = schedule.steps().iter().filter(|it| match it.step {
-            Step::Up { .. } => true,
-            // Jobs that run from the start have their room before any fault.
-            Step::ProblemChanged(_) => it.at > 0,
-            Step::Down { .. } => false,
-        });
-        let relapses = returns
-            .map(|it| (it.node, it.at))
-            .filter(|(node, at)| schedule.is_down(*node, at.saturating_add(1)));
+        let (mut changes, mut memory_losses) = (VecDeque::new(), FxHashSet::default());
+        for (position, &NodeStep { at, node, step }) in schedule.steps().iter().enumerate() {
+            if let Step::ProblemChanged(problem) = step {
+                changes.push_back((at, node, problem));
+            } else if schedule.loses_memory(position) {
+                memory_losses.insert((node, at));
+            }
+        }
         // In the very moment in which a node stops or returns, it may still take a job.
         let is_unheard = |Job { entry, arrives, .. }: Job| {
             [arrives.saturating_sub(1), arrives.saturating_add(1)]
@@ -120,26 +99,21 @@ impl JobTracker {
         };
         self.faults = Some(Faults {
             unheard: (0..self.jobs.len()).filter(|job| is_unheard(self.jobs[*job].job)).collect(),
-            relapses: relapses.collect(),
-            turns: turns.collect(),
+            changes,
             problems: schedule.problems().to_vec(),
             reservations: Vec::new(),
             open: FxHashMap::default(),
-            stops: FxHashMap::default(),
+            memory_losses,
             crashes: FxHashMap::default(),
         });
     }
 
     /// Enters the jobs that run when the run starts. They are there before any fault.
     pub fn begin_with<'p>(&mut self, settled: impl Iterator<Item = (u32, &'p Place)>) {
-        let turns = self.faults.as_mut().map(|faults| std::mem::take(&mut faults.turns));
         for (job, place) in settled {
             let tasks = std::iter::once((0, place.held.clone())).collect();
             self.enter(0, place.node, job as usize, JobEvent::Reserved(tasks));
             self.enter(0, place.node, job as usize, JobEvent::Started(vec![place.clone()]));
-        }
-        if let Some((faults, turns)) = self.faults.as_mut().zip(turns) {
-            faults.turns = turns;
         }
     }
 
@@ -151,12 +125,6 @@ impl JobTracker {
             self.arrived(self.load.arrived as usize);
         }
         match event {
-            // The stop was entered first, so nothing would end this reservation.
-            JobEvent::Reserved(_)
-                if self.faults.as_ref().is_some_and(|it| it.relapses.contains(&(node, now))) =>
-            {
-                return;
-            }
             JobEvent::Reserved(tasks) => return self.reserved(now, node, job, tasks),
             JobEvent::Returned(tasks) => return self.returned(now, node, job, &tasks),
             JobEvent::Denied => return self.awards.refused += 1,
@@ -164,10 +132,6 @@ impl JobTracker {
             JobEvent::Preempted => return self.preempted(job, node),
             // Nodes tell by themselves which room is gone.
             JobEvent::Arrived | JobEvent::Interrupted => return,
-            // A node may act in the moment in which it stops.
-            JobEvent::Waits if self.faults.as_ref().is_some_and(|it| it.crashes.get(&node) == Some(&now)) => {
-                return self.forgotten.push((job as u32, node, now));
-            }
             JobEvent::Waits => {
                 self.waiting.insert((job as u32, node));
                 return;
@@ -298,17 +262,16 @@ impl JobTracker {
         self.jobs[job as usize].started = Some(started);
     }
 
-    /// Lets jobs arrive and nodes fail until `now`.
+    /// Lets jobs arrive and amounts change until `now`.
     pub fn follow(&mut self, now: Nanos) {
         loop {
             let next = self.load.arrived as usize;
             let arrival = self.jobs.get(next).map(|record| record.job.arrives);
-            let turn = self.faults.as_ref().and_then(|faults| faults.turns.front().copied());
-            let fails = turn.map(|(at, ..)| at);
-            let Some(at) = arrival.into_iter().chain(fails).min().filter(|at| *at <= now) else { return };
+            let change = self.faults.as_ref().and_then(|faults| Some(faults.changes.front()?.0));
+            let Some(at) = arrival.into_iter().chain(change).min().filter(|at| *at <= now) else { return };
             self.pass_time(at);
-            if fails == Some(at) {
-                self.turn();
+            if change == Some(at) {
+                self.change();
             } else {
                 self.arrived(next);
                 if self.faults.as_ref().is_some_and(|faults| faults.unheard.contains(&next)) {
@@ -319,35 +282,27 @@ impl JobTracker {
         }
     }
 
-    /// A node stops or goes on.
-    fn turn(&mut self) {
+    /// A node gets other amounts.
+    fn change(&mut self) {
         let Some(faults) = &mut self.faults else { return };
-        let Some((at, node, turn)) = faults.turns.pop_front() else { return };
-        if let Turn::Changes(problem) = turn {
-            let room = Room::of(&self.workload.resources, &faults.problems[problem as usize].container, node);
-            return self.resized(at, node, room);
+        let Some((at, node, problem)) = faults.changes.pop_front() else { return };
+        let room = Room::of(&self.workload.resources, &faults.problems[problem as usize].container, node);
+        self.resized(at, node, room);
+    }
+
+    /// A node has stopped, which ends its reservations. It may return and stop again in one moment, so this must come in order with its reports.
+    pub fn stopped(&mut self, at: Nanos, node: ContainerId) {
+        // Faults come before the arrivals of the same moment.
+        if let Some(before) = at.checked_sub(1) {
+            self.follow(before);
         }
-        faults.stops.insert(node, at);
-        if turn == Turn::Crashes {
+        self.pass_time(at);
+        let Some(faults) = &mut self.faults else { return };
+        if faults.memory_losses.contains(&(node, at)) {
             faults.crashes.insert(node, at);
             let waiting = self.waiting.extract_if(.., |(_, holder)| *holder == node);
             self.forgotten.extend(waiting.map(|(job, _)| (job, node, at)));
         }
-        self.end_reservations(at, node);
-    }
-
-    /// A node goes on after a stop. All stops of a moment are entered before its reports, so a reservation
-    /// that the node made in this moment, just before the stop, is still open.
-    pub fn node_is_back(&mut self, now: Nanos, node: ContainerId) {
-        let is_at_once = |faults: &Faults| faults.stops.get(&node) == Some(&now);
-        if self.faults.as_ref().is_some_and(is_at_once) && self.end_reservations(now, node) {
-            self.sample();
-        }
-    }
-
-    /// Ends all reservations of a node. Returns whether it had any.
-    fn end_reservations(&mut self, at: Nanos, node: ContainerId) -> bool {
-        let Some(faults) = &mut self.faults else { return false };
         let mut held: Vec<(u32, usize)> =
             faults.open.iter().filter(|((_, on), _)| *on == node).map(|((job, _), it)| (*job, *it)).collect();
         held.order();
@@ -358,7 +313,7 @@ impl JobTracker {
         let since = held.iter().map(|(job, position)| (*job, faults.reservations[*position].from));
         let held: Vec<(u32, Nanos)> = since.collect();
         held.iter().for_each(|(job, since)| self.lost_room(*job as usize, node, *since));
-        !held.is_empty()
+        self.sample();
     }
 
     fn reserved(&mut self, now: Nanos, node: ContainerId, job: usize, tasks: Tasks) {

@@ -305,6 +305,7 @@ impl<S: Insight> Nodes<S> {
                     disturb(self, Disturbance::Leaving);
                 }
                 self.nodes[position].1.is_down = true;
+                strategy.report_stop(node, now);
                 self.links.free(environment.container().links(node), now);
                 self.report.changes.push((now, node, ViewChange::Gone));
                 self.report.note(environment, now, node, EventKind::Stopped);

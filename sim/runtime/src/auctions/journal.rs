@@ -25,8 +25,8 @@ pub enum Entry {
     Job(u32, JobEvent),
     /// A message was sent on this link: its size, and in runs with faults the job that it is about.
     Sent { link: LinkId, bytes: u32, about: Option<u32> },
-    /// The node goes on after a stop.
-    Back,
+    /// The node has stopped, or takes its last step before it leaves.
+    Stopped,
     /// This framework takes another host.
     Taken(u32),
     /// A framework gave back a host.
@@ -68,7 +68,7 @@ impl Auctions {
                 self.links.add(link, bytes, now);
                 about.into_iter().for_each(|job| self.job_tracker().sent_about(now, job as usize));
             }
-            Entry::Back => self.job_tracker().node_is_back(now, node),
+            Entry::Stopped => self.job_tracker().stopped(now, node),
             Entry::Taken(framework) => {
                 let position = self.job_tracker().take(self.frameworks.host(framework as usize), now);
                 // Other processes number their hosts from here on.

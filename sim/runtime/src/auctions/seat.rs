@@ -22,9 +22,8 @@ pub fn is_own<M>(input: &Input<M>) -> bool {
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Seat {
-    /// How often the node has restarted without memory.
-    incarnation: u16,
-    is_open: bool,
+    /// Whether the node has ever stopped.
+    pub has_stopped: bool,
     schedulers: Vec<Scheduler>,
     /// The next timer that is set.
     wakes: Nanos,
@@ -32,22 +31,17 @@ pub struct Seat {
 
 impl Seat {
     pub fn new(incarnation: u16) -> Self {
-        Self { incarnation, is_open: false, schedulers: Vec::new(), wakes: Nanos::MAX }
-    }
-
-    /// Whether the node has lost its memory, and has not started since.
-    pub fn awaits_restart(&self) -> bool {
-        self.incarnation > 0 && !self.is_open
+        Self { has_stopped: incarnation > 0, schedulers: Vec::new(), wakes: Nanos::MAX }
     }
 
     /// The node starts, or goes on after a pause. What its frameworks had before a pause is not safe any more, so they begin anew.
     pub fn open<W: World<Message>>(&mut self, node: &mut Node, outside: &mut Outside<'_, W>) {
         let (auctions, now) = (outside.auctions, outside.now);
-        let is_first = self.incarnation == 0 && now == 0;
+        let is_first = !self.has_stopped && now == 0;
         let here = auctions.frameworks.all.iter().enumerate();
         let here = here.filter(|(_, framework)| framework.entry == node.id()).map(|(number, _)| number);
         let new = here.map(|number| Scheduler::new(&auctions.frameworks, number, now, is_first)).collect();
-        (self.is_open, self.wakes) = (true, Nanos::MAX);
+        self.wakes = Nanos::MAX;
         for former in std::mem::replace(&mut self.schedulers, new) {
             for host in former.hosts() {
                 auctions.net.step(node, JobInput::GiveBack(host), now, outside);
