@@ -290,6 +290,50 @@ fn a_node_that_returns_crashes_and_restarts_in_one_moment_gives_no_more_than_it_
 }
 
 #[test]
+fn a_node_that_leaves_and_returns_ignores_the_orders_that_were_on_their_way() {
+    for at in (0..600).step_by(50) {
+        let text = format!(
+            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 9}}, C: {{cpu: 1}}}}, edges: [[A, B], [A, C]]}},
+            resources: {{cpu: {{}}}}, credits: spread, bidding: {{strategy: {{central: {{at: A}}}}}}, network: {{latency: 100ms}},
+            workload: {{jobs: {{a: {{demand: {{cpu: 1}}, at_most_once: true}}}}, arrivals: {{interval: 1s}}, until: {{jobs: 1}}, when_full: wait}},
+            events: [{{at: {at}ms, leave: B}}, {{at: {}ms, restart: B, memory: true}}]}}",
+            at + 10
+        );
+        let found = summary(&text, "");
+        assert!(found["properties"].as_array().unwrap().iter().all(|it| it["ok"] == true), "{at}");
+        assert_eq!(found["jobs"]["running"], 1, "{at}");
+    }
+}
+
+/// The summary of a framework at B whose jobs arrive every five seconds.
+fn framework_with(events: &str) -> Json {
+    let text = format!(
+        "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 3}}, B: {{cpu: 4}}}}, edges: [[A, B]]}}, resources: {{cpu: {{}}}},
+        frameworks: {{batch: {{entry: B, host: {{cpu: 1}}, idle: 0s, control: {{fixed: 2}},
+        workload: {{jobs: {{a: {{demand: {{cpu: 1}}, lifetime: 10s}}}}, arrivals: {{interval: 5s}}, until: {{jobs: 5}}}}}}}},
+        bidding: {{strategy: contract_net}}, network: {{latency: 0ms}}, events: [{events}]}}"
+    );
+    summary(&text, "")
+}
+
+#[test]
+fn a_pause_without_length_costs_a_framework_the_same_jobs_and_hosts_as_a_short_one() {
+    for at in [0, 12_000] {
+        let [instant, short] = [at, at + 1].map(|end| {
+            framework_with(&format!("{{at: {at}ms, crash: B}}, {{at: {end}ms, restart: B, memory: true}}"))
+        });
+        assert_eq!(instant["frameworks"]["batch"]["jobs"], short["frameworks"]["batch"]["jobs"], "{at}");
+        assert_eq!(instant["jobs"]["lost"], short["jobs"]["lost"], "{at}");
+    }
+}
+
+#[test]
+fn a_node_that_crashes_twice_in_one_moment_is_named_once() {
+    let found = framework_with("{at: 7s, crash: A}, {at: 7s, restart: A}, {at: 7s, crash: A}");
+    assert_eq!(found["disturbed"]["events"][0]["what"], "A crashes");
+}
+
+#[test]
 fn a_change_of_a_node_that_is_down_is_listed_when_it_happens() {
     let text = "{version: 1, name: it, container: {nodes: {A: {type: h, cpu: 9}, B: {type: h, cpu: 1}}, edges: [[A, B]]},
         request: {nodes: {x: {type: t}}}, mapping: {t: h}, credits: cpu,
