@@ -51,9 +51,9 @@ pub type Reaction = Rc<(AgentRef, Outbox<MessageRef>)>;
 
 /// What a message in flight can still do to its receiver.
 #[derive(Clone)]
-pub enum Effect<A> {
+pub enum Effect {
     /// It only changes the agent's own bookkeeping. This is the agent afterwards.
-    Absorbed(A),
+    Absorbed(AgentRef),
     Pending(Rc<Description>),
 }
 
@@ -62,8 +62,8 @@ pub enum Effect<A> {
 struct Memory {
     /// By message or timer; neither for a start.
     reactions: FxHashMap<(Option<u32>, Option<Timer>), Reaction>,
-    /// By message.
-    effects: FxHashMap<u32, Effect<AgentRef>>,
+    /// By message. Several bare nodes of the pool have the same agent, and asking a strategy in Python is slow.
+    effects: FxHashMap<u32, Effect>,
 }
 
 pub struct Agents<'a> {
@@ -167,7 +167,7 @@ impl<'a> Agents<'a> {
 
     /// What a message in flight can still do to this agent of its receiver.
     #[inline]
-    pub fn effect(&mut self, agent: &AgentRef, in_flight: &InFlight) -> Effect<AgentRef> {
+    pub fn effect(&mut self, agent: &AgentRef, in_flight: &InFlight) -> Effect {
         let memory = self.memories.get(agent.id as usize);
         match memory.and_then(|memory| memory.effects.get(&(in_flight.message.id as u32))) {
             Some(effect) => effect.clone(),
@@ -175,7 +175,7 @@ impl<'a> Agents<'a> {
         }
     }
 
-    fn find_effect(&mut self, agent: &AgentRef, in_flight: &InFlight) -> Effect<AgentRef> {
+    fn find_effect(&mut self, agent: &AgentRef, in_flight: &InFlight) -> Effect {
         let (id, key) = (agent.id as usize, in_flight.message.id as u32);
         let (strategy, message) = (self.rules.strategy, &in_flight.message.value);
         let (node, neighbour) = (in_flight.arrival.node, in_flight.neighbour());

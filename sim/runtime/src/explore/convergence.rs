@@ -10,13 +10,13 @@ use huddle_agent::{AnyStrategy, Insight};
 use huddle_problem::plan::Plan;
 use huddle_problem::wording::counted;
 use rand_chacha::ChaCha8Rng;
-use smallvec::SmallVec;
 
 use super::agents::{Agents, Rules};
 use super::cycle::{components, shortest_cycle};
 use super::endings::{Ending, Endings, Views};
 use super::faults::{FaultCount, Faults};
 use super::graph::{Graph, Reached, StateId};
+use super::key::{Key, Signature};
 use super::local::Local;
 use super::pool::{Action, Bursts, LocalId, MOST_SILENT, Move, Pool, Silent};
 use super::run::{Run, all_happen};
@@ -57,17 +57,29 @@ pub fn check(
     checked
 }
 
-/// Something for each node. Hardly any check of more than 24 nodes can be finished. An allocation for each transition would take a
-/// fifth of the time.
-type ByNode<T> = SmallVec<[T; 24]>;
-
 /// The state of all nodes.
 #[derive(Clone)]
 pub struct State {
-    locals: ByNode<LocalId>,
+    locals: Rc<[LocalId]>,
     /// Number of events on the way to it.
     events: u32,
     faults: FaultCount,
+}
+
+/// A state as the graph gets it. Nine of ten are known already, so a successor gets its own list of local states only when it is expanded,
+/// and its key follows from the nodes that have changed. With the reserved room of the graph, that saves a quarter of `benches/check.yaml`.
+pub struct Successor {
+    /// Its events and faults include the last move, but its local states do not.
+    state: State,
+    last: Option<Move>,
+}
+
+impl Successor {
+    /// `nodes` is the key of its local states after the last move.
+    #[inline]
+    fn reached(self, nodes: Key) -> Reached<Self> {
+        Reached { key: self.state.faults.key_of(nodes), distance: self.state.events.into(), state: self }
+    }
 }
 
 pub struct Convergence<'a> {
@@ -90,25 +102,34 @@ impl<'a> Convergence<'a> {
         Self { rules, pool, start, endings: Endings::default(), next_look: FIRST_LOOK, patience_ends: None }
     }
 
-    fn reached(&mut self, state: State) -> Reached<State> {
-        let key = state.faults.key_of(self.pool.key(&state.locals));
-        Reached { key, distance: state.events.into(), state }
+    fn reached(&mut self, state: State) -> Reached<Successor> {
+        let key = self.pool.keys.key(self.pool.keys.signature(&state.locals), &state.locals);
+        Successor { state, last: None }.reached(key)
+    }
+
+    /// Applies the last move.
+    fn complete(&mut self, Successor { mut state, last }: Successor) -> State {
+        if let Some(last) = last {
+            self.pool.apply(last, Rc::make_mut(&mut state.locals), &mut Signature::default());
+        }
+        state
     }
 
     /// The state after a burst; `None` if it has too many faults.
-    fn after(&mut self, state: &State, silent: Silent, last: Move) -> Option<State> {
+    #[inline(always)]
+    fn after(&self, state: &State, silent: Silent, last: Move) -> Option<Successor> {
         let Action { steps, faults, .. } = self.pool.action(last);
         let (events, faults) =
             (state.events + silent.length + steps.len() as u32, state.faults.plus(*faults));
-        faults.fits(self.rules.budget()).then(|| {
-            let mut locals = SmallVec::from_slice(&state.locals);
-            self.pool.apply(last, &mut locals);
-            State { locals, events, faults }
+        let fits = faults.fits(self.rules.budget());
+        fits.then(|| Successor {
+            state: State { locals: Rc::clone(&state.locals), events, faults },
+            last: Some(last),
         })
     }
 
     /// What can happen next at each node.
-    fn bursts(&mut self, state: &State) -> ByNode<Rc<Bursts>> {
+    fn bursts(&mut self, state: &State) -> Vec<Rc<Bursts>> {
         state.locals.iter().map(|local| self.pool.bursts(*local, state.faults)).collect()
     }
 
@@ -117,12 +138,17 @@ impl<'a> Convergence<'a> {
         &mut self,
         state: &State,
         nodes: &[Rc<Bursts>],
-        mut visit: impl FnMut(Reached<State>, &dyn Fn() -> Vec<Step>),
+        mut visit: impl FnMut(Reached<Successor>, &dyn Fn() -> Vec<Step>),
     ) {
+        let (mut locals, before) = (state.locals.to_vec(), self.pool.keys.signature(&state.locals));
         for node in nodes {
             for (silent, last) in &node.bursts {
                 if let Some(next) = self.after(state, *silent, *last) {
-                    visit(self.reached(next), &|| self.pool.steps(*silent, Some(*last)));
+                    let mut sum = before;
+                    self.pool.apply(*last, &mut locals, &mut sum);
+                    let key = self.pool.keys.key(sum, &locals);
+                    locals.copy_from_slice(&state.locals);
+                    visit(next.reached(key), &|| self.pool.steps(*silent, Some(*last)));
                 }
             }
         }
@@ -141,7 +167,8 @@ impl<'a> Convergence<'a> {
             for (state, before) in found.clone() {
                 found.extend(losses.into_iter().filter_map(|loss| {
                     let lost = self.pool.step(state.locals[loss.node.index()], loss.kind)?;
-                    Some((self.after(&state, Silent::default(), lost)?, [&before[..], &[loss]].concat()))
+                    let next = self.after(&state, Silent::default(), lost)?;
+                    Some((self.complete(next), [&before[..], &[loss]].concat()))
                 }));
             }
         }
@@ -149,7 +176,7 @@ impl<'a> Convergence<'a> {
     }
 
     /// The successors of a state whose nodes have these bursts, each with the steps to it.
-    fn transitions(&mut self, state: &State, nodes: &[Rc<Bursts>]) -> Vec<(Reached<State>, Vec<Step>)> {
+    fn transitions(&mut self, state: &State, nodes: &[Rc<Bursts>]) -> Vec<(Reached<Successor>, Vec<Step>)> {
         let mut transitions = Vec::new();
         self.successors(state, nodes, |next, steps| transitions.push((next, steps())));
         transitions
@@ -182,7 +209,7 @@ impl<'a> Convergence<'a> {
             let nodes = self.bursts(&state);
             let (next, steps) = self.transitions(&state, &nodes).swap_remove(*position);
             run.take_all(&steps);
-            state = next.state;
+            state = self.complete(next.state);
         }
         (run, state)
     }
@@ -213,7 +240,7 @@ impl<'a> Convergence<'a> {
     /// and the numbers of steps after which each round begins; `None` if the cycle is not fair.
     fn go_round(
         &mut self,
-        graph: &Graph<State>,
+        graph: &Graph<Successor>,
         component: &[StateId],
         entry: StateId,
     ) -> Option<(Run<'a>, Vec<usize>)> {
@@ -225,13 +252,13 @@ impl<'a> Convergence<'a> {
             for target in &cycle {
                 // Of bursts that end alike, the first may not take the oldest messages, so all are needed here.
                 let all = |local: &LocalId| Rc::new(self.pool.all_bursts(*local, state.faults));
-                let nodes: ByNode<_> = state.locals.iter().map(all).collect();
+                let nodes: Vec<_> = state.locals.iter().map(all).collect();
                 let mut ways = self.transitions(&state, &nodes);
                 ways.retain(|(next, _)| graph.find(next.key) == Some(*target));
                 // The least steps are those that take the oldest messages.
                 let (next, steps) = ways.into_iter().min_by(|(_, one), (_, other)| one.cmp(other))?;
                 run.take_all(&steps);
-                state = next.state;
+                state = self.complete(next.state);
             }
             rounds.push(run.steps.len());
             if round >= ROUNDS_SHOWN && all_happen(&pending, &run.steps[rounds[0]..]) {
@@ -242,7 +269,7 @@ impl<'a> Convergence<'a> {
     }
 
     /// Enters a run that never ends, if the graph so far has one. Returns whether it has.
-    fn find_endless(&mut self, graph: &Graph<State>, checked: &mut Checked) -> bool {
+    fn find_endless(&mut self, graph: &Graph<Successor>, checked: &mut Checked) -> bool {
         checked.unfair_cycles = false;
         for component in components(graph) {
             let entries = component.iter().take(ENTRIES_MAX);
@@ -264,20 +291,21 @@ fn fail(run: Run<'_>, reason: &str, checked: &mut Checked) {
 }
 
 impl Model for Convergence<'_> {
-    type State = State;
+    type State = Successor;
     /// The steps after which an agent cannot go on, and why.
     type Violation = (Silent, String);
 
-    fn start(&mut self) -> Reached<State> {
+    fn start(&mut self) -> Reached<Successor> {
         self.reached(self.start.clone())
     }
 
     fn expand(
         &mut self,
         id: StateId,
-        state: State,
-        found: &mut Vec<Reached<State>>,
+        state: Successor,
+        found: &mut Vec<Reached<Successor>>,
     ) -> Option<Self::Violation> {
+        let state = self.complete(state);
         let nodes = self.bursts(&state);
         let failure = nodes.iter().find_map(|node| node.failure.clone());
         if failure.is_none() {
@@ -294,7 +322,7 @@ impl Model for Convergence<'_> {
         fail(run, &reason, checked);
     }
 
-    fn conclude(&mut self, graph: &Graph<State>, is_last: bool, checked: &mut Checked) -> bool {
+    fn conclude(&mut self, graph: &Graph<Successor>, is_last: bool, checked: &mut Checked) -> bool {
         checked.explored.local_states = self.pool.locals.len() as u64;
         let Explored { expanded, whole, .. } = checked.explored;
         if !self.pool.is_described || self.pool.is_too_large {

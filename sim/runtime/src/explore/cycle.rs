@@ -39,16 +39,15 @@ fn on_or_behind_cycles<T>(graph: &Graph<T>) -> Vec<StateId> {
     for state in states.clone() {
         graph.successors(state).iter().for_each(|target| incoming[*target as usize] += 1);
     }
-    // States are taken in their order wherever possible, since memory is much faster that way.
-    let mut removable = Vec::new();
-    for next in states.clone() {
-        removable.extend((incoming[next as usize] == 0).then_some(next));
-        while let Some(state) = removable.pop() {
-            for target in graph.successors(state) {
-                incoming[*target as usize] -= 1;
-                if incoming[*target as usize] == 0 && *target <= next {
-                    removable.push(*target);
-                }
+    let mut removable: Vec<_> = states.clone().filter(|state| incoming[*state as usize] == 0).collect();
+    while !removable.is_empty() {
+        // Memory is much faster if many states are read at once, in their order.
+        removable.sort_unstable();
+        let edges: Vec<_> = removable.drain(..).map(|state| graph.successors(state)).collect();
+        for target in edges.concat() {
+            incoming[target as usize] -= 1;
+            if incoming[target as usize] == 0 {
+                removable.push(target);
             }
         }
     }

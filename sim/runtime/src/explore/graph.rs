@@ -28,6 +28,9 @@ type Slot = (u32, StateId);
 /// A slot without a state.
 const FREE: Slot = (0, StateId::MAX);
 
+/// A graph starts with room for so many states. That takes no memory until it is used, whereas a list that grows leaves its old memory behind.
+const RESERVED_STATES: usize = 1 << 21;
+
 struct Vertex {
     /// In halves, since the alignment of `u128` would make each vertex larger.
     key: (u64, u64),
@@ -53,7 +56,9 @@ pub struct Graph<T> {
 
 impl<T> Graph<T> {
     pub fn new(start: Reached<T>) -> Self {
-        let (vertices, edges, open, found) = Default::default();
+        let (vertices, edges) =
+            (Vec::with_capacity(RESERVED_STATES), Vec::with_capacity(8 * RESERVED_STATES));
+        let (open, found) = Default::default();
         let mut graph = Self { vertices, slots: vec![FREE; 16], edges, open, expanded: 0, found };
         graph.enter(start, (0, 0));
         graph
@@ -168,6 +173,7 @@ impl<T> Graph<T> {
         violation
     }
 
+    #[inline(always)]
     fn enter(&mut self, Reached { key, distance, state }: Reached<T>, origin: (StateId, u32)) -> StateId {
         if self.vertices.len() * 2 >= self.slots.len() {
             self.grow();

@@ -3,10 +3,14 @@
 //! A key is a 128-bit hash of the descriptions of all nodes. Of the readings of a counter, it covers only their order in the whole
 //! system, and which of them are marked.
 
+use std::num::Wrapping;
+
 use huddle_agent::description::{Description, Reading};
-use indexmap::IndexSet;
-use rustc_hash::{FxBuildHasher, FxHashMap};
+use huddle_problem::model::ContainerId;
+use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
+
+use super::pool::LocalId;
 
 pub type Key = u128;
 
@@ -22,55 +26,66 @@ pub fn key(nodes: &[Description]) -> Key {
     nodes.iter().map(Description::plain).fold(order, u128::wrapping_add)
 }
 
-/// What a key needs of the description of one node.
+/// Sums of hashes over some nodes. If one node changes, the others need not be read again.
 #[derive(Clone, Copy, Default)]
 pub struct Signature {
-    /// Hash of the node's number and of everything in its state except the values of readings.
-    plain: u128,
-    /// The position of its list of readings, unless that is empty.
-    readings: Option<u32>,
+    /// Of everything except the values of readings.
+    plain: Wrapping<u128>,
+    /// Of the readings; 0 if there are none.
+    readings: Wrapping<u128>,
 }
 
 /// Makes the same keys as [`key`], but sorts each combination of readings only once. The eight million keys of a triangle with a loss
 /// and a crash have 84,000 of these. The module `pool` says how much time that saves.
 #[derive(Default)]
 pub struct Keys {
-    readings: IndexSet<Box<[Reading]>, FxBuildHasher>,
-    /// By the positions of the lists of readings.
-    orders: FxHashMap<SmallVec<[u32; 6]>, u128>,
+    /// By local state.
+    signatures: Vec<Signature>,
+    /// The readings of single nodes, by their hash.
+    readings: FxHashMap<Wrapping<u128>, Box<[Reading]>>,
+    /// By the hash of all readings of a state.
+    orders: FxHashMap<Wrapping<u128>, u128>,
 }
 
 impl Keys {
-    pub fn sign(&mut self, node: &Description) -> Signature {
-        let readings = (!node.readings().is_empty()).then(|| {
-            let known = self.readings.get_index_of(node.readings());
-            known.unwrap_or_else(|| self.readings.insert_full(node.readings().into()).0) as u32
-        });
-        Signature { plain: node.plain(), readings }
+    /// Adds the description of the next local state, which belongs to this node.
+    pub fn add(&mut self, node: ContainerId, local: &Description) {
+        let mut hash = Description::default();
+        hash.word(node.0.into());
+        local.readings().iter().for_each(|it| hash.words([it.counter, it.value, it.mark.into()]));
+        let readings = Wrapping(if local.readings().is_empty() { 0 } else { hash.plain() });
+        self.readings.entry(readings).or_insert_with(|| local.readings().into());
+        self.signatures.push(Signature { plain: Wrapping(local.plain()), readings });
     }
 
-    /// The key of the state in which the nodes have these signatures; `None` if one is missing.
+    pub fn signature(&self, locals: &[LocalId]) -> Signature {
+        let all = locals.iter().map(|local| &self.signatures[*local as usize]);
+        all.fold(Signature::default(), |sum, one| Signature {
+            plain: sum.plain + one.plain,
+            readings: sum.readings + one.readings,
+        })
+    }
+
+    /// Replaces one local state by another in a signature.
     #[inline]
-    pub fn key(&mut self, nodes: impl Iterator<Item = Option<Signature>>) -> Option<Key> {
-        let (mut sum, mut lists) = (0_u128, SmallVec::new());
-        for node in nodes {
-            sum = sum.wrapping_add(node?.plain);
-            if let Some(readings) = node?.readings {
-                lists.push(readings);
-            }
-        }
-        if lists.is_empty() {
-            return Some(sum);
-        }
-        if let Some(order) = self.orders.get(&lists) {
-            return Some(sum.wrapping_add(*order));
-        }
+    pub fn replace(&self, sum: &mut Signature, old: LocalId, new: LocalId) {
+        let (old, new) = (&self.signatures[old as usize], &self.signatures[new as usize]);
+        sum.plain += new.plain - old.plain;
+        sum.readings += new.readings - old.readings;
+    }
+
+    /// The key of the state in which the nodes have these local states. `sum` is their signature.
+    #[inline]
+    pub fn key(&mut self, sum: Signature, locals: &[LocalId]) -> Key {
+        sum.plain.0.wrapping_add(if sum.readings.0 == 0 { 0 } else { self.order(sum.readings, locals) })
+    }
+
+    fn order(&mut self, hash: Wrapping<u128>, locals: &[LocalId]) -> u128 {
         if self.orders.len() >= ORDERS_MAX {
             self.orders.clear();
         }
-        let order = order(lists.iter().flat_map(|list| &self.readings[*list as usize]));
-        self.orders.insert(lists, order);
-        Some(sum.wrapping_add(order))
+        let readings = |local: &LocalId| &self.readings[&self.signatures[*local as usize].readings];
+        *self.orders.entry(hash).or_insert_with(|| order(locals.iter().flat_map(readings)))
     }
 }
 
@@ -120,7 +135,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn remembering_orders_changes_no_key(
+        fn remembering_orders_and_replacing_nodes_changes_no_key(
             states in vec(vec(vec((0_u64..2, 0_u64..3, any::<bool>()), 0..3), 1..4), 1..100),
         ) {
             let mut keys = Keys::default();
@@ -131,8 +146,12 @@ mod tests {
                         if is_mark { node.mark(counter, value) } else { node.reading(counter, value) }
                     }
                 }
-                let signatures: Vec<_> = nodes.iter().map(|node| Some(keys.sign(node))).collect();
-                prop_assert_eq!(keys.key(signatures.into_iter()), Some(super::key(&nodes)));
+                let locals: Vec<_> = (keys.signatures.len() as LocalId..).take(nodes.len()).collect();
+                nodes.iter().zip(0..).for_each(|(local, node)| keys.add(ContainerId(node), local));
+                prop_assert_eq!(keys.key(keys.signature(&locals), &locals), super::key(&nodes));
+                let mut sum = keys.signature(&vec![0; locals.len()]);
+                locals.iter().for_each(|local| keys.replace(&mut sum, 0, *local));
+                prop_assert_eq!(keys.key(sum, &locals), super::key(&nodes));
             }
         }
     }

@@ -20,6 +20,7 @@
 //! for memory. Together with [`Keys`], that saves a fifth.
 
 use std::collections::VecDeque;
+use std::mem::replace;
 use std::rc::Rc;
 
 use huddle_agent::{Insight, Strategy};
@@ -31,7 +32,7 @@ use smallvec::{SmallVec, smallvec};
 
 use super::agents::Agents;
 use super::faults::FaultCount;
-use super::key::{Key, Keys, Signature};
+use super::key::{Keys, Signature};
 use super::local::{Awaited, Local, Packed};
 use crate::schedule::{Step, StepKind};
 
@@ -124,7 +125,6 @@ type Loss = (MessageId, [u32; 2]);
 /// What is known of a local state.
 #[derive(Default)]
 struct Known {
-    signature: Option<Signature>,
     bursts: Option<Rc<Bursts>>,
     /// The local state with one more message in flight to it, in the order of these messages.
     expected: Vec<(MessageId, LocalId)>,
@@ -147,8 +147,7 @@ pub struct Bursts {
     pub rests: Vec<(Silent, BareId)>,
     /// The shortest way to a state in which the agent cannot go on, and why.
     pub failure: Option<(Silent, String)>,
-    /// Bursts that a run cannot afford after so many faults are left out. This, and making signatures only when
-    /// they are asked for, saves a quarter of the time of a check with faults.
+    /// Bursts that a run cannot afford after so many faults are left out.
     spent: FaultCount,
 }
 
@@ -161,7 +160,7 @@ pub struct Pool<'a> {
     bare: Vec<Bare>,
     bare_ids: FxHashMap<Packed, BareId>,
     pub locals: Vec<(BareId, Inbox)>,
-    keys: Keys,
+    pub keys: Keys,
     /// By local state.
     known: Vec<Known>,
     actions: IndexSet<Action, FxBuildHasher>,
@@ -186,26 +185,6 @@ impl<'a> Pool<'a> {
             actions,
             trails,
             losses,
-        }
-    }
-
-    /// The key of the state in which the nodes have these local states.
-    pub fn key(&mut self, locals: &[LocalId]) -> Key {
-        self.keys.key(locals.iter().map(|id| self.known[*id as usize].signature)).unwrap_or_else(|| {
-            locals.iter().for_each(|id| self.sign(*id));
-            self.key(locals)
-        })
-    }
-
-    /// Makes the signature of a local state, if it has none yet.
-    fn sign(&mut self, id: LocalId) {
-        if self.known[id as usize].signature.is_none() {
-            let (bare, inbox) = &self.locals[id as usize];
-            let bare = &self.bare[*bare as usize];
-            let description = bare.local.describe(&bare.awaited(inbox), self.agents.rules);
-            self.is_described &= description.is_some();
-            self.known[id as usize].signature =
-                Some(description.map(|it| self.keys.sign(&it)).unwrap_or_default());
         }
     }
 
@@ -242,11 +221,18 @@ impl<'a> Pool<'a> {
     /// The local state of a bare node with those of these messages that still have an effect.
     fn join(&mut self, bare: BareId, mut inbox: Inbox) -> LocalId {
         let bare = self.settle(bare, &mut inbox);
-        *self.bare[bare as usize].locals.entry(inbox).or_insert_with_key(|inbox| {
-            self.locals.push((bare, Inbox::from_slice(inbox)));
-            self.known.push(Known::default());
-            self.locals.len() as LocalId - 1
-        })
+        let node = &mut self.bare[bare as usize];
+        if let Some(known) = node.locals.get(&inbox) {
+            return *known;
+        }
+        let id = self.locals.len() as LocalId;
+        let description = node.local.describe(&node.awaited(&inbox), self.agents.rules);
+        self.is_described &= description.is_some();
+        self.keys.add(node.local.node, &description.unwrap_or_default());
+        node.locals.insert(Inbox::from_slice(&inbox), id);
+        self.locals.push((bare, inbox));
+        self.known.push(Known::default());
+        id
     }
 
     /// Takes the messages that have no effect any more out of an inbox. Returns the node afterwards.
@@ -297,23 +283,29 @@ impl<'a> Pool<'a> {
         steps
     }
 
-    /// Changes the local states of all nodes by a move.
-    pub fn apply(&mut self, next: Move, locals: &mut [LocalId]) {
+    /// Changes the local states of all nodes, and their signature, by a move.
+    #[inline(always)]
+    pub fn apply(&mut self, next: Move, locals: &mut [LocalId], sum: &mut Signature) {
         let Action { steps, sent, .. } = self.action(next);
-        locals[steps[0].node.index()] = next.after;
+        self.keys.replace(sum, replace(&mut locals[steps[0].node.index()], next.after), next.after);
         for position in 0..sent.len() {
             let (to, message) = self.action(next).sent[position];
-            locals[to.index()] = self.expect(locals[to.index()], message);
+            let after = self.expect(locals[to.index()], message);
+            self.keys.replace(sum, replace(&mut locals[to.index()], after), after);
         }
     }
 
     /// The local state with one more message in flight to the node.
+    #[inline(always)]
     fn expect(&mut self, id: LocalId, message: MessageId) -> LocalId {
         let known = &self.known[id as usize].expected;
-        let position = match known.binary_search_by_key(&message, |(other, _)| *other) {
-            Ok(position) => return known[position].1,
-            Err(position) => position,
-        };
+        match known.binary_search_by_key(&message, |(other, _)| *other) {
+            Ok(position) => known[position].1,
+            Err(position) => self.expect_anew(id, message, position),
+        }
+    }
+
+    fn expect_anew(&mut self, id: LocalId, message: MessageId, position: usize) -> LocalId {
         let (bare, mut inbox) = self.locals[id as usize].clone();
         inbox.insert(inbox.partition_point(|other| *other < message), message);
         let after = self.join(bare, inbox);
