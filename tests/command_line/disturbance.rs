@@ -305,6 +305,9 @@ fn a_node_that_leaves_and_returns_ignores_the_orders_that_were_on_their_way() {
     }
 }
 
+/// An event that moves all hosts of [`framework_with`] to its entry.
+const HOSTS_ON_B: &str = "{at: 1s, drain: A, lasts: 50s}";
+
 /// The summary of a framework at B whose jobs arrive every five seconds.
 fn framework_with(events: &str) -> Json {
     let text = format!(
@@ -320,11 +323,19 @@ fn framework_with(events: &str) -> Json {
 fn a_pause_without_length_costs_a_framework_the_same_jobs_and_hosts_as_a_short_one() {
     for at in [0, 12_000] {
         let [instant, short] = [at, at + 1].map(|end| {
-            framework_with(&format!("{{at: {at}ms, crash: B}}, {{at: {end}ms, restart: B, memory: true}}"))
+            let pause = format!("{{at: {at}ms, crash: B}}, {{at: {end}ms, restart: B, memory: true}}");
+            framework_with(&format!("{HOSTS_ON_B}, {pause}"))
         });
         assert_eq!(instant["frameworks"]["batch"]["jobs"], short["frameworks"]["batch"]["jobs"], "{at}");
         assert_eq!(instant["jobs"]["lost"], short["jobs"]["lost"], "{at}");
     }
+}
+
+#[test]
+fn jobs_that_lose_their_hosts_just_before_their_framework_crashes_are_lost() {
+    let events = "{at: 12s, drain: B, lasts: 5s}, {at: 12s, crash: B}, {at: 12s, restart: B}";
+    let jobs = &framework_with(&format!("{HOSTS_ON_B}, {events}"))["frameworks"]["batch"]["jobs"];
+    assert_eq!([&jobs["finished"], &jobs["lost"], &jobs["waiting"]], [3, 2, 0]);
 }
 
 #[test]

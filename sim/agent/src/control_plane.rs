@@ -780,7 +780,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let Orders { incarnation, reported, term, version, is_complete, start, stop, heard } = orders;
         let is_outdated = (term, version) < self.node.orders || term < self.node.term;
         // When the leader hears that a node leaves, it places the jobs of its earlier orders elsewhere.
-        if is_outdated || incarnation != self.node.incarnation || reported < self.node.farewell {
+        let is_from_before_leaving = reported < self.node.farewell;
+        if is_outdated || is_from_before_leaving || incarnation != self.node.incarnation {
             return;
         }
         let known: Vec<_> = self.node.news.extract_if(.., |news| news.number <= heard).collect();

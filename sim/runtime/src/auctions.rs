@@ -109,7 +109,7 @@ pub fn run(
         let mut job_tracker = auctions.job_tracker();
         job_tracker.follow(outcome.ended_at);
         outcome.delivered < plan.run.until.messages
-            && auctions.framework_tracker.lock().are_over(outcome.ended_at)
+            && auctions.framework_tracker.lock().are_over()
             && job_tracker.load.running == 0
     };
     // Jobs that no framework takes cause no event, but they still arrive.

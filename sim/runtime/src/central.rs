@@ -441,6 +441,9 @@ impl Central<'_> {
     fn change(&mut self, now: Nanos) {
         let steps: Vec<NodeStep> = self.steps.iter().take_while(|step| step.at == now).copied().collect();
         for &NodeStep { node, step, .. } in &steps {
+            if let Step::Down { .. } = step {
+                self.framework_tracker.stopped(now, node);
+            }
             for number in 0..self.schedulers.len() {
                 if self.frameworks.all[number].entry != node {
                     continue;

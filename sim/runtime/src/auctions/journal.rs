@@ -68,7 +68,10 @@ impl Auctions {
                 self.links.add(link, bytes, now);
                 about.into_iter().for_each(|job| self.job_tracker().sent_about(now, job as usize));
             }
-            Entry::Stopped => self.job_tracker().stopped(now, node),
+            Entry::Stopped => {
+                self.job_tracker().stopped(now, node);
+                self.framework_tracker.lock().stopped(now, node);
+            }
             Entry::Taken(framework) => {
                 let position = self.job_tracker().take(self.frameworks.host(framework as usize), now);
                 // Other processes number their hosts from here on.

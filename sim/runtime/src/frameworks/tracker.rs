@@ -1,17 +1,18 @@
 //! Follows all frameworks: what became of their jobs, and how their queues and hosts went over time.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use huddle_problem::framework::{FrameworkOutcome, Moment, Queue, QueuedJob, RatioCourse, Stint};
+use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::JobState;
+use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
 use super::Frameworks;
 use crate::course::{Course, State};
-use crate::faults::{FaultTimeline, Step};
+use crate::faults::FaultTimeline;
 
 /// What the scheduler of a framework reports.
 #[derive(Serialize, Deserialize)]
@@ -36,8 +37,6 @@ pub enum Note {
 pub struct FrameworkTracker {
     frameworks: Arc<Frameworks>,
     records: Vec<FrameworkRecord>,
-    /// When entries go down, with the positions of their frameworks.
-    downs: VecDeque<(Nanos, usize)>,
     /// When the last framework gave up; 0 if none has.
     pub gave_up_at: Nanos,
 }
@@ -102,15 +101,8 @@ impl FrameworkTracker {
                 ..Ratio::default()
             },
         };
-        let downs = schedule.iter().flat_map(|schedule| schedule.steps()).flat_map(|step| {
-            let is_down = matches!(step.step, Step::Down { .. });
-            let here = frameworks.all.iter().enumerate();
-            let here = here.filter(move |(_, framework)| is_down && framework.entry == step.node);
-            here.map(|(number, _)| (step.at, number))
-        });
         Self {
             records: frameworks.all.iter().enumerate().map(record).collect(),
-            downs: downs.collect(),
             gave_up_at: 0,
             frameworks: Arc::clone(frameworks),
         }
@@ -118,7 +110,6 @@ impl FrameworkTracker {
 
     /// Enters what a framework reports.
     pub fn enter(&mut self, framework: usize, now: Nanos, note: Note) {
-        self.follow(now);
         match note {
             Note::Arrived { job, fits } => {
                 let state = if fits { JobState::Waiting } else { JobState::TooLarge };
@@ -137,10 +128,9 @@ impl FrameworkTracker {
         }
     }
 
-    /// Lets entries go down until `now`.
-    fn follow(&mut self, now: Nanos) {
-        while let Some((at, framework)) = self.downs.front().copied().filter(|(at, _)| *at <= now) {
-            self.downs.pop_front();
+    /// A node has stopped, and so have the frameworks whose entry it is.
+    pub fn stopped(&mut self, at: Nanos, node: ContainerId) {
+        for framework in Arc::clone(&self.frameworks).all.iter().positions(|it| it.entry == node) {
             let record = &mut self.records[framework];
             // As everywhere, jobs end before the faults of the same moment. If hosts may be gone unnoticed, only their framework could tell.
             let is_due = |job: &u32| {
@@ -167,9 +157,8 @@ impl FrameworkTracker {
         }
     }
 
-    /// Whether all jobs have ended by a moment, or will find their entry down.
-    pub fn are_over(&mut self, at: Nanos) -> bool {
-        self.follow(at);
+    /// Whether all jobs have ended, or will find their entry down.
+    pub fn are_over(&self) -> bool {
         let is_open = |state| matches!(state, JobState::Waiting | JobState::Running);
         let mut jobs = self.records.iter().flat_map(|record| &record.jobs);
         !self.records.is_empty() && !jobs.any(|job| is_open(job.state))
@@ -192,8 +181,7 @@ impl FrameworkTracker {
     }
 
     /// What became of all frameworks, by position.
-    pub fn close(mut self, ended_at: Nanos) -> Vec<FrameworkOutcome> {
-        self.follow(ended_at);
+    pub fn close(self, ended_at: Nanos) -> Vec<FrameworkOutcome> {
         let close = |(mut record, framework): (FrameworkRecord, &huddle_problem::framework::Framework)| {
             record.ratio.pass(&record.last, ended_at, framework.controller.target());
             // A job that was lost while it waited to run again keeps its last start.
