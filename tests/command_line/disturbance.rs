@@ -339,6 +339,15 @@ fn jobs_that_lose_their_hosts_just_before_their_framework_crashes_are_lost() {
 }
 
 #[test]
+fn a_framework_takes_its_two_hosts_only_once_more_after_its_entry_has_stopped() {
+    for memory in [true, false] {
+        let found =
+            framework_with(&format!("{{at: 12s, crash: B}}, {{at: 13s, restart: B, memory: {memory}}}"));
+        assert_eq!(found["frameworks"]["batch"]["hosts"]["taken"], 4, "{memory}");
+    }
+}
+
+#[test]
 fn a_node_that_crashes_twice_in_one_moment_is_named_once() {
     let found = framework_with("{at: 7s, crash: A}, {at: 7s, restart: A}, {at: 7s, crash: A}");
     assert_eq!(found["disturbed"]["events"][0]["what"], "A crashes");

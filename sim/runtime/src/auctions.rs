@@ -235,7 +235,9 @@ impl Strategy for Auctions {
         if seat::is_own(&input) {
             return seat.act(node, &mut outside);
         }
-        let starts = matches!(input, Input::Start | Input::Disturbed(Disturbance::Resumed));
+        // After a pause, a node resumes and is then started. Its frameworks must begin only once.
+        let starts = matches!(input, Input::Disturbed(Disturbance::Resumed))
+            || matches!(input, Input::Start) && !seat.is_open();
         let input = match input {
             Input::Start => JobInput::Start,
             Input::Message { neighbour, message } => {

@@ -34,6 +34,11 @@ impl Seat {
         Self { has_stopped: incarnation > 0, schedulers: Vec::new(), wakes: Nanos::MAX }
     }
 
+    /// Whether any frameworks have begun here.
+    pub fn is_open(&self) -> bool {
+        !self.schedulers.is_empty()
+    }
+
     /// The node starts, or goes on after a pause. What its frameworks had before a pause is not safe any more, so they begin anew.
     pub fn open<W: World<Message>>(&mut self, node: &mut Node, outside: &mut Outside<'_, W>) {
         let (auctions, now) = (outside.auctions, outside.now);
@@ -51,7 +56,7 @@ impl Seat {
 
     /// Passes on the news, and lets frameworks take and give back hosts until they want nothing more for now.
     pub fn act<W: World<Message>>(&mut self, node: &mut Node, outside: &mut Outside<'_, W>) {
-        if self.schedulers.is_empty() {
+        if !self.is_open() {
             return outside.news.clear();
         }
         let (auctions, now) = (outside.auctions, outside.now);
