@@ -348,6 +348,14 @@ fn a_framework_takes_its_two_hosts_only_once_more_after_its_entry_has_stopped() 
 }
 
 #[test]
+fn giving_hosts_back_to_a_dead_node_does_not_flood_a_fast_link() {
+    let found = framework_with("{at: 1s, drain: B, lasts: 500s}, {at: 29s, crash: A}");
+    assert_eq!(found["jobs"]["lost"], 2);
+    // Without growing pauses, 21,000 messages are lost.
+    assert!(found["messages_lost"].as_u64().unwrap() < 2_000, "{}", found["messages_lost"]);
+}
+
+#[test]
 fn a_node_that_crashes_twice_in_one_moment_is_named_once() {
     let found = framework_with("{at: 7s, crash: A}, {at: 7s, restart: A}, {at: 7s, crash: A}");
     assert_eq!(found["disturbed"]["events"][0]["what"], "A crashes");

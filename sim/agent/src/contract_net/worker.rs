@@ -90,6 +90,8 @@ pub struct Return {
     node: ContainerId,
     way: Option<Route>,
     since: Nanos,
+    /// It is not repeated before this time.
+    quiet_until: Nanos,
 }
 
 impl ContractNet {
@@ -386,7 +388,7 @@ impl Step<'_> {
             self.post(worker.node, worker.way.clone(), job, version, Content::GiveBack);
             if self.net.reliability.is_some() && worker.node != self.node.id {
                 let Worker { node, way, .. } = worker;
-                self.node.returns.push(Return { job, version, node, way, since: self.now });
+                self.node.returns.push(Return { job, version, node, way, since: self.now, quiet_until: 0 });
                 self.expect_returns();
             }
         }
@@ -410,7 +412,16 @@ impl Step<'_> {
         let patience = reliability.lease * if self.is_watched() { 2 } else { 30 };
         let since = if reliability.has_outages { self.now.saturating_sub(patience) } else { 0 };
         self.node.returns.retain(|it| it.since >= since);
-        for Return { job, version, node, way, .. } in self.node.returns.clone() {
+        let mut due = Vec::new();
+        for one in self.node.returns.iter_mut().filter(|it| it.quiet_until <= self.now) {
+            // A node that stays silent is probably down. So the pauses grow, up to those between two searches.
+            let pause = ((self.now - one.since) / 8).min(reliability.within(None));
+            if reliability.has_outages && pause > 2 * reliability.round_trip {
+                one.quiet_until = self.now + pause;
+            }
+            due.push(one.clone());
+        }
+        for Return { job, version, node, way, .. } in due {
             self.post(node, way, job, version, Content::GiveBack);
         }
         self.expect_returns();
