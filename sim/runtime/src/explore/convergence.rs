@@ -66,8 +66,8 @@ pub struct State {
     faults: FaultCount,
 }
 
-/// A state as the graph gets it. Nine of ten are known already, so a successor gets its own list of local states only when it is expanded,
-/// and its key follows from the nodes that have changed. With the reserved room of the graph, that saves a quarter of `benches/check.yaml`.
+/// A state as the graph gets it. Most are known already, so a successor gets its own list of local states only when it is expanded,
+/// and its key follows from the nodes that have changed. With the reserved room of the graph, that saves a fifth of `benches/check.yaml`.
 pub struct Successor {
     /// Its events and faults include the last move, but its local states do not.
     state: State,

@@ -28,8 +28,9 @@ type Slot = (u32, StateId);
 /// A slot without a state.
 const FREE: Slot = (0, StateId::MAX);
 
-/// A graph starts with room for so many states. That takes no memory until it is used, whereas a list that grows leaves its old memory behind.
-const RESERVED_STATES: usize = 1 << 21;
+/// A graph with so many states reserves room for many more. That takes no memory until it is used, whereas a list that doubles leaves its
+/// old memory behind. A small graph would waste most of a huge page.
+const LARGE: usize = 1 << 16;
 
 struct Vertex {
     /// In halves, since the alignment of `u128` would make each vertex larger.
@@ -56,9 +57,7 @@ pub struct Graph<T> {
 
 impl<T> Graph<T> {
     pub fn new(start: Reached<T>) -> Self {
-        let (vertices, edges) =
-            (Vec::with_capacity(RESERVED_STATES), Vec::with_capacity(8 * RESERVED_STATES));
-        let (open, found) = Default::default();
+        let (vertices, edges, open, found) = Default::default();
         let mut graph = Self { vertices, slots: vec![FREE; 16], edges, open, expanded: 0, found };
         graph.enter(start, (0, 0));
         graph
@@ -95,6 +94,10 @@ impl<T> Graph<T> {
     }
 
     fn grow(&mut self) {
+        if self.vertices.len() == LARGE {
+            self.vertices.reserve(32 * LARGE);
+            self.edges.reserve(256 * LARGE);
+        }
         let larger = vec![FREE; self.slots.len() * 2];
         for slot in std::mem::replace(&mut self.slots, larger).into_iter().filter(|slot| *slot != FREE) {
             let free = self.slot_where(slot.0, |_| false);
