@@ -415,7 +415,7 @@ impl Step<'_> {
         let mut due = Vec::new();
         for one in self.node.returns.iter_mut().filter(|it| it.quiet_until <= self.now) {
             // A node that stays silent is probably down. So the pauses grow, up to those between two searches.
-            let pause = ((self.now - one.since) / 8).min(reliability.within(None));
+            let pause = (self.now.saturating_sub(one.since) / 8).min(reliability.within(None));
             if reliability.has_outages && pause > 2 * reliability.round_trip {
                 one.quiet_until = self.now + pause;
             }

@@ -62,7 +62,7 @@ pub enum Effect {
 struct Memory {
     /// By message or timer; neither for a start.
     reactions: FxHashMap<(Option<u32>, Option<Timer>), Reaction>,
-    /// By message. Several bare nodes of the pool have the same agent, and asking a strategy in Python is slow.
+    /// By message. Several bare nodes of the pool have the same agent, and the strategy is asked only once for all of them.
     effects: FxHashMap<u32, Effect>,
 }
 

@@ -58,6 +58,7 @@ impl Keys {
         self.signatures.push(Signature { plain: Wrapping(local.plain()), readings });
     }
 
+    /// The signature of these local states together.
     pub fn signature(&self, locals: &[LocalId]) -> Signature {
         let all = locals.iter().map(|local| &self.signatures[*local as usize]);
         all.fold(Signature::default(), |sum, one| Signature {

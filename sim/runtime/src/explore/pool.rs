@@ -305,6 +305,7 @@ impl<'a> Pool<'a> {
         }
     }
 
+    /// The same for a message that is not among the expected ones yet, and belongs at this position.
     fn expect_anew(&mut self, id: LocalId, message: MessageId, position: usize) -> LocalId {
         let (bare, mut inbox) = self.locals[id as usize].clone();
         inbox.insert(inbox.partition_point(|other| *other < message), message);
