@@ -16,6 +16,11 @@
 use std::cmp::Ordering;
 use std::vec::IntoIter;
 
+use crate::prefetch::prefetch;
+
+/// So many values take about as long as a cache miss.
+const AHEAD: usize = 16;
+
 /// Lists up to this length are sorted by insertion, as in the standard library.
 const SHORT: usize = 20;
 
@@ -106,7 +111,10 @@ pub fn in_groups<T: Copy>(
     (1..=count).for_each(|group| starts[group] += starts[group - 1]);
     let Some((_, first)) = values.clone().next() else { return (starts, Vec::new()) };
     let (mut sorted, mut next) = (vec![first; starts[count] as usize], starts.clone());
+    // Where a value is written depends on what is read just before. The module `prefetch` says why that is slow.
+    let mut ahead = values.clone().skip(AHEAD);
     values.for_each(|(group, value)| {
+        ahead.next().into_iter().for_each(|(group, _)| prefetch(&next[group as usize]));
         sorted[next[group as usize] as usize] = value;
         next[group as usize] += 1;
     });

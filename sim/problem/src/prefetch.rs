@@ -3,6 +3,10 @@
 //! Large runs and checks mostly wait for memory. They know their next steps, so the waits for several steps can overlap. Results never
 //! depend on it.
 //!
+//! A processor often overlaps such waits by itself. But some virtual machines guard against *speculative store bypass*, and then no read may
+//! begin before the addresses of all earlier writes are known. A loop that does `b[a[i]] = x` for random `i` then waits for each `a[i]`. On one such
+//! machine, each turn took 120 ns with tables of 16 MB, whereas only reading `a[i]` took 10 ns.
+//!
 //! ```
 //! let table = vec![0_u64; 1 << 20];
 //! huddle_problem::prefetch::prefetch(&table[77_777]);
@@ -10,6 +14,9 @@
 
 /// Bytes that a processor loads at once.
 const LINE: usize = 64;
+
+/// So many values can be loaded at once, and are still in the cache when their turn comes.
+pub const BATCH: usize = 128;
 
 /// Loads a value, but not what it points to.
 #[inline]

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
 use huddle_problem::model::{Composition, Container, Credits, Enforce, Instance, RequestId};
-use huddle_problem::order::Ordered;
+use huddle_problem::order::{Ordered, in_groups};
 use itertools::Itertools;
 use petgraph::unionfind::UnionFind;
 use rustc_hash::FxHashMap;
@@ -241,8 +241,7 @@ impl Problem {
     /// Lists the bids of all nodes for all items that they can take. Attributes are looked up beforehand, and bids are sorted by
     /// radix. Together, this saves a tenth of a large run on two threads.
     fn number_bids(&mut self) {
-        let (instance, mut keys) = (&self.instance, FxHashMap::default());
-        let (mut starts, mut bids) = (vec![0; instance.container.len() + 1], Vec::new());
+        let (instance, mut keys, mut bids) = (&self.instance, FxHashMap::default(), Vec::new());
         for (position, item) in self.items.iter_mut().enumerate() {
             let base = item.requests.iter().map(|request| instance.base_credits_for(*request)).collect_vec();
             for node in instance.container.nodes().filter(|_| !self.bundles[item.bundle].impossible) {
@@ -257,7 +256,6 @@ impl Problem {
                         *keys.entry((key, symbol(attribute))).or_insert(next)
                     });
                     bids.push((credits, node, key));
-                    starts[node.index()] += 1;
                 }
             }
             item.key_count =
@@ -273,17 +271,12 @@ impl Problem {
             }));
             item.bids_end = self.bids.len() as u32;
         }
-        // The list of each node is filled from its end.
-        (1..starts.len()).for_each(|node| starts[node] += starts[node - 1]);
-        self.by_node = vec![BidId(0); self.bids.len()];
-        for (id, bid) in self.bids.iter().enumerate().rev() {
-            starts[bid.node.index()] -= 1;
-            self.by_node[starts[bid.node.index()] as usize] = BidId(id as u32);
-        }
+        let numbered = self.bids.iter().zip(0..).map(|(bid, id)| (bid.node.0, BidId(id)));
+        (self.node_starts, self.by_node) = in_groups(instance.container.len(), numbered);
         if keys.len() > usize::from(u8::MAX) {
             self.short_keys = Vec::new();
         }
-        (self.keys, self.node_starts) = (keys.len() + 1, starts);
+        self.keys = keys.len() + 1;
     }
 }
 
