@@ -39,15 +39,16 @@ fn on_or_behind_cycles<T>(graph: &Graph<T>) -> Vec<StateId> {
     for state in states.clone() {
         graph.successors(state).iter().for_each(|target| incoming[*target as usize] += 1);
     }
-    let mut removable: Vec<_> = states.clone().filter(|state| incoming[*state as usize] == 0).collect();
-    while !removable.is_empty() {
-        // Memory is much faster if many states are read at once, in their order.
-        removable.sort_unstable();
-        let edges: Vec<_> = removable.drain(..).map(|state| graph.successors(state)).collect();
-        for target in edges.concat() {
-            incoming[target as usize] -= 1;
-            if incoming[target as usize] == 0 {
-                removable.push(target);
+    // Most edges lead to later states, and memory is much faster in order. So only states that were passed over are removed out of turn.
+    let mut removable = Vec::new();
+    for state in states.clone() {
+        removable.extend((incoming[state as usize] == 0).then_some(state));
+        while let Some(removed) = removable.pop() {
+            for target in graph.successors(removed) {
+                incoming[*target as usize] -= 1;
+                if *target < state && incoming[*target as usize] == 0 {
+                    removable.push(*target);
+                }
             }
         }
     }

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
-use huddle_problem::prefetch::prefetch;
+use huddle_problem::prefetch::{BATCH, prefetch};
 
 use super::Explored;
 use super::key::Key;
@@ -51,14 +51,12 @@ pub struct Graph<T> {
     /// The states to expand, by distance.
     open: BTreeMap<u64, VecDeque<(StateId, T)>>,
     expanded: u64,
-    /// Room for the successors of the states that are expanded together. Reusing it saves a twentieth of `benches/check.yaml`.
-    found: Vec<Reached<T>>,
 }
 
 impl<T> Graph<T> {
     pub fn new(start: Reached<T>) -> Self {
-        let (vertices, edges, open, found) = Default::default();
-        let mut graph = Self { vertices, slots: vec![FREE; 16], edges, open, expanded: 0, found };
+        let (vertices, edges, open) = Default::default();
+        let mut graph = Self { vertices, slots: vec![FREE; 16], edges, open, expanded: 0 };
         graph.enter(start, (0, 0));
         graph
     }
@@ -94,7 +92,7 @@ impl<T> Graph<T> {
     }
 
     fn grow(&mut self) {
-        if self.vertices.len() == LARGE {
+        if (LARGE..2 * LARGE).contains(&self.vertices.len()) {
             self.vertices.reserve(32 * LARGE);
             self.edges.reserve(256 * LARGE);
         }
@@ -144,24 +142,34 @@ impl<T> Graph<T> {
         if nearest.get().is_empty() {
             nearest.remove();
         }
-        // All successors are listed before any is entered, so that their slots are loaded meanwhile.
-        let (mut successors, mut counts, mut violation) = (std::mem::take(&mut self.found), Vec::new(), None);
-        // A state that was reached again on a shorter way is already expanded.
-        for (id, state) in states.into_iter().filter(|(id, _)| self.distance(*id) == distance) {
+        let (mut successors, mut counts, mut violation) = (Vec::new(), Vec::new(), None);
+        for (id, state) in states {
+            // A state that was reached again on a shorter way is already expanded.
+            if self.distance(id) != distance {
+                continue;
+            }
             let first = successors.len();
             violation = model.expand(id, state, &mut successors).map(|violation| (id, violation));
             if violation.is_some() {
                 break;
             }
-            successors[first..]
-                .iter()
-                .for_each(|next| prefetch(&self.slots[self.wrap(bits(next.key) as usize)]));
             counts.push((id, successors.len() - first));
+            if successors.len() >= BATCH {
+                self.enter_all(&mut successors, &mut counts);
+            }
         }
+        self.enter_all(&mut successors, &mut counts);
+        violation
+    }
+
+    /// Enters the successors of some states, and empties both lists. `counts` says how many of them belong to each state. Entering many
+    /// at once lets the waits for their slots overlap.
+    fn enter_all(&mut self, successors: &mut Vec<Reached<T>>, counts: &mut Vec<(StateId, usize)>) {
+        successors.iter().for_each(|next| prefetch(&self.slots[self.wrap(bits(next.key) as usize)]));
         let likely = successors.iter().map(|next| self.slots[self.slot_where(bits(next.key), |_| true)].1);
         likely.filter_map(|id| self.vertices.get(id as usize)).for_each(prefetch);
         let (mut listed, mut targets) = (successors.drain(..), Vec::new());
-        for (id, count) in counts {
+        for (id, count) in counts.drain(..) {
             let numbered = listed.by_ref().take(count).zip(0..);
             targets.extend(numbered.map(|(reached, position)| self.enter(reached, (id, position))));
             targets.sort_unstable();
@@ -171,9 +179,6 @@ impl<T> Graph<T> {
             self.vertices[id as usize].edges = first..self.edges.len() as u32;
             self.expanded += 1;
         }
-        drop(listed);
-        self.found = successors;
-        violation
     }
 
     #[inline(always)]
