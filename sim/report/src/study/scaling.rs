@@ -1,4 +1,4 @@
-//! Growth with size: a panel for each measure, with logarithmic axes and a power law through each series.
+//! Growth with size: panels with the same logarithmic axes, and a power law through each series.
 
 use super::power_law::PowerLaw;
 use super::{StudyChart, Words};
@@ -11,6 +11,9 @@ use crate::style::{self, LABEL};
 
 /// The height of a plot.
 const HEIGHT: f64 = 230.0;
+
+/// Room for the half of the last label that stands out beyond the plot.
+const ROOM_RIGHT: f64 = 24.0;
 
 /// The measurements at one size.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -34,7 +37,7 @@ pub struct Growth {
     pub law: Option<(PowerLaw, (f64, f64))>,
 }
 
-/// One measure, with its own axis.
+/// The series of one case, such as a kind of graph.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ScalingPanel {
     /// What is measured, with its unit.
@@ -50,25 +53,25 @@ pub struct Scaling {
     pub words: Words,
     /// The name of the size, such as `nodes`.
     pub size: String,
-    /// The measures.
+    /// The cases. They share both axes, so all must have the same unit.
     pub panels: Vec<ScalingPanel>,
 }
 
 impl StudyChart for Scaling {
     fn compose(&self) -> Scene {
-        let draw = |scene: &mut Scene, panel: &ScalingPanel, cell| panel.draw(scene, cell, &self.size);
+        let draw = |scene: &mut Scene, panel: &ScalingPanel, cell| panel.draw(scene, cell, self);
         self.words.around(|scene| scene.grid(&self.panels, 2, HEADING_HEIGHT + HEIGHT, draw))
     }
 }
 
 impl ScalingPanel {
-    fn draw(&self, scene: &mut Scene, cell: Area, size: &str) {
-        let points = || self.series.iter().flat_map(|series| &series.points);
-        let across = Axis::logarithmic(points().map(|point| point.size)).titled(size);
+    fn draw(&self, scene: &mut Scene, cell: Area, chart: &Scaling) {
+        let points = || chart.panels.iter().flat_map(|panel| &panel.series).flat_map(|series| &series.points);
+        let across = Axis::logarithmic(points().map(|point| point.size)).titled(&chart.size);
         let upwards =
             Axis::logarithmic(points().flat_map(|point| [point.range.0, point.median, point.range.1]));
-        let area =
-            Area { left: cell.left + upwards.room_left(HEIGHT), ..below_heading(scene, cell, &self.name) };
+        let (left, right) = (cell.left + upwards.room_left(HEIGHT), cell.right - ROOM_RIGHT);
+        let area = Area { left, right, ..below_heading(scene, cell, &self.name) };
         let plot = Plot::new(scene, area, across, upwards);
         let bottom = plot.draw_axis_below(scene);
         let drawn = || self.series.iter().zip(style::KINDS).take(style::MOST_SERIES);

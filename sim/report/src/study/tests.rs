@@ -111,7 +111,7 @@ fn scaling(series: usize, sizes: &[f64]) -> Scaling {
     };
     let panel =
         |name: &str| ScalingPanel { name: name.to_owned(), series: (0..series).map(growth).collect() };
-    let panels = ["seconds", "bytes per node", "peak memory, MiB"].map(panel).to_vec();
+    let panels = ["a grid: seconds", "a ring: seconds", "a star: seconds"].map(panel).to_vec();
     Scaling { words: words(), size: "nodes".to_owned(), panels }
 }
 
@@ -122,6 +122,21 @@ fn texts_of_scaling_charts_never_overlap() {
     {
         assert_eq!(clash(&scaling(series, sizes).compose()), None, "{series} series over {sizes:?}");
     }
+}
+
+#[test]
+fn panels_of_a_scaling_chart_have_the_same_axes() {
+    let mut chart = scaling(1, &[1e3, 1e6]);
+    chart.panels[0].series[0].points.pop();
+    let scene = chart.compose();
+    assert_eq!(scene.texts().filter(|text| text.text == "1,000,000").count(), 3);
+    let heights = scene.marks.iter().filter_map(|mark| match mark {
+        Mark::Disc { centre, .. } => Some(centre.y),
+        _ => None,
+    });
+    // The first panel has one dot and its legend. The second one lies beside it.
+    let heights: Vec<f64> = heights.collect();
+    assert_eq!(heights[0], heights[2]);
 }
 
 #[test]
