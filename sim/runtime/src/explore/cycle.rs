@@ -73,3 +73,78 @@ pub fn shortest_cycle<T>(graph: &Graph<T>, component: &[StateId], entry: StateId
     cycle.reverse();
     Some(cycle)
 }
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use proptest::collection::vec;
+    use proptest::prelude::*;
+    use rand_chacha::ChaCha8Rng;
+
+    use super::*;
+    use crate::control::Control;
+    use crate::explore::Checked;
+    use crate::explore::graph::Reached;
+    use crate::explore::search::Model;
+
+    /// A model whose transitions are listed.
+    struct Listed(Vec<(u8, u8)>);
+
+    impl Listed {
+        fn after(&self, state: u8) -> impl Iterator<Item = u8> {
+            self.0.iter().filter(move |(from, _)| *from == state).map(|(_, to)| *to)
+        }
+
+        /// The states that can be reached in one step or more.
+        fn behind(&self, state: u8) -> BTreeSet<u8> {
+            let (mut seen, mut open) = (BTreeSet::new(), vec![state]);
+            while let Some(state) = open.pop() {
+                open.extend(self.after(state).filter(|next| seen.insert(*next)));
+            }
+            seen
+        }
+    }
+
+    impl Model for Listed {
+        type State = u8;
+        type Violation = ();
+
+        fn start(&mut self) -> Reached<u8> {
+            Reached { key: 0, distance: 0, state: 0 }
+        }
+
+        fn expand(&mut self, _: StateId, state: u8, found: &mut Vec<Reached<u8>>) -> Option<()> {
+            found.extend(self.after(state).map(|state| Reached { key: state.into(), distance: 0, state }));
+            None
+        }
+
+        fn refute(&mut self, _: &[usize], (): (), _: &mut Checked) {}
+
+        fn conclude(&mut self, _: &Graph<u8>, _: bool, _: &mut Checked) -> bool {
+            false
+        }
+
+        fn sample(&mut self, _: u64, _: ChaCha8Rng, _: &Control, _: &mut Checked) -> bool {
+            true
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn the_states_that_remain_are_those_on_or_behind_a_cycle(
+            forward in vec((0_u8..12, 1_u8..12), 0..50),
+            any in vec((0_u8..24, 0_u8..24), 0..3),
+        ) {
+            let mut model = Listed(forward.into_iter().map(|(from, by)| (from, from + by)).chain(any).collect());
+            let mut graph = Graph::new(model.start());
+            while !graph.explored().whole {
+                graph.expand(&mut model, 256);
+            }
+            let on_cycles = model.behind(0).into_iter().filter(|state| model.behind(*state).contains(state));
+            let expected = on_cycles.flat_map(|state| model.behind(state)).filter(|it| model.after(*it).count() > 0);
+            let expected: BTreeSet<_> = expected.filter_map(|state| graph.find(state.into())).collect();
+            prop_assert_eq!(on_or_behind_cycles(&graph), Vec::from_iter(expected));
+        }
+    }
+}
