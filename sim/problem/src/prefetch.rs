@@ -4,8 +4,8 @@
 //! depend on it.
 //!
 //! A processor often overlaps such waits by itself. But some virtual machines guard against *speculative store bypass*, and then no read may
-//! begin before the addresses of all earlier writes are known. A loop that does `b[a[i]] = x` for random `i` then waits for each `a[i]`. On one such
-//! machine, each turn took 120 ns with tables of 16 MB, whereas only reading `a[i]` took 10 ns.
+//! begin before the addresses of all earlier writes are known. A loop that does `b[a[i]] = x` for random `i` then waits for each `a[i]`. This is probably
+//! why, on one machine, each turn took 120 ns with tables of 16 MB, whereas reading `a[i]` alone took 10 ns.
 //!
 //! ```
 //! let table = vec![0_u64; 1 << 20];
