@@ -5,6 +5,7 @@ import sys
 import nbformat
 from conftest import ROOT
 from nbclient import NotebookClient
+from traitlets.config import Config
 
 
 def test_the_guide_runs_from_top_to_bottom(tmp_path):
@@ -26,11 +27,14 @@ def test_the_guide_runs_from_top_to_bottom(tmp_path):
     assert (tmp_path / "messages.pdf").read_bytes().startswith(b"%PDF")
 
 
-def test_the_tutorial_runs_and_its_figure_is_drawn(tmp_path):
+def test_the_tutorial_runs_and_its_figure_is_drawn(tmp_path, monkeypatch):
     notebook = nbformat.read(ROOT / "python" / "tutorial.ipynb", as_version=4)
     assert not any(cell.get("outputs") for cell in notebook.cells), "the notebook is kept without results"
-    # `resources` sets the folder in which it runs.
-    NotebookClient(notebook, timeout=300, resources={"metadata": {"path": str(tmp_path)}}).execute()
+    # Over TCP, Jupyter chooses ports before the kernel starts, and another program may take one in between.
+    # The names of Unix sockets must be short, so they are relative to the folder in which the notebook runs.
+    sockets = {} if sys.platform == "win32" else {"transport": "ipc", "ip": "kernel"}
+    monkeypatch.chdir(tmp_path)
+    NotebookClient(notebook, timeout=300, config=Config(KernelManager=sockets)).execute()
     shown = [output.get("data", {}) for cell in notebook.cells for output in cell.get("outputs", [])]
     assert any("<iframe" in data.get("text/html", "") for data in shown)
     assert any("image/svg+xml" in data for data in shown)
