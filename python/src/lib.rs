@@ -4,6 +4,7 @@
 //! huddle/*.py ──▶ call, read ──▶ the command line in ../src ──▶ simulator ◀──▶ PythonStrategy ◀──▶ Node
 //! ```
 
+mod memory;
 mod node;
 mod strategy;
 mod value;
@@ -75,7 +76,7 @@ fn call(
     let (sender, mut receiver) = channel();
     let called = caller.clone();
     std::thread::Builder::new().spawn(move || {
-        let run = || huddle::call(&arguments, own, &called);
+        let run = || memory::released_after(|| huddle::call(&arguments, own, &called));
         // While it is attached once, a thread attaches again much faster.
         let result = Python::attach(|py| py.detach(|| catch_unwind(AssertUnwindSafe(run))));
         // After a second interrupt, nobody waits for the result.
@@ -124,10 +125,19 @@ type Read = (String, String, String, String, Vec<PathBuf>, Vec<String>);
 /// Reads a scenario file with other values of some fields.
 #[pyfunction]
 fn read(py: Python<'_>, file: PathBuf, values: Vec<(String, String)>) -> PyResult<Read> {
-    let plan = py.detach(|| huddle::read(&file, values));
-    let plan = plan.map_err(|failure| exception(py, &failure, &Raised::default()))?;
-    let graphs = serde_json::to_string(&GraphRecord::of(&plan.instance)).unwrap_or_default();
-    Ok((plan.name, plan.bidding.strategy, plan.source.to_string(), graphs, plan.files.to_vec(), plan.notices))
+    memory::released_after(|| {
+        let plan = py.detach(|| huddle::read(&file, values));
+        let plan = plan.map_err(|failure| exception(py, &failure, &Raised::default()))?;
+        let graphs = serde_json::to_string(&GraphRecord::of(&plan.instance)).unwrap_or_default();
+        Ok((
+            plan.name,
+            plan.bidding.strategy,
+            plan.source.to_string(),
+            graphs,
+            plan.files.to_vec(),
+            plan.notices,
+        ))
+    })
 }
 
 /// The exception for a failure. Those of `huddle/errors.py` say more than a text.
