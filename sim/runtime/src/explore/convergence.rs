@@ -16,7 +16,7 @@ use super::cycle::{components, shortest_cycle};
 use super::endings::{Ending, Endings, Views};
 use super::faults::{FaultCount, Faults};
 use super::graph::{Graph, Reached, StateId};
-use super::key::Key;
+use super::key::{Key, Signature};
 use super::local::Local;
 use super::pool::{Action, Bursts, LocalId, MOST_SILENT, Move, Pool, Silent};
 use super::run::{Run, all_happen};
@@ -103,14 +103,14 @@ impl<'a> Convergence<'a> {
     }
 
     fn reached(&mut self, state: State) -> Reached<Successor> {
-        let key = self.pool.keys.key(&state.locals);
+        let key = self.pool.keys.key(self.pool.keys.signature(&state.locals), &state.locals);
         Successor { state, last: None }.reached(key)
     }
 
     /// Applies the last move.
     fn complete(&mut self, Successor { mut state, last }: Successor) -> State {
         if let Some(last) = last {
-            self.pool.apply(last, Rc::make_mut(&mut state.locals));
+            self.pool.apply(last, Rc::make_mut(&mut state.locals), &mut Signature::default());
         }
         state
     }
@@ -140,11 +140,14 @@ impl<'a> Convergence<'a> {
         nodes: &[Rc<Bursts>],
         mut visit: impl FnMut(Reached<Successor>, &dyn Fn() -> Vec<Step>),
     ) {
-        let before = self.pool.keys.signature(&state.locals);
+        let (mut locals, before) = (state.locals.to_vec(), self.pool.keys.signature(&state.locals));
         for node in nodes {
             for (silent, last) in &node.bursts {
                 if let Some(next) = self.after(state, *silent, *last) {
-                    let key = self.pool.key_after(*last, &state.locals, before);
+                    let mut sum = before;
+                    self.pool.apply(*last, &mut locals, &mut sum);
+                    let key = self.pool.keys.key(sum, &locals);
+                    locals.copy_from_slice(&state.locals);
                     visit(next.reached(key), &|| self.pool.steps(*silent, Some(*last)));
                 }
             }

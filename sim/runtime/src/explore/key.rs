@@ -79,22 +79,19 @@ impl Keys {
         sum.readings += new.readings - old.readings;
     }
 
-    /// The key of the state with this signature; `None` if its readings have yet to be sorted.
+    /// The key of the state in which the nodes have these local states. `sum` is their signature.
     #[inline]
-    pub fn known_key(&self, sum: Signature) -> Option<Key> {
-        let order = if sum.readings.0 == 0 { 0 } else { *self.orders.get(&sum.readings)? };
-        Some(sum.plain.0.wrapping_add(order))
+    pub fn key(&mut self, sum: Signature, locals: &[LocalId]) -> Key {
+        sum.plain.0.wrapping_add(if sum.readings.0 == 0 { 0 } else { self.order(sum.readings, locals) })
     }
 
-    /// The key of the state in which the nodes have these local states.
-    pub fn key(&mut self, locals: &[LocalId]) -> Key {
+    fn order(&mut self, hash: Wrapping<u128>, locals: &[LocalId]) -> u128 {
         if self.orders.len() >= ORDERS_MAX {
             self.orders.clear();
         }
         let readings = |local: &LocalId| &self.readings[&self.signatures[*local as usize].readings];
         let all = locals.iter().flat_map(readings).map(|position| &self.distinct[*position as usize]);
-        let sum = self.signature(locals);
-        sum.plain.0.wrapping_add(*self.orders.entry(sum.readings).or_insert_with(|| order(all)))
+        *self.orders.entry(hash).or_insert_with(|| order(all))
     }
 }
 
@@ -157,10 +154,10 @@ mod tests {
                 }
                 let locals: Vec<_> = (keys.signatures.len() as LocalId..).take(nodes.len()).collect();
                 nodes.iter().zip(0..).for_each(|(local, node)| keys.add(ContainerId(node), local));
-                prop_assert_eq!(keys.key(&locals), super::key(&nodes));
+                prop_assert_eq!(keys.key(keys.signature(&locals), &locals), super::key(&nodes));
                 let mut sum = keys.signature(&vec![0; locals.len()]);
                 locals.iter().for_each(|local| keys.replace(&mut sum, 0, *local));
-                prop_assert_eq!(keys.known_key(sum), Some(super::key(&nodes)));
+                prop_assert_eq!(keys.key(sum, &locals), super::key(&nodes));
             }
         }
     }

@@ -20,19 +20,19 @@
 //! for memory. Together with [`Keys`], that saves a fifth.
 
 use std::collections::VecDeque;
+use std::mem::replace;
 use std::rc::Rc;
 
 use huddle_agent::{Insight, Strategy};
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Order;
 use indexmap::IndexSet;
-use itertools::Itertools;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
 use super::agents::Agents;
 use super::faults::FaultCount;
-use super::key::{Key, Keys, Signature};
+use super::key::{Keys, Signature};
 use super::local::{Awaited, Local, Packed};
 use crate::schedule::{Step, StepKind};
 
@@ -60,8 +60,6 @@ pub struct Action {
     pub faults: FaultCount,
     /// The messages that are in flight now, each with its receiver.
     sent: SmallVec<[(ContainerId, MessageId); 2]>,
-    /// Whether it changes no node twice: each message goes to a different neighbour.
-    changes_once: bool,
 }
 
 /// An action, and the local state after it.
@@ -130,16 +128,6 @@ struct Known {
     bursts: Option<Rc<Bursts>>,
     /// The local state with one more message in flight to it, in the order of these messages.
     expected: Vec<(MessageId, LocalId)>,
-}
-
-impl Known {
-    /// The local state with one more message, or else the position at which that belongs among the expected ones.
-    #[inline(always)]
-    fn expected(&self, message: MessageId) -> Result<LocalId, usize> {
-        self.expected
-            .binary_search_by_key(&message, |(other, _)| *other)
-            .map(|position| self.expected[position].1)
-    }
 }
 
 /// Steps at one node that send nothing.
@@ -295,45 +283,30 @@ impl<'a> Pool<'a> {
         steps
     }
 
-    /// Changes the local states of all nodes by a move.
-    pub fn apply(&mut self, next: Move, locals: &mut [LocalId]) {
+    /// Changes the local states of all nodes, and their signature, by a move.
+    #[inline(always)]
+    pub fn apply(&mut self, next: Move, locals: &mut [LocalId], sum: &mut Signature) {
         let Action { steps, sent, .. } = self.action(next);
-        locals[steps[0].node.index()] = next.after;
+        self.keys.replace(sum, replace(&mut locals[steps[0].node.index()], next.after), next.after);
         for position in 0..sent.len() {
             let (to, message) = self.action(next).sent[position];
-            locals[to.index()] = self.expect(locals[to.index()], message);
+            let after = self.expect(locals[to.index()], message);
+            self.keys.replace(sum, replace(&mut locals[to.index()], after), after);
         }
-    }
-
-    /// The key of some local states, which have this signature, after a move.
-    #[inline(always)]
-    pub fn key_after(&mut self, next: Move, locals: &[LocalId], sum: Signature) -> Key {
-        self.known_key_after(next, locals, sum).unwrap_or_else(|| {
-            let mut locals = SmallVec::<[LocalId; 16]>::from_slice(locals);
-            self.apply(next, &mut locals);
-            self.keys.key(&locals)
-        })
-    }
-
-    /// The same from the nodes that change, without a list of all; `None` if something has yet to be worked out. With the batches of the
-    /// graph and the order in which cycles are sought, this saves an eighth of `benches/check.yaml`.
-    #[inline(always)]
-    fn known_key_after(&self, next: Move, locals: &[LocalId], mut sum: Signature) -> Option<Key> {
-        let Action { steps, sent, .. } = Some(self.action(next)).filter(|action| action.changes_once)?;
-        self.keys.replace(&mut sum, locals[steps[0].node.index()], next.after);
-        for (to, message) in sent {
-            let before = locals[to.index()];
-            self.keys.replace(&mut sum, before, self.known[before as usize].expected(*message).ok()?);
-        }
-        self.keys.known_key(sum)
     }
 
     /// The local state with one more message in flight to the node.
+    #[inline(always)]
     fn expect(&mut self, id: LocalId, message: MessageId) -> LocalId {
-        let position = match self.known[id as usize].expected(message) {
-            Ok(after) => return after,
-            Err(position) => position,
-        };
+        let known = &self.known[id as usize].expected;
+        match known.binary_search_by_key(&message, |(other, _)| *other) {
+            Ok(position) => known[position].1,
+            Err(position) => self.expect_anew(id, message, position),
+        }
+    }
+
+    /// The same for a message that is not among the expected ones yet, and belongs at this position.
+    fn expect_anew(&mut self, id: LocalId, message: MessageId, position: usize) -> LocalId {
         let (bare, mut inbox) = self.locals[id as usize].clone();
         inbox.insert(inbox.partition_point(|other| *other < message), message);
         let after = self.join(bare, inbox);
@@ -351,11 +324,9 @@ impl<'a> Pool<'a> {
     /// Lets an event happen, and returns the position of its action.
     fn act(&mut self, local: &mut Local, kind: StepKind) -> Option<u32> {
         let (sent, _) = local.step(&mut self.agents, kind)?;
-        let changed = sent.iter().map(|in_flight| in_flight.arrival.node).chain([local.node]);
-        let changes_once = changed.tuple_combinations().all(|(one, other)| one != other);
         let sent = sent.iter().map(|in_flight| (in_flight.arrival.node, in_flight.id as MessageId)).collect();
         let (steps, faults) = (smallvec![Step { node: local.node, kind }], FaultCount::default().after(kind));
-        Some(self.actions.insert_full(Action { steps, faults, sent, changes_once }).0 as u32)
+        Some(self.actions.insert_full(Action { steps, faults, sent }).0 as u32)
     }
 
     /// A pending event that is no loss and no crash. It takes its message, if it has one, out of the inbox.
@@ -377,19 +348,14 @@ impl<'a> Pool<'a> {
 
     /// What can happen next in a local state, in a run that has had these faults. It may include bursts with too many. Of
     /// those that end alike, it has only the first.
-    #[inline]
     pub fn bursts(&mut self, id: LocalId, faults: FaultCount) -> Rc<Bursts> {
-        match &self.known[id as usize].bursts {
+        let spent = match &self.known[id as usize].bursts {
             Some(known) if known.spent.losses <= faults.losses && known.spent.crashes <= faults.crashes => {
-                Rc::clone(known)
+                return Rc::clone(known);
             }
-            Some(known) => self.find_bursts(id, known.spent.least(faults)),
-            None => self.find_bursts(id, faults),
-        }
-    }
-
-    #[inline(never)]
-    fn find_bursts(&mut self, id: LocalId, spent: FaultCount) -> Rc<Bursts> {
+            Some(known) => known.spent.least(faults),
+            None => faults,
+        };
         let mut found = self.all_bursts(id, spent);
         // More than half of them end like a shorter one.
         let mut ends = FxHashSet::with_capacity_and_hasher(found.bursts.len(), FxBuildHasher);
