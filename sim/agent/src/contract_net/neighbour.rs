@@ -8,7 +8,7 @@
 //! zone. Nodes have a *depth*: 0 with neighbours in another zone, otherwise one more than their shallowest neighbour. Lists of jobs are
 //! passed on from deeper nodes to shallower ones, so that they leave the zone.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::RangeInclusive;
 
@@ -111,7 +111,7 @@ pub struct Neighbour {
     list: (u32, u64),
     /// The last hello that it has confirmed.
     confirmed_hello: u32,
-    unconfirmed: VecDeque<(u32, Told)>,
+    unconfirmed: SmallVec<[(u32, Told); 2]>,
 }
 
 /// The version of a list of jobs, and the number of a change of the claim log.
@@ -410,7 +410,8 @@ impl Step<'_> {
         if let Some((_, number)) = hello.confirms.filter(|(incarnation, _)| *incarnation == own) {
             neighbour.confirmed_hello = neighbour.confirmed_hello.max(number);
             // A later hello says all that an earlier one did.
-            while let Some((_, told)) = neighbour.unconfirmed.pop_front_if(|(sent, _)| *sent <= number) {
+            let count = neighbour.unconfirmed.partition_point(|(sent, _)| *sent <= number);
+            for (_, told) in neighbour.unconfirmed.drain(..count) {
                 neighbour.confirmed.list = neighbour.confirmed.list.max(told.list);
                 neighbour.confirmed.claims = neighbour.confirmed.claims.max(told.claims);
             }
@@ -506,7 +507,7 @@ impl Step<'_> {
             neighbour.list = (number, hash);
         }
         let knows_list = neighbour.knows_list();
-        neighbour.unconfirmed.push_back((number, present));
+        neighbour.unconfirmed.push((number, present));
         if neighbour.unconfirmed.len() > MOST_UNCONFIRMED {
             neighbour.unconfirmed.remove(MOST_UNCONFIRMED / 2);
         }

@@ -138,12 +138,16 @@ impl<T> Graph<T> {
     ) -> Option<(StateId, M::Violation)> {
         let mut nearest = self.open.first_entry()?;
         let (distance, count) = (*nearest.key(), most.min(nearest.get().len()));
-        let states: Vec<_> = nearest.get_mut().drain(..count).collect();
+        let mut states = Vec::from_iter(nearest.get_mut().drain(..count)).into_iter();
         if nearest.get().is_empty() {
             nearest.remove();
         }
         let (mut successors, mut counts, mut violation) = (Vec::new(), Vec::new(), None);
-        for (id, state) in states {
+        while let Some((id, state)) = states.next() {
+            model.prefetch(states.as_slice());
+            if let Some((next, _)) = states.as_slice().first() {
+                prefetch(&self.vertices[*next as usize]);
+            }
             // A state that was reached again on a shorter way is already expanded.
             if self.distance(id) != distance {
                 continue;

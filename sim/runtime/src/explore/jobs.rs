@@ -19,6 +19,7 @@ use huddle_agent::contract_net::{ContractNet, JobInput, Reliability};
 use huddle_agent::{Description, Timer};
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};
+use huddle_problem::prefetch::prefetch;
 use huddle_problem::random::mix;
 use huddle_problem::workload::Job;
 use rand::RngExt;
@@ -320,6 +321,19 @@ impl<'a> Model for Jobs<'a> {
             found.push(next.reached());
             Some((Some(position), broken?))
         })
+    }
+
+    /// Each turn loads what the data of the last turn points to. That saves about a tenth of `benches/check-jobs.yaml`.
+    fn prefetch(&self, coming: &[(StateId, Self::State)]) {
+        let [(_, first), (_, second), (_, third), ..] = coming else { return };
+        prefetch(&**third);
+        prefetch(&*second.promises);
+        second.nodes.iter().for_each(|node| prefetch(&**node));
+        second.in_flight.iter().for_each(|one| prefetch(&*one.message));
+        // In most states, a timer expires.
+        if let Some((_, id, _)) = first.timers.first() {
+            prefetch(&*first.nodes[id.index()].value);
+        }
     }
 
     fn refute(&mut self, way: &[usize], (last, broken): Self::Violation, checked: &mut Checked) {

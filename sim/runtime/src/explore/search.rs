@@ -29,6 +29,9 @@ pub trait Model {
         found: &mut Vec<Reached<Self::State>>,
     ) -> Option<Self::Violation>;
 
+    /// Starts to load what it takes to expand these states, which come next in this order.
+    fn prefetch(&self, _coming: &[(StateId, Self::State)]) {}
+
     /// Enters the counterexample for a violation in the state that this [way](Graph::way_to) leads to.
     fn refute(&mut self, way: &[usize], violation: Self::Violation, checked: &mut Checked);
 
