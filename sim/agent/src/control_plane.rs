@@ -16,6 +16,7 @@
 //! elsewhere (`tolerationSeconds` of `node.kubernetes.io/unreachable`).
 
 mod server;
+mod tracked;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

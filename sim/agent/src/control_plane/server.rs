@@ -17,6 +17,7 @@ use huddle_problem::workload::affinity::Ties;
 use huddle_problem::workload::{Held, Room, WhenFull};
 use serde::{Deserialize, Serialize};
 
+use super::tracked::Tracked;
 use super::{Alarm, BEACONS, Content, MOST_REPEATS, Message, Orders, REPEAT, Report, Step, What};
 use crate::contract_net::{JobEvent, JobWorld, Route};
 
@@ -140,7 +141,7 @@ pub struct Server {
     /// The version that most servers know.
     agreed: u32,
     peers: Vec<Peer>,
-    views: Vec<View>,
+    views: Tracked<View>,
     /// The jobs that wait, as (kind, job).
     waiting: BTreeSet<(u32, u32)>,
     beacon: u64,
@@ -174,7 +175,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             last: (u32::from(is_first), u32::from(is_first)),
             agreed: 0,
             peers: vec![Peer::default(); self.net.servers.len()],
-            views: Vec::new(),
+            views: Tracked::new(Vec::new()),
             waiting: BTreeSet::new(),
             // Those of an earlier incarnation were lower.
             beacon: u64::from(self.node.incarnation) * BEACONS,
@@ -199,7 +200,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         // Whoever was silent meanwhile gets another chance.
         server.trusts_until = self.now + self.net.times.takeover;
         let is_known = |view: &&mut View| view.heard.is_some() || (self.now > 0 && !view.jobs.is_empty());
-        server.views.iter_mut().filter(is_known).for_each(|view| view.heard = Some(self.now));
+        server.views.open_all().iter_mut().filter(is_known).for_each(|view| view.heard = Some(self.now));
         server.watches_at = self.now;
         self.send_beacon();
         self.expect_watch();
@@ -272,7 +273,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             waits: false,
         };
         (server.leads, server.leads_since) = (true, now);
-        server.views = container.nodes().map(view).collect();
+        server.views = Tracked::new(container.nodes().map(view).collect());
         server.views[self.node.id.index()].incarnation = self.node.incarnation;
         server.peers = vec![Peer { heard: now, ..Peer::default() }; net.servers.len()];
         for (node, since) in std::mem::take(&mut server.lost) {
@@ -359,7 +360,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             server.monitors_at = now.max(server.monitors_at + MONITOR);
         }
         let mut evicted = Vec::new();
-        for view in &mut server.views {
+        for view in server.views.open_all() {
             // A node with jobs was there at the start, even if it failed before its first report.
             let heard = view.heard.or((!view.jobs.is_empty()).then_some(0));
             match view.lost {
@@ -621,6 +622,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let mut versions: Vec<u32> = server.peers.iter().map(|peer| peer.version).collect();
         versions.order();
         let before = std::mem::replace(&mut server.agreed, versions[(versions.len() - 1) / 2]);
+        if server.agreed < before {
+            server.views.open_all();
+        }
         if last > before && self.net.servers.len() > 1 {
             self.append(false);
         }
@@ -681,10 +685,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let Some(server) = &mut self.node.server else { return };
         let (term, agreed, now) = (server.term, server.agreed, self.now);
         let mut letters = Vec::new();
-        for (number, view) in server.views.iter_mut().enumerate() {
-            let Some(mark) = view.advance(agreed).filter(|_| view.heard.is_some() && view.lost.is_none())
-            else {
-                continue;
+        server.views.visit_open(View::is_idle, |number, view| {
+            let Some(mark) = view.advance(agreed).filter(|_| view.is_ready()) else {
+                return;
             };
             let (sent, at) = view.sent;
             let is_new =
@@ -692,7 +695,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             let is_all = mark.told == view.latest.told;
             let confirms = view.waits && (is_all || mark.told > sent.told);
             if !is_new && !confirms {
-                continue;
+                return;
             }
             (view.waits, view.sent) = (view.waits && !is_all, (mark, now));
             let (since, is_agreed) = (view.carried_out, |version: &u32| *version <= mark.version);
@@ -712,7 +715,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 heard: mark.told,
             };
             letters.push((ContainerId::at(number), view.way.clone(), orders));
-        }
+        });
         for (node, mut way, orders) in letters {
             match way.pop() {
                 Some(next) => self.world.send(next, Message::Down { way, orders }),
@@ -724,6 +727,19 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 }
 
 impl View {
+    fn is_ready(&self) -> bool {
+        self.heard.is_some() && self.lost.is_none()
+    }
+
+    fn has_open_orders(&self) -> bool {
+        self.is_ready() && self.latest.version > self.carried_out
+    }
+
+    /// Whether there is nothing to send until this view changes, or the version that most servers know falls.
+    fn is_idle(&self) -> bool {
+        !(self.next.is_some() || self.has_open_orders() || self.is_ready() && self.waits)
+    }
+
     /// The node must start a job once most servers know this version.
     fn order_start(&mut self, job: u32, version: u32) {
         self.jobs.insert(job, version);
@@ -821,10 +837,7 @@ impl Server {
 
     /// Whether a node has not carried out its orders yet, or other servers do not know them.
     fn has_open_orders(&self) -> bool {
-        let is_open = |view: &View| {
-            view.heard.is_some() && view.lost.is_none() && view.latest.version > view.carried_out
-        };
-        self.leads && (self.last.1 > self.agreed || self.views.iter().any(is_open))
+        self.leads && (self.last.1 > self.agreed || self.views.open().any(View::has_open_orders))
     }
 
     /// Counts anew what a node has free. A job that does not fit any more takes nothing; the node will say that it has stopped.
@@ -840,7 +853,6 @@ impl Server {
         let kind = net.job(job).kind as usize;
         let problem = self.views.iter().map(|view| view.problem).max().unwrap_or(0);
         let scorer = &net.problems[problem as usize].1;
-        let is_ready = |view: &View| view.heard.is_some() && view.lost.is_none();
         let bid = |node: ContainerId| {
             let room = &self.views[node.index()].room;
             Some((node, scorer.bid(job as usize, kind, &[0], node, room)?))
@@ -858,14 +870,14 @@ impl Server {
         let best = |must_have_reported: bool| {
             let is_there = |node: ContainerId| {
                 let view = &self.views[node.index()];
-                is_ready(view) && (view.reported > 0 || !must_have_reported)
+                view.is_ready() && (view.reported > 0 || !must_have_reported)
             };
             let nodes = net.container(problem).nodes();
             let bids = nodes.filter(|node| is_there(*node) && scorer.may_run(kind, 0, *node)).filter_map(bid);
             affinities.best(kind, bids, &tally, is_there, usize::MAX, Ties::default())
         };
         // A node of which a new leader has not heard may be down, or may never have joined.
-        let has_unheard = || self.views.iter().any(|view| is_ready(view) && view.reported == 0);
+        let has_unheard = || self.views.iter().any(|view| view.is_ready() && view.reported == 0);
         let node = best(true).or_else(|| if has_unheard() { best(false) } else { None })?;
         Some((node, scorer.take(kind, 0, node, &mut self.views[node.index()].room)))
     }
