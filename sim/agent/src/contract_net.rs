@@ -64,8 +64,8 @@ use auction::Auctions;
 pub use auction::Outlook;
 pub use bids::Bid;
 use bids::Bids;
-use claim_log::ClaimLog;
 pub use claim_log::{Claim, Phase};
+use claim_log::{ClaimLog, Finished};
 use coordinator::Group;
 use holding::Holding;
 pub use neighbour::Hello;
@@ -399,8 +399,8 @@ pub struct Node {
     answered: Shared<Ring<(u32, u32), bool>>,
     /// Jobs that were handed over to it, whose givers wait for the news that they are safe.
     unconfirmed: Vec<u32>,
-    /// Jobs that have run as long as they should, and when it heard so.
-    over: Shared<BTreeMap<u32, Nanos>>,
+    /// Jobs that have run as long as they should.
+    over: Shared<Finished>,
     claims: Shared<ClaimLog>,
     neighbours: Vec<Neighbour>,
     /// How far it is from another zone, and the list of jobs since which it is so far.

@@ -5,12 +5,16 @@
 //! job the greater one stays, so it does not matter in which order they come, or how often: copies that have heard the same are equal.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::hash::{Hash, Hasher};
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
+use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
+
+use super::table::Table;
 
 /// What becomes of a job.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
@@ -53,52 +57,69 @@ impl Claim {
 }
 
 /// All claims that a node knows.
-#[derive(Clone, Default, Hash, Serialize, Deserialize)]
+///
+/// After a partition, every node knows thousands, and each hello repeats those that are not confirmed. So they lie in one list, in the
+/// order in which hellos read them. With trees, the GPU cluster with a partition took several times as long.
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub struct ClaimLog {
-    entries: BTreeMap<u32, Entry>,
-    /// The jobs, by the number of their entry.
-    order: BTreeMap<u32, u32>,
+    /// The oldest first. Void ones are dropped when the list is full.
+    entries: Vec<Entry>,
+    /// By job, the position of its valid entry.
+    positions: FxHashMap<u32, u32>,
     last: u32,
     /// The jobs for which this node has asked if the holder still is there.
     questioned: BTreeSet<u32>,
-    /// The jobs that wait. Each beat looks at these two sets. With them, an imported cluster is simulated a tenth faster.
-    waiting: BTreeSet<u32>,
 }
 
 #[derive(Clone, Hash, Serialize, Deserialize)]
 struct Entry {
+    job: u32,
     claim: Claim,
     /// Rises with each change of the log.
     number: u32,
     /// The neighbour that told it.
     from: Option<u16>,
     changed: Nanos,
+    /// Whether it was replaced or forgotten.
+    is_void: bool,
+}
+
+fn valid(entries: &[Entry]) -> impl Iterator<Item = &Entry> {
+    entries.iter().filter(|entry| !entry.is_void)
+}
+
+/// Leaves out void entries.
+impl Hash for ClaimLog {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (self.positions.len(), self.last, &self.questioned).hash(state);
+        valid(&self.entries).for_each(|entry| entry.hash(state));
+    }
 }
 
 impl ClaimLog {
+    fn entry(&self, job: u32) -> Option<&Entry> {
+        self.positions.get(&job).map(|position| &self.entries[*position as usize])
+    }
+
     pub fn get(&self, job: u32) -> Option<&Claim> {
-        self.entries.get(&job).map(|entry| &entry.claim)
+        self.entry(job).map(|entry| &entry.claim)
     }
 
+    /// The jobs and their claims, in the order in which these were entered.
     pub fn iter(&self) -> impl Iterator<Item = (u32, &Claim)> {
-        self.entries.iter().map(|(job, entry)| (*job, &entry.claim))
-    }
-
-    /// The claims of jobs that wait for room.
-    pub fn waiting(&self) -> impl Iterator<Item = (u32, &Claim)> {
-        self.waiting.iter().map(|job| (*job, &self.entries[job].claim))
+        valid(&self.entries).map(|entry| (entry.job, &entry.claim))
     }
 
     /// The numbers of all changes.
     pub fn numbers(&self) -> impl Iterator<Item = u32> {
-        self.entries.values().map(|entry| entry.number).chain([self.last])
+        valid(&self.entries).map(|entry| entry.number).chain([self.last])
     }
 
-    /// Replaces these numbers, in the same order.
+    /// Replaces these numbers by others that compare alike.
     pub fn renumber(&mut self, numbers: &[u32]) {
-        let own = self.entries.values_mut().map(|entry| &mut entry.number).chain([&mut self.last]);
+        self.compact();
+        let own = self.entries.iter_mut().map(|entry| &mut entry.number).chain([&mut self.last]);
         own.zip(numbers).for_each(|(own, number)| *own = *number);
-        self.order = self.entries.iter().map(|(job, entry)| (entry.number, *job)).collect_one_by_one();
     }
 
     /// The number of the last change.
@@ -106,62 +127,153 @@ impl ClaimLog {
         self.last
     }
 
-    /// Whether this claim is new here, and no other one is later news.
-    pub fn lacks(&self, job: u32, claim: &Claim) -> bool {
-        self.get(job).is_none_or(|known| claim.is_news_to(known))
-    }
-
-    /// Enters a claim unless a greater one is known. Returns whether it was news.
+    /// Enters a claim unless a greater one is known. Returns whether it was news. `now` must not fall from one call to the next.
     pub fn enter(&mut self, job: u32, claim: Claim, from: Option<u16>, now: Nanos) -> bool {
-        let is_news = self.lacks(job, &claim);
+        let is_news = self.get(job).is_none_or(|known| claim.is_news_to(known));
         if is_news {
             self.forget(job);
+            if self.entries.len() == self.entries.capacity() {
+                self.compact();
+                // Doubling would waste too much: the logs can be most of the memory of a run.
+                self.entries.reserve_exact(self.entries.len() / 4 + 1);
+            }
             self.last += 1;
-            self.order.insert(self.last, job);
-            self.entries.insert(job, Entry { claim, number: self.last, from, changed: now });
-            self.waiting.extend((claim.phase == Phase::Waits).then_some(job));
+            self.positions.insert(job, self.entries.len() as u32);
+            self.entries.push(Entry { job, claim, number: self.last, from, changed: now, is_void: false });
         }
         is_news
     }
 
     /// What has changed since a number, but for what this neighbour told.
     pub fn since(&self, number: u32, neighbour: u16) -> impl Iterator<Item = (u32, Claim)> {
-        let later = self.order.range(number + 1..).map(|(_, job)| (*job, &self.entries[job]));
-        later.filter(move |(_, entry)| entry.from != Some(neighbour)).map(|(job, entry)| (job, entry.claim))
+        // Each change has added one entry at the end.
+        let first = self.entries.len().saturating_sub(self.last.saturating_sub(number) as usize);
+        let is_new = move |entry: &&Entry| entry.number > number && entry.from != Some(neighbour);
+        valid(&self.entries[first..]).filter(is_new).map(|entry| (entry.job, entry.claim))
     }
 
     /// A neighbour has lost its memory, and must hear everything again.
     pub fn is_forgotten_by(&mut self, neighbour: u16) {
-        let told = self.entries.values_mut().filter(|entry| entry.from == Some(neighbour));
+        let told = self.entries.iter_mut().filter(|entry| entry.from == Some(neighbour));
         told.for_each(|entry| entry.from = None);
     }
 
     pub fn forget(&mut self, job: u32) {
-        if let Some(entry) = self.entries.remove(&job) {
-            self.order.remove(&entry.number);
+        if let Some(position) = self.positions.remove(&job) {
+            self.entries[position as usize].is_void = true;
             self.questioned.remove(&job);
-            self.waiting.remove(&job);
+        }
+    }
+
+    /// Drops the void entries.
+    fn compact(&mut self) {
+        self.entries.retain(|entry| !entry.is_void);
+        for (entry, position) in self.entries.iter().zip(0..) {
+            self.positions.insert(entry.job, position);
         }
     }
 
     /// Claims of others to jobs that are not done, which have not changed since a moment. Whoever holds them may be gone, with all that knew it.
+    /// They are in the order of the jobs.
     pub fn unchanged_since(&self, moment: Nanos, own: ContainerId) -> Vec<(u32, Claim)> {
-        let is_silent = |entry: &Entry| {
-            entry.changed < moment && entry.claim.phase != Phase::Done && entry.claim.holder != own
-        };
-        let silent =
-            self.entries.iter().filter(|(job, entry)| is_silent(entry) && !self.questioned.contains(job));
-        silent.map(|(job, entry)| (*job, entry.claim)).collect()
+        let old = &self.entries[..self.entries.partition_point(|entry| entry.changed < moment)];
+        let silent = valid(old).map(|entry| (entry.job, entry.claim)).filter(|(job, claim)| {
+            claim.phase != Phase::Done && claim.holder != own && !self.questioned.contains(job)
+        });
+        silent.ordered_by_key(|(job, _)| *job).collect()
     }
 
     /// Marks a claim as a question: if it does not change, its holder is gone.
     pub fn question(&mut self, job: u32) {
-        self.questioned.extend(self.entries.contains_key(&job).then_some(job));
+        self.questioned.extend(self.positions.contains_key(&job).then_some(job));
     }
 
     /// Questions that nobody has answered since a moment.
     pub fn unanswered_since(&self, moment: Nanos) -> Vec<(u32, Claim)> {
-        let open = self.questioned.iter().map(|job| (*job, &self.entries[job]));
-        open.filter(|(_, entry)| entry.changed < moment).map(|(job, entry)| (job, entry.claim)).collect()
+        let open = self.questioned.iter().filter_map(|job| self.entry(*job));
+        open.filter(|entry| entry.changed < moment).map(|entry| (entry.job, entry.claim)).collect()
+    }
+}
+
+/// The jobs of which a node knows that they are over.
+#[derive(Clone, Default, Hash, Serialize, Deserialize)]
+pub struct Finished {
+    jobs: Table<u32, ()>,
+    /// The same jobs by the time at which it heard so. Each beat looks for old ones; searching all took a sixth of a long run.
+    by_time: BTreeSet<(Nanos, u32)>,
+}
+
+impl Finished {
+    pub fn contains(&self, job: &u32) -> bool {
+        self.jobs.contains_key(job)
+    }
+
+    /// Adds a job. A known one keeps its time.
+    pub fn insert(&mut self, job: u32, now: Nanos) {
+        if self.jobs.insert(job, ()).is_none() {
+            self.by_time.insert((now, job));
+        }
+    }
+
+    /// Takes out a job that was added before a moment.
+    pub fn take_older(&mut self, moment: Nanos) -> Option<u32> {
+        let (_, job) = *self.by_time.first().filter(|(at, _)| *at < moment)?;
+        self.by_time.pop_first();
+        self.jobs.remove(&job);
+        Some(job)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::hash::BuildHasher;
+
+    use proptest::prelude::*;
+    use rustc_hash::FxBuildHasher;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn a_log_tells_what_a_plain_list_does(
+            steps in prop::collection::vec((0_u8..8, 0_u32..12, 0_u32..9, 0_u16..3), 0..120),
+        ) {
+            let (mut log, mut list) = (ClaimLog::default(), Vec::<Entry>::new());
+            for ((action, job, version, from), now) in steps.into_iter().zip(0..) {
+                let claim = Claim { version, phase: Phase::Runs, born: 1, holder: ContainerId(1) };
+                if action == 0 {
+                    log.forget(job);
+                    list.retain(|entry| entry.job != job);
+                } else if action == 1 {
+                    log.renumber(&Vec::from_iter(1..=list.len() as u32 + 1));
+                    list.iter_mut().zip(1..).for_each(|(entry, number)| entry.number = number);
+                } else {
+                    let is_news = list.iter().all(|entry| entry.job != job || entry.claim.version < version);
+                    prop_assert_eq!(log.enter(job, claim, Some(from), now), is_news);
+                    if is_news {
+                        list.retain(|entry| entry.job != job);
+                        list.push(Entry { job, claim, number: log.last(), from: Some(from), changed: now, is_void: false });
+                    }
+                }
+                let told = |entry: &Entry| (entry.job, entry.claim);
+                for number in 0..=log.last() {
+                    let later = list.iter().filter(|entry| entry.number > number && entry.from != Some(from));
+                    prop_assert!(log.since(number, from).eq(later.map(told)));
+                }
+                let old = list.iter().filter(|entry| entry.changed < now / 2).ordered_by_key(|entry| entry.job);
+                prop_assert_eq!(log.unchanged_since(now / 2, ContainerId(0)), Vec::from_iter(old.map(told)));
+                let without_void = ClaimLog { entries: list.clone(), ..log.clone() };
+                prop_assert_eq!(FxBuildHasher.hash_one(&log), FxBuildHasher.hash_one(&without_void));
+            }
+        }
+    }
+
+    #[test]
+    fn a_finished_job_is_forgotten_by_the_time_at_which_it_was_first_heard_of() {
+        let mut over = Finished::default();
+        [(7, 10), (3, 20), (7, 30)].into_iter().for_each(|(job, now)| over.insert(job, now));
+        assert_eq!([10, 11, 20].map(|moment| over.take_older(moment)), [None, Some(7), None]);
+        assert_eq!([7, 3].map(|job| over.contains(&job)), [false, true]);
+        assert_eq!([99, 99].map(|moment| over.take_older(moment)), [Some(3), None]);
     }
 }

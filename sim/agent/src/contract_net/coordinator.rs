@@ -13,7 +13,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::order::Order;
+use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::Affinities;
 use huddle_problem::workload::placement::Place;
@@ -312,7 +312,7 @@ impl Step<'_> {
         }
         // A job that waits for permits starts as soon as it has them, without asking the coordinator again.
         let has_place = |claim: &Claim| matches!(claim.phase, Phase::Asks | Phase::Runs);
-        places.retain(|other, claim| has_place(claim) && !self.node.over.contains_key(other));
+        places.retain(|other, claim| has_place(claim) && !self.node.over.contains(other));
         places
     }
 
@@ -431,15 +431,19 @@ impl Step<'_> {
 
     /// Takes over jobs of its groups that wait elsewhere, and separates those that exclude each other.
     pub(super) fn coordinate(&mut self) {
+        if self.node.held.range(FIRST..).next().is_none() {
+            return;
+        }
         let id = self.node.id;
-        let waiting = self.node.claims.waiting().filter(|(job, claim)| {
-            claim.holder != id
+        let waiting = self.node.claims.iter().filter(|(job, claim)| {
+            claim.phase == Phase::Waits
+                && claim.holder != id
                 && self.net.group(*job).is_some()
                 && !self.node.held.contains_key(job)
                 && self.may_place(*job)
         });
-        let waiting: Vec<(u32, Claim)> = waiting.map(|(job, claim)| (job, *claim)).collect();
-        waiting.into_iter().for_each(|(job, claim)| self.claim(job, claim));
+        let waiting = waiting.map(|(job, claim)| (job, *claim)).ordered_by_key(|(job, _)| *job);
+        waiting.for_each(|(job, claim)| self.claim(job, claim));
         let coordinates = self.node.held.range(FIRST..).filter(|(_, holding)| holding.runs());
         let groups: Vec<u32> = coordinates.map(|(job, _)| job - FIRST).collect();
         groups.into_iter().for_each(|group| self.separate(group));

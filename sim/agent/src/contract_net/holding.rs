@@ -401,7 +401,7 @@ impl Step<'_> {
 
     /// This node looks after a job whose holder seems to be gone. Whoever runs it objects.
     pub(super) fn claim(&mut self, job: u32, last: Claim) {
-        if self.node.over.contains_key(&job) {
+        if self.node.over.contains(&job) {
             return self.publish(job, Claim { phase: Phase::Done, ..last });
         }
         let known = self.node.claims.get(job).map_or(0, |claim| claim.version);
@@ -437,7 +437,7 @@ impl Step<'_> {
             }
             return self.let_go(job);
         }
-        if self.node.over.contains_key(&job) {
+        if self.node.over.contains(&job) {
             return self.publish(job, Claim { phase: Phase::Done, ..claim });
         }
         let id = self.node.id;

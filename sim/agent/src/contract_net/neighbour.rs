@@ -16,6 +16,7 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
+use itertools::{EitherOrBoth, Itertools};
 use rustc_hash::{FxBuildHasher, FxHashSet, FxHasher};
 use serde::{Deserialize, Serialize};
 use smallvec::{SmallVec, smallvec};
@@ -410,7 +411,7 @@ impl Step<'_> {
         if let Some((_, number)) = hello.confirms.filter(|(incarnation, _)| *incarnation == own) {
             neighbour.confirmed_hello = neighbour.confirmed_hello.max(number);
             // A later hello says all that an earlier one did.
-            let count = neighbour.unconfirmed.partition_point(|(sent, _)| *sent <= number);
+            let count = neighbour.unconfirmed.iter().take_while(|(sent, _)| *sent <= number).count();
             for (_, told) in neighbour.unconfirmed.drain(..count) {
                 neighbour.confirmed.list = neighbour.confirmed.list.max(told.list);
                 neighbour.confirmed.claims = neighbour.confirmed.claims.max(told.claims);
@@ -457,13 +458,15 @@ impl Step<'_> {
     fn compare_jobs(&mut self, from: u16, has_changed: bool) {
         let id = self.id_of(usize::from(from));
         let theirs = &self.node.neighbours[usize::from(from)].held;
-        let runs_there = |claim: &&Claim| claim.holder == id && claim.phase == Phase::Runs;
+        let runs_there = |claim: &Claim| claim.holder == id && claim.phase == Phase::Runs;
         let mut found: Vec<(u32, Claim)> = Vec::new();
-        for job in self.node.held.iter().filter(|(_, held)| held.runs()).map(|(job, _)| *job) {
-            found.extend(theirs.get(&job).filter(runs_there).map(|claim| (job, *claim)));
+        for (job, held) in self.node.held.iter() {
+            found.extend(
+                theirs.get(job).filter(|claim| runs_there(claim) && held.runs()).map(|claim| (*job, *claim)),
+            );
         }
         if has_changed {
-            let over = theirs.iter().filter(|(job, _)| self.node.over.contains_key(job));
+            let over = theirs.iter().filter(|(job, _)| self.node.over.contains(job));
             found.extend(over.map(|(job, claim)| (*job, *claim)));
         }
         found.into_iter().for_each(|(job, claim)| self.hear(job, claim, None));
@@ -491,8 +494,9 @@ impl Step<'_> {
             }
         }
         let own = self.node.held.iter().filter(|(job, _)| !self.net.is_host(**job));
-        held.extend(own.map(|(job, holding)| (*job, holding.claim)));
-        let held: Vec<(u32, Claim)> = held.into_iter().collect();
+        let own = own.map(|(job, holding)| (*job, holding.claim));
+        let held = own.merge_join_by(held, |own, other| own.0.cmp(&other.0));
+        let held: Vec<(u32, Claim)> = held.map(EitherOrBoth::into_left).collect();
         let hash = FxBuildHasher.hash_one(&held);
         let has_passed_on = self.has_passed_on(to, depth);
         let neighbour = &mut self.node.neighbours[to];
@@ -629,9 +633,7 @@ impl Step<'_> {
     /// Forgets jobs that ended so long ago that no cut can hide a copy of them any more.
     fn forget_finished(&mut self, reliability: &Reliability) {
         let Some(moment) = self.now.checked_sub(reliability.lease * LEASES_REMEMBERED) else { return };
-        let old: Vec<u32> = self.node.over.iter().filter(|it| *it.1 < moment).map(|it| *it.0).collect();
-        for job in old {
-            self.node.over.remove(&job);
+        while let Some(job) = self.node.over.take_older(moment) {
             self.node.claims.forget(job);
             // The last list of a neighbour that is still gone would bring the job back.
             for neighbour in &mut self.node.neighbours {

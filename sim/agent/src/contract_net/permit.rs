@@ -157,7 +157,7 @@ impl Step<'_> {
         let is_taken = last.is_some_and(|last| last.to != to);
         // It may have permitted another one before it lost its memory.
         let may_have_forgotten = self.node.incarnation > 0 && now < self.node.started + lease;
-        if !is_taken && !may_have_forgotten && !self.node.over.contains_key(&job) {
+        if !is_taken && !may_have_forgotten && !self.node.over.contains(&job) {
             let asked = last.map_or(sent, |last| last.asked.max(sent));
             self.node.permits.insert(job, Grant { to, asked, until: now + lease });
             self.post(from, Some(back), job, attempt, Content::Permit(sent));

@@ -278,7 +278,7 @@ impl Step<'_> {
     ) {
         let (now, id) = (self.now, self.node.id);
         let claim = Claim { version, phase: Phase::Waits, born: version, holder: id };
-        if self.node.over.contains_key(&job) {
+        if self.node.over.contains(&job) {
             let claim = Claim { phase: Phase::Done, ..claim };
             return self.post(from, Some(back), job, version, Content::Accepted(claim, None));
         }

@@ -305,7 +305,7 @@ impl Step<'_> {
     /// Remembers that a job is over.
     pub fn end(&mut self, job: u32) {
         if self.net.has_outages() && !self.net.is_host(job) {
-            self.node.over.entry(job).or_insert(self.now);
+            self.node.over.insert(job, self.now);
         }
     }
 }
