@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use huddle_problem::model::{Components, Container, ContainerId, Instance, LinkId};
 use huddle_problem::plan::{Nanos, Plan};
+use rustc_hash::FxHashMap;
 
 use super::outages::Outages;
 
@@ -42,9 +43,9 @@ pub enum Step {
 pub struct FaultTimeline {
     pub(super) steps: Vec<NodeStep>,
     pub(super) absent: BTreeSet<ContainerId>,
-    pub(super) nodes: BTreeMap<ContainerId, Outages>,
+    pub(super) nodes: FxHashMap<ContainerId, Outages>,
     /// By the lower of the two directed links of a pair.
-    pub(super) links: BTreeMap<LinkId, Outages>,
+    pub(super) links: FxHashMap<LinkId, Outages>,
     pub(super) problems: Vec<Arc<Instance>>,
     /// When each problem after the first began.
     pub(super) changes: Vec<Nanos>,
