@@ -105,7 +105,7 @@ impl Bids {
         let known = &mut known[scorer.alike(kind)];
         let nodes = states.len();
         (*next..nodes).chain(0..*next).filter_map(move |node| {
-            *next = (node + 1) % nodes;
+            *next = node + 1;
             let (id, state) = (ContainerId::at(node), states[node] as usize);
             if !is_up[node] || known[state] == Some(None) || !scorer.may_run(kind, 0, id) {
                 return None;
