@@ -10,6 +10,7 @@ use huddle_problem::plan::{MILLISECOND, Nanos, SECOND};
 use huddle_profile::perf::Trace;
 use huddle_profile::{Profile, ROWS};
 use huddle_record::{PlacedSummary, Recording, Summary};
+use itertools::Itertools;
 use serde::Serialize;
 
 use super::{Sheet, composed};
@@ -180,12 +181,15 @@ fn column(length: Nanos, is_run: bool, period: Option<Nanos>) -> Nanos {
 impl View {
     fn of(shown: &Shown<'_>, column: Nanos, columns: u64) -> Self {
         let profile = shown.profile;
-        let mut kept = heaviest(profile, STACKS_MAX);
-        let mut entries = entries(profile, &kept, column);
-        while entries.len() > ENTRIES_MAX && kept.len() > 3 {
-            kept = heaviest(profile, kept.len() / 4);
-            entries = self::entries(profile, &kept, column);
-        }
+        let mut heaviest = heaviest(profile);
+        let (kept, entries) = loop {
+            // The new positions count from 1.
+            let kept: BTreeMap<u32, u32> = heaviest.iter().copied().sorted().zip(1..).collect();
+            match entries(profile, &kept, column) {
+                Some(entries) => break (kept, entries),
+                None => heaviest.truncate(kept.len() / 4),
+            }
+        };
         let mut view = Self {
             name: shown.name.clone(),
             unit: shown.unit.clone(),
@@ -223,9 +227,8 @@ impl View {
     }
 }
 
-/// The stacks with the most weight, each with its new position, from 1. No stack is kept without its callers, which weigh at least as much,
-/// and stand before it.
-fn heaviest(profile: &Profile, most: usize) -> BTreeMap<u32, u32> {
+/// The stacks with the most weight, the heaviest first. Each comes after its callers, which weigh at least as much.
+fn heaviest(profile: &Profile) -> Vec<u32> {
     let stacks = profile.stacks();
     let mut weights = vec![0_u128; stacks.len()];
     for sample in profile.samples() {
@@ -236,15 +239,13 @@ fn heaviest(profile: &Profile, most: usize) -> BTreeMap<u32, u32> {
             weights[caller as usize] += weights[position];
         }
     }
-    let mut kept: Vec<u32> = (0..stacks.len() as u32).collect();
-    kept.sort_by_key(|stack| (Reverse(weights[*stack as usize]), *stack));
-    kept.truncate(most);
-    kept.sort_unstable();
-    kept.into_iter().zip(1..).collect()
+    let rank = |stack: &u32| (Reverse(weights[*stack as usize]), *stack);
+    (0..stacks.len() as u32).k_smallest_by_key(STACKS_MAX, rank).collect()
 }
 
 /// Weights of samples by cell and stack, in that order. Samples of stacks that are not kept count for the nearest caller that is.
-fn entries(profile: &Profile, kept: &BTreeMap<u32, u32>, column: Nanos) -> BTreeMap<(u64, u32), u64> {
+/// `None` if there are more than [`ENTRIES_MAX`], and fewer stacks could be kept.
+fn entries(profile: &Profile, kept: &BTreeMap<u32, u32>, column: Nanos) -> Option<BTreeMap<(u64, u32), u64>> {
     let mut shown: Vec<u32> = Vec::with_capacity(profile.stacks().len());
     for (position, stack) in profile.stacks().iter().enumerate() {
         let caller = stack.caller.map_or(0, |caller| shown[caller as usize]);
@@ -256,8 +257,11 @@ fn entries(profile: &Profile, kept: &BTreeMap<u32, u32>, column: Nanos) -> BTree
         let at = (since * u128::from(ROWS) / u128::from(column)) as u64;
         let sum: &mut u64 = entries.entry((at, shown[sample.stack as usize])).or_default();
         *sum = sum.saturating_add(sample.weight);
+        if entries.len() > ENTRIES_MAX && kept.len() > 3 {
+            return None;
+        }
     }
-    entries
+    Some(entries)
 }
 
 #[cfg(test)]
