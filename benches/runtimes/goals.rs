@@ -17,13 +17,13 @@ use super::{floor, problem};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
-/// A command of `huddle` that has a goal.
+/// A command of `huddle` that is timed.
 struct Work {
     name: &'static str,
     /// The scenario, and then options.
     words: &'static str,
     unit: Unit,
-    goal: f64,
+    goal: Option<f64>,
     has_floor: bool,
     /// A virtual machine may have given unused memory back to its host. So large work runs once before it is measured.
     is_large: bool,
@@ -42,7 +42,7 @@ const GPU_CLUSTER: Work = Work {
     name: "the GPU cluster by bidding",
     words: "scenarios/gpu-cluster.yaml",
     unit: Unit::MicrosecondsPerMessage,
-    goal: 0.4,
+    goal: Some(0.4),
     has_floor: true,
     is_large: false,
 };
@@ -51,7 +51,7 @@ const MILLION: Work = Work {
     name: "a million nodes agree on one request, one thread",
     words: "benches/million.yaml --threads 1",
     unit: Unit::Seconds,
-    goal: 2.5,
+    goal: Some(2.5),
     has_floor: true,
     is_large: true,
 };
@@ -60,7 +60,7 @@ const CENTRAL: Work = Work {
     name: "`central`, 100,000 jobs on 10,000 nodes",
     words: "benches/jobs.yaml",
     unit: Unit::Seconds,
-    goal: 1.0,
+    goal: Some(1.0),
     has_floor: false,
     is_large: false,
 };
@@ -69,7 +69,7 @@ const PROCESSES: Work = Work {
     name: "two processes, one request on 300,000 nodes",
     words: "scenarios/ten-thousand.yaml --set container.generate.nodes=300000 --set expect={}",
     unit: Unit::OfTwoThreads,
-    goal: 0.9,
+    goal: Some(0.9),
     has_floor: false,
     is_large: true,
 };
@@ -78,15 +78,26 @@ const RING: Work = Work {
     name: "`huddle check`, a ring of 17 nodes",
     words: "benches/check.yaml --links fifo",
     unit: Unit::ThousandStatesPerSecond,
-    goal: 500.0,
+    goal: Some(500.0),
     has_floor: false,
     is_large: false,
 };
 
-const WORK: [Work; 8] = [
+const WORK: [Work; 9] = [
     GPU_CLUSTER,
+    Work {
+        name: "the same, with a third of it cut off for 30 s",
+        words: r#"scenarios/gpu-cluster.yaml --set expect={} --set events=[{"at":"30s","partition":{"model":"T4"},"lasts":"30s"}]"#,
+        goal: None,
+        ..GPU_CLUSTER
+    },
     MILLION,
-    Work { name: "the same on two threads", words: "benches/million.yaml --threads 2", goal: 1.4, ..MILLION },
+    Work {
+        name: "the same on two threads",
+        words: "benches/million.yaml --threads 2",
+        goal: Some(1.4),
+        ..MILLION
+    },
     CENTRAL,
     PROCESSES,
     Work {
@@ -278,15 +289,15 @@ fn goals(rounds: &[Round], has_before: bool) -> Section {
         let own = Spread::of(rounds.iter().map(|round| round.figures[position].own));
         let median = own.map_or(f64::NAN, |spread| spread.median);
         let (sign, is_reached) = match work.unit {
-            Unit::MicrosecondsPerMessage | Unit::Seconds => ("≤", median <= work.goal),
-            Unit::OfTwoThreads | Unit::ThousandStatesPerSecond => ("≥", median >= work.goal),
+            Unit::MicrosecondsPerMessage | Unit::Seconds => ("≤", work.goal.map(|goal| median <= goal)),
+            Unit::OfTwoThreads | Unit::ThousandStatesPerSecond => ("≥", work.goal.map(|goal| median >= goal)),
         };
         let row = [
             work.name.to_owned(),
             work.unit.name().to_owned(),
             told(|figures| Some(figures.own)),
-            format!("{sign} {}", work.goal),
-            if is_reached { "yes" } else { "no" }.to_owned(),
+            work.goal.map_or("–".to_owned(), |goal| format!("{sign} {goal}")),
+            is_reached.map_or("–", |is_reached| if is_reached { "yes" } else { "no" }).to_owned(),
             told(|figures| figures.floors),
             told(|figures| Some(figures.before?.0)),
             told(|figures| Some(figures.before?.1)),
