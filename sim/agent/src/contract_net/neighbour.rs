@@ -16,7 +16,6 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, below, draw};
-use itertools::{EitherOrBoth, Itertools};
 use rustc_hash::{FxBuildHasher, FxHashSet, FxHasher};
 use serde::{Deserialize, Serialize};
 use smallvec::{SmallVec, smallvec};
@@ -458,12 +457,10 @@ impl Step<'_> {
     fn compare_jobs(&mut self, from: u16, has_changed: bool) {
         let id = self.id_of(usize::from(from));
         let theirs = &self.node.neighbours[usize::from(from)].held;
-        let runs_there = |claim: &Claim| claim.holder == id && claim.phase == Phase::Runs;
+        let runs_there = |claim: &&Claim| claim.holder == id && claim.phase == Phase::Runs;
         let mut found: Vec<(u32, Claim)> = Vec::new();
-        for (job, held) in self.node.held.iter() {
-            found.extend(
-                theirs.get(job).filter(|claim| runs_there(claim) && held.runs()).map(|claim| (*job, *claim)),
-            );
+        for job in self.node.held.iter().filter(|(_, held)| held.runs()).map(|(job, _)| *job) {
+            found.extend(theirs.get(&job).filter(runs_there).map(|claim| (job, *claim)));
         }
         if has_changed {
             let over = theirs.iter().filter(|(job, _)| self.node.over.contains(job));
@@ -494,9 +491,8 @@ impl Step<'_> {
             }
         }
         let own = self.node.held.iter().filter(|(job, _)| !self.net.is_host(**job));
-        let own = own.map(|(job, holding)| (*job, holding.claim));
-        let held = own.merge_join_by(held, |own, other| own.0.cmp(&other.0));
-        let held: Vec<(u32, Claim)> = held.map(EitherOrBoth::into_left).collect();
+        held.extend(own.map(|(job, holding)| (*job, holding.claim)));
+        let held: Vec<(u32, Claim)> = held.into_iter().collect();
         let hash = FxBuildHasher.hash_one(&held);
         let has_passed_on = self.has_passed_on(to, depth);
         let neighbour = &mut self.node.neighbours[to];
