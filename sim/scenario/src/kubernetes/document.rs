@@ -158,17 +158,29 @@ fn in_json(text: &str) -> Option<Vec<Document<'_>>> {
         },
         None => TextPosition { column: place.column + text.chars().count(), ..place },
     };
-    let start = pattern(r#"^\{\s*"apiVersion":\s*"v1",\s*"items":\s*\["#);
-    let end = pattern(r#"^\]\s*,\s*"kind":\s*"List"\s*(,\s*"metadata":\s*\{[^{}]*\}\s*)?\}"#);
+    // How a list starts and ends. `kubectl` sorts the keys, but most scripts write `kind` before `items`.
+    let lists = [
+        [
+            r#"^\{\s*"apiVersion":\s*"v1",\s*"items":\s*\["#,
+            r#"^\]\s*,\s*"kind":\s*"List"\s*(,\s*"metadata":\s*\{[^{}]*\}\s*)?\}"#,
+        ],
+        [r#"^\{\s*"apiVersion":\s*"v1",\s*"kind":\s*"List",\s*"items":\s*\["#, r"^\]\s*\}"],
+    ];
+    let lists = lists.map(|list| list.map(pattern));
     let (mut documents, mut place, mut uncounted) = (Vec::new(), TextPosition { line: 1, column: 1 }, text);
-    let (mut rest, mut is_in_list) = (text, false);
+    let (mut rest, mut end) = (text, None::<&Regex>);
     loop {
-        rest = rest.trim_start_matches(|letter: char| letter == ',' && is_in_list || letter.is_whitespace());
+        rest =
+            rest.trim_start_matches(|letter: char| letter == ',' && end.is_some() || letter.is_whitespace());
         if rest.is_empty() {
-            return (!is_in_list).then_some(documents);
+            return end.is_none().then_some(documents);
         }
-        if let Some(found) = if is_in_list { &end } else { &start }.find(rest) {
-            (rest, is_in_list) = (&rest[found.end()..], !is_in_list);
+        let bracket = match end {
+            Some(end) => end.find(rest).map(|found| (found, None)),
+            None => lists.iter().find_map(|[start, end]| Some((start.find(rest)?, Some(end)))),
+        };
+        if let Some((found, next)) = bracket {
+            (rest, end) = (&rest[found.end()..], next);
             continue;
         }
         place = after(place, &uncounted[..uncounted.len() - rest.len()]);
@@ -262,5 +274,20 @@ impl<'n> Deserializer<'n> for Located<'n> {
         <V: Visitor<'n>>
         i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 f32 f64 char str string bytes byte_buf unit unit_struct seq tuple
         newtype_struct tuple_struct map struct enum identifier
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_list_is_read_without_a_tree_if_its_kind_comes_before_or_after_its_items() {
+        let [kind, items] = [r#""kind": "List""#, r#""items": [{"kind": "Node"}, {"kind": "Pod"}]"#];
+        let objects = |keys: &[&str]| {
+            in_json(&format!(r#"{{"apiVersion": "v1", {}}}"#, keys.join(", "))).map(|all| all.len())
+        };
+        assert_eq!([objects(&[kind, items]), objects(&[items, kind])], [Some(2); 2]);
+        assert_eq!([objects(&[items]), objects(&[kind, items, kind])], [None; 2]);
     }
 }
