@@ -93,93 +93,45 @@ pub fn is_meant(plan: &Plan) -> bool {
 /// # Panics
 /// When the plan has no workload.
 pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
-    let workload = plan.workload().expect("the plan has a workload");
-    let container = &plan.instance.container;
-    let counted = workload.with_counts();
-    let empty = empty_rooms(&counted, container);
-    let schedule = plan.needs_resilience().then(|| FaultTimeline::new(plan, seed)).transpose()?;
-    let jobs = workload.jobs(container, seed);
-    let scorer = Scorer::new(&counted, &plan.instance, seed);
-    let settled: FxHashMap<u32, Place> = settled(&counted, &jobs, container, &scorer).collect();
-    let mut rooms = empty.clone();
-    let mut tallies = scorer.affinities().tallies();
-    for (job, place) in &settled {
-        let kind = jobs[*job as usize].kind as usize;
-        rooms[place.node.index()].take_held(&counted.kinds[kind].demands[0], &place.held);
-        scorer.affinities().count(&mut tallies, kind, place.node, true);
-    }
-    let is_up = |node| schedule.as_ref().is_none_or(|schedule| schedule.is_present_at_start(node));
-    let frameworks = Frameworks::new(plan, seed, None, schedule.as_ref());
-    let schedulers = frameworks.all.iter().enumerate();
-    let schedulers = schedulers.map(|(number, framework)| {
-        is_up(framework.entry).then(|| Scheduler::new(&frameworks, number, 0, true))
-    });
-    let bids = Bids::new(&scorer, workload.kinds.len(), &rooms);
-    let mut central = Central {
-        workload: &counted,
-        seed,
-        instance: Arc::clone(&plan.instance),
-        scorer,
-        shapes: workload.kinds.iter().map(Shape::of).collect(),
-        job_tracker: JobTracker::new(workload, container, &jobs),
-        is_up: container.nodes().map(is_up).collect(),
-        steps: schedule
-            .as_ref()
-            .map(|schedule| schedule.steps().iter().copied().collect())
-            .unwrap_or_default(),
-        problems: schedule.as_ref().map(|schedule| schedule.problems().to_vec()).unwrap_or_default(),
-        problem: 0,
-        rooms,
-        settled,
-        empty,
-        bids,
-        fit_if_empty: vec![None; workload.kinds.len()],
-        tallies,
-        tenants: vec![Vec::new(); container.len()],
-        running: vec![0; workload.kinds.len()],
-        refusals: vec![None; workload.kinds.len()],
-        ends: BinaryHeap::new(),
-        waiting: BTreeMap::new(),
-        lines: waiting::lines(&counted),
-        aside: Vec::new(),
-        queue: Queue::new(workload.kinds.len()),
-        next_in_queue: None,
-        evicted: Vec::new(),
-        searches_cut_short: 0,
-        framework_tracker: FrameworkTracker::new(&frameworks, schedule.as_ref()),
-        schedulers: schedulers.collect(),
-        wakes: vec![Some(0); frameworks.all.len()],
-        frameworks,
-    };
-    let verdict = central.place_all(plan.run.until.time, control);
-    control.end_jobs(|| central.job_tracker.glimpse());
-    central.explain_waiting();
-    let Central { job_tracker, mut rooms, searches_cut_short, framework_tracker, refusals, .. } = central;
-    rooms.iter_mut().for_each(|room| room.truncate(workload.resources.len()));
-    let found = job_tracker.finish();
-    let frameworks = framework_tracker.close(found.ended_at);
-    let jobs = JobsOutcome { rooms, searches_cut_short, frameworks, refusals, ..found };
-    Ok(Outcome {
-        verdict,
-        partial: control.is_cancelled(),
-        ended_at: jobs.ended_at,
-        messages: 0,
-        delivered: 0,
-        lost: 0,
-        doubled: 0,
-        bytes: 0,
-        placed: Placed::Jobs(Box::new(jobs)),
-        bytes_per_node: 0.0,
-        notices: Vec::new(),
-    })
+    Ok(Central::new(plan, seed)?.finish(plan.run.until.time, control))
 }
 
-struct Central<'p> {
-    workload: &'p Arc<Workload>,
+/// A run in which nothing more happens by itself. It can go on many times, each time without other nodes.
+pub struct Snapshot(Central);
+
+impl Snapshot {
+    /// Places the jobs of a plan as [`run`] does, but without a time limit.
+    ///
+    /// # Errors
+    /// As [`run`].
+    ///
+    /// # Panics
+    /// When the plan has no workload.
+    pub fn new(plan: &Plan, seed: u64, control: &Control) -> io::Result<Self> {
+        let mut central = Central::new(plan, seed)?;
+        central.place_all(Nanos::MAX, control);
+        Ok(Self(central))
+    }
+
+    /// The outcome of the whole run if these nodes crash at a moment after its last event.
+    pub fn without(&self, nodes: &[ContainerId], at: Nanos, control: &Control) -> Outcome {
+        let mut central = self.0.clone();
+        central.steps.extend(nodes.iter().map(|&node| NodeStep {
+            at,
+            node,
+            step: Step::Down { leaves: false },
+        }));
+        central.finish(Nanos::MAX, control)
+    }
+}
+
+#[derive(Clone)]
+struct Central {
+    workload: Arc<Workload>,
     seed: u64,
     instance: Arc<Instance>,
-    scorer: Scorer,
-    shapes: Vec<Shape>,
+    scorer: Arc<Scorer>,
+    shapes: Arc<[Shape]>,
     job_tracker: JobTracker,
     /// What nodes have free now, and what they have when nothing runs.
     rooms: Vec<Room>,
@@ -225,11 +177,97 @@ struct Central<'p> {
     framework_tracker: FrameworkTracker,
 }
 
-impl Central<'_> {
+impl Central {
+    fn new(plan: &Plan, seed: u64) -> io::Result<Self> {
+        let workload = plan.workload().expect("the plan has a workload");
+        let container = &plan.instance.container;
+        let counted = workload.with_counts();
+        let empty = empty_rooms(&counted, container);
+        let schedule = plan.needs_resilience().then(|| FaultTimeline::new(plan, seed)).transpose()?;
+        let jobs = workload.jobs(container, seed);
+        let scorer = Scorer::new(&counted, &plan.instance, seed);
+        let settled: FxHashMap<u32, Place> = settled(&counted, &jobs, container, &scorer).collect();
+        let mut rooms = empty.clone();
+        let mut tallies = scorer.affinities().tallies();
+        for (job, place) in &settled {
+            let kind = jobs[*job as usize].kind as usize;
+            rooms[place.node.index()].take_held(&counted.kinds[kind].demands[0], &place.held);
+            scorer.affinities().count(&mut tallies, kind, place.node, true);
+        }
+        let is_up = |node| schedule.as_ref().is_none_or(|schedule| schedule.is_present_at_start(node));
+        let frameworks = Frameworks::new(plan, seed, None, schedule.as_ref());
+        let schedulers = frameworks.all.iter().enumerate();
+        let schedulers = schedulers.map(|(number, framework)| {
+            is_up(framework.entry).then(|| Scheduler::new(&frameworks, number, 0, true))
+        });
+        let bids = Bids::new(&scorer, workload.kinds.len(), &rooms);
+        Ok(Self {
+            seed,
+            instance: Arc::clone(&plan.instance),
+            scorer: scorer.into(),
+            shapes: workload.kinds.iter().map(Shape::of).collect(),
+            job_tracker: JobTracker::new(workload, container, &jobs),
+            is_up: container.nodes().map(is_up).collect(),
+            steps: schedule
+                .as_ref()
+                .map(|schedule| schedule.steps().iter().copied().collect())
+                .unwrap_or_default(),
+            problems: schedule.as_ref().map(|schedule| schedule.problems().to_vec()).unwrap_or_default(),
+            problem: 0,
+            rooms,
+            settled,
+            empty,
+            bids,
+            fit_if_empty: vec![None; workload.kinds.len()],
+            tallies,
+            tenants: vec![Vec::new(); container.len()],
+            running: vec![0; workload.kinds.len()],
+            refusals: vec![None; workload.kinds.len()],
+            ends: BinaryHeap::new(),
+            waiting: BTreeMap::new(),
+            lines: waiting::lines(&counted),
+            aside: Vec::new(),
+            queue: Queue::new(workload.kinds.len()),
+            next_in_queue: None,
+            evicted: Vec::new(),
+            searches_cut_short: 0,
+            framework_tracker: FrameworkTracker::new(&frameworks, schedule.as_ref()),
+            schedulers: schedulers.collect(),
+            wakes: vec![Some(0); frameworks.all.len()],
+            frameworks,
+            workload: counted,
+        })
+    }
+
+    /// Runs to the end.
+    fn finish(mut self, until: Nanos, control: &Control) -> Outcome {
+        let verdict = self.place_all(until, control);
+        control.end_jobs(|| self.job_tracker.glimpse());
+        self.explain_waiting();
+        let Self { job_tracker, mut rooms, searches_cut_short, framework_tracker, refusals, .. } = self;
+        rooms.iter_mut().for_each(|room| room.truncate(job_tracker.load.allocated.len()));
+        let found = job_tracker.finish();
+        let frameworks = framework_tracker.close(found.ended_at);
+        let jobs = JobsOutcome { rooms, searches_cut_short, frameworks, refusals, ..found };
+        Outcome {
+            verdict,
+            partial: control.is_cancelled(),
+            ended_at: jobs.ended_at,
+            messages: 0,
+            delivered: 0,
+            lost: 0,
+            doubled: 0,
+            bytes: 0,
+            placed: Placed::Jobs(Box::new(jobs)),
+            bytes_per_node: 0.0,
+            notices: Vec::new(),
+        }
+    }
+
     /// Lets jobs arrive and leave until nothing more happens, or the time is over.
     fn place_all(&mut self, until: Nanos, control: &Control) -> Verdict {
         const JOBS_PER_REPORT: usize = 256;
-        let mut next = 0;
+        let mut next = self.job_tracker.load.arrived as usize;
         loop {
             let arrival = self.job_tracker.jobs.get(next).map(|record| record.job.arrives);
             let arrival = arrival.filter(|_| self.schedulers.is_empty());
@@ -330,7 +368,7 @@ impl Central<'_> {
             rooms: &self.rooms,
             is_up: &|node| self.is_up[node.index()],
         };
-        let refusal = Refusal::new(self.workload, &self.scorer, kind, &nodes, &self.tallies[kind]);
+        let refusal = Refusal::new(&self.workload, &self.scorer, kind, &nodes, &self.tallies[kind]);
         let is_behind = waits && self.first().is_some_and(|first| self.kind_of(first as usize) != kind);
         let has_tasks = self.workload.kinds[kind].demands.len() > 1;
         match has_tasks.then(|| self.search(0, kind, &self.rooms, &self.is_up)) {
@@ -547,7 +585,7 @@ impl Central<'_> {
     fn adopt(&mut self, problem: u32) {
         if std::mem::replace(&mut self.problem, problem) != problem {
             self.instance = Arc::clone(&self.problems[problem as usize]);
-            self.scorer = Scorer::new(self.workload, &self.instance, self.seed);
+            self.scorer = Scorer::new(&self.workload, &self.instance, self.seed).into();
             self.bids.forget(&self.scorer, &self.rooms);
             self.tallies = self.scorer.affinities().tallies();
             for (node, tenants) in self.tenants.iter().enumerate() {
@@ -615,9 +653,11 @@ impl Central<'_> {
             let node = match affinities.is_plain(kind) && most == nodes {
                 true => self.bids.best_node(&self.scorer, (job, kind), &self.rooms, &self.is_up, ties)?,
                 false => {
-                    let bids = self.bids.in_turn(&self.scorer, job, kind, &self.rooms, &self.is_up);
                     let is_up = |node: ContainerId| self.is_up[node.index()];
-                    affinities.best(kind, bids, &self.tallies[kind], is_up, most, ties)?
+                    let view = affinities.view(kind, &self.tallies[kind], is_up);
+                    let open =
+                        self.bids.in_turn(&self.scorer, (job, kind), &self.rooms, &self.is_up, &view, most);
+                    affinities.best(kind, &view, is_up, open, ties)?
                 }
             };
             return Some(vec![self.take(kind, node)]);

@@ -23,6 +23,7 @@ pub trait State: Clone + PartialEq {
 type Sample<T> = (T, Vec<u128>);
 
 /// States over time.
+#[derive(Clone)]
 pub struct Course<T> {
     /// The first state, and the last one of each span of time with a change.
     samples: Vec<Sample<T>>,

@@ -18,6 +18,7 @@ use crate::course::{Course, State};
 use crate::faults::{FaultTimeline, NodeStep, Step};
 use crate::follow::{JobsGlimpse, Move};
 
+#[derive(Clone)]
 pub struct JobTracker {
     workload: Arc<Workload>,
     pub jobs: Vec<JobRecord>,
@@ -42,6 +43,7 @@ pub struct JobTracker {
 }
 
 /// What is needed in runs with faults.
+#[derive(Clone)]
 struct Faults {
     /// When nodes get other amounts: those of the problem at this position.
     changes: VecDeque<(Nanos, ContainerId, u32)>,

@@ -3,7 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use huddle_sim::plan::SECOND;
 use huddle_sim::record::Summary;
+use huddle_sim::runtime::Control;
+use huddle_sim::runtime::central::{self, Snapshot};
 use huddle_sim::scenario::{Overrides, load_text};
 use huddle_sim::workload::outcome::JobState;
 
@@ -35,6 +38,28 @@ fn run(text: &str) -> (Summary, Vec<String>) {
         state => state.name().to_owned(),
     });
     (summary, jobs.collect())
+}
+
+#[test]
+fn a_snapshot_that_loses_nodes_ends_as_a_whole_run_in_which_they_crash() -> std::io::Result<()> {
+    let jobs = "low: {demand: {cpu: 1}, replicas: 4, running: [a]}, apart: {demand: {cpu: 1}, replicas: 3, where: [{diff: {}}]}, \
+                high: {demand: {cpu: 3}, priority: 5}";
+    for when_full in ["refuse", "wait", "wait, overtaking: true"] {
+        let plan = |events: &str| plan_of_text("small", &scenario([4, 5], when_full, jobs, events));
+        let (quiet, control) = (plan(""), Control::default());
+        let snapshot = Snapshot::new(&quiet, 1, &control)?;
+        for names in [&["a"][..], &["b", "a"], &["b"]] {
+            let events = Vec::from_iter(names.iter().map(|name| format!("{{at: 60s, crash: {name}}}")));
+            let whole = central::run(&plan(&events.join(", ")), 1, &control)?;
+            assert!(!whole.jobs().interrupted.is_empty());
+            let nodes = Vec::from_iter(names.iter().filter_map(|name| quiet.instance.container.find(name)));
+            assert_eq!(
+                format!("{:?}", snapshot.without(&nodes, 60 * SECOND, &control)),
+                format!("{whole:?}")
+            );
+        }
+    }
+    Ok(())
 }
 
 #[test]

@@ -874,7 +874,9 @@ impl Server {
             };
             let nodes = net.container(problem).nodes();
             let bids = nodes.filter(|node| is_there(*node) && scorer.may_run(kind, 0, *node)).filter_map(bid);
-            affinities.best(kind, bids, &tally, is_there, usize::MAX, Ties::default())
+            let view = affinities.view(kind, &tally, is_there);
+            let open = bids.filter(|(node, _)| view.is_open(*node)).collect();
+            affinities.best(kind, &view, is_there, open, Ties::default())
         };
         // A node of which a new leader has not heard may be down, or may never have joined.
         let has_unheard = || self.views.iter().any(|view| view.is_ready() && view.reported == 0);

@@ -80,6 +80,8 @@ pub struct View<'a> {
     counts: Vec<Vec<u32>>,
     /// What each condition allows: the most jobs that a place may have before, or the fewest.
     gates: Vec<u32>,
+    /// Whether no condition is hard, as for most pods.
+    is_soft: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -237,22 +239,20 @@ impl Affinities {
         if self.has_points { points::most_compared(nodes) } else { nodes }
     }
 
-    /// The best node for a job of one task, of the first `most` that bid and that the conditions allow. `is_there` leaves out nodes that are gone,
-    /// which count for no `spread`.
+    /// The best node for a job of one task, given the bids of nodes that are [open](View::is_open) to it. `is_there` leaves out nodes that are
+    /// gone, which count for no `spread`.
     pub fn best(
         &self,
         kind: usize,
-        bids: impl Iterator<Item = (ContainerId, Credits)>,
-        tally: &Tally,
+        view: &View,
         is_there: impl Fn(ContainerId) -> bool,
-        most: usize,
+        mut open: Vec<(ContainerId, Credits)>,
         ties: Ties,
     ) -> Option<ContainerId> {
-        let view = self.view(kind, tally, &is_there);
-        let mut open = bids.filter(|(node, _)| view.closed_by(*node).is_none()).take(most).collect();
-        self.add_wishes(kind, &view, is_there, &mut open);
-        let bids = open.into_iter().map(|(node, credits)| (credits, ties.rank(node)));
-        bids.max().map(|(_, (_, Reverse(node)))| node)
+        self.add_wishes(kind, view, is_there, &mut open);
+        let highest = open.iter().map(|(_, credits)| *credits).max()?;
+        let best = open.into_iter().filter(|(_, credits)| *credits == highest);
+        best.map(|(node, _)| node).max_by_key(|node| ties.rank(*node))
     }
 
     /// Adds to the bids of the nodes that may take a job what its soft conditions make them worth. Drops those that are then out of range.
@@ -301,11 +301,18 @@ impl Affinities {
             }
         };
         let gates = affinities.iter().zip(&counts).map(gate).collect();
-        View { affinities, counts, gates }
+        let is_soft = affinities.iter().all(|affinity| affinity.enforce != Enforce::Hard);
+        View { affinities, counts, gates, is_soft }
     }
 }
 
 impl View<'_> {
+    /// Whether no condition keeps a job off a node.
+    #[inline]
+    pub fn is_open(&self, node: ContainerId) -> bool {
+        self.is_soft || self.closed_by(node).is_none()
+    }
+
     /// The position of the first condition that keeps a job off a node.
     pub fn closed_by(&self, node: ContainerId) -> Option<usize> {
         (0..self.affinities.len()).find(|position| self.closes(*position, node))

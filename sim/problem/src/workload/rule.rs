@@ -161,6 +161,11 @@ impl Scorer {
         self.may_run[kind][task].as_ref().is_none_or(|nodes| nodes[node.index()])
     }
 
+    /// [`may_run`](Self::may_run) for the first task of a kind on each node; `None` if it may run on all.
+    pub fn allowed(&self, kind: usize) -> Option<&[bool]> {
+        self.may_run[kind][0].as_deref()
+    }
+
     /// A kind, with the places that its conditions count on these nodes.
     pub(super) fn kind(&self, kind: usize) -> &super::Kind {
         &self.workload.kinds[kind]
@@ -178,8 +183,10 @@ impl Scorer {
 
     /// For each node, the number of its class. Nodes of one class bid the same if they have the same room.
     pub fn classes(&self) -> Vec<u32> {
+        // Thousands of kinds share a few sets of nodes.
+        let sets = IndexSet::<_>::from_iter(self.may_run.iter().flatten().flatten());
         let key = |node: usize| -> Vec<u64> {
-            let runs = self.may_run.iter().flatten().flatten().map(|nodes| u64::from(nodes[node]));
+            let runs = sets.iter().map(|nodes| u64::from(nodes[node]));
             let worth = self.worth.iter().flatten().flatten().map(|nodes| nodes[node].to_bits());
             let others = match &self.workload.rule {
                 Rule::Random => vec![node as u64],
@@ -266,7 +273,10 @@ impl Scorer {
             return with_wishes(fragments.credits(node, room, after));
         }
         let mut after = room.clone();
-        self.take_all(kind, tasks, node, &mut after)?;
+        match tasks {
+            [task] => _ = self.take(kind, *task, node, &mut after),
+            _ => _ = self.take_all(kind, tasks, node, &mut after)?,
+        }
         let credits = match &self.workload.rule {
             Rule::Random => random(),
             Rule::BestFit => {

@@ -33,7 +33,7 @@ struct Reservation {
     is_up: Vec<bool>,
 }
 
-impl Central<'_> {
+impl Central {
     /// Starts all waiting jobs that do not delay the first one.
     pub(super) fn backfill(&mut self) {
         let has_others = || self.waiting.values().flatten().nth(1).is_some();
@@ -46,7 +46,8 @@ impl Central<'_> {
         let (mut reservation, can_start) = self.reservation(first);
         let is_up = std::mem::take(&mut reservation.is_up);
         // Jobs that the first one needs nearby must start, and so must all others if nothing else will make way for it.
-        let needed: Vec<u32> = needed_nearby(self.workload, self.kind_of(first)).flatten().copied().collect();
+        let needed: Vec<u32> =
+            needed_nearby(&self.workload, self.kind_of(first)).flatten().copied().collect();
         let keeps_away = reservation.at < Nanos::MAX && self.has_neighbours(self.kind_of(first));
         // Which node it will get is not known if it waits for a label.
         let needs_label = !can_start

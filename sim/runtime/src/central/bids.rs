@@ -6,11 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::model::{ContainerId, Credits};
 use huddle_problem::random::below;
-use huddle_problem::workload::affinity::Ties;
+use huddle_problem::workload::affinity::{Ties, View};
 use huddle_problem::workload::{Room, Scorer};
 use rustc_hash::FxHashMap;
 
 /// Bids by kind and state.
+#[derive(Clone)]
 pub(super) struct Bids {
     /// For each node, its class: see [`Scorer::classes`].
     classes: Vec<u32>,
@@ -91,28 +92,37 @@ impl Bids {
         self.shared.resize(self.numbers.len(), None);
     }
 
-    /// What nodes bid for the only task of a job, if they are up, may run it, and have room; from the node on at which the last call stopped.
+    /// The first `most` bids for the only task of a job, from nodes that are up and open to it. It goes on where the last call stopped.
     pub fn in_turn(
         &mut self,
         scorer: &Scorer,
-        job: usize,
-        kind: usize,
+        (job, kind): (usize, usize),
         rooms: &[Room],
         is_up: &[bool],
-    ) -> impl Iterator<Item = (ContainerId, Credits)> {
+        view: &View,
+        most: usize,
+    ) -> Vec<(ContainerId, Credits)> {
         self.prepare(scorer, kind, rooms);
         let Self { states, shared, known, next, .. } = self;
-        let known = &mut known[scorer.alike(kind)];
-        let nodes = states.len();
-        (*next..nodes).chain(0..*next).filter_map(move |node| {
-            *next = node + 1;
+        let (known, states, allowed) =
+            (&mut known[scorer.alike(kind)][..], &states[..], scorer.allowed(kind));
+        let mut bids = Vec::with_capacity(most);
+        for node in (*next..states.len()).chain(0..*next) {
             let (id, state) = (ContainerId::at(node), states[node] as usize);
-            if !is_up[node] || known[state] == Some(None) || !scorer.may_run(kind, 0, id) {
-                return None;
-            }
             let ask = || scorer.bid_again(job, kind, &[0], (id, &mut shared[state]), &rooms[node]);
-            Some((id, (*known[state].get_or_insert_with(ask))?))
-        })
+            if is_up[node]
+                && allowed.is_none_or(|nodes| nodes[node])
+                && let Some(bid) = *known[state].get_or_insert_with(ask)
+                && view.is_open(id)
+            {
+                bids.push((id, bid));
+                if bids.len() == most {
+                    *next = node + 1;
+                    break;
+                }
+            }
+        }
+        bids
     }
 
     /// The node that bids most for the only task of a job.

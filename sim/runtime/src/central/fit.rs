@@ -24,7 +24,7 @@ pub(super) enum Fit {
     Unknown,
 }
 
-impl Central<'_> {
+impl Central {
     /// Whether nodes that have this free could run a job, also if they would rather keep their room for better ones.
     pub(super) fn has_room(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> bool {
         self.fit(job, kind, rooms, is_up) == Fit::Yes
@@ -136,8 +136,8 @@ impl Central<'_> {
         changes.filter(opens).map(|(_, problem)| problem).dedup_by(|one, other| Arc::ptr_eq(one, other)).any(
             |problem| {
                 let (scorer, rooms) = (
-                    Scorer::new(self.workload, problem, self.seed),
-                    empty_rooms(self.workload, &problem.container),
+                    Scorer::new(&self.workload, problem, self.seed),
+                    empty_rooms(&self.workload, &problem.container),
                 );
                 best_of_all((0, number, &self.shapes[number]), &scorer, &problem.container, &rooms, &is_up)
                     .places

@@ -1,6 +1,7 @@
 //! Jobs of a higher priority take the room of others, as in `DefaultPreemption` of the Kubernetes scheduler.
 
 use std::cmp::Reverse;
+use std::sync::Arc;
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Order;
@@ -13,7 +14,7 @@ use super::Central;
 /// of them leaves enough jobs of each kind `available`.
 const CANDIDATES_MIN: usize = 100;
 
-impl Central<'_> {
+impl Central {
     /// Finds the node on which the least important jobs must leave for a job of a higher priority, and lets them. They are placed again later.
     pub(super) fn make_room(&mut self, job: usize, kind: usize) -> Option<Vec<Place>> {
         let is_lower = |(other, running): (usize, &u32)| *running > 0 && self.is_below(other, kind);
@@ -68,7 +69,7 @@ impl Central<'_> {
         });
         // Nobody changes these numbers while a node is looked at.
         let running = std::mem::take(&mut self.running);
-        let workload = self.workload;
+        let workload = &Arc::clone(&self.workload);
         let mut candidate = Candidate { central: self, kind, node };
         let victims = Victims::among(&mut candidate, &lower, workload, |kind| running[kind]);
         self.running = running;
@@ -87,13 +88,13 @@ impl Central<'_> {
 }
 
 /// A node that may have to let jobs go for one of this kind.
-struct Candidate<'c, 'p> {
-    central: &'c mut Central<'p>,
+struct Candidate<'c> {
+    central: &'c mut Central,
     kind: usize,
     node: ContainerId,
 }
 
-impl Tenants for Candidate<'_, '_> {
+impl Tenants for Candidate<'_> {
     fn set_aside(&mut self, job: u32, is_aside: bool) {
         let Self { central, node, .. } = self;
         let record = &central.job_tracker.jobs[job as usize];
@@ -114,7 +115,6 @@ impl Tenants for Candidate<'_, '_> {
             let is_up = |node: ContainerId| central.is_up[node.index()];
             central.scorer.affinities().view(*kind, &central.tallies[*kind], is_up)
         };
-        central.scorer.has_place(*kind, *node, &central.rooms[node.index()])
-            && view().closed_by(*node).is_none()
+        central.scorer.has_place(*kind, *node, &central.rooms[node.index()]) && view().is_open(*node)
     }
 }

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 type Position = (Reverse<i64>, u64);
 
 /// Jobs that wait, by kind. Of a kind that has found no room, none is tried again before something changes for it.
+#[derive(Clone)]
 pub(super) struct Queue {
     kinds: Vec<BTreeMap<Position, u32>>,
     count: usize,

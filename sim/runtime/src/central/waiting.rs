@@ -42,7 +42,7 @@ pub(super) fn needed_nearby(workload: &Workload, kind: usize) -> impl Iterator<I
     workload.kinds[kind].needs_nearby().filter(move |kinds| !kinds.contains(&(kind as u32)))
 }
 
-impl Central<'_> {
+impl Central {
     /// A job waits behind those of a higher priority. Among its equals, it waits behind those that arrived earlier, also if it has
     /// run before. With `overtaking`, it joins the end of the queue.
     pub(super) fn wait(&mut self, job: usize) {
@@ -59,7 +59,7 @@ impl Central<'_> {
 
     /// Whether some job runs for each condition that keeps a kind near others.
     pub(super) fn has_neighbours(&self, kind: usize) -> bool {
-        needed_nearby(self.workload, kind)
+        needed_nearby(&self.workload, kind)
             .all(|kinds| kinds.iter().any(|kind| self.running[*kind as usize] > 0))
     }
 
@@ -120,7 +120,7 @@ impl Central<'_> {
         let Some((_, (_, Some(kind)))) = self.first_in_line() else { return false };
         let (mut needed, mut looked_at) = (IndexSet::from([kind]), 0);
         while let Some(&kind) = needed.get_index(looked_at) {
-            needed.extend(needed_nearby(self.workload, kind).flatten().map(|kind| *kind as usize));
+            needed.extend(needed_nearby(&self.workload, kind).flatten().map(|kind| *kind as usize));
             looked_at += 1;
         }
         let next = needed.into_iter().skip(1).filter_map(|kind| {

@@ -34,6 +34,7 @@ pub enum Note {
 }
 
 /// The courses of all frameworks of a run.
+#[derive(Clone)]
 pub struct FrameworkTracker {
     frameworks: Arc<Frameworks>,
     records: Vec<FrameworkRecord>,
@@ -41,6 +42,7 @@ pub struct FrameworkTracker {
     pub gave_up_at: Nanos,
 }
 
+#[derive(Clone)]
 struct FrameworkRecord {
     jobs: Vec<QueuedJob>,
     stints: Vec<Stint>,
@@ -54,7 +56,7 @@ struct FrameworkRecord {
 }
 
 /// The ratio so far.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Ratio {
     /// What it was from when until when. It only changes with a job, so this grows no faster than their list.
     spans: Vec<(Nanos, Nanos, f64)>,

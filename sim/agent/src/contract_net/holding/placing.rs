@@ -51,18 +51,16 @@ impl ContractNet {
             let offers = bids.iter().filter_map(|bid| Some((bid.node, bid.credits?)));
             let known: FxHashSet<ContainerId> = bids.iter().map(|bid| bid.node).collect();
             let is_there = |node| known.contains(&node);
-            let tally = affinities.tally(number, others);
-            let is_usual = |(_, credits): &(_, _)| *credits > BEST_LAST_RESORT;
+            let view = affinities.view(number, &affinities.tally(number, others), is_there);
+            let open = offers.filter(|(node, _)| view.is_open(*node));
+            let (usual, last_resorts): (Vec<_>, _) =
+                open.partition(|(_, credits)| *credits > BEST_LAST_RESORT);
             // Wishes would outweigh what such a bid says about the jobs that must leave.
-            let last_resort = || {
-                let view = affinities.view(number, &tally, is_there);
-                let open = offers.clone().filter(|bid| !is_usual(bid) && view.closed_by(bid.0).is_none());
-                open.min_by_key(|(node, credits)| (Reverse(*credits), *node)).map(|(node, _)| node)
-            };
-            let usual = offers.clone().filter(is_usual);
+            let last_resort =
+                last_resorts.into_iter().min_by_key(|(node, credits)| (Reverse(*credits), *node));
             let best = affinities
-                .best(number, usual, &tally, is_there, usize::MAX, Ties::default())
-                .or_else(last_resort);
+                .best(number, &view, is_there, usual, Ties::default())
+                .or(last_resort.map(|(node, _)| node));
             let best = best.and_then(|node| bids.iter().find(|bid| bid.node == node));
             return best.map(single).into_iter().collect();
         }

@@ -117,32 +117,37 @@ pub(super) fn points(view: &View, wishes: Option<&[Wish]>, open: &[(ContainerId,
 }
 
 /// The fewer jobs are in a place, the better. Places of which there are many weigh more.
+///
+/// It goes through all nodes for one condition after the other, which saves a tenth of `huddle ask shrink`.
 fn evenness(view: &View, spread: &[usize], open: &[(ContainerId, Credits)]) -> Vec<i64> {
-    let place = |position: usize, node: ContainerId| view.affinities[position].places.of(node);
-    let lacks =
-        |node| spread.iter().any(|it| view.affinities[*it].needs_place && place(*it, node) == NOWHERE);
-    let weight = |position: &usize| {
-        // All nodes without the attribute count as one place, the last.
-        let last = view.counts[*position].len();
-        let mut is_open = vec![false; last + 1];
-        for (node, _) in open.iter().filter(|(node, _)| !lacks(*node)) {
-            is_open[last.min(place(*position, *node) as usize)] = true;
+    let spread = spread.iter().map(|position| (&view.affinities[*position], &view.counts[*position][..]));
+    // A node that lacks a place gets no points, and does not count for the others.
+    let mut crowds = vec![Some(0.0); open.len()];
+    for (affinity, _) in spread.clone().filter(|(affinity, _)| affinity.needs_place) {
+        for (crowd, (node, _)) in crowds.iter_mut().zip(open) {
+            crowd.take_if(|_| affinity.places.of(*node) == NOWHERE);
         }
-        libm::log(is_open.into_iter().filter(|is_open| *is_open).count() as f64 + 2.0)
-    };
-    let weights: Vec<f64> = spread.iter().map(weight).collect();
-    let crowd = |node: ContainerId| {
-        let known = spread.iter().zip(&weights).filter(|(position, _)| place(**position, node) != NOWHERE);
-        let sum = known.map(|(position, weight)| {
-            let Sort::Spread(skew) = view.affinities[*position].sort else { return 0.0 };
-            f64::from(view.count(*position, node)) * weight + f64::from(skew - 1)
-        });
-        sum.sum::<f64>().round() as i64
-    };
-    let crowds: Vec<Option<i64>> =
-        open.iter().map(|(node, _)| (!lacks(*node)).then(|| crowd(*node))).collect();
-    let [least, most] =
-        [crowds.iter().flatten().min(), crowds.iter().flatten().max()].map(|it| it.copied().unwrap_or(0));
+    }
+    for (affinity, counts) in spread {
+        let Sort::Spread(skew) = affinity.sort else { continue };
+        let of_nodes = &affinity.places.of_nodes[..];
+        let places = open.iter().map(|(node, _)| of_nodes[node.index()] as usize);
+        // All nodes without the attribute count as one place, the last.
+        let mut is_open = vec![false; counts.len() + 1];
+        for (place, crowd) in places.clone().zip(&crowds) {
+            is_open[place.min(counts.len())] |= crowd.is_some();
+        }
+        let weight = libm::log(f64::from(is_open.into_iter().map(u32::from).sum::<u32>() + 2));
+        for (place, crowd) in places.zip(&mut crowds) {
+            if let (Some(crowd), Some(count)) = (crowd, counts.get(place)) {
+                *crowd += f64::from(*count) * weight + f64::from(skew - 1);
+            }
+        }
+    }
+    // No crowd is negative, so this rounds as `f64::round` does.
+    let crowds = Vec::from_iter(crowds.into_iter().map(|crowd| Some((crowd? + 0.5) as i64)));
+    let (least, most) =
+        crowds.iter().flatten().fold((i64::MAX, 0), |(least, most), it| (least.min(*it), most.max(*it)));
     let points = |crowd: Option<i64>| match crowd {
         None => 0,
         Some(_) if most == 0 => MOST,
