@@ -131,7 +131,7 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
     let earlier = against.as_deref().map(read_answer).transpose()?;
     let pipeline = Pipeline::start(false)?;
     let (plan, directory) = read_cluster(files, question.interest(), &pipeline.registry)?;
-    let cluster = Cluster::new(plan, directory, &pipeline.registry, &pipeline.control)?;
+    let cluster = Cluster::new(plan, directory, &pipeline.control)?;
     // The screen shows only the first notices, so those about the question come first.
     let notices = Vec::from_iter(question.left_out(&cluster).into_iter().chain(cluster.notices().to_vec()));
     let answer = match question.answer(&cluster).map_err(Failure::Input)? {

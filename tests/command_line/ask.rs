@@ -119,6 +119,30 @@ fn pods_run_again_without_a_zone_if_the_others_have_room_for_them() {
     assert_eq!(selected, "No: if zone=a,pool is lost, 3 of 4 pods do not run again.");
 }
 
+/// The pod of the StatefulSet is only replaced if its own node is lost.
+#[test]
+fn the_loss_of_a_zone_ends_the_same_whichever_zones_were_tried_before() {
+    let zones = ["a", "b", "c", "d"];
+    let mut cluster = Cluster::with(&zones, 1).deploy("web", cores("2"), &["a-0", "b-0", "d-0", ""]);
+    cluster.items[2]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+    cluster = cluster.deploy("db", cores("2"), &["c-0"]);
+    let [.., set, pod] = &mut cluster.items[..] else { unreachable!() };
+    set["kind"] = "StatefulSet".into();
+    pod["metadata"]["name"] = "db-0".into();
+    pod["metadata"]["ownerReferences"] =
+        serde_json::json!([{"kind": "StatefulSet", "name": "db", "controller": true}]);
+    pod["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z".into();
+    let place = cluster.place();
+    let cases = |lost: &str| {
+        place.run(&format!("ask lose {lost} -f cluster.json --format json")).json_lines()[0]["cases"].take()
+    };
+    let each = cases("--each zone");
+    assert_eq!(each[2]["numbers"], serde_json::json!({"nodes": 1, "pods": 1, "lost": 0}));
+    for (position, zone) in zones.iter().enumerate() {
+        assert_eq!(each[position]["numbers"], cases(&format!("-l zone={zone}"))[0]["numbers"], "{zone}");
+    }
+}
+
 #[test]
 fn pods_that_are_bound_to_a_zone_are_named_with_the_reason() {
     let mut spec = cores("1");

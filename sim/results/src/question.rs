@@ -11,7 +11,7 @@
 //! use huddle_problem::plan::Plan;
 //! use huddle_problem::workload::{Kind, Resource, Source, Listed, WHOLE, Workload};
 //! use huddle_results::question::{Cluster, fit, lose};
-//! use huddle_runtime::{Control, Registry};
+//! use huddle_runtime::Control;
 //! use huddle_scenario::directory::Directory;
 //!
 //! let mut container = ContainerBuilder::default();
@@ -29,8 +29,8 @@
 //! }
 //! .into();
 //! let directory = Directory::of_plan(&plan);
-//! let (registry, control) = (Registry::default(), Control::default());
-//! let cluster = Cluster::new(plan, directory, &registry, &control)?;
+//! let control = Control::default();
+//! let cluster = Cluster::new(plan, directory, &control)?;
 //!
 //! let a = cluster.container().find("a").unwrap();
 //! assert!(!lose(&cluster, &[("node a".to_owned(), vec![a])])?.yes);
@@ -49,21 +49,26 @@ mod shrink;
 mod upgrade;
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::ControlFlow;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use huddle_problem::model::{Composition, Container, ContainerId, Enforce};
+use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Bidding, Limits, Nanos, Network, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::{Job, WhenFull, Workload};
-use huddle_runtime::{Control, Registry};
+use huddle_runtime::Control;
+use huddle_runtime::central::{self, Snapshot};
 use huddle_scenario::directory::{Directory, Owner, awaits};
 use indexmap::IndexMap;
 use itertools::Itertools;
+use parking_lot::Mutex;
 
 use crate::parallel::in_order;
 
@@ -84,7 +89,6 @@ const CHANGE: Nanos = 3_600 * SECOND;
 
 /// A cluster to ask about.
 pub struct Cluster<'a> {
-    registry: &'a Registry,
     control: &'a Control,
     directory: Directory,
     plan: Plan,
@@ -92,11 +96,14 @@ pub struct Cluster<'a> {
     jobs: Vec<Job>,
     /// The kinds whose jobs are only there at other times.
     absent: Vec<usize>,
+    /// The last start for each `order` and `keeps_nodes` of a variant.
+    starts: Mutex<BTreeMap<(u64, bool), Start>>,
 }
 
 /// What is different from the cluster as it is, and the order in which its pods are placed.
 #[derive(Clone, Debug, Default)]
 pub struct Variant {
+    /// Nodes that are lost for good all crash at [`CHANGE`], and nothing else changes in such a variant.
     events: Vec<FaultEvent>,
     /// Whether nodes that are down stay in the cluster. Otherwise they count as deleted.
     keeps_nodes: bool,
@@ -106,10 +113,27 @@ pub struct Variant {
     order: u64,
 }
 
+/// The part of a run before nodes are lost.
+struct Start {
+    /// See [`Cluster::awaited`].
+    awaited: Vec<ContainerId>,
+    /// It is made when the start is needed for the second time: many never are, and a snapshot is large.
+    snapshot: Option<Arc<Snapshot>>,
+}
+
 impl Variant {
     /// These nodes are lost.
     fn without(nodes: &[ContainerId]) -> Self {
         Self { events: crash(nodes, CHANGE, None).collect(), ..Self::default() }
+    }
+
+    /// The nodes that are lost for good.
+    fn lost(&self) -> Vec<ContainerId> {
+        let lost = self.events.iter().filter_map(|event| match event {
+            FaultEvent { fault: Fault::Crash(node), lasts: None, .. } => Some(*node),
+            _ => None,
+        });
+        lost.collect()
     }
 }
 
@@ -119,12 +143,7 @@ impl<'a> Cluster<'a> {
     ///
     /// # Errors
     /// [`io::ErrorKind::InvalidInput`] if the plan has no jobs of its own.
-    pub fn new(
-        mut plan: Plan,
-        directory: Directory,
-        registry: &'a Registry,
-        control: &'a Control,
-    ) -> io::Result<Self> {
+    pub fn new(mut plan: Plan, directory: Directory, control: &'a Control) -> io::Result<Self> {
         let own = plan.jobs().filter(|jobs| jobs.frameworks.is_empty() && jobs.mobility.is_none());
         let Some(workload) = own.map(|jobs| &jobs.workload) else {
             let message = "questions are about the jobs of a `workload`, in a scenario without `frameworks` or `entities`";
@@ -146,7 +165,7 @@ impl<'a> Cluster<'a> {
         plan.run.until = Limits { time: Nanos::MAX, ..Limits::default() };
         let workload = plan.workload_mut();
         (workload.when_full, workload.overtaking) = (WhenFull::Wait, true);
-        Ok(Self { registry, control, directory, plan, jobs, absent })
+        Ok(Self { control, directory, plan, jobs, absent, starts: Mutex::default() })
     }
 
     /// What the user should know about how the cluster was read.
@@ -183,6 +202,19 @@ impl<'a> Cluster<'a> {
         self.plan.workload().expect("a cluster has jobs")
     }
 
+    /// The deleted nodes that were not ready, and for which pods were held. These pods are free from the start of a run.
+    fn awaited(&self, variant: &Variant) -> Vec<ContainerId> {
+        let is_awaited = |node: &ContainerId| {
+            let why = awaits(self.container().name(*node));
+            self.workload().kinds.iter().any(|kind| kind.held.as_deref() == Some(&*why))
+        };
+        let mut deleted = variant.lost();
+        deleted.retain(|node| {
+            !variant.keeps_nodes && self.directory.not_ready.contains(&node.index()) && is_awaited(node)
+        });
+        deleted
+    }
+
     fn plan(&self, variant: &Variant) -> Plan {
         let mut plan = self.plan.clone();
         plan.faults.events.clone_from(&variant.events);
@@ -194,13 +226,9 @@ impl<'a> Cluster<'a> {
                 }
             }
         }
-        for event in variant.events.iter().filter(|_| !variant.keeps_nodes) {
-            if let Fault::Crash(node) = event.fault
-                && self.directory.not_ready.contains(&node.index())
-            {
-                let why = awaits(self.container().name(node));
-                workload.kinds.iter_mut().for_each(|kind| _ = kind.held.take_if(|held| **held == *why));
-            }
+        for node in self.awaited(variant) {
+            let why = awaits(self.container().name(node));
+            workload.kinds.iter_mut().for_each(|kind| _ = kind.held.take_if(|held| **held == *why));
         }
         // Those that run already come first, so that others can take their room.
         let mut running = workload.kinds.iter().map(|kind| kind.running.iter()).collect_vec();
@@ -222,14 +250,35 @@ impl<'a> Cluster<'a> {
     }
 
     fn run(&self, variant: &Variant) -> io::Result<JobsOutcome> {
-        let simulate = |plan: &Plan| {
-            let outcome = self.registry.run(plan, variant.order, None, self.control)?;
-            match outcome.partial {
-                true => Err(io::Error::new(io::ErrorKind::Interrupted, "interrupted")),
-                false => Ok(outcome.into_jobs()),
-            }
+        let outcome = match self.snapshot(variant)? {
+            Some(snapshot) => whole(snapshot.without(&variant.lost(), CHANGE, self.control))?,
+            None => self.simulate(&self.plan(variant), variant.order)?,
         };
-        failure::with_failing_jobs(self, self.plan(variant), simulate)
+        failure::with_failing_jobs(self, variant, outcome)
+    }
+
+    fn simulate(&self, plan: &Plan, order: u64) -> io::Result<JobsOutcome> {
+        whole(central::run(plan, order, self.control)?)
+    }
+
+    /// The cluster before the change, if a variant loses nodes. `lose` and `shrink` try thousands of these. If each run
+    /// began anew, losing each of 200 nodes would take about four times as long.
+    fn snapshot(&self, variant: &Variant) -> io::Result<Option<Arc<Snapshot>>> {
+        if variant.lost().is_empty() {
+            return Ok(None);
+        }
+        let (key, awaited) = ((variant.order, variant.keeps_nodes), self.awaited(variant));
+        let last = self.starts.lock().remove(&key).filter(|start| start.awaited == awaited);
+        let snapshot = match last {
+            None => None,
+            Some(Start { snapshot: None, .. }) => {
+                let plan = Plan { faults: Faults::default(), ..self.plan(variant) };
+                Some(Arc::new(Snapshot::new(&plan, variant.order, self.control)?))
+            }
+            Some(known) => known.snapshot,
+        };
+        self.starts.lock().insert(key, Start { awaited, snapshot: snapshot.clone() });
+        Ok(snapshot)
     }
 
     /// In how many orders pods must be placed if no node is lost: if none of those that wait finds a place, their order does not matter.
@@ -248,9 +297,13 @@ impl<'a> Cluster<'a> {
     ) -> io::Result<Vec<T>> {
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
         let orders = Vec::from_iter(orders);
+        // Otherwise a thread begins its next run before its result is taken, and all wait for that run. This saves a quarter of `shrink`.
+        let is_over = AtomicBool::new(false);
         let work = |number| {
             let order = orders[number as usize];
-            self.run(&Variant { order, ..variant(order) }).map(|outcome| see(&outcome))
+            let seen = self.run(&Variant { order, ..variant(order) }).map(|outcome| see(&outcome));
+            is_over.fetch_or(!matches!(seen, Ok(Some(_))), Ordering::Relaxed);
+            seen
         };
         let mut all = Vec::new();
         let take = |seen: io::Result<Option<T>>| {
@@ -258,7 +311,7 @@ impl<'a> Cluster<'a> {
             all.extend(seen.transpose());
             if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         };
-        in_order(orders.len() as u64, threads, || false, work, take);
+        in_order(orders.len() as u64, threads, || is_over.load(Ordering::Relaxed), work, take);
         all.into_iter().collect()
     }
 
@@ -392,6 +445,14 @@ impl<'a> Cluster<'a> {
         }
         groups.values_mut().for_each(|group| group.names.sort());
         groups.into_values().sorted_by_key(|group| (Reverse(group.count), group.of.clone())).collect()
+    }
+}
+
+/// What became of the jobs, unless the run was interrupted.
+fn whole(outcome: Outcome) -> io::Result<JobsOutcome> {
+    match outcome.partial {
+        true => Err(io::Error::new(io::ErrorKind::Interrupted, "interrupted")),
+        false => Ok(outcome.into_jobs()),
     }
 }
 

@@ -10,31 +10,25 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-use huddle_problem::plan::Plan;
-use huddle_problem::plan::faults::{Fault, FaultEvent};
 use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_problem::workload::refusal::Refusal;
 use huddle_scenario::directory::Owner;
 use itertools::Itertools;
 
-use super::{CHANGE, Cluster};
+use super::{CHANGE, Cluster, Variant};
 
 /// The kinds of Jobs that fail, each with the reason why its pods do not run.
 type Failed = BTreeMap<usize, String>;
 
-/// Simulates a plan until no more Jobs fail. Their pods are [`JobState::Lost`] if they ran before the change. Only nodes that are lost for good
+/// Simulates a variant again until no more Jobs fail. Their pods are [`JobState::Lost`] if they ran before the change. Only nodes that are lost for good
 /// count: `upgrade` counts the losses of a Job without ending it.
 pub(super) fn with_failing_jobs(
     cluster: &Cluster,
-    mut plan: Plan,
-    simulate: impl Fn(&Plan) -> io::Result<JobsOutcome>,
+    variant: &Variant,
+    mut outcome: JobsOutcome,
 ) -> io::Result<JobsOutcome> {
-    let lost = plan.faults.events.iter().filter_map(|event| match event {
-        FaultEvent { fault: Fault::Crash(node), lasts: None, .. } => Some(cluster.container().name(*node)),
-        _ => None,
-    });
-    let (lost, mut outcome) = (lost.collect_vec(), simulate(&plan)?);
+    let lost = variant.lost().into_iter().map(|node| cluster.container().name(node)).collect_vec();
     if lost.is_empty() || cluster.directory.owners.values().all(|owner| owner.retries.is_none()) {
         return Ok(outcome);
     }
@@ -42,12 +36,13 @@ pub(super) fn with_failing_jobs(
     let (ran, mut failed) = (stays.map(|stay| stay.job as usize).collect::<BTreeSet<_>>(), Failed::new());
     while let Some(more) = failing(cluster, &outcome, &lost, &failed) {
         failed.extend(more);
+        let mut plan = cluster.plan(variant);
         let workload = plan.workload_mut();
         failed.iter().for_each(|(kind, why)| workload.kinds[*kind].held = Some(why.as_str().into()));
         let end =
             |job: &Job| Job { runs: failed.contains_key(&(job.kind as usize)).then_some(CHANGE), ..*job };
         workload.drawn = workload.drawn.as_ref().map(|jobs| jobs.iter().map(end).collect());
-        outcome = simulate(&plan)?;
+        outcome = cluster.simulate(&plan, variant.order)?;
         // Pods that these Jobs had yet to start now never do. Others that take their room before the change still count as waiting.
         outcome.interrupted.retain(|stay| stay.started >= CHANGE || ran.contains(&(stay.job as usize)));
     }

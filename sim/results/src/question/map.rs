@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::io;
 
 use huddle_problem::model::ContainerId;
-use huddle_problem::plan::faults::Fault;
 use itertools::Itertools;
 use serde::Serialize;
 
@@ -44,15 +43,14 @@ impl Cluster<'_> {
     fn map(&self, variant: &Variant) -> io::Result<Map> {
         let (workload, container) = (self.workload(), self.container());
         let rooms = self.run(variant)?.rooms;
-        let for_good = variant.events.iter().filter(|event| event.lasts.is_none());
+        let lost = variant.lost();
         let node = |node: usize| {
             let id = ContainerId::at(node);
             let amounts = (0..workload.resources.len()).map(|resource| {
                 let has = workload.amount(resource, container, id);
                 (in_units(has.saturating_sub(rooms[node].amount(resource))), in_units(has))
             });
-            let is_lost = self.directory.not_ready.contains(&node)
-                || for_good.clone().any(|event| matches!(event.fault, Fault::Crash(lost) if lost == id));
+            let is_lost = self.directory.not_ready.contains(&node) || lost.contains(&id);
             NodeUse { name: container.name(id).to_owned(), is_lost, amounts: amounts.collect() }
         };
         let (mut zones, mut others) = (Vec::new(), BTreeSet::from_iter(0..container.len()));
