@@ -33,6 +33,8 @@ struct Work {
 enum Unit {
     MicrosecondsPerMessage,
     Seconds,
+    /// The seconds of a whole `huddle ask`.
+    SecondsToAnswer,
     /// The speed of two processes, if that of two threads is 1.
     OfTwoThreads,
     ThousandStatesPerSecond,
@@ -83,7 +85,7 @@ const RING: Work = Work {
     is_large: false,
 };
 
-const WORK: [Work; 9] = [
+const WORK: [Work; 10] = [
     GPU_CLUSTER,
     Work {
         name: "the same, with a third of it cut off for 30 s",
@@ -99,6 +101,13 @@ const WORK: [Work; 9] = [
         ..MILLION
     },
     CENTRAL,
+    Work {
+        name: "`huddle ask shrink`, 2,000 pods on 200 nodes",
+        words: "benches/ask.yaml shrink",
+        unit: Unit::SecondsToAnswer,
+        goal: None,
+        ..CENTRAL
+    },
     PROCESSES,
     Work {
         name: "`huddle check` with a loss and a crash, a triangle",
@@ -118,6 +127,7 @@ impl Unit {
         match self {
             Self::MicrosecondsPerMessage => "µs per message",
             Self::Seconds => "s",
+            Self::SecondsToAnswer => "s, whole process",
             Self::OfTwoThreads => "speed of two threads",
             Self::ThousandStatesPerSecond => "1,000 states/s",
         }
@@ -131,11 +141,12 @@ impl Work {
         let timed = match self.unit {
             Unit::ThousandStatesPerSecond => huddle(program, &format!("check {}", self.words), "states")?.0,
             Unit::OfTwoThreads => run(" --threads 1 --processes 2")?,
+            Unit::SecondsToAnswer => ask(program, self.words)?,
             _ => run("")?,
         };
         let figure = match self.unit {
             Unit::MicrosecondsPerMessage => 1e6 / timed.rate(),
-            Unit::Seconds => timed.seconds,
+            Unit::Seconds | Unit::SecondsToAnswer => timed.seconds,
             Unit::OfTwoThreads => run(" --threads 2")?.seconds / timed.seconds,
             Unit::ThousandStatesPerSecond => timed.rate() / 1e3,
         };
@@ -256,6 +267,12 @@ fn run(program: &Path, words: &str) -> Result<(Timed, f64), String> {
     huddle(program, &format!("run --no-charts --record summary {words}"), "messages")
 }
 
+fn ask(program: &Path, words: &str) -> Result<Timed, String> {
+    let mut command = Command::new(absolute(program)?);
+    let (_, seconds) = output(command.args(["ask", "--file"]).args(words.split(' ')).current_dir(ROOT))?;
+    Ok(Timed { seconds, count: 1.0 })
+}
+
 /// `None` if it cannot be built, for example without a network.
 fn stateright(threads: u32) -> Option<Timed> {
     let mut cargo = Command::new(env!("CARGO"));
@@ -289,7 +306,9 @@ fn goals(rounds: &[Round], has_before: bool) -> Section {
         let own = Spread::of(rounds.iter().map(|round| round.figures[position].own));
         let median = own.map_or(f64::NAN, |spread| spread.median);
         let (sign, is_reached) = match work.unit {
-            Unit::MicrosecondsPerMessage | Unit::Seconds => ("≤", work.goal.map(|goal| median <= goal)),
+            Unit::MicrosecondsPerMessage | Unit::Seconds | Unit::SecondsToAnswer => {
+                ("≤", work.goal.map(|goal| median <= goal))
+            }
             Unit::OfTwoThreads | Unit::ThousandStatesPerSecond => ("≥", work.goal.map(|goal| median >= goal)),
         };
         let row = [
@@ -304,7 +323,8 @@ fn goals(rounds: &[Round], has_before: bool) -> Section {
         ];
         table.row(row[..columns].to_vec());
     }
-    let reading = "Times leave out reading the scenario and writing results. Large requests run once before they are measured. \
+    let reading = "Times of runs and checks leave out reading the scenario and writing results. \
+        Large requests run once before they are measured. \
         The floor is a bare event loop on one thread that delivers as many messages over the same graph. `before` is an earlier build \
         of Huddle, if one was given; it does the same work in the same rounds. A check takes each step of a node only once, so it is \
         fast where many nodes have few states each, as in the ring, and slow where a few nodes have many.";
