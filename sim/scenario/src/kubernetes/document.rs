@@ -1,15 +1,15 @@
 //! Finds the objects in a text, and reads them so that a value of the wrong kind is reported with its line and field.
 //!
-//! JSON is also YAML, but large clusters have gigabytes of it. What `kubectl get -o json` prints is read without a tree in between, which
+//! JSON is also YAML, but large clusters have gigabytes of it. So it is read without a tree in between, which
 //! is some fifty times as fast.
 
 use std::fmt::Display;
 
 use huddle_problem::diagnostic::{TextPosition, quoted};
-use regex::Regex;
 use serde::de::value::{MapDeserializer, SeqDeserializer};
 use serde::de::{self, DeserializeOwned, Deserializer, Expected, IntoDeserializer, Unexpected, Visitor};
 use serde::{Deserialize, forward_to_deserialize_any};
+use serde_json::value::RawValue;
 
 use crate::tree::{self, Content, Node, SyntaxError};
 
@@ -67,11 +67,18 @@ pub(super) struct Document<'t> {
 }
 
 /// What an object says that it is.
-#[derive(Clone, Copy, Default, Deserialize)]
+#[derive(Clone, Copy, Default)]
 pub(super) struct Head<'t> {
-    #[serde(default, rename = "apiVersion")]
     pub version: &'t str,
     pub kind: &'t str,
+}
+
+impl Head<'_> {
+    /// For a list, what its items are if they do not say so, as in a `DeploymentList` from the API.
+    fn of_items(self) -> Option<Self> {
+        let kind = self.kind.strip_suffix("List")?;
+        Some(if kind.is_empty() { Self::default() } else { Self { kind, ..self } })
+    }
 }
 
 enum Body<'t> {
@@ -122,13 +129,13 @@ pub(super) fn visit(text: &str, mut keep: impl FnMut(Document) -> Result<(), Mis
     }
 }
 
-/// An object, or those of a list. What the API returns as a `DeploymentList` has items that do not say what they are: `of_list` does.
+/// An object, or those of a list. For `of_list`, see [`Head::of_items`].
 fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, Mismatch>> {
     let value = |key| node.get(key).map(|value| &value.content);
     let text =
         |key, otherwise| if let Some(Content::Text(text)) = value(key) { text.as_str() } else { otherwise };
     let head = Head { version: text("apiVersion", of_list.version), kind: text("kind", of_list.kind) };
-    match (head.kind.strip_suffix("List"), value("items")) {
+    match (head.of_items(), value("items")) {
         _ if node.content == Content::Null => Vec::new(),
         _ if let Some((second, _)) = node.entries().iter().filter(|(key, _)| key.text == "kind").nth(1) => {
             let message =
@@ -140,58 +147,60 @@ fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, Mi
             let message = format!("expected a Kubernetes object with a `kind`, found {}", node.describe());
             vec![Err(Mismatch::new(Some(node.mark.place()), message))]
         }
-        (Some(kind), Some(Content::List(items))) => {
-            let of_list = if kind.is_empty() { Head::default() } else { Head { kind, ..head } };
+        (Some(of_list), Some(Content::List(items))) => {
             items.iter().flat_map(|item| in_tree(item, of_list)).collect()
         }
         _ => vec![Ok(Document { head, place: node.mark.place(), body: Body::Tree(node) })],
     }
 }
 
-/// The objects in what `kubectl get -o json` prints, once or several times; `None` for any other text.
+/// The objects in a text that has objects or lists of them in JSON; `None` for any other text.
 fn in_json(text: &str) -> Option<Vec<Document<'_>>> {
-    let pattern = |pattern| Regex::new(pattern).expect("the pattern is correct");
-    let after = |place: TextPosition, text: &str| match text.rsplit_once('\n') {
+    #[derive(Deserialize)]
+    struct Outline<'t> {
+        #[serde(rename = "apiVersion")]
+        version: Option<&'t str>,
+        kind: Option<&'t str>,
+        items: Option<Vec<&'t RawValue>>,
+    }
+    impl<'t> Outline<'t> {
+        fn head(&self, of_list: Head<'t>) -> Head<'t> {
+            Head { version: self.version.unwrap_or(of_list.version), kind: self.kind.unwrap_or(of_list.kind) }
+        }
+    }
+    let (mut documents, mut place, mut counted) = (Vec::new(), TextPosition { line: 1, column: 1 }, 0);
+    let mut add = |head, object| {
+        let start = str::as_ptr(object).addr() - text.as_ptr().addr();
+        (place, counted) = (after(place, &text[counted..start]), start);
+        documents.push(Document { head, place, body: Body::Json(object) });
+        (object.starts_with('{') && !head.kind.is_empty() && head.of_items().is_none()).then_some(())
+    };
+    let mut rest = text.trim_start();
+    while rest.starts_with('{') {
+        let mut outlines = serde_json::Deserializer::from_str(rest).into_iter::<Outline>();
+        let outline = outlines.next()?.ok()?;
+        let (object, others) = rest.split_at(outlines.byte_offset());
+        let head = outline.head(Head::default());
+        if let Some(of_list) = head.of_items() {
+            for item in outline.items? {
+                add(Outline::deserialize(item).ok()?.head(of_list), item.get())?;
+            }
+        } else {
+            add(head, object)?;
+        }
+        rest = others.trim_start();
+    }
+    rest.is_empty().then_some(documents)
+}
+
+/// Where a text ends that starts at `place`.
+fn after(place: TextPosition, text: &str) -> TextPosition {
+    match text.rsplit_once('\n') {
         Some((lines, last)) => TextPosition {
-            line: place.line + lines.matches('\n').count() + 1,
+            line: place.line + lines.bytes().filter(|byte| *byte == b'\n').count() + 1,
             column: last.chars().count() + 1,
         },
         None => TextPosition { column: place.column + text.chars().count(), ..place },
-    };
-    // How a list starts and ends. `kubectl` sorts the keys, but most scripts write `kind` before `items`.
-    let lists = [
-        [
-            r#"^\{\s*"apiVersion":\s*"v1",\s*"items":\s*\["#,
-            r#"^\]\s*,\s*"kind":\s*"List"\s*(,\s*"metadata":\s*\{[^{}]*\}\s*)?\}"#,
-        ],
-        [r#"^\{\s*"apiVersion":\s*"v1",\s*"kind":\s*"List",\s*"items":\s*\["#, r"^\]\s*\}"],
-    ];
-    let lists = lists.map(|list| list.map(pattern));
-    let (mut documents, mut place, mut uncounted) = (Vec::new(), TextPosition { line: 1, column: 1 }, text);
-    let (mut rest, mut end) = (text, None::<&Regex>);
-    loop {
-        rest =
-            rest.trim_start_matches(|letter: char| letter == ',' && end.is_some() || letter.is_whitespace());
-        if rest.is_empty() {
-            return end.is_none().then_some(documents);
-        }
-        let bracket = match end {
-            Some(end) => end.find(rest).map(|found| (found, None)),
-            None => lists.iter().find_map(|[start, end]| Some((start.find(rest)?, Some(end)))),
-        };
-        if let Some((found, next)) = bracket {
-            (rest, end) = (&rest[found.end()..], next);
-            continue;
-        }
-        place = after(place, &uncounted[..uncounted.len() - rest.len()]);
-        let mut heads = serde_json::Deserializer::from_str(rest).into_iter::<Head>();
-        let head = heads
-            .next()?
-            .ok()
-            .filter(|head| rest.starts_with('{') && !(head.kind.is_empty() || head.kind.ends_with("List")))?;
-        let (object, others) = rest.split_at(heads.byte_offset());
-        documents.push(Document { head, place, body: Body::Json(object) });
-        (uncounted, rest) = (rest, others);
     }
 }
 
@@ -279,15 +288,43 @@ impl<'n> Deserializer<'n> for Located<'n> {
 
 #[cfg(test)]
 mod tests {
+    use itertools::Itertools;
+
     use super::*;
 
+    fn seen(document: Document) -> (String, String, TextPosition, serde_json::Value) {
+        let Head { version, kind } = document.head;
+        (version.to_owned(), kind.to_owned(), document.place, document.read().unwrap())
+    }
+
     #[test]
-    fn a_list_is_read_without_a_tree_if_its_kind_comes_before_or_after_its_items() {
-        let [kind, items] = [r#""kind": "List""#, r#""items": [{"kind": "Node"}, {"kind": "Pod"}]"#];
-        let objects = |keys: &[&str]| {
-            in_json(&format!(r#"{{"apiVersion": "v1", {}}}"#, keys.join(", "))).map(|all| all.len())
+    fn a_list_in_json_is_read_as_the_tree_reads_it_in_any_order_of_its_keys() {
+        for [kind, items] in [
+            [
+                r#""kind": "List""#,
+                r#""items": [{"kind": "Node", "ü": 1}, {"apiVersion": "v2", "kind": "Pod"}]"#,
+            ],
+            [r#""kind": "PodList""#, r#""items": [{"spec": {}}, {"kind": "Node"}]"#],
+        ] {
+            let keys = [kind, items, r#""apiVersion": "v1""#, r#""metadata": {"a": {}}"#];
+            for keys in keys.into_iter().permutations(keys.len()) {
+                let text = format!("\n {{{}}}\n", keys.join(",\n  "));
+                let tree = tree::parse_all(&text).unwrap();
+                let expected =
+                    in_tree(&tree[0], Head::default()).into_iter().flatten().map(seen).collect_vec();
+                assert_eq!(expected.len(), 2);
+                assert_eq!(in_json(&text).unwrap().into_iter().map(seen).collect_vec(), expected);
+            }
+        }
+    }
+
+    #[test]
+    fn a_list_in_json_with_a_mistake_is_refused() {
+        let mistakes = |items: &str| {
+            let items = items.replace("POD", r#"{"kind": "Pod"}"#);
+            visit(&format!(r#"{{"apiVersion": "v1", "items": [{items}], "kind": "List"}}"#), |_| Ok(())).len()
         };
-        assert_eq!([objects(&[kind, items]), objects(&[items, kind])], [Some(2); 2]);
-        assert_eq!([objects(&[items]), objects(&[kind, items, kind])], [None; 2]);
+        assert_eq!(mistakes("POD, POD"), 0);
+        assert_eq!(["POD POD", "POD,, POD", "POD, {}", r#"["v1", "Pod", []]"#].map(mistakes), [1; 4]);
     }
 }
