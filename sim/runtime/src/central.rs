@@ -114,7 +114,11 @@ impl Snapshot {
     }
 
     /// The outcome of the whole run if these nodes crash at a moment after its last event.
+    ///
+    /// # Panics
+    /// When that moment is not after the last event.
     pub fn without(&self, nodes: &[ContainerId], at: Nanos, control: &Control) -> Outcome {
+        assert!(at > self.0.job_tracker.load.at, "a snapshot cannot change its past");
         let mut central = self.0.clone();
         central.steps.extend(nodes.iter().map(|&node| NodeStep {
             at,

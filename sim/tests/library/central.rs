@@ -44,7 +44,7 @@ fn run(text: &str) -> (Summary, Vec<String>) {
 fn a_snapshot_that_loses_nodes_ends_as_a_whole_run_in_which_they_crash() -> std::io::Result<()> {
     let jobs = "low: {demand: {cpu: 1}, replicas: 4, running: [a]}, apart: {demand: {cpu: 1}, replicas: 3, where: [{diff: {}}]}, \
                 high: {demand: {cpu: 3}, priority: 5}";
-    for when_full in ["refuse", "wait", "wait, overtaking: true"] {
+    for when_full in ["refuse", "wait", "wait, overtaking: true", "backfill"] {
         let plan = |events: &str| plan_of_text("small", &scenario([4, 5], when_full, jobs, events));
         let (quiet, control) = (plan(""), Control::default());
         let snapshot = Snapshot::new(&quiet, 1, &control)?;
